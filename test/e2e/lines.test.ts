@@ -45,7 +45,7 @@ function book(folder: string): string {
     line('Clear the old data'),
     run('list', `[ls, ${folder}]`),
     run('wipe', `[rm, -rf, ${folder}/old]`),
-    line('Apply the manifests'),
+    line('Apply the manifests of the shop and the wiki'),
     step('agree', 'kind: approve\nby: [head]\nquorum: 2'),
     run('drop', `[rm, -rf, '${folder}/old-{{row.name}}']`, 'for_each: [{ name: shop }, { name: wiki }]'),
     run('apply', '[echo, applied]'),
@@ -125,7 +125,7 @@ it('takes one Enter a line, and no key beyond what its questions need', async ()
     },
     agree: async () => {
       expect(await panel.innerText()).toMatch(
-        /cannot be undone: Step drop[^]*The south[^]*shop[^]*wiki[^]*echo applied/u,
+        /cannot be undone: Step drop[^]*The south[^]*shop[^]*wiki[^]*rm\s+-rf[^]*echo applied/u,
       );
     },
     probe: async () => {

@@ -3,12 +3,11 @@ import { CommandText } from '../../components/CommandText.tsx';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { ROWS } from './texts.ts';
 
-/** What a step runs: its command, and the table of values where it runs once for each row. */
+/** What a step runs. Its table of values comes first: a long command would push what it acts on out of sight. */
 export function StepCommands({ step: { commands, rows = [] }, ...named }: { step: StepView; label?: string }) {
   const columns = Object.keys(rows[0]?.values ?? {});
   return (
     <>
-      <CommandText commands={commands} {...named} />
       {rows.length > 0 && (
         <table className="step-rows">
           <thead>
@@ -33,6 +32,7 @@ export function StepCommands({ step: { commands, rows = [] }, ...named }: { step
           </tbody>
         </table>
       )}
+      <CommandText commands={commands} {...named} />
     </>
   );
 }
