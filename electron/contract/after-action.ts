@@ -123,6 +123,7 @@ export function compareByDueDate(a: ActionItem, b: ActionItem): number {
     compareCodeUnits(a.due ?? '9999', b.due ?? '9999') ||
     RANK.indexOf(a.severity) - RANK.indexOf(b.severity) ||
     compareCodeUnits(a.title.toLowerCase(), b.title.toLowerCase()) ||
+    // In the order of the keys RUNBOOK/ID, which is that of the files too: "a-b" stands before "a".
     compareCodeUnits(`${a.runbook}/`, `${b.runbook}/`)
   );
 }

@@ -8,7 +8,7 @@ import { unblockAfterOutage, applyStepEvent, dropRemovedStep, type StepEvent } f
 import { CLEANUP_LINE, holdLines } from './line-pace.ts';
 import type { RunPlan } from './plan.ts';
 import { type ExerciseState, pauseExerciseClock, newExerciseState, exerciseClockAt } from '../tabletop/state.ts';
-import { type RunState, toClockReading, addPresentPerson, newStepState, requireStep } from './state.ts';
+import { type RunState, type StepState, toClockReading, addPresentPerson, newStepState, requireStep } from './state.ts';
 import type { ClockReading } from './clock-reading.ts';
 import {
   applyExerciseEvent,
@@ -247,10 +247,18 @@ function resumed(run: RunState, data: RunEventOf<'run.resumed'>['data']): void {
     if (step.service === null || step.service === 'running' || step.state !== 'succeeded') continue;
     Object.assign(step, { state: 'pending', released: true, service: null, finishedAt: null });
   }
-  // What the first rows of a table made may have been cleaned up since.
-  for (const step of run.order)
-    if (run.mode === 'rehearsal' && (step.state === 'failed' || step.state === 'unknown' || step.state === 'running'))
-      step.rowsDone = [];
+  prepareToContinue(run);
+}
+
+/**
+ * After a resume or a takeover. A table starts again where the work of its first rows may be gone: a rehearsal may have cleaned up.
+ * @param isLeftBehind whether what a step made is on another laptop
+ */
+export function prepareToContinue(run: RunState, isLeftBehind: (step: StepState) => boolean = () => false): void {
+  for (const step of run.order) {
+    const isUnfinished = step.state === 'failed' || step.state === 'unknown' || step.state === 'running';
+    if ((run.mode === 'rehearsal' && isUnfinished) || isLeftBehind(step)) step.rowsDone = [];
+  }
   resetTeardown(run);
   holdLines(run);
 }
@@ -283,7 +291,7 @@ function follow(run: RunState, plan: RunPlan): void {
 }
 
 /** A teardown that ran because the run was left runs again when the run ends. */
-export function resetTeardown(run: RunState): void {
+function resetTeardown(run: RunState): void {
   if (!run.teardown || run.aborted !== null) return;
   run.teardown = false;
   for (const step of run.order) {

@@ -3,8 +3,7 @@
  * could answer for (what ran there, what a person was about to do there) becomes a question here. Pure.
  */
 import type { BlobReference, RunEvent, RunEventBody } from './events.ts';
-import { applyEvent, resetTeardown, createRunState } from './reduce-run.ts';
-import { holdLines } from './line-pace.ts';
+import { applyEvent, prepareToContinue, createRunState } from './reduce-run.ts';
 import type { RunPlan } from './plan.ts';
 import { type RunState, type StepState, toClockReading, addPresentPerson } from './state.ts';
 import type { ClockReading } from './clock-reading.ts';
@@ -41,7 +40,6 @@ function takeUp(runState: RunState, event: Created, device: string): RunState {
   const { data } = event;
   for (const stretch of runState.stretches) stretch.to ??= runState.last;
   for (const step of runState.order) ask(runState, step, at);
-  resetTeardown(runState);
   for (const [name, resource] of runState.scratch)
     if (!resource.gone) runState.scratch.set(name, { ...resource, gone: true, checked: false });
   Object.assign(runState, {
@@ -55,8 +53,7 @@ function takeUp(runState: RunState, event: Created, device: string): RunState {
     operator: data.operator,
     parked: null,
   });
-  holdLines(runState);
-  for (const step of runState.order) if (usedScratch(runState, step)) step.rowsDone = [];
+  prepareToContinue(runState, (step) => usedScratch(runState, step));
   // The person who was there is not here, unless it is the one who goes on.
   runState.present = runState.present
     .filter(({ id }) => id !== data.operator?.id)

@@ -7,17 +7,9 @@ import type { JournalReader } from '../journal/journal.ts';
 import { openNote } from '../note/note.ts';
 import { attempt } from '../platform/attempt.ts';
 import { entryOf, type LibraryEntry, type LibraryOptions } from '../runbook/library.ts';
-import { checkRunbookSignatures, type RunbookSignatures } from '../runbook/manifest.ts';
+import { checkRunbookSignatures, NOT_SIGNED, type RunbookSignatures } from '../runbook/manifest.ts';
 import { folderOf, readAdditions, readRecordedFiles, type Addition } from './added-state.ts';
-import {
-  compareFiles,
-  formatSignedList,
-  NOT_SIGNED,
-  readEntries,
-  relativePath,
-  surveyFiles,
-  type RunbookPlace,
-} from './survey.ts';
+import { compareFiles, formatSignedList, readEntries, relativePath, surveyFiles, type RunbookPlace } from './survey.ts';
 
 export interface AddedSources extends Pick<LibraryOptions, 'verifiers' | 'verify'> {
   journal: Pick<JournalReader, 'events' | 'blobs'>;

@@ -10,6 +10,7 @@ import { pluralize } from '../../contract/wording.ts';
 import { createPrivateFolder, toDiskError, withDiskErrors } from '../files/durable-file.ts';
 import type { Journal } from '../journal/journal.ts';
 import { signNote } from '../note/note.ts';
+import { NOT_SIGNED } from '../runbook/manifest.ts';
 import { entriesOfAddition } from './added-entries.ts';
 import {
   folderOf,
@@ -22,7 +23,7 @@ import {
 } from './added-state.ts';
 import { moveFiles, removeFiles, stageFiles } from './copy-files.ts';
 import { planAddition, type PlanSources } from './plan-addition.ts';
-import { formatSignedList, idsOf, NOT_SIGNED } from './survey.ts';
+import { formatSignedList, idsOf } from './survey.ts';
 
 interface Deps extends PlanSources {
   journal: Journal;

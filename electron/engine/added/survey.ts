@@ -11,7 +11,7 @@ import { readBytesWithLimit } from '../files/read-text-file.ts';
 import { compareKits } from '../kit/missing-items.ts';
 import { attempt } from '../platform/attempt.ts';
 import { entryOf, runbookPaths, type LibraryEntry } from '../runbook/library.ts';
-import { sha256Of, type RunbookSignatures } from '../runbook/manifest.ts';
+import { NOT_SIGNED, sha256Of } from '../runbook/manifest.ts';
 import type { RecordedFile } from './added-state.ts';
 import { findNamedFiles } from './named-files.ts';
 
@@ -21,8 +21,6 @@ const MAX_SIGNED_BYTES = 256 * 1024 * 1024;
 /** Of version control, package managers, editors and file managers. */
 const IGNORED = /^(?:\.git|node_modules|\.DS_Store|Thumbs\.db|\..+\.sw[a-p]|.+~|\.#.+)$/u;
 const TOO_MUCH = 'Add only the runbook file, or move the runbooks into a folder of their own.';
-
-export const NOT_SIGNED: RunbookSignatures = { signature: { state: 'unsigned', signers: [] }, files: null };
 
 export interface RunbookPlace {
   folder: string;

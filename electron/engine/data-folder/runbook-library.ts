@@ -4,7 +4,7 @@ import { listAddedEntries } from '../added/added-entries.ts';
 import type { Journal, JournalReader } from '../journal/journal.ts';
 import { readKitState } from '../kit/kit-state.ts';
 import { judgeKitRunbooks } from '../kit/judge-kit.ts';
-import { findRunbook, listRunbooks, type LibraryEntry, type LibraryOptions } from '../runbook/library.ts';
+import { findRunbook, listRunbooks, runbooksIn, type LibraryEntry, type LibraryOptions } from '../runbook/library.ts';
 import type { DataFolderOptions } from './folder-options.ts';
 import { readTrustedKeys } from './trusted-keys.ts';
 import { withoutHiddenExamples } from '../runbook/examples.ts';
@@ -45,7 +45,7 @@ export function openLibrary(
 }
 
 function findCalled(runbook: Runbook, entries: readonly LibraryEntry[]): Runbook[] {
-  const known = entries.flatMap((entry) => (entry.runbook === null ? [] : [entry.runbook, ...(entry.parts ?? [])]));
+  const known = entries.flatMap(runbooksIn);
   const found = new Set([runbook]); // grows while it is read
   for (const { steps } of found)
     for (const one of known)

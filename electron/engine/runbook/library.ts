@@ -9,7 +9,7 @@ import type { Verifier } from '../note/note.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { errorAt, closestWord } from '../files/lint-finding.ts';
 import { attempt } from '../platform/attempt.ts';
-import { type VerifyRunbooksOptions, checkRunbookSignatures, type RunbookSignatures } from './manifest.ts';
+import { type VerifyRunbooksOptions, checkRunbookSignatures, NOT_SIGNED, type RunbookSignatures } from './manifest.ts';
 import { digestOf, type ReadBeside, readBesideOnDisk } from './includes.ts';
 import { parseRunbook, type RunbookReadResult } from './parse.ts';
 import { toRunbookError, readRunbookBytes } from './read-runbook.ts';
@@ -47,7 +47,10 @@ export interface LibraryOptions {
   added?: readonly LibraryEntry[];
 }
 
-const UNSIGNED: SignatureState = { state: 'unsigned', signers: [] };
+/** What can be run from a file: its runbook, then the parts of it. Nothing of a broken file. */
+export function runbooksIn({ runbook, parts = [] }: Pick<LibraryEntry, 'runbook' | 'parts'>): Runbook[] {
+  return runbook === null ? [] : [runbook, ...parts];
+}
 
 /**
  * A signed kit's runbooks are newer than what shipped and stand in its place; others that share an id are refused.
@@ -110,7 +113,7 @@ function misnamedEntry(path: string, finding: LintFinding): LibraryEntry {
     runbook: null,
     findings: [finding],
     error: toRunbookError([finding], path),
-    signature: UNSIGNED,
+    signature: NOT_SIGNED.signature,
     bytes: new Uint8Array(),
   };
 }
@@ -268,7 +271,7 @@ function entryAt(
     const judged = judgeFolder(folder, options);
     return entryOf(path, judged, path.slice(folder.length + 1));
   }
-  const entry = options.added?.find((one) => one.path === path) ?? entryOf(path, { files: null, signature: UNSIGNED });
+  const entry = options.added?.find((one) => one.path === path) ?? entryOf(path, NOT_SIGNED);
   if (entry.error?.code === 'not-found') throw entry.error;
   return entry;
 }
@@ -276,7 +279,9 @@ function entryAt(
 function entryById(id: string, folders: readonly string[], options: LibraryOptions): LibraryEntry {
   const files = listRunbooks(folders, options);
   const parts = files.flatMap((entry) =>
-    entry.runbook === null ? [] : (entry.parts ?? []).map((runbook) => ({ ...entry, id: runbook.front.id, runbook })),
+    runbooksIn(entry)
+      .slice(1)
+      .map((runbook) => ({ ...entry, id: runbook.front.id, runbook })),
   );
   const entries = [...files, ...parts];
   const matching = entries.filter((entry) => entry.id === id);

@@ -48,6 +48,8 @@ export interface VerifiedRunbooks {
 
 export type RunbookSignatures = { signature: SignatureState; files: VerifiedRunbooks['files'] | null };
 
+export const NOT_SIGNED: RunbookSignatures = { signature: { state: 'unsigned', signers: [] }, files: null };
+
 function refuse(message: string, hint = 'Correct the folder, then sign it again.'): never {
   throw new EngineError('refused', message, { hint });
 }
@@ -117,7 +119,7 @@ export function checkRunbookSignatures(
 ): RunbookSignatures {
   try {
     const note = readManifestNote(dir);
-    if (note === null) return { signature: { state: 'unsigned', signers: [] }, files: null };
+    if (note === null) return NOT_SIGNED;
     if (!knowsSigner(note, verifiers))
       return {
         signature: {

@@ -10,7 +10,7 @@ import { verifyPastedOutput } from './verify-pasted-output.ts';
 import { separateAssertions, pollUntil, type PollResult } from './evaluate-assertions.ts';
 import { fillWithVariables, fillForDisplay, findFrozenRunbook } from '../rules/template-variables.ts';
 import { writeSecretFiles } from './secret-files.ts';
-import { fillArgv, findStepSecrets, findAssertionSecrets, secretFilePlaceholders } from './programs.ts';
+import { fillArgv, findStepSecrets, findAssertionSecrets, showStages } from './programs.ts';
 import { isSecretMissing } from './obtain-secrets.ts';
 import { storeOutput } from './run-helper.ts';
 import { executeCheckStep } from './check-step.ts';
@@ -88,17 +88,6 @@ async function executeCallStep(context: RunContext, { step }: StepExecution): Pr
   await context.record(() => [{ type: 'step.called', data: { step: path, params: { ...defaults, ...given } } }]);
 }
 
-/** What a wait looks with, filled as it will run, secrets named. */
-function shownPoll(context: RunContext, { plan: { block, scope } }: StepExecution['step']): string[][] {
-  if (block.kind !== 'wait' || block.wait_until === undefined) return [];
-  const shown = fillArgv(
-    block.wait_until.run,
-    context.templateVariables(scope),
-    secretFilePlaceholders(findStepSecrets(block, []), context.secrets),
-  );
-  return [shown.map((text) => context.redactor().text(text))];
-}
-
 /** `wait`: time passes, or a condition comes true. */
 async function executeWaitStep(context: RunContext, execution: StepExecution): Promise<void> {
   const { step, signal } = execution;
@@ -107,7 +96,8 @@ async function executeWaitStep(context: RunContext, execution: StepExecution): P
   if (await isSecretMissing(context, execution.step)) return;
   const attempt = step.attempts + 1;
   const what = block.for === undefined ? 'waits for a condition' : `waits ${block.for}`;
-  await recordIntent(context, execution, { attempt, purpose: 'work', shown: shownPoll(context, step), what });
+  const shown = showStages(context, step, block.wait_until === undefined ? [] : [block.wait_until.run]);
+  await recordIntent(context, execution, { attempt, purpose: 'work', shown, what });
   const begun = context.clock.uptime();
   if (block.for !== undefined) await context.clock.sleep(durationSeconds(block.for) * 1000, signal);
   const waited =
@@ -180,7 +170,7 @@ async function undoStep(context: RunContext, execution: StepExecution): Promise<
   if (copy !== null) return context.record(() => [copy]);
   const names = context.templateVariables(scope);
   const wanted = findStepSecrets(block, []);
-  const shown = [fillArgv(block.undo.run, names, secretFilePlaceholders(wanted, context.secrets))];
+  const shown = showStages(context, step, [block.undo.run]);
   const files = writeSecretFiles(context, wanted);
   try {
     const argv = fillArgv(block.undo.run, names, files.paths);

@@ -13,15 +13,7 @@ import { findSurvivors } from '../../tool/find-survivors.ts';
 import { type StepExecution, type RunContext, processMarker } from './run-context.ts';
 import { captureValues, failedAssertions, evaluateAssertions, pollUntil } from './evaluate-assertions.ts';
 import { diagnoseBackupFault } from '../rules/backup-fault.ts';
-import {
-  fillCwd,
-  fillEnv,
-  fillStages,
-  fillStdin,
-  findStepSecrets,
-  secretFilePlaceholders,
-  selectPrograms,
-} from './programs.ts';
+import { fillCwd, fillEnv, fillStages, fillStdin, findStepSecrets, selectPrograms, showStages } from './programs.ts';
 import { writeSecretFiles, type SecretFiles } from './secret-files.ts';
 import { storeOutput } from './run-helper.ts';
 import { watchSilence } from './watch-silence.ts';
@@ -56,9 +48,7 @@ export function prepareProgram(context: RunContext, { step }: StepExecution): Pr
   const names = context.templateVariables(step.plan.scope);
   const wanted = findStepSecrets(block, written.stages);
   const cwd = fillCwd(context.runState, step, names, context.runDir);
-  const shown = fillStages(written.stages, names, secretFilePlaceholders(wanted, context.secrets)).map((argv) =>
-    argv.map((text) => context.redactor().text(text)),
-  );
+  const shown = showStages(context, step, written.stages);
   const files = writeSecretFiles(context, wanted);
   try {
     const env = { ...context.toolEnvironment(step.plan.scope), ...fillEnv(block, names, files.paths, context.secrets) };

@@ -11,6 +11,7 @@ import type { ToolInput } from '../../tool/tool.ts';
 import { refuseMetaCommands, refuseMetaCommandsInStdin } from '../rules/meta-commands.ts';
 import { downWithAlternate, modeRule } from '../rules/mode-rules.ts';
 import { type TemplateVariables, fillWithVariables, findFrozenRunbook } from '../rules/template-variables.ts';
+import type { RunContext } from './run-context.ts';
 
 /** The programs as written: the step's own, or those that its mode or an unavailable dependency put in their place. */
 export interface SelectedPrograms {
@@ -66,6 +67,14 @@ export function fillStages(
   secretFiles: Readonly<Record<string, string>>,
 ): string[][] {
   return stages.map((argv) => fillArgv(argv, names, secretFiles));
+}
+
+/** Commands as the record and the screen have them: filled as they will run, with secrets named and masked. */
+export function showStages(context: RunContext, { plan }: StepState, stages: SelectedPrograms['stages']): string[][] {
+  const files = secretFilePlaceholders(findStepSecrets(plan.block, stages), context.secrets);
+  return fillStages(stages, context.templateVariables(plan.scope), files).map((argv) =>
+    argv.map((text) => context.redactor().text(text)),
+  );
 }
 
 /** @throws EngineError `refused` when a value cannot stand where the runbook puts it */

@@ -6,7 +6,7 @@ import type { OutputSink } from '../../tool/tool.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { fillForDisplay, type TemplateVariables } from '../rules/template-variables.ts';
 import { findRunningCopy, judgeProgram, prepareProgram, recordIntent, runPreparedProgram } from './program-step.ts';
-import { fillStages, findStepSecrets, secretFilePlaceholders, selectPrograms } from './programs.ts';
+import { selectPrograms, showStages } from './programs.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { discardOutput, storeOutput } from './run-helper.ts';
 import { storeAssertions } from './step-result.ts';
@@ -54,11 +54,12 @@ export async function executeTableStep(context: RunContext, execution: StepExecu
     return prepared;
   });
   const attempt = step.attempts + 1;
+  const ofAllRows = selectPrograms(context.runState, step).stages.map((argv) => argv.map(withColumnNames));
   await recordIntent(context, execution, {
     ...first,
     attempt,
     purpose: 'work',
-    shown: commandOfAllRows(context, step),
+    shown: showStages(context, step, ofAllRows),
   });
   const begun = context.clock.uptime();
   const output: TableOutput = { sink: storeOutput(context, step.plan.path), size: 0 };
@@ -79,17 +80,6 @@ export async function executeTableStep(context: RunContext, execution: StepExecu
   await context.record(() => [
     { type: 'step.result', data: { ...data, duration_ms, ...storeAssertions(context, results) } },
   ]);
-}
-
-function commandOfAllRows(context: RunContext, step: StepState): string[][] {
-  const { stages } = selectPrograms(context.runState, step);
-  const files = secretFilePlaceholders(findStepSecrets(step.plan.block, stages), context.secrets);
-  const filled = fillStages(
-    stages.map((argv) => argv.map(withColumnNames)),
-    context.templateVariables(step.plan.scope),
-    files,
-  );
-  return filled.map((argv) => argv.map((text) => context.redactor().text(text)));
 }
 
 async function executeRow(

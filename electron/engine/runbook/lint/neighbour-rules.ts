@@ -6,7 +6,7 @@ import { readContacts } from '../../people/read-contacts.ts';
 import type { RunbookDraft } from '../draft.ts';
 import { errorAt, closestWord, warningAt, type TextPosition } from '../../files/lint-finding.ts';
 import { readTextFile } from '../../files/read-text-file.ts';
-import { runbookPaths } from '../library.ts';
+import { runbookPaths, runbooksIn } from '../library.ts';
 import { paramsEscapingRehearsal } from '../rules/step-rules.ts';
 import { checkMessageTemplate } from '../rules/text-rules.ts';
 import { EngineError } from '../../../contract/errors.ts';
@@ -39,8 +39,7 @@ function neighboursOf(path: string, known: RunbookCache): OtherRunbooks {
 /** A neighbour that cannot be read has findings of its own when it is linted; here it is just not there. */
 function readNeighbour(path: string): Runbook[] {
   try {
-    const { runbook, parts } = parseRunbook(readRunbookBytes(path), path);
-    return runbook === null ? [] : [runbook, ...parts];
+    return runbooksIn(parseRunbook(readRunbookBytes(path), path));
   } catch (error) {
     if (error instanceof EngineError) return [];
     throw error;
