@@ -44,6 +44,8 @@ export interface RunViewSources {
   params?(): Readonly<Record<string, string>>;
   /** Whether a step that has not begun is known not to be needed. */
   ruledOut?(step: StepState): boolean;
+  /** By default every branch counts: only the engine can evaluate conditions. */
+  forecast?: Forecast;
   /** Whether the condition of an audience holds; null while that is open, and by default. */
   wanted?(audience: Audience): boolean | null;
   /** Whether a step that waits will only be talked through. */

@@ -5,7 +5,7 @@ import { formatUtcTime } from '../wording.ts';
 import { stepTimeWindow } from './step-time-window.ts';
 import { measureRpo, measureRto, runClockMs, wholeSeconds } from './clocks.ts';
 import { HandoverNotes } from './events.ts';
-import { type RunState, type StepState, type TimeInterval, stepAndCallers } from './state.ts';
+import { type RunState, type StepState, type TimeInterval } from './state.ts';
 import type { ClockReading } from './clock-reading.ts';
 import { type Forecast, forecastRun } from './forecast.ts';
 import { viewAudiences } from './audiences.ts';
@@ -36,7 +36,7 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
     ({ state, offPath, jumpedTo }) => state === 'pending' || (state === 'skipped' && !offPath && !jumpedTo),
   );
   const notNeeded = new Set(unasked.filter((step) => sources.ruledOut?.(step) === true));
-  const forecast = forecastRun(run, sources.now, (step) => stepAndCallers(run, step).some((one) => notNeeded.has(one)));
+  const forecast = sources.forecast ?? forecastRun(run, sources.now);
   const now = sources.alive ? sources.now : run.last; // nobody works on an interrupted run: its clocks stand
   const spans = spansByStep(run.stretches);
   const { front } = run.plan.snapshot.root.runbook;
@@ -171,10 +171,13 @@ function takenOver({ created: { taken_over } }: RunState): Pick<RunDocument, 'ta
 }
 
 /** What a list says of a run. */
-export function summariseRun(run: RunState, { now, alive }: Pick<RunViewSources, 'now' | 'alive'>): RunSummary {
+export function summariseRun(
+  run: RunState,
+  { now, alive, forecast }: Pick<RunViewSources, 'now' | 'alive' | 'forecast'>,
+): RunSummary {
   const { front } = run.plan.snapshot.root.runbook;
   return {
-    ...head(run, { alive }, alive ? now : run.last, forecastRun(run, now)),
+    ...head(run, { alive }, alive ? now : run.last, forecast ?? forecastRun(run, now)),
     title: front.title,
     system: front.system,
   };

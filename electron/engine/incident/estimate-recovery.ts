@@ -1,11 +1,11 @@
 /** How long a runbook is expected to take from its start to the service restored. Pure. */
-import { forecastRun } from '../../contract/run/forecast.ts';
 import { createRunState } from '../../contract/run/reduce-run.ts';
 import { planRun } from '../../contract/run/plan.ts';
 import type { RunSnapshot } from '../../contract/run/snapshot.ts';
 import type { Mode } from '../../contract/vocabulary.ts';
+import { forecastLongestWay } from '../run/rules/longest-way.ts';
 
-/** Milliseconds over budgets and measured times, every branch counted; null when no step says how long it takes. */
+/** Milliseconds over budgets and measured times, on the longest way; null when no step says how long it takes. */
 export function estimateRecoveryMs(snapshot: RunSnapshot, mode: Mode): number | null {
   const { front, sha256 } = snapshot.root.runbook;
   const at = new Date(0).toISOString();
@@ -34,6 +34,6 @@ export function estimateRecoveryMs(snapshot: RunSnapshot, mode: Mode): number | 
       run_dir: '',
     },
   });
-  const { restored } = forecastRun(runState, runState.createdAt);
+  const { restored } = forecastLongestWay(runState, runState.createdAt);
   return restored === null || restored === 0 ? null : Math.round(restored);
 }

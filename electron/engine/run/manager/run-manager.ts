@@ -36,6 +36,7 @@ import { planRun } from '../../../contract/run/plan.ts';
 import type { ExerciseState } from '../../../contract/tabletop/state.ts';
 import { packageDigest } from '../../tool/installation.ts';
 import { admitRun, type AdmittedRun } from '../../incident/admit-run.ts';
+import { forecastLongestWay } from '../rules/longest-way.ts';
 import { estimateRecoveryMs } from '../../incident/estimate-recovery.ts';
 import { findDownAtStart, readOutageStatus } from '../../outage/outage.ts';
 import { removeLeftoverSecretFiles } from '../../credentials/secret-file.ts';
@@ -413,6 +414,7 @@ export class RunManager {
     const now = { wall: clock.now(), boot: clock.bootId(), up: clock.uptime() };
     return summariseRun(runState, {
       now,
+      forecast: forecastLongestWay(runState, now),
       alive:
         this.live(run) !== null || (!this.#wasReleased(run, runState) && isOwnedByLivingProcess(runState, now.boot)),
     });

@@ -13,15 +13,10 @@ import { tableOf } from '../../runbook/table-rows.ts';
 import { rowStepsOf } from '../steps/table-step.ts';
 import { fillNestedTemplates } from '../../runbook/nested-templates.ts';
 import { describeAssertion } from '../../../contract/describe-assertion.ts';
-import { hasLines } from '../../../contract/run/line-pace.ts';
 import { destructiveEffectOfStep } from '../rules/line-gate.ts';
-import { isUnneededFallback, modeRule } from '../rules/mode-rules.ts';
-import {
-  type TemplateVariables,
-  evaluateCondition,
-  fillForDisplay,
-  pastScratchVariables,
-} from '../rules/template-variables.ts';
+import { createRuleOut, forecastLongestWay } from '../rules/longest-way.ts';
+import { modeRule } from '../rules/mode-rules.ts';
+import { type TemplateVariables, fillForDisplay, pastScratchVariables } from '../rules/template-variables.ts';
 import { TYPED_BY_PERSON } from '../steps/obtain-secrets.ts';
 import { findStepSecrets, secretFilePlaceholders, secretPlaceholder, selectPrograms } from '../steps/programs.ts';
 import { readBlobText } from '../../journal/blob-text.ts';
@@ -39,14 +34,6 @@ export interface RunViewSource {
   lastOutputAt(step: string): string | null;
   /** What the clock of this laptop did meanwhile. */
   clockChanges(): readonly string[];
-}
-
-/** Decisions that are still open rule nothing out. */
-function isRuledOut(runState: RunState, step: StepState): boolean {
-  if (hasLines(runState) && isUnneededFallback(runState, step)) return true;
-  if (step.plan.block.when === undefined) return false;
-  const condition = evaluateCondition(runState, step);
-  return 'value' in condition && !condition.value;
 }
 
 /** Decisions that are still open leave it open. */
@@ -69,8 +56,10 @@ export function createRunView(run: RunViewSource, isOwned: boolean): RunView {
   };
   const shown = (text: string, scope: string): string =>
     text.includes('{{') ? fillForDisplay(text, shownNames(scope)) : text;
+  const now = run.now();
+  const ruledOut = createRuleOut(run.runState);
   const view = viewRun(run.runState, {
-    now: run.now(),
+    now,
     alive: isOwned,
     load: (blob) => readBlobText(run.journal.blobs, blob.sha256),
     fill: (step, text) => shown(text, step.plan.scope),
@@ -82,7 +71,8 @@ export function createRunView(run: RunViewSource, isOwned: boolean): RunView {
       findTypedSecrets(run, step).map(
         (name) => runbookOf(run.runState.plan, step.plan.scope).front.secrets?.[name]?.prompt ?? name,
       ),
-    ruledOut: (step) => isRuledOut(run.runState, step),
+    ruledOut,
+    forecast: forecastLongestWay(run.runState, now, ruledOut),
     wanted: (audience) => isWanted(run.runState, audience),
     simulates: (step) => modeRule(run.runState, step).do === 'simulate',
     destroys: (step) => destructiveEffectOfStep(run.runState, step),

@@ -103,11 +103,16 @@ export function fillForDisplay(text: string, names: TemplateVariables): string {
 /** The value of a step's `when`, or why it has none; `undecided` when a decision was never taken. */
 export type ConditionResult = { value: boolean } | { problem: string; undecided: boolean };
 
-export function evaluateCondition(runState: RunState, step: StepState): ConditionResult {
+export function evaluateCondition(
+  runState: RunState,
+  step: StepState,
+  assumed: Readonly<Record<string, string>> = {},
+): ConditionResult {
   const text = step.plan.block.when ?? 'true';
   const result = evaluateExpression(text, valueTypes(runbookOf(runState.plan, step.plan.scope)), {
     ...valuesInScope(runState, step.plan.scope),
     ...scratchParams(runState, step.plan.scope, false),
+    ...assumed,
   });
   switch (result.kind) {
     case 'value':
