@@ -37,6 +37,11 @@ describe('a live recovery in a terminal', () => {
     await first.at('Passphrase of Priya Raman:', ENV.PRIYA);
     await first.at('Reason for starting anyway', 'a drill');
     await first.at('Reason for starting anyway', 'no checks yet');
+    await first.at('Since when', '');
+    await first.at('Since when', 'lunch');
+    await first.at('Since when', '2999-01-01 10:00');
+    await first.at('is in the future');
+    await first.at('Since when', '2020-04-25 14:30');
     await first.at('No such file or directory');
     write('wiki.dump', 'pages');
     write('known', 'right-secret');
@@ -64,9 +69,24 @@ describe('a live recovery in a terminal', () => {
     const done = await second.end();
     expect(done.status, done.shown).toBe(0);
     expect(`${left.shown}${done.shown}`).not.toMatch(/(?:right|wrong)-secret|opens the/u); // what is secret is never shown
-    const { steps } = RunAnswer.parse((await run('status', 'last', '--json')).json()).run;
+    const { steps, outage_at } = RunAnswer.parse((await run('status', 'last', '--json')).json()).run;
+    expect(outage_at).toBe('2020-04-25T14:30:00.000Z');
     expect(steps.map(({ state }) => state)).toEqual(['succeeded', 'succeeded', 'succeeded', 'succeeded']);
   }, 120_000);
+
+  it('does not ask since when if an answers file carries it', async () => {
+    const { folder, data, book, run, write } = place(wikiStep('told', 'kind: manual\nconfirm: The team knows.'));
+    await run('people', 'enroll', 'Priya Raman', '--role', 'operator', '--passphrase-env', 'PRIYA');
+    const answers = write('answers.yaml', 'confirmations: { told: { note: By phone } }');
+    const given = ['--operator', 'priya-raman', '--acknowledge-unsigned', 'a drill', '--proceed-not-ready', 'a drill'];
+    const typist = sitAt(['run', book, '--mode', 'live', '--data-dir', data, '--answers', answers, ...given], {
+      env: { PATH: process.env['PATH'] ?? '' },
+      cwd: folder,
+    });
+    await typist.at('Passphrase of Priya Raman:', ENV.PRIYA);
+    await typist.at('No --outage-at was given');
+    expect((await typist.end()).status).toBe(0);
+  }, 60_000);
 });
 
 describe('a runbook with lines in a terminal', () => {

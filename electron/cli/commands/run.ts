@@ -84,7 +84,8 @@ export function runCommand(): CliCommand {
         by: options.by,
       };
       const isAsked = isInteractiveSession(session) && mode !== 'tabletop';
-      const complete = isAsked ? await askBeforeStart(session, folder, request) : request;
+      const isScripted = options.answers !== undefined || options.jsonLines === true;
+      const complete = isAsked ? await askBeforeStart(session, folder, request, { isScripted }) : request;
       return runInTerminal(session, folder, options, async (answers) =>
         folder.runs.start(complete, paceAtTerminal(session, mode, runbook.front, options), answers),
       );

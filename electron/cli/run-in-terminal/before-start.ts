@@ -1,7 +1,10 @@
 /** What a run needs before it begins, asked of the person at the terminal: values, who runs it, and reasons to go on all the same. */
-import { EngineError } from '../../contract/errors.ts';
+import { EngineError, toEnvelope } from '../../contract/errors.ts';
+import { TIME_EXAMPLES } from '../../contract/typed-time.ts';
 import type { ReadinessState } from '../../contract/vocabulary.ts';
+import { formatDuration, formatUtcDateTime } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/data-folder/open-data-folder.ts';
+import { parseIncidentTime } from '../../engine/incident/incident-times.ts';
 import { personId } from '../../engine/people/people.ts';
 import type { StartRequest } from '../../engine/run/manager/start.ts';
 import type { Session } from '../session.ts';
@@ -21,11 +24,19 @@ export async function askBeforeStart(
   session: Session,
   folder: DataFolder,
   request: StartRequest,
+  { isScripted }: { isScripted: boolean },
 ): Promise<StartRequest> {
   const questions = new Questions(session.io);
   return orNothing(async () => {
     const known = { ...request, params: await askParams(session, questions, folder, request) };
-    return known.mode === 'live' ? askLive(questions, folder, known) : known;
+    if (known.mode !== 'live') return known;
+    const live = await askLive(questions, folder, known);
+    if (live.outage_at !== undefined || live.incident !== undefined) return live;
+    if (!isScripted) return { ...live, outage_at: await askOutageTime(questions) };
+    questions.say(
+      'No --outage-at was given, so the time before the declaration is not counted. You can add it later with the command "outage correct".',
+    );
+    return live;
   });
 }
 
@@ -87,11 +98,28 @@ async function askLive(questions: Questions, folder: DataFolder, request: StartR
       [READINESS_WORDS[readiness], ...few.map((one) => `Only ${one}.`)].filter((words) => words !== '').join(' '),
     );
   }
-  if (known.outage_at === undefined && known.incident === undefined)
-    questions.say(
-      'No --outage-at was given, so the time before the declaration is not counted. You can add it later with the command "outage correct".',
-    );
   return known;
+}
+
+/** Enter alone is no answer: "now" would make the recovery look faster than it was. */
+async function askOutageTime(questions: Questions): Promise<string> {
+  questions.say(`The recovery time counts from the start of the outage. A guess is enough. ${TIME_EXAMPLES}`);
+  for (;;) {
+    const typed = (await questions.line('Since when is the system down? (UTC) ')).trim();
+    const now = Date.now();
+    try {
+      const at = parseIncidentTime('Outage time', typed === '' ? undefined : typed, now);
+      if (at === null) continue;
+      const ago = formatDuration(Math.max(0, Math.round((now - Date.parse(at)) / 1000)));
+      questions.say(
+        `Down since ${formatUtcDateTime(at)}, ${ago} ago. You can change this later with the command "outage correct".`,
+      );
+      return at;
+    } catch (thrown) {
+      const { message, hint = '' } = toEnvelope(thrown);
+      questions.say(`${message} ${hint}`);
+    }
+  }
 }
 
 async function askWhy(questions: Questions, what: string): Promise<string> {
