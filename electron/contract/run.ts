@@ -181,6 +181,7 @@ export const StepView = RunStepDocument.extend({
     }),
   ),
   gotos: z.array(StepPath),
+  fallback: StepPath.optional(), // of a failed step: where its `on_fail` says to continue, while the run still can
   approvals: z.array(ApprovalView),
   approvals_needed: z.object({ quorum: z.int(), by: z.array(z.string()), not_self: z.boolean() }).nullable(),
   captures: z.record(z.string(), z.string()),

@@ -3,20 +3,21 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { ROOT } from '../../electron/setup/places.mjs';
-import { LINE_PANEL } from '../../renderer/src/screens/run/lines/texts.ts';
-import { NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
+import { LINE_PANEL, PROGRESS } from '../../renderer/src/screens/run/lines/texts.ts';
+import { FALLBACK, NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
 import { enterUntil, primaryLabel, typeHere } from '../support/drive-console.ts';
 import { driveLines, expectLinesToFit } from '../support/drive-lines.ts';
 import { launchConsole } from '../support/electron.ts';
 import { press } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
-import { openLab, step } from '../support/run-lab.ts';
+import { finish, openLab, readText, step } from '../support/run-lab.ts';
 
 const PICTURES = join(ROOT, 'screenshots', 'lines');
 const ENV = { INES: 'nine boats in the fog', PER: 'seven lamps on the pier', ADA: 'light the north quay' };
 const FRONT = 'pace: lines\ntargets: { rto: 4h }\nroles: { operator: {}, head: { approves: true } }';
 
-const line = (title: string): string => `## ${title}\n\n\`\`\`yaml phase\nbudget: 30m\n\`\`\`\n\n`;
+const line = (title: string, budget = '30m'): string =>
+  `## ${title}\n\n\`\`\`yaml phase\nbudget: ${budget}\n\`\`\`\n\n`;
 const run = (id: string, argv: string, more = '', prose = ''): string =>
   step(id, `kind: run\nbudget: 4m\nmodes: { rehearsal: simulate }\nrun: ${argv}\n${more}`, prose);
 
@@ -34,7 +35,10 @@ function book(folder: string): string {
     run('south', '[echo, south]', 'when: site == "south"'),
     line('Provision Postgres and restore'),
     ...tables.slice(0, 12),
-    run('files', `[sh, -c, 'seq 12; echo restoring base/16386; until [ -e ${folder}/go ]; do sleep 0.1; done']`),
+    run(
+      'files',
+      `[sh, -c, 'seq 12; echo "81/100 kB (81%), 0/1 tablespace"; echo restoring base/16386; until [ -e ${folder}/go ]; do sleep 0.1; done']`,
+    ),
     run('replay', `[cat, ${folder}/wal]`, '', 'Fetch the log from the archive first.'),
     ...tables.slice(12),
     line('Recover the master key'),
@@ -105,6 +109,7 @@ it('takes one Enter a line, and no key beyond what its questions need', async ()
       await page.keyboard.press('Escape');
       await page.keyboard.press('ArrowUp');
       await page.keyboard.press('ArrowDown');
+      await page.locator('.step-progress').getByText(PROGRESS.percent(81)).waitFor();
       await look('running');
       await page.keyboard.press('m');
       writeFileSync(join(folder, 'go'), '');
@@ -179,3 +184,47 @@ it('takes one Enter a line, and no key beyond what its questions need', async ()
   expect(existsSync(join(folder, 'old'))).toBe(false);
   expect(opened.complaints).toEqual([]);
 }, 240_000);
+
+it('leaves a failed step for its fallback with one key, and has room for a long title and wide times', async () => {
+  const lab = openLab();
+  const path = lab.write(
+    [
+      line('Restore from the snapshot', '11h45m'),
+      step('snapshot', `kind: run\nrun: [cat, ${lab.folder}/snapshot]\non_fail: { goto: dumps }`),
+      step('attach', 'kind: run\nrun: [echo, attached]'),
+      line('Restore from the dumps'),
+      step(
+        'dumps',
+        `kind: run\nrun: [sh, -c, 'until [ -e "$0" ]; do sleep 0.1; done', '${lab.folder}/{{row.name}}']\nfor_each: [{ name: shop }, { name: wiki }]`,
+      ),
+    ].join(''),
+    FRONT,
+  );
+  writeFileSync(
+    path,
+    readText(path).replace('The book', 'Rebuild the shop and the wiki in another region after the loss of the cluster'),
+  );
+  writeFileSync(join(lab.folder, 'shop'), '');
+  await finish(lab, await lab.runs.start({ id: 'book', mode: 'rehearsal', params: {} }, 'auto'));
+  await lab.close();
+  const opened = await launchConsole({ dataDir: lab.dataDir });
+  onTestFinished(() => opened.close());
+  const { page } = opened;
+  await page.getByRole('button', { name: FALLBACK.take(3) }).waitFor();
+  await takePictures(opened, PICTURES, 'fallback');
+  expect(await page.locator('.now-step').innerText()).toMatch(/will not run:\s+2 Step attach/u);
+  const edges = await page
+    .locator('.line-status')
+    .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().x));
+  expect(new Set(edges).size).toBe(1);
+  expect(await page.locator('.bar .title').evaluate((one) => one.scrollWidth - one.clientWidth)).toBe(0);
+
+  await page.keyboard.press('f');
+  await page.getByRole('button', { name: NEXT_ACTION.startLine(2, false) }).waitFor();
+  await enterUntil(page, () => page.locator('.step-progress').isVisible());
+  await page.locator('.step-progress').getByText(PROGRESS.rows(1, 2)).waitFor();
+  await takePictures(opened, PICTURES, 'rows');
+  writeFileSync(join(lab.folder, 'wiki'), '');
+  await page.getByRole('button', { name: NEXT_ACTION.openReport }).waitFor();
+  expect(opened.complaints).toEqual([]);
+}, 120_000);

@@ -31,6 +31,9 @@ export async function askAfterFailure(at: TerminalPrompt, view: RunView, step: S
     .slice(0, 3))
     questions.say(`  Likely cause: ${toSentence(cause)} ${toSentence(fix)}`);
   if (step.state === 'failed' && step.prose.trim() !== '') questions.say(indent(step.prose.trim()));
+  const fallback = view.steps.find(({ id }) => id === step.fallback);
+  if (fallback !== undefined)
+    questions.say(`  The runbook has a fallback. Type g, then ${fallback.number}, to continue at: ${fallback.title}`);
   return chooseStepAction(at, view, step);
 }
 

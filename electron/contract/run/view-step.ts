@@ -140,6 +140,7 @@ export function viewStep(run: RunState, step: StepState, given: StepSources): St
     pid: step.effect?.processes.at(-1)?.pid ?? null,
     suspects: suspectsOf(run, step),
     gotos: gotosOf(run, step),
+    ...fallbackOf(run, step),
     approvals: step.approvals.map((approval) => ({ ...approval })),
     approvals_needed: approvalsNeeded(plan),
     captures: { ...step.captures },
@@ -324,6 +325,14 @@ function gotosOf(run: RunState, step: StepState): string[] {
     .filter((other) => other.plan.scope === step.plan.scope && (other.state === 'pending' || other.state === 'waiting'))
     .map(({ plan }) => plan.path);
   return [...new Set([...first, ...later])];
+}
+
+/** Not while programs of the step still run: they would work against the other way. */
+function fallbackOf(run: RunState, { plan, state, abandonedByGoto, survivors }: StepState): Pick<StepView, 'fallback'> {
+  const named = plan.block.on_fail?.goto;
+  if (named === undefined || state !== 'failed' || abandonedByGoto || survivors.length > 0) return {};
+  const target = run.steps.get(siblingPath(plan, named));
+  return target?.state === 'pending' || target?.state === 'waiting' ? { fallback: target.plan.path } : {};
 }
 
 /** Any kind of step may need a secret first, and may be done by hand while what it needs is down. */

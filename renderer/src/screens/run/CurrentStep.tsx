@@ -87,7 +87,7 @@ function Body({
   return (
     <>
       {head}
-      {failed ? <StepFailure view={view} step={step} /> : !isProseLast && <Prose text={step.prose} />}
+      {failed ? <StepFailure run={run} view={view} step={step} /> : !isProseLast && <Prose text={step.prose} />}
       {!failed && step.reason !== undefined && step.reason !== '' && (
         <Notice tone={step.state === 'unknown' ? 'amber' : 'grey'} shape={stepStatusLabel(step).shape}>
           {escapeInvisible(reasonLine(step, step.reason))}

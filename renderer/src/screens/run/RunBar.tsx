@@ -21,17 +21,18 @@ export function RunBar({ view }: { view: RunView }) {
         {MODE_LABELS[view.mode]}
       </span>
       <b className="semi cut title">{escapeInvisible(view.title)}</b>
-      <span className="t3">{RUN.id(<span className="mono s12">{view.id}</span>)}</span>
-      <span className="grow" />
+      <span className="run-record s12 t3">
+        <span className="cut">{RUN.id(<span className="mono s12">{view.id}</span>)}</span>
+        {words !== null && (
+          <span className="cut words" title={RUN.checkWordsHint(view.checkpoint_words ?? '')}>
+            {RUN.checkWords(escapeInvisible(words))}
+          </span>
+        )}
+      </span>
       {view.dead.length > 0 && (
         <span className="offline">
           <Unplug {...ICON} />
           {RUN.down(view.dead.map(escapeInvisible).join(', '))}
-        </span>
-      )}
-      {words !== null && (
-        <span className="t3 words nw" title={RUN.checkWordsHint(view.checkpoint_words ?? '')}>
-          {RUN.checkWords(escapeInvisible(words))}
         </span>
       )}
       {incident !== undefined && (

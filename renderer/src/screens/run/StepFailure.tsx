@@ -5,9 +5,11 @@ import { Notice } from '../../components/StatusLabels.tsx';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { describeSearchedFolders } from './missing-programs.ts';
 import { Assertions } from './Assertions.tsx';
+import { StepFallback } from './StepFallback.tsx';
 import { sortSuspects, type RankedSuspect } from './suspects.ts';
 import { programErrorText } from './step-result.ts';
 import { FAILURE, STANCE, describeMissingPrograms, describeStepResult } from './texts.ts';
+import type { RunSession } from './use-run.ts';
 
 function SuspectRow({ suspect, rank }: { suspect: RankedSuspect; rank: number }) {
   return (
@@ -55,11 +57,12 @@ function MissingPrograms({ step }: { step: StepView }) {
   );
 }
 
-export function StepFailure({ view, step }: { view: RunView; step: StepView }) {
+export function StepFailure({ run, view, step }: { run: RunSession; view: RunView; step: StepView }) {
   const looked = describeSearchedFolders(step);
   const verdict = looked === null ? describeStepResult(step).verdict : `${describeMissingPrograms(step.missing)}.`;
   const words = programErrorText(step);
   const suspects = sortSuspects(step.suspects);
+  const fallback = view.finished_at === null ? view.steps.find(({ id }) => id === step.fallback) : undefined;
   const surviving = view.survivors.filter((survivor) => survivor.step === step.id);
   return (
     <>
@@ -97,6 +100,7 @@ export function StepFailure({ view, step }: { view: RunView; step: StepView }) {
           <b className="semi">{FAILURE.whatToDo}:</b> {FAILURE.usualWay}
         </p>
       )}
+      {fallback !== undefined && <StepFallback run={run} view={view} step={step} target={fallback} />}
       {suspects.length > 0 && (
         <section>
           <h2 className="suspects">{FAILURE.causes}</h2>

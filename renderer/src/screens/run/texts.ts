@@ -161,6 +161,14 @@ export const FAILURE = {
   aboutStep: 'What this step does',
 };
 
+/** Where the runbook says to continue after a failure. */
+export const FALLBACK = {
+  title: (step: string) => `The runbook has a fallback: ${step}`,
+  take: (number: number) => `Continue at step ${number}`,
+  noWayBack: (number: number) => `After that, you cannot try step ${number} again.`,
+  reason: 'The runbook names this step as the fallback',
+};
+
 export const STANCE = { for: 'for', against: 'against', 'ruled-out': 'ruled out' } as const;
 
 /** Services that the recovery left running. */

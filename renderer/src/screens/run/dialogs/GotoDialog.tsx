@@ -3,24 +3,15 @@ import { SelectField, TextArea } from '../../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
 import { FORM } from '../../../components/texts.ts';
 import { useDraft } from '../../../drafts.ts';
+import { JumpedSteps } from '../JumpedSteps.tsx';
 import { type StepDialogProps, submission } from '../use-run.ts';
 import { GO_TO, stepName } from './texts.ts';
-
-/** The steps that a jump leaves out; see `jump` in `reduce-step.ts`. */
-const NOT_BEGUN: ReadonlySet<string> = new Set(['pending', 'waiting', 'deferred']);
 
 export function GotoDialog({ run, view, step, onClose }: StepDialogProps) {
   const [to, setTo] = useState(step.gotos[0] ?? '');
   const [reason, setReason, forget] = useDraft(`goto ${step.id}`);
   const target = view.steps.find((candidate) => candidate.id === to);
   const missing = firstMissing([target !== undefined, GO_TO.chooseStep], [reason, FORM.needReason]);
-  const between =
-    target === undefined
-      ? []
-      : view.steps.filter(
-          (candidate) =>
-            candidate.number > step.number && candidate.number < target.number && NOT_BEGUN.has(candidate.state),
-        );
   return (
     <FormDialog
       title={GO_TO.title(step.number)}
@@ -36,16 +27,7 @@ export function GotoDialog({ run, view, step, onClose }: StepDialogProps) {
         onChange={setTo}
         options={step.gotos.map((id) => ({ value: id, label: stepName(view, id) }))}
       />
-      {between.length > 0 && (
-        <div>
-          <p className="t2">{GO_TO.skipped(between.length)}</p>
-          <ul>
-            {between.map(({ id }) => (
-              <li key={id}>{stepName(view, id)}</li>
-            ))}
-          </ul>
-        </div>
-      )}
+      {target !== undefined && <JumpedSteps view={view} from={step} to={target} />}
       <TextArea {...GO_TO.why} value={reason} onChange={setReason} autoFocus />
     </FormDialog>
   );

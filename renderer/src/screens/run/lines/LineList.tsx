@@ -4,7 +4,6 @@ import type { StepView } from '../../../../../electron/contract/run.ts';
 import { linesOfRun, type RunLine } from '../../../../../electron/contract/run/lines.ts';
 import { formatDuration } from '../../../../../electron/contract/wording.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
-import { Meter } from '../../../components/Measures.tsx';
 import { StatusIcon } from '../../../components/StatusLabels.tsx';
 import { stepStatusLabel } from '../../../components/texts.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
@@ -16,6 +15,7 @@ import { formatStepTime, stepSeconds } from '../step-list.ts';
 import { STEP_LIST } from '../texts.ts';
 import { isWorking, leadingStep, lineOfStep, summariseStep, visibleRange } from './line-steps.ts';
 import { type LineListProps, OutsideLines } from './OutsideLines.tsx';
+import { StepProgress } from './StepProgress.tsx';
 import { LINES, lineStatusLabel } from './texts.ts';
 import './lines.css';
 
@@ -24,7 +24,9 @@ function rowsBeside(lines: number): number {
   return Math.max(5, Math.floor(18 - lines * 1.5));
 }
 
-function StepRow({ step, isShown, onSelect }: { step: StepView; isShown: boolean; onSelect(id: string): void }) {
+type StepsProps = Pick<LineListProps, 'view' | 'step' | 'onSelect'>;
+
+function StepRow({ view, step, isShown, onSelect }: StepsProps & { step: StepView; isShown: boolean }) {
   const now = useNow();
   const spent = isWorking(step) ? stepSeconds(step, now) : null;
   const row = useRef<HTMLButtonElement>(null);
@@ -37,8 +39,8 @@ function StepRow({ step, isShown, onSelect }: { step: StepView; isShown: boolean
       <span className="no">{step.number}</span>
       <span>{escapeInvisible(step.title)}</span>
       <span className="result">
-        {spent !== null && step.budget_s !== null ? (
-          <Meter value={spent} target={step.budget_s} tone="blue" />
+        {isWorking(step) ? (
+          <StepProgress key={step.attempts} run={view.id} step={step} />
         ) : (
           escapeInvisible(summariseStep(step))
         )}
@@ -48,12 +50,7 @@ function StepRow({ step, isShown, onSelect }: { step: StepView; isShown: boolean
   );
 }
 
-function LineSteps({
-  line,
-  rows,
-  step,
-  onSelect,
-}: Pick<LineListProps, 'step' | 'onSelect'> & { line: RunLine; rows: number }) {
+function LineSteps({ view, line, rows, step, onSelect }: StepsProps & { line: RunLine; rows: number }) {
   const { steps } = line;
   const middle = step !== null && steps.includes(step) ? step : leadingStep(line);
   const [from, to] = visibleRange(
@@ -71,7 +68,7 @@ function LineSteps({
     <div className="line-steps">
       {folded(steps[from - 1], LINES.earlier(from))}
       {steps.slice(from, to).map((one) => (
-        <StepRow key={one.id} step={one} isShown={one === step} onSelect={onSelect} />
+        <StepRow key={one.id} view={view} step={one} isShown={one === step} onSelect={onSelect} />
       ))}
       {folded(steps[to], LINES.later(steps.length - to))}
     </div>
@@ -95,7 +92,7 @@ function LineHead({ line, isOpen, onOpen }: { line: RunLine; isOpen: boolean; on
         {elapsed_s !== null && (
           <b className={elapsed_s > (target_s ?? Infinity) ? 'over' : undefined}>{LINES.elapsed(elapsed_s)}</b>
         )}
-        {elapsed_s === null || target === '' ? target : STEP_LIST.ofBudget(target)}
+        <span>{elapsed_s === null || target === '' ? target : STEP_LIST.ofBudget(target)}</span>
       </span>
     </button>
   );
@@ -139,7 +136,7 @@ export function LineList(props: LineListProps) {
           className={`line-item c-${lineStatusLabel(line.status).tone}${line === open ? ' is-open' : ''}`}
         >
           <LineHead line={line} isOpen={line === open} onOpen={() => openLine(line)} />
-          {line === open && <LineSteps line={line} rows={rowsBeside(lines.length)} step={step} onSelect={onSelect} />}
+          {line === open && <LineSteps {...props} line={line} rows={rowsBeside(lines.length)} />}
         </div>
       ))}
       <OutsideLines {...props} />

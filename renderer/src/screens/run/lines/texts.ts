@@ -50,6 +50,14 @@ export const LINES = {
   detailsTitle: 'Warnings, people, notes and values',
 };
 
+/** How far a running step is. */
+export const PROGRESS = {
+  percent: (done: number) => `${done} %`,
+  size: (done: string, total: string) => `${done} of ${total}`,
+  available: (done: string, total: string) => `${done} of ${total} available`,
+  rows: (done: number, total: number) => `${done} of ${total} done`,
+};
+
 /** What stands at the right. */
 export const LINE_PANEL = {
   title: (number: number, title: string) => `Line ${number}: ${title}`,

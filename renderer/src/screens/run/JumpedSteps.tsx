@@ -1,0 +1,23 @@
+import type { RunView, StepView } from '../../../../electron/contract/run.ts';
+import { GO_TO, stepName } from './dialogs/texts.ts';
+
+/** See `jump` in `reduce-step.ts`. */
+const NOT_BEGUN: ReadonlySet<string> = new Set(['pending', 'waiting', 'deferred']);
+
+/** The steps that a jump leaves out. */
+export function JumpedSteps({ view, from, to }: { view: RunView; from: StepView; to: StepView }) {
+  const between = view.steps.filter(
+    ({ number, state }) => number > from.number && number < to.number && NOT_BEGUN.has(state),
+  );
+  if (between.length === 0) return null;
+  return (
+    <div>
+      <p className="t2">{GO_TO.skipped(between.length)}</p>
+      <ul>
+        {between.map(({ id }) => (
+          <li key={id}>{stepName(view, id)}</li>
+        ))}
+      </ul>
+    </div>
+  );
+}
