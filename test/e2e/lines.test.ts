@@ -217,13 +217,14 @@ it('leaves a failed step for its fallback with one key, and has room for a long 
     .locator('.line-status')
     .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().x));
   expect(new Set(edges).size).toBe(1);
-  expect(await page.locator('.bar .title').evaluate((one) => one.scrollWidth - one.clientWidth)).toBe(0);
 
   await page.keyboard.press('f');
   await page.getByRole('button', { name: NEXT_ACTION.startLine(2, false) }).waitFor();
   await enterUntil(page, () => page.locator('.step-progress').isVisible());
   await page.locator('.step-progress').getByText(PROGRESS.rows(1, 2)).waitFor();
   await takePictures(opened, PICTURES, 'rows');
+  await page.locator('.bar .words').waitFor();
+  expect(await page.locator('.bar .title').evaluate((one) => one.scrollWidth - one.clientWidth)).toBe(0);
   writeFileSync(join(lab.folder, 'wiki'), '');
   await page.getByRole('button', { name: NEXT_ACTION.openReport }).waitFor();
   expect(opened.complaints).toEqual([]);

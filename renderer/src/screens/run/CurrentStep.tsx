@@ -33,20 +33,22 @@ import { stepSeconds } from './step-list.ts';
 import { STEP, describeStepResult, reasonLine, stateLine } from './texts.ts';
 import type { RunSession } from './use-run.ts';
 
+/** A step that is late, or has no expected time, is forecast to end now; the page's clock may be a little behind that. */
+const CLOCK_LAG_MS = 2000;
+
 function Time({ step }: { step: StepView }) {
   const now = useNow();
   const spent = stepSeconds(step, now);
   if (spent === null)
     return step.budget_s === null ? null : <div className="end t2">{STEP.budget(formatDuration(step.budget_s))}</div>;
   const over = step.budget_s !== null && spent > step.budget_s;
+  const isOnTime = step.forecast !== null && Date.parse(step.forecast.end) > now + CLOCK_LAG_MS;
   return (
     <div className="end">
       <span className={`semi tn${over ? ' tx c-amber' : ''}`}>{formatStepClock(spent)}</span>
       {step.budget_s !== null && <span className="t3"> {STEP.ofBudget(formatDuration(step.budget_s))}</span>}
-      {step.state === 'running' && step.forecast !== null && (
-        <div className="s12 t2">
-          {STEP.forecast(Date.parse(step.forecast.end) > now, formatUntilDue(step.forecast.end, now))}
-        </div>
+      {step.state === 'running' && step.forecast !== null && (isOnTime || over) && (
+        <div className="s12 t2">{STEP.forecast(isOnTime, formatUntilDue(step.forecast.end, now))}</div>
       )}
     </div>
   );
