@@ -37,7 +37,7 @@ import type { ExerciseState } from '../../../contract/tabletop/state.ts';
 import { packageDigest } from '../../tool/installation.ts';
 import { admitRun, type AdmittedRun } from '../../incident/admit-run.ts';
 import { forecastLongestWay } from '../rules/longest-way.ts';
-import { estimateRecoveryMs } from '../../incident/estimate-recovery.ts';
+import { estimateRecoveryMs } from '../rules/estimate-recovery.ts';
 import { findDownAtStart, readOutageStatus } from '../../outage/outage.ts';
 import { removeLeftoverSecretFiles } from '../../credentials/secret-file.ts';
 import { createSecretStore } from '../../secrets/secret-store.ts';

@@ -1,9 +1,9 @@
 /** How long a runbook is expected to take from its start to the service restored. Pure. */
-import { createRunState } from '../../contract/run/reduce-run.ts';
-import { planRun } from '../../contract/run/plan.ts';
-import type { RunSnapshot } from '../../contract/run/snapshot.ts';
-import type { Mode } from '../../contract/vocabulary.ts';
-import { forecastLongestWay } from '../run/rules/longest-way.ts';
+import { createRunState } from '../../../contract/run/reduce-run.ts';
+import { planRun } from '../../../contract/run/plan.ts';
+import type { RunSnapshot } from '../../../contract/run/snapshot.ts';
+import type { Mode } from '../../../contract/vocabulary.ts';
+import { forecastLongestWay } from './longest-way.ts';
 
 /** Milliseconds over budgets and measured times, on the longest way; null when no step says how long it takes. */
 export function estimateRecoveryMs(snapshot: RunSnapshot, mode: Mode): number | null {
