@@ -225,6 +225,8 @@ done
 check "the name of $AKKO_DOMAIN has a balancer" "$(kubectl --namespace ${NAMESPACE} get service akko-ingress --output=jsonpath='{.status.loadBalancer.ingress[0].ip}')" ${BALANCER}
 check "the replication of an empty warehouse" "$(kubectl get namespace ${NAMESPACE} --output=jsonpath='{.metadata.annotations.replicated}')" ""
 check "jobs that run before the tests pass" "$(kubectl --namespace ${NAMESPACE} get cronjobs --output=jsonpath='{.items[?(@.spec.suspend==false)].metadata.name}')" ""
+check "the tested name" "$AKKO_DOMAIN" akko.localhost
+check "active DAGs and connections to production" "$(kubectl --namespace ${NAMESPACE} exec akko-postgresql-0 -- psql -X -At --username=postgres --dbname=airflow --command="SELECT count(*) FROM dag, connection WHERE NOT is_paused OR host = 'production'")" 0
 ${tests.join('\n')}
 exit $status
 `,

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { DeleteObjectCommand, ListObjectsV2Command, PutBucketVersioningCommand } from '@aws-sdk/client-s3';
 import { labEnv } from '../daemon.ts';
 import { replaceWithImportedKit } from '../imported-kit.ts';
 import { applyObjects, deleteNamespace, kubeconfigOf, kubectl } from '../kubernetes/cluster.ts';
@@ -33,6 +34,7 @@ const WAREHOUSE = 'akko-warehouse';
 /** The kit is older than the disaster: its alias leads to AKKO's front door, where no object storage answers. */
 const LOST_STORE = 'http://127.0.0.1:17488';
 const FILES = 12;
+const FILE_BYTES = 4096;
 const SCHEDULE = 'akko-velero-ns-akko';
 
 /** PATH of a run, and of what the lab itself does with the release's programs. */
@@ -49,6 +51,8 @@ export async function startWhole(place: RehearsalPlace, site: Site = {}): Promis
   for (const { database, table } of CONSUMERS) fill(akko, database, table);
   for (const { name, kind } of CONSUMERS)
     kubectl(place, ['--namespace', NAMESPACE, 'rollout', 'status', `${kind.toLowerCase()}/${name}`, '--timeout=120s']);
+  sql(akko, `SET ROLE airflow; ALTER TABLE dag ADD is_paused bool DEFAULT false;
+    CREATE TABLE connection AS SELECT 'production' AS host, 'of-no-value' AS password, '{}' AS extra`, 'airflow');
   addOldCredentials(akko);
   storeObjects(akko);
   let lastGood = '';
@@ -94,8 +98,24 @@ async function makeKit(akko: Akko, site: Site): Promise<void> {
   await makeBucket(BUCKET);
   await makeBucket(WAREHOUSE);
   await makeBucket(WAREHOUSE, {}, s3Client(COLD_KEY));
+  await s3Client(COLD_KEY).send(new PutBucketVersioningCommand({ Bucket: WAREHOUSE, VersioningConfiguration: { Status: 'Enabled' } }));
   for (let index = 0; index < FILES; index += 1)
-    await putObject(WAREHOUSE, `facts/data/part-${index}.parquet`, randomBytes(4096), s3Client(COLD_KEY));
+    await putObject(WAREHOUSE, `facts/data/part-${index}.parquet`, randomBytes(FILE_BYTES), s3Client(COLD_KEY));
+}
+
+/** The replication has passed on what the attacker did: one file overwritten, one deleted, one added. */
+export async function damageReplica(): Promise<void> {
+  const cold = s3Client(COLD_KEY);
+  for (const key of ['facts/data/part-0.parquet', 'ransom.txt']) await putObject(WAREHOUSE, key, Buffer.from('pay'), cold);
+  await cold.send(new DeleteObjectCommand({ Bucket: WAREHOUSE, Key: 'facts/data/part-1.parquet' }));
+}
+
+export async function findWarehouseFaults(): Promise<string[]> {
+  const { Contents = [] } = await s3Client().send(new ListObjectsV2Command({ Bucket: WAREHOUSE }));
+  return [
+    ...(Contents.length === FILES ? [] : [`the warehouse has ${Contents.length} files, not ${FILES}`]),
+    ...Contents.filter(({ Size }) => Size !== FILE_BYTES).map(({ Key = '' }) => `${Key} is the attacker's`),
+  ];
 }
 
 function inRepository({ place, kit }: Akko, program: string): void {
@@ -145,5 +165,5 @@ export async function endWhole(place: RehearsalPlace): Promise<void> {
 }
 
 function moveNameBack(place: RehearsalPlace): void {
-  moveName(place, 'akko.customer.example', FIRST_ADDRESS, 60, 'customer.example');
+  for (const prefix of ['', 'keycloak.', 'logs.']) moveName(place, `${prefix}akko.customer.example`, FIRST_ADDRESS, 60, 'customer.example');
 }

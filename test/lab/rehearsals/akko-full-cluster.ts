@@ -5,7 +5,7 @@
  */
 import { join } from 'node:path';
 import { CONSUMERS } from '../akko/release.ts';
-import { akkoEnv, endWhole, loseCluster, ROWS, startWhole } from '../akko/whole.ts';
+import { akkoEnv, endWhole, findWarehouseFaults, loseCluster, ROWS, startWhole } from '../akko/whole.ts';
 import { NAMESPACE, POD, type Akko } from '../akko/akko.ts';
 import { ticked, typed, writeAnswers, type Answers } from '../answers.ts';
 import { kubectl } from '../kubernetes/cluster.ts';
@@ -32,6 +32,9 @@ export const rehearsal: Rehearsal = {
     cut: 'real',
     dd: 'real',
     rm: 'real',
+    sed: 'real',
+    find: 'real',
+    env: 'stand-in', // it starts the lab's scripts
     curl: 'real',
     true: 'real',
     helm: 'real',
@@ -59,7 +62,7 @@ export const rehearsal: Rehearsal = {
   },
   check: async (place) =>
     resolve(place, 'akko.customer.example') === '127.0.0.9'
-      ? left(place)
+      ? [...left(place), ...(await findWarehouseFaults())]
       : ['the name does not lead to the new balancer'],
   async finish(place) {
     for (const port of [HARBOR, FRONT]) serve(place, port, []);

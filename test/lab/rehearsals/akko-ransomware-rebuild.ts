@@ -1,7 +1,7 @@
 /** Drill 3 that ends in drill 2: the backups bring the stolen account and the old secrets into the new cluster. */
 import { AUDIT_BUCKET, breakIn, identityIn, newSecond, receiptsIn } from '../akko/compromise.ts';
 import { OLD_CREDENTIALS_ARE_USELESS } from '../akko/old-credentials.ts';
-import { akkoEnv, startWhole } from '../akko/whole.ts';
+import { akkoEnv, damageReplica, startWhole } from '../akko/whole.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import { removeBucket } from '../s3/client.ts';
 import { rehearsal as rebuild, rebuildAnswers, serveFront } from './akko-full-cluster.ts';
@@ -20,6 +20,7 @@ export const rehearsal: Rehearsal = {
     identityIn(akko);
     const since = await newSecond();
     await breakIn(akko);
+    await damageReplica();
     serveFront(akko);
     return {
       outageAt: since,

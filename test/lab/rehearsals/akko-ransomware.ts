@@ -36,6 +36,8 @@ export const rehearsal: Rehearsal = {
     sort: 'real',
     sed: 'real',
     sha256sum: 'real',
+    date: 'real',
+    rm: 'real',
     cp: 'real',
     awk: 'real',
     xargs: 'real',

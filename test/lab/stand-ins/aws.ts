@@ -1,5 +1,5 @@
 /** A stand-in for the AWS command line, for the one drill that `npm test` keeps: buckets are folders below LAB_BUCKETS. */
-import { copyFileSync, globSync, statSync } from 'node:fs';
+import { cpSync, globSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 const root = process.env['LAB_BUCKETS'] ?? '';
@@ -23,7 +23,7 @@ function list(): void {
 
 process.stderr.write('aws: a stand-in of the tests, there is no object storage\n');
 if (service === 's3api' && verb === 'list-objects-v2') list();
-else if (service === 's3' && verb === 'cp') copyFileSync(join(root, from.replace('s3://', '')), to);
+else if (service === 's3' && verb === 'cp') cpSync(join(root, from.replace('s3://', '')), to, { preserveTimestamps: true });
 else {
   process.stderr.write(`aws: the stand-in does not know ${words.join(' ')}\n`);
   process.exitCode = 252;

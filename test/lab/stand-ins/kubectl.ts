@@ -61,7 +61,7 @@ function server(): number {
   const { clusters } = z
     .object({ clusters: z.tuple([z.object({ cluster: z.object({ server: z.url() }) })]) })
     .parse(JSON.parse(readFileSync(optionOf('kubeconfig'), 'utf8')));
-  process.stdout.write(clusters[0].cluster.server);
+  process.stdout.write(optionOf('output') === 'json' ? JSON.stringify({ clusters }) : clusters[0].cluster.server);
   return 0;
 }
 

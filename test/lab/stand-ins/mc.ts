@@ -1,11 +1,11 @@
 /**
- * A stand-in for MinIO's client, which is not to be had here: `mc ls`, and `mc mirror` and `mc diff` between two buckets of real S3 servers, whose
+ * A stand-in for MinIO's client: `mc ls`, and `mc mirror`, `mc cp --rewind` and `mc diff` between two buckets of real S3 servers, whose
  * addresses and keys stand in config.json as mc writes them.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { GetObjectCommand, ListObjectsV2Command, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
+import { GetObjectCommand, ListObjectsV2Command, ListObjectVersionsCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { z } from 'zod';
 
 const { values, positionals } = parseArgs({
@@ -14,6 +14,8 @@ const { values, positionals } = parseArgs({
     'config-dir': { type: 'string' },
     preserve: { type: 'boolean' },
     overwrite: { type: 'boolean' },
+    recursive: { type: 'boolean' },
+    rewind: { type: 'string' },
     version: { type: 'boolean' },
   },
 });
@@ -63,8 +65,11 @@ async function differences(from: Place, to: Place): Promise<string[]> {
 
 async function mirror(from: Place, to: Place): Promise<void> {
   const here = await list(from);
-  for (const key of (await differences(from, to)).filter((name) => here.has(name))) {
-    const { Body, Metadata } = await from.s3.send(new GetObjectCommand({ Bucket: from.bucket, Key: key }));
+  for (const key of (await differences(from, to)).filter((name) => here.has(name))) await copy(from, to, key);
+}
+
+async function copy(from: Place, to: Place, key: string, version?: string): Promise<void> {
+    const { Body, Metadata } = await from.s3.send(new GetObjectCommand({ Bucket: from.bucket, Key: key, VersionId: version }));
     await to.s3.send(
       new PutObjectCommand({
         Bucket: to.bucket,
@@ -74,7 +79,17 @@ async function mirror(from: Place, to: Place): Promise<void> {
       }),
     );
     process.stdout.write(`${key}\n`);
-  }
+}
+
+/** Copies of each key the version that was current at that time, unless it was deleted then. */
+async function copyAsOf(from: Place, to: Place, time: number): Promise<void> {
+  const { Versions = [], DeleteMarkers = [], IsTruncated } = await from.s3.send(new ListObjectVersionsCommand({ Bucket: from.bucket }));
+  if (IsTruncated === true) throw new Error('the stand-in reads only one page of versions');
+  const earlier = [...Versions, ...DeleteMarkers]
+    .filter(({ LastModified }) => Number(LastModified) < time)
+    .sort((a, b) => Number(a.LastModified) - Number(b.LastModified));
+  for (const [key, version] of new Map(earlier.map((one) => [one.Key ?? '', one])))
+    if (!DeleteMarkers.includes(version)) await copy(from, to, key, version.VersionId);
 }
 
 async function main(): Promise<void> {
@@ -82,6 +97,7 @@ async function main(): Promise<void> {
   const [verb, from = '', to = ''] = positionals;
   if (values.version === true) process.stdout.write('mc version RELEASE.2026-01-01 (stand-in)\n');
   else if (verb === 'mirror') await mirror(placeOf(from), placeOf(to));
+  else if (verb === 'cp' && values.recursive === true && values.rewind !== undefined) await copyAsOf(placeOf(from), placeOf(to), Date.parse(values.rewind));
   else if (verb === 'ls') for (const key of (await list(placeOf(from))).keys()) process.stdout.write(`${key}\n`);
   else if (verb === 'diff')
     for (const key of await differences(placeOf(from), placeOf(to))) process.stdout.write(`! ${key}\n`);

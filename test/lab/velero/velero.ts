@@ -42,6 +42,7 @@ const { values, positionals } = parseArgs({
     'backup-location-config': text,
     'snapshot-location-config': text,
     features: text,
+    'no-default-backup-location': flag,
   },
 });
 const cluster = new Cluster([
@@ -83,11 +84,7 @@ function needed(name: 'bucket' | 'secret-file' | 'backup-location-config' | 'inc
 
 /** Namespace, custom resources, where the backups lie; the deployment named velero does nothing, the work is done by this program. */
 async function install(): Promise<number> {
-  const config = Object.fromEntries(
-    needed('backup-location-config')
-      .split(',')
-      .map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)]),
-  );
+  const hasLocation = values['no-default-backup-location'] !== true;
   const meta = (name: string): object => ({ name, namespace: NAMESPACE, labels: { component: 'velero' } });
   const container = { name: 'velero', image: 'drill.local/busybox:1', imagePullPolicy: 'Never' };
   cluster.apply([...definitions(), { apiVersion: 'v1', kind: 'Namespace', metadata: { name: NAMESPACE } }]);
@@ -106,18 +103,7 @@ async function install(): Promise<number> {
       metadata: meta('cloud-credentials'),
       data: { cloud: readFileSync(needed('secret-file')).toString('base64') },
     },
-    {
-      apiVersion: GROUP,
-      kind: 'BackupStorageLocation',
-      metadata: meta('default'),
-      spec: {
-        provider: 'aws',
-        default: true,
-        objectStorage: { bucket: needed('bucket'), ...(values.prefix === undefined ? {} : { prefix: values.prefix }) },
-        config,
-        accessMode: 'ReadWrite',
-      },
-    },
+    ...(hasLocation ? [backupLocation(meta('default'))] : []),
     {
       apiVersion: 'apps/v1',
       kind: 'Deployment',
@@ -134,7 +120,27 @@ async function install(): Promise<number> {
   if (values.wait === true)
     cluster.kubectl(['--namespace', NAMESPACE, 'rollout', 'status', 'deployment/velero', '--timeout=2m']);
   say('Velero is installed! (a stand-in)');
-  return sync();
+  return hasLocation ? sync() : 0;
+}
+
+function backupLocation(metadata: object): object {
+  const config = Object.fromEntries(
+    needed('backup-location-config')
+      .split(',')
+      .map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)]),
+  );
+return {
+      apiVersion: GROUP,
+      kind: 'BackupStorageLocation',
+      metadata,
+      spec: {
+        provider: 'aws',
+        default: true,
+        objectStorage: { bucket: needed('bucket'), ...(values.prefix === undefined ? {} : { prefix: values.prefix }) },
+        config,
+        accessMode: 'ReadWrite',
+      },
+    };
 }
 
 const nameOf = (metadata: unknown): string =>
