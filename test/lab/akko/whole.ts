@@ -51,8 +51,12 @@ export async function startWhole(place: RehearsalPlace, site: Site = {}): Promis
   for (const { database, table } of CONSUMERS) fill(akko, database, table);
   for (const { name, kind } of CONSUMERS)
     kubectl(place, ['--namespace', NAMESPACE, 'rollout', 'status', `${kind.toLowerCase()}/${name}`, '--timeout=120s']);
-  sql(akko, `SET ROLE airflow; ALTER TABLE dag ADD is_paused bool DEFAULT false;
-    CREATE TABLE connection AS SELECT 'production' AS host, 'of-no-value' AS password, '{}' AS extra`, 'airflow');
+  sql(
+    akko,
+    `SET ROLE airflow; ALTER TABLE dag ADD dag_id serial, ADD is_paused bool DEFAULT false;
+    CREATE TABLE connection AS SELECT 'production' AS host, 'of-no-value' AS password, '{}' AS extra`,
+    'airflow',
+  );
   addOldCredentials(akko);
   storeObjects(akko);
   let lastGood = '';
@@ -98,7 +102,9 @@ async function makeKit(akko: Akko, site: Site): Promise<void> {
   await makeBucket(BUCKET);
   await makeBucket(WAREHOUSE);
   await makeBucket(WAREHOUSE, {}, s3Client(COLD_KEY));
-  await s3Client(COLD_KEY).send(new PutBucketVersioningCommand({ Bucket: WAREHOUSE, VersioningConfiguration: { Status: 'Enabled' } }));
+  await s3Client(COLD_KEY).send(
+    new PutBucketVersioningCommand({ Bucket: WAREHOUSE, VersioningConfiguration: { Status: 'Enabled' } }),
+  );
   for (let index = 0; index < FILES; index += 1)
     await putObject(WAREHOUSE, `facts/data/part-${index}.parquet`, randomBytes(FILE_BYTES), s3Client(COLD_KEY));
 }
@@ -106,7 +112,8 @@ async function makeKit(akko: Akko, site: Site): Promise<void> {
 /** The replication has passed on what the attacker did: one file overwritten, one deleted, one added. */
 export async function damageReplica(): Promise<void> {
   const cold = s3Client(COLD_KEY);
-  for (const key of ['facts/data/part-0.parquet', 'ransom.txt']) await putObject(WAREHOUSE, key, Buffer.from('pay'), cold);
+  for (const key of ['facts/data/part-0.parquet', 'ransom.txt'])
+    await putObject(WAREHOUSE, key, Buffer.from('pay'), cold);
   await cold.send(new DeleteObjectCommand({ Bucket: WAREHOUSE, Key: 'facts/data/part-1.parquet' }));
 }
 
@@ -165,5 +172,6 @@ export async function endWhole(place: RehearsalPlace): Promise<void> {
 }
 
 function moveNameBack(place: RehearsalPlace): void {
-  for (const prefix of ['', 'keycloak.', 'logs.']) moveName(place, `${prefix}akko.customer.example`, FIRST_ADDRESS, 60, 'customer.example');
+  for (const prefix of ['', 'keycloak.', 'logs.'])
+    moveName(place, `${prefix}akko.customer.example`, FIRST_ADDRESS, 60, 'customer.example');
 }

@@ -22,7 +22,17 @@ const EARLIER = { file: 'superset_metadata-before-restore.dump', text: 'kept by 
 export const rehearsal: Rehearsal = {
   runbook: 'akko-single-database',
   units: ['kubelet', 's3'],
-  programs: { kubectl: 'real', aws: 'real', jq: 'real', gzip: 'real', tail: 'real', zgrep: 'real', tee: 'real', date: 'real', rm: 'real' },
+  programs: {
+    kubectl: 'real',
+    aws: 'real',
+    jq: 'real',
+    gzip: 'real',
+    tail: 'real',
+    zgrep: 'real',
+    tee: 'real',
+    date: 'real',
+    rm: 'real',
+  },
   people: [{ name: 'Dora', roles: ['dba'], credentialEnv: 'DORA' }],
   async prepare(place) {
     const akko = await startAkko(place);

@@ -23,7 +23,8 @@ function list(): void {
 
 process.stderr.write('aws: a stand-in of the tests, there is no object storage\n');
 if (service === 's3api' && verb === 'list-objects-v2') list();
-else if (service === 's3' && verb === 'cp') cpSync(join(root, from.replace('s3://', '')), to, { preserveTimestamps: true });
+else if (service === 's3' && verb === 'cp')
+  cpSync(join(root, from.replace('s3://', '')), to, { preserveTimestamps: true });
 else {
   process.stderr.write(`aws: the stand-in does not know ${words.join(' ')}\n`);
   process.exitCode = 252;

@@ -5,7 +5,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { GetObjectCommand, ListObjectsV2Command, ListObjectVersionsCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
+import {
+  GetObjectCommand,
+  ListObjectsV2Command,
+  ListObjectVersionsCommand,
+  PutObjectCommand,
+  S3Client,
+} from '@aws-sdk/client-s3';
 import { z } from 'zod';
 
 const { values, positionals } = parseArgs({
@@ -69,21 +75,27 @@ async function mirror(from: Place, to: Place): Promise<void> {
 }
 
 async function copy(from: Place, to: Place, key: string, version?: string): Promise<void> {
-    const { Body, Metadata } = await from.s3.send(new GetObjectCommand({ Bucket: from.bucket, Key: key, VersionId: version }));
-    await to.s3.send(
-      new PutObjectCommand({
-        Bucket: to.bucket,
-        Key: key,
-        Body: (await Body?.transformToByteArray()) ?? new Uint8Array(),
-        Metadata,
-      }),
-    );
-    process.stdout.write(`${key}\n`);
+  const { Body, Metadata } = await from.s3.send(
+    new GetObjectCommand({ Bucket: from.bucket, Key: key, VersionId: version }),
+  );
+  await to.s3.send(
+    new PutObjectCommand({
+      Bucket: to.bucket,
+      Key: key,
+      Body: (await Body?.transformToByteArray()) ?? new Uint8Array(),
+      Metadata,
+    }),
+  );
+  process.stdout.write(`${key}\n`);
 }
 
 /** Copies of each key the version that was current at that time, unless it was deleted then. */
 async function copyAsOf(from: Place, to: Place, time: number): Promise<void> {
-  const { Versions = [], DeleteMarkers = [], IsTruncated } = await from.s3.send(new ListObjectVersionsCommand({ Bucket: from.bucket }));
+  const {
+    Versions = [],
+    DeleteMarkers = [],
+    IsTruncated,
+  } = await from.s3.send(new ListObjectVersionsCommand({ Bucket: from.bucket }));
   if (IsTruncated === true) throw new Error('the stand-in reads only one page of versions');
   const earlier = [...Versions, ...DeleteMarkers]
     .filter(({ LastModified }) => Number(LastModified) < time)
@@ -97,7 +109,8 @@ async function main(): Promise<void> {
   const [verb, from = '', to = ''] = positionals;
   if (values.version === true) process.stdout.write('mc version RELEASE.2026-01-01 (stand-in)\n');
   else if (verb === 'mirror') await mirror(placeOf(from), placeOf(to));
-  else if (verb === 'cp' && values.recursive === true && values.rewind !== undefined) await copyAsOf(placeOf(from), placeOf(to), Date.parse(values.rewind));
+  else if (verb === 'cp' && values.recursive === true && values.rewind !== undefined)
+    await copyAsOf(placeOf(from), placeOf(to), Date.parse(values.rewind));
   else if (verb === 'ls') for (const key of (await list(placeOf(from))).keys()) process.stdout.write(`${key}\n`);
   else if (verb === 'diff')
     for (const key of await differences(placeOf(from), placeOf(to))) process.stdout.write(`! ${key}\n`);

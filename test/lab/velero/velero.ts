@@ -129,18 +129,18 @@ function backupLocation(metadata: object): object {
       .split(',')
       .map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)]),
   );
-return {
-      apiVersion: GROUP,
-      kind: 'BackupStorageLocation',
-      metadata,
-      spec: {
-        provider: 'aws',
-        default: true,
-        objectStorage: { bucket: needed('bucket'), ...(values.prefix === undefined ? {} : { prefix: values.prefix }) },
-        config,
-        accessMode: 'ReadWrite',
-      },
-    };
+  return {
+    apiVersion: GROUP,
+    kind: 'BackupStorageLocation',
+    metadata,
+    spec: {
+      provider: 'aws',
+      default: true,
+      objectStorage: { bucket: needed('bucket'), ...(values.prefix === undefined ? {} : { prefix: values.prefix }) },
+      config,
+      accessMode: 'ReadWrite',
+    },
+  };
 }
 
 const nameOf = (metadata: unknown): string =>
