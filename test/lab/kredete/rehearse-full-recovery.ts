@@ -55,6 +55,7 @@ export function fullRecovery(source: 'snapshot' | 's3'): Rehearsal {
       bash: 'stand-in', // the smoke test
       curl: 'real',
       grep: 'real',
+      dd: 'real',
     },
     people: [APPROVER],
     async prepare(place) {
@@ -63,7 +64,7 @@ export function fullRecovery(source: 'snapshot' | 's3'): Rehearsal {
       const kit = makeKit(place, passwordOf(server));
       await putRepositoryInKit(place, kit);
       await fillAccount(place);
-      await backUpApplications(place, kit);
+      await backUpApplications(place);
       backUpDatabase(place, source, new Date(outage.getTime() - 20 * 60_000));
       loseEverything(place);
       serveComponents(place);
@@ -105,13 +106,14 @@ async function putRepositoryInKit(place: RehearsalPlace, { kit }: KredeteKit): P
   const used = join(place.dataDir, 'rehearsal');
   mkdirSync(used, { recursive: true });
   cpSync(from, join(used, 'kredete'), { recursive: true });
+  writeCredentials(join(used, 'kredete', 'velero-credentials'));
   giveToLab(kit);
   giveToLab(used);
   await replaceWithImportedKit(place, join(used, 'kredete'));
 }
 
-/** The applications as they ran with the lost database, saved by the daily schedule. */
-async function backUpApplications(place: RehearsalPlace, { kit }: KredeteKit): Promise<void> {
+/** The applications as they ran with the lost database, saved by the schedule that rehearsals restore. */
+async function backUpApplications(place: RehearsalPlace): Promise<void> {
   deployApplications(place, { server: labPostgres(place).server, host: LOST_HOST, region: STANDBY_REGION });
   const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'backup', image: BUSYBOX }] } };
   const spec = { schedule: '0 2 1 1 *', jobTemplate: { spec: { template } } };
@@ -120,20 +122,27 @@ async function backUpApplications(place: RehearsalPlace, { kit }: KredeteKit): P
   ]);
   deleteNamespace(place, OTHER_NAMESPACE);
   kubectl(place, ['create', 'namespace', OTHER_NAMESPACE]);
-  const credentials = join(kit, 'velero-credentials');
-  writeCredentials(credentials);
-  giveToLab(kit);
+  kubectl(place, [
+    '--namespace',
+    OTHER_NAMESPACE,
+    'create',
+    'deployment',
+    'ingress',
+    `--image=${BUSYBOX}`,
+    '--replicas=0',
+  ]);
+  const credentials = join(place.dataDir, 'rehearsal', 'kredete', 'velero-credentials');
   await makeBucket(VELERO_BUCKET);
   installVelero(place, { bucket: VELERO_BUCKET, credentials });
   velero(
     place,
     'schedule',
     'create',
-    'daily',
+    'drill',
     '--schedule=0 1 * * *',
     `--include-namespaces=${NAMESPACE},${OTHER_NAMESPACE}`,
   );
-  velero(place, 'backup', 'create', '--from-schedule=daily', '--wait');
+  velero(place, 'backup', 'create', '--from-schedule=drill', '--wait');
 }
 
 async function fillAccount(place: RehearsalPlace): Promise<void> {
@@ -262,7 +271,7 @@ function serveComponents(place: RehearsalPlace): void {
 /** What was restored stays; what Terraform and RDS made for the rehearsal is gone. */
 function afterwards(place: RehearsalPlace): string[] {
   const kept = labPostgres(place).sql('SELECT count(*) FROM credit_applications', DATABASE);
-  const other = kubectl(place, ['get', 'namespace', OTHER_NAMESPACE, '--ignore-not-found']);
+  const other = kubectl(place, ['--namespace', OTHER_NAMESPACE, 'get', 'deployments', '--output=name']);
   const jobs = inNamespace(place, 'get', 'cronjobs', '--output=name');
   const clusters = aws(
     place,
@@ -274,7 +283,7 @@ function afterwards(place: RehearsalPlace): string[] {
   return [
     ...(kept === String(APPLICATIONS) ? [] : [`the restored database holds ${kept} applications`]),
     ...addressFaults(place, RESTORED_HOST),
-    ...(other === '' ? [`the namespace ${OTHER_NAMESPACE} was not restored`] : []),
+    ...(other === '' ? [`the deployment in ${OTHER_NAMESPACE} was not restored`] : []),
     ...(jobs === '' ? [] : [`${jobs} came back before the data did`]),
     ...(clusters.includes('kredete-dr') ? ['the cluster kredete-dr is still there'] : []),
   ];

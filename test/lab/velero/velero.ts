@@ -3,7 +3,7 @@
  * and at once: objects of a namespace from the real API server into the layout of Velero in a real S3 bucket, and back. It takes no snapshots
  * of volumes. It says on every call that it is a stand-in.
  *
- * Usage: velero [--kubeconfig=FILE] [--kubecontext=NAME] version|install|schedule create|backup create|backup get|restore create …
+ * Usage: velero [--kubeconfig=FILE] [--kubecontext=NAME] version|install|backup-location create|schedule create|backup create|backup get|restore create …
  */
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
@@ -29,6 +29,9 @@ const { values, positionals } = parseArgs({
     wait: flag,
     'client-only': flag,
     'include-namespaces': text,
+    'access-mode': text,
+    config: text,
+    default: flag,
     'from-schedule': text,
     'from-backup': text,
     'restore-volumes': text,
@@ -63,6 +66,8 @@ async function main(): Promise<number> {
       return 0;
     case 'install':
       return install();
+    case 'backup-location create':
+      return createLocation(name);
     case 'schedule create':
       return schedule(name);
     case 'backup create':
@@ -155,6 +160,26 @@ async function sync(): Promise<number> {
     const { name, labels } = backup.metadata;
     if (!known.has(name)) cluster.apply([{ ...backup, metadata: { name, namespace: NAMESPACE, labels } }]);
   }
+  return 0;
+}
+
+async function createLocation(name: string): Promise<number> {
+  const location = {
+    apiVersion: GROUP,
+    kind: 'BackupStorageLocation',
+    metadata: { name, namespace: NAMESPACE },
+    spec: {
+      provider: values.provider,
+      default: values.default,
+      objectStorage: { bucket: needed('bucket') },
+      config: Object.fromEntries(new URLSearchParams(values.config?.replaceAll(',', '&'))),
+      accessMode: values['access-mode'],
+    },
+  };
+  cluster.apply([location]);
+  await sync();
+  cluster.apply([{ ...location, status: { lastSyncedTime: moment(new Date()) } }]);
+  say(`Backup storage location "${name}" configured successfully.`);
   return 0;
 }
 
