@@ -25,6 +25,8 @@ export interface LastClockReading {
 
 export interface ProbeContext {
   clock: Clock;
+  /** In a run: when the outage began. */
+  outageMs?: number;
   runTool: RunTool;
   secrets: SecretStore;
   redactor: Redactor;

@@ -192,6 +192,17 @@ describe('a pgBackRest repository', () => {
     expect(await bench.probe({ ...listed, rpo: '1h' }, { clock: clockAhead(7200) })).toMatchObject({ outcome: 'fail' });
   });
 
+  it.each([
+    ['rpo', -7200, 'pass'],
+    ['rpo', 60, 'pass'],
+    ['rpo', 5400, 'fail'],
+    ['max_age', 60, 'fail'],
+  ])('two hours later, with %s 1h and an outage %i s after its last log: %s', async (limit, seconds, outcome) => {
+    const inRun = { clock: clockAhead(7200), outageMs: Date.now() + seconds * 1000 };
+    const found = await bench.probe({ ...probe, at: repository(), level: 'listed', [limit]: '1h' }, inRun);
+    expect(found).toMatchObject({ outcome });
+  });
+
   it('with another stanza, or none at all, fails', async () => {
     expect(await bench.probe({ ...probe, stanza: 'veza', at: repository(), level: 'seen' })).toMatchObject({
       outcome: 'fail',

@@ -1,14 +1,13 @@
 /** The DR cluster already runs, with data of its own that must be kept, and Vault is down. */
-import { readdirSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeAnswers } from '../answers.ts';
-import { labRun, PG_BIN } from '../postgres-server.ts';
+import { ensurePackages } from '../packages.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import { failoverAnswers } from '../veza/failover-answers.ts';
+import { faultsOfKeptCopy, writeLateRow } from '../veza/late-row.ts';
 import { endRebuilt, faultsOfRegion, prepareZone, REBUILD_PROGRAMS } from '../veza/rebuild.ts';
-import { dumpVeza, faults, newestDump, sql, startVeza, USERS, vezaOf } from '../veza/veza.ts';
-
-const ONLY_HERE = 'only-here@veza.example';
+import { dumpVeza, faults, newestDump, startVeza, USERS } from '../veza/veza.ts';
 
 export const rehearsal: Rehearsal = {
   runbook: 'veza-cluster-failover',
@@ -16,29 +15,21 @@ export const rehearsal: Rehearsal = {
   units: ['cluster-dns', 'postgres', 'second-node-stand-in', 'knot'],
   programs: REBUILD_PROGRAMS,
   async prepare(place) {
+    ensurePackages(['jq']);
     const veza = await startVeza(place);
     dumpVeza(veza);
-    sql(veza, `INSERT INTO users VALUES (0, '${ONLY_HERE}', now())`);
+    writeLateRow(veza);
+    // The newest dump is damaged; the chosen one must be tested instead.
+    const chosen = newestDump(veza);
+    writeFileSync(join(veza.kit, 'backups', 'veza_db_29990101_000000.dump'), 'PGDMP');
     prepareZone(veza);
     const answers = failoverAnswers('');
     return {
-      params: { dump_file: newestDump(veza), users_min: String(USERS) },
+      params: { dump_file: chosen, users_min: String(USERS) },
       options: ['--dead', 'vault'],
       answers: writeAnswers(place, { ...answers, decisions: { ...answers.decisions, 'begin-activation': 'full' } }),
     };
   },
-  async check(place) {
-    const { backups } = vezaOf(place);
-    const isKept = readdirSync(backups)
-      .filter((name) => name.startsWith('before-restore-'))
-      .some((name) =>
-        labRun([`${PG_BIN}/pg_restore`, '--table=users', '--file=-', join(backups, name)], backups).includes(ONLY_HERE),
-      );
-    return [
-      ...(await faults(place)),
-      ...faultsOfRegion(place),
-      ...(isKept ? [] : ['no copy holds the data that was there']),
-    ];
-  },
+  check: async (place) => [...(await faults(place)), ...faultsOfRegion(place), ...faultsOfKeptCopy(place)],
   finish: endRebuilt,
 };

@@ -21,6 +21,6 @@ export const rehearsal: Rehearsal = {
     prepareZone(veza);
     return { params, outageAt, env, answers: writeAnswers(place, failoverAnswers('')) };
   },
-  check: async (place) => [...(await faults(place)), ...faultsOfRegion(place), ...faultsOfRebuild(place, 'dr')],
+  check: async (place) => [...(await faults(place)), ...faultsOfRegion(place), ...faultsOfRebuild(place, 'rehearsal')],
   finish: endRebuilt,
 };

@@ -21,6 +21,6 @@ export const rehearsal: Rehearsal = {
       }),
     };
   },
-  check: async (place) => [...(await faults(place)), ...faultsOfRebuild(place, 'primary')],
+  check: async (place) => [...(await faults(place)), ...faultsOfRebuild(place, 'rehearsal')],
   finish: endVeza,
 };

@@ -1,6 +1,7 @@
 /** The primary's disk is spoiled; a real standby is promoted, the backend follows it, and a new standby streams from it. */
 import { ticked, typed, writeAnswers } from '../answers.ts';
 import { kubectl } from '../kubernetes/cluster.ts';
+import { ensurePackages } from '../packages.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import { NAMESPACE } from '../veza/repository.ts';
 import { breakPrimary, countUsers, startVezaPair } from '../veza/standby.ts';
@@ -9,8 +10,9 @@ import { endVeza, healthy, USERS } from '../veza/veza.ts';
 export const rehearsal: Rehearsal = {
   runbook: 'veza-database-failover',
   units: ['cluster-dns'],
-  programs: { kubectl: 'real', sed: 'real' },
+  programs: { kubectl: 'real', sed: 'real', jq: 'real' },
   async prepare(place) {
+    ensurePackages(['jq']);
     await startVezaPair(place);
     return {
       outageAt: await breakPrimary(place),

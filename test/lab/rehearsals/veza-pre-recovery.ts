@@ -1,6 +1,7 @@
-/** The checklist, with a dump that is really restored. */
+/** The checklist, with a dump that is really restored. The outage began two hours ago, and no WAL has come since. */
 import { ticked, writeAnswers } from '../answers.ts';
 import type { Rehearsal } from '../rehearsal.ts';
+import { ageRepository, makeHistory } from '../veza/history.ts';
 import { dumpVeza, endVeza, startVeza } from '../veza/veza.ts';
 
 export const rehearsal: Rehearsal = {
@@ -10,7 +11,9 @@ export const rehearsal: Rehearsal = {
   async prepare(place) {
     const veza = await startVeza(place);
     dumpVeza(veza);
+    makeHistory(veza);
     return {
+      outageAt: ageRepository(veza),
       params: {},
       answers: writeAnswers(place, {
         confirmations: {

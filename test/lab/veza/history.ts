@@ -2,7 +2,8 @@
  * The past of Veza's database as a kit holds it: a pgBackRest repository, and beside it a base backup with the archived WAL. Both were made
  * by a real server that is gone, and end after a moment at which the data was still right.
  */
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { globSync, mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { giveToLab } from '../lab-account.ts';
 import {
@@ -31,7 +32,7 @@ export interface History {
 }
 
 /** Takes about ten seconds, with the programs of the unit `postgres`. The password of the application's account is put into the kit as `pg-password`. */
-export function makeHistory(veza: Veza): History {
+export function makeHistory(veza: Veza, { isDamaged } = { isDamaged: true }): History {
   const folder = join(veza.place.folder, 'past');
   const server = serverIn(folder, 'data', PORT);
   const kit = (name: string): string => join(veza.kit, name);
@@ -51,14 +52,35 @@ export function makeHistory(veza: Veza): History {
   ]);
   startServer(server);
   try {
-    return live(veza, server);
+    return live(veza, server, isDamaged);
   } finally {
     dropServer(server);
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-function live(veza: Veza, server: PostgresServer): History {
+/** Dates the repository back, as if the cluster had been lost two hours ago. Returns when, RFC 3339 UTC. */
+export function ageRepository({ kit }: Veza): string {
+  const seconds = 7200;
+  const then = new Date(Date.now() - seconds * 1000);
+  for (const path of globSync(join(kit, 'pgbackrest/archive/**'))) utimesSync(path, then, then);
+  for (const path of globSync(join(kit, 'pgbackrest/backup/veza/backup.info*'))) {
+    const text = readFileSync(path, 'utf8').replaceAll(/(?<="backup-timestamp-\w+":)\d+/gu, (at) => String(Number(at) - seconds));
+    writeFileSync(path, text.replace(/(?<=backrest-checksum=")\w+/u, checksumOf(text)));
+  }
+  return then.toISOString();
+}
+
+/** pgBackRest hashes an info file as JSON, without the last section, which holds the checksum. */
+function checksumOf(info: string): string {
+  const sections = info.trim().split(/\n{2,}/u).slice(0, -1).map((section) => {
+    const [name = '', ...lines] = section.split('\n');
+    return `"${name.slice(1, -1)}":{${lines.map((line) => `"${line.replace('=', '":')}`).join(',')}}`;
+  });
+  return createHash('sha1').update(`{${sections.join(',')}}`).digest('hex');
+}
+
+function live(veza: Veza, server: PostgresServer, isDamaged: boolean): History {
   const pgbackrest = (...words: string[]): string =>
     labRun(['pgbackrest', `--config=${join(veza.kit, 'pgbackrest.conf')}`, '--stanza=veza', ...words], veza.kit);
   pgbackrest('stanza-create');
@@ -97,7 +119,7 @@ function live(veza: Veza, server: PostgresServer): History {
     server,
     'SELECT pg_sleep(0.3); SELECT to_char(clock_timestamp() AT TIME ZONE \'UTC\', \'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"\')',
   );
-  sqlOn(
+  if (isDamaged) sqlOn(
     server,
     'DELETE FROM uploads; DELETE FROM messages; DELETE FROM members; DELETE FROM users WHERE id > 100; SELECT pg_switch_wal()',
     'veza_db',

@@ -24,6 +24,8 @@ export const REBUILD_PROGRAMS: Readonly<Record<string, Fidelity>> = {
   sha256sum: 'real',
   knsupdate: 'real',
   jq: 'real',
+  dd: 'real',
+  pg_restore: 'real',
   kdig: 'real',
   vault: 'stand-in',
 };

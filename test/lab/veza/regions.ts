@@ -3,11 +3,11 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 
-export const ADDRESSES = { primary: '127.0.0.8', dr: '127.0.0.9' };
+export const ADDRESSES = { primary: '127.0.0.8', dr: '127.0.0.9', rehearsal: '127.0.0.10' };
 type Region = keyof typeof ADDRESSES;
 
 const FOLDER = 'infrastructure/terraform';
-const STATES = { primary: 'terraform.tfstate', dr: 'terraform.tfstate.d/dr/terraform.tfstate' };
+const STATES = { primary: 'terraform.tfstate', dr: 'terraform.tfstate.d/dr/terraform.tfstate', rehearsal: 'terraform.tfstate.d/rehearsal/terraform.tfstate' };
 const State = z.object({ outputs: z.object({ address: z.object({ value: z.string() }) }) });
 
 // The builtin provider alone: others would have to be downloaded. Its resource stands where the region's machines would.
@@ -20,20 +20,27 @@ resource "terraform_data" "region" {
   triggers_replace = var.address
 }
 
+output "kubeconfig" {
+  value     = file("../../../kubeconfig-test")
+  sensitive = true
+}
+
 output "address" {
   value = terraform_data.region.output
 }
 `;
 
 export function writeTerraform(repo: string): void {
-  mkdirSync(join(repo, FOLDER, 'terraform.tfstate.d', 'dr'), { recursive: true });
+  for (const name of ['dr', 'rehearsal'] as const) {
+    mkdirSync(join(repo, FOLDER, 'terraform.tfstate.d', name), { recursive: true });
+    writeFileSync(join(repo, FOLDER, `${name}.tfvars`), `address = "${ADDRESSES[name]}"\n`);
+  }
   writeFileSync(join(repo, FOLDER, 'main.tf'), MAIN);
-  writeFileSync(join(repo, FOLDER, 'dr.tfvars'), `address = "${ADDRESSES.dr}"\n`);
 }
 
-/** That region was built, in its own state, and the other one was left alone. */
+/** That region was built, in its own state, and the others were left alone. */
 export function faultsOfTerraform(repo: string, built: Region): string[] {
-  return (['primary', 'dr'] as const).flatMap((region) => {
+  return (['primary', 'dr', 'rehearsal'] as const).flatMap((region) => {
     const path = join(repo, FOLDER, STATES[region]);
     const found = existsSync(path)
       ? State.parse(JSON.parse(readFileSync(path, 'utf8'))).outputs.address.value

@@ -62,6 +62,8 @@ export interface BackupAgeContext {
   /** Times of all copies, this one among them. */
   copies: readonly number[];
   now: number;
+  /** Nothing is written after an outage, so `rpo` counts back from it. */
+  outageMs: number | undefined;
   /** Where it is not certain when the backup was made: who says it, and the latest instant that is possible. */
   madeAt?: BackupTime;
 }
@@ -69,19 +71,22 @@ export interface BackupAgeContext {
 /** A proven backup may still be too old; how far it was proven stays in the evidence. */
 export function applyMaxAge(finding: ProbeResult, about: BackupAgeContext): ProbeResult {
   if (finding.outcome !== 'pass' && finding.outcome !== 'warn') return finding;
-  const { probe, mtimeMs, madeAt, now } = about;
+  const { probe, mtimeMs, madeAt, now, outageMs = now } = about;
   const source =
     madeAt === undefined
       ? ''
       : ` It was made at ${formatUtcDateTime(new Date(mtimeMs).toISOString())}, according to ${madeAt.by}.`;
-  const limits = [probe.rpo, probe.max_age].filter((limit) => limit !== undefined);
-  for (const limit of limits) {
-    const [age, least] = [mtimeMs, madeAt?.atLatest ?? mtimeMs].map((at) => judgeAge(about.name, at, now, limit));
+  const limits = [
+    { limit: probe.rpo, until: Math.min(now, Math.max(outageMs, madeAt?.atLatest ?? mtimeMs)) },
+    { limit: probe.max_age, until: now },
+  ].flatMap(({ limit, until }) => (limit === undefined ? [] : [{ limit, until }]));
+  for (const { limit, until } of limits) {
+    const [age, least] = [mtimeMs, madeAt?.atLatest ?? mtimeMs].map((at) => judgeAge(about.name, at, until, limit));
     if (age === undefined || age.ok) continue;
     if (age.reason === 'from-the-future') return unknown('clock', `${age.summary}${source}`, finding.evidence);
     return madeAt === undefined || least?.ok === false
-      ? fail(`${age.summary}${source}`, finding.evidence)
-      : unknown('time-zone', zoneMissing(about.name, madeAt, now, limit), finding.evidence);
+      ? fail(`${age.summary}${until < now ? ' The age is that at the start of the outage.' : ''}${source}`, finding.evidence)
+      : unknown('time-zone', zoneMissing(about.name, madeAt, until, limit), finding.evidence);
   }
   const copies = judgeCopySchedule(probe, about.copies, now);
   const evidence = { ...finding.evidence, ...copies.evidence };

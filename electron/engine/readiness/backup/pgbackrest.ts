@@ -75,6 +75,7 @@ async function proveRepository(repository: Repository): Promise<ProbeResult> {
   const finding = ladder.finding(name, evidence);
   return applyMaxAge(finding, {
     probe,
+    outageMs: context.outageMs,
     name,
     mtimeMs: probe.rpo === undefined ? info.stopMs : newestMs,
     copies: info.stopsMs,

@@ -53,6 +53,7 @@ export async function proveBackupFile(
   });
   const finding = applyMaxAge(ladder.finding(name, evidence), {
     probe,
+    outageMs: context.outageMs,
     name,
     mtimeMs: madeAt.at,
     copies: [madeAt.at, ...found.others],

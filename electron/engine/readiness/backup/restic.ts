@@ -156,6 +156,7 @@ async function proveRepository(repository: Repository): Promise<ProbeResult> {
   }
   return applyMaxAge(ladder.finding(`The snapshot ${newest.id.slice(0, 8)}`, evidence), {
     probe,
+    outageMs: context.outageMs,
     name: `The snapshot ${newest.id.slice(0, 8)}`,
     mtimeMs: Date.parse(newest.time),
     copies: snapshots.map(({ time }) => Date.parse(time)),

@@ -146,6 +146,7 @@ function contextOf(
   const env = context.toolEnvironment(step.plan.scope);
   return {
     clock: context.clock,
+    outageMs: Date.parse(context.runState.started.outage_at),
     runTool: context.runTool,
     secrets: context.secrets,
     redactor: context.redactor(),

@@ -1,0 +1,3 @@
+import { liveRebuild } from '../veza/live-rebuild.ts';
+
+export const rehearsal = liveRebuild('primary');

@@ -1,0 +1,104 @@
+/** Live runs, for what a rehearsal leaves out: the region's own workspace, the kubeconfig from Terraform, and the fence. */
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { typed, writeAnswers, type Answers } from '../answers.ts';
+import type { Rehearsal } from '../rehearsal.ts';
+import { DNS_PORT } from '../units/knot.ts';
+import { failoverAnswers } from './failover-answers.ts';
+import { ageRepository, makeHistory, USERS_AT_MOMENT } from './history.ts';
+import { endRebuilt, faultsOfRebuild, loseEverything, nameMoved, prepareZone, REBUILD_PROGRAMS } from './rebuild.ts';
+import { ADDRESSES } from './regions.ts';
+import { HEALTH_PORT, NAMESPACE } from './repository.ts';
+import { faults } from './veza.ts';
+
+/** Nobody gives `api_server`, the kit's kubeconfigs lead to the lost cluster, and only the archived WAL has the newest users. */
+export function liveRebuild(region: 'primary' | 'dr'): Rehearsal {
+  const isFailover = region === 'dr';
+  let isFencedFirst = false;
+  const lostCluster = createServer((_request, response) => response.writeHead(503).end());
+  return {
+    runbook: isFailover ? 'veza-cluster-failover' : 'veza-cluster-rebuild',
+    variant: 'live, from the hourly backups',
+    isLive: true,
+    units: ['cluster-dns', 'postgres', 'terraform', 'stand-ins', 'second-node-stand-in', 'knot'],
+    programs: { ...REBUILD_PROGRAMS, install: 'real', pgbackrest: 'real', postgres: 'real', pg_ctl: 'real', pg_dump: 'real', psql: 'real' },
+    people: [
+      { name: 'Operator of the lab', roles: ['operator', 'dba'], credentialEnv: 'LAB_OPERATOR' },
+      { name: 'Ingrid Solberg', roles: ['incident-lead'], credentialEnv: 'LAB_LEAD' },
+    ],
+    async prepare(place) {
+      const { veza, params, env } = await loseEverything(place);
+      makeHistory(veza, { isDamaged: false });
+      prepareZone(veza);
+      await once(lostCluster.listen(0, '127.0.0.1'), 'listening');
+      lostCluster.once('request', () => {
+        isFencedFirst = nameMoved(place).length > 0;
+      });
+      const { port } = z.object({ port: z.number() }).parse(lostCluster.address());
+      for (const name of ['kubeconfig', 'kubeconfig-dr']) writeFileSync(join(veza.kit, name), kubeconfigFor(port));
+      return {
+        env,
+        outageAt: ageRepository(veza),
+        params: { ...params, ...labParams(veza.kit), kubeconfig: join(veza.kit, isFailover ? 'kubeconfig-dr' : 'kubeconfig') },
+        options: ['--acknowledge-unsigned', 'This is the lab.', '--proceed-not-ready', 'This is the lab.'],
+        answers: writeAnswers(place, isFailover ? liveFailoverAnswers() : REBUILD_ANSWERS),
+      };
+    },
+    check: async (place) => [
+      ...(await faults(place, USERS_AT_MOMENT)),
+      ...faultsOfRebuild(place, region),
+      ...(isFailover ? nameMoved(place) : []),
+      ...(isFailover && !isFencedFirst ? ['nothing tried to stop the old backend before DNS changed'] : []),
+    ],
+    async finish(place) {
+      lostCluster.close();
+      await endRebuilt(place);
+    },
+  };
+}
+
+const REBUILD_ANSWERS: Answers = {
+  confirmations: { 'backups-run': { note: 'The lab has no backup job.' } },
+  point_of_no_return: typed('terraform-apply', 'start-restore'),
+};
+
+function liveFailoverAnswers(): Answers {
+  const answers = failoverAnswers('');
+  const notified = ['on-call', 'leaders', 'status-page', 'inside', 'resolved'].map((name) => [`tell-${name}`, { note: 'The lab notifies nobody.' }] as const);
+  return { ...answers, confirmations: { ...answers.confirmations, ...Object.fromEntries(notified) } };
+}
+
+function kubeconfigFor(port: number): string {
+  return JSON.stringify({
+    apiVersion: 'v1',
+    kind: 'Config',
+    'current-context': 'lost',
+    contexts: [{ name: 'lost', context: { cluster: 'lost' } }],
+    clusters: [{ name: 'lost', cluster: { server: `http://127.0.0.1:${port}` } }],
+  });
+}
+
+function labParams(kit: string): Record<string, string> {
+  const web = `http://127.0.0.1:${HEALTH_PORT}`;
+  return {
+    kit,
+    repo: join(kit, 'repo'),
+    restore_from: 'repository',
+    work_port: '25457',
+    k8s_namespace: NAMESPACE,
+    replicas: '1',
+    vault_path: 'secret/veza/rehearsal',
+    health_url: `${web}/health`,
+    web_url: `${web}/`,
+    auth_url: `${web}/auth/health`,
+    dns_server: '127.0.0.1',
+    dns_port: String(DNS_PORT),
+    dns_cached: 'false',
+    zone: 'veza.test',
+    public_name: 'app.veza.test',
+    dr_address: ADDRESSES.dr,
+  };
+}
