@@ -144,9 +144,10 @@ function contextOf(
   mkdirSync(scratchDir, { recursive: true, mode: 0o700 });
   const { folder } = findFrozenRunbook(context.runState, step.plan.scope);
   const env = context.toolEnvironment(step.plan.scope);
+  const { outage_at } = context.runState.created;
   return {
     clock: context.clock,
-    outageMs: Date.parse(context.runState.started.outage_at),
+    ...(outage_at === null ? {} : { outageMs: Date.parse(outage_at) }),
     runTool: context.runTool,
     secrets: context.secrets,
     redactor: context.redactor(),
