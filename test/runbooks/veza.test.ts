@@ -10,7 +10,9 @@ const blocks = shippedRunbooks()
 
 it('names the context in every kubectl command, except in the steps that find it', () => {
   const unpinned = blocks.filter((block) =>
-    commandLinesOf(block).some(({ argv }) => argv[0] === 'kubectl' && !argv.some((word) => word.startsWith('--context={{'))),
+    commandLinesOf(block).some(
+      ({ argv }) => argv[0] === 'kubectl' && !argv.some((word) => word.startsWith('--context={{')),
+    ),
   );
   expect(new Set(unpinned.map(({ id }) => id))).toEqual(new Set(['right-cluster', 'not-primary']));
 });

@@ -65,7 +65,9 @@ export function ageRepository({ kit }: Veza): string {
   const then = new Date(Date.now() - seconds * 1000);
   for (const path of globSync(join(kit, 'pgbackrest/archive/**'))) utimesSync(path, then, then);
   for (const path of globSync(join(kit, 'pgbackrest/backup/veza/backup.info*'))) {
-    const text = readFileSync(path, 'utf8').replaceAll(/(?<="backup-timestamp-\w+":)\d+/gu, (at) => String(Number(at) - seconds));
+    const text = readFileSync(path, 'utf8').replaceAll(/(?<="backup-timestamp-\w+":)\d+/gu, (at) =>
+      String(Number(at) - seconds),
+    );
     writeFileSync(path, text.replace(/(?<=backrest-checksum=")\w+/u, checksumOf(text)));
   }
   return then.toISOString();
@@ -73,11 +75,17 @@ export function ageRepository({ kit }: Veza): string {
 
 /** pgBackRest hashes an info file as JSON, without the last section, which holds the checksum. */
 function checksumOf(info: string): string {
-  const sections = info.trim().split(/\n{2,}/u).slice(0, -1).map((section) => {
-    const [name = '', ...lines] = section.split('\n');
-    return `"${name.slice(1, -1)}":{${lines.map((line) => `"${line.replace('=', '":')}`).join(',')}}`;
-  });
-  return createHash('sha1').update(`{${sections.join(',')}}`).digest('hex');
+  const sections = info
+    .trim()
+    .split(/\n{2,}/u)
+    .slice(0, -1)
+    .map((section) => {
+      const [name = '', ...lines] = section.split('\n');
+      return `"${name.slice(1, -1)}":{${lines.map((line) => `"${line.replace('=', '":')}`).join(',')}}`;
+    });
+  return createHash('sha1')
+    .update(`{${sections.join(',')}}`)
+    .digest('hex');
 }
 
 function live(veza: Veza, server: PostgresServer, isDamaged: boolean): History {
@@ -119,11 +127,12 @@ function live(veza: Veza, server: PostgresServer, isDamaged: boolean): History {
     server,
     'SELECT pg_sleep(0.3); SELECT to_char(clock_timestamp() AT TIME ZONE \'UTC\', \'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"\')',
   );
-  if (isDamaged) sqlOn(
-    server,
-    'DELETE FROM uploads; DELETE FROM messages; DELETE FROM members; DELETE FROM users WHERE id > 100; SELECT pg_switch_wal()',
-    'veza_db',
-  );
+  if (isDamaged)
+    sqlOn(
+      server,
+      'DELETE FROM uploads; DELETE FROM messages; DELETE FROM members; DELETE FROM users WHERE id > 100; SELECT pg_switch_wal()',
+      'veza_db',
+    );
   pgbackrest('check');
   return { moment, outageAt };
 }

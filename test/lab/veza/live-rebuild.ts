@@ -24,7 +24,15 @@ export function liveRebuild(region: 'primary' | 'dr'): Rehearsal {
     variant: 'live, from the hourly backups',
     isLive: true,
     units: ['cluster-dns', 'postgres', 'terraform', 'stand-ins', 'second-node-stand-in', 'knot'],
-    programs: { ...REBUILD_PROGRAMS, install: 'real', pgbackrest: 'real', postgres: 'real', pg_ctl: 'real', pg_dump: 'real', psql: 'real' },
+    programs: {
+      ...REBUILD_PROGRAMS,
+      install: 'real',
+      pgbackrest: 'real',
+      postgres: 'real',
+      pg_ctl: 'real',
+      pg_dump: 'real',
+      psql: 'real',
+    },
     people: [
       { name: 'Operator of the lab', roles: ['operator', 'dba'], credentialEnv: 'LAB_OPERATOR' },
       { name: 'Ingrid Solberg', roles: ['incident-lead'], credentialEnv: 'LAB_LEAD' },
@@ -42,7 +50,11 @@ export function liveRebuild(region: 'primary' | 'dr'): Rehearsal {
       return {
         env,
         outageAt: ageRepository(veza),
-        params: { ...params, ...labParams(veza.kit), kubeconfig: join(veza.kit, isFailover ? 'kubeconfig-dr' : 'kubeconfig') },
+        params: {
+          ...params,
+          ...labParams(veza.kit),
+          kubeconfig: join(veza.kit, isFailover ? 'kubeconfig-dr' : 'kubeconfig'),
+        },
         options: ['--acknowledge-unsigned', 'This is the lab.', '--proceed-not-ready', 'This is the lab.'],
         answers: writeAnswers(place, isFailover ? liveFailoverAnswers() : REBUILD_ANSWERS),
       };
@@ -67,7 +79,9 @@ const REBUILD_ANSWERS: Answers = {
 
 function liveFailoverAnswers(): Answers {
   const answers = failoverAnswers('');
-  const notified = ['on-call', 'leaders', 'status-page', 'inside', 'resolved'].map((name) => [`tell-${name}`, { note: 'The lab notifies nobody.' }] as const);
+  const notified = ['on-call', 'leaders', 'status-page', 'inside', 'resolved'].map(
+    (name) => [`tell-${name}`, { note: 'The lab notifies nobody.' }] as const,
+  );
   return { ...answers, confirmations: { ...answers.confirmations, ...Object.fromEntries(notified) } };
 }
 

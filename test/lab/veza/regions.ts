@@ -7,7 +7,11 @@ export const ADDRESSES = { primary: '127.0.0.8', dr: '127.0.0.9', rehearsal: '12
 type Region = keyof typeof ADDRESSES;
 
 const FOLDER = 'infrastructure/terraform';
-const STATES = { primary: 'terraform.tfstate', dr: 'terraform.tfstate.d/dr/terraform.tfstate', rehearsal: 'terraform.tfstate.d/rehearsal/terraform.tfstate' };
+const STATES = {
+  primary: 'terraform.tfstate',
+  dr: 'terraform.tfstate.d/dr/terraform.tfstate',
+  rehearsal: 'terraform.tfstate.d/rehearsal/terraform.tfstate',
+};
 const State = z.object({ outputs: z.object({ address: z.object({ value: z.string() }) }) });
 
 // The builtin provider alone: others would have to be downloaded. Its resource stands where the region's machines would.

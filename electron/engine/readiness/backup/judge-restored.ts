@@ -85,7 +85,10 @@ export function applyMaxAge(finding: ProbeResult, about: BackupAgeContext): Prob
     if (age === undefined || age.ok) continue;
     if (age.reason === 'from-the-future') return unknown('clock', `${age.summary}${source}`, finding.evidence);
     return madeAt === undefined || least?.ok === false
-      ? fail(`${age.summary}${until < now ? ' The age is that at the start of the outage.' : ''}${source}`, finding.evidence)
+      ? fail(
+          `${age.summary}${until < now ? ' The age is that at the start of the outage.' : ''}${source}`,
+          finding.evidence,
+        )
       : unknown('time-zone', zoneMissing(about.name, madeAt, until, limit), finding.evidence);
   }
   const copies = judgeCopySchedule(probe, about.copies, now);
