@@ -14,11 +14,14 @@ import { ADDRESSES } from './regions.ts';
 import { HEALTH_PORT, NAMESPACE } from './repository.ts';
 import { faults } from './veza.ts';
 
+const PUBLIC_PORT = 25_458;
+
 /** Nobody gives `api_server`, the kit's kubeconfigs lead to the lost cluster, and only the archived WAL has the newest users. */
 export function liveRebuild(region: 'primary' | 'dr'): Rehearsal {
   const isFailover = region === 'dr';
   let isFencedFirst = false;
   const lostCluster = createServer((_request, response) => response.writeHead(503).end());
+  const loadBalancer = createServer((_request, response) => response.end('Veza'));
   return {
     runbook: isFailover ? 'veza-cluster-failover' : 'veza-cluster-rebuild',
     variant: 'live, from the hourly backups',
@@ -26,6 +29,7 @@ export function liveRebuild(region: 'primary' | 'dr'): Rehearsal {
     units: ['cluster-dns', 'postgres', 'terraform', 'stand-ins', 'second-node-stand-in', 'knot'],
     programs: {
       ...REBUILD_PROGRAMS,
+      curl: 'stand-in',
       install: 'real',
       pgbackrest: 'real',
       postgres: 'real',
@@ -42,6 +46,7 @@ export function liveRebuild(region: 'primary' | 'dr'): Rehearsal {
       makeHistory(veza, { isDamaged: false });
       prepareZone(veza);
       await once(lostCluster.listen(0, '127.0.0.1'), 'listening');
+      await once(loadBalancer.listen(PUBLIC_PORT, ADDRESSES.dr), 'listening');
       lostCluster.once('request', () => {
         isFencedFirst = nameMoved(place).length > 0;
       });
@@ -67,6 +72,7 @@ export function liveRebuild(region: 'primary' | 'dr'): Rehearsal {
     ],
     async finish(place) {
       lostCluster.close();
+      loadBalancer.close();
       await endRebuilt(place);
     },
   };
@@ -113,6 +119,8 @@ function labParams(kit: string): Record<string, string> {
     dns_cached: 'false',
     zone: 'veza.test',
     public_name: 'app.veza.test',
+    public_scheme: 'http',
+    public_port: String(PUBLIC_PORT),
     dr_address: ADDRESSES.dr,
   };
 }

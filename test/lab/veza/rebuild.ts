@@ -12,7 +12,7 @@ import { toolFolder } from '../units/stand-ins.ts';
 import type { Fidelity } from '../unit.ts';
 import { ADDRESSES, faultsOfTerraform } from './regions.ts';
 import { NAMESPACE } from './repository.ts';
-import { dumpVeza, endVeza, loseVeza, newestDump, startVeza, USERS, vezaOf, type Veza } from './veza.ts';
+import { dumpVeza, endVeza, loseVeza, newestDump, sql, startVeza, USERS, vezaOf, type Veza } from './veza.ts';
 
 const SESSION_KEY = 'only-vault-has-this';
 const PUBLIC_NAME = 'app.veza.test';
@@ -39,8 +39,10 @@ export interface Lost {
 
 /** It ran, a dump was made, and then all was lost but the kit. The kit has no fresh WAL, which must not stop the recovery. */
 export async function loseEverything(place: RehearsalPlace): Promise<Lost> {
-  ensurePackages(['jq']);
+  ensurePackages(['jq', 'curl']);
   const veza = await startVeza(place);
+  // The dump names an account that a new server lacks.
+  sql(veza, 'CREATE ROLE monitoring; GRANT SELECT ON users TO monitoring');
   dumpVeza(veza);
   const outageAt = await loseVeza(veza);
   addTraps(veza);
