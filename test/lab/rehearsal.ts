@@ -17,6 +17,8 @@ export interface Rehearsal {
   readonly programs: Readonly<Record<string, Fidelity>>;
   /** Who is enrolled before the run; the passphrase is made up and lies in this variable of the run's environment. */
   readonly people?: readonly LabPerson[];
+  /** In a live run: acts while the first approval is waiting. */
+  beforeApproval?(place: RehearsalPlace): void;
   /** Looks at the system after the run: what does not hold, in words. The runbook's own assertions are judged already. */
   check?(place: RehearsalPlace, run: RunAnswer['run']): Promise<readonly string[]>;
   /** Takes away what `prepare` put into the units. Runs also when the run failed. */

@@ -137,6 +137,7 @@ async function rehearse(rehearsal: Rehearsal, room: RehearsalPlace): Promise<Row
   const before = Date.now();
   let result = await command(...commandOf(rehearsal, prepared));
   if (rehearsal.isLive === true) {
+    rehearsal.beforeApproval?.(room);
     const ended = await approveAtTerminal(room, rehearsal.people ?? [], prepared.answers, env);
     result = { ...(await command('status', 'last', '--json')), ...ended };
   }

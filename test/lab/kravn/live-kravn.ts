@@ -1,10 +1,12 @@
 /** Kravn's restore as a live run on the lab's cluster, because a rehearsal leaves out every step that changes a cluster. */
+import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ticked, typed, writeAnswers, type Answers } from '../answers.ts';
+import { labEnv } from '../daemon.ts';
 import { applyObjects, deleteNamespace, kubeconfigOf, kubectl } from '../kubernetes/cluster.ts';
 import { BUSYBOX } from '../kubernetes/images.ts';
-import { namespaceOf } from '../kubernetes/pods.ts';
+import { application, namespaceOf } from '../kubernetes/pods.ts';
 import { giveToLab } from '../lab-account.ts';
 import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
 import { mariadb, MARIADB_PORT, MARIADB_USER } from '../units/mariadb.ts';
@@ -16,6 +18,7 @@ const NAMESPACE = 'kravn';
 const VOLUME = 'kravn-data';
 const OLD_FILES = ['kravn.sqlite', 'kravn.sqlite-wal'];
 const OLD_KEY = Buffer.from('the key of today, rotated after the backup').toString('base64');
+const OLD_URL = Buffer.from('the address of the old database').toString('base64');
 const OWNER = { name: 'Ingrid Solberg', roles: ['service-owner'], credentialEnv: 'LAB_OWNER' };
 const LIVE = ['--acknowledge-unsigned', 'This is the lab.', '--proceed-not-ready', 'This is the lab.'];
 
@@ -27,7 +30,8 @@ export function liveKravn(engine: 'mysql' | 'sqlite'): Rehearsal {
     variant: engine === 'mysql' ? 'MariaDB, live in a new cluster' : 'SQLite, live over old data',
     isLive: true,
     units: [...base.units, 'kubelet'],
-    programs: base.programs,
+    // The real curl, but what it asks is the lab's endpoint and not Kravn.
+    programs: { ...base.programs, kubectl: 'real', curl: 'stand-in' },
     people: [{ name: 'Operator of the lab', roles: ['operator', 'dba'], credentialEnv: 'LAB_OPERATOR' }, OWNER],
     async prepare(place) {
       clearCluster(place);
@@ -55,6 +59,11 @@ export function liveKravn(engine: 'mysql' | 'sqlite'): Rehearsal {
         options: LIVE,
       };
     },
+    beforeApproval(place) {
+      const keys = kubectl(place, ['--namespace', NAMESPACE, 'get', 'secrets', '--output=jsonpath={.items[*].data.KRAVN_SECRET}']);
+      if (keys !== (engine === 'sqlite' ? OLD_KEY : '')) throw new Error('the key changed before the approval');
+      switchContext(place);
+    },
     async check(place, run) {
       // A live run has no teardown; without IF EXISTS this also shows that the restored database was still there.
       if (engine === 'mysql') mariadb(place, `DROP DATABASE ${DATABASE}`);
@@ -73,6 +82,17 @@ export function liveKravn(engine: 'mysql' | 'sqlite'): Rehearsal {
 
 const volumeOf = (place: RehearsalPlace): string => join(place.folder, 'volume');
 
+/** A command that follows the current context now reaches the lab's endpoint, which is no cluster, and fails. */
+function switchContext(place: RehearsalPlace): void {
+  const config = ['config', `--kubeconfig=${join(place.folder, 'kubeconfig')}`];
+  for (const words of [
+    ['set-cluster', 'other', `--server=http://127.0.0.1:${KRAVN_PORT}`],
+    ['set-context', 'other', '--cluster=other'],
+    ['use-context', 'other'],
+  ])
+    execFileSync('kubectl', [...config, ...words], { env: labEnv() });
+}
+
 function clearCluster(place: RehearsalPlace): void {
   deleteNamespace(place, NAMESPACE);
   kubectl(place, ['delete', 'persistentvolume', VOLUME, '--ignore-not-found']);
@@ -88,6 +108,9 @@ function leaveOldData(place: RehearsalPlace): void {
   const [access, size] = [{ accessModes: ['ReadWriteOnce'], storageClassName: '' }, { storage: '1Gi' }];
   applyObjects(place, [
     namespaceOf(NAMESPACE),
+    // Kravn's chart gives the shared store and its jobs the labels of Kravn's own pods. They stay when Kravn stops.
+    application({ namespace: NAMESPACE, name: 'kravn-dragonfly', labels: { 'app.kubernetes.io/name': 'kravn', 'app.kubernetes.io/instance': 'kravn', 'app.kubernetes.io/component': 'dragonfly' } }),
+    { apiVersion: 'v1', kind: 'Secret', metadata: { namespace: NAMESPACE, name: 'kravn-database' }, data: { DATABASE_URL: OLD_URL } },
     {
       apiVersion: 'v1',
       kind: 'Secret',
@@ -119,15 +142,17 @@ function lostData(place: RehearsalPlace): string[] {
   return [
     ...OLD_FILES.filter((name) => !isKept(name)),
     ...(Buffer.from(keys, 'base64').includes(OLD_KEY) ? [] : ['KRAVN_SECRET']),
+    ...(Buffer.from(keys, 'base64').includes(OLD_URL) ? [] : ['DATABASE_URL']),
   ].map((name) => `no copy of the old ${name} was kept`);
 }
 
 function wrongKey(place: RehearsalPlace): string[] {
+  const pod = kubectl(place, ['--namespace', NAMESPACE, 'get', 'pods', '--selector=app.kubernetes.io/name=kravn,!app.kubernetes.io/component', '--output=jsonpath={.items[0].metadata.name}']);
   const inPod = kubectl(place, [
     '--namespace',
     NAMESPACE,
     'exec',
-    'deployment/kravn',
+    pod,
     '--',
     'sh',
     '-c',

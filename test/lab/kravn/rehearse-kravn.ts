@@ -1,9 +1,8 @@
 /** Kravn's rehearsal, once for each engine that a laptop can restore: a dump, its key, the whole audit log, into a scratch place. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { filesWith } from '../../support/secret-traces.ts';
-import { asksPostgres, type ProbeInput } from '../endpoints.ts';
+import type { ProbeInput } from '../endpoints.ts';
 import { aimKubectlAt } from '../kubernetes/no-cluster.ts';
 import { giveToLab } from '../lab-account.ts';
 import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
@@ -20,6 +19,8 @@ const UNIT_OF: Readonly<Record<Dialect, readonly string[]>> = {
   mysql: ['mariadb'],
   sqlite: [],
 };
+
+const READY = { path: '/readyz', good: { body: { status: 'ok' } }, bad: { status: 503, body: { status: 'error' } } };
 
 const NAME_OF: Readonly<Record<Dialect, string>> = { postgres: 'PostgreSQL', mysql: 'MariaDB', sqlite: 'SQLite' };
 
@@ -42,13 +43,12 @@ export function kravnRehearsal(engine: Dialect): Rehearsal {
       sha256sum: 'real',
       rm: 'real',
       helm: 'real',
-      kubectl: 'real',
-      curl: 'stand-in', // the real curl, but what it asks is the lab's endpoint and not Kravn
     },
     async prepare(place) {
       const outageAt = new Date();
       const made = makeKravnKit(place, place.folder, engine, new Date(outageAt.getTime() - 45 * 60_000));
-      serveKravn(place, engine, join(place.dataDir, 'scratch', '*', 'dir', 'kravn.sqlite'));
+      // No step calls a cluster or Kravn, but readiness checks may.
+      serve(place, KRAVN_PORT, [READY]);
       aimKubectlAt(`http://127.0.0.1:${KRAVN_PORT}`, join(place.folder, 'home'));
       return {
         params: {
@@ -77,30 +77,24 @@ export function kravnRehearsal(engine: Dialect): Rehearsal {
 }
 
 /** Kravn's documented answers; without the restored users it asks for its first-time setup. */
-export function serveKravn(place: RehearsalPlace, engine: Dialect, sqliteFile: string): void {
+export function serveKravn(place: RehearsalPlace, engine: 'mysql' | 'sqlite', sqliteFile: string): void {
   const restored: ProbeInput = { kind: 'number', min: USERS, ...countUsers(place, engine, sqliteFile) };
   const answer = (setupRequired: boolean) => ({
     body: { instanceName: 'Kravn of the lab', version: VERSION, setupRequired },
   });
   serve(place, KRAVN_PORT, [
-    { path: '/readyz', good: { body: { status: 'ok' } }, bad: { status: 503, body: { status: 'error' } } },
+    READY,
     { path: '/api/bootstrap', good: answer(false), bad: answer(true), probes: { restored } },
   ]);
 }
 
-/** The scratch server and the scratch copy have names that only the run knows; whichever holds the database is the one. */
 function countUsers(
   place: RehearsalPlace,
-  engine: Dialect,
+  engine: 'mysql' | 'sqlite',
   sqliteFile: string,
 ): Pick<ProbeInput, 'argv' | 'env' | 'each'> {
   const query = 'SELECT count(*) FROM users';
   switch (engine) {
-    case 'postgres':
-      return {
-        ...asksPostgres({ host: '{}', port: 5432, user: 'postgres', database: DATABASE }, query),
-        each: join(tmpdir(), 'bs-pg-*', 's'),
-      };
     case 'mysql':
       return {
         argv: [
