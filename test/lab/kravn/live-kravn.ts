@@ -60,7 +60,13 @@ export function liveKravn(engine: 'mysql' | 'sqlite'): Rehearsal {
       };
     },
     beforeApproval(place) {
-      const keys = kubectl(place, ['--namespace', NAMESPACE, 'get', 'secrets', '--output=jsonpath={.items[*].data.KRAVN_SECRET}']);
+      const keys = kubectl(place, [
+        '--namespace',
+        NAMESPACE,
+        'get',
+        'secrets',
+        '--output=jsonpath={.items[*].data.KRAVN_SECRET}',
+      ]);
       if (keys !== (engine === 'sqlite' ? OLD_KEY : '')) throw new Error('the key changed before the approval');
       switchContext(place);
     },
@@ -109,8 +115,21 @@ function leaveOldData(place: RehearsalPlace): void {
   applyObjects(place, [
     namespaceOf(NAMESPACE),
     // Kravn's chart gives the shared store and its jobs the labels of Kravn's own pods. They stay when Kravn stops.
-    application({ namespace: NAMESPACE, name: 'kravn-dragonfly', labels: { 'app.kubernetes.io/name': 'kravn', 'app.kubernetes.io/instance': 'kravn', 'app.kubernetes.io/component': 'dragonfly' } }),
-    { apiVersion: 'v1', kind: 'Secret', metadata: { namespace: NAMESPACE, name: 'kravn-database' }, data: { DATABASE_URL: OLD_URL } },
+    application({
+      namespace: NAMESPACE,
+      name: 'kravn-dragonfly',
+      labels: {
+        'app.kubernetes.io/name': 'kravn',
+        'app.kubernetes.io/instance': 'kravn',
+        'app.kubernetes.io/component': 'dragonfly',
+      },
+    }),
+    {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { namespace: NAMESPACE, name: 'kravn-database' },
+      data: { DATABASE_URL: OLD_URL },
+    },
     {
       apiVersion: 'v1',
       kind: 'Secret',
@@ -147,17 +166,15 @@ function lostData(place: RehearsalPlace): string[] {
 }
 
 function wrongKey(place: RehearsalPlace): string[] {
-  const pod = kubectl(place, ['--namespace', NAMESPACE, 'get', 'pods', '--selector=app.kubernetes.io/name=kravn,!app.kubernetes.io/component', '--output=jsonpath={.items[0].metadata.name}']);
-  const inPod = kubectl(place, [
+  const pod = kubectl(place, [
     '--namespace',
     NAMESPACE,
-    'exec',
-    pod,
-    '--',
-    'sh',
-    '-c',
-    'echo "$KRAVN_SECRET"',
+    'get',
+    'pods',
+    '--selector=app.kubernetes.io/name=kravn,!app.kubernetes.io/component',
+    '--output=jsonpath={.items[0].metadata.name}',
   ]);
+  const inPod = kubectl(place, ['--namespace', NAMESPACE, 'exec', pod, '--', 'sh', '-c', 'echo "$KRAVN_SECRET"']);
   return inPod === readFileSync(join(place.folder, 'kit', 'kravn-secret'), 'utf8')
     ? []
     : ["the pods do not have the backup's key"];
