@@ -7,7 +7,7 @@ import { sealValue } from '../../../electron/engine/drill/seal-value.ts';
 import { labEnv } from '../daemon.ts';
 import { giveToLab } from '../lab-account.ts';
 import { binFolder } from '../units/helm.ts';
-import { mariadb, mariadbDump, mariadbPassword, MARIADB_PORT } from '../units/mariadb.ts';
+import { mariadb, mariadbDump, mariadbPassword, MARIADB_PORT, MARIADB_USER } from '../units/mariadb.ts';
 import { labPostgres } from '../units/postgres.ts';
 import type { LabPlace } from '../unit.ts';
 import { writePhoto } from '../write-photo.ts';
@@ -38,7 +38,7 @@ export function makeKravnKit(place: LabPlace, folder: string, engine: Dialect, n
     'canary.txt': sealValue('canary of Kravn', Buffer.from(secret)),
     'pg-password': randomBytes(9).toString('base64url'),
     'mysql-password': engine === 'mysql' ? mariadbPassword(place) : randomBytes(9).toString('base64url'),
-    'database-url': `mysql://kravn:${randomBytes(9).toString('hex')}@127.0.0.1:${MARIADB_PORT}/kravn_rehearsal`,
+    'database-url': `mysql://${MARIADB_USER}:${randomBytes(9).toString('hex')}@127.0.0.1:${MARIADB_PORT}/kravn_rehearsal`,
   };
   for (const [name, text] of Object.entries(texts)) writeFileSync(join(kit, name), `${text}\n`, { mode: 0o600 });
   copyFileSync(join(import.meta.dirname, 'values.yaml'), join(kit, 'values.yaml'));
