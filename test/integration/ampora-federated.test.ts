@@ -45,9 +45,9 @@ describe.skipIf(missing.length > 0)('the rehearsal of a lost region that a peer 
     expect(answer.run).toMatchObject({ mode: 'rehearsal', state: 'succeeded', rto: { target_s: null } });
     for (const id of ['peer-first', 'client-certificate'])
       expect(stepOf(answer, id), id).toMatchObject({ kind: 'check', state: 'succeeded', assertions: [{ ok: true }] });
-    for (const id of ['see-unreachable', 'identity-kept', 'note-result'])
+    for (const id of ['see-unreachable', 'note-result'])
       expect(stepOf(answer, id), id).toMatchObject({ kind: 'manual', state: 'succeeded', assertions: [] });
-    for (const id of ['agree-on-handover', 'start-handover'])
+    for (const id of ['agree-on-handover', 'start-handover', 'identity-kept'])
       expect(stepOf(answer, id), id).toMatchObject({ state: 'succeeded', reason: 'Simulated' });
   });
 
