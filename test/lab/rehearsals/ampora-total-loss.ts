@@ -29,6 +29,7 @@ export const rehearsal: Rehearsal = {
     mkdir: 'real',
     ls: 'real',
     bash: 'real',
+    printf: 'real',
     grep: 'real',
     postgres: 'real',
     pgbackrest: 'real',

@@ -1,0 +1,3 @@
+import { liveAmpora } from '../ampora/live-ampora.ts';
+
+export const rehearsal = liveAmpora('drill');
