@@ -30,7 +30,10 @@ describe.skipIf(missingForLab().length > 0)("the checks of Ampora's target", () 
     aimKubectlAt(url, home);
     for (const [name, host] of Object.entries({ sandbox: SANDBOX, copied: PRODUCTION })) {
       mkdirSync(join(home, name));
-      writeFileSync(join(home, name, 'kustomization.yaml'), `configMapGenerator: [{ name: web, literals: [host=${host}] }]`);
+      writeFileSync(
+        join(home, name, 'kustomization.yaml'),
+        `configMapGenerator: [{ name: web, literals: [host=${host}] }]`,
+      );
     }
   });
   afterAll(() => {
@@ -39,13 +42,16 @@ describe.skipIf(missingForLab().length > 0)("the checks of Ampora's target", () 
   });
 
   const check = (...words: string[]) =>
-    promisify(execFile)('bash', [join(SHIPPED, 'ampora', 'check-target.sh'), ...words], { env: { PATH: '/usr/local/bin:/usr/bin:/bin', HOME: home } });
+    promisify(execFile)('bash', [join(SHIPPED, 'ampora', 'check-target.sh'), ...words], {
+      env: { PATH: '/usr/local/bin:/usr/bin:/bin', HOME: home },
+    });
   const checkSandbox = ({ archiving = 'off', host = SANDBOX, health = `https://${SANDBOX}`, overlay = 'sandbox' }) =>
     check('sandbox', archiving, host, health, join(home, overlay), home, '5432', PRODUCTION, 'prod');
 
   it('refuse an Ampora that is up, but not a maintenance page or an error', async () => {
     await expect(check('down', `${url}/up`)).rejects.toThrow('Ampora is up');
-    for (const path of ['maintenance', 'gone']) expect((await check('down', `${url}/${path}`)).stdout).toContain('No healthy Ampora');
+    for (const path of ['maintenance', 'gone'])
+      expect((await check('down', `${url}/${path}`)).stdout).toContain('No healthy Ampora');
   });
 
   it('accept a sandbox on a subdomain of production', async () => {

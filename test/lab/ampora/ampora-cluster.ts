@@ -57,18 +57,39 @@ export function writeOverlay(kit: string): void {
   const files = {
     'kustomization.yaml': { namespace: NAMESPACE, resources: ['deployment.yaml', 'ingress.yaml'] },
     'deployment.yaml': DEPLOYMENT,
-    'ingress.yaml': { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata: { name: NAME }, spec: { rules: [{ host: HOSTNAME }], tls: [{ hosts: [HOSTNAME], secretName: 'ampora-tls' }] } },
+    'ingress.yaml': {
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'Ingress',
+      metadata: { name: NAME },
+      spec: { rules: [{ host: HOSTNAME }], tls: [{ hosts: [HOSTNAME], secretName: 'ampora-tls' }] },
+    },
   };
   for (const [name, object] of Object.entries(files)) writeFileSync(join(folder, name), JSON.stringify(object));
 }
 
-const FROM_SECRET = { PGHOST: 'database-host', PGPORT: 'database-port', PGPASSWORD: 'database-password', MASTER_KEY: 'master-key' };
+const FROM_SECRET = {
+  PGHOST: 'database-host',
+  PGPORT: 'database-port',
+  PGPASSWORD: 'database-password',
+  MASTER_KEY: 'master-key',
+};
 const CONTAINER = {
   name: 'web',
   image: BACKEND,
   imagePullPolicy: 'Never',
-  command: ['psql', `user=ampora application_name=${NAME}`, '--output=/tmp/tenants', '-Atc', 'SELECT count(*) FROM tenants', '-c', 'SELECT pg_sleep(3600)'],
-  env: Object.entries(FROM_SECRET).map(([name, key]) => ({ name, valueFrom: { secretKeyRef: { name: 'ampora-secrets', key } } })),
+  command: [
+    'psql',
+    `user=ampora application_name=${NAME}`,
+    '--output=/tmp/tenants',
+    '-Atc',
+    'SELECT count(*) FROM tenants',
+    '-c',
+    'SELECT pg_sleep(3600)',
+  ],
+  env: Object.entries(FROM_SECRET).map(([name, key]) => ({
+    name,
+    valueFrom: { secretKeyRef: { name: 'ampora-secrets', key } },
+  })),
   readinessProbe: { exec: { command: ['test', '-s', '/tmp/tenants'] }, periodSeconds: 1, timeoutSeconds: 10 },
 };
 const DEPLOYMENT = {
@@ -85,7 +106,12 @@ const DEPLOYMENT = {
   },
 };
 
-const CERTIFICATE = { apiVersion: 'cert-manager.io/v1', kind: 'Certificate', metadata: { name: 'ampora-tls' }, status: { conditions: [{ type: 'Ready', status: 'True' }] } };
+const CERTIFICATE = {
+  apiVersion: 'cert-manager.io/v1',
+  kind: 'Certificate',
+  metadata: { name: 'ampora-tls' },
+  status: { conditions: [{ type: 'Ready', status: 'True' }] },
+};
 const CERTIFICATE_DEFINITION = {
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
@@ -94,6 +120,13 @@ const CERTIFICATE_DEFINITION = {
     group: 'cert-manager.io',
     scope: 'Namespaced',
     names: { plural: 'certificates', kind: 'Certificate' },
-    versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } } }],
+    versions: [
+      {
+        name: 'v1',
+        served: true,
+        storage: true,
+        schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } },
+      },
+    ],
   },
 };

@@ -18,7 +18,19 @@ import { REHEARSAL_PORT, startAmporaLab, TENANTS, type AmporaLab } from './ampor
 type Scope = 'total' | 'drill';
 const BUCKET = 'ampora-off-site';
 const STORE = `s3://${BUCKET}/ampora`;
-const PROGRAMS = ['mkdir', 'ls', 'bash', 'printf', 'grep', 'postgres', 'pgbackrest', 'pg_ctl', 'psql', 'kubectl', 'openssl'];
+const PROGRAMS = [
+  'mkdir',
+  'ls',
+  'bash',
+  'printf',
+  'grep',
+  'postgres',
+  'pgbackrest',
+  'pg_ctl',
+  'psql',
+  'kubectl',
+  'openssl',
+];
 
 export function liveAmpora(scope: Scope): Rehearsal {
   let lab: AmporaLab | undefined;
@@ -59,7 +71,10 @@ export function liveAmpora(scope: Scope): Rehearsal {
     async check(place, run) {
       if (lab === undefined) throw new Error('the lab was not prepared');
       const hasNotified = run.steps.some(({ id, state }) => id.startsWith('tell-') && state === 'succeeded');
-      return [...findFaults(place, lab, scope), ...(scope === 'drill' && hasNotified ? ['the drill notified people'] : [])];
+      return [
+        ...findFaults(place, lab, scope),
+        ...(scope === 'drill' && hasNotified ? ['the drill notified people'] : []),
+      ];
     },
     async finish(place) {
       if (lab !== undefined) stopServer(restoredServer(lab));
@@ -97,12 +112,20 @@ exec /usr/bin/aws --endpoint-url=${S3_ENDPOINT} --region=${S3_REGION} "$@"
 function makeStaleKit(lab: AmporaLab): AmporaLab['values'] {
   const { data, sockets } = restoredServer(lab);
   const config = join(lab.folder, 'archive.conf');
-  writeFileSync(config, readFileSync(join(lab.kit, 'pgbackrest.conf'), 'utf8').replace(/^pg1-path=.*$/mu, `pg1-path=${data}`), { mode: 0o600 });
+  writeFileSync(
+    config,
+    readFileSync(join(lab.kit, 'pgbackrest.conf'), 'utf8').replace(/^pg1-path=.*$/mu, `pg1-path=${data}`),
+    { mode: 0o600 },
+  );
   giveToLab(config);
   return lab.copyKit((kit) => {
     writeOverlay(kit);
     for (const file of globSync(join(kit, 'repo/archive/*/*/*/*.zst')).sort().slice(-2)) rmSync(file);
-    const settings = [`unix_socket_directories = '${sockets}'`, 'archive_mode = on', `archive_command = 'pgbackrest --config=${config} --stanza=ampora archive-push %p'`];
+    const settings = [
+      `unix_socket_directories = '${sockets}'`,
+      'archive_mode = on',
+      `archive_command = 'pgbackrest --config=${config} --stanza=ampora archive-push %p'`,
+    ];
     appendFileSync(join(kit, 'postgresql', 'postgresql.conf'), `${settings.join('\n')}\n`);
     appendFileSync(join(kit, 'postgresql', 'pg_hba.conf'), 'local all postgres trust\n');
   }).values;
@@ -111,15 +134,28 @@ function makeStaleKit(lab: AmporaLab): AmporaLab['values'] {
 function findFaults(place: RehearsalPlace, lab: AmporaLab, scope: Scope): string[] {
   const count = (pattern: string): number => globSync(join(lab.folder, pattern)).length;
   const secretOf = (name: string): string => readFileSync(join(lab.kit, name), 'utf8').trim();
-  const inPod = kubectl(place, [`--namespace=${NAMESPACE}`, 'exec', 'deploy/ampora-web', '--', 'sh', '-c', 'cat /tmp/tenants; printf %s "$MASTER_KEY"']);
+  const inPod = kubectl(place, [
+    `--namespace=${NAMESPACE}`,
+    'exec',
+    'deploy/ampora-web',
+    '--',
+    'sh',
+    '-c',
+    'cat /tmp/tenants; printf %s "$MASTER_KEY"',
+  ]);
   const added = scope === 'total' ? 1 : 0;
   const expectations = {
     'the pod has the restored tenants and the key': inPod === `${TENANTS}\n${secretOf('master.key')}`,
-    'the current context was switched during the run': readFileSync(join(place.folder, 'kubeconfig'), 'utf8').includes('current-context: other'),
-    "the kit's repository was kept as it was": count('kit-*/repo.before-*/archive/*/*/*/*.zst') === count('kit-*/repo/archive/*/*/*/*.zst') - 2,
+    'the current context was switched during the run': readFileSync(join(place.folder, 'kubeconfig'), 'utf8').includes(
+      'current-context: other',
+    ),
+    "the kit's repository was kept as it was":
+      count('kit-*/repo.before-*/archive/*/*/*/*.zst') === count('kit-*/repo/archive/*/*/*/*.zst') - 2,
     [`production's archive has ${added} new timelines`]: count('kit/repo/archive/*/*/*.history') === added,
     [`production's archive has ${added} new full backups`]: count('kit/repo/backup/ampora/*F') === 1 + added,
-    'the record holds no secret': ['master.key', 'pg-password'].every((name) => filesWith(place.dataDir, secretOf(name)).length === 0),
+    'the record holds no secret': ['master.key', 'pg-password'].every(
+      (name) => filesWith(place.dataDir, secretOf(name)).length === 0,
+    ),
   };
   return Object.entries(expectations).flatMap(([text, isMet]) => (isMet ? [] : [`expected that ${text}`]));
 }
@@ -128,7 +164,13 @@ function answersOf(scope: Scope, photo: string): Answers {
   const note = 'The lab has no Ampora and changes no DNS; its pod only reads the database.';
   const noted = ['tell-executives', 'tell-customers', 'log-in', 'agent-reconnects', 'small-rollout', 'tell-restored'];
   return {
-    decisions: { 'say-what-is-lost': scope, 'choose-place': 'kubernetes', 'choose-restore': 'pgbackrest', 'choose-key-source': 'kit', 'choose-tls': scope === 'total' ? 'acme' : 'corporate' },
+    decisions: {
+      'say-what-is-lost': scope,
+      'choose-place': 'kubernetes',
+      'choose-restore': 'pgbackrest',
+      'choose-key-source': 'kit',
+      'choose-tls': scope === 'total' ? 'acme' : 'corporate',
+    },
     confirmations: {
       ...Object.fromEntries(noted.map((id) => [id, { note }])),
       'build-cluster': { note, checklist: ticked(4) },
