@@ -17,12 +17,13 @@ check_down() {
 }
 
 check_sandbox() {
-  local archiving=$1 host=$2 url=$3 overlay=$4 pg_host=$5 pg_port=$6 production_host=$7 production_overlay=$8 rendered status=0
+  local archiving=$1 host=$2 url=$3 overlay=$4 pg_host=$5 pg_port=$6 production_host=$7 production_overlay=$8 production_pg_host=$9 rendered status=0
   [ "$archiving" = off ] || refuse "The drill would write to production's WAL archive. Start again with archiving off."
   ! names_host "$host $url" "$production_host" || refuse "hostname or health_url is production's. Start again with the sandbox's."
   [ "${overlay##*/}" != "$production_overlay" ] || refuse "The overlay is production's. Start again with the sandbox's."
   rendered=$(kubectl kustomize "$overlay")
   ! names_host "$rendered" "$production_host" || refuse "The overlay names $production_host. Remove that name and retry."
+  [ "${pg_host,,}" != "${production_pg_host,,}" ] || refuse "pg_host is production's. Start again with the sandbox's."
   pg_isready --quiet --host="$pg_host" --port="$pg_port" || status=$?
   [ "$status" = 2 ] || refuse "A database may be in use at $pg_host:$pg_port. Start again with an unused pg_host."
   echo 'The values are those of a sandbox'

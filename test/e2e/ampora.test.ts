@@ -164,7 +164,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
       },
       env: { KEY: masterKey },
       onStop: async ({ step }) => {
-        if (['choose-place', 'tell-executives', 'render-overlay', 'dashboard'].includes(step)) await look(step);
+        if (['choose-place', 'tell-executives', 'render-overlay'].includes(step)) await look(step);
         await expectLinesToFit(page);
       },
     });

@@ -11,6 +11,7 @@ import {
   missingForLab,
   paramOptions,
   REHEARSAL_PORT,
+  removeNewestWal,
   startAmporaLab,
   TENANTS,
   type AmporaLab,
@@ -130,6 +131,23 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
     for (const id of ['tell-customers', 'tell-restored']) expect(stepOf(answer, id).state, id).not.toBe('succeeded');
   });
 
+  it('restores an archive that ends before the outage, and validates no Ampora at another address', async () => {
+    const answers = join(lab.kit, 'latest.yaml');
+    writeFileSync(answers, readFileSync(lab.answers, 'utf8').replace('restore: pgbackrest', 'restore: latest'), {
+      mode: 0o644,
+    });
+    const { values } = lab.copyKit(removeNewestWal);
+    // Still the lab's server, under a name that the runbook does not know as this machine.
+    const health_url = lab.healthUrl.replace('127.0.0.1', '127.1');
+    const answer = RunAnswer.parse(
+      (await rehearse(dataDir(), { ...values, health_url, tenants_min: '1' }, answers)).json(),
+    );
+    expect(answer.run.state).toBe('succeeded');
+    expect(stepOf(answer, 'count-tenants').assertions[0]?.actual).toContain(`enough: ${TENANTS - 50}`);
+    for (const id of ['live', 'ready']) expect(stepOf(answer, id).state, id).toBe('skipped');
+    expect(stepOf(answer, 'small-rollout').reason).toBe('Simulated');
+  });
+
   it('stops at the canary when the kit holds another key', async () => {
     const { values } = lab.copyKit((folder) => {
       writeFileSync(join(folder, 'master.key'), 'another key, not the one of that time\n');
@@ -209,6 +227,8 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
             'tls',
             'manifests',
             'image',
+            'agent-sample',
+            'tool-curl',
             'tool-postgres',
             'tool-pgbackrest',
           ].includes(id) && outcome !== 'pass',

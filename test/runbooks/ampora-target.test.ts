@@ -45,8 +45,25 @@ describe.skipIf(missingForLab().length > 0)("the checks of Ampora's target", () 
     promisify(execFile)('bash', [join(SHIPPED, 'ampora', 'check-target.sh'), ...words], {
       env: { PATH: '/usr/local/bin:/usr/bin:/bin', HOME: home },
     });
-  const checkSandbox = ({ archiving = 'off', host = SANDBOX, health = `https://${SANDBOX}`, overlay = 'sandbox' }) =>
-    check('sandbox', archiving, host, health, join(home, overlay), home, '5432', PRODUCTION, 'prod');
+  const checkSandbox = ({
+    archiving = 'off',
+    host = SANDBOX,
+    health = `https://${SANDBOX}`,
+    overlay = 'sandbox',
+    sockets = 'sandbox',
+  }) =>
+    check(
+      'sandbox',
+      archiving,
+      host,
+      health,
+      join(home, overlay),
+      join(home, sockets),
+      '5432',
+      PRODUCTION,
+      'prod',
+      join(home, 'prod'),
+    );
 
   it('refuse an Ampora that is up, but not a maintenance page or an error', async () => {
     await expect(check('down', `${url}/up`)).rejects.toThrow('Ampora is up');
@@ -62,6 +79,7 @@ describe.skipIf(missingForLab().length > 0)("the checks of Ampora's target", () 
     [{ archiving: 'preserve' }, "production's WAL archive"],
     [{ host: PRODUCTION }, 'hostname or health_url'],
     [{ health: `https://${PRODUCTION}:443` }, 'hostname or health_url'],
+    [{ sockets: 'prod' }, "pg_host is production's"],
     [{ overlay: 'prod' }, "The overlay is production's"],
     [{ overlay: 'copied' }, `The overlay names ${PRODUCTION}`],
   ])('refuse a drill with %j', async (values, reason) => {

@@ -6,7 +6,17 @@
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { until } from '../daemon.ts';
@@ -138,6 +148,12 @@ function copyKit(site: Site, change?: (kit: string) => void): string {
   change?.(kit);
   giveToLab(kit);
   return kit;
+}
+
+/** Without its last two segments, the archive ends at the last backup: before the newest 50 tenants and the accident. */
+export function removeNewestWal(kit: string): void {
+  const segments = globSync(join(kit, 'repo/archive/*/*/*/*.zst')).sort();
+  for (const file of segments.slice(-2)) rmSync(file);
 }
 
 /** Values as options of `run` and `ready`. */

@@ -2,7 +2,7 @@
  * Ampora's total loss as a live run on the lab's cluster, because a rehearsal deploys nothing. The kit lacks the newest WAL. The primary and its
  * archive are this run's own: a new timeline in the lab's shared archive would mislead other restores.
  */
-import { appendFileSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { filesWith } from '../../support/secret-traces.ts';
 import { ticked, writeAnswers, type Answers } from '../answers.ts';
@@ -13,7 +13,7 @@ import { serverIn, stopServer, type PostgresServer } from '../postgres-server.ts
 import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
 import { makeBucket, removeBucket, S3_ENDPOINT, S3_REGION, writeCredentials } from '../s3/client.ts';
 import { clearCluster, NAMESPACE, OVERLAY, prepareCluster, writeOverlay } from './ampora-cluster.ts';
-import { REHEARSAL_PORT, startAmporaLab, TENANTS, type AmporaLab } from './ampora-lab.ts';
+import { REHEARSAL_PORT, removeNewestWal, startAmporaLab, TENANTS, type AmporaLab } from './ampora-lab.ts';
 
 type Scope = 'total' | 'drill';
 const BUCKET = 'ampora-off-site';
@@ -120,7 +120,7 @@ function makeStaleKit(lab: AmporaLab): AmporaLab['values'] {
   giveToLab(config);
   return lab.copyKit((kit) => {
     writeOverlay(kit);
-    for (const file of globSync(join(kit, 'repo/archive/*/*/*/*.zst')).sort().slice(-2)) rmSync(file);
+    removeNewestWal(kit);
     const settings = [
       `unix_socket_directories = '${sockets}'`,
       'archive_mode = on',
