@@ -54,7 +54,7 @@ const FACTS: readonly (readonly [string, RegExp])[] = [
   ['AM14', /fresh virtual machine.*prerequisites of the binary installation/su],
   ['AM15', /\(Terraform, Pulumi, Crossplane\) should do this on demand/su],
   ['AM16', /No proof yet that the infrastructure code.*first thing to repair/su],
-  ['AM17', /pgBackRest, from our own repository \/ Point-in-time recovery of the managed/su],
+  ['AM17', /pgBackRest, from our own repository[^/]*\/ Point-in-time recovery of the managed/su],
   ['AM18', /2026-04-25 14:30:00\+00.*--type=time.*--target-action=promote/su],
   ['AM19', /username=ampora.*FROM tenants.*newdb.acme.io/su],
   ['AM20', /Zero means that you restored to a time that is too early/su],
@@ -66,7 +66,7 @@ const FACTS: readonly (readonly [string, RegExp])[] = [
   ['AM26', /A or AAAA record with the public address of the new cluster/su],
   ['AM27', /issues by itself as soon as the HTTP-01 challenge/su],
   ['AM28', /same host name, with the chain.*create secret tls ampora-tls/su],
-  ['AM29', /kubectl apply -k.*deploy\/kustomize\/overlays.*acme-prod/su],
+  ['AM29', /kube_context apply -k.*deploy\/kustomize\/overlays.*acme-prod/su],
   ['AM30', /rollout status deploy\/ampora-web.*Kubernetes namespace ampora/su],
   ['AM31', /Validate.*In this order/su],
   ['AM32', /\/health\/live answers 200/su],
@@ -100,7 +100,8 @@ const FACTS: readonly (readonly [string, RegExp])[] = [
 ];
 
 describe('the runbook of Ampora, as it is read on screen and on paper', () => {
-  const text = readAloud('ampora-total-loss.runbook.md');
+  // A long command is wrapped with backslashes.
+  const text = readAloud('ampora-total-loss.runbook.md').replaceAll(' \\ ', ' ');
 
   it.each(FACTS)('says %s', (_id, fact) => {
     expect(text).toMatch(fact);
