@@ -128,26 +128,30 @@ function bundleRow(runbooks: KitOverviewSources['runbooks']): KitRow[] {
   ];
 }
 
-/** Many checks of one sort in one row: how many hold, and the first that does not. */
+/** Many checks of one sort in one row: how many passed, and the worst that did not. */
 function partRow(what: string, checks: readonly CheckResult[]): KitRow[] {
   if (checks.length === 0) return [];
   const states = checks.map(stateOf);
   const good = states.filter((state) => state === 'measured' || state === 'said' || state === 'overridden').length;
   const state = worst(states);
   const first = checks[states.indexOf(state)];
-  const rest =
-    good === checks.length || first === undefined
-      ? ''
-      : `; ${first.title}: ${first.checked_at === null ? 'never checked' : state === 'expired' ? 'expired' : first.summary}`;
+  const passed = `${good} of ${pluralize(checks.length, 'check', 'checks')} passed.`;
+  const found = good === checks.length || first === undefined ? passed : `${passed} ${whyNotPassed(first)}`;
+  const isUnchecked = good === 0 && checks.every(({ checked_at }) => checked_at === null);
   return [
     {
       what,
       state,
-      found: `${good} of ${checks.length} hold${rest}`,
+      found: isUnchecked ? `${pluralize(checks.length, 'check has', 'checks have')} not run yet.` : found,
       verified_at: earliest(checks.map(({ checked_at }) => checked_at)),
       good_until: state === 'failed' ? null : earliest(checks.map(({ expires_at }) => expires_at)),
     },
   ];
+}
+
+function whyNotPassed(check: CheckResult): string {
+  if (check.checked_at === null) return `“${check.title}” has not run yet.`;
+  return stateOf(check) === 'expired' ? `“${check.title}” has expired.` : `“${check.title}”: ${check.summary}`;
 }
 
 function ownRow({ front }: Runbook, check: CheckResult): KitRow {
@@ -155,7 +159,7 @@ function ownRow({ front }: Runbook, check: CheckResult): KitRow {
   return {
     what: `${front.system}: ${check.title}`,
     state,
-    found: check.checked_at === null ? 'never checked' : check.summary,
+    found: check.checked_at === null ? 'Not checked yet.' : check.summary,
     verified_at: check.checked_at,
     good_until: state === 'failed' || state === 'unknown' ? null : check.expires_at,
   };

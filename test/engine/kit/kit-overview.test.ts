@@ -92,7 +92,7 @@ describe('the kit board', () => {
     expect(itself[1]).toEqual({
       what: 'Tools',
       state: 'failed',
-      found: '1 of 2 hold; Check b: psql is 12.1.',
+      found: '1 of 2 checks passed. “Check b”: psql is 12.1.',
       verified_at: '2026-09-10T08:00:00.000Z',
       good_until: null,
     });

@@ -11,8 +11,9 @@ export function shortList(names: readonly string[], most: number): string {
 
 export const KIT = {
   title: 'The kit',
-  introduction: 'What this laptop brings to a recovery. Print the board, sign it, and keep it in the laptop’s case.',
-  print: 'Print the board',
+  introduction:
+    'What this laptop brings to a recovery. Run the checks in Readiness. Then print this sheet, sign it by hand, and keep it with the laptop.',
+  print: 'Print this sheet',
   sign: 'Sign a kit…',
   import: 'Import a kit…',
   chooseFolder: { title: 'Choose the folder of the kit', kinds: [], folder: true },
@@ -32,7 +33,7 @@ export const BOARD = {
   title: 'Kit board',
   subtitle: 'Everything that a recovery needs without any network',
   goodUntil: (isProven: boolean) => (isProven ? 'The kit is good until' : 'The kit is'),
-  columns: [{ hidden: 'State' }, 'What', 'Found', 'Verified', 'Good until'],
+  columns: [{ hidden: 'State' }, 'What', 'Found', 'Checked', 'Good until'],
   itself: 'The kit itself',
   bringsBack: 'What it would bring back',
   notGood: 'not good',
@@ -46,8 +47,8 @@ export const BOARD = {
 };
 
 export const MISSING = {
-  blocker: { word: 'Blocks', shape: 'failed', tone: 'red' },
-  warning: { word: 'Warns', shape: 'needs', tone: 'amber' },
+  blocker: { word: 'Blocks recovery', shape: 'failed', tone: 'red' },
+  warning: { word: 'Warning', shape: 'needs', tone: 'amber' },
   label: (number: number) => `Missing items of kit ${number}`,
   none: (number: number) => `Kit ${number} has everything that runbooks need.`,
   own: (count: number, number: number) =>
@@ -55,7 +56,8 @@ export const MISSING = {
   others: (count: number) =>
     `${pluralize(count, 'item that other systems need is', 'items that other systems need are')} missing`,
   columns: ['State', 'Kind', 'What', 'Needed by'],
-  removed: (count: number) => `Removed since the kit before: ${pluralize(count, 'file', 'files')}`,
+  removed: (count: number) =>
+    `${pluralize(count, 'file', 'files')} of the kit that it replaces ${count === 1 ? 'is' : 'are'} not in this kit`,
 } as const;
 
 /** Import a kit. */
