@@ -177,7 +177,10 @@ export const METHODS = {
     result: z.object({ people: z.array(Person) }),
   },
   /** Those that runbooks and reports ask for. */
-  'people.roles': { params: none, result: z.object({ roles: z.array(z.string()) }) },
+  'people.roles': {
+    params: none,
+    result: z.object({ roles: z.array(z.object({ role: z.string(), systems: z.array(z.string()) })) }),
+  },
   'people.enroll': {
     params: z.strictObject({ name: z.string(), roles: z.array(z.string()), passphrase: z.string() }),
     result: Person,

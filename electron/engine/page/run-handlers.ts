@@ -2,7 +2,7 @@
 import { readStockInjects } from '../tabletop/stock-injects.ts';
 import { resumeBeforeCommand, createPageRunView } from './resume-run.ts';
 import type { Handlers } from './serve-page.ts';
-import { listKnownRoles } from '../people/known-roles.ts';
+import { systemsByRole } from '../people/known-roles.ts';
 import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
 
 export function runHandlers(folders: RealAndDrillFolders, runbookDirs: readonly string[]) {
@@ -36,7 +36,7 @@ export function peopleHandlers(folders: RealAndDrillFolders, changed: () => void
   const { people } = folders.real;
   return {
     'people.list': ({ run }) => ({ people: (run === undefined ? people : folders.ofRun(run).people).list() }),
-    'people.roles': () => ({ roles: listKnownRoles(folders.real.library.inUse.runbooks()) }),
+    'people.roles': () => ({ roles: systemsByRole(folders.real.library.inUse.runbooks()) }),
     'people.enroll': async (enrolment) => people.enroll(enrolment).finally(changed),
     'people.endorse': async ({ id, by, passphrase }) => {
       await people.endorse(id, by, passphrase);

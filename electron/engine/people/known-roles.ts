@@ -12,3 +12,16 @@ export function listKnownRoles(runbooks: readonly Runbook[]): string[] {
   ]);
   return [...new Set([...OF_REPORTS, ...named.sort()])];
 }
+
+/** Which systems name each role, so that "ops" and "operator" can be told apart. The roles that sign every report have none. */
+export function systemsByRole(runbooks: readonly Runbook[]): { role: string; systems: string[] }[] {
+  const named = runbooks.flatMap((runbook) =>
+    listKnownRoles([runbook]).map((role) => ({ role, system: runbook.front.system })),
+  );
+  return listKnownRoles(runbooks).map((role) => ({
+    role,
+    systems: OF_REPORTS.includes(role)
+      ? []
+      : [...new Set(named.filter((one) => one.role === role).map(({ system }) => system))],
+  }));
+}

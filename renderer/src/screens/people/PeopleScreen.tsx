@@ -110,7 +110,7 @@ export function EnrolDialog({ people, onClose }: PeopleDialogProps) {
   const passphrase = useNewPassphrase();
   const listed = parseRoles(others);
   const roles = [...new Set([...ticked, ...listed.roles])];
-  const unused = listed.roles.filter((role) => !known.includes(role));
+  const unused = listed.roles.filter((role) => !known.some((one) => one.role === role));
   const enrol = useAction(async () => {
     const typed = passphrase.take();
     if (typed === null) return;
@@ -136,8 +136,12 @@ export function EnrolDialog({ people, onClose }: PeopleDialogProps) {
       <TextField label={ENROL.name} value={name} onChange={setName} autoFocus />
       <fieldset className="radios role-choice">
         <legend className="label">{ENROL.roles}</legend>
-        {known.map((role) => (
-          <CheckField key={role} label={escapeInvisible(role)} {...memberOf(ticked, role, setTicked)} />
+        {known.map(({ role, systems }) => (
+          <CheckField
+            key={role}
+            label={escapeInvisible(ENROL.role(role, systems))}
+            {...memberOf(ticked, role, setTicked)}
+          />
         ))}
       </fieldset>
       <TextField label={ENROL.otherRoles} value={others} onChange={setOthers} problem={listed.problem} />

@@ -50,7 +50,9 @@ export const CONTACTS = {
 export const ENROL = {
   title: 'Enrol a person',
   name: 'Name',
-  roles: 'Roles: a runbook names the roles that may approve its steps',
+  roles: 'Roles decide who may approve and sign. In brackets: the system that uses the role',
+  role: (role: string, systems: readonly string[]) =>
+    systems.length === 0 ? role : `${role} (${systems.length > 2 ? `${systems.length} systems` : systems.join(', ')})`,
   otherRoles: 'Other roles, for runbooks that you add later',
   unused: (roles: readonly string[]) => `No runbook on this laptop uses “${roles.join('”, “')}”. Check the spelling.`,
   passphrase: 'Passphrase to approve and sign with, typed by the person',
