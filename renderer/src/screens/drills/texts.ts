@@ -67,7 +67,7 @@ export const CALENDAR = {
   afterEvent: (event: string, runbook: string) => `after ${event}, “${runbook}”`,
   lastDone: (last: string | null, now: number) => (last === null ? 'never done' : `last ${formatShortDay(last, now)}`),
   start: ({ kind, rehearsal_emulates }: ScheduledDrill | TriggeredDrill) => {
-    if (rehearsal_emulates !== undefined) return 'Practise…';
+    if (rehearsal_emulates !== undefined) return 'Rehearse anyway…';
     return DRILL_KINDS[kind].mode === null ? 'Check…' : 'Start…';
   },
 };

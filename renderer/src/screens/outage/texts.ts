@@ -51,6 +51,6 @@ export function dependentsText({ runbooks }: ServiceDependency): string {
 export const SAVE_STATUS = {
   title: (count: number, services: string) => (count === 0 ? 'Mark every service as up' : `Down: ${services}`),
   consequence:
-    'Readiness checks and new live recoveries will take this into account. Your name and the time are recorded.',
+    'Checks and steps that need a service that is down show their alternative. In new live recoveries, such steps wait until it is up. Your name and the time are recorded.',
   submit: 'Save status',
 };

@@ -6,6 +6,8 @@ import { approvalText } from './texts.ts';
 
 const distinct = <T>(items: readonly T[]): T[] => [...new Set(items)];
 
+const approvalOf = (block: StepBlock) => (block.kind === 'approve' ? block : block.approve);
+
 /** Those of a live run. */
 function blocksBehind({ block }: Step, called: readonly Runbook[]): StepBlock[] {
   if ((block.modes?.live ?? (block.teardown === true ? 'skip' : 'run')) !== 'run') return [];
@@ -16,6 +18,11 @@ function blocksBehind({ block }: Step, called: readonly Runbook[]): StepBlock[] 
 
 export function summariseRunbook(runbook: Runbook, called: readonly Runbook[]) {
   const numberOf = (step: Step): number => runbook.steps.indexOf(step) + 1;
+  /** With the phase's messages, so that no number seems to be skipped. */
+  const rangeOf = (id: string): string => {
+    const numbers = runbook.steps.filter(({ phase }) => phase === id).map(numberOf);
+    return distinct([Math.min(...numbers), Math.max(...numbers)]).join('–');
+  };
   const all = [runbook, ...called];
   const blockers = all
     .flatMap(({ checks }) => checks.map(({ block }) => block))
@@ -24,13 +31,16 @@ export function summariseRunbook(runbook: Runbook, called: readonly Runbook[]) {
   const approvals = new Map<string, number[]>();
   for (const step of runbook.steps)
     for (const block of blocksBehind(step, called)) {
-      const approval = block.kind === 'approve' ? block : block.approve;
+      const approval = approvalOf(block);
       if (approval === undefined) continue;
       const who = approvalText(approval);
       approvals.set(who, distinct([...(approvals.get(who) ?? []), numberOf(step)]));
     }
   return {
-    people: distinct(blocks.flatMap(({ role }) => role ?? [])),
+    people: distinct([
+      ...blocks.flatMap(({ role }) => role ?? []),
+      ...blocks.flatMap((block) => approvalOf(block)?.by.join(' or ') ?? []),
+    ]),
     programs: distinct(
       all.flatMap(({ checks }) =>
         checks.flatMap(({ block }) => (block.kind === 'tool' ? block.tool.replace(/^.*\//u, '') : [])),
@@ -45,7 +55,7 @@ export function summariseRunbook(runbook: Runbook, called: readonly Runbook[]) {
     ),
     lines: linesOfRunbook(runbook).map(({ steps, ...line }) => ({
       ...line,
-      range: distinct([Math.min(...steps.map(numberOf)), Math.max(...steps.map(numberOf))]).join('–'),
+      range: rangeOf(line.id),
       noReturn: steps.some((step) => blocksBehind(step, called).some((block) => block.point_of_no_return === true)),
     })),
     approvals: [...approvals],

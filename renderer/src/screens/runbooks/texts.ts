@@ -111,7 +111,7 @@ export const SUMMARY = {
   programs: 'Programs',
   secrets: 'Secrets',
   values: 'Values',
-  material: 'Ready',
+  material: 'Must pass',
   more: (count: number) => `and ${count} more under “Checks”`,
   lines: 'What you do',
   columns: ['Line', 'What', 'Steps', { numeric: 'Target' }],

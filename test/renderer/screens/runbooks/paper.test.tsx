@@ -20,6 +20,7 @@ it('the half page counts the approvals and points of no return of a called runbo
     'kind: manual\nconfirm: Done.\npoint_of_no_return: true\nmodes: { rehearsal: skip }\napprove: { by: [dba] }',
   );
   expect(summariseRunbook(outer, [inner])).toMatchObject({
+    people: ['dba'],
     approvals: [['dba, not the operator', [1]]],
     lines: [{ noReturn: true }],
     missingCalls: [],
