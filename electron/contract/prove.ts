@@ -1,0 +1,98 @@
+/** Proving a backup that has no runbook yet: what is there, what came back, and what is kept of it. Counts and dates, never rows. */
+import { z } from 'zod';
+import { BackupEngine } from './check.ts';
+import { Evidence } from './readiness.ts';
+import { Timestamp } from './scalars.ts';
+import { ProofLevel } from './vocabulary.ts';
+
+const Count = z.int().nonnegative();
+
+/** Where a backup is, and where what opens it is found. It holds no secret, so it can be recorded. */
+export const BackupSource = z.object({
+  /** An absolute path, a pattern or an `s3://` address. */
+  at: z.string(),
+  endpoint: z.string().optional(),
+  credentials: z.string().optional(),
+  database: z.string().optional(),
+  stanza: z.string().optional(),
+  key_file: z.string().optional(),
+  passphrase_file: z.string().optional(),
+  passphrase_env: z.string().optional(),
+});
+export type BackupSource = z.infer<typeof BackupSource>;
+
+/** A file, a snapshot or a backup set. */
+export const DatedCopy = z.object({ name: z.string(), size: Count, made_at: Timestamp });
+export type DatedCopy = z.infer<typeof DatedCopy>;
+
+export const RecognisedBackup = z.object({
+  source: BackupSource,
+  /** What people would call it: "shop". */
+  name: z.string(),
+  /** "PostgreSQL 16 dump, 1.2 GB, made 9 hours ago; 41 older copies" */
+  summary: z.string(),
+  /** Null while it is encrypted and nothing opens it. */
+  engine: BackupEngine.nullable(),
+  /** Of the server that it was made from: "16.4". */
+  version: z.string().nullable(),
+  /** Encryption and compression, from the outside in: `['age', 'gzip']`. */
+  layers: z.array(z.string()),
+  /** Finds these copies and tomorrow's, and no other backup of the same folder. */
+  pattern: z.string(),
+  /** Newest first. */
+  copies: z.array(DatedCopy),
+  /** Patterns of the other backups in the same place. */
+  others: z.array(z.string()),
+  needs: z.enum(['passphrase', 'key', 'store-keys']).nullable(),
+});
+export type RecognisedBackup = z.infer<typeof RecognisedBackup>;
+
+/** A table, a collection, or a folder of an archive, whose rows are its files. */
+export const CountedTable = z.object({
+  name: z.string(),
+  rows: Count,
+  /** The query that counted, as the `assert` of a check takes it. */
+  query: z.string(),
+  newest: z.object({ at: Timestamp, column: z.string(), query: z.string() }).nullable(),
+});
+export type CountedTable = z.infer<typeof CountedTable>;
+
+export const ProofProgress = z.object({
+  doing: z.string(),
+  level: ProofLevel,
+  done_bytes: Count.nullable(),
+  total_bytes: Count.nullable(),
+  elapsed_ms: Count,
+  left_ms: Count.nullable(),
+  tables: z.array(z.object({ name: z.string(), rows: Count.nullable(), is_done: z.boolean() })),
+});
+export type ProofProgress = z.infer<typeof ProofProgress>;
+
+/** Why this copy was taken. It is recorded before the restore begins. */
+export const CopyChoice = z.object({
+  by: z.enum(['newest', 'person', 'chance', 'search', 'auditor']),
+  /** What the auditor brought. */
+  words: z.string().optional(),
+  among: Count,
+});
+export type CopyChoice = z.infer<typeof CopyChoice>;
+
+export const BackupProof = z.object({
+  id: z.string(),
+  backup: RecognisedBackup.omit({ copies: true, others: true, needs: true }),
+  copy: DatedCopy,
+  choice: CopyChoice,
+  by: z.string(),
+  started_at: Timestamp,
+  ended_at: Timestamp,
+  outcome: z.enum(['pass', 'warn', 'fail', 'unknown']),
+  summary: z.string(),
+  level: ProofLevel.nullable(),
+  /** As of a backup check: proof levels, times, the projection to full size, the reason of `unknown`. */
+  evidence: Evidence,
+  tables: z.array(CountedTable),
+  checks: z.array(z.object({ title: z.string(), ok: z.boolean(), found: z.string() })),
+  /** The runbook whose checks were asked. */
+  runbook: z.string().nullable(),
+});
+export type BackupProof = z.infer<typeof BackupProof>;
