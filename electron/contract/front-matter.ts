@@ -95,6 +95,8 @@ export const FrontMatter = z.strictObject({
   review_every: Period.optional(),
   severity: z.enum(['critical', 'high', 'medium', 'low']),
   scenario: z.string(),
+  /** Not finished: targets and people may be missing. It is shown as a draft, and runs like any other. */
+  draft: z.boolean().optional(),
   /** `lines`: Enter starts a phase, whose steps then run until a person is needed. Without it, Enter starts one step. */
   pace: z.enum(['lines', 'steps']).optional(),
   lost: z.array(Id).optional(),

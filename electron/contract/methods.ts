@@ -33,6 +33,7 @@ const RunbookRow = z.object({
   sha256: z.string(),
   severity: z.string(),
   scenario: z.string().optional(),
+  draft: z.boolean().optional(),
   example: z.boolean().optional(), // it came with Blackstart
   hidden: z.boolean().optional(), // an example, while the examples are hidden
   path: z.string(),

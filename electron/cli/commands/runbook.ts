@@ -36,6 +36,7 @@ function listCommand(): CliCommand {
         title: entry.runbook?.front.title ?? null,
         system: entry.runbook?.front.system ?? null,
         severity: entry.runbook?.front.severity ?? null,
+        ...(entry.runbook?.front.draft === true ? { draft: true } : {}),
         path: entry.path,
         sha256: entry.sha256,
         steps: entry.runbook?.steps.length ?? 0,
@@ -45,8 +46,9 @@ function listCommand(): CliCommand {
       }));
       terminal.document({ runbooks });
       for (const row of runbooks) {
+        const title = `${row.title ?? ''}${row.draft === true ? ' (draft)' : ''}`;
         terminal.line(
-          `${(row.id ?? '?').padEnd(24)} ${row.signature.state.padEnd(10)} ${row.error === null ? (row.title ?? '') : terminal.paint('red', `broken: ${row.error}`)}`,
+          `${(row.id ?? '?').padEnd(24)} ${row.signature.state.padEnd(10)} ${row.error === null ? title : terminal.paint('red', `broken: ${row.error}`)}`,
         );
         for (const { id, title } of row.parts) terminal.line(`  ${id.padEnd(22)} ${'(part)'.padEnd(10)} ${title}`);
       }

@@ -328,6 +328,7 @@ function runbookRow(entry: LibraryEntry, hidesExamples: boolean) {
     sha256,
     severity: runbook?.front.severity ?? '',
     scenario: runbook?.front.scenario ?? '',
+    ...(runbook?.front.draft === true ? { draft: true } : {}),
     example: isExample(entry),
     parts: (runbook?.parts ?? []).map(({ id, title }) => ({ id, title })),
     hidden: hidesExamples && isExample(entry),

@@ -114,7 +114,9 @@ function warningsOf(runbook: Runbook, now: number): string[] {
     );
   }
   if (reviewed.getTime() > now) warnings.push(`The review date of the runbook, ${front.reviewed}, is in the future.`);
-  if (front.targets?.rto === undefined) warnings.push('The runbook has no target for the recovery time (targets.rto).');
+  if (front.draft === true) warnings.push('The runbook is a draft. Add targets and people, then remove "draft: true".');
+  else if (front.targets?.rto === undefined)
+    warnings.push('The runbook has no target for the recovery time (targets.rto).');
   if (!runbook.checks.some(({ block }) => block.severity === 'blocker'))
     warnings.push('The runbook has no blocking check, so nothing proves that a recovery would work.');
   return warnings;

@@ -9,6 +9,7 @@ import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { Notice } from '../../components/StatusLabels.tsx';
 import { Prose } from '../../components/Prose.tsx';
 import { useQuery } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
@@ -133,6 +134,7 @@ function Reading({
         </Button>
         <PrimaryButton id="rehearse" label={RUNBOOKS.run} onPress={() => start({ runbook: id, mode: 'rehearsal' })} />
       </PageHead>
+      {runbook.front.draft === true && <Notice tone="amber">{RUNBOOK.draft}</Notice>}
       <RunbookSummary runbook={runbook} called={read.called ?? []} />
       <Parts runbook={runbook} />
       <div className="read">

@@ -8,7 +8,7 @@ import type { ScreenProps } from '../../app/route.ts';
 import { useDroppedFiles } from '../../app/use-dropped-files.ts';
 import { Button, PrimaryButton, ScreenLink } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { StatusWord } from '../../components/StatusLabels.tsx';
+import { Flag, StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { SIGNATURE_LABELS } from '../../components/texts.ts';
 import { useAction, useEngine, useQuery, useReloadOnNews } from '../../engine-context.ts';
@@ -31,6 +31,11 @@ function Row({ row }: { row: RunbookRow }) {
           </ScreenLink>
         ) : (
           <b className="semi">{escapeInvisible(row.title)}</b>
+        )}
+        {row.draft === true && (
+          <div>
+            <Flag tone="amber">{RUNBOOKS.draft}</Flag>
+          </div>
         )}
         {row.error !== null && <div className="tx c-red s12">{escapeInvisible(row.error)}</div>}
         <div className="t3 s12 mono cut path" title={escapeInvisible(row.path)}>

@@ -9,6 +9,7 @@ export const durationText = (written: string): string => formatDuration(duration
 
 /** All runbooks. */
 export const RUNBOOKS = {
+  draft: 'Draft',
   title: 'Runbooks',
   count: (count: number) => pluralize(count, 'runbook', 'runbooks'),
   detail: (broken: number) =>
@@ -86,6 +87,7 @@ export const LINTER = {
 
 /** One runbook. */
 export const RUNBOOK = {
+  draft: 'Draft. You can rehearse it now. Add targets and people, then remove “draft: true”.',
   title: 'Runbook',
   loading: 'Loading…',
   all: 'All runbooks',
