@@ -5,7 +5,7 @@ export const FLOORS = `
   platform note verify
   files secrets document
   tool journal people credentials assertion
-  runbook kit added escrow
+  runbook kit added authoring escrow
   outage incident comms anchor action-items
   readiness tabletop
   run/rules run/steps run/manager

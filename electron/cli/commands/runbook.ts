@@ -11,11 +11,13 @@ import { parseTimeOption, requireFolder } from '../option-values.ts';
 import { CliCommand } from '../cli-command.ts';
 import { readSigner, readVerifiers, printRefusal } from '../signing-keys.ts';
 import { runbookAddCommand, runbookRemoveCommand } from './runbook-add.ts';
+import { runbookNewCommand } from './runbook-new.ts';
 
 export function runbookCommand(): CliCommand {
   return new CliCommand('runbook')
-    .description('add, list, read, lint and sign runbooks')
+    .description('write, import, add, list, lint and sign runbooks')
     .addCommand(listCommand())
+    .addCommand(runbookNewCommand())
     .addCommand(runbookAddCommand())
     .addCommand(runbookRemoveCommand())
     .addCommand(showCommand())

@@ -1,0 +1,48 @@
+/** A first runbook from five questions. */
+import { EngineError } from '../../contract/errors.ts';
+import { NEW_RUNBOOK_QUESTIONS, NO_ANSWERS, type NewRunbookAnswers } from '../../contract/new-runbook.ts';
+import { writeNewRunbook } from '../../engine/authoring/new-runbook.ts';
+import { CliCommand } from '../cli-command.ts';
+import { QuestionCancelled, Questions } from '../run-in-terminal/questions.ts';
+import { currentAuthor, OUT_OPTION, saveNewRunbook } from '../runbook-file.ts';
+import type { Session } from '../session.ts';
+
+type NewOptions = Partial<NewRunbookAnswers> & { out?: string };
+
+async function askMissing({ terminal, io }: Session, given: NewOptions): Promise<NewRunbookAnswers> {
+  const answers = { ...NO_ANSWERS };
+  for (const { name } of NEW_RUNBOOK_QUESTIONS) answers[name] = given[name]?.trim() ?? '';
+  const missing = NEW_RUNBOOK_QUESTIONS.filter(({ name }) => answers[name] === '');
+  const unanswered = new EngineError('usage', 'Nothing was written, because answers are missing.', {
+    hint: `Answer at a terminal, or add ${missing.map(({ name }) => `--${name} TEXT`).join(' ')}.`,
+  });
+  if (missing.length > 0 && !terminal.interactive) throw unanswered;
+  const questions = new Questions(io);
+  try {
+    for (const { name, question, example } of missing) {
+      questions.say(`${question} For example: ${example}`);
+      while (answers[name] === '') answers[name] = (await questions.line('> ')).trim();
+    }
+  } catch (thrown) {
+    throw thrown instanceof QuestionCancelled ? unanswered : thrown;
+  }
+  return answers;
+}
+
+export function runbookNewCommand(): CliCommand {
+  const command = new CliCommand('new').description('write a short runbook from five questions');
+  for (const { name, question } of NEW_RUNBOOK_QUESTIONS) command.option(`--${name} <text>`, `answers "${question}"`);
+  return command
+    .option(...OUT_OPTION)
+    .example('blackstart runbook new')
+    .handle(async (session, options: NewOptions) => {
+      const { terminal } = session;
+      const answers = await askMissing(session, options);
+      const written = writeNewRunbook(answers, currentAuthor(), null);
+      const path = saveNewRunbook(session, written, options.out);
+      terminal.document({ id: written.id, path });
+      terminal.line(`Wrote ${path}, a draft.`);
+      terminal.line(`Rehearse it: ${session.command(['run', path, '--mode', 'rehearsal'])}`);
+      terminal.line(`Add it to this laptop: ${session.command(['runbook', 'add', path, '--link'])}`);
+    });
+}

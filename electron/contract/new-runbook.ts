@@ -1,0 +1,12 @@
+/** The five questions that make a first runbook, in the same words at the terminal and in the window. */
+export const NEW_RUNBOOK_QUESTIONS = [
+  { name: 'what', question: 'What do you want to bring back?', example: 'the wiki' },
+  { name: 'backup', question: 'Where is its backup?', example: '/mnt/nas/wiki' },
+  { name: 'onto', question: 'What do you restore it onto?', example: 'the spare server db2' },
+  { name: 'works', question: 'How do you see that it works?', example: 'I can log in, or https://wiki.example/health' },
+  { name: 'tell', question: 'Whom do you notify?', example: 'the support team' },
+] as const;
+
+export type NewRunbookAnswers = Record<(typeof NEW_RUNBOOK_QUESTIONS)[number]['name'], string>;
+
+export const NO_ANSWERS: NewRunbookAnswers = { what: '', backup: '', onto: '', works: '', tell: '' };

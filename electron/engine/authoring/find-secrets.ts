@@ -1,0 +1,75 @@
+/** Passwords, tokens and keys in people's pages and commands. They are recognised by their form and by the words before them. */
+export const REMOVED_SECRET = 'REMOVED_SECRET';
+
+const SECRET_NAME = String.raw`(?:pass(?:word|wort|wd|phrase)|(?<![a-z])(?:db|pg|ssh|my|root|admin)?pass|[_-]pwd?|secret|token|(?:api|secret|access|private|encryption|master|account|app|unseal)\\?[_ -]?key(?:_base)?|rediscli_auth)\d?`;
+const VALUE = String.raw`(?:\\?"(?<double>(?:[^"\\\n]|\\[^"\n]|\\"(?=\w))+)\\?"|'(?<single>[^'\n]+)'|(?<bare>[^\s"'\x60]*[^\s"'\x60;,)]))`;
+const before = (lead: string, flags = ''): RegExp => new RegExp(`${lead}${VALUE}`, `dgmu${flags}`);
+
+const ANYWHERE = [
+  before(String.raw`${SECRET_NAME}(?:=(?!=)|["']? +=>? +|\\?["']: *|', *(?='))`, 'i'),
+  before(String.raw`--[\w-]{0,30}(?<!no-|ask-)(?:password|passphrase|token|secret-key|api-key) +(?![-<>|&\\])`),
+  before(String.raw`\b(?:mysql|mariadb|7z)[^\n|;]{0,300}?(?:\\\n[^\n|;]{0,200}?){0,4}\s-p`),
+  before(
+    String.raw`\b(?:sshpass|(?:mongo(?:sh|dump|restore|import)?|(?:docker|az|oc) login)(?= )[^\n|;]{0,300}?) -p *(?!-|\d+:)`,
+  ),
+  before(
+    String.raw`\b(?:redis-cli[^\n|;]{0,300}? (?:-a|--pass)|(?:sqlcmd|unzip)[^\n|;]{0,300}? -P|ldap\w+[^\n|;]{0,300}? -w|openssl enc[^\n|;]{0,300}? -k) +`,
+  ),
+  before(
+    String.raw`(?:\b(?:identified (?:with \w+ )?by|password) (?='\S+')|\bpass:|\b(?:requirepass|masterauth|set aws_secret_access_key|operator unseal) (?!-))`,
+    'i',
+  ),
+  new RegExp(
+    String.raw`\becho (?:-n )?${VALUE} *\|[^\n|]{0,200}(?:chpasswd|sudo -S|password-stdin|passphrase-fd)`,
+    'dgu',
+  ),
+  new RegExp(String.raw`${SECRET_NAME}:?[-=](?<=\$\{\w{1,80}:?[-=])["']?(?<bare>[^}"'\n]+)`, 'dgiu'),
+  /\bcurl\b[^|;]{0,400}?\s(?:-u|--user)[ =]?["']?[^\s:]+:(?<bare>[^\s"'`]+)/dgu,
+  /:\/\/[^\s:/@]*:(?<bare>[^\s/]+?)\\?@(?![^\s/]*@)/dgu,
+  /[\w*]:(?:\d{4,5}|\*):[\w*-]+:[a-z*][\w-]*:(?<bare>[^\s"':]+)(?=["']|$)/dgmu,
+  /(?:Authorization: *(?:Bearer|Basic|token)|-(?:token|key):) +(?<bare>[\w.+/=~-]{6,})/dgiu,
+  /\b(?<bare>(?:gh[pousr]\\?_|github_pat_|glpat-|xox[abp]-|hv[sb]\.|sk_live_|AGE-SECRET-KEY-|eyJ)[\w.-]{16,}|AKIA[A-Z0-9]{16})/dgu,
+  /hooks\.slack\.com\/services\/(?<bare>[\w/]+)/dgu,
+  /PRIVATE KEY(?: BLOCK)?-----\s+(?<bare>[^]{20,10000}?)\s+-----END/dgu,
+];
+const IN_CODE = [before(String.raw`^[ \t#-]{0,40}[\w.-]{0,60}${SECRET_NAME}: +`, 'i')];
+const LABEL = String.raw`(?:${SECRET_NAME}|\bpwd?|kennwort)(?: (?:for|of) [^\n:]{1,40}?)?[*\x60]{0,3}(?::| is:?| ist| to| =)\*{0,2} +\*{0,2}`;
+/** After "the password is" an ordinary word follows more often than a password does. */
+const IN_SENTENCES = [
+  new RegExp(String.raw`(?:${LABEL}|\bpassword )[\x60"“'](?<bare>[^\s\x60"”'][^\n\x60"”']*)[\x60"”']`, 'dgiu'),
+  new RegExp(
+    String.raw`(?:${LABEL}|\bpassword )(?!1Password)(?<bare>(?=\S{4})(?=\S*(?:[\d@#%]|[!_]\w))\w[^\s\x60"]*[^\s\x60".,;*)])`,
+    'dgiu',
+  ),
+  new RegExp(String.raw`${SECRET_NAME}\*{0,2}:\*{0,2} +(?<bare>\w[^\s"']*?)\\?$`, 'dgimu'),
+];
+
+/** Variables, paths and blanks to fill in. */
+const NO_SECRET =
+  /^(?:\\?[<[]|\{\{|`|@option\.|(?:~|\.{0,2})\/[a-z.][\w./-]*$|https?:|file:|(?:true|false|yes|no|null|none|\W+)$)/u;
+
+export function isSecretName(name: string): boolean {
+  return new RegExp(`${SECRET_NAME}$`, 'iu').test(name);
+}
+
+export interface FoundSecret {
+  start: number;
+  end: number;
+}
+
+/** In the order of the text, without overlaps. */
+export function findSecrets(text: string): FoundSecret[] {
+  const found = [...ANYWHERE, ...IN_CODE, ...IN_SENTENCES].flatMap((pattern) =>
+    [...text.matchAll(pattern)].flatMap(({ indices }) => {
+      const { double, single, bare } = indices?.groups ?? {};
+      const [start, end] = double ?? single ?? bare ?? [0, 0];
+      const value = text.slice(start, end);
+      const isVariable = (single === undefined ? /^\\?\$/u : /^"?\$(?:\{\w+\}|[A-Z_]+)"?$/u).test(value);
+      return isVariable || NO_SECRET.test(value) ? [] : [{ start, end }];
+    }),
+  );
+  const kept: FoundSecret[] = [];
+  for (const one of found.sort((a, b) => a.start - b.start || b.end - a.end))
+    if (one.start >= (kept.at(-1)?.end ?? 0)) kept.push(one);
+  return kept;
+}
