@@ -52,6 +52,8 @@ export const ReportVerification = z.object({
   signatures: z.array(
     z.object({ name: z.string(), role: z.string(), at: z.string(), holds: z.boolean(), known: z.boolean() }),
   ),
+  /** Only of a signed page, which has no run and no revision; null when its signature cannot be read. */
+  page: z.object({ title: z.string(), at: z.string() }).nullable().optional(),
   device: z.object({ name: z.string(), known: z.boolean() }).nullable(),
   problems: z.array(z.object({ kind: z.string(), message: z.string() })),
 });

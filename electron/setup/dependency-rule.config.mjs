@@ -9,7 +9,7 @@ export const FLOORS = `
   outage incident comms anchor action-items
   readiness tabletop
   run/rules run/steps run/manager
-  report imported replicate
+  report papers imported replicate
   data-folder drill home page
 `
   .trim()

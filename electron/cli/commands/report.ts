@@ -200,7 +200,10 @@ function onlyRole({ roles }: ReportStatus, person: string): string {
 function verifyCommand(): CliCommand {
   return new CliCommand('verify')
     .description('check the signatures of a saved report, and that it was not changed')
-    .argument('<file>', 'an HTML or JSON report; Markdown and CSV are compared with the record on this laptop')
+    .argument(
+      '<file>',
+      'an HTML or JSON report, or a signed page; Markdown and CSV are compared with the record on this laptop',
+    )
     .repeatableOption('--trust <vkey>', 'a verifier key from another source, or a file with one')
     .example('blackstart report verify report.html')
     .handle((session, file: string, { trust }: { trust: string[] }) => {
@@ -212,15 +215,8 @@ function verifyCommand(): CliCommand {
 
 function printVerification(terminal: Terminal, verification: ReportVerification): ExitStatus {
   terminal.document(verification);
-  const { ok, run, revision, sha256, signatures, device, problems } = verification;
-  terminal.line(
-    ok
-      ? terminal.paint(
-          'green',
-          `The report is valid: run ${run}, revision ${revision}, ${pluralize(signatures.length, 'signature', 'signatures')}.`,
-        )
-      : terminal.paint('red', 'The report is NOT valid.'),
-  );
+  const { ok, sha256, signatures, device, problems } = verification;
+  terminal.line(terminal.paint(ok ? 'green' : 'red', describeVerification(verification)));
   if (sha256 !== '') terminal.line(`SHA-256 ${sha256}`);
   for (const { name, role, at, holds, known } of signatures)
     terminal.line(
@@ -230,4 +226,14 @@ function printVerification(terminal: Terminal, verification: ReportVerification)
     terminal.line(`  made by ${device.name}${device.known ? '' : ', a laptop whose key is not known here'}`);
   for (const { kind, message } of problems) terminal.line(`  ${kind}: ${message}`);
   return ok ? EXIT.good : EXIT.bad;
+}
+
+function describeVerification({ ok, page, run, revision, signatures }: ReportVerification): string {
+  if (page !== undefined)
+    return ok && page !== null
+      ? `The page is valid: "${page.title}", signed ${formatUtcDateTime(page.at)}.`
+      : 'The page is NOT verified.';
+  return ok
+    ? `The report is valid: run ${run}, revision ${revision}, ${pluralize(signatures.length, 'signature', 'signatures')}.`
+    : 'The report is NOT valid.';
 }

@@ -10,6 +10,7 @@ import { VERSION } from '../platform/version.ts';
 import { reportDigest } from './canonical-report.ts';
 import { EMBEDDED_REPORT_ID } from './html.ts';
 import { genuineTextsOf, isKnownVersion } from './released-rendering.ts';
+import { verifyPage } from './signed-page.ts';
 import { formatStatement } from './statement.ts';
 import { isRecord } from '../files/plain-data.ts';
 
@@ -39,6 +40,8 @@ interface EmbeddedData {
  * @throws EngineError `refused` when the file is no report
  */
 export function verifyReport(bytes: Uint8Array, known: LocalKnowledge): ReportVerification {
+  const page = verifyPage(bytes, known.trusted);
+  if (page !== null) return page;
   const text = decode(bytes);
   const embedded = readEmbeddedData(text);
   if (embedded === null) return ofOtherFormat(text, known);

@@ -12,6 +12,11 @@ import { fail, pass, warn, type BackupProbe } from '../probe.ts';
 
 export const PROOF_LEVELS = ProofLevel.options;
 
+/** The lower levels only look at a backup. */
+export function isRestoredLevel(level: unknown): boolean {
+  return level === 'restored' || level === 'asserted' || level === 'key-proven';
+}
+
 export interface LevelResult {
   ok: boolean | null;
   /** What proves it: "sha256 in SHA256SUMS", "pg_restore --list". */
