@@ -6,6 +6,7 @@ import { withToolbox } from '../../engine/readiness/readiness.ts';
 import { toolEnvironment } from '../../engine/tool/environment.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Colour, Terminal } from '../terminal.ts';
+import { kitAddCommand } from './kit-add.ts';
 import { kitImportCommand, printMissingItems, kitSignCommand, kitVerifyCommand } from './kit-refresh.ts';
 import { CliCommand } from '../cli-command.ts';
 
@@ -13,6 +14,7 @@ export function kitCommand(): CliCommand {
   return new CliCommand('kit')
     .description('the kit of this laptop: programs, backups, images and contacts for a recovery')
     .addCommand(statusCommand())
+    .addCommand(kitAddCommand())
     .addCommand(pinCommand())
     .addCommand(kitSignCommand())
     .addCommand(kitVerifyCommand())

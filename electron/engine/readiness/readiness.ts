@@ -8,6 +8,7 @@ import { EngineError, describeError } from '../../contract/errors.ts';
 import type { CheckProgress, Evidence, ProbeResult, ReadinessReport } from '../../contract/readiness.ts';
 import type { Runbook } from '../../contract/runbook.ts';
 import type { EventData, EventValue, Journal, JournalEvent } from '../journal/journal.ts';
+import { withAddedServers } from './postgres/find-postgres.ts';
 import { findContactsFile, toolboxFolders } from '../files/kit-place.ts';
 import { reducePinEvents, KIT_PINNED, type PinnedTools } from '../kit/pins.ts';
 import { reduceOutage, ALL_SERVICES_UP, OUTAGE_EVENT_TYPE, type OutageStatus } from '../outage/outage-status.ts';
@@ -297,12 +298,12 @@ export function pickAwsVariables(
   return Object.fromEntries(Object.entries(processEnv).filter(([name]) => name.startsWith('AWS_')));
 }
 
-/** PATH with the toolboxes first: the laptop's own, then that of the imported kit. */
+/** PATH with the toolboxes first: the laptop's own, then that of the imported kit. The servers of `kit add` are on it too. */
 export function withToolbox(env: Readonly<Record<string, string>>, dataDir: string): Record<string, string> {
-  const path = env['PATH'];
+  const path = env['PATH'] ?? '';
   return {
     ...env,
-    PATH: [...toolboxFolders(dataDir), ...(path === undefined || path === '' ? [] : [path])].join(delimiter),
+    PATH: [...toolboxFolders(dataDir), ...withAddedServers(path, dataDir)].join(delimiter),
   };
 }
 

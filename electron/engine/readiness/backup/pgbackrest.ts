@@ -12,6 +12,7 @@ import { chooseRestoredDatabase } from '../postgres/choose-restored-database.ts'
 import {
   requirePostgres,
   restoreJobs,
+  withinReach,
   connectScratchPostgres,
   type ScratchPostgres,
 } from '../postgres/scratch-postgres.ts';
@@ -139,7 +140,7 @@ async function restoreAndJudge(repository: Repository, info: RepositoryInfo): Pr
 /** Resolves when recovery has ended. Hot standby is off: its demands on settings do not matter for a scratch copy. */
 async function restore(repository: Repository, info: RepositoryInfo): Promise<ScratchPostgres> {
   const { probe, context, account, folder, call } = repository;
-  const programs = requirePostgres(context.env, info.major);
+  const programs = withinReach(requirePostgres(context.env, info.major), account, folder);
   const target = probe.restore?.target;
   context.progress('restoring into a scratch server');
   const outcome = await call(

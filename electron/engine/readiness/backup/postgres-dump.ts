@@ -6,7 +6,7 @@ import { postgresLaptopFault } from '../laptop-faults.ts';
 import { chooseRestoredDatabase } from '../postgres/choose-restored-database.ts';
 import { startScratchPostgres, type ScratchPostgres } from '../postgres/scratch-postgres.ts';
 import { ConnectionLost, isDatabaseError } from '../postgres/sql-session.ts';
-import { DumpDamaged, type DumpItems } from '../postgres-dump/dump-item.ts';
+import { DumpDamaged, majorVersion, type DumpItems } from '../postgres-dump/dump-item.ts';
 import { peekable } from '../postgres-dump/peekable.ts';
 import { openArchive, type Archive } from '../postgres-dump/read-archive.ts';
 import { readSqlDump } from '../postgres-dump/read-sql.ts';
@@ -18,7 +18,14 @@ import { type ProbeContext, InconclusiveError, QueryFailed } from '../probe.ts';
 import { ContentFault } from './content/content-fault.ts';
 import { openContent } from './content/open-content.ts';
 import { levelProven, levelUnprovable, type LevelResult } from './ladder.ts';
-import { type BackupInspection, type RestoredBackup, RestoreFailed, type BackupReader, notListed } from './reader.ts';
+import {
+  type BackupInspection,
+  type RestoredBackup,
+  RestoreFailed,
+  type BackupReader,
+  type RestoreOptions,
+  notListed,
+} from './reader.ts';
 import {
   intactByCompression,
   readOrDescribeFault,
@@ -43,7 +50,7 @@ type Opened =
 
 const readerOf = (scope: DumpScope): BackupReader => ({
   inspect: (path, context) => inspectDump(path, scope, context),
-  restore: (path, context, { database }) => restoreAnyDump(path, scope, context, database),
+  restore: (path, context, options) => restoreAnyDump(path, scope, context, options),
 });
 
 export const postgresPlain = readerOf('database');
@@ -83,6 +90,7 @@ async function inspectOpened(opened: Opened, of: DumpScope): Promise<BackupInspe
   if (fault !== null) return fault;
   const { madeAt } = opened.notes;
   return {
+    dumpedFrom: { name: 'PostgreSQL', series: opened.notes.writtenBy?.toString() ?? null },
     listed: listedBy(opened.notes),
     intact: intactByCompression(opened.wrapped, 'plain SQL carries no checksum'),
     ...(madeAt === null ? {} : { madeAt: { at: madeAt, by: 'the time in the dump itself', local: true } }),
@@ -126,6 +134,7 @@ function inspectArchive({ format, head, entries }: Archive, wrapped: Compression
       'reading to the end',
       `${entries.length} entries of a dump in ${format} format, read to the end`,
     ),
+    dumpedFrom: { name: 'PostgreSQL', series: majorVersion(head.server ?? '')?.toString() ?? null },
     intact: wrapped.checksummed ? intactByCompression(wrapped, '') : intactByBlocks(head.compression, format),
     ...(head.madeAt === null
       ? {}
@@ -172,7 +181,7 @@ export async function restoreAnyDump(
   path: string,
   of: DumpScope,
   context: ProbeContext,
-  database: string | undefined,
+  { database, dumpedFrom }: RestoreOptions,
 ): Promise<RestoredBackup> {
   const own = of === 'cluster' ? SUPERUSER : (database ?? 'restored');
   const scratch = await startScratchPostgres(context, {
@@ -180,6 +189,7 @@ export async function restoreAnyDump(
     database: own,
     dataParent: context.scratchDir,
     alone: true,
+    major: dumpedFrom?.series == null ? undefined : Number(dumpedFrom.series),
   });
   try {
     context.progress('restoring into a scratch server');

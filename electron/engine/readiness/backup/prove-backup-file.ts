@@ -1,6 +1,7 @@
 /** One backup that is a file or a folder is proven level by level, from where it lies upwards. */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
+import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { type ProbeContext, InconclusiveError, type BackupProbe } from '../probe.ts';
 import { ageSeconds } from '../age.ts';
@@ -141,12 +142,14 @@ async function inspectAndProve(parts: LocalFileProof): Promise<void> {
   const { context, ladder } = parts;
   const inspection = await inspectOrName(parts);
   if (inspection.evidence !== undefined) Object.assign(parts.evidence, inspection.evidence);
+  const { dumpedFrom } = inspection;
+  if (dumpedFrom !== undefined) parts.evidence['dumped_from'] = `${dumpedFrom.name} ${dumpedFrom.series ?? ''}`.trim();
   noteTime(parts.dating, inspection);
   if (!setInspection(ladder, inspection, parts.outside)) return;
   if (!ladder.wants('restored') || parts.dating.isOlderThanNext) return;
   const bytes = inspection.restoredSize ?? Number(parts.evidence['size']);
   await withFreeSpace(context, Math.max(Number(parts.evidence['size']), bytes), (guarded) =>
-    restoreAndJudge({ ...parts, context: guarded }, bytes),
+    restoreAndJudge({ ...parts, context: guarded }, bytes, inspection),
   );
 }
 
@@ -165,15 +168,17 @@ function noteTime(dating: Dating, { madeAt: stated }: BackupInspection): void {
 }
 
 /** The restored copy is stopped in any case. A fault of this laptop ends as unknown, with the levels proven so far. */
-async function restoreAndJudge(parts: LocalFileProof, bytes: number): Promise<void> {
+async function restoreAndJudge(parts: LocalFileProof, bytes: number, { dumpedFrom }: BackupInspection): Promise<void> {
   const { probe, reader, path, context, ladder } = parts;
   const start = context.clock.uptime();
   let restored: RestoredBackup;
   try {
-    restored = await reader.restore(path, context, { database: probe.database });
+    restored = await reader.restore(path, context, { database: probe.database, dumpedFrom });
   } catch (thrown) {
     if (thrown instanceof RestoreFailed)
       return ladder.fail('restored', 'restore', `it cannot be restored: ${thrown.message}`);
+    if (thrown instanceof EngineError && thrown.code === 'not-found')
+      throw new InconclusiveError(thrown.code, describeError(thrown), soFar(parts));
     if (!(thrown instanceof InconclusiveError)) throw thrown;
     throw new InconclusiveError(thrown.reason, thrown.message, { ...soFar(parts), ...thrown.evidence });
   }

@@ -4,11 +4,24 @@ import type { ProbeContext } from '../probe.ts';
 import { type LevelResult, levelFailed } from './ladder.ts';
 import type { StatedBackupTime } from './made-at.ts';
 
+export interface ServerVersion {
+  name: 'PostgreSQL' | 'MariaDB' | 'MySQL' | 'MongoDB';
+  /** "16", "10.11"; null where the backup does not say. */
+  series: string | null;
+}
+
+export interface RestoreOptions {
+  database?: string | undefined;
+  dumpedFrom?: ServerVersion | undefined;
+}
+
 export interface BackupInspection {
   listed: LevelResult;
   /** What the format itself says of its bytes; null when listing failed already. */
   intact: LevelResult | null;
   evidence?: Evidence;
+  /** The server that it was made of, as far as it says. */
+  dumpedFrom?: ServerVersion;
   /** Bytes that a restore writes, where they are more than the backup has. */
   restoredSize?: number;
   /** When it was made, where the backup itself says so; it stands before its name and its file's time. */
@@ -45,7 +58,7 @@ export interface BackupReader {
   backupOf?(key: string): string | null;
   inspect(path: string, context: ProbeContext): Promise<BackupInspection>;
   /** @throws RestoreFailed when the backup is to blame, InconclusiveError when this laptop is, or when this version restores no such backup */
-  restore(path: string, context: ProbeContext, options: { database?: string | undefined }): Promise<RestoredBackup>;
+  restore(path: string, context: ProbeContext, options: RestoreOptions): Promise<RestoredBackup>;
 }
 
 export class RestoreFailed extends Error {

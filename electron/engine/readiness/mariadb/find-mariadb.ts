@@ -2,6 +2,7 @@
 import { delimiter, isAbsolute, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { namesInFolder } from '../../files/file-access.ts';
+import { mariaDbAdvice } from '../../servers/install-advice.ts';
 import { findProgramPath } from '../../tool/find-program.ts';
 
 export interface MariaDbPrograms {
@@ -37,9 +38,7 @@ export function requireMariaDb(env: Readonly<Record<string, string>>): MariaDbPr
   throw new EngineError(
     'not-found',
     `MariaDB is not installed on this laptop, so nothing can be restored (missing: ${missing.join(', ')}).`,
-    {
-      hint: "Install the package mariadb-server, or put the programs into the kit's toolbox.",
-    },
+    { hint: mariaDbAdvice() },
   );
 }
 

@@ -1,5 +1,6 @@
 /** What it means that the server refused a statement of a dump: this laptop's fault, or the backup's. Decided by SQLSTATE and versions. */
 import type { DatabaseError } from 'pg';
+import { postgresAdvice } from '../../servers/install-advice.ts';
 import { RestoreFailed } from '../backup/reader.ts';
 import { InconclusiveError } from '../probe.ts';
 import { STAND_IN_CALLED } from './stand-ins.ts';
@@ -51,7 +52,7 @@ export function explainRefusal(refusal: StatementRefusal): InconclusiveError | R
   if (writtenBy !== null && writtenBy !== server && OTHER_VERSION.has(code)) {
     return new InconclusiveError(
       'version',
-      `The dump comes from PostgreSQL ${writtenBy}, but this laptop has PostgreSQL ${server}, which refuses ${place}: ${message}. Install PostgreSQL ${writtenBy} (package postgresql-${writtenBy}) and check again.`,
+      `The dump comes from PostgreSQL ${writtenBy}, but this laptop has PostgreSQL ${server}, which refuses ${place}: ${message}. ${postgresAdvice(writtenBy)} Then check again.`,
       { postgres: writtenBy },
     );
   }

@@ -1,7 +1,9 @@
 /** Where the PostgreSQL programs lie; distributions keep them off PATH, one folder a major version. */
-import { realpathSync } from 'node:fs';
+import { openSync, realpathSync } from 'node:fs';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
-import { namesInFolder } from '../../files/file-access.ts';
+import { namesInFolder, readAt, withFile } from '../../files/file-access.ts';
+import { attempt } from '../../platform/attempt.ts';
+import { listAddedServers, readAddedServer } from '../../servers/added-servers.ts';
 import { findProgramPath } from '../../tool/find-program.ts';
 
 export interface PostgresPrograms {
@@ -26,7 +28,25 @@ export function findPostgres(env: Readonly<Record<string, string>>, major?: numb
   const found = [...onPath(env), ...versioned()].filter((programs) => complete(programs.folder));
   const fitting =
     major === undefined ? found : found.filter((programs) => programs.major === major || programs.major === 0);
-  return fitting.toSorted((a, b) => b.major - a.major)[0] ?? null;
+  // an installed server has the extensions that its owner installed
+  const isAdded = ({ folder }: PostgresPrograms): number => Number(readAddedServer(dirname(folder)) !== null);
+  return fitting.toSorted((a, b) => b.major - a.major || isAdded(a) - isAdded(b))[0] ?? null;
+}
+
+/** The version that a dump was made of, else the newest. */
+export function findPostgresForDump(env: Readonly<Record<string, string>>, major?: number): PostgresPrograms | null {
+  const same = findPostgres(env, major);
+  return same?.major === major ? same : findPostgres(env);
+}
+
+/** The parts of a PATH on which the newest pg_restore is found first, since an older one cannot read newer dumps. */
+export function withAddedServers(path: string, dataDir: string): string[] {
+  const added = listAddedServers(dataDir);
+  const own = path === '' ? [] : [path];
+  if (added[0] === undefined) return own;
+  const installed = Math.max(0, ...[...onPath({ PATH: path }), ...versioned()].map(({ major }) => major));
+  const folders = added.map(({ folder }) => join(folder, 'bin'));
+  return added[0].major > installed ? [...folders, ...own] : [...own, ...folders];
 }
 
 function complete(folder: string): boolean {
@@ -49,8 +69,14 @@ function onPath(env: Readonly<Record<string, string>>): PostgresPrograms[] {
     .map((folder) => ({ folder, major: majorOf(folder) }));
 }
 
-/** From `…/16/bin` or the catalogue file beside it; 0 where nothing tells, so that a folder that tells wins. */
+/** From the catalogue file beside it, or `…/16/bin`; 0 where nothing tells, so that a folder that tells wins. */
 function majorOf(folder: string): number {
+  for (const share of ['share', 'share/postgresql', 'share/pgsql']) {
+    const catalogue = join(dirname(folder), share, 'postgres.bki');
+    const head = attempt(() => withFile(openSync(catalogue, 'r'), (file) => readAt(file, 0, 32).toString()));
+    const stated = /^# PostgreSQL (\d+)/u.exec(head ?? '')?.[1];
+    if (stated !== undefined) return Number(stated);
+  }
   const inPath = /(?:^|[\\/@-])(\d{1,2})(?=[\\/]|$)/u.exec(dirname(folder));
   if (inPath?.[1] !== undefined) return Number(inPath[1]);
   const library = namesInFolder(join(dirname(folder), 'share', 'postgresql'));

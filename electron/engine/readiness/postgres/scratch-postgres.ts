@@ -5,13 +5,16 @@
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
+import { readAddedServer } from '../../servers/added-servers.ts';
+import { postgresAdvice } from '../../servers/install-advice.ts';
+import { mirrorServer } from '../../servers/relocate.ts';
 import { postgresLaptopFault } from '../laptop-faults.ts';
 import { QueryFailed } from '../probe.ts';
 import { type ScratchServer, readServerLog, type ScratchHost } from '../scratch-server.ts';
 import { lastErrorLine, runProgram } from '../run-program.ts';
-import { serverAccount, runAsAccount, makeFolderFor } from './account.ts';
-import { type PostgresPrograms, findPostgres } from './find-postgres.ts';
-import { makeScratchFolder, removeLeftoverScratchFolders } from './scratch-folder.ts';
+import { type SystemAccount, serverAccount, runAsAccount, makeFolderFor } from './account.ts';
+import { type PostgresPrograms, findPostgres, findPostgresForDump } from './find-postgres.ts';
+import { makeScratchFolder, removeLeftoverScratchFolders, type ScratchFolder } from './scratch-folder.ts';
 import { startPostgresServer, type PostgresCluster, SOCKET_PORT, clientEnv } from './server.ts';
 import { ConnectionLost, isDatabaseError, SqlSession, type SqlSessionOptions } from './sql-session.ts';
 
@@ -43,20 +46,22 @@ export interface ScratchOptions {
   user?: string;
   /** Where the data lies, on a disk with room; default a temporary folder. */
   dataParent?: string;
-  major?: number;
+  /** Of the dump that is to be restored; another version stands in where this one is missing. */
+  major?: number | undefined;
   /** Whether it may reach no other machine, where the system allows that. */
   alone?: boolean;
 }
 
 /** EngineError `not-found` without PostgreSQL on this laptop, `bad` when the server does not come up. */
 export async function startScratchPostgres(host: ScratchHost, options: ScratchOptions = {}): Promise<ScratchPostgres> {
-  const programs = requirePostgres(host.env, options.major);
+  const programs = findPostgresForDump(host.env, options.major);
+  if (programs === null) throw notInstalled(options.major, 'or-newer');
   const account = serverAccount();
   removeLeftoverScratchFolders(options.dataParent);
   const folder = makeScratchFolder(account, options.dataParent);
   try {
     const user = options.user ?? USER;
-    const cluster = { programs, account, folder };
+    const cluster = { programs: withinReach(programs, account, folder), account, folder };
     await initCluster(host, cluster, user);
     const settings = { wal_level: 'minimal', max_wal_senders: '0', autovacuum: 'off', max_wal_size: '4GB' };
     const server = await startPostgresServer(host, cluster, { withinMs: START_MS, alone: options.alone, settings });
@@ -72,13 +77,27 @@ export async function startScratchPostgres(host: ScratchHost, options: ScratchOp
 export function requirePostgres(env: Readonly<Record<string, string>>, major?: number): PostgresPrograms {
   const programs = findPostgres(env, major);
   if (programs !== null) return programs;
-  throw new EngineError(
+  throw notInstalled(major, 'exact');
+}
+
+function notInstalled(major: number | undefined, fit: 'exact' | 'or-newer'): EngineError {
+  return new EngineError(
     'not-found',
     `PostgreSQL${major === undefined ? '' : ` ${major}`} is not installed on this laptop, so nothing can be restored.`,
-    {
-      hint: `Install the package postgresql${major === undefined ? '' : `-${major}`}, or put the programs into the kit's toolbox.`,
-    },
+    { hint: postgresAdvice(major, fit) },
   );
+}
+
+/** An added server lies in the data folder, which no other account may enter, and which may have been moved since. */
+export function withinReach(
+  programs: PostgresPrograms,
+  account: SystemAccount | null,
+  { base }: ScratchFolder,
+): PostgresPrograms {
+  const added = readAddedServer(dirname(programs.folder));
+  if (added === null || (account === null && added.prefix === added.folder)) return programs;
+  mirrorServer(added, join(base, 'programs'));
+  return { ...programs, folder: join(base, 'programs', 'bin') };
 }
 
 /** A running server as a check uses it. Shared by an empty cluster and a restored one. */

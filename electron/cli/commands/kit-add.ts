@@ -1,0 +1,58 @@
+import { EngineError } from '../../contract/errors.ts';
+import { formatBytes } from '../../contract/wording.ts';
+import { isFolder } from '../../engine/files/file-access.ts';
+import { mariaDbAdvice } from '../../engine/servers/install-advice.ts';
+import { CliCommand } from '../cli-command.ts';
+import { interruptible } from '../interruptible.ts';
+import type { Session } from '../session.ts';
+
+export function kitAddCommand(): CliCommand {
+  return new CliCommand('add')
+    .description('add a PostgreSQL server with psql and pg_restore, for restores without a network')
+    .argument('<server>', 'postgres@VERSION, such as postgres@16')
+    .option(
+      '--from <address-or-folder>',
+      'the channel conda-forge, a mirror, or a folder with the packages; default: BLACKSTART_PACKAGES, else an installed micromamba, mamba or conda downloads',
+    )
+    .option('--save <folder>', 'also save the packages there, for --from on a laptop without a network')
+    .example('blackstart kit add postgres@16')
+    .handle(async (session, server: string, options: { from?: string; save?: string }) => {
+      const { terminal, dataDir, io } = session;
+      const { addPostgres, requirePinnedBuild } = await import('../../engine/servers/add-postgres.ts');
+      const build = requirePinnedBuild(parseMajor(server));
+      const from = parseSource(session, options.from ?? io.env['BLACKSTART_PACKAGES'] ?? '');
+      const save = options.save === undefined ? undefined : session.path(options.save);
+      const size = build.packages.reduce((sum, one) => sum + one.size, 0);
+      terminal.progress(`PostgreSQL ${build.version}: ${build.packages.length} packages, ${formatBytes(size)}`);
+      const progress = (doing: string): void => terminal.progress(`  ${doing}`);
+      const { folder } = await interruptible(['SIGINT', 'SIGTERM'], (signal) =>
+        addPostgres(build, { dataDir, from, save, env: io.env, signal, progress }),
+      );
+      terminal.document({ server: { name: 'postgres', ...build, folder } });
+      terminal.line(
+        `PostgreSQL ${build.version} is added. Proofs, checks and runbooks find it, also without a network.`,
+      );
+      terminal.line(`Its programs are in ${folder}/bin.`);
+      if (save !== undefined) terminal.line(`The packages are saved in ${save}.`);
+    });
+}
+
+function parseMajor(server: string): number {
+  const major = /^(?:postgres(?:ql)?|pg)[@-]?(\d{1,2})$/iu.exec(server)?.[1];
+  if (major !== undefined) return Number(major);
+  if (/^(?:maria|mysql)/iu.test(server))
+    throw new EngineError('usage', 'Only PostgreSQL can be added.', { hint: mariaDbAdvice() });
+  throw new EngineError('usage', `"${server}" is not a server that can be added.`, {
+    hint: 'Write postgres@ and the major version, such as postgres@16. `kit status` shows which one your backups need.',
+  });
+}
+
+function parseSource(session: Session, from: string): URL | string | undefined {
+  if (from === '') return undefined;
+  const address = /^https?:\/\//iu.test(from) ? URL.parse(from) : null;
+  if (address !== null) return address;
+  if (isFolder(session.path(from))) return session.path(from);
+  throw new EngineError('not-found', 'The source of the packages is neither a folder nor an http(s) address.', {
+    hint: 'Check --from, or BLACKSTART_PACKAGES.',
+  });
+}

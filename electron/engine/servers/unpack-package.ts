@@ -1,0 +1,59 @@
+/** A `.conda` package is a zip of two tar archives in zstd: `info-…` says which files hold the placeholder, `pkg-…` has the files. */
+import { chmodSync, copyFileSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { zstdDecompressSync } from 'node:zlib';
+import { extract, type Headers } from 'tar-stream';
+import { fromBufferPromise } from 'yauzl';
+import { z } from 'zod';
+import { replacePlaceholder } from './relocate.ts';
+
+const PackagePaths = z.object({
+  paths: z.array(
+    z.object({ _path: z.string(), file_mode: z.string().optional(), prefix_placeholder: z.string().optional() }),
+  ),
+});
+
+export interface UnpackTarget {
+  into: string;
+  /** Where the files will lie when they are used. */
+  prefix: string;
+  isWanted(path: string): boolean;
+}
+
+/** @param bytes of a package whose digest is the pinned one: its paths are trusted as its programs are */
+export async function unpackPackage(bytes: Buffer, target: UnpackTarget): Promise<void> {
+  const list = (await readPart(bytes, 'info-')).find(({ header }) => header.name === 'info/paths.json');
+  const { paths } = PackagePaths.parse(JSON.parse(list?.content.toString() ?? 'null'));
+  const notes = new Map(paths.map((note) => [note._path, note]));
+  for (const { header, content } of await readPart(bytes, 'pkg-')) {
+    if (header.type === 'directory' || !target.isWanted(header.name)) continue;
+    const { prefix_placeholder: placeholder, file_mode: mode } = notes.get(header.name) ?? {};
+    if (placeholder !== undefined && mode === 'binary') replacePlaceholder(content, placeholder, target.prefix);
+    const isText = placeholder !== undefined && mode !== 'binary';
+    writeMember(target.into, header, isText ? content.toString().split(placeholder).join(target.prefix) : content);
+  }
+}
+
+function writeMember(into: string, { name, type, linkname, mode = 0 }: Headers, content: Buffer | string): void {
+  const path = join(into, name);
+  mkdirSync(dirname(path), { recursive: true });
+  rmSync(path, { force: true }); // two packages may bring the same file
+  if (type === 'symlink') return symlinkSync(linkname ?? '', path);
+  if (type === 'link') copyFileSync(join(into, linkname ?? ''), path);
+  else writeFileSync(path, content, { flush: true });
+  // whatever the umask: under root, the server's account reads them
+  chmodSync(path, (mode & 0o100) === 0 ? 0o644 : 0o755);
+}
+
+async function readPart(bytes: Buffer, part: string): Promise<{ header: Headers; content: Buffer }[]> {
+  const members = [];
+  const zip = await fromBufferPromise(bytes, { lazyEntries: true });
+  for await (const entry of zip.eachEntry()) {
+    if (!entry.fileName.startsWith(part)) continue;
+    const tar = extract();
+    tar.end(zstdDecompressSync(await buffer(await zip.openReadStreamPromise(entry))));
+    for await (const member of tar) members.push({ header: member.header, content: await buffer(member) });
+  }
+  return members;
+}
