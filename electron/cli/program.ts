@@ -10,6 +10,7 @@ import { incidentCommand } from './commands/incident.ts';
 import { kitCommand } from './commands/kit.ts';
 import { outageCommand } from './commands/outage.ts';
 import { peopleCommand } from './commands/people.ts';
+import { proveCommand } from './commands/prove.ts';
 import { readyCommand } from './commands/ready.ts';
 import { recordCommand } from './commands/record.ts';
 import { replicateCommand } from './commands/replicate.ts';
@@ -46,6 +47,7 @@ export function buildProgram(runAction: CommandRunner): Command {
       [],
     );
   for (const make of [
+    proveCommand,
     runbookCommand,
     readyCommand,
     runCommand,

@@ -1,6 +1,7 @@
 /** Proving a backup that has no runbook yet: what is there, what came back, and what is kept of it. Counts and dates, never rows. */
 import { z } from 'zod';
 import { BackupEngine } from './check.ts';
+import { KnownAnswer } from './known-answer.ts';
 import { Evidence } from './readiness.ts';
 import { Timestamp } from './scalars.ts';
 import { ProofLevel } from './vocabulary.ts';
@@ -22,7 +23,13 @@ export const BackupSource = z.object({
 export type BackupSource = z.infer<typeof BackupSource>;
 
 /** A file, a snapshot or a backup set. */
-export const DatedCopy = z.object({ name: z.string(), size: Count, made_at: Timestamp });
+export const DatedCopy = z.object({
+  name: z.string(),
+  size: Count,
+  made_at: Timestamp,
+  /** Its whole path or address; a snapshot or a backup set has none. */
+  at: z.string().optional(),
+});
 export type DatedCopy = z.infer<typeof DatedCopy>;
 
 export const RecognisedBackup = z.object({
@@ -37,12 +44,17 @@ export const RecognisedBackup = z.object({
   version: z.string().nullable(),
   /** Encryption and compression, from the outside in: `['age', 'gzip']`. */
   layers: z.array(z.string()),
+  /** How it is encrypted, as `cipher.answer` of a check takes it. */
+  cipher: KnownAnswer.optional(),
   /** Finds these copies and tomorrow's, and no other backup of the same folder. */
   pattern: z.string(),
   /** Newest first. */
   copies: z.array(DatedCopy),
   /** Patterns of the other backups in the same place. */
   others: z.array(z.string()),
+  /** The other backups in the same repository, each as `source.stanza` takes it. */
+  other_stanzas: z.array(z.string()).optional(),
+  /** Also when the one that was given does not open it; `summary` says so then. */
   needs: z.enum(['passphrase', 'key', 'store-keys']).nullable(),
 });
 export type RecognisedBackup = z.infer<typeof RecognisedBackup>;
@@ -79,7 +91,7 @@ export type CopyChoice = z.infer<typeof CopyChoice>;
 
 export const BackupProof = z.object({
   id: z.string(),
-  backup: RecognisedBackup.omit({ copies: true, others: true, needs: true }),
+  backup: RecognisedBackup.omit({ copies: true, others: true, other_stanzas: true, needs: true }),
   copy: DatedCopy,
   choice: CopyChoice,
   by: z.string(),

@@ -7,7 +7,7 @@ export const FLOORS = `
   tool journal people credentials assertion
   runbook kit added authoring escrow
   outage incident comms anchor action-items
-  servers readiness tabletop
+  servers readiness prove tabletop
   run/rules run/steps run/manager
   report papers imported replicate
   data-folder drill home page

@@ -16,6 +16,7 @@ import { kitRoot } from '../files/kit-place.ts';
 import { createKitManager, type KitManager } from '../kit/kits.ts';
 import { recoverImport } from '../kit/recover-import.ts';
 import { createPeople, type People } from '../people/people.ts';
+import { BackupProofs } from '../prove/proofs.ts';
 import { backupFaultsOf } from '../readiness/known-faults.ts';
 import { createReadinessChecks, withToolbox, type ReadinessChecks } from '../readiness/readiness.ts';
 import { RunManager } from '../run/manager/run-manager.ts';
@@ -40,6 +41,7 @@ export interface DataFolder {
   readonly deviceKey: DeviceKeyKeeper;
   readonly escrow: EscrowRegister;
   readonly readiness: ReadinessChecks;
+  readonly proofs: BackupProofs;
   readonly kits: KitManager;
   readonly runs: RunManager;
   readonly incidents: Incidents;
@@ -139,6 +141,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     deviceKey: keepDeviceKey(dataDir, journal, credentials),
     escrow,
     readiness,
+    proofs: new BackupProofs({ clock, runTool, journal, dataDir, nodePath, env, keychain: credentials }),
     kits,
     runs,
     incidents,

@@ -22,6 +22,8 @@ import { viewInstalledKit } from '../kit/kits.ts';
 import type { OutageStatus } from '../outage/outage-status.ts';
 import { readOutageStatus } from '../outage/outage.ts';
 import { withoutKeys, readPeople } from '../people/people.ts';
+import { findProof, readProofs } from '../prove/read-proofs.ts';
+import type { BackupProofs } from '../prove/proofs.ts';
 import { buildReadinessReport } from '../readiness/build-readiness-report.ts';
 import { reduceReadinessEvents, READINESS_EVENTS } from '../readiness/recorded-checks.ts';
 import { readRunView, readRunViews } from '../run/manager/read-runs.ts';
@@ -42,6 +44,7 @@ export interface DataFolderReader {
     view(name: string): RunView;
     documents(): RunDocument[];
   };
+  readonly proofs: Pick<BackupProofs, 'list' | 'get'>;
   people(): Person[];
   outage(): OutageStatus;
   escrow(): {
@@ -82,6 +85,7 @@ export function readDataFolder(options: DataFolderOptions): DataFolderReader {
     dataDir,
     library,
     runs: { views, view, documents: () => views().map(toRunDocument) },
+    proofs: { list: () => readProofs(reader), get: (id) => findProof(readProofs(reader), id) },
     people: () => withoutKeys(readPeople(reader)),
     outage: () => readOutageStatus(reader),
     escrow: () => {

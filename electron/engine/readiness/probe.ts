@@ -23,7 +23,33 @@ export interface LastClockReading {
   boot: string;
 }
 
+/** A snapshot or a backup set. `series` are the words by which `stanza` can choose it. */
+export interface RepositoryCopy {
+  name: string;
+  size: number;
+  madeMs: number;
+  series: readonly string[];
+}
+
+/** For a caller that wants to know more of a backup than the result of its check. */
+export interface BackupObserver {
+  listed?(copies: readonly RepositoryCopy[]): void;
+  /** The rows of a table begin to load, or are loaded. */
+  loading?(table: string, isDone: boolean): void;
+  /** @param names of several restored databases, the largest first @returns the one that takes the queries */
+  chooseDatabase?(names: readonly string[]): string | undefined;
+  /**
+   * Judges the restored copy, in place of the check's `assert`.
+   * @param folder where restored files lie @returns the proof level `asserted`, or null when nothing was asked
+   */
+  judge?(
+    query: (sql: string) => Promise<string>,
+    folder: string | undefined,
+  ): Promise<{ ok: boolean | null; by: string; detail: string } | null>;
+}
+
 export interface ProbeContext {
+  observer?: BackupObserver;
   clock: Clock;
   /** In a run: when the outage began. */
   outageMs?: number;

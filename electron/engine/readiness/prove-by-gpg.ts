@@ -15,13 +15,20 @@ import { createPrivateTemporaryFolder } from '../tool/temporary-folder.ts';
 import { type ProgramHost, runProgram } from './run-program.ts';
 
 const GPG_MS = 10 * 60_000;
+const BACKUP_MS = 6 * 3_600_000;
 
 /** @param secret a passphrase, or a private key without one, armored or binary @param path of the sample */
 export async function proveByGpg(secret: Uint8Array, path: string, host: ProgramHost): Promise<KeyProof> {
   return { ...toKeyProof([await tryGpg(secret, path, host)]), sample_sha256: null };
 }
 
-async function tryGpg(secret: Uint8Array, path: string, host: ProgramHost): Promise<SampleVerdict> {
+/** @param keep where the plain text goes, in a private folder, and the passphrase of a private key that has one */
+export async function tryGpg(
+  secret: Uint8Array,
+  path: string,
+  host: ProgramHost,
+  keep?: { to: string; passphrase: Uint8Array | undefined },
+): Promise<SampleVerdict> {
   const gpg = findProgramPath('gpg', host.env);
   if (gpg === null) return sampleUndecided("gpg is neither in the kit's toolbox nor on the PATH");
   if (secret.length === 0) return sampleRefused('the secret is empty');
@@ -32,7 +39,7 @@ async function tryGpg(secret: Uint8Array, path: string, host: ProgramHost): Prom
     runProgram(host, {
       argv: [gpg, '--batch', '--no-tty', '--homedir', home, ...args],
       cwd: folder,
-      timeoutMs: GPG_MS,
+      timeoutMs: keep === undefined ? GPG_MS : BACKUP_MS,
       env: { LC_ALL: 'C', GNUPGHOME: home },
       ...(stdin === undefined ? {} : { stdin: { bytes: stdin } }),
     });
@@ -40,8 +47,9 @@ async function tryGpg(secret: Uint8Array, path: string, host: ProgramHost): Prom
     const isKey = looksLikeSecretKey(Buffer.from(secret));
     if (isKey && !(await call(['--import'], secret)).ok)
       return sampleRefused('the secret is not an OpenPGP private key that gpg can read');
-    const unlock = isKey ? ['--passphrase', ''] : ['--passphrase-fd', '0'];
-    const outcome = await call([...unlock, ...gpgDecryptArguments(path, folder)], isKey ? undefined : secret);
+    const passphrase = isKey ? keep?.passphrase : secret;
+    const unlock = passphrase === undefined ? ['--passphrase', ''] : ['--passphrase-fd', '0'];
+    const outcome = await call([...unlock, ...gpgDecryptArguments(path, folder, keep?.to)], passphrase);
     return judgeGpgStatus(outcome.ok, outcome.stdout.text);
   } finally {
     await endAgent(host, home, folder);

@@ -53,7 +53,7 @@ function dispatch<K extends CheckKind>(kind: K, probe: ProbeOf<K>, context: Prob
   return PROBES[kind](probe, context);
 }
 
-function findingOf(thrown: unknown, signal: AbortSignal): ProbeResult {
+export function findingOf(thrown: unknown, signal: AbortSignal): ProbeResult {
   if (signal.aborted) return unknown('cancelled', 'The check was cancelled.');
   if (thrown instanceof InconclusiveError) return unknown(thrown.reason, thrown.message, thrown.evidence);
   if (thrown instanceof EngineError)

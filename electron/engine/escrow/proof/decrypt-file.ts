@@ -25,13 +25,15 @@ export async function decryptFile(
   secret: Buffer,
   from: string,
   to: string,
+  /** `from` is cut off on purpose, to see what it holds: what came out of it stays. */
+  isBeginning = false,
 ): Promise<string | null> {
   try {
     const fault = await unsealInto(answer, secret, from, to);
     if (fault !== null) rmSync(to, { force: true });
     return fault;
   } catch (thrown) {
-    rmSync(to, { force: true });
+    if (!isBeginning) rmSync(to, { force: true });
     if (isDiskFault(thrown)) throw thrown;
     return 'the key does not open the backup, or the backup is damaged or cut off';
   }

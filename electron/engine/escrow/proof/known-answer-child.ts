@@ -9,7 +9,13 @@ async function work({ header, take }: DecodedFrame): Promise<{ header: KnownAnsw
   const request = KnownAnswerRequest.parse(header);
   const secret = take(request.secret);
   if (request.work.do === 'unseal') {
-    const fault = await decryptFile(request.answer, secret, request.work.from, request.work.to);
+    const fault = await decryptFile(
+      request.answer,
+      secret,
+      request.work.from,
+      request.work.to,
+      request.work.isBeginning,
+    );
     return { header: { do: 'unseal', fault, bytes: 0 } };
   }
   const samples = request.work.samples.map(({ head, tail, size }) => ({ head: take(head), tail: take(tail), size }));

@@ -8,8 +8,8 @@ const KeyTask = z.discriminatedUnion('do', [
     now: z.number(),
     samples: z.array(z.object({ head: z.int(), tail: z.int(), size: z.int() })),
   }),
-  /** Decrypts a whole file; nothing is left at `to` unless its authentication or padding holds. */
-  z.object({ do: z.literal('unseal'), from: z.string(), to: z.string() }),
+  /** Decrypts a whole file; nothing is left at `to` unless its authentication or padding holds, or `from` is only a file's beginning. */
+  z.object({ do: z.literal('unseal'), from: z.string(), to: z.string(), isBeginning: z.boolean().optional() }),
 ]);
 
 export const KnownAnswerRequest = z.object({ answer: KnownAnswer, secret: z.int(), work: KeyTask });

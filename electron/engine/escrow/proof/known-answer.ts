@@ -37,12 +37,12 @@ export async function proveKnownAnswer(request: ProofRequest, options: KeyChildO
  * @returns why it did not open, or null
  */
 export async function decryptBackupFile(
-  request: { answer: KnownAnswer; secret: Uint8Array; from: string; to: string },
+  request: { answer: KnownAnswer; secret: Uint8Array; from: string; to: string; isBeginning?: boolean },
   options: KeyChildOptions = {},
 ): Promise<string | null> {
-  const { answer, secret, from, to } = request;
+  const { answer, secret, from, to, isBeginning = false } = request;
   const reply = await callKnownAnswerChild(
-    { answer, secret: secret.length, work: { do: 'unseal', from, to } },
+    { answer, secret: secret.length, work: { do: 'unseal', from, to, isBeginning } },
     [secret],
     {
       timeoutMs: 6 * 3_600_000,

@@ -34,9 +34,9 @@ export function proveOpenpgp(secret: Buffer, sample: EncryptedSample, context: P
   }
 }
 
-/** The plain text is thrown away; Windows needs a file in `folder` for that. */
-export function gpgDecryptArguments(message: string, folder: string): string[] {
-  const output = process.platform === 'win32' ? join(folder, 'plain') : '/dev/null';
+/** Without `to` the plain text is thrown away; Windows needs a file in `folder` for that. */
+export function gpgDecryptArguments(message: string, folder: string, to?: string): string[] {
+  const output = to ?? (process.platform === 'win32' ? join(folder, 'plain') : '/dev/null');
   return ['--pinentry-mode', 'loopback', '--status-fd', '1', '--yes', '--output', output, '--decrypt', message];
 }
 

@@ -69,7 +69,7 @@ function only(folder: string, name: string): FileFound {
 
 function newest(files: readonly FileFound[], pattern: string): string {
   if (files.length === 0) throw new QueryFailed(`the backup has no file ${pattern}`);
-  return new Date(Math.max(...files.map((file) => file.mtimeMs))).toISOString();
+  return new Date(files.reduce((latest, file) => Math.max(latest, file.mtimeMs), -Infinity)).toISOString();
 }
 
 /** One final newline is not part of the answer, as with a query. */

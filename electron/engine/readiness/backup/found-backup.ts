@@ -39,7 +39,10 @@ export function findLocalBackups(at: string, reader: BackupReader, now: number):
     size: copy.size,
     mtimeMs: copy.mtimeMs,
     madeAt: copy.madeAt,
-    others: copies.filter((other) => other !== copy).map(({ madeAt }) => madeAt.at),
+    // only for the copy that is judged: for each of 10,000 it would take a gigabyte
+    get others() {
+      return copies.filter((other) => other !== copy).map(({ madeAt }) => madeAt.at);
+    },
     toFetch: 0,
     evidence: { path: copy.path, size: copy.size, age_s: ageSeconds(copy.madeAt.at, now) },
     fetch: async () => ({ path: copy.path, folder: copy.folder, proof: null, sha256: null }),

@@ -18,8 +18,14 @@ export interface ProofInProgress {
 }
 
 /** Assertions and key are judged whenever they are given and the copy is restored anyway. */
-export async function judgeRestored(parts: ProofInProgress, query: RestoredBackup['query']): Promise<void> {
+export async function judgeRestored(
+  parts: ProofInProgress,
+  query: RestoredBackup['query'],
+  folder?: string,
+): Promise<void> {
   const { probe, context, ladder, evidence } = parts;
+  const observed = await context.observer?.judge?.(query, folder);
+  if (observed != null && !ladder.set('asserted', observed)) return;
   if (!ladder.wants('asserted')) return;
   if (probe.assert !== undefined) {
     const asserted = await checkContentAssertions(probe.assert, query, context, evidence);

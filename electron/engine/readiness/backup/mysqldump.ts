@@ -7,6 +7,7 @@ import { adaptDump } from '../mariadb/adapt-dump.ts';
 import { serverSeries, parseServerVersion, canRestoreDumpOf, type MysqlServer } from '../mariadb/mysql-server.ts';
 import { mariaDbComplaint, startScratchMariaDb, type ScratchMariaDb } from '../mariadb/scratch-mariadb.ts';
 import { type ProbeContext, InconclusiveError } from '../probe.ts';
+import { mysqlMessageWithoutValues } from '../without-values.ts';
 import { createTemporaryFolder } from '../../tool/temporary-folder.ts';
 import { levelProven, levelUnprovable, type LevelResult } from './ladder.ts';
 import type { StatedBackupTime } from './made-at.ts';
@@ -44,7 +45,7 @@ export const mysqldump: BackupReader = {
         await removeFolder();
       };
       await feed(path, join(folder, 'dump.sql'), scratch, context);
-      const inside = await chooseDatabase(scratch, database);
+      const inside = await chooseDatabase(scratch, database, context);
       return {
         query: (sql) => scratch.query(sql, inside),
         stop,
@@ -87,7 +88,7 @@ async function feed(path: string, text: string, scratch: ScratchMariaDb, context
   if (!outcome.ok)
     throw (
       mariaDbLaptopFault(outcome.stderr.text, scratch.log()) ??
-      (await refusal(mariaDbComplaint(outcome), text, reading, scratch.server))
+      (await refusal(mysqlMessageWithoutValues(mariaDbComplaint(outcome)), text, reading, scratch.server))
     );
   rmSync(text);
 }
@@ -128,7 +129,11 @@ async function lineOf(path: string, wanted: number): Promise<string> {
 }
 
 /** @param wanted the check's `database`; without it the one that the dump made or filled, if there is only one */
-async function chooseDatabase(scratch: ScratchMariaDb, wanted: string | undefined): Promise<string> {
+async function chooseDatabase(
+  scratch: ScratchMariaDb,
+  wanted: string | undefined,
+  { observer }: ProbeContext,
+): Promise<string> {
   const countTables = `SELECT count(*) FROM information_schema.tables WHERE table_schema = '${OWN_DATABASE}'`;
   const own = Number(await scratch.query(countTables, 'mysql')) > 0;
   const names = (await scratch.databases()).filter((name) => name !== OWN_DATABASE);
@@ -136,6 +141,8 @@ async function chooseDatabase(scratch: ScratchMariaDb, wanted: string | undefine
   if (wanted !== undefined && names.length > 0)
     throw new RestoreFailed(`the dump has no database ${wanted}, only ${names.join(', ')}`);
   if (own) return OWN_DATABASE;
+  const chosen = observer?.chooseDatabase?.(await largestFirst(scratch, names));
+  if (chosen !== undefined) return chosen;
   if (names.length > 1)
     throw new InconclusiveError(
       'refused',
@@ -144,6 +151,12 @@ async function chooseDatabase(scratch: ScratchMariaDb, wanted: string | undefine
   const [only] = names;
   if (only === undefined) throw new RestoreFailed('it created no table and no database');
   return only;
+}
+
+async function largestFirst(scratch: ScratchMariaDb, names: readonly string[]): Promise<string[]> {
+  const sql =
+    'SELECT table_schema FROM information_schema.tables GROUP BY 1 ORDER BY sum(table_rows) DESC, sum(data_length) DESC, 1';
+  return (await scratch.query(sql, 'mysql')).split('\n').filter((name) => names.includes(name));
 }
 
 /** What a reader to the end can hold against the dump; null when nothing. */

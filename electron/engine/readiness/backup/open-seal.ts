@@ -2,16 +2,20 @@
 import type { ProbeOf } from '../../../contract/check.ts';
 import { decryptBackupFile } from '../../escrow/proof/known-answer.ts';
 import { type ProbeContext, InconclusiveError, requireSecret } from '../probe.ts';
+import type { SecretHandle } from '../../secrets/secret.ts';
+import { tryGpg } from '../prove-by-gpg.ts';
+import { requireProgram } from '../run-program.ts';
 import { levelFailed, levelProven, type LevelResult } from './ladder.ts';
 
 type Cipher = NonNullable<ProbeOf<'backup'>['cipher']>;
 
-/** @param to a path in a private folder; nothing is left there when the seal does not open */
+/** @param to a path in a private folder, which the caller removes @param isBeginning `from` is cut off on purpose */
 export async function decryptSealedBackup(
   cipher: Cipher,
   from: string,
   to: string,
   context: ProbeContext,
+  isBeginning = false,
 ): Promise<LevelResult> {
   const { secret: name, answer } = cipher;
   if (answer === undefined)
@@ -21,18 +25,34 @@ export async function decryptSealedBackup(
     );
   const secret = requireSecret(context, name, 'the encrypted backup cannot be opened');
   context.progress('decrypting the backup');
-  const fault = await decryptBackupFile(
-    { answer, secret: secret.bytes(), from, to },
-    { nodePath: context.nodePath, signal: context.signal },
-  );
+  const fault =
+    answer.kind === 'openpgp'
+      ? await decryptByGpg(secret, from, to, context)
+      : await decryptBackupFile(
+          { answer, secret: secret.bytes(), from, to, isBeginning },
+          { nodePath: context.nodePath, signal: context.signal },
+        );
   return fault === null
     ? levelProven(answer.kind, 'opened')
     : levelFailed(answer.kind, `${fault} (tried with the secret ${name})`);
 }
 
-/** age and AEAD authenticate every byte; `openssl enc` proves nothing about the bytes. */
+/** A private key NAME that has a passphrase takes it from the secret NAME_passphrase. @returns why it did not open, or null */
+async function decryptByGpg(
+  secret: SecretHandle,
+  from: string,
+  to: string,
+  context: ProbeContext,
+): Promise<string | null> {
+  requireProgram('gpg', context);
+  const passphrase = context.secrets.get(`${secret.name}_passphrase`)?.bytes();
+  const { opens } = await tryGpg(secret.bytes(), from, context, { to, passphrase });
+  return opens === true ? null : 'the key does not open the backup, or the backup is damaged or cut off';
+}
+
+/** age, OpenPGP and AEAD authenticate every byte; `openssl enc` proves nothing about the bytes. */
 export function proofBySeal({ answer }: Cipher): LevelResult | null {
-  return answer?.kind === 'age' || answer?.kind === 'aead'
+  return answer?.kind === 'age' || answer?.kind === 'openpgp' || answer?.kind === 'aead'
     ? levelProven(answer.kind, 'the encryption authenticates every byte')
     : null;
 }

@@ -1,6 +1,7 @@
 /** `pgbackrest info --output=json`, read for what a check needs. */
 import { z } from 'zod';
 import { parseJson } from '../../platform/attempt.ts';
+import type { RepositoryCopy } from '../probe.ts';
 
 const Status = z.object({ code: z.int(), message: z.string() });
 const Backup = z.object({
@@ -31,7 +32,7 @@ export interface RepositoryInfo {
   size: number; // bytes of the database
   backups: number;
   stopMs: number; // when the judged backup ended, milliseconds since 1970
-  stopsMs: number[]; // of all backups
+  copies: RepositoryCopy[]; // all backups, the oldest first
   walMax: string | null;
 }
 
@@ -72,7 +73,12 @@ export function parsePgBackRestInfo(
     size: backup.info.size,
     backups: found.backup.length,
     stopMs: backup.timestamp.stop * 1000,
-    stopsMs: found.backup.map((one) => one.timestamp.stop * 1000),
+    copies: found.backup.map((one) => ({
+      name: one.label,
+      size: one.info.size,
+      madeMs: one.timestamp.stop * 1000,
+      series: [found.name],
+    })),
     walMax: found.archive.map((one) => one.max).findLast((max) => max !== null && max !== undefined) ?? null,
   };
 }

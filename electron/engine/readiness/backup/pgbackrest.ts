@@ -61,6 +61,7 @@ async function proveRepository(repository: Repository): Promise<ProbeResult> {
     await requirePgBackRestVersion(path, repository.call);
     return ladder.finding(`The repository ${basename(path)}`, evidence);
   }
+  context.observer?.listed?.(info.copies.toReversed());
   const newestMs = newestInstant(info, path);
   Object.assign(evidence, evidenceOf(info, newestMs, context.clock.now()));
   ladder.set('seen', levelProven('pgbackrest info', `${info.backups} backups, newest ${info.label}`));
@@ -79,7 +80,7 @@ async function proveRepository(repository: Repository): Promise<ProbeResult> {
     outageMs: context.outageMs,
     name,
     mtimeMs: probe.rpo === undefined ? info.stopMs : newestMs,
-    copies: info.stopsMs,
+    copies: info.copies.map(({ madeMs }) => madeMs),
     now: context.clock.now(),
   });
 }
@@ -174,7 +175,7 @@ async function restore(repository: Repository, info: RepositoryInfo): Promise<Sc
   const onServer = (database: string): ScratchPostgres =>
     connectScratchPostgres(context, { ...cluster, server, database });
   try {
-    return onServer(await chooseRestoredDatabase(onServer('postgres'), probe.database));
+    return onServer(await chooseRestoredDatabase(onServer('postgres'), probe.database, context.observer));
   } catch (thrown) {
     await onServer('postgres').stop();
     throw thrown;

@@ -200,7 +200,7 @@ export async function restoreAnyDump(
       scratch,
       context.signal,
     );
-    const inside = await chooseRestored(scratch, restored, of, database);
+    const inside = await chooseRestored(scratch, restored, of, database, context);
     const leftOut =
       restored.leftOut.length === 0
         ? ''
@@ -234,12 +234,13 @@ async function chooseRestored(
   { filled }: RestoredDump,
   of: DumpScope,
   wanted: string | undefined,
+  { observer }: ProbeContext,
 ): Promise<string> {
   if (wanted !== undefined && (filled.includes(wanted) || of === 'cluster'))
     return filled.includes(wanted) || !filled.includes(scratch.database) ? wanted : scratch.database;
   const [only] = filled;
   if (of === 'cluster' && (only !== scratch.database || filled.length > 1))
-    return chooseRestoredDatabase(scratch, undefined);
+    return chooseRestoredDatabase(scratch, undefined, observer);
   if (filled.length > 1)
     throw new InconclusiveError(
       'refused',

@@ -188,7 +188,7 @@ async function restoreAndJudge(parts: LocalFileProof, bytes: number, { dumpedFro
       recordRestoreRate(parts, start, bytes);
       ladder.set('restored', { ...levelProven('restore', detail), warning });
     } else ladder.set('restored', levelUnprovable('restore', detail));
-    await judgeRestored(parts, restored.query);
+    await judgeRestored(parts, restored.query, restored.folder);
     if (unproven !== undefined && !ladder.isBroken)
       throw new InconclusiveError(unproven.reason, unproven.message, soFar(parts));
   } finally {

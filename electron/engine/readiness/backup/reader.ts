@@ -39,6 +39,8 @@ export interface RestoredBackup {
   query(sql: string): Promise<string>;
   stop(): Promise<void>;
   detail: string;
+  /** Where the files lie, if files were restored. */
+  folder?: string;
   /** What a person should know although it is restored, as a sentence without its full stop. */
   warning?: string;
   /** Why this is no restore, where only its content could be laid open: it is asked all the same, and the finding is unknown at best. */

@@ -6,7 +6,14 @@ import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { pluralize, formatBytes } from '../../../contract/wording.ts';
 import { nonEmptyLines } from '../../files/characters.ts';
 import { ageSeconds } from '../age.ts';
-import { type ProbeContext, InconclusiveError, fail, type BackupProbe, requireSecret } from '../probe.ts';
+import {
+  type ProbeContext,
+  InconclusiveError,
+  fail,
+  type BackupProbe,
+  type RepositoryCopy,
+  requireSecret,
+} from '../probe.ts';
 import { lastErrorLine, runProgram, requireProgram } from '../run-program.ts';
 import { isS3Address, readS3Address } from '../s3/s3-address.ts';
 import type { S3Store } from '../s3/s3-store.ts';
@@ -18,7 +25,7 @@ import {
   createTemporaryFolder,
 } from '../../tool/temporary-folder.ts';
 import type { ToolOutcome } from '../../tool/tool.ts';
-import { queryFolder } from './folder-query.ts';
+import { listFilesForQuery, queryFolder } from './folder-query.ts';
 import { applyMaxAge, judgeRestored, recordRestoreRate, type ProofInProgress } from './judge-restored.ts';
 import { levelFailed, levelProven, ProofLadder, type LevelResult, nothingProven } from './ladder.ts';
 import { withFreeSpace } from './with-free-space.ts';
@@ -31,6 +38,7 @@ const Snapshots = z
       paths: z.array(z.string()),
       hostname: z.string().default(''),
       tags: z.array(z.string()).nullish(),
+      summary: z.object({ total_bytes_processed: z.int().optional() }).nullish(),
     }),
   )
   .nullable();
@@ -42,7 +50,7 @@ interface Repository extends ProofInProgress {
   scratch: string;
 }
 
-/** `cipher.secret` is the password; `stanza` names a tag or a host where a repository has several series; `restore.set` one snapshot. */
+/** `cipher.secret` is the password; `stanza` names a tag, a host, a path or HOST:PATH where a repository has several series; `restore.set` one snapshot. */
 export async function probeRestic(probe: BackupProbe, context: ProbeContext): Promise<ProbeResult> {
   if (probe.sums !== undefined || probe.sha256 !== undefined)
     throw new InconclusiveError(
@@ -138,6 +146,7 @@ async function proveRepository(repository: Repository): Promise<ProbeResult> {
   ladder.set('seen', levelProven('config', 'a repository is there'));
   const snapshots = await askSnapshots(repository);
   if (!Array.isArray(snapshots)) return endWith(snapshots);
+  context.observer?.listed?.(snapshots.map(toRepositoryCopy));
   const [newest] = snapshots;
   const series = probe.stanza === undefined ? '' : ` of ${probe.stanza}`;
   if (newest === undefined)
@@ -162,6 +171,21 @@ async function proveRepository(repository: Repository): Promise<ProbeResult> {
     copies: snapshots.map(({ time }) => Date.parse(time)),
     now: context.clock.now(),
   });
+}
+
+/** As restic groups snapshots: by host and paths. */
+function seriesOf({ hostname, paths }: Snapshot): string[] {
+  return [paths.join(','), hostname, `${hostname}:${paths.join(',')}`];
+}
+
+function toRepositoryCopy(snapshot: Snapshot): RepositoryCopy {
+  const { id, time, summary } = snapshot;
+  return {
+    name: id.slice(0, 8),
+    size: summary?.total_bytes_processed ?? 0,
+    madeMs: Date.parse(time),
+    series: seriesOf(snapshot),
+  };
 }
 
 function evidenceOf(newest: Snapshot, snapshots: readonly Snapshot[], size: number, now: number): Evidence {
@@ -189,7 +213,7 @@ async function askSnapshots({ call, probe, context }: Repository): Promise<Snaps
     );
   const { stanza, restore } = probe;
   return (read.data ?? [])
-    .filter(({ tags, hostname }) => stanza === undefined || hostname === stanza || tags?.includes(stanza) === true)
+    .filter((one) => stanza === undefined || [...seriesOf(one), ...(one.tags ?? [])].includes(stanza))
     .filter(({ id }) => restore?.set === undefined || id.startsWith(restore.set))
     .toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time));
 }
@@ -267,7 +291,7 @@ async function restoreAndJudge(repository: Repository, newest: Snapshot): Promis
     return ladder.fail('restored', 'restic restore', `it cannot be restored: ${detail}`);
   }
   if (process.getuid?.() !== 0) makeAccessibleToOwner(target);
-  const files = Number(queryFolder(target, 'count **'));
+  const files = listFilesForQuery(target).length;
   recordRestoreRate(repository, start, Number(evidence['size']));
   if (files === 0) return ladder.fail('restored', 'restic restore', 'the snapshot is empty: it contains no file');
   const detail = `${pluralize(files, 'file', 'files')} into a folder, each compared with the repository`;
@@ -275,5 +299,5 @@ async function restoreAndJudge(repository: Repository, newest: Snapshot): Promis
   if (forbidden[0] !== undefined)
     result.warning = `Only root can restore ${forbidden[0]}${forbidden.length === 1 ? '' : ` and ${forbidden.length - 1} more`}, such as devices. Check as root to try them`;
   ladder.set('restored', result);
-  await judgeRestored(repository, async (question) => queryFolder(target, question));
+  await judgeRestored(repository, async (question) => queryFolder(target, question), target);
 }

@@ -52,6 +52,7 @@ export const tar: BackupReader = {
       return {
         query: async (question) => queryFolder(target, question),
         stop,
+        folder: target,
         detail: `${reading.files.size} files with ${formatBytes(bytesOf(reading))} into a folder`,
       };
     } catch (thrown) {

@@ -1,8 +1,9 @@
 /** A pgBackRest repository in an object store: what the level needs is fetched, then judged as if it lay here. */
-import { chmodSync, mkdirSync } from 'node:fs';
+import { chmodSync, chownSync, mkdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
+import { serverAccount } from '../postgres/account.ts';
 import { type ProbeContext, fail, type BackupProbe } from '../probe.ts';
 import { readS3Address } from '../s3/s3-address.ts';
 import { findArchived, describeArchived } from '../s3/s3-archive.ts';
@@ -44,7 +45,11 @@ async function judgeMirrored(
   const size = objects.reduce((sum, object) => sum + (choose(object.key) === 'fetch' ? object.size : 0), 0);
   const open = process.getuid?.() === 0;
   return removeAfter(createTemporaryFolder(open ? tmpdir() : context.scratchDir), async (folder) => {
-    if (open) chmodSync(folder, 0o711);
+    const account = serverAccount();
+    if (account !== null) {
+      chownSync(folder, 0, account.gid);
+      chmodSync(folder, 0o710);
+    }
     const to = join(folder, 'fetched');
     mkdirSync(to, { mode: open ? 0o755 : 0o700 });
     const start = context.clock.uptime();

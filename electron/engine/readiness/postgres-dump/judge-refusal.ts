@@ -3,6 +3,7 @@ import type { DatabaseError } from 'pg';
 import { postgresAdvice } from '../../servers/install-advice.ts';
 import { RestoreFailed } from '../backup/reader.ts';
 import { InconclusiveError } from '../probe.ts';
+import { postgresMessageWithoutValues } from '../without-values.ts';
 import { STAND_IN_CALLED } from './stand-ins.ts';
 
 export interface StatementRefusal {
@@ -26,7 +27,7 @@ export function explainRefusal(refusal: StatementRefusal): InconclusiveError | R
   const { fault, at, writtenBy, server, missingLocale, leftOut } = refusal;
   const code = fault.code ?? '';
   const place = formatDumpPosition(at);
-  const message = [fault.message, fault.where?.split('\n')[0]].filter((part) => part !== undefined).join(', in ');
+  const message = code === STAND_IN_CALLED ? fault.message : postgresMessageWithoutValues(fault);
   if (code.startsWith('53') || code === '58030') return noRoom(code, message);
   if (code === STAND_IN_CALLED)
     return new InconclusiveError(

@@ -1,0 +1,145 @@
+import { userInfo } from 'node:os';
+import { InvalidArgumentError } from 'commander';
+import { EngineError, type ErrorEnvelope, toEnvelope } from '../../contract/errors.ts';
+import { EXIT, exitStatusOf, type ExitStatus } from '../../contract/exit-codes.ts';
+import type { BackupProof, BackupSource } from '../../contract/prove.ts';
+import { Size } from '../../contract/scalars.ts';
+import { attempt } from '../../engine/platform/attempt.ts';
+import { CliCommand } from '../cli-command.ts';
+import { interruptible } from '../interruptible.ts';
+import {
+  openBackup,
+  type OpenedBackup,
+  sourceOf,
+  type SourceOptions,
+  withSourceOptions,
+} from '../prove/open-backup.ts';
+import { printProof, printProofList, withProgressLine } from '../prove/print-proof.ts';
+import type { Session } from '../session.ts';
+
+interface Options extends SourceOptions {
+  copy?: string;
+  fullSize?: string;
+  by?: string;
+  list?: boolean;
+}
+
+interface Results {
+  proofs: BackupProof[];
+  /** Of backups whose proof could not begin. */
+  errors: { path: string; error: ErrorEnvelope }[];
+}
+
+export function proveCommand(): CliCommand {
+  return withSourceOptions(new CliCommand('prove'))
+    .description('restore a backup on this laptop and show what came back; needs no runbook')
+    .argument('[path...]', 'a file, a folder of dated copies, a restic or pgBackRest repository, or an s3:// address')
+    .option('--copy <name>', 'prove this file, snapshot or backup set (default: the newest)')
+    .option('--full-size <size>', 'size of the production backup, if this is a sample: 300GB', parseSize)
+    .option('--by <name>', 'your name, for the record (default: your account)')
+    .option('--list', 'list the proofs that were made on this laptop')
+    .example('blackstart prove /mnt/nas/backups')
+    .handle(async (session, paths: string[], options: Options) => {
+      if (options.list === true) return listProofs(session);
+      if (paths.length === 0 || paths.includes(''))
+        throw new EngineError('usage', 'No backup was named.', {
+          hint: 'Name a file or a folder: blackstart prove /mnt/nas/backups',
+        });
+      return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) => provePaths(session, paths, options, signal));
+    });
+}
+
+function parseSize(text: string): string {
+  const size = Size.safeParse(text.replace(' ', ''));
+  if (!size.success) throw new InvalidArgumentError('Write a size as 300GB or 200MiB.');
+  return size.data;
+}
+
+function listProofs(session: Session): ExitStatus {
+  const proofs = session.reader().proofs.list();
+  session.terminal.document({ proofs });
+  printProofList(session.terminal, proofs);
+  return EXIT.good;
+}
+
+/** Every backup of every place. One that cannot be opened does not keep the others from being proven. */
+async function provePaths(
+  session: Session,
+  paths: readonly string[],
+  options: Options,
+  signal: AbortSignal,
+): Promise<ExitStatus> {
+  const results: Results = { proofs: [], errors: [] };
+  const sources = paths.map((path) => sourceOf(session, path, options));
+  const typed: Uint8Array[] = [];
+  session.writer();
+  try {
+    for (const source of sources) {
+      try {
+        signal.throwIfAborted();
+        const opened = await openBackup(session, source, signal, typed.at(-1), (backup) => {
+          if (options.copy === undefined) sources.push(...otherSources(source, backup, sources));
+        });
+        if (opened.passphrase !== undefined) typed.push(opened.passphrase);
+        results.proofs.push(await proveOne(session, opened, options, signal));
+      } catch (thrown) {
+        const cause = signal.aborted
+          ? new EngineError('bad', 'The proof was cancelled.', { hint: 'Run the command again to prove it.' })
+          : thrown;
+        if (sources.length === 1) throw cause;
+        const error = toEnvelope(cause);
+        results.errors.push({ path: source.at, error });
+        session.terminal.line(
+          `${session.terminal.paint('amber', '? Not proven')}: ${source.at}\n  ${error.message} ${error.hint ?? ''}`,
+        );
+      }
+      if (sources.length > 1) session.terminal.line();
+    }
+  } finally {
+    for (const passphrase of typed) passphrase.fill(0);
+  }
+  return conclude(session, results);
+}
+
+function otherSources(
+  source: BackupSource,
+  { others, other_stanzas: stanzas = [], pattern }: OpenedBackup['backup'],
+  known: readonly BackupSource[],
+): BackupSource[] {
+  return [
+    ...others.map((at) => ({ ...source, at })),
+    ...stanzas.map((stanza) => ({ ...source, at: pattern, stanza })),
+  ].filter(({ at, stanza }) => !known.some((one) => one.at === at && one.stanza === stanza));
+}
+
+async function proveOne(
+  session: Session,
+  opened: OpenedBackup,
+  options: Options,
+  signal: AbortSignal,
+): Promise<BackupProof> {
+  const { terminal } = session;
+  const { copy, fullSize, by = attempt(() => userInfo().username) ?? 'unknown' } = options;
+  terminal.line(`${terminal.paint('bold', opened.backup.name)}: ${opened.backup.summary}`);
+  const proof = await withProgressLine(session, (onProgress) =>
+    session.writer().proofs.prove({ ...opened, copy, by, fullSize, onProgress, signal }),
+  );
+  printProof(terminal, proof);
+  return proof;
+}
+
+function conclude({ terminal }: Session, { proofs, errors }: Results): ExitStatus {
+  const outcomes = [
+    ...proofs.map((proof) => proof.outcome),
+    ...errors.map(({ error }) => (error.code === 'bad' ? 'fail' : 'unknown')),
+  ];
+  const good = outcomes.filter((one) => one === 'pass' || one === 'warn').length;
+  terminal.document({
+    outcome: ['fail', 'unknown', 'warn'].find((worst) => outcomes.some((one) => one === worst)) ?? 'pass',
+    proofs,
+    errors,
+  });
+  if (outcomes.length > 1) terminal.line(`${good} of ${outcomes.length} backups passed.`);
+  if (good < proofs.length) return EXIT.bad;
+  return errors[0] === undefined ? EXIT.good : exitStatusOf(errors[0].error.code);
+}

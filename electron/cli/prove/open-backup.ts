@@ -1,0 +1,115 @@
+/** From the words of a command line to a recognised backup. Asks only for what is missing. */
+import { existsSync } from 'node:fs';
+import { EngineError } from '../../contract/errors.ts';
+import type { BackupSource, RecognisedBackup } from '../../contract/prove.ts';
+import { toSentence } from '../../contract/wording.ts';
+import type { CliCommand } from '../cli-command.ts';
+import { askSecret, readNamedSecret } from '../secret-input.ts';
+import type { Session } from '../session.ts';
+
+const TRIES = 3;
+
+export interface SourceOptions {
+  passphraseFile?: string;
+  passphraseEnv?: string;
+  keyFile?: string;
+  database?: string;
+  stanza?: string;
+  endpoint?: string;
+  credentials?: string;
+}
+
+export interface OpenedBackup {
+  backup: RecognisedBackup;
+  /** What the person typed; the caller overwrites it. */
+  passphrase: Uint8Array | undefined;
+}
+
+export function withSourceOptions(command: CliCommand): CliCommand {
+  return command
+    .option('--passphrase-file <file>', 'file with the passphrase of the backup')
+    .option('--passphrase-env <variable>', 'environment variable with the passphrase of the backup')
+    .option('--key-file <file>', 'file with the age identity or the OpenPGP private key')
+    .option('--database <name>', 'the database to count, if the backup holds several (default: the largest)')
+    .option('--stanza <name>', 'stanza of pgBackRest; host, tag or path of restic')
+    .option('--endpoint <url>', 'address of the object store, if it is not AWS')
+    .option('--credentials <source>', 'keys of the object store: a file, an AWS profile or keychain:SERVICE/ACCOUNT');
+}
+
+export function sourceOf({ path }: Session, named: string, options: SourceOptions): BackupSource {
+  const { passphraseFile, passphraseEnv, keyFile, database, stanza, endpoint, credentials } = options;
+  return {
+    at: named.includes('://') ? named : path(named),
+    endpoint,
+    credentials: credentials !== undefined && existsSync(path(credentials)) ? path(credentials) : credentials,
+    database,
+    stanza,
+    key_file: keyFile && path(keyFile),
+    passphrase_file: passphraseFile && path(passphraseFile),
+    passphrase_env: passphraseEnv,
+  };
+}
+
+/**
+ * @param typed a passphrase that opened another backup of the same place
+ * @param onRecognised also hears of a backup that stays closed
+ * @throws EngineError `waiting` when something is missing and nobody can be asked
+ */
+export async function openBackup(
+  session: Session,
+  given: BackupSource,
+  signal: AbortSignal,
+  typed?: Uint8Array,
+  onRecognised?: (backup: RecognisedBackup) => void,
+): Promise<OpenedBackup> {
+  const { io, terminal } = session;
+  const named = await readNamedSecret(
+    { env: given.passphrase_env, file: given.passphrase_file },
+    'The passphrase of the backup',
+    session,
+  );
+  named?.fill(0);
+  let source = named === null ? withResticPassword(session, given) : given;
+  let passphrase = typed;
+  for (let tries = 0; ; tries += 1) {
+    const backup = await session.writer().proofs.recognise(source, { passphrase, signal });
+    onRecognised?.(backup);
+    if (backup.needs === null) return { backup, passphrase };
+    const asksKey = backup.needs === 'key' && (source.key_file === undefined || backup.layers[0] !== 'gpg');
+    const mayAsk = terminal.interactive && tries < TRIES && named === null && backup.needs !== 'store-keys';
+    if (mayAsk) terminal.progress(toSentence(backup.summary));
+    const answer = mayAsk
+      ? await askSecret(io, asksKey ? 'Path of the key file, or the key itself (not shown): ' : 'Passphrase: ')
+      : null;
+    if (answer === null) return stillClosed({ backup, passphrase });
+    const file = asksKey ? session.typedPath(Buffer.from(answer).toString('utf8')) : '';
+    const isFile = existsSync(file);
+    if (asksKey) source = { ...source, key_file: isFile ? file : undefined };
+    passphrase = isFile ? undefined : answer;
+  }
+}
+
+/** People who use restic have set its own variables. */
+function withResticPassword({ io: { env }, path }: Session, source: BackupSource): BackupSource {
+  if (!existsSync(`${source.at}/snapshots`)) return source;
+  if (env['RESTIC_PASSWORD_FILE']) return { ...source, passphrase_file: path(env['RESTIC_PASSWORD_FILE']) };
+  return env['RESTIC_PASSWORD'] ? { ...source, passphrase_env: 'RESTIC_PASSWORD' } : source;
+}
+
+const HOW_TO_GIVE = {
+  passphrase: 'Give its passphrase with --passphrase-file FILE or --passphrase-env VARIABLE.',
+  key: 'Give its key with --key-file FILE.',
+  'store-keys': 'Give the keys with --credentials, or store them: blackstart vault set blackstart-s3/default',
+};
+
+/** A key that does not open a file is a failed proof, and is recorded as one. */
+function stillClosed(opened: OpenedBackup): OpenedBackup {
+  const { source, needs, summary, copies } = opened.backup;
+  const wasGiven =
+    needs !== 'store-keys' &&
+    (opened.passphrase ?? source.key_file ?? source.passphrase_file ?? source.passphrase_env) !== undefined;
+  if (wasGiven && copies.length > 0) return opened;
+  throw new EngineError(wasGiven ? 'bad' : 'waiting', toSentence(summary), {
+    hint: HOW_TO_GIVE[needs ?? 'passphrase'],
+  });
+}

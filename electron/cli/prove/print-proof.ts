@@ -1,0 +1,121 @@
+/** A proof in the terminal: one line of progress while it runs, then what came back. */
+import type { BackupProof, ProofProgress } from '../../contract/prove.ts';
+import { BackupEvidence } from '../../contract/readiness.ts';
+import { capitalize, formatBytes, formatDuration, formatUtcDateTime } from '../../contract/wording.ts';
+import { formatAgo } from '../../engine/prove/describe-backup.ts';
+import type { Session } from '../session.ts';
+import type { Colour, Terminal } from '../terminal.ts';
+
+const TABLES_SHOWN = 20;
+/** A log gets a line this often. */
+const LOG_MS = 10_000;
+const CLEAR_LINE = '\r\u001b[K';
+
+const VERDICTS: Readonly<Record<BackupProof['outcome'], readonly [Colour, string]>> = {
+  pass: ['green', '✓ Proven'],
+  warn: ['amber', '! Restored, with a warning'],
+  fail: ['red', '✕ Failed'],
+  unknown: ['amber', '? Not proven'],
+};
+
+export async function withProgressLine<T>(
+  { io: { stderr }, terminal }: Session,
+  work: (onProgress: (progress: ProofProgress) => void) => Promise<T>,
+): Promise<T> {
+  const start = performance.now();
+  let latest: ProofProgress | null = null;
+  const timer = setInterval(
+    () => {
+      if (latest === null) return;
+      const line = formatProgress(latest, performance.now() - start);
+      if (stderr.isTTY) stderr.write(`${CLEAR_LINE}${line.slice(0, (stderr.columns || 80) - 1)}`);
+      else if (!terminal.json) terminal.progress(line);
+    },
+    stderr.isTTY ? 250 : LOG_MS,
+  );
+  try {
+    return await work((progress) => void (latest = progress));
+  } finally {
+    clearInterval(timer);
+    if (stderr.isTTY) stderr.write(CLEAR_LINE);
+  }
+}
+
+function formatProgress(
+  { doing, done_bytes: done, total_bytes: total, left_ms: left, tables }: ProofProgress,
+  elapsedMs: number,
+): string {
+  return [
+    `  ${formatDuration(elapsedMs / 1000)}: ${capitalize(doing)}`,
+    ...(done === null || total === null || done >= total ? [] : [`${Math.floor((100 * done) / total)}%`]),
+    ...(left === null ? [] : [`about ${formatTime(left)} left`]),
+    ...tables
+      .filter((table) => !table.is_done)
+      .slice(-1)
+      .map(({ name }) => name),
+  ].join(', ');
+}
+
+export function printProof(terminal: Terminal, proof: BackupProof): void {
+  terminal.line(`${terminal.paint(...VERDICTS[proof.outcome])}: ${proof.summary}`);
+  printTables(terminal, proof);
+  for (const { title, ok, found } of proof.checks)
+    terminal.line(`  ${ok ? terminal.paint('green', '✓') : terminal.paint('red', '✕')} ${title}: ${found}`);
+  const [newest] = proof.tables
+    .flatMap(({ name, newest: date }) => (date === null ? [] : [{ name, ...date }]))
+    .toSorted((a, b) => Date.parse(b.at) - Date.parse(a.at));
+  const ended = Date.parse(proof.ended_at);
+  if (newest !== undefined)
+    terminal.line(`  Newest entry: ${formatAgo(Date.parse(newest.at), ended)} (${newest.name}, ${newest.column}).`);
+  const {
+    size = 0,
+    restore_ms: took,
+    full_size: full = size,
+    projected_ms: projected = 0,
+  } = BackupEvidence.parse(proof.evidence);
+  if (took !== undefined) {
+    terminal.line(
+      `  Restoring ${full === size ? 'the full ' : ''}${formatBytes(size)} took ${formatTime(took)}; the whole proof took ${formatTime(ended - Date.parse(proof.started_at))}.`,
+    );
+    if (full !== size)
+      terminal.line(`  At this speed, the full size (${formatBytes(full)}) would take about ${formatTime(projected)}.`);
+  }
+  terminal.line(`  Recorded as proof ${proof.id}.${took === undefined ? '' : ' The restored data is removed.'}`);
+}
+
+function printTables(terminal: Terminal, { tables }: BackupProof): void {
+  if (tables.length === 0) return;
+  const isFiles = tables.every(({ query }) => /^count .*\*$/u.test(query));
+  const lines = [
+    isFiles ? ['Folder', 'Files', 'Newest file'] : ['Table', 'Rows', 'Newest entry'],
+    ...tables
+      .slice(0, TABLES_SHOWN)
+      .map(({ name, rows, newest }) => [
+        name,
+        rows.toLocaleString('en-US'),
+        newest === null ? '' : formatUtcDateTime(newest.at),
+      ]),
+  ];
+  const width = (column: number): number => Math.max(...lines.map((cells) => cells[column]?.length ?? 0));
+  terminal.line();
+  for (const [name = '', rows = '', newest = ''] of lines)
+    terminal.line(`  ${name.padEnd(width(0))}  ${rows.padStart(width(1))}  ${newest}`.trimEnd());
+  const rest = tables.slice(TABLES_SHOWN);
+  if (rest.length > 0)
+    terminal.line(
+      `  and ${rest.length} more, ${rest.filter(({ rows }) => rows === 0).length} of them empty (--json lists all)`,
+    );
+  terminal.line();
+}
+
+export function printProofList(terminal: Terminal, proofs: readonly BackupProof[]): void {
+  if (proofs.length === 0) terminal.line('There is no proof yet. To make one, run: blackstart prove PATH');
+  for (const { id, ended_at: at, outcome, backup, copy } of proofs)
+    terminal.line(
+      `${id}  ${formatUtcDateTime(at)}  ${terminal.paint(...VERDICTS[outcome])}: ${backup.name}, ${copy.name}`,
+    );
+}
+
+function formatTime(milliseconds: number): string {
+  return formatDuration(Math.max(1, milliseconds / 1000));
+}

@@ -1,0 +1,125 @@
+/** What the readers of backups need, for a backup that no runbook describes: its secrets, the toolbox and a scratch folder. */
+import { readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import type { BackupEngine } from '../../contract/check.ts';
+import { EngineError } from '../../contract/errors.ts';
+import type { BackupSource } from '../../contract/prove.ts';
+import { namesInFolder } from '../files/file-access.ts';
+import { hintForReading } from '../files/path-hint.ts';
+import { normalizeSecret } from '../files/typed-secret.ts';
+import type { Journal } from '../journal/journal.ts';
+import type { Clock } from '../platform/clock.ts';
+import { removeLeftoverScratchFolders } from '../readiness/postgres/scratch-folder.ts';
+import type { BackupProbe, ProbeContext } from '../readiness/probe.ts';
+import { pickAwsVariables, withToolbox } from '../readiness/readiness.ts';
+import { createRedactor } from '../secrets/create-redactor.ts';
+import type { Keychain } from '../secrets/keychain.ts';
+import { proxyPasswordSecrets } from '../secrets/proxy-secrets.ts';
+import { createSecretStore } from '../secrets/secret-store.ts';
+import type { SecretStore } from '../secrets/secret.ts';
+import { toolEnvironment } from '../tool/environment.ts';
+import { createTemporaryFolder, removeAfter, removeLeftoverTemporaryFolders } from '../tool/temporary-folder.ts';
+import type { RunTool } from '../tool/tool.ts';
+
+/** The name of the passphrase or key that opens the backup. */
+export const BACKUP_SECRET = 'backup_key';
+
+export interface ProofDeps {
+  clock: Clock;
+  runTool: RunTool;
+  journal: Journal;
+  dataDir: string;
+  nodePath: string;
+  /** The engine's own environment. */
+  env: Readonly<Record<string, string | undefined>>;
+  keychain: Keychain;
+}
+
+export interface BackupAccess {
+  /** A passphrase, or the text of a key. It is copied; the caller overwrites its own. */
+  passphrase?: Uint8Array | string | undefined;
+  /** Those that `key` and `source.credentials` name. */
+  secrets?: SecretStore | undefined;
+  signal?: AbortSignal | undefined;
+}
+
+export async function withProofContext<T>(
+  deps: ProofDeps,
+  source: BackupSource,
+  access: BackupAccess,
+  work: (context: ProbeContext) => Promise<T>,
+): Promise<T> {
+  const { clock, runTool, dataDir, nodePath, keychain } = deps;
+  const env = toolEnvironment(deps.env, []);
+  const scratchDir = join(dataDir, 'scratch');
+  const secrets = createSecretStore();
+  try {
+    takeSecrets(secrets, source, access, deps.env);
+    const redactor = createRedactor([...secrets.all(), ...proxyPasswordSecrets(env)]);
+    const context: ProbeContext = {
+      clock,
+      runTool,
+      dataDir,
+      nodePath,
+      keychain,
+      scratchDir,
+      secrets,
+      redactor,
+      env: withToolbox(env, dataDir),
+      credentialsEnv: { ...pickAwsVariables(deps.env), ...env },
+      marker: `prove/${process.pid}`,
+      resolve: (path) => resolve(path),
+      progress: () => {},
+      signal: access.signal ?? new AbortController().signal,
+    };
+    // the empty folder tells the next start that a proof did not end, wherever its data lies
+    return await removeAfter(createTemporaryFolder(scratchDir), () => work(context)).finally(() => redactor.forget());
+  } finally {
+    secrets.forgetAll();
+  }
+}
+
+/** What a killed process or a power cut left of restored data. */
+export function removeLeftoverData(dataDir: string): void {
+  const scratchDir = join(dataDir, 'scratch');
+  if (namesInFolder(scratchDir).length === 0) return;
+  removeLeftoverScratchFolders(scratchDir);
+  removeLeftoverTemporaryFolders(scratchDir);
+}
+
+/** The check that a runbook would hold for this source. */
+export function probeFor(
+  { at, endpoint, credentials, database, stanza }: BackupSource,
+  engine: BackupEngine,
+): BackupProbe {
+  return { kind: 'backup', engine, level: 'listed', at, endpoint, credentials, database, stanza };
+}
+
+function takeSecrets(secrets: SecretStore, source: BackupSource, access: BackupAccess, env: ProofDeps['env']): void {
+  for (const one of access.secrets?.all() ?? []) secrets.put(one.name, Buffer.from(one.bytes()), one.source);
+  const { key_file: keyFile, passphrase_file: file, passphrase_env: variable } = source;
+  if (keyFile !== undefined) {
+    const key = readSecretFile(keyFile);
+    // a binary OpenPGP key may end in the byte of a new line
+    secrets.put(
+      BACKUP_SECRET,
+      [0x94, 0x95, 0xc5].includes(key[0] ?? 0) ? key : normalizeSecret(key),
+      `file ${keyFile}`,
+    );
+  }
+  const passphrase = access.passphrase ?? (file === undefined ? env[variable ?? ''] : readSecretFile(file));
+  if (passphrase === undefined || passphrase.length === 0) return;
+  const name = keyFile === undefined ? BACKUP_SECRET : `${BACKUP_SECRET}_passphrase`;
+  secrets.put(name, normalizeSecret(Buffer.from(passphrase)), 'passphrase');
+}
+
+function readSecretFile(path: string): Buffer {
+  try {
+    return readFileSync(path);
+  } catch (cause) {
+    throw new EngineError('not-found', `The file ${path} cannot be read.`, {
+      hint: hintForReading(path, cause),
+      cause,
+    });
+  }
+}

@@ -1,0 +1,37 @@
+/** The proofs in a record. Each is a blob, since a database can have more tables than an event has room for. */
+import { hash } from 'node:crypto';
+import { z } from 'zod';
+import { EngineError } from '../../contract/errors.ts';
+import { BackupProof } from '../../contract/prove.ts';
+import { readBlobText } from '../journal/blob-text.ts';
+import type { JournalReader } from '../journal/journal.ts';
+import { parseJson } from '../platform/attempt.ts';
+
+export const PROOF_STARTED = 'proof.started';
+export const PROOF_ENDED = 'proof.ended';
+
+const Ended = z.object({ proof: z.object({ sha256: z.string() }) });
+
+/** Those that ended, in the order of the record: the oldest first. */
+export function readProofs(journal: Pick<JournalReader, 'events' | 'blobs'>): BackupProof[] {
+  return [...journal.events({ types: [PROOF_ENDED] })].flatMap(({ data }) => {
+    const digest = Ended.safeParse(data).data?.proof.sha256 ?? '';
+    const text = readBlobText(journal.blobs, digest) ?? '';
+    // a blob that was changed is no proof; `record verify` reports it
+    if (hash('sha256', text) !== digest) return [];
+    return BackupProof.safeParse(parseJson(text)).data ?? [];
+  });
+}
+
+/** @param wanted its id, the first characters of it, or "last" */
+export function findProof(proofs: readonly BackupProof[], wanted: string): BackupProof {
+  const [found, second] = wanted === 'last' ? proofs.slice(-1) : proofs.filter(({ id }) => id.startsWith(wanted));
+  if (found !== undefined && second === undefined) return found;
+  throw new EngineError(
+    'not-found',
+    found === undefined ? `There is no proof "${wanted}".` : `Several proofs begin with "${wanted}".`,
+    {
+      hint: 'To see the proofs, run: blackstart prove --list',
+    },
+  );
+}

@@ -1,0 +1,56 @@
+/** Which of the things in one place are copies of the same backup: those whose names differ only in their date. */
+import { posix } from 'node:path';
+
+const YEAR = String.raw`(?:19|20)\d\d`;
+const DATE = String.raw`${YEAR}[-_./]?[01]\d[-_./]?[0-3]\d|[0-3]\d[-_.]?[0-3]\d[-_.]?${YEAR}|\d\d[-_.]?(?:0[1-9]|1[0-2])[-_.]?[0-3]\d|${YEAR}-W?\d\d`;
+const TIME = String.raw`(?:[T_. -]|at)*[0-2]\d(?:[-_:.h]?[0-5]\dm?){0,2}(?:[.,]\d{3,9})?(?:Z|[+-][01]\d:?[0-5]\d)?`;
+const WEEKDAY = '(?<![a-z])(?:(?:mon|tues|wednes|thurs|fri|satur|sun)day|mon|tue|wed|thu|fri|sat|sun)(?![a-z])';
+/** A date, seconds since 1970, a weekday, or the number of a rotated folder. */
+const STAMP = String.raw`(?<!\d)(?:1\d{9}(?:\d{3})?|(?:${DATE})(?:${TIME})?)(?!\d)|${WEEKDAY}|(?<=(?:hourly|daily|weekly|monthly)\.)\d+`;
+/** With logrotate's shop.sql.1 and shop.sql.2.gz. */
+const STAMPS = new RegExp(String.raw`(?:${STAMP})(?:[-_. ]?(?:${STAMP}))*|(?<=\.[a-z]{2,6}\.)\d{1,3}(?=$|\.)`, 'giu');
+const EXTENSIONS =
+  /(?:\.(?:sql|dump|dmp|pgdump|pgc|backup|bak|db|sqlite3?|archive|tar|tgz|gz|zst|xz|bz2|lz4|lz|zip|7z|age|gpg|pgp|enc))+$/iu;
+
+export const isPattern = (text: string): boolean => /[*?[{]/u.test(text);
+export const escapePattern = (text: string): string => text.replace(/[*?[]/gu, '[$&]').replace(/[{}]/gu, '?');
+/** Only decides whether a file that is no backup is reported or passed over. */
+export const hasBackupName = (name: string): boolean => EXTENSIONS.test(name);
+export const isDated = (name: string): boolean => name.search(STAMPS) >= 0;
+
+/** The same for all copies of a backup: `shop-*.dump`. */
+export function seriesPattern(name: string): string {
+  return escapePattern(name).replace(STAMPS, (stamp) => stamp.replace(/[^/]+/gu, '*'));
+}
+
+/** Every digit of the date in its place. */
+export function exactPattern(name: string): string {
+  return escapePattern(name).replace(STAMPS, (stamp) => stamp.replace(/[a-z]{3,}/giu, '*').replace(/\d/gu, '[0-9]'));
+}
+
+/** The shortest pattern that finds the copies of `name`, and none of `others`. */
+export function distinctPattern(name: string, others: readonly string[]): string {
+  const wide = seriesPattern(name);
+  if (!isDated(name)) return wide;
+  const start = wide.slice(0, wide.search(/[*?[]/u));
+  const near = others.filter((other) => other !== name && other.startsWith(start));
+  const fits = (pattern: string): boolean =>
+    posix.matchesGlob(name, pattern) && !near.some((other) => posix.matchesGlob(other, pattern));
+  return [wide, wide.replaceAll('*', '[0-9]*')].find(fits) ?? exactPattern(name);
+}
+
+/** "shop" of /nas/shop-2026-10-01.sql.gz, and of /nas/shop/2026-10-01.sql.gz. */
+export function backupName(path: string): string {
+  const names = path
+    .replace(STAMPS, '')
+    .split(/[/\\]/u)
+    .map((part) =>
+      part
+        .replace(/\.+/gu, '.')
+        .replace(/\.$/u, '')
+        .replace(EXTENSIONS, '')
+        .replace(/([-_. ])[-_. ]+/gu, '$1')
+        .replace(/^[-_. ]+|[-_. ]+$/gu, ''),
+    );
+  return names.findLast((name) => name !== '') ?? 'backup';
+}
