@@ -15,11 +15,13 @@ import {
   withSourceOptions,
 } from '../prove/open-backup.ts';
 import { printProof, printProofList, withProgressLine } from '../prove/print-proof.ts';
+import { parsePageFile, writePages } from '../prove/write-page.ts';
 import type { Session } from '../session.ts';
 
 interface Options extends SourceOptions {
   copy?: string;
   fullSize?: string;
+  page?: string;
   by?: string;
   list?: boolean;
 }
@@ -36,6 +38,7 @@ export function proveCommand(): CliCommand {
     .argument('[path...]', 'a file, a folder of dated copies, a restic or pgBackRest repository, or an s3:// address')
     .option('--copy <name>', 'prove this file, snapshot or backup set (default: the newest)')
     .option('--full-size <size>', 'size of the production backup, if this is a sample: 300GB', parseSize)
+    .option('--page <file>', 'where to write the signed page (default: pages/ in the data folder)', parsePageFile)
     .option('--by <name>', 'your name, for the record (default: your account)')
     .option('--list', 'list the proofs that were made on this laptop')
     .example('blackstart prove /mnt/nas/backups')
@@ -98,7 +101,7 @@ async function provePaths(
   } finally {
     for (const passphrase of typed) passphrase.fill(0);
   }
-  return conclude(session, results);
+  return conclude(session, results, await writePages(session, results.proofs, options.page));
 }
 
 function otherSources(
@@ -128,7 +131,7 @@ async function proveOne(
   return proof;
 }
 
-function conclude({ terminal }: Session, { proofs, errors }: Results): ExitStatus {
+function conclude({ terminal }: Session, { proofs, errors }: Results, pages: readonly string[]): ExitStatus {
   const outcomes = [
     ...proofs.map((proof) => proof.outcome),
     ...errors.map(({ error }) => (error.code === 'bad' ? 'fail' : 'unknown')),
@@ -137,6 +140,7 @@ function conclude({ terminal }: Session, { proofs, errors }: Results): ExitStatu
   terminal.document({
     outcome: ['fail', 'unknown', 'warn'].find((worst) => outcomes.some((one) => one === worst)) ?? 'pass',
     proofs,
+    pages,
     errors,
   });
   if (outcomes.length > 1) terminal.line(`${good} of ${outcomes.length} backups passed.`);

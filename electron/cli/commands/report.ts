@@ -13,6 +13,7 @@ import { parseYamlOrThrow } from '../../engine/files/read-yaml.ts';
 import { CliCommand } from '../cli-command.ts';
 import { readVerifierKey } from '../signing-keys.ts';
 import { renderReport, type ReportFormat } from '../../engine/report/render-report.ts';
+import { reportProofCommand } from './report-proof.ts';
 
 interface Options {
   format: ReportFormat | 'pdf';
@@ -61,6 +62,7 @@ export function reportCommand(): CliCommand {
     })
     .addCommand(completeCommand())
     .addCommand(hotWashCommand())
+    .addCommand(reportProofCommand())
     .addCommand(signCommand())
     .addCommand(verifyCommand());
 }

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { afterAll, expect, test } from 'vitest';
 import type { BackupProof } from '../../../electron/contract/prove.ts';
 import { openJournal } from '../../../electron/engine/journal/open-journal.ts';
@@ -56,4 +57,14 @@ test.each<[Partial<BackupProof>, string]>([
 test('a failed check is never among those that are left out', () => {
   const checks = Array.from({ length: 30 }, (_, index) => ({ title: `Check ${index}`, ok: index < 29, found: '0' }));
   expect(pageOf({ checks })).toContain('Check 29');
+});
+
+test('prove writes the page, and never over a backup', async () => {
+  auditor.write('note.txt', 'hello');
+  execFileSync('tar', ['-czf', 'site.tgz', 'note.txt'], { cwd: auditor.folder });
+  expect((await auditor.run('prove', '--page', 'site.tgz', 'site.tgz')).stderr).toContain('ends in .html');
+  const [, written = ''] = /Signed page: (.*)/u.exec((await auditor.run('prove', 'site.tgz')).stdout) ?? [];
+  await auditor.run('report', 'proof', 'last', '-o', 'again.html');
+  for (const file of [written, 'again.html'])
+    expect((await auditor.run('report', 'verify', file)).stdout).toContain('valid: "The site backup can be restored"');
 });

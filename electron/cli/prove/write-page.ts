@@ -1,0 +1,52 @@
+/** Puts the signed page of a proof into a file. */
+import { join } from 'node:path';
+import { InvalidArgumentError } from 'commander';
+import { EngineError } from '../../contract/errors.ts';
+import type { BackupProof } from '../../contract/prove.ts';
+import type { DataFolder } from '../../engine/data-folder/open-data-folder.ts';
+import { createPrivateFolder, withDiskErrors } from '../../engine/files/durable-file.ts';
+import { signProofPage } from '../../engine/papers/proof-page.ts';
+import { writeReport } from '../../engine/report/write-report.ts';
+import type { Session } from '../session.ts';
+
+/** So that `--page backups/*` cannot write over a backup. */
+export function parsePageFile(text: string): string {
+  if (!/\.html$/iu.test(text)) throw new InvalidArgumentError('Give a file name that ends in .html.');
+  return text;
+}
+
+/** Without a file into the data folder: the current folder may be the backup itself. @returns the path */
+export function writePage(session: Session, folder: DataFolder, proof: BackupProof, file: string | undefined): string {
+  const pages = join(session.dataDir, 'pages');
+  const name = `${proof.backup.name.replace(/[^\w-]+/gu, '-').slice(0, 40)}-${proof.ended_at.slice(0, 10)}-${proof.id}.html`;
+  const path = file === undefined ? join(pages, name) : session.path(file);
+  if (file === undefined) withDiskErrors('writing the page', () => createPrivateFolder(pages));
+  writeReport(path, signProofPage(folder, proof));
+  session.terminal.line(`Signed page: ${path}`);
+  return path;
+}
+
+/** A page that nobody asked for asks for no passphrase and fails no proof. @returns the paths */
+export async function writePages(
+  session: Session,
+  proofs: readonly BackupProof[],
+  file: string | undefined,
+): Promise<string[]> {
+  const folder = file === undefined ? session.writer() : await session.signing();
+  return proofs.flatMap((proof) => {
+    try {
+      return writePage(
+        session,
+        folder,
+        proof,
+        proofs.length === 1 ? file : file?.replace(/\.html$/iu, `-${proof.id}.html`),
+      );
+    } catch (thrown) {
+      if (!(thrown instanceof EngineError)) throw thrown;
+      const hint = `The proof is recorded. To write its page, run: ${session.command(['report', 'proof', proof.id])}`;
+      if (file !== undefined) throw new EngineError(thrown.code, thrown.message, { hint, cause: thrown });
+      session.terminal.progress(`${thrown.message} ${hint}`);
+      return [];
+    }
+  });
+}
