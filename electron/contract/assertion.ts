@@ -89,6 +89,8 @@ export const QueryAssertion = z.strictObject({
   query: z.string(),
   stdout: TextTest.optional(),
   number: NumberTest.optional(),
+  /** The answer is a time, at most so long before the copy was made: so the same check serves older copies. */
+  max_age: Duration.optional(),
   capture: z.strictObject({ name: Name, type: z.enum(['string', 'int', 'number', 'bool', 'datetime']) }).optional(),
   ...label,
 });

@@ -27,6 +27,7 @@ export function describeQuery(assertion: QueryAssertion): string {
   const parts: string[] = [];
   if (assertion.stdout !== undefined) parts.push(describeText('the answer', assertion.stdout));
   if (assertion.number !== undefined) parts.push(`the answer as a number ${describeNumber(assertion.number)}`);
+  if (assertion.max_age !== undefined) parts.push(`a time at most ${assertion.max_age} before the copy was made`);
   return parts.length === 0 ? 'the query is answered' : parts.join(', and ');
 }
 

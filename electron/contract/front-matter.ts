@@ -46,13 +46,13 @@ export const Param = z.discriminatedUnion('type', [
   z.strictObject({
     type: z.literal('file'),
     glob: z.string().optional(),
-    pick: z.enum(['newest', 'oldest', 'only']).optional(),
+    pick: z.enum(['newest', 'newest-backup', 'oldest', 'only']).optional(),
     ...paramCommon,
   }),
   z.strictObject({
     type: z.literal('directory'),
     glob: z.string().optional(),
-    pick: z.enum(['newest', 'oldest', 'only']).optional(),
+    pick: z.enum(['newest', 'newest-backup', 'oldest', 'only']).optional(),
     ...paramCommon,
   }),
   z.strictObject({ type: z.literal('host'), ...paramCommon }),
@@ -80,8 +80,18 @@ export const SecretSpec = z.strictObject({
 export type SecretSpec = z.infer<typeof SecretSpec>;
 
 export const ScratchSpec = z.discriminatedUnion('kind', [
-  z.strictObject({ kind: z.literal('postgres'), database: z.string().optional() }),
-  z.strictObject({ kind: z.literal('directory') }),
+  z.strictObject({
+    kind: z.literal('postgres'),
+    database: z.string().optional(),
+    /** The server reaches no other machine, where the system allows that. */
+    offline: z.boolean().optional(),
+  }),
+  z.strictObject({ kind: z.literal('mariadb') }),
+  z.strictObject({
+    kind: z.literal('directory'),
+    /** It holds real data, so it is not kept for a rehearsal that is left or cut off. */
+    temporary: z.boolean().optional(),
+  }),
 ]);
 export type ScratchSpec = z.infer<typeof ScratchSpec>;
 

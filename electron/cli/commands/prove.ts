@@ -3,6 +3,7 @@ import { InvalidArgumentError } from 'commander';
 import { EngineError, type ErrorEnvelope, toEnvelope } from '../../contract/errors.ts';
 import { EXIT, exitStatusOf, type ExitStatus } from '../../contract/exit-codes.ts';
 import type { BackupProof, BackupSource } from '../../contract/prove.ts';
+import type { KeptRunbook } from '../../contract/proposed-check.ts';
 import { Size } from '../../contract/scalars.ts';
 import { attempt } from '../../engine/platform/attempt.ts';
 import { CliCommand } from '../cli-command.ts';
@@ -14,11 +15,12 @@ import {
   type SourceOptions,
   withSourceOptions,
 } from '../prove/open-backup.ts';
+import { checkKeepOptions, keepInTerminal, type KeepOptions, withKeepOptions } from '../prove/keep.ts';
 import { printProof, printProofList, withProgressLine } from '../prove/print-proof.ts';
 import { parsePageFile, writePages } from '../prove/write-page.ts';
 import type { Session } from '../session.ts';
 
-interface Options extends SourceOptions {
+interface Options extends SourceOptions, KeepOptions {
   copy?: string;
   fullSize?: string;
   page?: string;
@@ -28,12 +30,13 @@ interface Options extends SourceOptions {
 
 interface Results {
   proofs: BackupProof[];
+  runbooks: KeptRunbook[];
   /** Of backups whose proof could not begin. */
   errors: { path: string; error: ErrorEnvelope }[];
 }
 
 export function proveCommand(): CliCommand {
-  return withSourceOptions(new CliCommand('prove'))
+  return withKeepOptions(withSourceOptions(new CliCommand('prove')))
     .description('restore a backup on this laptop and show what came back; needs no runbook')
     .argument('[path...]', 'a file, a folder of dated copies, a restic or pgBackRest repository, or an s3:// address')
     .option('--copy <name>', 'prove this file, snapshot or backup set (default: the newest)')
@@ -72,7 +75,8 @@ async function provePaths(
   options: Options,
   signal: AbortSignal,
 ): Promise<ExitStatus> {
-  const results: Results = { proofs: [], errors: [] };
+  checkKeepOptions(options);
+  const results: Results = { proofs: [], runbooks: [], errors: [] };
   const sources = paths.map((path) => sourceOf(session, path, options));
   const typed: Uint8Array[] = [];
   session.writer();
@@ -84,7 +88,10 @@ async function provePaths(
           if (options.copy === undefined) sources.push(...otherSources(source, backup, sources));
         });
         if (opened.passphrase !== undefined) typed.push(opened.passphrase);
-        results.proofs.push(await proveOne(session, opened, options, signal));
+        const first = await proveOne(session, opened, options, signal);
+        const kept = await keepInTerminal(session, { proof: first, passphrase: opened.passphrase, signal }, options);
+        results.proofs.push(kept?.proof ?? first);
+        if (kept !== null) results.runbooks.push(kept);
       } catch (thrown) {
         const cause = signal.aborted
           ? new EngineError('bad', 'The proof was cancelled.', { hint: 'Run the command again to prove it.' })
@@ -131,7 +138,7 @@ async function proveOne(
   return proof;
 }
 
-function conclude({ terminal }: Session, { proofs, errors }: Results, pages: readonly string[]): ExitStatus {
+function conclude({ terminal }: Session, { proofs, runbooks, errors }: Results, pages: readonly string[]): ExitStatus {
   const outcomes = [
     ...proofs.map((proof) => proof.outcome),
     ...errors.map(({ error }) => (error.code === 'bad' ? 'fail' : 'unknown')),
@@ -142,8 +149,9 @@ function conclude({ terminal }: Session, { proofs, errors }: Results, pages: rea
     proofs,
     pages,
     errors,
+    ...(runbooks.length === 0 ? {} : { runbooks }),
   });
   if (outcomes.length > 1) terminal.line(`${good} of ${outcomes.length} backups passed.`);
-  if (good < proofs.length) return EXIT.bad;
+  if (good < proofs.length || runbooks.some(({ rehearsal }) => rehearsal?.ok === false)) return EXIT.bad;
   return errors[0] === undefined ? EXIT.good : exitStatusOf(errors[0].error.code);
 }

@@ -10,6 +10,9 @@ import {
   formatCommand,
   type RunAssertion,
 } from '../../contract/describe-assertion.ts';
+import { durationSeconds } from '../../contract/scalars.ts';
+import { formatUtcDateTime } from '../../contract/wording.ts';
+import { parseStoredTime } from './stored-time.ts';
 import { judgeFileAssertion } from './judge-file.ts';
 import { judgeJsonAssertion, judgeNumberTest, judgeTextTest } from './judge-text.ts';
 import { fails, holds, type TestVerdict } from './verdict.ts';
@@ -50,11 +53,17 @@ export async function judgeQueryAssertion(
   assertion: QueryAssertion,
   answer: string,
   redactor: Redactor,
+  madeAtMs = NaN,
 ): Promise<AssertionResult> {
   const output = { text: answer, truncated: false };
   let verdict =
     assertion.stdout === undefined ? holds(JSON.stringify(answer)) : await judgeTextTest(assertion.stdout, output);
   if (verdict.ok && assertion.number !== undefined) verdict = judgeNumberTest(assertion.number, output);
+  if (verdict.ok && assertion.max_age !== undefined) {
+    const at = parseStoredTime(answer);
+    const judged = at !== null && madeAtMs - at <= durationSeconds(assertion.max_age) * 1000 ? holds : fails;
+    verdict = judged(at === null ? 'no time' : formatUtcDateTime(new Date(at).toISOString()));
+  }
   return resultOf(verdict, describeQuery(assertion), assertion.title, redactor);
 }
 

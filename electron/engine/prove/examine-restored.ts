@@ -66,7 +66,7 @@ export class RestoredContent {
     this.isOnlyRoles = engine === 'postgres-dumpall' && this.tables.length === 0 && /globals|roles/iu.test(copy.name);
     this.tables.sort((a, b) => b.rows - a.rows);
     if (assert.length > 0) this.#progress.report('checking the restored data');
-    for (const assertion of assert) this.checks.push(await this.#check(assertion, query));
+    for (const assertion of assert) this.checks.push(await this.#check(assertion, query, madeMs));
     this.checks.push(...((await whileRestored?.(query, this.tables)) ?? []));
     if (this.isEmpty && !this.isOnlyRoles)
       return levelFailed(
@@ -101,11 +101,11 @@ export class RestoredContent {
     this.unopened = databases;
   }
 
-  async #check(assertion: QueryAssertion, query: RestoredQuery): Promise<ProofCheck> {
+  async #check(assertion: QueryAssertion, query: RestoredQuery, madeMs: number): Promise<ProofCheck> {
     const title = assertion.title ?? assertion.query;
     try {
       const answer = await query(assertion.query);
-      const { ok } = await judgeQueryAssertion(assertion, answer, this.#context.redactor);
+      const { ok } = await judgeQueryAssertion(assertion, answer, this.#context.redactor, madeMs);
       if (answer === '' || answer === '\\N') return { title, ok, found: 'nothing' };
       return {
         title,

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { BackupEngine } from '../../contract/check.ts';
 import { isCompanionFile } from '../files/is-companion-file.ts';
 import { dateBackup } from '../readiness/backup/made-at.ts';
-import { hasUnfinishedName } from '../readiness/backup/unfinished.ts';
+import { hasUnfinishedName } from '../files/unfinished.ts';
 import { groupBy } from './group-by.ts';
 import type { Place, PlacedFile } from './place.ts';
 import { distinctPattern, escapePattern, exactPattern, isDated, isPattern, seriesPattern } from './series.ts';

@@ -4,6 +4,8 @@ import type { BackupEngine } from '../../contract/check.ts';
 export interface SqlDialect {
   /** Rows of table, column and type. Names come as JSON, since they can hold a tab or a new line. */
   columns: string;
+  /** Short enough for a runbook; it finds at least the tables of `columns`. */
+  tableCount: string;
   quote(name: string): string;
   /** The column as a point in time; null when its type holds none. */
   instant(column: string, type: string): string | null;
@@ -23,6 +25,7 @@ const isTimeName = (column: string): boolean =>
   ) && !/(?:by|id)\W?$/iu.test(column);
 
 const POSTGRES: SqlDialect = {
+  tableCount: `SELECT count(*) FROM pg_class WHERE relkind IN ('r', 'p') AND NOT relispartition AND relnamespace::regnamespace::text !~ '^(pg_|information_schema$)'`,
   columns: `SELECT to_json(c.oid::regclass::text)::text, to_json(quote_ident(a.attname)), t.typname
     FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
     JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped JOIN pg_type t ON t.oid = a.atttypid
@@ -40,6 +43,7 @@ const POSTGRES: SqlDialect = {
 };
 
 const MYSQL: SqlDialect = {
+  tableCount: `SELECT count(*) FROM information_schema.tables WHERE table_schema = database() AND table_type NOT IN ('VIEW', 'SEQUENCE')`,
   columns: `SELECT json_quote(table_name), json_quote(column_name), data_type FROM information_schema.columns WHERE table_schema = database()
     AND table_name IN (SELECT table_name FROM information_schema.tables WHERE table_schema = database() AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED'))
     ORDER BY 1, ordinal_position`,
@@ -53,6 +57,7 @@ const MYSQL: SqlDialect = {
 };
 
 const SQLITE: SqlDialect = {
+  tableCount: `SELECT count(*) FROM pragma_table_list WHERE name NOT GLOB 'sqlite_*' AND type IN ('table', 'virtual')`,
   columns: `SELECT json_quote(t.name), json_quote(c.name), lower(c.type) FROM pragma_table_list t, pragma_table_info(t.name) c
     WHERE t.schema = 'main' AND t.name NOT GLOB 'sqlite_*'
     AND (t.type = 'table' OR t.type = 'shadow' AND t.name GLOB '*_content') ORDER BY 1, c.cid`,

@@ -6,6 +6,7 @@ import type { CheckBlock, Probe } from '../../contract/check.ts';
 import type { EscrowKeyView } from '../../contract/escrow-register.ts';
 import { EngineError, describeError } from '../../contract/errors.ts';
 import type { CheckProgress, Evidence, ProbeResult, ReadinessReport } from '../../contract/readiness.ts';
+import type { BackupProof } from '../../contract/prove.ts';
 import type { Runbook } from '../../contract/runbook.ts';
 import type { EventData, EventValue, Journal, JournalEvent } from '../journal/journal.ts';
 import { withAddedServers } from './postgres/find-postgres.ts';
@@ -149,6 +150,17 @@ export class ReadinessChecks {
       this.#running.delete(id);
     }
     return this.view(runbook);
+  }
+
+  /** A proof that has just asked everything that this check asks counts as its result, which saves a restore. */
+  recordProof(runbook: Runbook, check: string, proof: BackupProof): ReadinessReport {
+    this.#append(runbook, findCheck(runbook, check), 'check.result', 'engine', {
+      outcome: proof.outcome,
+      summary: proof.summary.slice(0, SUMMARY_CHARACTERS),
+      evidence: this.#storable({ proof: proof.id, ...proof.evidence }),
+      duration_ms: Math.max(0, Date.parse(proof.ended_at) - Date.parse(proof.started_at)),
+    });
+    return this.#changed(runbook);
   }
 
   /** Ends the checks of a runbook that are under way; they are `unknown`, "cancelled". */

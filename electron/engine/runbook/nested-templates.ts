@@ -1,11 +1,10 @@
-/** Names, patterns and queries are never filled. */
+/** Names and patterns are never filled. A query holds no template but `{{{{`: the parser sees to that. */
 const NEVER_FILLED: ReadonlySet<string> = new Set([
   'kind',
   'id',
   'json',
   'matches',
   'not_matches',
-  'query',
   'regex',
   'secret',
   'version_match',
@@ -19,7 +18,9 @@ export function fillNestedTemplates(value: unknown, text: (written: string) => s
   return Object.fromEntries(
     Object.entries(value).map(([name, item]) => [
       name,
-      NEVER_FILLED.has(name) ? item : fillNestedTemplates(item, text),
+      NEVER_FILLED.has(name) || (name === 'query' && !String(item).includes('{{'))
+        ? item
+        : fillNestedTemplates(item, text),
     ]),
   );
 }

@@ -17,6 +17,7 @@ import type { Mode } from '../../contract/vocabulary.ts';
 import { runWithTimeLimit } from '../assertion/within-limit.ts';
 import { resolveInKit, kitRoot } from '../files/kit-place.ts';
 import { closestWord } from '../files/lint-finding.ts';
+import { orderBackups } from '../files/order-backups.ts';
 import { attempt } from '../platform/attempt.ts';
 import { fillTemplate, variablesIn } from './template.ts';
 
@@ -101,7 +102,13 @@ function resolveOne(
   const checked =
     text === undefined
       ? missing(param, candidates, mode)
-      : checkText(param, text, replaced !== undefined || given === undefined, mode, context);
+      : checkText(
+          param,
+          text,
+          replaced !== undefined || (given === undefined && param.default !== undefined),
+          mode,
+          context,
+        );
   const question = {
     name,
     type: param.type,
@@ -143,6 +150,7 @@ function candidatesOf(param: Param, context: Context): string[] {
     const fits = param.type === 'file' ? state?.isFile() : state?.isDirectory();
     return state !== undefined && fits === true ? [{ path, mtime: state.mtimeMs }] : [];
   });
+  if (param.pick === 'newest-backup') return orderBackups(found);
   return found.sort((a, b) => b.mtime - a.mtime || compareCodeUnits(a.path, b.path)).map(({ path }) => path);
 }
 
@@ -150,6 +158,7 @@ function pick(param: Param, candidates: readonly string[]): string | undefined {
   if (param.type !== 'file' && param.type !== 'directory') return undefined;
   switch (param.pick) {
     case 'newest':
+    case 'newest-backup':
       return candidates[0];
     case 'oldest':
       return candidates.at(-1);

@@ -13,7 +13,11 @@ const NAME =
 const SECRET_FILE = 'secret_file:';
 
 /** What a scratch resource of each kind offers as `{{scratch.NAME.FIELD}}`. */
-export const SCRATCH_FIELDS = { postgres: ['host', 'port', 'user', 'database'], directory: ['path'] } as const;
+export const SCRATCH_FIELDS = {
+  postgres: ['host', 'port', 'user', 'database'],
+  mariadb: ['options'],
+  directory: ['path'],
+} as const;
 
 /** Where a filled text goes; it decides what may be in it. */
 export type TemplatePlace = 'argv' | 'env' | 'cwd' | 'stdin' | 'path' | 'url' | 'expected' | 'text';

@@ -23,6 +23,7 @@ export async function checkContentAssertions(
 ): Promise<LevelResult> {
   const captures: Evidence = {};
   const found: string[] = [];
+  const madeAtMs = context.clock.now() - Number(evidence['age_s'] ?? 0) * 1000;
   for (const [index, assertion] of assertions.entries()) {
     context.progress('checking the restored data', index, assertions.length, 'items');
     const name = assertion.title ?? assertion.query;
@@ -31,7 +32,7 @@ export async function checkContentAssertions(
       Object.assign(evidence, captures);
       return levelFailed(name, `the query failed: ${answer.fault}`);
     }
-    const verdict = await judgeQueryAssertion(assertion, answer.text, context.redactor);
+    const verdict = await judgeQueryAssertion(assertion, answer.text, context.redactor, madeAtMs);
     if (!verdict.ok) {
       Object.assign(evidence, { asserted: index, captures });
       return levelFailed(name, `${name}: expected ${verdict.expected}, found ${verdict.actual}`);

@@ -19,7 +19,7 @@ import { dateBackup } from './made-at.ts';
 import { isCompanionFile } from '../../files/is-companion-file.ts';
 import { proveBackupFile } from './prove-backup-file.ts';
 import type { BackupReader } from './reader.ts';
-import { hasUnfinishedName } from './unfinished.ts';
+import { hasUnfinishedName } from '../../files/unfinished.ts';
 
 export async function proveS3Backup(
   probe: BackupProbe,

@@ -1,5 +1,5 @@
 /** When a backup was made: as it says itself, else as its name says, else by its file's time, which a copy may have changed. */
-import { parseTimeInName } from './date-in-name.ts';
+import { parseTimeInName } from '../../files/date-in-name.ts';
 
 /** What a backup states of its own time. */
 export interface StatedBackupTime {

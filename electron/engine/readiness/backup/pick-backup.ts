@@ -5,7 +5,7 @@ import { globSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { type BackupTime, dateBackup } from './made-at.ts';
 import type { BackupReader } from './reader.ts';
-import { hasUnfinishedName } from './unfinished.ts';
+import { hasUnfinishedName } from '../../files/unfinished.ts';
 
 export interface BackupCopy {
   path: string;

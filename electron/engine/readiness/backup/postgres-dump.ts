@@ -92,6 +92,7 @@ async function inspectOpened(opened: Opened, of: DumpScope): Promise<BackupInspe
   return {
     dumpedFrom: { name: 'PostgreSQL', series: opened.notes.writtenBy?.toString() ?? null },
     listed: listedBy(opened.notes),
+    ...(opened.notes.dropsFirst ? { evidence: { drops_first: true } } : {}),
     intact: intactByCompression(opened.wrapped, 'plain SQL carries no checksum'),
     ...(madeAt === null ? {} : { madeAt: { at: madeAt, by: 'the time in the dump itself', local: true } }),
   };

@@ -145,6 +145,7 @@ async function inspectAndProve(parts: LocalFileProof): Promise<void> {
   const { dumpedFrom } = inspection;
   if (dumpedFrom !== undefined) parts.evidence['dumped_from'] = `${dumpedFrom.name} ${dumpedFrom.series ?? ''}`.trim();
   noteTime(parts.dating, inspection);
+  parts.evidence['age_s'] = ageSeconds(parts.dating.madeAt.at, context.clock.now());
   if (!setInspection(ladder, inspection, parts.outside)) return;
   if (!ladder.wants('restored') || parts.dating.isOlderThanNext) return;
   const bytes = inspection.restoredSize ?? Number(parts.evidence['size']);

@@ -8,7 +8,7 @@ import { type FoundBackup, findLocalBackups } from './found-backup.ts';
 import { withFaultKind } from './name-fault.ts';
 import { type BackupCopy, findUnfinishedCopies } from './pick-backup.ts';
 import type { BackupReader } from './reader.ts';
-import { isBeingWritten } from './unfinished.ts';
+import { isBeingWritten } from '../../files/unfinished.ts';
 
 /** @param at an absolute path or a pattern */
 export async function proveNewestBackup(

@@ -4,6 +4,7 @@
  * No account may change the server itself, whose log could otherwise be any file of this laptop, and none can be given that right:
  * the accounts that a dump of all databases brings lie in their table, and are never read. Definers are made before the dump comes.
  */
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { mariaDbLaptopFault } from '../laptop-faults.ts';
@@ -23,6 +24,8 @@ const QUERY_MS = 30 * 60_000;
 
 export interface ScratchMariaDb {
   server: MysqlServer;
+  /** A file for `--defaults-file`, with which a client reaches this server and reads no other settings. */
+  options: string;
   /** Runs SQL text, stopping at the first error. The client's own commands (`\!`, `source`, `tee`) are not obeyed. */
   feed(text: ToolInput, database: string): Promise<ToolOutcome>;
   /** Makes the accounts that views and routines run as. @param accounts each quoted, as the dump writes it */
@@ -54,7 +57,13 @@ export async function startScratchMariaDb(host: ScratchHost, dataParent: string)
     const server = await startServer(parts);
     const version = parseServerVersion(await ask(parts, 'SELECT version()'));
     await limitAccounts(parts, version);
+    const options = join(folder.socketDir, 'client.cnf');
+    writeFileSync(options, `[client]\nprotocol=socket\nsocket="${socket(folder)}"\nuser=root\n`, {
+      mode: 0o600,
+      flag: 'wx',
+    });
     return {
+      options,
       server: version,
       feed: (text, database) => client(parts, ['--binary-mode', '--batch', `--database=${database}`], { stdin: text }),
       provideDefiners: (accounts) => provideDefiners(parts, accounts),

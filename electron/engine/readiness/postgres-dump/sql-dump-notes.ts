@@ -20,6 +20,8 @@ const HARMLESS = /^\\(?:c|connect|encoding|echo|qecho|warn|set|unset|timing|pset
 
 export class SqlDumpNotes {
   statements = 0;
+  /** Made with --clean and without --if-exists: psql stops at that in a new database. */
+  dropsFirst = false;
   /** Dumps of one database that stand for themselves, and of whole servers, with the line in which each begins. */
   readonly dumps: { writer: Writer; line: number }[] = [];
   /** The first of psql's own commands that could run programs, with its line. */
@@ -42,6 +44,7 @@ export class SqlDumpNotes {
   take(piece: SqlPiece): void {
     switch (piece.type) {
       case 'statement':
+        this.dropsFirst ||= /^DROP TABLE (?!IF EXISTS)/u.test(piece.sql.toString('latin1', 0, 24));
         this.statements += 1;
         return;
       case 'copy':

@@ -159,6 +159,7 @@ async function initCluster(
 }
 
 async function openDatabase(scratch: ScratchPostgres): Promise<ScratchPostgres> {
+  if (scratch.database === 'postgres') return scratch;
   try {
     await scratch.query(`CREATE DATABASE "${scratch.database.replaceAll('"', '""')}" TEMPLATE template0`, 'postgres');
     return scratch;

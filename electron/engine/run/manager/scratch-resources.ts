@@ -1,8 +1,11 @@
 /** Scratch resources of a rehearsal: started before its first step, torn down after it, and looked for afterwards. */
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { ScratchSpec } from '../../../contract/front-matter.ts';
 import { startScratchPostgres } from '../../readiness/postgres/scratch-postgres.ts';
+import { startScratchMariaDb } from '../../readiness/mariadb/scratch-mariadb.ts';
+import type { ScratchHost } from '../../readiness/scratch-server.ts';
+import { createTemporaryFolder, removeLeftoverFolders, removeRestoredFolder } from '../../tool/temporary-folder.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import { discardOutput } from '../steps/run-helper.ts';
 import { messageOf } from '../../../contract/errors.ts';
@@ -22,16 +25,15 @@ export interface ScratchResources {
 }
 
 export function createScratchResources(): ScratchResources {
-  const resources = new Map<string, { kind: ScratchSpec['kind']; resource: Resource }>();
+  const resources = new Map<string, { spec: ScratchSpec; resource: Resource }>();
   return {
     async start(host) {
       const renewed: string[] = [];
       for (const [name, spec] of Object.entries(allSpecs(host))) {
-        const resource =
-          spec.kind === 'directory' ? scratchFolder(host, name) : await scratchServer(host, spec.database);
-        resources.set(name, { kind: spec.kind, resource });
+        const resource = await startOne(host, name, spec);
+        resources.set(name, { spec, resource });
         const before = host.runState.scratch.get(name);
-        if (before !== undefined && (spec.kind === 'postgres' || before.gone)) renewed.push(name);
+        if (before !== undefined && (!waitsOnDisk(spec) || before.gone)) renewed.push(name);
         await host.record(() => [
           { type: 'scratch.started', data: { name, kind: spec.kind, values: resource.values } },
         ]);
@@ -39,8 +41,8 @@ export function createScratchResources(): ScratchResources {
       return renewed;
     },
     async stop(host, why) {
-      for (const [name, { kind, resource }] of resources) {
-        if (why === 'left' && kind === 'directory') continue;
+      for (const [name, { spec, resource }] of resources) {
+        if (why === 'left' && waitsOnDisk(spec)) continue;
         await stopOne(host, name, resource);
         resources.delete(name);
       }
@@ -83,20 +85,41 @@ function scratchFolder(context: RunContext, name: string): Resource {
   };
 }
 
-async function scratchServer(context: RunContext, database: string | undefined): Promise<Resource> {
-  const server = await startScratchPostgres(
-    {
-      clock: context.clock,
-      runTool: (request) => context.runTool({ ...request, output: discardOutput() }),
-      env: context.toolEnvironment(''),
-      redactor: context.redactor(),
-      marker: `${context.id}/scratch`,
-    },
-    database === undefined ? {} : { database },
-  );
+function temporaryFolder(parent: string): Resource {
+  removeLeftoverFolders(parent);
+  const path = createTemporaryFolder(parent);
+  return {
+    values: { path },
+    stop: async () => removeRestoredFolder(path),
+    left: () => (existsSync(path) ? `the folder ${path} is still there` : null),
+  };
+}
+
+function waitsOnDisk(spec: ScratchSpec): boolean {
+  return spec.kind === 'directory' && spec.temporary !== true;
+}
+
+async function startOne(context: RunContext, name: string, spec: ScratchSpec): Promise<Resource> {
+  const parent = join(context.dataDir, 'scratch');
+  if (spec.kind === 'directory') return waitsOnDisk(spec) ? scratchFolder(context, name) : temporaryFolder(parent);
+  const host: ScratchHost = {
+    clock: context.clock,
+    runTool: (request) => context.runTool({ ...request, output: discardOutput() }),
+    env: context.toolEnvironment(''),
+    redactor: context.redactor(),
+    marker: `${context.id}/scratch`,
+  };
+  const left = (folder: string) => () => (existsSync(folder) ? `the server's folder ${folder} is still there` : null);
+  if (spec.kind === 'mariadb') {
+    mkdirSync(parent, { recursive: true, mode: 0o700 });
+    const { options, stop } = await startScratchMariaDb(host, parent);
+    return { values: { options }, stop, left: left(dirname(options)) };
+  }
+  const { database, offline = false } = spec;
+  const server = await startScratchPostgres(host, { alone: offline, ...(database === undefined ? {} : { database }) });
   return {
     values: { host: server.host, port: String(server.port), user: server.user, database: server.database },
     stop: () => server.stop(),
-    left: () => (existsSync(server.host) ? `the server's folder ${server.host} is still there` : null),
+    left: left(server.host),
   };
 }

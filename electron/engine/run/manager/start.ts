@@ -248,13 +248,17 @@ export function freezeRunbook(sources: StartContext, runbook: Runbook, options: 
     Object.fromEntries(
       questions.flatMap(({ name, value, problem }) => (value === null || problem !== null ? [] : [[name, value]])),
     );
-  const own = (name: string): boolean =>
-    given[name] === undefined || (mode !== 'live' && runbook.front.params?.[name]?.[mode] !== undefined);
+  // braces that a person typed, or that stand in the name of a file, are no template
+  const hasOwnTemplate = (name: string): boolean => {
+    const param = runbook.front.params?.[name];
+    const replaced = mode === 'live' ? undefined : param?.[mode];
+    return variablesIn(replaced ?? (given[name] === undefined ? String(param?.default ?? '') : '')).length > 0;
+  };
   return {
     runbook: withTemplates(runbook, folder),
     folder,
     params: { ...params },
-    open: Object.keys(params).filter((name) => own(name) && variablesIn(params[name] ?? '').length > 0),
+    open: Object.keys(params).filter((name) => hasOwnTemplate(name) && variablesIn(params[name] ?? '').length > 0),
   };
 }
 

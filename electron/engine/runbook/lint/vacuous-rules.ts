@@ -71,7 +71,7 @@ function holdsAlways(item: PlacedAssertion['item']): string | null {
       item.expect === undefined
       ? `${item.run.join(' ')} always succeeds`
       : null;
-  return 'query' in item && item.capture === undefined ? 'nothing is said about the answer' : null;
+  return 'query' in item && (item.capture ?? item.max_age) === undefined ? 'nothing is said about the answer' : null;
 }
 
 /** Counts are never negative, so a lower bound of zero says nothing. */

@@ -127,6 +127,7 @@ export function* checkFrontTemplates(draft: RunbookDraft): Iterable<LintFinding>
 function judgeTemplate({ text, path, locate, extra }: Text, names: Names): LintFinding[] {
   if (!text.includes('{{')) return [];
   const field = path.findLast((part) => typeof part === 'string') ?? '';
+  if (field === 'query' && !text.replaceAll('{{{{', '').includes('{{')) return [];
   const at = locate(path);
   // The keys below a call's params are the other runbook's names, not fields of the format.
   const isCallParam = path.length === 2 && path[0] === 'params';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseTimeInName } from '../../../../electron/engine/readiness/backup/date-in-name.ts';
+import { parseTimeInName } from '../../../../electron/engine/files/date-in-name.ts';
 import { dateBackup } from '../../../../electron/engine/readiness/backup/made-at.ts';
 
 const HOUR = 3_600_000;
