@@ -21,6 +21,7 @@ import { runbookCommand } from './commands/runbook.ts';
 import { runsCommand } from './commands/runs.ts';
 import { statusCommand } from './commands/status.ts';
 import { takeoverCommand } from './commands/takeover.ts';
+import { timerCommand } from './commands/timer.ts';
 import { vaultCommand } from './commands/vault.ts';
 import { EXIT, EXIT_HELP, exitStatusOf, type ExitStatus } from '../contract/exit-codes.ts';
 import { withOwnCommands } from './own-command.ts';
@@ -67,6 +68,7 @@ export function buildProgram(runAction: CommandRunner): Command {
     drillCommand,
     findingCommand,
     replicateCommand,
+    timerCommand,
     examplesCommand,
   ]) {
     program.addCommand(make());

@@ -86,6 +86,8 @@ export const CopyChoice = z.object({
   /** What the auditor brought. */
   words: z.string().optional(),
   among: Count,
+  /** Of the auditor's pick: the copy's place in `list` (a blob of names, oldest first), and which try this is for the backup. */
+  draw: z.object({ position: Count, attempt: Count, list: z.object({ sha256: z.string(), size: Count }) }).optional(),
 });
 export type CopyChoice = z.infer<typeof CopyChoice>;
 
@@ -103,7 +105,10 @@ export const BackupProof = z.object({
   /** As of a backup check: proof levels, times, the projection to full size, the reason of `unknown`. */
   evidence: Evidence,
   tables: z.array(CountedTable),
-  checks: z.array(z.object({ title: z.string(), ok: z.boolean(), found: z.string() })),
+  /** `is_sample`: a row that was read for an auditor; nothing was expected of it. */
+  checks: z.array(
+    z.object({ title: z.string(), ok: z.boolean(), found: z.string(), is_sample: z.boolean().optional() }),
+  ),
   /** The runbook whose checks were asked. */
   runbook: z.string().nullable(),
 });

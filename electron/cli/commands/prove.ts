@@ -16,11 +16,18 @@ import {
   withSourceOptions,
 } from '../prove/open-backup.ts';
 import { checkKeepOptions, keepInTerminal, type KeepOptions, withKeepOptions } from '../prove/keep.ts';
+import {
+  type KeepProvingOptions,
+  proveNight,
+  provePicked,
+  searchSinceWhen,
+  withKeepProvingOptions,
+} from '../prove/keep-proving.ts';
 import { printProof, printProofList, withProgressLine } from '../prove/print-proof.ts';
 import { parsePageFile, writePages } from '../prove/write-page.ts';
 import type { Session } from '../session.ts';
 
-interface Options extends SourceOptions, KeepOptions {
+interface Options extends SourceOptions, KeepOptions, KeepProvingOptions {
   copy?: string;
   fullSize?: string;
   page?: string;
@@ -36,7 +43,7 @@ interface Results {
 }
 
 export function proveCommand(): CliCommand {
-  return withKeepOptions(withSourceOptions(new CliCommand('prove')))
+  const command = withKeepOptions(withSourceOptions(new CliCommand('prove')))
     .description('restore a backup on this laptop and show what came back; needs no runbook')
     .argument('[path...]', 'a file, a folder of dated copies, a restic or pgBackRest repository, or an s3:// address')
     .option('--copy <name>', 'prove this file, snapshot or backup set (default: the newest)')
@@ -47,13 +54,21 @@ export function proveCommand(): CliCommand {
     .example('blackstart prove /mnt/nas/backups')
     .handle(async (session, paths: string[], options: Options) => {
       if (options.list === true) return listProofs(session);
-      if (paths.length === 0 || paths.includes(''))
+      if ((paths.length === 0 && options.all !== true) || paths.includes(''))
         throw new EngineError('usage', 'No backup was named.', {
           hint: 'Name a file or a folder: blackstart prove /mnt/nas/backups',
         });
-      return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) => provePaths(session, paths, options, signal));
+      return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) => {
+        const named = { ...options, by: options.by ?? accountName() };
+        if (options.all === true) return proveNight(session, named, signal);
+        if (options.sinceWhen === true) return searchSinceWhen(session, paths[0] ?? '', named, signal);
+        return provePaths(session, paths, options, signal);
+      });
     });
+  return withKeepProvingOptions(command);
 }
+
+const accountName = (): string => attempt(() => userInfo().username) ?? 'unknown';
 
 function parseSize(text: string): string {
   const size = Size.safeParse(text.replace(' ', ''));
@@ -129,11 +144,13 @@ async function proveOne(
   signal: AbortSignal,
 ): Promise<BackupProof> {
   const { terminal } = session;
-  const { copy, fullSize, by = attempt(() => userInfo().username) ?? 'unknown' } = options;
+  const { copy, fullSize, by = accountName() } = options;
   terminal.line(`${terminal.paint('bold', opened.backup.name)}: ${opened.backup.summary}`);
-  const proof = await withProgressLine(session, (onProgress) =>
-    session.writer().proofs.prove({ ...opened, copy, by, fullSize, onProgress, signal }),
-  );
+  const proof =
+    (await provePicked(session, { ...opened, by, fullSize, signal }, options)) ??
+    (await withProgressLine(session, (onProgress) =>
+      session.writer().proofs.prove({ ...opened, copy, by, fullSize, onProgress, signal }),
+    ));
   printProof(terminal, proof);
   return proof;
 }

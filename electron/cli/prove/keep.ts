@@ -66,7 +66,7 @@ export async function keepInTerminal(
   options: KeepOptions,
 ): Promise<KeptRunbook | null> {
   const { proof, signal } = proven;
-  if (options.save === false || !canKeep(proof)) return null;
+  if (options.save === false || proof.choice.by === 'auditor' || !canKeep(proof)) return null;
   let choice = choiceOf(session, proof, options);
   if (options.save === true) return save(session, { ...proven, ...choice });
   if (!isInteractiveSession(session)) {

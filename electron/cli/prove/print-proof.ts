@@ -9,7 +9,7 @@ import type { Colour, Terminal } from '../terminal.ts';
 const TABLES_SHOWN = 20;
 /** A log gets a line this often. */
 const LOG_MS = 10_000;
-const CLEAR_LINE = '\r\u001b[K';
+export const CLEAR_LINE = '\r\u001b[K';
 
 const VERDICTS: Readonly<Record<BackupProof['outcome'], readonly [Colour, string]>> = {
   pass: ['green', '✓ Proven'],
@@ -59,7 +59,7 @@ function formatProgress(
 export function printProof(terminal: Terminal, proof: BackupProof): void {
   terminal.line(`${terminal.paint(...VERDICTS[proof.outcome])}: ${proof.summary}`);
   printTables(terminal, proof);
-  for (const { title, ok, found } of proof.checks)
+  for (const { title, ok, found } of proof.checks.filter(({ is_sample }) => is_sample !== true))
     terminal.line(`  ${ok ? terminal.paint('green', '✓') : terminal.paint('red', '✕')} ${title}: ${found}`);
   const [newest] = proof.tables
     .flatMap(({ name, newest: date }) => (date === null ? [] : [{ name, ...date }]))

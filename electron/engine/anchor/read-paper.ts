@@ -10,7 +10,7 @@ const LARGEST_TEXT = 64 * 1024;
 export function readPrintedCheckpoint(bytes: Uint8Array): string {
   if (bytes.length > LARGEST)
     throw new EngineError('refused', 'The file is larger than 64 MiB.', { hint: 'Crop the picture to the QR code.' });
-  if (isPng(bytes)) return readCode(bytes);
+  if (isPng(bytes)) return readQrCode(bytes);
   if (bytes[0] === 0xff && bytes[1] === 0xd8)
     throw new EngineError('refused', 'The command line cannot read JPEG pictures.', {
       hint: 'Save it as PNG, or open it in the window under Record.',
@@ -29,7 +29,7 @@ export function readPrintedCheckpoint(bytes: Uint8Array): string {
   }
 }
 
-function readCode(bytes: Uint8Array): string {
+export function readQrCode(bytes: Uint8Array): string {
   const pixels = readPng(bytes);
   try {
     return decodeQR(pixels);

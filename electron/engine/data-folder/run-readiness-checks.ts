@@ -63,7 +63,10 @@ export function requireParams(folder: DataFolder, request: CheckRequest): void {
     });
 }
 
-function valuesFor(folder: DataFolder, { runbook, params, launcher, base }: CheckRequest): Values {
+export function valuesFor(
+  folder: DataFolder,
+  { runbook, params, launcher, base }: Pick<CheckRequest, 'runbook' | 'params' | 'launcher' | 'base'>,
+): Values {
   const builtIns = { runbook_dir: runbookFolder(runbook), data_dir: folder.dataDir, blackstart: launcher };
   const { questions } = resolveParams(runbook, params, 'live', { builtIns, ...(base === undefined ? {} : { base }) });
   const known = Object.fromEntries(
@@ -73,7 +76,7 @@ function valuesFor(folder: DataFolder, { runbook, params, launcher, base }: Chec
 }
 
 /** A check that needs a parameter without a value is unknown, and says which. */
-function fillCheck(block: CheckBlock, { known, questions }: Values): CheckBlock {
+export function fillCheck(block: CheckBlock, { known, questions }: Values): CheckBlock {
   const text = (written: string): string => {
     const missing = questions.find(({ name }) => !(name in known) && written.includes(`{{${name}}}`));
     if (missing !== undefined)
@@ -88,7 +91,7 @@ function fillCheck(block: CheckBlock, { known, questions }: Values): CheckBlock 
 }
 
 /** From the sources that the runbook names, in their order; what is not there stays missing, and its checks say so. */
-async function fetchSecrets(
+export async function fetchSecrets(
   { credentials, escrow }: DataFolder,
   runbook: Runbook,
   values: Readonly<Record<string, string>>,

@@ -93,14 +93,16 @@ function newestResult({ tables, copy, ended_at }: BackupProof): Element {
   return result(label, formatMinute(new Date(newest).toISOString()), statusMark('quiet', text));
 }
 
-function checksResult({ checks }: BackupProof): Element {
+function checksResult(proof: BackupProof): Element {
+  const checks = proof.checks.filter(({ is_sample }) => is_sample !== true);
   if (checks.length === 0) return result('Checks', 'None', statusMark('quiet', 'Nothing was compared'));
   const failed = checks.filter(({ ok }) => !ok).length;
   const mark = failed === 0 ? statusMark('good', 'Counted and compared') : statusMark('bad', `${failed} failed`);
   return result('Checks', `${checks.length - failed} of ${checks.length}`, mark);
 }
 
-function checksSection({ checks }: BackupProof): Element[] {
+function checksSection(proof: BackupProof): Element[] {
+  const checks = proof.checks.filter(({ is_sample }) => is_sample !== true);
   if (checks.length === 0) return [];
   const rows = checks
     .toSorted((a, b) => Number(a.ok) - Number(b.ok))
@@ -174,7 +176,10 @@ function timeSection(proof: BackupProof, target: number | null): Element[] {
   ];
 }
 
-function backupSection({ id, backup, copy, choice, evidence, level, runbook }: BackupProof): Element {
+function backupSection({ id, backup, copy, choice, evidence, level, runbook, checks }: BackupProof): Element {
+  const picked = checks
+    .filter(({ is_sample }) => is_sample === true)
+    .map(({ title, found }) => `${title} (${shorten(found, 60)})`);
   const { sha256 } = evidence;
   const format = [
     backup.engine ?? 'not recognised',
@@ -188,6 +193,7 @@ function backupSection({ id, backup, copy, choice, evidence, level, runbook }: B
     ['Format', format.join(', ')],
     ['Chosen', describeChoice(choice)],
     ['Auditor’s words', choice.words === undefined ? undefined : quoteWords(choice.words)],
+    ['Picked rows', picked.length === 0 ? undefined : picked.join('; ')],
     [
       'Proof',
       `${id}; level reached: ${level ?? 'none'}${runbook === null ? '' : `; checks of the runbook ${runbook}`}`,
@@ -198,7 +204,7 @@ function backupSection({ id, backup, copy, choice, evidence, level, runbook }: B
   ]);
 }
 
-function describeChoice({ by, among }: BackupProof['choice']): string {
+function describeChoice({ by, among, draw }: BackupProof['choice']): string {
   const copies = pluralize(among, 'copy', 'copies');
   switch (by) {
     case 'newest':
@@ -210,7 +216,7 @@ function describeChoice({ by, among }: BackupProof['choice']): string {
     case 'search':
       return `By the search for the first broken copy, from ${copies}`;
     case 'auditor':
-      return `By the auditor’s words, from ${copies}. The choice was recorded before the restore.`;
+      return `By the auditor’s words, from ${copies}. The choice was recorded before the restore.${draw === undefined ? '' : ` Try ${draw.attempt} for this backup on this laptop. Copy ${draw.position} from the oldest: the first 12 hex digits of the words’ SHA-256, modulo ${among}, plus 1.`}`;
   }
 }
 

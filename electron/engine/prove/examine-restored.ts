@@ -76,9 +76,8 @@ export class RestoredContent {
     const failed = this.checks.find(({ ok }) => !ok);
     if (failed !== undefined)
       return levelFailed(failed.title, `it restores, but fails the check "${failed.title}": found ${failed.found}`);
-    return this.checks.length === 0
-      ? null
-      : levelProven(pluralize(this.checks.length, 'query', 'queries'), 'every check passes');
+    const asked = this.checks.filter(({ is_sample }) => is_sample !== true).length;
+    return asked === 0 ? null : levelProven(pluralize(asked, 'query', 'queries'), 'every check passes');
   }
 
   async #countTables(engine: BackupEngine, query: RestoredQuery, madeMs: number): Promise<void> {

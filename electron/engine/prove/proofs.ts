@@ -54,12 +54,18 @@ export class BackupProofs {
       among: backup.copies.length,
     };
     const about = { id: randomBytes(6).toString('hex'), name: backup.name, copy: copy.name };
-    const { words, ...how } = choice;
+    const { words, draw, ...how } = choice;
     const started = journal.append({
       type: PROOF_STARTED,
       run: null,
       actor: 'engine',
-      data: { ...about, at: backup.pattern, by, runbook, choice: words === undefined ? how : { ...how, words } },
+      data: {
+        ...about,
+        at: backup.pattern,
+        by,
+        runbook,
+        choice: { ...how, ...(words === undefined ? {} : { words }), ...(draw === undefined ? {} : { draw }) },
+      },
     });
     const { database, ...result } = await restoreCopy(request, copy, context);
     const { level, made_at: madeAt, dated_by: datedBy, size } = result.evidence;

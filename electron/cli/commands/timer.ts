@@ -1,0 +1,143 @@
+import { EngineError } from '../../contract/errors.ts';
+import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
+import { TimerSystem } from '../../contract/nightly.ts';
+import { formatUtcDateTime } from '../../contract/wording.ts';
+import { readLastResult, requireChannels } from '../../engine/nightly/deliver-result.ts';
+import type { TimerPlan } from '../../engine/nightly/timer-files.ts';
+import {
+  detectTimerSystem,
+  isTimerActive,
+  previewTimer,
+  readTimer,
+  removeTimer,
+  setTimer,
+} from '../../engine/nightly/timer.ts';
+import { toolEnvironment } from '../../engine/tool/environment.ts';
+import { CliCommand } from '../cli-command.ts';
+import { quoteForShell } from '../own-command.ts';
+import {
+  channelsOf,
+  formatNightlyOptions,
+  formatOption,
+  withNightlyOptions,
+  type NightlyOptions,
+} from '../prove/nightly-options.ts';
+import { isGoodNight, printNight } from '../prove/print-night.ts';
+import type { Session } from '../session.ts';
+
+interface SetOptions extends NightlyOptions {
+  at: string;
+  system?: TimerSystem;
+  print?: boolean;
+  runbooks: string[];
+  devicePassphraseEnv?: string;
+  devicePassphraseFile?: string;
+  vaultPassphraseEnv?: string;
+  vaultPassphraseFile?: string;
+}
+
+const OVERDUE_MS = 48 * 3_600_000;
+const NO_TIMER = 'No timer is set for this data folder.';
+
+export function timerCommand(): CliCommand {
+  const set = new CliCommand('set')
+    .description('run "prove --all" every night; replaces the timer that was set before')
+    .option('--at <time>', 'local time of day', '03:30')
+    .choiceOption('--system <name>', 'which timer to use, if not the usual one of this laptop', TimerSystem.options)
+    .option('--print', 'show the files and commands, and change nothing');
+  return new CliCommand('timer')
+    .description('prove your backups every night, by the timer of this system')
+    .example('blackstart timer set --mail ops@example.com')
+    .addCommand(
+      withNightlyOptions(set)
+        .example('blackstart timer set --at 04:00 --mail ops@example.com')
+        .handle((session) => setUp(session, set.optsWithGlobals<SetOptions>())),
+    )
+    .addCommand(
+      new CliCommand('status')
+        .description('show whether the timer is set, and the last result')
+        .example('blackstart timer status')
+        .handle(showStatus),
+    )
+    .addCommand(
+      new CliCommand('remove')
+        .description('remove the timer')
+        .example('blackstart timer remove')
+        .handle(async ({ terminal, folderOptions }) => {
+          const removed = await removeTimer(folderOptions);
+          terminal.document({ removed });
+          terminal.line(removed === null ? NO_TIMER : `The timer is removed from ${removed.system}.`);
+        }),
+    );
+}
+
+async function setUp(session: Session, options: SetOptions): Promise<void> {
+  const { terminal, folderOptions: host } = session;
+  const argv = nightlyCommand(session, options);
+  const job = { at: options.at, argv, path: toolEnvironment(host.env, [])['PATH'] ?? '' };
+  const timer = { system: options.system ?? (await detectTimerSystem(host)), job };
+  if (options.print === true) return printPlan(session, previewTimer(host, timer));
+  requireChannels(host, channelsOf(session, options));
+  const { files, note } = await setTimer(host, timer);
+  terminal.document({ timer, files: files.map(({ path }) => path) });
+  terminal.line(`The timer is set (${timer.system}). Every day at ${job.at} it runs this command. Try it once now:`);
+  terminal.line(`  ${formatCommand(argv)}`);
+  terminal.line(note);
+  terminal.line('Close the window of Blackstart for the night: it locks the data folder.');
+  terminal.line(
+    'The timer does not have the variables of your shell. Keep keys and passphrases in files or the keyring.',
+  );
+  if (options.mail.length === 0 && options.webhookFile === undefined && options.prometheus === undefined)
+    terminal.line(terminal.paint('amber', 'Nobody is notified. Add --mail, --webhook-file or --prometheus.'));
+  terminal.line(`To remove it, run: ${session.command(['timer', 'remove'])}`);
+}
+
+function nightlyCommand(session: Session, options: SetOptions): string[] {
+  if (options.devicePassphraseEnv !== undefined || options.vaultPassphraseEnv !== undefined)
+    throw new EngineError('usage', 'A timer does not have the variables of your shell.', {
+      hint: 'Use --device-passphrase-file or --vault-passphrase-file.',
+    });
+  const pathOption = (flag: string, named: string | undefined): string[] =>
+    formatOption(flag, named && session.path(named));
+  return [
+    session.installation.launcher,
+    'prove',
+    '--all',
+    ...formatNightlyOptions(session, options),
+    ...pathOption('--data-dir', session.dataDir),
+    ...options.runbooks.flatMap((folder) => pathOption('--runbooks', folder)),
+    ...pathOption('--device-passphrase-file', options.devicePassphraseFile),
+    ...pathOption('--vault-passphrase-file', options.vaultPassphraseFile),
+  ];
+}
+
+const formatCommand = (argv: readonly string[]): string => argv.map(quoteForShell).join(' ');
+
+function printPlan({ terminal }: Session, { files, cronLine, enable, disable }: TimerPlan): void {
+  terminal.document({ files, cron_line: cronLine, enable, disable });
+  for (const { path, text } of files) terminal.line(`# ${path}\n${text}`);
+  if (cronLine !== null) terminal.line(`# In your crontab\n${cronLine}`);
+  for (const argv of enable) terminal.line(formatCommand(argv));
+  terminal.progress('Nothing was changed.');
+}
+
+async function showStatus({ terminal, folderOptions: host }: Session): Promise<ExitStatus> {
+  const timer = readTimer(host);
+  const isActive = timer !== null && (await isTimerActive(host, timer));
+  const last = readLastResult(host.dataDir);
+  const isOverdue = last !== null && host.clock.now() - Date.parse(last.ended_at) > OVERDUE_MS;
+  terminal.document({ timer, is_active: isActive, is_overdue: isOverdue, last });
+  if (timer === null) terminal.line(`${NO_TIMER} To set one, run: blackstart timer set`);
+  else if (isActive)
+    terminal.line(`Every day at ${timer.job.at}, ${timer.system} runs: ${formatCommand(timer.job.argv)}`);
+  else terminal.line(`The timer is no longer active in ${timer.system}. To set it again, run: blackstart timer set`);
+  if (last === null) {
+    terminal.line('There is no result yet.');
+    return EXIT.bad;
+  }
+  terminal.line(
+    `Last result, ${formatUtcDateTime(last.ended_at)}${isOverdue ? ' (overdue: more than two days ago)' : ''}:`,
+  );
+  printNight(terminal, last);
+  return isActive && !isOverdue && isGoodNight(last) ? EXIT.good : EXIT.bad;
+}

@@ -1,0 +1,214 @@
+/** `prove --all`, `--since-when` and `--pick` in the terminal. */
+import { describeError, EngineError, toEnvelope } from '../../contract/errors.ts';
+import { EXIT, exitStatusOf, type ExitStatus } from '../../contract/exit-codes.ts';
+import type { NightlyResult } from '../../contract/nightly.ts';
+import type { BackupProof } from '../../contract/prove.ts';
+import { formatUtcDateTime, pluralize } from '../../contract/wording.ts';
+import { isPng } from '../../engine/anchor/png.ts';
+import { readQrCode } from '../../engine/anchor/read-paper.ts';
+import { proveAuditorPick } from '../../engine/nightly/auditor-pick.ts';
+import { deliverResult } from '../../engine/nightly/deliver-result.ts';
+import type { ProvingHost } from '../../engine/nightly/own-backups.ts';
+import { nightWithoutProof, proveAll } from '../../engine/nightly/prove-all.ts';
+import type { CopiesRequest } from '../../engine/nightly/prove-copy.ts';
+import { findSinceWhen } from '../../engine/nightly/since-when.ts';
+import type { CliCommand } from '../cli-command.ts';
+import { quoteForShell } from '../own-command.ts';
+import type { Session } from '../session.ts';
+import { channelsOf, parseCount, withNightlyOptions, type NightlyOptions } from './nightly-options.ts';
+import { openBackup, sourceOf, type SourceOptions } from './open-backup.ts';
+import { isGoodNight, outcomeSign, printNight } from './print-night.ts';
+import { CLEAR_LINE, withProgressLine } from './print-proof.ts';
+
+export interface KeepProvingOptions extends NightlyOptions, SourceOptions {
+  all?: boolean;
+  sinceWhen?: boolean;
+  crossChecks?: number;
+  runbook?: string;
+  pick?: string;
+  pickQr?: string;
+  recordRows?: boolean;
+}
+
+type Options = KeepProvingOptions & { by: string };
+
+const SOURCE_FLAGS = [
+  '--passphrase-file',
+  '--passphrase-env',
+  '--key-file',
+  '--database',
+  '--stanza',
+  '--endpoint',
+  '--credentials',
+];
+const NIGHT_FLAGS = ['--older-every', '--skip', '--prometheus', '--mail', '--webhook-file', '--only-problems'];
+const PICK_FLAGS = ['--pick', '--pick-qr'];
+const NEEDS = new Map<string, string[]>([
+  ...NIGHT_FLAGS.map((flag): [string, string[]] => [flag, ['--all']]),
+  ['--cross-checks', ['--since-when']],
+  ['--record-rows', PICK_FLAGS],
+  ['--runbook', ['--since-when', ...PICK_FLAGS]],
+]);
+const GOES_WITH = new Map<string, (other: string) => boolean>([
+  ['--all', (other) => ['--by', ...NIGHT_FLAGS].includes(other)],
+  ['--since-when', (other) => ['--by', '--cross-checks', '--runbook', ...SOURCE_FLAGS].includes(other)],
+  ['--pick', (other) => !['--copy', '--save', '--pick-qr'].includes(other)],
+  ['--pick-qr', (other) => !['--copy', '--save'].includes(other)],
+]);
+
+export function withKeepProvingOptions(command: CliCommand): CliCommand {
+  command
+    .optionsGroup('Every night (see also: blackstart timer set):')
+    .option('--all', 'prove the backups of all your own runbooks');
+  return withNightlyOptions(command)
+    .optionsGroup('Older copies:')
+    .option('--since-when', 'search the copies for the first broken one')
+    .option('--cross-checks <count>', 'copies to restore after the search, to test its answer (default: 2)', parseCount)
+    .option('--pick <words>', 'let the words of an auditor choose the copy and three rows')
+    .option('--pick-qr <picture>', 'the same with a PNG picture of a QR code')
+    .option('--record-rows', 'put the content of the picked rows into the record, for good')
+    .option('--runbook <runbook>', 'use the checks of this runbook (default: the one that checks this backup)')
+    .hook('preAction', () => refuseIgnoredOptions(command));
+}
+
+/** Somebody who gives --mail must not wait for a mail that never comes. */
+function refuseIgnoredOptions(command: CliCommand): void {
+  const refuse = (message: string): never => {
+    throw new EngineError('usage', message, { hint: 'For help, run: blackstart prove --help' });
+  };
+  const given = command.options.flatMap((one) =>
+    command.getOptionValueSource(one.attributeName()) === 'cli' ? (one.long ?? []) : [],
+  );
+  for (const flag of given) {
+    const needed = NEEDS.get(flag) ?? [flag];
+    if (!needed.some((one) => given.includes(one))) refuse(`${flag} works only with ${needed.join(' or ')}.`);
+    const other = given.find((one) => one !== flag && GOES_WITH.get(flag)?.(one) === false);
+    if (other !== undefined) refuse(`${flag} and ${other} cannot be used together.`);
+  }
+  if (given.includes('--all') && command.args.length > 0)
+    refuse('--all takes no path: it proves the backups of your runbooks.');
+  if (given.includes('--since-when') && command.args.length > 1)
+    refuse('--since-when takes one path. Put a pattern in quotes.');
+}
+
+const hostOf = (session: Session): ProvingHost => ({ ...session.folderOptions, folder: session.writer() });
+
+export async function proveNight(session: Session, options: Options, signal: AbortSignal): Promise<ExitStatus> {
+  const { terminal, folderOptions } = session;
+  const channels = channelsOf(session, options);
+  let result: NightlyResult;
+  let failure: ExitStatus = EXIT.bad;
+  try {
+    await session.signing();
+    result = await proveAll(hostOf(session), {
+      ...options,
+      signal,
+      onBackup: ({ runbook, check }) => terminal.progress(`  Proving ${runbook.front.id}, ${check.id} …`),
+    });
+    if (result.backups.length === 0) failure = EXIT.notFound;
+  } catch (thrown) {
+    result = nightWithoutProof(folderOptions.clock, describeError(thrown));
+    failure = exitStatusOf(toEnvelope(thrown).code);
+  }
+  const delivered = await deliverResult(folderOptions, result, channels);
+  terminal.document(delivered);
+  printNight(terminal, delivered);
+  return isGoodNight(delivered) ? EXIT.good : failure;
+}
+
+export async function searchSinceWhen(
+  session: Session,
+  path: string,
+  options: Options,
+  signal: AbortSignal,
+): Promise<ExitStatus> {
+  const { terminal, io } = session;
+  const opened = await openBackup(
+    session,
+    sourceOf(session, path, options),
+    signal,
+    undefined,
+    ({ source, pattern, others }) => {
+      if (others.length > 0 && source.at !== pattern)
+        throw new EngineError('usage', `There are several backups at ${source.at}.`, {
+          hint: `Name one of: ${[pattern, ...others].map(quoteForShell).join(' ')}`,
+        });
+    },
+  );
+  const { name, summary, copies, other_stanzas: stanzas = [] } = opened.backup;
+  terminal.line(`${terminal.paint('bold', name)}: ${summary}`);
+  const search = await withProgressLine(session, (onProgress) =>
+    findSinceWhen(hostOf(session), {
+      ...options,
+      ...opened,
+      signal,
+      onProgress,
+      onChecked(one) {
+        if (io.stderr.isTTY) io.stderr.write(CLEAR_LINE);
+        const named = one.summary.includes(one.copy.name) ? '' : `${one.copy.name}: `;
+        terminal.line(
+          `  ${outcomeSign(terminal, one.outcome)} ${one.is_cross_check ? 'Cross-check: ' : ''}${named}${one.summary}`,
+        );
+      },
+    }),
+  ).finally(() => opened.passphrase?.fill(0));
+  terminal.document({ ...search, other_stanzas: stanzas });
+  terminal.line(`\n${terminal.paint('bold', search.summary)}`);
+  terminal.line(
+    search.runbook === null
+      ? 'No runbook checks this backup, so "good" means only that a copy restores and is not empty.'
+      : `The checks are those of the runbook ${search.runbook}.`,
+  );
+  if (search.not_checked.length > 0) {
+    terminal.line(
+      `Not checked: ${copies.length - search.checked.length} of ${copies.length} copies. To check all, add --cross-checks ${copies.length}.`,
+    );
+    for (const { from, to, count } of search.not_checked)
+      terminal.line(count === 1 ? `  ${from}` : `  ${from} to ${to} (${count})`);
+  }
+  if (stanzas.length > 0) terminal.line(`Other backups here were not searched (use --stanza): ${stanzas.join(', ')}`);
+  return search.answer === 'not-broken' ? EXIT.good : EXIT.bad;
+}
+
+/** @returns null when no auditor picks */
+export async function provePicked(
+  session: Session,
+  request: CopiesRequest,
+  options: KeepProvingOptions,
+): Promise<BackupProof | null> {
+  const { terminal } = session;
+  const { pick, pickQr, runbook, recordRows = false } = options;
+  const words = pickQr === undefined ? pick : readPicture(session, pickQr);
+  if (words === undefined) return null;
+  const { proof, rows, earlier } = await withProgressLine(session, (onProgress) =>
+    proveAuditorPick(hostOf(session), { ...request, words, runbook, recordRows, onProgress }),
+  );
+  const { among, draw, words: used = '' } = proof.choice;
+  terminal.line(
+    `The words "${used}" pick copy ${draw?.position ?? 0} of ${among}, counted from the oldest: ${proof.copy.name}`,
+  );
+  terminal.line(
+    `  To check: echo $(( 0x$(printf %s ${quoteForShell(used)} | sha256sum | cut -c1-12) % ${among} + 1 ))`,
+  );
+  if (earlier.length > 0)
+    terminal.line(
+      terminal.paint('amber', `This backup has ${pluralize(earlier.length, 'earlier pick', 'earlier picks')}:`),
+    );
+  for (const one of earlier)
+    terminal.line(`  ${formatUtcDateTime(one.at)}, "${one.words}", ${one.copy}: ${one.outcome ?? 'did not end'}`);
+  if (rows.length === 0) terminal.line('No rows could be picked from this copy.');
+  else
+    terminal.line(
+      recordRows ? 'These rows are in the record:' : 'These rows are shown here only, and are not recorded:',
+    );
+  for (const { title, text } of rows) terminal.line(`  ${title}\n      ${text}`);
+  return proof;
+}
+
+function readPicture(session: Session, file: string): string {
+  const bytes = session.read(file);
+  if (isPng(bytes)) return readQrCode(bytes);
+  throw new EngineError('refused', `The file ${file} is not a PNG picture.`, {
+    hint: 'Save the picture as PNG, or give the text of the code with --pick.',
+  });
+}

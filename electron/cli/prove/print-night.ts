@@ -1,0 +1,35 @@
+import { isProven, type NightlyItem } from '../../contract/nightly.ts';
+import type { DeliveredResult } from '../../engine/nightly/deliver-result.ts';
+import { nameItem } from '../../engine/nightly/format-result.ts';
+import type { Colour, Terminal } from '../terminal.ts';
+
+const SIGNS: Readonly<Record<NightlyItem['outcome'], readonly [Colour, string]>> = {
+  pass: ['green', '✓'],
+  warn: ['amber', '!'],
+  fail: ['red', '✕'],
+  unknown: ['amber', '?'],
+};
+const DELIVERED = {
+  prometheus: 'The file for Prometheus is written.',
+  mail: 'The mail was handed to sendmail.',
+  webhook: 'The webhook accepted the result.',
+};
+
+export function outcomeSign(terminal: Terminal, outcome: NightlyItem['outcome']): string {
+  return terminal.paint(...SIGNS[outcome]);
+}
+
+export function isGoodNight({ outcome, deliveries }: DeliveredResult): boolean {
+  return isProven(outcome) && deliveries.every(({ problem }) => problem === null);
+}
+
+export function printNight(terminal: Terminal, result: DeliveredResult): void {
+  terminal.line(`${outcomeSign(terminal, result.outcome)} ${result.summary}`);
+  for (const item of result.backups)
+    terminal.line(`  ${outcomeSign(terminal, item.outcome)} ${nameItem(item)}\n      ${item.summary}`);
+  for (const at of result.not_included) terminal.line(`  Not included: ${at}`);
+  for (const { channel, problem } of result.deliveries)
+    terminal.line(
+      problem === null ? DELIVERED[channel] : `${outcomeSign(terminal, 'fail')} Not delivered (${channel}): ${problem}`,
+    );
+}

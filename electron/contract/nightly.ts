@@ -1,0 +1,70 @@
+/** Proving again and again: the result of a night, and the search for the first broken copy. */
+import { z } from 'zod';
+import { DatedCopy } from './prove.ts';
+import { ProbeResult } from './readiness.ts';
+import { Timestamp } from './scalars.ts';
+
+const Outcome = ProbeResult.shape.outcome;
+
+export const NightlyItem = z.object({
+  /** Its id, or the path of one that cannot be read. */
+  runbook: z.string(),
+  check: z.string().nullable(),
+  copy: z.enum(['newest', 'older']),
+  outcome: Outcome,
+  summary: z.string(),
+  /** The same for what leaves the laptop: it quotes nothing from the backup. */
+  brief: z.string(),
+  made_at: Timestamp.nullable(),
+  duration_ms: z.int().nullable(),
+});
+export type NightlyItem = z.infer<typeof NightlyItem>;
+
+export const NightlyResult = z.object({
+  outcome: Outcome,
+  summary: z.string(),
+  host: z.string(),
+  ended_at: Timestamp,
+  backups: z.array(NightlyItem),
+  /** Each with its reason: skipped, or proven here once and checked by no runbook. */
+  not_included: z.array(z.string()),
+});
+export type NightlyResult = z.infer<typeof NightlyResult>;
+
+export const ResultDelivery = z.object({
+  channel: z.enum(['prometheus', 'mail', 'webhook']),
+  /** Null when it was delivered. */
+  problem: z.string().nullable(),
+});
+export type ResultDelivery = z.infer<typeof ResultDelivery>;
+
+export const TimerSystem = z.enum(['systemd', 'cron', 'launchd', 'task-scheduler']);
+export type TimerSystem = z.infer<typeof TimerSystem>;
+
+export const SearchedCopy = z.object({
+  copy: DatedCopy,
+  outcome: Outcome,
+  summary: z.string(),
+  proof: z.string(),
+  is_cross_check: z.boolean(),
+});
+export type SearchedCopy = z.infer<typeof SearchedCopy>;
+
+export const CopySearch = z.object({
+  /** Whether it is broken now. */
+  answer: z.enum(['broken', 'not-broken', 'unknown']),
+  summary: z.string(),
+  last_good: DatedCopy.nullable(),
+  first_bad: DatedCopy.nullable(),
+  /** False when a copy fails that is older than a good one. True says nothing about copies that were not checked. */
+  is_monotonic: z.boolean(),
+  /** In the order of the restores. */
+  checked: z.array(SearchedCopy),
+  /** Oldest first. */
+  not_checked: z.array(z.object({ from: z.string(), to: z.string(), count: z.int() })),
+});
+export type CopySearch = z.infer<typeof CopySearch>;
+
+export function isProven(outcome: ProbeResult['outcome'] | undefined): boolean {
+  return outcome === 'pass' || outcome === 'warn';
+}

@@ -1,0 +1,67 @@
+/** A runbook's check is written for the newest copy. Here it is put to any copy, as on the day when that was made. */
+import type { QueryAssertion } from '../../contract/assertion.ts';
+import type { BackupEngine } from '../../contract/check.ts';
+import type { BackupProof, DatedCopy } from '../../contract/prove.ts';
+import type { ProofRequest } from '../prove/proofs.ts';
+import { SQL_DIALECTS } from '../prove/sql-dialects.ts';
+import type { OwnBackup, ProvingHost } from './own-backups.ts';
+
+/** What the search and the auditor's pick take. `runbook` is its id or path; default the one that checks this backup. */
+export type CopiesRequest = Pick<
+  ProofRequest,
+  'backup' | 'passphrase' | 'by' | 'fullSize' | 'onProgress' | 'signal'
+> & {
+  runbook?: string | undefined;
+};
+
+/** @param minimums `lowered`: an older copy may have fewer rows than today's checks ask for, but not none */
+export function proveCopy(
+  { folder }: ProvingHost,
+  own: OwnBackup | null,
+  request: ProofRequest & { copy: DatedCopy },
+  minimums: 'same' | 'lowered',
+): Promise<BackupProof> {
+  if (own === null) return folder.proofs.prove(request);
+  const { backup, copy, secrets } = request;
+  const { engine, assert = [], key, cipher, sums, restore, database, full_size: fullSize } = own.check;
+  const isNewest = copy === backup.copies[0];
+  const dated = assert.map((one) => withClockAt(one, engine, copy.made_at));
+  const hasSecret = cipher !== undefined && secrets?.get(cipher.secret) != null;
+  return folder.proofs.prove({
+    ...request,
+    backup: {
+      ...backup,
+      engine: backup.engine ?? engine,
+      source: { ...backup.source, database: backup.source.database ?? database },
+    },
+    runbook: own.runbook.front.id,
+    assert: minimums === 'same' || isNewest ? dated : dated.map(lowerMinimum),
+    key,
+    fullSize: request.fullSize ?? fullSize,
+    // Without the age of the copy, its digest and a point in time: they describe the newest.
+    check: { sums, cipher: hasSecret ? cipher : undefined, restore: restore && { config: restore.config } },
+  });
+}
+
+/** Quoted text is matched too, so that it is passed over as a whole. */
+const CLOCK =
+  /'(?:[^']|'')*'|"[^"]*"|\b(?:(?:now|sysdate|curdate)\(\d?\)|(?:current_timestamp|localtimestamp|utc_timestamp|current_date)\b(?:\(\d?\))?)/giu;
+const SECONDS_NOW = /\b(unix_timestamp|unixepoch)\(\)/giu;
+
+export function withClockAt(assertion: QueryAssertion, engine: BackupEngine, instant: string): QueryAssertion {
+  // `max_age` counts from the copy by itself.
+  if (SQL_DIALECTS[engine] === undefined || assertion.max_age !== undefined) return assertion;
+  const time = new Date(instant).toISOString().slice(0, 19).replace('T', ' ');
+  const literal = (type: string, text: string): string => (engine === 'sqlite' ? `'${text}'` : `(${type} '${text}')`);
+  const query = assertion.query.replace(SECONDS_NOW, '$1(now())').replace(CLOCK, (found) => {
+    if (/^['"]/u.test(found)) return engine === 'sqlite' && found.toLowerCase() === "'now'" ? `'${time}'` : found;
+    return /^(?:curdate|current_date)/iu.test(found) ? literal('DATE', time.slice(0, 10)) : literal('TIMESTAMP', time);
+  });
+  return { ...assertion, query };
+}
+
+function lowerMinimum(assertion: QueryAssertion): QueryAssertion {
+  const { query, title = query, number } = assertion;
+  if ((number?.min ?? 0) <= 1 || !/\bcount\b/iu.test(query)) return assertion;
+  return { ...assertion, title: `Lowered to 1: ${title}`, number: { ...number, min: 1 } };
+}

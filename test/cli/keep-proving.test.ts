@@ -1,0 +1,218 @@
+/** Real SQLite copies, a stand-in for sendmail, and a webhook of this test on loopback. */
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { createServer, type Server } from 'node:http';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import Database from 'better-sqlite3';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { z } from 'zod';
+import { listFiles } from '../../electron/engine/files/file-access.ts';
+import { openJournal } from '../../electron/engine/journal/open-journal.ts';
+import { postWebhook } from '../../electron/engine/nightly/webhook.ts';
+import { systemClock } from '../../electron/engine/platform/clock.ts';
+import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
+
+const ROW = 'private-page';
+const OWN = ['--runbooks', 'own'];
+const CHANNELS = ['--mail', 'root', '--webhook-file', 'hook', '--prometheus', 'night.prom'];
+let tools: CommandFolder;
+let cli: CommandFolder;
+let server: Server;
+let posts: string[];
+
+const read = (name: string): string => readFileSync(join(cli.folder, name), 'utf8');
+const isStored = (word: string): boolean => listFiles(cli.data).some(({ path }) => readFileSync(path).includes(word));
+const standInSendmail = (script: string): void =>
+  writeFileSync(join(tools.folder, 'sendmail'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+
+function makeCopy(daysAgo: number, rows: number): string {
+  const at = new Date(Date.now() - daysAgo * 86_400_000);
+  const name = `wiki-${at.toISOString().slice(0, 16).replace(':', '')}Z.db`;
+  const database = new Database(':memory:').exec('CREATE TABLE pages (id integer, title text, created_at text)');
+  for (let id = rows; id > 0; id -= 1)
+    database.prepare('INSERT INTO pages VALUES (?, ?, ?)').run(id, `${ROW}-${id}`, at.toISOString());
+  const path = join(cli.folder, 'nas', name);
+  writeFileSync(path, database.serialize());
+  database.close();
+  utimesSync(path, at, at);
+  return name;
+}
+
+function writeRunbook(more = '', front = ''): void {
+  const check = `## Before
+
+\`\`\`yaml check
+id: restores
+title: It restores
+kind: backup
+engine: sqlite
+at: ../nas/wiki-*.db
+level: asserted
+max_age: 2d
+severity: blocker
+expires: 7d
+assert:
+  - { title: Ten pages, query: 'SELECT count(*) FROM pages', number: { min: 10 } }
+  - { title: Fresh, query: "SELECT count(*) FROM pages WHERE created_at > date('now', '-2 days')", number: { min: 1 } }
+${more}
+\`\`\`
+
+## Restore
+`;
+  cli.write('own/wiki.runbook.md', wikiRunbook(check + wikiStep('look', 'kind: manual\nconfirm: Seen.'), front));
+}
+
+function expectAlarm(words: string): void {
+  expect(read('mail').replaceAll('=\n', '')).toContain(words);
+  expect(posts.at(-1)).toContain(words);
+  expect(read('night.prom')).toContain('\nblackstart_prove_success 0\n');
+}
+
+beforeEach(async () => {
+  tools = commandFolder();
+  cli = commandFolder({ PATH: `${tools.folder}:${process.env['PATH'] ?? ''}` });
+  for (const name of ['nas', 'own']) mkdirSync(join(cli.folder, name));
+  standInSendmail(`cat >'${cli.folder}/mail'`);
+  writeRunbook();
+  posts = [];
+  server = createServer((request, response) => {
+    void text(request).then((body) => {
+      posts.push(body);
+      response.writeHead(request.url === '/token-123' ? 204 : 307, { location: '/token-123' }).end();
+    });
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  cli.write('hook', `http://127.0.0.1:${z.object({ port: z.int() }).parse(server.address()).port}/token-123\n`);
+});
+afterEach(() => {
+  server.close();
+  cli.remove();
+  tools.remove();
+});
+
+describe('prove --all', () => {
+  it('proves the newest copy, and once a week an older one as on its own day', async () => {
+    makeCopy(30, 4);
+    makeCopy(1, 12);
+    const first = await cli.run('prove', '--all', ...OWN, ...CHANNELS);
+    expect(first.stdout).toContain('1 of 1 backup and 1 of 1 older copy proven.');
+    expect(first.status).toBe(0);
+    expect(read('mail')).toMatch(/^To: root\n.*Subject: Backups proven/su);
+    expect(read('night.prom')).toContain(
+      'blackstart_backup_proven{runbook="wiki-restore",check="restores",copy="older"} 1',
+    );
+    expect(isStored('token-123')).toBe(false);
+    expect((await cli.run('prove', '--all', ...OWN, ...CHANNELS, '--only-problems')).stdout).toContain(
+      '1 of 1 backup proven.',
+    );
+    expect(posts).toHaveLength(1);
+  });
+
+  it('reports a broken older copy', async () => {
+    cli.write(`nas/${makeCopy(30, 4)}`, '');
+    makeCopy(1, 12);
+    expect((await cli.run('prove', '--all', ...OWN, ...CHANNELS)).status).toBe(1);
+    expectAlarm('an older copy: FAILED');
+  });
+
+  it('does not count the examples, and reports that there is nothing to prove', async () => {
+    expect((await cli.run('prove', '--all', ...CHANNELS, '--only-problems')).status).toBe(3);
+    expectAlarm('Nothing was proven');
+  });
+
+  it('reports a locked data folder', async () => {
+    const journal = openJournal({ dataDir: cli.data, clock: systemClock() });
+    const { status } = await cli.run('prove', '--all', ...OWN, ...CHANNELS).finally(() => journal.close());
+    expect(status).toBe(6);
+    expectAlarm('holds the data folder');
+  });
+
+  it('reports a missing key and an invalid runbook', async () => {
+    makeCopy(1, 12);
+    writeRunbook(
+      'cipher: { secret: key, answer: { kind: age } }',
+      'secrets:\n  key: { sources: [{ env: WIKI_KEY }] }\n',
+    );
+    cli.write('own/shop.runbook.md', 'half a file');
+    expect((await cli.run('prove', '--all', ...OWN, ...CHANNELS)).status).toBe(1);
+    expectAlarm('NOT proven (secret missing)');
+    expectAlarm('NOT proven (runbook invalid)');
+  });
+
+  it('sends nothing from inside a backup', async () => {
+    makeCopy(1, 12);
+    writeRunbook('  - { query: SELECT max(title) FROM pages, stdout: { equals: Home } }');
+    await cli.run('prove', '--all', ...OWN, ...CHANNELS);
+    expectAlarm('FAILED (wrong content)');
+    expect(read('mail') + posts.join('')).not.toContain(ROW);
+  });
+
+  it('fails when a mail cannot be sent, and still calls the webhook', async () => {
+    makeCopy(1, 12);
+    standInSendmail('exit 75');
+    expect((await cli.run('prove', '--all', ...OWN, ...CHANNELS)).status).toBe(1);
+    expect(posts[0]).toContain('"outcome":"pass"');
+  });
+
+  it('takes a redirect of the webhook for a failure', async () => {
+    expect(await postWebhook(new URL('/moved', read('hook')), '{}', {})).toContain('status 307');
+    expect(posts).toHaveLength(1);
+  });
+
+  it.each(['nas --mail root', 'nas --all', 'nas --pick a --copy b', 'nas --record-rows'])(
+    'refuses: prove %s',
+    async (line) => {
+      expect((await cli.run('prove', ...line.split(' '))).status).toBe(2);
+      expect(existsSync(cli.data)).toBe(false);
+    },
+  );
+});
+
+describe('prove --since-when', () => {
+  it('finds the day on which rows were lost, with the checks of the runbook', async () => {
+    const names = [12, 12, 12, 12, 3, 3, 3].map((rows, day) => makeCopy(20 - day, rows));
+    const { status, stdout } = await cli.run('prove', 'nas', '--since-when', '--cross-checks', '0', ...OWN);
+    expect(stdout).toContain(`Broken since ${names[4] ?? '?'}`);
+    expect(stdout).toContain('Not checked: 4 of 7 copies');
+    expect(status).toBe(1);
+  });
+
+  it('does not call a job good that has stopped', async () => {
+    for (const daysAgo of [9, 8]) makeCopy(daysAgo, 12);
+    const { status, stdout } = await cli.run('prove', 'nas', '--since-when', '--cross-checks', '0', ...OWN);
+    expect(stdout).toContain('no copy came after it');
+    expect(status).toBe(1);
+  });
+});
+
+describe('prove --pick', () => {
+  const draw = (words: string, count: number): number =>
+    Number(
+      execFileSync('sh', [
+        '-c',
+        'echo $(( 0x$(printf %s "$0" | sha256sum | cut -c1-12) % $1 + 1 ))',
+        words,
+        String(count),
+      ]),
+    );
+
+  it('picks what a shell computes, counts the tries, and records rows only when asked', async () => {
+    rmSync(join(cli.folder, 'own', 'wiki.runbook.md'));
+    const names = [6, 5, 4, 3, 2, 1].map((daysAgo) => makeCopy(daysAgo, 12));
+    const first = await cli.run('prove', 'nas', '--pick', ' blue  héron ', ...OWN);
+    expect(first.stdout).toContain(`oldest: ${names[draw('blue héron', 6) - 1] ?? '?'}`);
+    expect(first.stdout).toContain(`${ROW}-${draw('blue héron/row/1', 12)} |`);
+    const second = await cli.run('prove', 'nas', '--pick', 'other', '--json', ...OWN);
+    expect(JSON.parse(second.stdout)).toMatchObject({
+      proofs: [{ level: 'restored', choice: { draw: { attempt: 2 } } }],
+    });
+    expect(second.stdout + second.stderr).not.toContain(ROW);
+    expect(isStored(ROW)).toBe(false);
+    expect((await cli.run('prove', 'nas', '--pick', 'third', '--record-rows', ...OWN)).stdout).toContain(
+      '2 earlier picks',
+    );
+    expect(isStored(ROW)).toBe(true);
+  });
+});
