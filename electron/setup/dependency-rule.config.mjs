@@ -5,7 +5,7 @@ export const FLOORS = `
   platform note verify
   files secrets document
   tool journal people credentials assertion
-  runbook kit added authoring escrow
+  runbook kit added authoring starters escrow
   outage incident comms anchor action-items
   servers readiness prove tabletop
   run/rules run/steps run/manager

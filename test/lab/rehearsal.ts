@@ -40,6 +40,8 @@ export interface RehearsalPlace extends LabPlace {
 export interface Prepared {
   /** Only those without a `rehearsal:` value: a rehearsal takes that one, whatever is given here. */
   params: Record<string, string>;
+  /** The runbook's file, if it is not in the library. */
+  file?: string;
   /** Path of answers.yaml. */
   answers: string;
   /** Joins PATH, HOME, LANG and TMPDIR of the lab; nothing else of the caller's environment reaches the run. */

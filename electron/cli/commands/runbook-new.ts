@@ -1,4 +1,4 @@
-/** A first runbook from five questions. */
+/** A first runbook from five questions, or from a ready recovery. */
 import { EngineError } from '../../contract/errors.ts';
 import { NEW_RUNBOOK_QUESTIONS, NO_ANSWERS, type NewRunbookAnswers } from '../../contract/new-runbook.ts';
 import { writeNewRunbook } from '../../engine/authoring/new-runbook.ts';
@@ -6,8 +6,9 @@ import { CliCommand } from '../cli-command.ts';
 import { QuestionCancelled, Questions } from '../run-in-terminal/questions.ts';
 import { currentAuthor, OUT_OPTION, saveNewRunbook } from '../runbook-file.ts';
 import type { Session } from '../session.ts';
+import { copyStarter, printStarters } from '../starters.ts';
 
-type NewOptions = Partial<NewRunbookAnswers> & { out?: string };
+type NewOptions = Partial<NewRunbookAnswers> & { out?: string; from?: string | true };
 
 async function askMissing({ terminal, io }: Session, given: NewOptions): Promise<NewRunbookAnswers> {
   const answers = { ...NO_ANSWERS };
@@ -30,12 +31,15 @@ async function askMissing({ terminal, io }: Session, given: NewOptions): Promise
 }
 
 export function runbookNewCommand(): CliCommand {
-  const command = new CliCommand('new').description('write a short runbook from five questions');
+  const command = new CliCommand('new').description('write a short runbook from five questions, or copy a ready recovery');
   for (const { name, question } of NEW_RUNBOOK_QUESTIONS) command.option(`--${name} <text>`, `answers "${question}"`);
   return command
+    .option('--from [name]', 'copy a ready recovery, such as wordpress; without a name, list them')
     .option(...OUT_OPTION)
     .example('blackstart runbook new')
     .handle(async (session, options: NewOptions) => {
+      if (options.from === true) return printStarters(session);
+      if (options.from !== undefined) return copyStarter(session, options.from, options);
       const { terminal } = session;
       const answers = await askMissing(session, options);
       const written = writeNewRunbook(answers, currentAuthor(), null);

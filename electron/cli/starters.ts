@@ -1,0 +1,43 @@
+/** Ready recoveries in the terminal. */
+import { existsSync, statSync } from 'node:fs';
+import { EngineError } from '../contract/errors.ts';
+import { NEW_RUNBOOK_QUESTIONS, type NewRunbookAnswers } from '../contract/new-runbook.ts';
+import { listStarters, personaliseStarter, readStarter } from '../engine/starters/starters.ts';
+import { currentAuthor, saveNewRunbook } from './runbook-file.ts';
+import type { Session } from './session.ts';
+
+export function printStarters(session: Session): void {
+  const starters = listStarters();
+  session.terminal.document({ starters });
+  for (const { name, title } of starters) session.terminal.line(`${name.padEnd(15)}${title}`);
+  session.terminal.line(`Copy one: ${session.command(['runbook', 'new', '--from', 'NAME'])}`);
+}
+
+function backupPattern(session: Session, typed: string): string {
+  const path = session.path(typed);
+  if (typed.includes('://') || (existsSync(path) && statSync(path).isDirectory()))
+    throw new EngineError('usage', 'With --from, --backup takes a file or a pattern on this machine.', {
+      hint: "Write a pattern in quotes, such as '/mnt/nas/shop-*.sql.gz'.",
+    });
+  return path;
+}
+
+export function copyStarter(session: Session, from: string, options: Partial<NewRunbookAnswers> & { out?: string }): void {
+  const unused = NEW_RUNBOOK_QUESTIONS.find(({ name }) => name !== 'backup' && options[name] !== undefined);
+  if (unused !== undefined)
+    throw new EngineError('usage', `--${unused.name} cannot be combined with --from.`, {
+      hint: 'Leave it out, and edit the copy afterwards.',
+    });
+  const starter = readStarter(from);
+  const { id, tried, untried } = starter;
+  const backups = options.backup === undefined ? null : backupPattern(session, options.backup);
+  const path = saveNewRunbook(session, { id, text: personaliseStarter(starter, currentAuthor(), backups) }, options.out);
+  const { terminal } = session;
+  terminal.document({ id, path, tried, untried });
+  terminal.line(`Wrote ${path}, a draft.`);
+  terminal.line(`Tried: ${tried}`);
+  terminal.line(`Untried: ${untried}`);
+  terminal.line('Open it, and put your own paths and names under "params".');
+  terminal.line(`Rehearse it: ${session.command(['run', path, '--mode', 'rehearsal'])}`);
+  terminal.line(`Add it to this laptop: ${session.command(['runbook', 'add', path, '--link'])}`);
+}

@@ -1,0 +1,4 @@
+import { postgresPitr } from '../starters/postgres.ts';
+import { rehearseStarter } from '../starters/rehearse-starter.ts';
+
+export const rehearsal = rehearseStarter(postgresPitr, 'live');
