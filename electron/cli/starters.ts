@@ -2,7 +2,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { EngineError } from '../contract/errors.ts';
 import { NEW_RUNBOOK_QUESTIONS, type NewRunbookAnswers } from '../contract/new-runbook.ts';
-import { listStarters, personaliseStarter, readStarter } from '../engine/starters/starters.ts';
+import type { BackupProof } from '../contract/prove.ts';
+import { listStarters, personaliseStarter, readStarter, starterFor, takesBackup } from '../engine/starters/starters.ts';
 import { currentAuthor, saveNewRunbook } from './runbook-file.ts';
 import type { Session } from './session.ts';
 
@@ -22,7 +23,11 @@ function backupPattern(session: Session, typed: string): string {
   return path;
 }
 
-export function copyStarter(session: Session, from: string, options: Partial<NewRunbookAnswers> & { out?: string }): void {
+export function copyStarter(
+  session: Session,
+  from: string,
+  options: Partial<NewRunbookAnswers> & { out?: string },
+): void {
   const unused = NEW_RUNBOOK_QUESTIONS.find(({ name }) => name !== 'backup' && options[name] !== undefined);
   if (unused !== undefined)
     throw new EngineError('usage', `--${unused.name} cannot be combined with --from.`, {
@@ -31,7 +36,11 @@ export function copyStarter(session: Session, from: string, options: Partial<New
   const starter = readStarter(from);
   const { id, tried, untried } = starter;
   const backups = options.backup === undefined ? null : backupPattern(session, options.backup);
-  const path = saveNewRunbook(session, { id, text: personaliseStarter(starter, currentAuthor(), backups) }, options.out);
+  const path = saveNewRunbook(
+    session,
+    { id, text: personaliseStarter(starter, currentAuthor(), backups) },
+    options.out,
+  );
   const { terminal } = session;
   terminal.document({ id, path, tried, untried });
   terminal.line(`Wrote ${path}, a draft.`);
@@ -40,4 +49,13 @@ export function copyStarter(session: Session, from: string, options: Partial<New
   terminal.line('Open it, and put your own paths and names under "params".');
   terminal.line(`Rehearse it: ${session.command(['run', path, '--mode', 'rehearsal'])}`);
   terminal.line(`Add it to this laptop: ${session.command(['runbook', 'add', path, '--link'])}`);
+}
+
+export function offerStarter(session: Session, { backup, tables, outcome }: BackupProof): void {
+  if (outcome !== 'pass' && outcome !== 'warn') return;
+  const starter = starterFor({ engine: backup.engine, tableNames: tables.map(({ name }) => name) });
+  if (starter === null) return;
+  const place = takesBackup(starter, backup) ? ['--backup', backup.pattern] : [];
+  session.terminal.line(`There is a ready recovery, "${starter.title}". Copy it:`);
+  session.terminal.line(`  ${session.command(['runbook', 'new', '--from', starter.name, ...place])}`);
 }

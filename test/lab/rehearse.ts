@@ -145,7 +145,12 @@ async function rehearse(rehearsal: Rehearsal, room: RehearsalPlace): Promise<Row
   const { run } = RunAnswer.parse(result.json());
   await keepReport(nameOf(rehearsal).replaceAll(/\W+/gu, '-'), room.folder, command, run);
   const report = await command('report', 'last', '--format', 'json');
-  const counted = await countSteps(rehearsal, run.steps, (id) => command('runbook', 'show', prepared.file ?? id, '--json'), report);
+  const counted = await countSteps(
+    rehearsal,
+    run.steps,
+    (id) => command('runbook', 'show', prepared.file ?? id, '--json'),
+    report,
+  );
   const reasons = [
     ...reasonsOf(result, run),
     ...counted.unnamed.map((program) => `it started ${program}, which the rehearsal does not name`),
@@ -159,7 +164,10 @@ async function rehearse(rehearsal: Rehearsal, room: RehearsalPlace): Promise<Row
   };
 }
 
-function commandOf({ runbook, isLive }: Rehearsal, { file, params, answers, outageAt, options = [] }: Prepared): string[] {
+function commandOf(
+  { runbook, isLive }: Rehearsal,
+  { file, params, answers, outageAt, options = [] }: Prepared,
+): string[] {
   const values = Object.entries(params).flatMap(([name, value]) => ['--param', `${name}=${value}`]);
   return [
     'run',

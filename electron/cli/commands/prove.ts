@@ -26,6 +26,7 @@ import {
 import { printProof, printProofList, withProgressLine } from '../prove/print-proof.ts';
 import { parsePageFile, writePages } from '../prove/write-page.ts';
 import type { Session } from '../session.ts';
+import { offerStarter } from '../starters.ts';
 
 interface Options extends SourceOptions, KeepOptions, KeepProvingOptions {
   copy?: string;
@@ -152,6 +153,7 @@ async function proveOne(
       session.writer().proofs.prove({ ...opened, copy, by, fullSize, onProgress, signal }),
     ));
   printProof(terminal, proof);
+  offerStarter(session, proof);
   return proof;
 }
 

@@ -31,7 +31,9 @@ async function askMissing({ terminal, io }: Session, given: NewOptions): Promise
 }
 
 export function runbookNewCommand(): CliCommand {
-  const command = new CliCommand('new').description('write a short runbook from five questions, or copy a ready recovery');
+  const command = new CliCommand('new').description(
+    'write a short runbook from five questions, or copy a ready recovery',
+  );
   for (const { name, question } of NEW_RUNBOOK_QUESTIONS) command.option(`--${name} <text>`, `answers "${question}"`);
   return command
     .option('--from [name]', 'copy a ready recovery, such as wordpress; without a name, list them')

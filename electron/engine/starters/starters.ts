@@ -1,8 +1,9 @@
 /** Ready recoveries: runbooks to copy. Their files end in `.starter`, so the library does not list them. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, isAbsolute, join } from 'node:path';
 import type { BackupEngine } from '../../contract/check.ts';
 import { EngineError } from '../../contract/errors.ts';
+import type { BackupProof } from '../../contract/prove.ts';
 import { type Author, escapeTemplate } from '../authoring/runbook-text.ts';
 import { findInstallation } from '../tool/installation.ts';
 
@@ -80,9 +81,9 @@ const SIGNS: readonly { name: string; engines: readonly BackupEngine[]; tables: 
   { name: 'wordpress', engines: ['mysqldump'], tables: [/postmeta$/u, /term_taxonomy$/u] },
   { name: 'wordpress', engines: ['tar'], tables: [/\bwp-content\b/u] },
   { name: 'nextcloud', engines: ['mysqldump'], tables: [/filecache$/u, /appconfig$/u] },
-  { name: 'n8n', engines: ['sqlite'], tables: [/workflow_entity$/u, /credentials_entity$/u] },
+  { name: 'n8n', engines: ['sqlite', 'tar'], tables: [/workflow_entity$/u, /credentials_entity$/u] },
   { name: 'n8n', engines: ['tar'], tables: [/\.n8n\b/u] },
-  { name: 'vaultwarden', engines: ['sqlite'], tables: [/^ciphers$/u, /^users_organizations$/u] },
+  { name: 'vaultwarden', engines: ['sqlite', 'tar'], tables: [/\bciphers$/u, /\busers_organizations$/u] },
   { name: 'gitlab', engines: ['tar'], tables: [/^db\/?$/u, /^repositories(?:\/|$)/u] },
   { name: 'compose', engines: ['tar'], tables: [/\bvolume-backups\b/u] },
   { name: 'mariadb', engines: ['mysqldump'], tables: [] },
@@ -97,4 +98,11 @@ export function starterFor(backup: { engine: BackupEngine | null; tableNames: re
       tables.every((table) => backup.tableNames.some((name) => table.test(name))),
   );
   return listStarters().find(({ name }) => name === found?.name) ?? null;
+}
+
+/** Whether the parameter `backup` of the offered recovery can take this backup as it is. */
+export function takesBackup({ name }: Starter, { engine, layers, pattern }: BackupProof['backup']): boolean {
+  if (!isAbsolute(pattern) || engine === 'sqlite') return false;
+  if (engine === 'tar') return name !== 'wordpress' && ['', 'gzip', 'zstd', 'xz', 'bzip2'].includes(layers.join());
+  return layers.length === 0 || (engine !== 'postgres-custom' && layers.join() === 'gzip');
 }

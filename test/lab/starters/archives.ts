@@ -2,7 +2,8 @@
 import type { Scenario } from './rehearse-starter.ts';
 
 const KEY = 'the-key-of-the-lab-0123456789';
-const QUIET = 'N8N_DIAGNOSTICS_ENABLED=false N8N_VERSION_NOTIFICATIONS_ENABLED=false N8N_LICENSE_AUTO_RENEW_ENABLED=false';
+const QUIET =
+  'N8N_DIAGNOSTICS_ENABLED=false N8N_VERSION_NOTIFICATIONS_ENABLED=false N8N_LICENSE_AUTO_RENEW_ENABLED=false';
 
 export const n8n: Scenario = {
   starter: 'n8n',
@@ -12,7 +13,10 @@ export const n8n: Scenario = {
   async build(site) {
     const login = { id: 'login', name: 'Login', type: 'httpBasicAuth', data: { user: 'kim', password: 'made up' } };
     site.write('credentials.json', JSON.stringify([login]));
-    site.write('workflows.json', JSON.stringify([{ id: 'flow', name: 'good', active: false, nodes: [], connections: {} }]));
+    site.write(
+      'workflows.json',
+      JSON.stringify([{ id: 'flow', name: 'good', active: false, nodes: [], connections: {} }]),
+    );
     // Without the file config, only decrypting shows a wrong key.
     site.sh(`export ${QUIET} N8N_ENCRYPTION_KEY=${KEY}
       n8n import:credentials --input=credentials.json; n8n import:workflow --input=workflows.json
@@ -64,10 +68,15 @@ export const compose: Scenario = {
   starter: 'compose',
   programs: [],
   async build(site) {
-    site.write('live/docker-compose.yml', "services:\n  app: { image: 'app:$TAG', volumes: ['files:/files'] }\nvolumes:\n  files:\n");
+    site.write(
+      'live/docker-compose.yml',
+      "services:\n  app: { image: 'app:$TAG', volumes: ['files:/files'] }\nvolumes:\n  files:\n",
+    );
     site.write('live/.env', 'TAG=1\n');
     site.write('live/note', 'good');
-    site.sh('mkdir live/volume-backups; tar -C live -cf live/volume-backups/files.tar note; tar -czf stack.tar.gz live; echo damaged > live/note');
+    site.sh(
+      'mkdir live/volume-backups; tar -C live -cf live/volume-backups/files.tar note; tar -czf stack.tar.gz live; echo damaged > live/note',
+    );
     return { backup: '*.tar.gz', folder: site.path('live') };
   },
   present: 'cat live/note',

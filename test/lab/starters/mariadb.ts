@@ -12,7 +12,11 @@ async function startMariadb(site: Site, database: string): Promise<Record<string
   const options = '--no-defaults --datadir="$PWD/db" --innodb-log-file-size=8M';
   site.sh(`mariadb-install-db ${options} --auth-root-authentication-method=normal --skip-test-db`);
   site.write('login.cnf', `[client]\nuser=root\nsocket=${site.path('socket')}\n`);
-  await site.serve('mariadb', `/usr/sbin/mariadbd ${options} --socket="$PWD/socket" --skip-networking`, `${SQL} -e 'DO 1'`);
+  await site.serve(
+    'mariadb',
+    `/usr/sbin/mariadbd ${options} --socket="$PWD/socket" --skip-networking`,
+    `${SQL} -e 'DO 1'`,
+  );
   site.sh(SQL, `CREATE DATABASE ${database}`);
   return { backup: 'dump.sql.gz', database, login_file: site.path('login.cnf'), keep_in: site.place.folder };
 }
@@ -22,7 +26,10 @@ export const mariadb: Scenario = {
   programs: PROGRAMS,
   async build(site) {
     const params = await startMariadb(site, 'app');
-    site.sh(`${SQL} app`, "CREATE TABLE notes (state text, bytes blob); INSERT INTO notes VALUES ('good', 0xff000d0a); CREATE VIEW shown AS SELECT * FROM notes");
+    site.sh(
+      `${SQL} app`,
+      "CREATE TABLE notes (state text, bytes blob); INSERT INTO notes VALUES ('good', 0xff000d0a); CREATE VIEW shown AS SELECT * FROM notes",
+    );
     site.sh(`${DUMP} --add-drop-database --databases app | gzip > dump.sql.gz`);
     site.sh(`${SQL} app`, "UPDATE notes SET state = 'damaged'; CREATE TABLE newer (id int)");
     return params;
@@ -56,12 +63,23 @@ export const wordpress: Scenario = {
       ...{ WP_SITEURL: `http://${WEB}`, DISABLE_WP_CRON: '1', WP_HTTP_BLOCK_EXTERNAL: '1' },
     };
     const lines = Object.entries(settings).map(([name, value]) => `define('${name}', '${value}');\n`);
-    site.write('live/wp-config.php', `<?php\n${lines.join('')}$table_prefix = 'wp_';\nrequire_once ABSPATH . 'wp-settings.php';\n`);
+    site.write(
+      'live/wp-config.php',
+      `<?php\n${lines.join('')}$table_prefix = 'wp_';\nrequire_once ABSPATH . 'wp-settings.php';\n`,
+    );
     site.sh('php', INSTALL);
-    site.sh(`${DUMP} wordpress | gzip > dump.sql.gz; tar -cf files.tar live; echo damaged > live/wp-content/uploads/*/*/note.txt`);
+    site.sh(
+      `${DUMP} wordpress | gzip > dump.sql.gz; tar -cf files.tar live; echo damaged > live/wp-content/uploads/*/*/note.txt`,
+    );
     site.sh(`${SQL} wordpress`, "UPDATE wp_options SET option_value = 'damaged' WHERE option_name = 'blogname'");
     await site.serve('web', `php -S ${WEB} -t live`, `curl -fs http://${WEB}/`);
-    return { ...params, files: site.path('files.tar'), folder: site.path('live'), service: 'web', url: `http://${WEB}/` };
+    return {
+      ...params,
+      files: site.path('files.tar'),
+      folder: site.path('live'),
+      service: 'web',
+      url: `http://${WEB}/`,
+    };
   },
   present: `(curl -fs http://${WEB}/ | grep -oP '<title>\\K\\w+'; cat live/wp-content/uploads/*/*/note.txt) | uniq`,
   kept: 'grep -q damaged wordpress-before-*/dump.sql; cat live.restore-*/before/wp-content/uploads/*/*/note.txt',
@@ -74,7 +92,8 @@ export const nextcloud: Scenario = {
   programs: PROGRAMS,
   async build(site) {
     const params = await startMariadb(site, 'nextcloud');
-    for (const file of ['occ', 'config/config.php', 'data/.ncdata', 'data/kim/files/note']) site.write(`live/${file}`, 'good');
+    for (const file of ['occ', 'config/config.php', 'data/.ncdata', 'data/kim/files/note'])
+      site.write(`live/${file}`, 'good');
     site.sh(`${SQL} nextcloud`, "CREATE TABLE oc_filecache (path text); INSERT INTO oc_filecache VALUES ('good')");
     site.sh(`${DUMP} nextcloud | gzip > dump.sql.gz; tar -czf files.tar.gz live`);
     site.sh(`${SQL} nextcloud`, "UPDATE oc_filecache SET path = 'damaged'");

@@ -65,7 +65,13 @@ async function missedFaults(site: Site, scenario: Scenario, params: Record<strin
 }
 
 async function failedChecks(site: Site, params: Record<string, string>): Promise<string[]> {
-  const { status, stdout, stderr } = await command(site, ['ready', FILE, '--answers', 'answers.yaml', ...paramOptions(params)]);
+  const { status, stdout, stderr } = await command(site, [
+    'ready',
+    FILE,
+    '--answers',
+    'answers.yaml',
+    ...paramOptions(params),
+  ]);
   return status === 0 ? [] : [`it is not ready: ${stdout}${stderr}`];
 }
 
@@ -80,21 +86,33 @@ export function rehearseStarter(scenario: Scenario, mode: 'rehearsal' | 'live'):
   let params: Record<string, string> = {};
   return {
     runbook: `starter-${scenario.starter}`,
-    ...(isLive ? { variant: 'live', isLive, people: [{ name: OPERATOR, roles: ['operator'], credentialEnv: 'LAB_OPERATOR' }] } : {}),
+    ...(isLive
+      ? { variant: 'live', isLive, people: [{ name: OPERATOR, roles: ['operator'], credentialEnv: 'LAB_OPERATOR' }] }
+      : {}),
     units: ['starter-programs', ...(scenario.units ?? [])],
     programs: { ...Object.fromEntries(real), systemctl: 'stand-in', docker: 'stand-in' },
     async prepare(place) {
       const site = new Site(place);
       const { backup = '', ...others } = await scenario.build(site);
       params = others;
-      const copied = await command(site, ['runbook', 'new', '--from', scenario.starter, '--backup', backup, '--out', FILE]);
+      const copied = await command(site, [
+        'runbook',
+        'new',
+        '--from',
+        scenario.starter,
+        '--backup',
+        backup,
+        '--out',
+        FILE,
+      ]);
       if (copied.status !== 0) throw new Error(copied.stderr);
       const env = { ...site.env, ...scenario.env };
       return { file: FILE, params, answers: answerEverything(site), env, options: isLive ? LIVE : [] };
     },
     async check(place) {
       const site = new Site(place);
-      if (isLive) return [...expectOutput(site, scenario.present, 'good'), ...expectOutput(site, scenario.kept ?? '', 'damaged')];
+      if (isLive)
+        return [...expectOutput(site, scenario.present, 'good'), ...expectOutput(site, scenario.kept ?? '', 'damaged')];
       return [
         ...(await failedChecks(site, params)),
         ...(await missedFaults(site, scenario, params)),

@@ -9,7 +9,11 @@ export const redis: Scenario = {
   programs: ['redis-server', 'redis-cli'],
   async build(site) {
     site.sh('mkdir live');
-    await site.serve('redis-server', `redis-server --bind 127.0.0.1 --port ${REDIS_PORT} --dir live --appendonly yes`, `${REDIS} PING`);
+    await site.serve(
+      'redis-server',
+      `redis-server --bind 127.0.0.1 --port ${REDIS_PORT} --dir live --appendonly yes`,
+      `${REDIS} PING`,
+    );
     site.sh(`${REDIS} SET state good; ${REDIS} SAVE; cp live/dump.rdb night.rdb; ${REDIS} SET state damaged`);
     return { backup: '*.rdb', folder: site.path('live'), port: REDIS_PORT };
   },
@@ -26,7 +30,11 @@ export const etcd: Scenario = {
   programs: ['etcd', 'etcdctl', '{{tool}}'],
   async build(site) {
     const urls = `--listen-client-urls=${CLIENT} --advertise-client-urls=${CLIENT} --listen-peer-urls=${PEER} --initial-advertise-peer-urls=${PEER}`;
-    await site.serve('etcd', `etcd --name=one --data-dir=live --initial-cluster=one=${PEER} ${urls}`, `${ETCD} put state good`);
+    await site.serve(
+      'etcd',
+      `etcd --name=one --data-dir=live --initial-cluster=one=${PEER} ${urls}`,
+      `${ETCD} put state good`,
+    );
     site.sh(`${ETCD} snapshot save night.db; ${ETCD} put state damaged`);
     const cluster = { member: 'one', peer_url: PEER, members: `one=${PEER}`, cluster_name: 'restored' };
     return { backup: '*.db', folder: site.path('live'), tool: 'etcdctl', url: CLIENT, ...cluster };

@@ -23,7 +23,11 @@ export const unit: LabUnit = {
     install(kept);
     // The lab's account cannot read the cache.
     const folder = unitFolder(place, unit.name);
-    execFileSync('cp', [statSync(kept).dev === statSync(folder).dev ? '-al' : '-a', join(kept, 'node_modules'), folder]);
+    execFileSync('cp', [
+      statSync(kept).dev === statSync(folder).dev ? '-al' : '-a',
+      join(kept, 'node_modules'),
+      folder,
+    ]);
     mkdirSync(join(folder, 'bin'));
     const script = `#!/bin/sh\nexec ${process.execPath} ${join(folder, 'node_modules/n8n/bin/n8n')} "$@"\n`;
     writeFileSync(join(folder, 'bin/n8n'), script, { mode: 0o755 });
@@ -41,10 +45,21 @@ function install(folder: string): void {
   const bin = dirname(process.execPath);
   const env = { ...labEnv(), PATH: `${bin}:${labEnv()['PATH'] ?? ''}` };
   mkdirSync(folder, { recursive: true });
-  const options = ['--prefix=.', '--ignore-scripts', '--no-audit', '--no-fund', '--legacy-peer-deps', '--loglevel=error'];
+  const options = [
+    '--prefix=.',
+    '--ignore-scripts',
+    '--no-audit',
+    '--no-fund',
+    '--legacy-peer-deps',
+    '--loglevel=error',
+  ];
   if (!existsSync(join(folder, 'package-lock.json')))
     execFileSync('npm', ['install', ...options, `n8n@${VERSION}`], { cwd: folder, env, stdio: 'pipe' });
   const cwd = join(folder, 'node_modules/sqlite3');
   if (!existsSync(join(cwd, 'build/Release/node_sqlite3.node')))
-    execFileSync(join(folder, 'node_modules/.bin/node-gyp'), ['rebuild', `--nodedir=${dirname(bin)}`, '--sqlite=/usr'], { cwd, env, stdio: 'pipe' });
+    execFileSync(
+      join(folder, 'node_modules/.bin/node-gyp'),
+      ['rebuild', `--nodedir=${dirname(bin)}`, '--sqlite=/usr'],
+      { cwd, env, stdio: 'pipe' },
+    );
 }
