@@ -1,7 +1,8 @@
 import { EngineError } from '../../contract/errors.ts';
 import { formatBytes } from '../../contract/wording.ts';
 import { isFolder } from '../../engine/files/file-access.ts';
-import { mariaDbAdvice } from '../../engine/servers/install-advice.ts';
+import { addImage } from '../../engine/servers/added-images.ts';
+import { mariaDbAdvice, mongoDbAdvice } from '../../engine/servers/install-advice.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import type { Session } from '../session.ts';
@@ -9,14 +10,20 @@ import type { Session } from '../session.ts';
 export function kitAddCommand(): CliCommand {
   return new CliCommand('add')
     .description('add a PostgreSQL server with psql and pg_restore, for restores without a network')
-    .argument('<server>', 'postgres@VERSION, such as postgres@16')
+    .argument('<server>', 'such as postgres@16; with --container, mariadb@11.8 or mongodb@8.0')
     .option(
       '--from <address-or-folder>',
       'the channel conda-forge, a mirror, or a folder with the packages; default: BLACKSTART_PACKAGES, else an installed micromamba, mamba or conda downloads',
     )
     .option('--save <folder>', 'also save the packages there, for --from on a laptop without a network')
+    .option(
+      '--container <engine>',
+      'docker or podman: restore MariaDB or MongoDB in its official image (Linux; untried with a real engine)',
+    )
     .example('blackstart kit add postgres@16')
-    .handle(async (session, server: string, options: { from?: string; save?: string }) => {
+    .handle(async (session, server: string, options: { from?: string; save?: string; container?: string }) => {
+      if (options.container !== undefined || /^(?:maria|mysql|mongo)/iu.test(server))
+        return addAsImage(session, server, options.container);
       const { terminal, dataDir, io } = session;
       const { addPostgres, requirePinnedBuild } = await import('../../engine/servers/add-postgres.ts');
       const build = requirePinnedBuild(parseMajor(server));
@@ -37,11 +44,32 @@ export function kitAddCommand(): CliCommand {
     });
 }
 
+async function addAsImage(
+  { terminal, dataDir, io }: Session,
+  server: string,
+  engine: string | undefined,
+): Promise<void> {
+  const name = /^mongo/iu.test(server) ? 'mongodb' : 'mariadb';
+  if (engine === undefined || process.platform !== 'linux')
+    throw new EngineError('usage', 'Blackstart brings only PostgreSQL by itself.', {
+      hint: name === 'mongodb' ? mongoDbAdvice() : mariaDbAdvice(),
+    });
+  const version = /^(?:mariadb|mongo(?:db)?)@(\d[\d.]*)$/iu.exec(server)?.[1];
+  if (version === undefined)
+    throw new EngineError('usage', `"${server}" cannot be added as a container.`, {
+      hint: 'Write mariadb@11.8 (also for dumps of MySQL) or mongodb@8.0, with your version.',
+    });
+  terminal.progress(`Getting the image with ${engine}`);
+  const added = await interruptible(['SIGINT', 'SIGTERM'], (signal) =>
+    addImage(name, { dataDir, version, engine, env: io.env, signal }),
+  );
+  terminal.document({ server: { name, version, ...added } });
+  terminal.line(`The image ${added.image} is added. Proofs and checks restore in it from now on.`);
+}
+
 function parseMajor(server: string): number {
   const major = /^(?:postgres(?:ql)?|pg)[@-]?(\d{1,2})$/iu.exec(server)?.[1];
   if (major !== undefined) return Number(major);
-  if (/^(?:maria|mysql)/iu.test(server))
-    throw new EngineError('usage', 'Only PostgreSQL can be added.', { hint: mariaDbAdvice() });
   throw new EngineError('usage', `"${server}" is not a server that can be added.`, {
     hint: 'Write postgres@ and the major version, such as postgres@16. `kit status` shows which one your backups need.',
   });

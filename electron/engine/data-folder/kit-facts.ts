@@ -6,6 +6,8 @@ import { hashToWords } from '../journal/hash-to-words.ts';
 import type { KitOverviewSources } from '../kit/kit-overview.ts';
 import type { InstalledKitSources } from '../kit/kits.ts';
 import { readPinnedTools } from '../kit/pins.ts';
+import { readProofs } from '../prove/read-proofs.ts';
+import { listNeededServers } from '../readiness/needed-servers.ts';
 import { withToolbox } from '../readiness/readiness.ts';
 import type { LibraryEntry } from '../runbook/library.ts';
 import { toolEnvironment } from '../tool/environment.ts';
@@ -15,16 +17,29 @@ import { readTrustedKeys } from './trusted-keys.ts';
 export function collectKitFacts(
   entries: readonly LibraryEntry[],
   readiness: (runbook: Runbook) => ReadinessReport,
-  journal: Pick<JournalReader, 'events' | 'head'>,
+  journal: Pick<JournalReader, 'events' | 'head' | 'blobs'>,
   now: number,
-  imported: KitOverviewSources['imported'],
+  { imported, place }: { imported: KitOverviewSources['imported']; place: Pick<DataFolderOptions, 'dataDir' | 'env'> },
 ): Omit<KitOverviewSources, 'laptop'> {
   const { size, hash } = journal.head;
+  const runbooks = entries.flatMap(({ runbook, signature }) =>
+    runbook === null ? [] : [{ runbook, signature, report: readiness(runbook) }],
+  );
+  // of each backup, the newest copy that named its server
+  const proofs = readProofs(journal)
+    .filter(({ evidence }) => 'dumped_from' in evidence)
+    .toSorted((a, b) => Date.parse(a.copy.made_at) - Date.parse(b.copy.made_at));
+  const backups = [
+    ...new Map(proofs.map(({ backup, evidence }) => [backup.pattern, { name: backup.name, evidence }])).values(),
+    ...runbooks.flatMap(({ runbook, report }) =>
+      report.checks.map(({ evidence }) => ({ name: runbook.front.system, evidence })),
+    ),
+  ];
+  const { dataDir, env } = place;
   return {
     now,
-    runbooks: entries.flatMap(({ runbook, signature }) =>
-      runbook === null ? [] : [{ runbook, signature, report: readiness(runbook) }],
-    ),
+    runbooks,
+    servers: listNeededServers(backups, { dataDir, env: withToolbox(toolEnvironment(env, []), dataDir) }),
     pins: [...readPinnedTools(journal).values()],
     imported,
     words: size === 0 ? null : hashToWords(hash),

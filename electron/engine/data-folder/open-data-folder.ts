@@ -33,6 +33,7 @@ import { ReportManager } from '../report/reports.ts';
 
 export interface DataFolder {
   readonly dataDir: string;
+  readonly env: DataFolderOptions['env'];
   readonly journal: Journal;
   readonly library: RunbookLibrary;
   readonly added: AddedRunbookManager;
@@ -143,6 +144,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     readiness,
     proofs: new BackupProofs({ clock, runTool, journal, dataDir, nodePath, env, keychain: credentials }),
     kits,
+    env: options.env,
     runs,
     incidents,
     reports: Object.assign(new ReportManager(source, people), reportReader),

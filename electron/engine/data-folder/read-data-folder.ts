@@ -100,7 +100,10 @@ export function readDataFolder(options: DataFolderOptions): DataFolderReader {
       const entries = library.inUse.list();
       const runbooks = entries.flatMap(({ runbook }) => runbook ?? []);
       const inPlace = viewInstalledKit(kitPlaceFacts(options, reader, device), runbooks);
-      return collectKitFacts(entries, readinessJudge(reader, clock.now()), reader, clock.now(), inPlace);
+      return collectKitFacts(entries, readinessJudge(reader, clock.now()), reader, clock.now(), {
+        imported: inPlace,
+        place: options,
+      });
     },
     readiness: (runbook) => readinessJudge(reader, clock.now())(runbook),
     improvementPlan: () => createImprovementPlan(readActionItems(reader), library.inUse.runbooks(), clock.now()),

@@ -197,7 +197,7 @@ export function planMongoDb(_facts: RestoreFacts, input: BackupInput): RestorePl
     '--eval',
     "db.getMongo().getDBNames().filter(name => !['admin', 'config', 'local'].includes(name)).length",
   ];
-  const restore = ['mongorestore', '--uri={{server}}', '--stopOnError'];
+  const restore = ['mongorestore', '--uri={{server}}', '--stopOnError', '--bypassDocumentValidation'];
   const program =
     input.params?.['backup']?.type === 'directory'
       ? { run: [...restore, `--dir=${input.file}`] }

@@ -10,6 +10,8 @@ export interface KitOverviewSources {
   laptop: string;
   now: number;
   runbooks: readonly { runbook: Runbook; signature: SignatureState; report: ReadinessReport }[];
+  /** Database servers that the known backups need. */
+  servers?: readonly KitRow[];
   pins: readonly PinnedTool[];
   imported: InstalledKit | null;
   words: string | null;
@@ -18,11 +20,20 @@ export interface KitOverviewSources {
 /** From the best to the worst. */
 const ORDER: readonly KitRowState[] = ['measured', 'said', 'overridden', 'expired', 'unknown', 'failed'];
 
-export function buildKitOverview({ laptop, now, runbooks, pins, imported, words }: KitOverviewSources): KitOverview {
+export function buildKitOverview({
+  laptop,
+  now,
+  runbooks,
+  servers = [],
+  pins,
+  imported,
+  words,
+}: KitOverviewSources): KitOverview {
   const checks = runbooks.flatMap(({ report }) => report.checks);
   const itself = [
     ...importedRow(imported),
     ...bundleRow(runbooks),
+    ...servers,
     ...KIT_GROUPS.filter((group) => group !== 'Restores').flatMap((group) =>
       partRow(
         group,

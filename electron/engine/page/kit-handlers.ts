@@ -65,7 +65,7 @@ function board(folders: RealAndDrillFolders, clock: Clock): KitOverview {
     (runbook) => folders.ofRunbook(runbook.front.id).readiness.view(runbook),
     journal,
     clock.now(),
-    kits.inPlace(),
+    { imported: kits.inPlace(), place: folders.real },
   );
   return buildKitOverview({ ...facts, laptop: hostname() });
 }

@@ -8,10 +8,10 @@ export type RestoredQuery = (sql: string) => Promise<string>;
 
 /** Every query costs a process or a connection. */
 const TABLES_PER_QUERY = 50;
-const DATES_PER_TABLE = 3;
+export const DATES_PER_TABLE = 3;
 /** Such dates do not say when a row was written. */
 const PLANNED = /expir|until|deadline|schedul|birth|renew|(?<![a-z])(?:due|next|valid|ends?|dob|born)(?![a-z])/iu;
-const WRITTEN = /creat|updat|modif|insert|chang|edit/iu;
+export const WRITTEN = /creat|updat|modif|insert|chang|edit/iu;
 /** The day that a name states, and the time zone furthest ahead. */
 const AFTER_BACKUP_MS = 38 * 3_600_000;
 

@@ -7,6 +7,7 @@ import { judgeQueryAssertion } from '../assertion/judge.ts';
 import { levelFailed, levelProven, type LevelResult } from '../readiness/backup/ladder.ts';
 import { InconclusiveError, type ProbeContext, QueryFailed } from '../readiness/probe.ts';
 import { queryFaultWithoutValues } from '../readiness/without-values.ts';
+import { countCollections } from './count-collections.ts';
 import { countFiles } from './count-files.ts';
 import { countTables, type RestoredQuery } from './count-tables.ts';
 import { countOf } from './describe-backup.ts';
@@ -82,14 +83,17 @@ export class RestoredContent {
 
   async #countTables(engine: BackupEngine, query: RestoredQuery, madeMs: number): Promise<void> {
     const dialect = SQL_DIALECTS[engine];
-    if (dialect === undefined) throw new QueryFailed(`Blackstart has no queries for ${engine}`);
-    await countTables(dialect, query, madeMs, (table) => {
+    const onCounted = (table: CountedTable): void => {
       this.tables.push(table);
       this.#progress.table(table.name, true, table.rows);
-    });
+    };
+    if (engine === 'mongodump') await countCollections(query, onCounted);
+    else if (dialect === undefined) throw new QueryFailed(`Blackstart has no queries for ${engine}`);
+    else await countTables(dialect, query, madeMs, onCounted);
+    const [table, row] = engine === 'mongodump' ? ['collection', 'document'] : ['table', 'row'];
     const total = this.tables.reduce((sum, { rows }) => sum + rows, 0);
     this.isEmpty = this.tables.every(({ name, rows }) => rows === 0 || BOOKKEEPING.test(name));
-    this.amount = `${countOf(this.tables.length, 'table', 'tables')} with ${this.isEmpty && total > 0 ? 'no rows except those of migrations' : countOf(total, 'row', 'rows')}`;
+    this.amount = `${countOf(this.tables.length, table, `${table}s`)} with ${this.isEmpty && total > 0 ? 'no rows except those of migrations' : countOf(total, row, `${row}s`)}`;
   }
 
   #countFiles(folder: string): void {

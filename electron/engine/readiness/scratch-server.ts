@@ -18,6 +18,8 @@ export interface ScratchServerOptions {
   cwd: string;
   /** Takes what the server prints. */
   log: string;
+  /** Its input stays open for as long as this process lives. */
+  holdsInput?: boolean;
   isReady(): boolean;
   /** Recovery of a large archive takes long; without recovery a server is up in a second. */
   withinMs: number;
@@ -38,7 +40,7 @@ export interface ScratchServer {
 export async function startScratchServer(start: ScratchServerOptions): Promise<ScratchServer> {
   const log = openSync(start.log, 'a', 0o600);
   const child = spawn(start.argv[0] ?? '', start.argv.slice(1), {
-    stdio: ['ignore', log, log],
+    stdio: [start.holdsInput === true ? 'pipe' : 'ignore', log, log],
     env: start.env,
     cwd: start.cwd,
     detached: true,

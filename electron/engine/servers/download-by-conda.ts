@@ -1,15 +1,11 @@
 /** An installed micromamba, mamba or conda knows where conda-forge is on this network. It only downloads; it installs nothing. */
 import { basename, join } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
-import { nonEmptyLines } from '../files/characters.ts';
-import { createRedactor } from '../secrets/create-redactor.ts';
 import { toolEnvironment } from '../tool/environment.ts';
 import { findProgramPath } from '../tool/find-program.ts';
-import { runTool } from '../tool/run-tool.ts';
 import type { FetchContext } from './fetch-package.ts';
 import { splitPackageName, type PinnedBuild } from './pinned-builds.ts';
-
-const DOWNLOAD_MS = 30 * 60_000;
+import { runSetupProgram } from './run-setup-program.ts';
 
 /** @param work an empty folder @returns the folder with the packages */
 export async function downloadByConda(
@@ -27,23 +23,12 @@ export async function downloadByConda(
   const cache = join(work, 'packages');
   const specs = build.packages.map(splitPackageName).map((one) => `${one.name}=${one.version}=${one.build}`);
   const options = ['--yes', '--quiet', '--download-only', '--override-channels', '--channel', 'conda-forge'];
-  const outcome = await runTool({
-    stages: [[program, 'create', ...options, '--prefix', join(work, 'unused'), ...specs]],
-    cwd: work,
-    env: { ...env, CONDA_PKGS_DIRS: cache, CONDA_REGISTER_ENVS: 'false', MAMBA_REGISTER_ENVS: 'false' },
-    marker: 'kit/add',
-    okExitCodes: [0],
-    timeoutMs: DOWNLOAD_MS,
-    redactor: createRedactor([]),
-    output: { write() {}, ready: async () => {}, finish: async () => ({ sha256: '', size: 0 }) },
-    signal: context.signal,
-  });
-  context.signal.throwIfAborted();
-  if (outcome.ok) return cache;
-  const why = nonEmptyLines(outcome.stderr.text).slice(-3).join(' ').slice(0, 400) || outcome.reason;
-  throw new EngineError('not-found', `${basename(program)} could not download the packages: ${why}`, {
-    hint: 'Check the network. Or name a mirror of conda-forge, or a folder with the packages: --from ADDRESS-or-FOLDER.',
-  });
+  await runSetupProgram(
+    [program, 'create', ...options, '--prefix', join(work, 'unused'), ...specs],
+    { cwd: work, env: { ...env, CONDA_PKGS_DIRS: cache }, signal: context.signal },
+    'Check the network. Or name a mirror of conda-forge, or a folder with the packages: --from ADDRESS-or-FOLDER.',
+  );
+  return cache;
 }
 
 function noSource({ major }: PinnedBuild): EngineError {

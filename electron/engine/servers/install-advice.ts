@@ -35,11 +35,23 @@ export function installPostgresAdvice(major: number): string {
 }
 
 export function mariaDbAdvice(): string {
-  return {
-    debian: 'Run `sudo apt install mariadb-server`.',
-    redhat: 'Run `sudo dnf install mariadb-server`.',
-    macos: 'Run `brew install mariadb`.',
-    windows: 'Run `winget install MariaDB.Server`.',
-    other: 'Install the package mariadb-server or mariadb.',
-  }[systemFamily()];
+  return (
+    {
+      debian: 'Run `sudo apt install mariadb-server`.',
+      redhat: 'Run `sudo dnf install mariadb-server`.',
+      macos: 'Run `brew install mariadb`.',
+      windows: 'Run `winget install MariaDB.Server`.',
+      other: 'Install the package mariadb-server or mariadb.',
+    }[systemFamily()] + containerAdvice('mariadb@11.8')
+  );
+}
+
+export function mongoDbAdvice(): string {
+  if (process.platform === 'win32') return 'On Windows, run Blackstart in WSL for this.';
+  if (process.platform === 'darwin') return 'Run `brew install mongodb/brew/mongodb-community`.';
+  return `Run \`micromamba create -p ~/mongodb -c conda-forge mongodb mongo-tools\` and put ~/mongodb/bin on the PATH, or install MongoDB's package mongodb-org.${containerAdvice('mongodb@8.0')}`;
+}
+
+function containerAdvice(server: string): string {
+  return process.platform === 'linux' ? ` With Docker: \`blackstart kit add ${server} --container docker\`.` : '';
 }

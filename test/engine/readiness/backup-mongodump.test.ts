@@ -103,13 +103,16 @@ describe('a dump of MongoDB', () => {
     expect(torn.summary).toContain('the documents of kredete.weather are missing');
   });
 
-  it('is never called restored: this laptop has no MongoDB', async () => {
-    const found = await bench.probe({
-      ...probe,
-      at: 'a.archive',
-      level: 'asserted',
-      assert: [{ query: 'db.users.countDocuments()', number: { min: 40 } }],
-    });
+  it('is not called restored on a laptop without MongoDB', async () => {
+    const found = await bench.probe(
+      {
+        ...probe,
+        at: 'a.archive',
+        level: 'asserted',
+        assert: [{ query: 'db.users.countDocuments()', number: { min: 40 } }],
+      },
+      { env: {} },
+    );
     expect(found.summary).toContain('Only the structure and the checksums');
     expect(found).toMatchObject({
       outcome: 'unknown',

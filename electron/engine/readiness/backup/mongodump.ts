@@ -1,13 +1,14 @@
 /**
  * `mongodump`: an archive, or a folder with a folder for each database, as they are or in gzip. Structure and checksums are
- * judged; Debian has no MongoDB server, so nothing is restored, and a check that asks for it is unknown.
+ * judged here, without a server.
  */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, posix, relative } from 'node:path';
 import type { Evidence } from '../../../contract/readiness.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { listFiles, isFolder } from '../../files/file-access.ts';
-import { type ProbeContext, InconclusiveError } from '../probe.ts';
+import { mongoSeries, restoreMongodump } from '../mongodb/restore-mongodump.ts';
+import type { ProbeContext } from '../probe.ts';
 import { BsonFault, DocumentStream, readDocument } from './bson.ts';
 import { levelProven, levelUnprovable } from './ladder.ts';
 import { type CollectionReading, type MongoReading, MongoArchive } from './read-mongo-archive.ts';
@@ -52,12 +53,7 @@ export const mongodump: BackupReader = {
   inspect: (path, context) =>
     statSync(path).isDirectory() ? inspectFolder(path, context) : inspectArchive(path, context),
 
-  async restore() {
-    throw new InconclusiveError(
-      'server-missing',
-      'Only the structure and the checksums of the dump were checked. To restore it, a MongoDB server is needed, and this laptop has none.',
-    );
-  },
+  restore: restoreMongodump,
 };
 
 async function inspectArchive(path: string, context: ProbeContext): Promise<BackupInspection> {
@@ -126,7 +122,7 @@ function listedOf(reading: MongoReading, intact: () => NonNullable<BackupInspect
   if (collections.length === 0) return { ...notListed('the dump is empty: it contains no collection'), evidence };
   if (documents === 0) return { ...notListed(`the dump is empty: ${counted} without a document`), evidence };
   const listed = levelProven('every document read', `${counted} with ${pluralize(documents, 'document', 'documents')}`);
-  return { listed, intact: intact(), evidence };
+  return { listed, intact: intact(), evidence, dumpedFrom: { name: 'MongoDB', series: mongoSeries(reading.version) } };
 }
 
 async function readCollection(

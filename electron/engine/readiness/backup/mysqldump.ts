@@ -13,7 +13,14 @@ import { levelProven, levelUnprovable, type LevelResult } from './ladder.ts';
 import type { StatedBackupTime } from './made-at.ts';
 import { readMysqlDump, type DumpPart, type MysqlReading } from './read-mysqldump.ts';
 import { intactByCompression, readOrDescribeFault } from './read-compressed.ts';
-import { type BackupReader, type BackupInspection, type RestoredBackup, RestoreFailed, notListed } from './reader.ts';
+import {
+  type BackupReader,
+  type BackupInspection,
+  type RestoredBackup,
+  type ServerVersion,
+  RestoreFailed,
+  notListed,
+} from './reader.ts';
 
 /** Takes what names no database itself. */
 const OWN_DATABASE = 'blackstart_scratch';
@@ -27,6 +34,7 @@ export const mysqldump: BackupReader = {
     const fault = faultOf(reading);
     if (fault !== null) return { ...notListed(fault), ...madeAt };
     return {
+      dumpedFrom: dumpedFrom(reading),
       listed: listedBy(reading),
       intact: intactByCompression(reading, 'plain SQL carries no checksum'),
       ...madeAt,
@@ -57,6 +65,12 @@ export const mysqldump: BackupReader = {
     }
   },
 };
+
+function dumpedFrom({ parts }: MysqlReading): ServerVersion {
+  const [server] = parts.flatMap((part) => (part.server === null ? [] : parseServerVersion(part.server)));
+  if (server === undefined) return { name: 'MariaDB', series: null };
+  return { name: server.kind, series: serverSeries(server).slice(server.kind.length + 1) };
+}
 
 function listedBy({ parts, tables, inserts }: MysqlReading): LevelResult {
   const content = `${tables} tables, ${inserts === 0 ? 'no row' : `${inserts} statements with rows`}`;

@@ -1,7 +1,7 @@
 /** `pgbackrest`: a repository on this laptop, verified and restored with pgBackRest itself into a scratch server. */
 import { chownSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { EngineError } from '../../../contract/errors.ts';
+import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { isFolder } from '../../files/file-access.ts';
 import { ageSeconds } from '../age.ts';
@@ -63,7 +63,7 @@ async function proveRepository(repository: Repository): Promise<ProbeResult> {
   }
   context.observer?.listed?.(info.copies.toReversed());
   const newestMs = newestInstant(info, path);
-  Object.assign(evidence, evidenceOf(info, newestMs, context.clock.now()));
+  Object.assign(evidence, evidenceOf(info, newestMs, context.clock.now()), { dumped_from: `PostgreSQL ${info.major}` });
   ladder.set('seen', levelProven('pgbackrest info', `${info.backups} backups, newest ${info.label}`));
   const detail = `${info.type} backup ${info.label} of PostgreSQL ${info.version}, WAL up to ${info.walMax ?? 'none'}`;
   ladder.set('listed', levelProven('pgbackrest info', detail));
@@ -124,6 +124,8 @@ async function restoreAndJudge(repository: Repository, info: RepositoryInfo): Pr
   try {
     restored = await restore(repository, info);
   } catch (thrown) {
+    if (thrown instanceof EngineError && thrown.code === 'not-found')
+      throw new InconclusiveError(thrown.code, describeError(thrown), { ...repository.evidence, level: ladder.level });
     const isRefused = thrown instanceof RestoreFailed || thrown instanceof QueryFailed;
     if (!isRefused && !(thrown instanceof EngineError && thrown.code === 'bad')) throw thrown;
     return ladder.fail('restored', 'pgbackrest restore', `it cannot be restored: ${thrown.message}`);

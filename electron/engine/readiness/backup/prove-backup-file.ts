@@ -186,6 +186,7 @@ async function restoreAndJudge(parts: LocalFileProof, bytes: number, { dumpedFro
   try {
     const { unproven, detail, warning } = restored;
     if (unproven === undefined) {
+      delete parts.evidence['judged']; // it names the limits of a reading without a restore
       recordRestoreRate(parts, start, bytes);
       ladder.set('restored', { ...levelProven('restore', detail), warning });
     } else ladder.set('restored', levelUnprovable('restore', detail));

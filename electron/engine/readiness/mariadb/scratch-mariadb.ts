@@ -7,17 +7,20 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
+import { readAddedImage } from '../../servers/added-images.ts';
+import { ON_LAPTOP, type ServerRuntime, startContainer } from '../server-runtime.ts';
 import { mariaDbLaptopFault } from '../laptop-faults.ts';
 import { QueryFailed } from '../probe.ts';
 import type { ToolInput, ToolOutcome } from '../../tool/tool.ts';
 import { type ScratchServer, readServerLog, startScratchServer, type ScratchHost } from '../scratch-server.ts';
-import { type SystemAccount, serverAccount, runAsAccount, makeFolderFor } from '../postgres/account.ts';
+import { type SystemAccount, serverAccount, makeFolderFor } from '../postgres/account.ts';
 import { type ScratchFolder, makeScratchFolder, removeLeftoverScratchFolders } from '../postgres/scratch-folder.ts';
 import { lastErrorLine, runProgram } from '../run-program.ts';
 import { type MariaDbPrograms, requireMariaDb } from './find-mariadb.ts';
 import { type MysqlServer, parseServerVersion } from './mysql-server.ts';
 import { parseXmlRows } from './read-rows.ts';
 
+const IN_IMAGE = { server: 'mariadbd', installer: 'mariadb-install-db', client: 'mariadb' };
 const START_MS = 60_000;
 const INSTALL_MS = 120_000;
 const QUERY_MS = 30 * 60_000;
@@ -43,16 +46,22 @@ interface Parts {
   programs: MariaDbPrograms;
   account: SystemAccount | null;
   folder: ScratchFolder;
+  runtime: ServerRuntime;
 }
 
 /** @param dataParent where the data lies, on a disk with room. EngineError `not-found` without MariaDB, `bad` when the server does not come up. */
-export async function startScratchMariaDb(host: ScratchHost, dataParent: string): Promise<ScratchMariaDb> {
-  const programs = requireMariaDb(host.env);
+export async function startScratchMariaDb(
+  host: ScratchHost & { dataDir?: string },
+  dataParent: string,
+): Promise<ScratchMariaDb> {
+  const image = host.dataDir === undefined ? null : readAddedImage(host.dataDir, 'mariadb');
+  const programs = image === null ? requireMariaDb(host.env) : IN_IMAGE;
   const account = serverAccount('MariaDB', ['mysql', 'nobody']);
   removeLeftoverScratchFolders(dataParent);
   const folder = makeScratchFolder(account, dataParent, 'bs-my');
-  const parts = { host, programs, account, folder };
+  const parts = { host, programs, account, folder, runtime: ON_LAPTOP };
   try {
+    if (image !== null) parts.runtime = await startContainer(host, image, folder);
     await install(parts);
     const server = await startServer(parts);
     const version = parseServerVersion(await ask(parts, 'SELECT version()'));
@@ -71,11 +80,13 @@ export async function startScratchMariaDb(host: ScratchHost, dataParent: string)
       databases: () => databases(parts),
       log: () => readServerLog(folder.log),
       async stop() {
+        await parts.runtime.stop();
         await server.stop();
         folder.remove();
       },
     };
   } catch (thrown) {
+    await parts.runtime.stop();
     folder.remove();
     throw thrown;
   }
@@ -91,9 +102,8 @@ async function install(parts: Parts): Promise<void> {
     ...(process.platform === 'win32' ? [dataDir] : ['--no-defaults', dataDir, ...options]),
   ];
   const outcome = await runProgram(host, {
-    argv: runAsAccount(account, argv),
+    ...parts.runtime.command(account, argv, { env: environment(host, folder) }),
     cwd: folder.base,
-    env: environment(host, folder),
     timeoutMs: INSTALL_MS,
   });
   if (outcome.ok) return;
@@ -134,8 +144,7 @@ function startServer(parts: Parts): Promise<ScratchServer> {
   return startScratchServer({
     clock: host.clock,
     name: 'MariaDB',
-    argv: runAsAccount(account, argv, { dieWithParent: true }),
-    env: environment(host, folder),
+    ...parts.runtime.command(account, argv, { env: environment(host, folder), dieWithParent: true }),
     cwd: folder.base,
     log,
     isReady: () => /ready for connections/u.test(readServerLog(log)),
@@ -162,9 +171,8 @@ function client(
     ...args,
   ];
   return runProgram(host, {
-    argv: runAsAccount(account, argv),
+    ...parts.runtime.command(account, argv, { env: environment(host, folder) }),
     cwd: folder.base,
-    env: environment(host, folder),
     ...run,
   });
 }
