@@ -15,6 +15,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { serverAccount, runAsAccount } from '../../../electron/engine/readiness/postgres/account.ts';
 import { requirePostgres } from '../../../electron/engine/readiness/postgres/scratch-postgres.ts';
 import { clockAhead, makeBench, type Bench } from '../../support/probe.ts';
+import { proveOnce } from '../../support/prove.ts';
 
 const PORT = '5499';
 const PASSPHRASE = 'a passphrase for the repository';
@@ -130,6 +131,16 @@ describe('a pgBackRest repository', () => {
     const found = await bench.probe({ ...probe, at: repository(), level: 'asserted', assert: counted({ min: 1 }) });
     expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'restored' } });
     expect(found.summary).toContain('found 0');
+  });
+
+  it('is recognised by `prove`, which does not take the emptied table for a backup', async () => {
+    const prove = (passphrase: string) => proveOnce({ KEY: passphrase }, repository(), '--passphrase-env', 'KEY');
+    await expect(prove('another passphrase')).rejects.toThrow('the passphrase does not open it');
+    expect((await prove(PASSPHRASE)).proof).toMatchObject({
+      backup: { name: 'ampora', engine: 'pgbackrest' },
+      evidence: { level: 'restored', fault: 'empty' },
+      tables: [{ name: 'tenants', rows: 0 }],
+    });
   });
 
   it('fails when the wanted moment lies after its last log', async () => {

@@ -26,6 +26,7 @@ import {
 } from '../../support/object-store.ts';
 import { startSource } from '../../support/postgres.ts';
 import { clockAhead, makeBench, type Bench } from '../../support/probe.ts';
+import { proveOnce } from '../../support/prove.ts';
 import { ANSWER, KEY, SEALED } from '../../support/sealed-canary.ts';
 import { writeVeleroBackup } from '../../support/velero-backup.ts';
 
@@ -117,6 +118,15 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
     } = BackupEvidence.parse(found.evidence);
     expect(rungs[2]).toMatchObject({ level: 'intact', ok: true, by: 'S3 etag (MD5)' });
     expect(projected).toBe(Math.round(((fetched + restored) * 30 * 2 ** 30) / size));
+  });
+
+  it('is found and recognised by `prove`', async () => {
+    await put('nightly/site-2020-01-02', archive);
+    await put('nightly/site-2020-01-01', Buffer.from('older'));
+    const { proofs } = await proveOnce(store.env, 's3://kit/nightly', '--endpoint', store.endpoint);
+    expect(proofs).toMatchObject([
+      { outcome: 'pass', backup: { pattern: 's3://kit/nightly/site-*' }, choice: { among: 2 }, tables: [{ rows: 2 }] },
+    ]);
   });
 
   it('of PostgreSQL and of SQLite climbs as one on this laptop', async () => {
@@ -256,6 +266,11 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
     expect(await probe(check)).toMatchObject({
       outcome: 'pass',
       evidence: { level: 'key-proven', path: 's3://kit/restic', endpoint: store.endpoint },
+    });
+    const options = ['--endpoint', store.endpoint, '--passphrase-env', 'KEY'];
+    expect(await proveOnce({ ...store.env, KEY: PASSWORD }, 's3://kit/restic', ...options)).toMatchObject({
+      outcome: 'pass',
+      proofs: [{ backup: { engine: 'restic' } }],
     });
     expect(await probe({ ...check, level: 'seen', at: 's3://kit/tar' })).toMatchObject({
       outcome: 'fail',

@@ -1,0 +1,178 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { commandFolder, errorOf } from '../support/command-folder.ts';
+import { proveIn, rowsOf } from '../support/prove.ts';
+import { filesWith } from '../support/secret-traces.ts';
+
+const PASSPHRASE = 'the lamp is lit at nine';
+const ROW = 'ada.private@example.org';
+const place = commandFolder({ RIGHT: PASSPHRASE, WRONG: 'another passphrase' });
+const prove = (...words: string[]) => proveIn(place, ...words);
+const shell = (script: string): void => void execFileSync('sh', ['-ec', script], { cwd: place.folder, stdio: 'pipe' });
+const postgresDump = (name: string, sql: string): string =>
+  place.write(
+    name,
+    `--\n-- PostgreSQL database dump\n--\n\n-- Dumped from database version 15.4\n${sql}\n--\n-- PostgreSQL database dump complete\n--\n\n`,
+  );
+
+beforeAll(() => {
+  place.write('passphrase', `${PASSPHRASE}\n`);
+  shell(`sqlite3 wiki "CREATE TABLE pages(author, created_at, expires_at); CREATE TABLE [order](updatedAt); CREATE TABLE tags(x);
+      INSERT INTO pages VALUES ('${ROW}', '2020-03-01T10:00:00+01:00', '2021-01-01'), ('b', '2999-01-01', NULL); INSERT INTO [order] VALUES (1500000000000)"
+    mkdir -p site/pages; echo text > site/pages/home; tar -czf site.tgz site; head -c 7000000 /dev/urandom > noise; tar -cf large.tar noise`);
+});
+afterAll(() => {
+  const traces = [
+    ...filesWith(place.data, ROW),
+    ...filesWith(place.data, PASSPHRASE),
+    ...readdirSync(join(place.data, 'scratch')),
+  ];
+  place.remove();
+  expect(traces).toEqual([]);
+});
+
+describe('prove', () => {
+  it('proves the newest copy of each backup in a folder, by its content', async () => {
+    shell(`mkdir nas; cd nas; gzip < ../wiki > wiki-2020-03-02.sql; : > wiki-2020-03-01.sql; : > wiki-2020-03-03.sql.part
+      ln -s wiki-2020-03-02.sql latest.sql; cp ../site.tgz wiki-files-2020-03-01.sql; echo 'echo hello' > backup.sh`);
+    const { status, proof, proofs } = await prove('nas', '--full-size', '1GB');
+    expect(proofs.map(({ backup }) => [backup.name, backup.engine])).toEqual([
+      ['wiki', 'sqlite'],
+      ['wiki-files', 'tar'],
+    ]);
+    expect(status).toBe(0);
+    expect(proof.backup.summary).toMatch(/^SQLite database, \d+ bytes, made \d+ days ago; 1 older copy$/u);
+    expect(proof.backup.pattern).toBe(join(place.folder, 'nas/wiki-[0-9]*.sql'));
+    expect(rowsOf(proof)).toEqual({ pages: 2, order: 1, tags: 0 });
+    expect(proof.tables.map(({ newest }) => newest?.at)).toEqual([
+      '2020-03-01T09:00:00.000Z',
+      '2017-07-14T02:40:00.000Z',
+      undefined,
+    ]);
+    expect(proof.evidence['full_size']).toBe(1e9);
+    expect((await place.run('prove', '--list')).stdout).toContain(proof.id);
+    expect((await prove('nas', '--copy', 'wiki-2020-03-01.sql')).proof).toMatchObject({
+      outcome: 'fail',
+      choice: { by: 'person', among: 2 },
+    });
+  });
+
+  it.each([
+    ['empty', ': | gzip'],
+    ['cut-off', 'head -c 100 site.tgz'],
+    ['damaged', `echo 'login failed,${ROW}'`],
+  ])('fails when the newest copy is %s, and takes no older one', async (fault, write) => {
+    shell(
+      `mkdir -p ${fault}/2020-01-01 ${fault}/2020-01-02; cp site.tgz ${fault}/2020-01-01; ${write} > ${fault}/2020-01-02/site.tgz`,
+    );
+    expect(await prove(fault)).toMatchObject({
+      status: 1,
+      proofs: [{ copy: { name: '2020-01-02/site.tgz' }, evidence: { fault } }],
+    });
+  });
+
+  it('fails a database that restores with nothing but its migrations', async () => {
+    shell(
+      'sqlite3 new.db "CREATE TABLE users(id); CREATE TABLE schema_migrations(v); INSERT INTO schema_migrations VALUES (1)"',
+    );
+    expect(await prove('new.db')).toMatchObject({
+      status: 1,
+      proof: { level: 'restored', evidence: { fault: 'empty' } },
+    });
+  });
+
+  it('does not call a database in an archive restored', async () => {
+    shell('tar -cf both.tar site wiki');
+    const { proof } = await prove('both.tar');
+    expect(proof.outcome).toBe('warn');
+    expect(proof.summary).toContain('No database was restored: wiki came back only as a file.');
+  });
+
+  it('counts PostgreSQL: partitions once, hidden rows too, and no appointment as the newest entry', async () => {
+    const { proof } = await prove(
+      postgresDump(
+        'shop',
+        `
+      CREATE SCHEMA "Shop"; CREATE TABLE "Shop"."user"(mail text, "createdAt" timestamptz, visit date);
+      INSERT INTO "Shop"."user" VALUES ('${ROW}', '2020-01-01Z', '2021-01-01'), ('b', 'infinity', '2999-01-01'), ('c', NULL, '2999-01-02');
+      ALTER TABLE "Shop"."user" ENABLE ROW LEVEL SECURITY; ALTER TABLE "Shop"."user" FORCE ROW LEVEL SECURITY;
+      CREATE TABLE public.log(created_unix bigint) PARTITION BY RANGE (created_unix); CREATE TABLE public.log_all PARTITION OF public.log DEFAULT;
+      INSERT INTO public.log VALUES (1500000000);`,
+      ),
+    );
+    expect(proof.summary).toBe('shop is restored. 2 tables with 4 rows came back.');
+    expect(proof.backup.summary).toMatch(/^PostgreSQL 15 dump/u);
+    expect(proof.tables.map(({ name, newest }) => [name, newest?.at])).toEqual([
+      ['Shop.user', '2020-01-01T00:00:00.000Z'],
+      ['log', '2017-07-14T02:40:00.000Z'],
+    ]);
+  });
+
+  it('says where a server refuses a row, without the row', async () => {
+    const { status, proof } = await prove(
+      postgresDump('bad.sql', `CREATE TABLE public.t(id int);\nCOPY public.t (id) FROM stdin;\n${ROW}\n\\.\n`),
+    );
+    expect(status).toBe(1);
+    expect(proof.summary).toContain('invalid input syntax for type integer …, in COPY t, line 1, column id');
+    expect(JSON.stringify(proof)).not.toContain(ROW);
+  });
+
+  it('counts the largest of several MariaDB databases, and says so', async () => {
+    const { proof } = await prove(
+      place.write(
+        'all.sql',
+        `-- MariaDB dump 10.19\n--\n-- Server version\t10.11.6-MariaDB\n
+CREATE DATABASE a;\nUSE a;\nCREATE TABLE none (x int);\nCREATE DATABASE b;\nUSE b;\nCREATE TABLE \`order\` (placed datetime, mtime int);
+INSERT INTO \`order\` VALUES ('2020-01-01', 1500000000), ('2999-01-01', 0);\n-- Dump completed on 2020-01-02  3:00:00\n`,
+      ),
+    );
+    expect(proof.summary).toContain('Only the database b was counted; a was restored too.');
+    expect(proof).toMatchObject({
+      backup: { version: '10.11.6', source: { database: 'b' } },
+      tables: [{ name: 'order', rows: 2, newest: { at: '2020-01-01T00:00:00.000Z' } }],
+    });
+  });
+
+  it.each([
+    ['age', 'age-keygen -o key; age -e -i key', ['--key-file', 'key']],
+    ['openssl', 'openssl enc -aes-256-cbc -pass file:passphrase', ['--passphrase-file', 'passphrase']],
+    [
+      'gpg',
+      'gpg --homedir . --batch --no-autostart --no-symkey-cache --s2k-count 65536 -z 0 --passphrase-file passphrase -c',
+      ['--passphrase-env', 'RIGHT'],
+    ],
+  ])('opens what %s encrypted, and waits without its key', async (program, encrypt, options) => {
+    shell(`${encrypt} < large.tar > by-${program}`);
+    const closed = await place.run('prove', `by-${program}`, '--json');
+    expect(closed.status).toBe(5);
+    expect(errorOf(closed).message).toContain(`encrypted with ${program}`);
+    expect(await prove(`by-${program}`, ...options)).toMatchObject({
+      outcome: 'pass',
+      proof: { backup: { engine: 'tar', layers: [program] } },
+    });
+  });
+
+  it('records a passphrase that does not open the backup as a failed proof', async () => {
+    expect(await prove('by-gpg', '--passphrase-env', 'WRONG')).toMatchObject({
+      status: 1,
+      proof: { evidence: { fault: 'wrong-key' } },
+    });
+  });
+
+  it('is not green for a path without a backup, also beside a good one', async () => {
+    expect(await prove('gone', 'site.tgz')).toMatchObject({
+      status: 3,
+      outcome: 'unknown',
+      errors: [{ error: { code: 'not-found' } }],
+    });
+    expect(await prove('noise')).toMatchObject({ status: 1, outcome: 'unknown' });
+  });
+
+  it('removes what a process left that is gone, when the data folder is next opened', async () => {
+    mkdirSync(join(place.data, 'scratch', `bs-pg-${process.pid}-1-abcdef`, 'data'), { recursive: true });
+    await place.run('prove', 'gone');
+    expect(readdirSync(join(place.data, 'scratch'))).toEqual([]);
+  });
+});

@@ -1,0 +1,28 @@
+/** `blackstart prove --json`, read. */
+import { z } from 'zod';
+import { BackupProof } from '../../electron/contract/prove.ts';
+import { commandFolder, type CommandFolder } from './command-folder.ts';
+
+const Answer = z.object({
+  outcome: z.string(),
+  proofs: z.tuple([BackupProof], BackupProof),
+  errors: z.array(z.unknown()),
+});
+export type ProveAnswer = z.infer<typeof Answer> & { status: number | null; proof: BackupProof };
+
+export async function proveIn(place: CommandFolder, ...words: string[]): Promise<ProveAnswer> {
+  const result = await place.run('prove', ...words, '--json');
+  if (result.stdout === '') throw new Error(result.stderr);
+  const answer = Answer.parse(result.json());
+  return { ...answer, status: result.status, proof: answer.proofs[0] };
+}
+
+/** Over a data folder of its own. */
+export function proveOnce(env: Readonly<Record<string, string>>, ...words: string[]): Promise<ProveAnswer> {
+  const place = commandFolder(env);
+  return proveIn(place, ...words).finally(() => place.remove());
+}
+
+export function rowsOf({ tables }: BackupProof): Record<string, number> {
+  return Object.fromEntries(tables.map(({ name, rows }) => [name, rows]));
+}
