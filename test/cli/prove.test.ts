@@ -1,7 +1,9 @@
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync } from 'node:fs';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { globSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { findInstallation } from '../../electron/engine/tool/installation.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { proveIn, rowsOf } from '../support/prove.ts';
 import { filesWith } from '../support/secret-traces.ts';
@@ -168,6 +170,21 @@ INSERT INTO \`order\` VALUES ('2020-01-01', 1500000000), ('2999-01-01', 0);\n-- 
       errors: [{ error: { code: 'not-found' } }],
     });
     expect(await prove('noise')).toMatchObject({ status: 1, outcome: 'unknown' });
+  });
+
+  it('leaves no restored data when it is killed', async () => {
+    const dump = postgresDump('slow.sql', 'CREATE TABLE public.t(id int); SELECT pg_sleep(60);');
+    const child = spawn(findInstallation().launcher, ['prove', dump, '--data-dir', place.data], {
+      env: { PATH: process.env['PATH'] },
+      stdio: 'ignore',
+    });
+    const own = `bs-*-${child.pid ?? 0}-*`;
+    await expect.poll(() => globSync(`/tmp/${own}/s/.s.*`), { timeout: 30_000 }).not.toEqual([]);
+    child.kill('SIGKILL');
+    await once(child, 'close');
+    await expect
+      .poll(() => globSync([`/tmp/${own}`, join(place.data, 'scratch', own)]), { timeout: 20_000 })
+      .toEqual([]);
   });
 
   it('removes what a process left that is gone, when the data folder is next opened', async () => {

@@ -22,6 +22,8 @@ export interface DetectedContent {
   madeMs?: number | undefined;
   /** Why it is certainly no usable backup. */
   fault?: string | undefined;
+  /** For a backup that is known, but not read. */
+  advice?: string;
 }
 
 export const UNKNOWN_CONTENT: DetectedContent = {
@@ -44,6 +46,19 @@ const MARKS: readonly [BackupEngine, RegExp][] = [
   ['postgres-plain', /^(?:SET standard_conforming_strings|SELECT pg_catalog\.|COPY \S.* FROM stdin;)/mu],
 ];
 
+const NOT_READ: readonly [RegExp, string, string][] = [
+  [
+    /^PRAGMA foreign_keys=OFF;\r?\nBEGIN/u,
+    'SQLite database as SQL text',
+    'Load it into a file with `sqlite3 NEW.db < DUMP`, and prove that file.',
+  ],
+  [
+    /^(?:REDIS|VALKEY)\d{3}/u,
+    'Redis snapshot',
+    'Rehearse its restore with a runbook: blackstart runbook new --from redis',
+  ],
+];
+
 export function detectEngine(head: Buffer): BackupEngine | null {
   const text = head.toString('latin1');
   return MARKS.find(([, mark]) => mark.test(text))?.[0] ?? null;
@@ -64,6 +79,8 @@ export async function detectContent(path: string, context: ProbeContext): Promis
   const { head, layers } = read;
   const engine = detectEngine(head);
   if (engine === null) {
+    const [, title, advice = ''] = NOT_READ.find(([mark]) => mark.test(head.toString('latin1'))) ?? [];
+    if (title !== undefined) return { ...UNKNOWN_CONTENT, title, advice, layers };
     const fault = await detectOtherContent(path, 'tar', context);
     return { ...(fault === null || fault.includes('`cipher`') ? UNKNOWN_CONTENT : faultyContent(fault)), layers };
   }

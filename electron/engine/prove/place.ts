@@ -8,7 +8,7 @@ import {
   realpathSync,
   statSync,
 } from 'node:fs';
-import { basename, dirname, join, resolve, sep } from 'node:path';
+import { dirname, join, resolve, sep } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { EngineError } from '../../contract/errors.ts';
 import type { BackupSource } from '../../contract/prove.ts';
@@ -26,10 +26,12 @@ import { NoSuchBucket } from '../readiness/s3/s3-faults.ts';
 import { openS3, type S3Store } from '../readiness/s3/s3-store.ts';
 import { withStoredCredentials } from '../readiness/s3/stored-credentials.ts';
 import { probeFor } from './proof-context.ts';
-import { isDated, isPattern } from './series.ts';
+import { isPattern } from './series.ts';
 
 /** Enough for YEAR/MONTH/DAY/DATABASE/FILE. */
 const DEEPEST = 5;
+const NO_BACKUPS =
+  /^(?:\..*|@eaDir|#recycle|#snapshot|lost\+found|\$RECYCLE\.BIN|System Volume Information|node_modules)$/u;
 
 export interface PlacedFile {
   /** Its whole path or address, with slashes. */
@@ -82,8 +84,7 @@ export async function withPlace<T>(
 const THIS_LAPTOP: Place = {
   isLocal: true,
   async list(at) {
-    if (isFolder(at)) readdirSync(at); // a folder that may not be read is not an empty one
-    const paths = existsSync(at) ? [at] : isPattern(at) ? globSync(at) : [];
+    const paths = isPattern(at) && !existsSync(at) ? globSync(at) : [at];
     return paths.flatMap((path) => walk(path.replaceAll(sep, '/'), DEEPEST));
   },
   neighbours: async (at) => namesInFolder(dirname(at)).map((name) => `${dirname(at)}/${name}`),
@@ -92,16 +93,14 @@ const THIS_LAPTOP: Place = {
 };
 
 function walk(path: string, depth: number): PlacedFile[] {
-  const state = attempt(() => statSync(path));
+  const state = statSync(path, { throwIfNoEntry: false });
   if (state?.isFile() === true) return [{ at: path, size: state.size, mtimeMs: state.mtimeMs }];
   if (state?.isDirectory() !== true || depth === 0) return [];
   const marks = repositoryMarks(path);
   if (marks.length > 0) return marks.flatMap((mark) => walk(mark, 1));
-  if (basename(path) === 'lost+found') return [];
-  // a night's folder that may not be read is an error: passing over it would call an older copy the newest
-  const read = () => readdirSync(path, { withFileTypes: true });
-  return (isDated(basename(path)) ? read() : (attempt(read) ?? []))
-    .filter(({ name }) => !/^(?:\.|@eaDir$|#recycle$|node_modules$)/u.test(name))
+  // a folder that may not be read is an error: passing over it could call an older copy the newest
+  return readdirSync(path, { withFileTypes: true })
+    .filter(({ name }) => !NO_BACKUPS.test(name))
     .filter((entry) => !entry.isSymbolicLink() || !leadsInto(join(path, entry.name), path))
     .flatMap(({ name }) => walk(`${path}/${name}`, depth - 1));
 }

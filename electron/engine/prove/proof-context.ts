@@ -1,5 +1,6 @@
 /** What the readers of backups need, for a backup that no runbook describes: its secrets, the toolbox and a scratch folder. */
 import { readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { BackupEngine } from '../../contract/check.ts';
 import { EngineError } from '../../contract/errors.ts';
@@ -18,6 +19,7 @@ import { proxyPasswordSecrets } from '../secrets/proxy-secrets.ts';
 import { createSecretStore } from '../secrets/secret-store.ts';
 import type { SecretStore } from '../secrets/secret.ts';
 import { toolEnvironment } from '../tool/environment.ts';
+import { removeWhenKilled } from '../tool/remove-when-killed.ts';
 import { createTemporaryFolder, removeAfter, removeLeftoverTemporaryFolders } from '../tool/temporary-folder.ts';
 import type { RunTool } from '../tool/tool.ts';
 
@@ -73,7 +75,8 @@ export async function withProofContext<T>(
       signal: access.signal ?? new AbortController().signal,
     };
     // the empty folder tells the next start that a proof did not end, wherever its data lies
-    return await removeAfter(createTemporaryFolder(scratchDir), () => work(context)).finally(() => redactor.forget());
+    const marked = (): Promise<T> => removeAfter(createTemporaryFolder(scratchDir), () => work(context));
+    return await removeWhenKilled(['/dev/shm', '/tmp', tmpdir(), scratchDir], marked).finally(() => redactor.forget());
   } finally {
     secrets.forgetAll();
   }

@@ -71,8 +71,8 @@ async function onlyBackups(all: readonly CopySeries[], place: Place, context: Pr
     });
   for (const series of doubtful)
     for (const copy of new Set([series.newest, ...series.copies.slice(-1)])) {
-      const { engine, layers } = await identifyCopy(copy, place, context);
-      if (engine !== null || layers.length > 0) doubtful.delete(series);
+      const { engine, layers, advice } = await identifyCopy(copy, place, context);
+      if (engine !== null || layers.length > 0 || advice !== undefined) doubtful.delete(series);
     }
   return all.filter((series) => !doubtful.has(series));
 }

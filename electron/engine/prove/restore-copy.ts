@@ -6,6 +6,7 @@ import { toSentence } from '../../contract/wording.ts';
 import { withFaultKind } from '../readiness/backup/name-fault.ts';
 import { type BackupObserver, type BackupProbe, fail, type ProbeContext, unknown } from '../readiness/probe.ts';
 import { findingOf, runProbe } from '../readiness/run-probe.ts';
+import { forPeople } from './count-tables.ts';
 import { RestoredContent, type RestoredQuestions } from './examine-restored.ts';
 import { findSeries } from './find-copies.ts';
 import { identifyCopy } from './identify-copy.ts';
@@ -46,7 +47,7 @@ export async function restoreCopy(
   const content = new RestoredContent(context, progress);
   const databases: string[] = [];
   const observe = (engine: BackupEngine): BackupObserver => ({
-    loading: progress.table,
+    loading: (table, isDone) => progress.table(forPeople(table), isDone),
     chooseDatabase(names) {
       databases.push(...names);
       return names[0];
@@ -98,8 +99,12 @@ async function buildProbe(
   if (kind.needs !== undefined && kind.fault === undefined)
     return unknown('secret-missing', `${copy.name} is encrypted, and its ${kind.needs} is missing.`, seen);
   const detail =
-    kind.fault ?? (backup.engine === null ? null : 'it is damaged: it does not begin as the other copies do');
-  if (detail === null) return unknown('unsupported', `${copy.name} was not recognised. ${KINDS_READ}`, seen);
+    kind.fault ??
+    (backup.engine === null || kind.advice !== undefined
+      ? null
+      : 'it is damaged: it does not begin as the other copies do');
+  if (detail === null)
+    return unknown('unsupported', `${copy.name} was not restored. ${kind.advice ?? KINDS_READ}`, seen);
   const failed = fail(`${copy.name}: ${toSentence(detail)}`, {
     ...seen,
     rungs: [{ level: 'listed', ok: false, by: 'the first bytes', detail }],

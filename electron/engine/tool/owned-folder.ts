@@ -6,7 +6,11 @@ import { isLiving, startTimeOf } from './process-table.ts';
 
 /** Makes a folder of mode 0700. Its name tells its owner: `PREFIX-PID-STARTTIME-RANDOM`. */
 export function makeOwnedFolder(parent: string, prefix: string): string {
-  return mkdtempSync(join(parent, `${prefix}-${process.pid}-${startTimeOf(process.pid) ?? '0'}-`));
+  return mkdtempSync(join(parent, `${prefix}-${ownedFolderMark()}-`));
+}
+
+export function ownedFolderMark(): string {
+  return `${process.pid}-${startTimeOf(process.pid) ?? '0'}`;
 }
 
 /** Folders of this user below `parent` whose owner no longer lives (as `isLiving` has it). In a folder that everybody may write to, a name alone proves nothing. */

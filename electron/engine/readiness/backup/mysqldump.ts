@@ -6,6 +6,7 @@ import { mariaDbLaptopFault } from '../laptop-faults.ts';
 import { adaptDump } from '../mariadb/adapt-dump.ts';
 import { serverSeries, parseServerVersion, canRestoreDumpOf, type MysqlServer } from '../mariadb/mysql-server.ts';
 import { mariaDbComplaint, startScratchMariaDb, type ScratchMariaDb } from '../mariadb/scratch-mariadb.ts';
+import { withLoadProgress } from '../mariadb/with-load-progress.ts';
 import { type ProbeContext, InconclusiveError } from '../probe.ts';
 import { mysqlMessageWithoutValues } from '../without-values.ts';
 import { createTemporaryFolder } from '../../tool/temporary-folder.ts';
@@ -98,7 +99,7 @@ async function feed(path: string, text: string, scratch: ScratchMariaDb, context
   await scratch.provideDefiners(reading.definers);
   await scratch.query(`CREATE DATABASE ${OWN_DATABASE} DEFAULT CHARACTER SET utf8mb4`, 'mysql');
   context.progress('restoring into a scratch server');
-  const outcome = await scratch.feed({ file: text }, OWN_DATABASE);
+  const outcome = await withLoadProgress(scratch, text, context, scratch.feed({ file: text }, OWN_DATABASE));
   if (!outcome.ok)
     throw (
       mariaDbLaptopFault(outcome.stderr.text, scratch.log()) ??

@@ -10,6 +10,7 @@ import { DumpDamaged, majorVersion, type DumpItems } from '../postgres-dump/dump
 import { peekable } from '../postgres-dump/peekable.ts';
 import { openArchive, type Archive } from '../postgres-dump/read-archive.ts';
 import { readSqlDump } from '../postgres-dump/read-sql.ts';
+import { reportTables } from '../postgres-dump/report-tables.ts';
 import { restoreDump, type RestoredDump } from '../postgres-dump/restore-dump.ts';
 import { faultInBeginning } from '../postgres-dump/sql-beginning.ts';
 import { SqlDumpNotes } from '../postgres-dump/sql-dump-notes.ts';
@@ -185,6 +186,7 @@ export async function restoreAnyDump(
   { database, dumpedFrom }: RestoreOptions,
 ): Promise<RestoredBackup> {
   const own = of === 'cluster' ? SUPERUSER : (database ?? 'restored');
+  context.progress('starting a scratch server');
   const scratch = await startScratchPostgres(context, {
     user: SUPERUSER,
     database: own,
@@ -197,7 +199,7 @@ export async function restoreAnyDump(
     const opened = await openAny(path, context);
     if ('fault' in opened) throw new RestoreFailed(opened.fault);
     const restored = await restoreDump(
-      'archive' in opened ? opened.archive.items : opened.items,
+      reportTables('archive' in opened ? opened.archive.items : opened.items, context.observer),
       scratch,
       context.signal,
     );
