@@ -1,6 +1,7 @@
 /** Every call that a page can make, with its parameters and its result; and every event that it can receive. */
 import { z } from 'zod';
 import { ADDED_RUNBOOK_METHODS } from './added-runbooks.ts';
+import { AUTHORING_METHODS } from './authoring.ts';
 import { ActionItemCorrection, ImprovementPlan, ActionItem, NewActionItem } from './after-action.ts';
 import { AudienceContacts, ContactBook, OutgoingMessage } from './comms.ts';
 import {
@@ -195,6 +196,7 @@ export const METHODS = {
   /** Makes the First drill's service, backup, key, certificates and image in its own data folder, if they are not there. */
   'drill.prepare': { params: none, result: z.object({ runbook: z.string(), made: z.boolean(), data_dir: z.string() }) },
   ...ADDED_RUNBOOK_METHODS,
+  ...AUTHORING_METHODS,
   ...ESCROW_METHODS,
   ...RUN_METHODS,
   ...RECORD_METHODS,

@@ -32,6 +32,8 @@ const ModeRule = z.union([
 
 const common = {
   id: Id,
+  /** It was imported and nobody has read it yet: no run of the runbook starts. */
+  unreviewed: z.literal(true).optional(),
   role: z.string().optional(),
   budget: Duration.optional(),
   timeout: Duration.optional(),

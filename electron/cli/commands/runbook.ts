@@ -12,12 +12,15 @@ import { CliCommand } from '../cli-command.ts';
 import { readSigner, readVerifiers, printRefusal } from '../signing-keys.ts';
 import { runbookAddCommand, runbookRemoveCommand } from './runbook-add.ts';
 import { runbookNewCommand } from './runbook-new.ts';
+import { runbookImportCommand, runbookReviewCommand } from './runbook-import.ts';
 
 export function runbookCommand(): CliCommand {
   return new CliCommand('runbook')
     .description('write, import, add, list, lint and sign runbooks')
     .addCommand(listCommand())
     .addCommand(runbookNewCommand())
+    .addCommand(runbookImportCommand())
+    .addCommand(runbookReviewCommand())
     .addCommand(runbookAddCommand())
     .addCommand(runbookRemoveCommand())
     .addCommand(showCommand())

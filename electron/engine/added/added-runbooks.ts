@@ -1,7 +1,7 @@
 /** Adds, updates and removes a person's own runbooks. Nothing is ever written into the folder that they come from. */
 import { randomBytes } from 'node:crypto';
-import { rmSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { existsSync, rmSync } from 'node:fs';
+import { dirname, join, resolve, sep } from 'node:path';
 import type { AddedRunbooks, AddPlan, AddRequest } from '../../contract/added-runbooks.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { isFinalRunStatus } from '../../contract/run/final-status.ts';
@@ -40,6 +40,16 @@ export class AddedRunbookManager {
 
   list(): AddedRunbooks[] {
     return readAdditions(this.#deps.journal).map((addition) => this.#view(addition));
+  }
+
+  /** The file to edit: a change to a copy would be lost at the next update. */
+  originalOf(path: string): string {
+    for (const addition of readAdditions(this.#deps.journal)) {
+      const folder = folderOf(addition, this.#deps.dataDir) + sep;
+      const original = join(folderOf({ ...addition, copy: null }, this.#deps.dataDir), path.slice(folder.length));
+      if (addition.copy !== null && path.startsWith(folder) && existsSync(original)) return original;
+    }
+    return path;
   }
 
   plan(path: string): AddPlan {

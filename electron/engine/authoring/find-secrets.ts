@@ -1,14 +1,14 @@
 /** Passwords, tokens and keys in people's pages and commands. They are recognised by their form and by the words before them. */
 export const REMOVED_SECRET = 'REMOVED_SECRET';
 
-const SECRET_NAME = String.raw`(?:pass(?:word|wort|wd|phrase)|(?<![a-z])(?:db|pg|ssh|my|root|admin)?pass|[_-]pwd?|secret|token|(?:api|secret|access|private|encryption|master|account|app|unseal)\\?[_ -]?key(?:_base)?|rediscli_auth)\d?`;
+const SECRET_NAME = String.raw`(?:pass(?:word|wort|wd|phrase)|(?<![a-z])(?:db|pg|ssh|my|root|admin)?pass|[_-]pwd?|\bpw|secret|token|(?:api|secret|access|private|encryption|master|account|app|unseal)\\?[_ -]?key(?:_base)?|rediscli_auth)\d?`;
 const VALUE = String.raw`(?:\\?"(?<double>(?:[^"\\\n]|\\[^"\n]|\\"(?=\w))+)\\?"|'(?<single>[^'\n]+)'|(?<bare>[^\s"'\x60]*[^\s"'\x60;,)]))`;
 const before = (lead: string, flags = ''): RegExp => new RegExp(`${lead}${VALUE}`, `dgmu${flags}`);
 
 const ANYWHERE = [
   before(String.raw`${SECRET_NAME}(?:=(?!=)|["']? +=>? +|\\?["']: *|', *(?='))`, 'i'),
-  before(String.raw`--[\w-]{0,30}(?<!no-|ask-)(?:password|passphrase|token|secret-key|api-key) +(?![-<>|&\\])`),
-  before(String.raw`\b(?:mysql|mariadb|7z)[^\n|;]{0,300}?(?:\\\n[^\n|;]{0,200}?){0,4}\s-p`),
+  before(String.raw`--[\w-]{0,30}(?<!no-|ask-)(?:password|passphrase|token|secret-key|api-key)(?<!\b(?:psql|pg_\w+) .{0,200}) +(?![-<>|&\\])`),
+  before(String.raw`\b(?:mysql|mariadb|7z)[^\n|;&]{0,300}?(?:\\\n[^\n|;&]{0,200}?){0,4}\s-p(?!\d+:)`),
   before(
     String.raw`\b(?:sshpass|(?:mongo(?:sh|dump|restore|import)?|(?:docker|az|oc) login)(?= )[^\n|;]{0,300}?) -p *(?!-|\d+:)`,
   ),
@@ -26,7 +26,7 @@ const ANYWHERE = [
   new RegExp(String.raw`${SECRET_NAME}:?[-=](?<=\$\{\w{1,80}:?[-=])["']?(?<bare>[^}"'\n]+)`, 'dgiu'),
   /\bcurl\b[^|;]{0,400}?\s(?:-u|--user)[ =]?["']?[^\s:]+:(?<bare>[^\s"'`]+)/dgu,
   /:\/\/[^\s:/@]*:(?<bare>[^\s/]+?)\\?@(?![^\s/]*@)/dgu,
-  /[\w*]:(?:\d{4,5}|\*):[\w*-]+:[a-z*][\w-]*:(?<bare>[^\s"':]+)(?=["']|$)/dgmu,
+  /[\w*]:(?:\d{4,5}|\*):[\w*-]+:[a-z*][\w-]*:(?<bare>[^\s"':]+)(?=["' ]|$)/dgmu,
   /(?:Authorization: *(?:Bearer|Basic|token)|-(?:token|key):) +(?<bare>[\w.+/=~-]{6,})/dgiu,
   /\b(?<bare>(?:gh[pousr]\\?_|github_pat_|glpat-|xox[abp]-|hv[sb]\.|sk_live_|AGE-SECRET-KEY-|eyJ)[\w.-]{16,}|AKIA[A-Z0-9]{16})/dgu,
   /hooks\.slack\.com\/services\/(?<bare>[\w/]+)/dgu,
@@ -36,6 +36,7 @@ const IN_CODE = [before(String.raw`^[ \t#-]{0,40}[\w.-]{0,60}${SECRET_NAME}: +`,
 const LABEL = String.raw`(?:${SECRET_NAME}|\bpwd?|kennwort)(?: (?:for|of) [^\n:]{1,40}?)?[*\x60]{0,3}(?::| is:?| ist| to| =)\*{0,2} +\*{0,2}`;
 /** After "the password is" an ordinary word follows more often than a password does. */
 const IN_SENTENCES = [
+  /\b(?:login|credentials|password)\b[*: ]{2,6}`?[\w.@-]+`? \/ `?(?<bare>[^\s`]+)/dgiu,
   new RegExp(String.raw`(?:${LABEL}|\bpassword )[\x60"“'](?<bare>[^\s\x60"”'][^\n\x60"”']*)[\x60"”']`, 'dgiu'),
   new RegExp(
     String.raw`(?:${LABEL}|\bpassword )(?!1Password)(?<bare>(?=\S{4})(?=\S*(?:[\d@#%]|[!_]\w))\w[^\s\x60"]*[^\s\x60".,;*)])`,

@@ -25,6 +25,7 @@ import { lintPaths } from '../runbook/lint.ts';
 import { entryError, type LibraryEntry } from '../runbook/library.ts';
 import { VERSION } from '../platform/version.ts';
 import { addedRunbookHandlers } from './added-runbook-handlers.ts';
+import { authoringHandlers } from './authoring-handlers.ts';
 import { commsHandlers } from './comms-handlers.ts';
 import { actionItemHandlers, createCombinedPlan } from './action-item-handlers.ts';
 import { credentialHandlers } from './credential-handlers.ts';
@@ -131,6 +132,7 @@ export class ConsoleEngine implements PageEngine {
     return {
       ...this.#createReadHandlers(),
       ...this.#kit.handlers,
+      ...authoringHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
       ...addedRunbookHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
       ...runHandlers(folders, runbookDirs),
       ...peopleHandlers(folders, changedHome),

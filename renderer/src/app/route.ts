@@ -6,6 +6,8 @@ export interface ScreenParams {
   home: object;
   runbooks: { add?: string[] }; // opens with the dialog that adds these files or folders
   runbook: { id: string };
+  'new-runbook': object;
+  editor: { path: string }; // a runbook, or a page or script to import
   readiness: { id: string | null };
   outage: object;
   incident: { id: string | null };

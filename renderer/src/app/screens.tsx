@@ -64,6 +64,16 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
     component: lazyScreen(async () => (await import('../screens/runbooks/RunbookScreen.tsx')).RunbookScreen),
     sideBar: 'runbooks',
   },
+  'new-runbook': {
+    title: SCREEN_TITLES.newRunbook,
+    component: lazyScreen(async () => (await import('../screens/editor/NewRunbookScreen.tsx')).NewRunbookScreen),
+    sideBar: 'runbooks',
+  },
+  editor: {
+    title: SCREEN_TITLES.editor,
+    component: lazyScreen(async () => (await import('../screens/editor/EditorScreen.tsx')).EditorScreen),
+    sideBar: 'runbooks',
+  },
   readiness: {
     title: SCREEN_TITLES.readiness,
     component: lazyScreen(async () => (await import('../screens/readiness/ReadinessScreen.tsx')).ReadinessScreen),

@@ -15,6 +15,8 @@ export const SCREEN_TITLES = {
   start: 'Start a run',
   runbooks: 'Runbooks',
   runbook: 'Runbook',
+  newRunbook: 'New runbook',
+  editor: 'Editor',
   readiness: 'Readiness',
   outage: 'Outage',
   incident: 'Incident',

@@ -59,6 +59,7 @@ import type { RunTool } from '../../tool/tool.ts';
 import { isAtWork } from './edited-runbook.ts';
 import type { OutageCorrectionRequest } from '../../../contract/outage-correction.ts';
 import { judgeOutageCorrection } from './correct-outage-time.ts';
+import { unreviewedSteps } from '../../runbook/unreviewed.ts';
 
 export interface RunManagerDeps {
   clock: Clock;
@@ -213,6 +214,7 @@ export class RunManager {
   /** Milliseconds from the start of a run to the service restored; null when the runbook does not say. */
   expectedRecoveryMs(idOrPath: string, mode: Mode): number | null {
     const { runbook } = this.#deps.findRunbook(idOrPath);
+    if (unreviewedSteps(runbook).length > 0) return null;
     const snapshot = createRunSnapshot(this.#sources(), runbook, { mode, runDir: '' }, this.#index.measuredDurations());
     return estimateRecoveryMs(snapshot, mode);
   }

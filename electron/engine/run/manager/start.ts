@@ -13,6 +13,7 @@ import { readTemplateFile } from '../steps/programs.ts';
 import { resolveParams } from '../../runbook/params.ts';
 import { variablesIn } from '../../runbook/template.ts';
 import { pathInScope } from '../../../contract/run/plan.ts';
+import { refuseUnreviewed } from '../../runbook/unreviewed.ts';
 
 export interface FoundRunbook {
   runbook: Runbook;
@@ -92,6 +93,7 @@ export interface StartContext {
 
 export function prepareStart(sources: StartContext, request: StartRequest): StartPreparation {
   const { runbook, signature } = sources.findRunbook(request.id);
+  refuseUnreviewed(runbook);
   const { questions, confirm } = resolveParams(runbook, request.params, request.mode, {
     builtIns: { ...sources.builtIns, runbook_dir: runbookFolder(runbook) },
     ...(sources.now === undefined ? {} : { now: sources.now() }),
@@ -227,6 +229,8 @@ export function refuseCircularCall(chain: readonly string[], caller: Runbook, { 
 
 /** One runbook with the values of its parameters. EngineError `usage` as `createRunSnapshot`. */
 export function freezeRunbook(sources: StartContext, runbook: Runbook, options: FreezeOptions): RunbookSnapshot {
+  // Every runbook of a run passes here: the started one, those that it calls, and an edited one.
+  refuseUnreviewed(runbook);
   const { given = {}, mode, runDir, complete = false } = options;
   const folder = runbookFolder(runbook);
   const { values, questions } = resolveParams(runbook, given, mode, {

@@ -19,6 +19,15 @@ import {
 import { rolloutCheck } from './rollout-rules.ts';
 import { vacuous } from './vacuous-rules.ts';
 
+function* unreviewed({ step }: LintSubject): SubjectAdvice {
+  if (step?.block.unreviewed !== true) return;
+  yield {
+    message: 'Nobody has reviewed this imported step, so the runbook cannot run.',
+    fix: 'Read the step, then delete this line.',
+    path: ['unreviewed'],
+  };
+}
+
 function* noBudget({ step }: LintSubject): SubjectAdvice {
   if (step === null || step.block.budget !== undefined || step.block.teardown === true) return;
   yield {
@@ -289,6 +298,7 @@ function* emptyPlaceholder({ check }: LintSubject): SubjectAdvice {
 }
 
 export const SUBJECT_RULES: Readonly<Record<string, (subject: LintSubject) => SubjectAdvice>> = {
+  unreviewed,
   'no-budget': noBudget,
   'restore-without-verify': restoreWithoutVerify,
   'destructive-ungated': ungated,

@@ -70,7 +70,7 @@ function waysToKeep(plan: AddPlan) {
   ];
 }
 
-export function AddRunbookDialog({ path, onClose }: { path: string; onClose(): void }) {
+function AddDialog({ path, onClose }: { path: string; onClose(): void }) {
   const look = useQuery('runbook.look', { path });
   useReloadOnReturn(look);
   const plan = look.error === null ? look.result : null;
@@ -101,7 +101,7 @@ export function AddRunbookDialog({ path, onClose }: { path: string; onClose(): v
       />
     </>
   ) : (
-    <PrimaryButton id="check again" label={ADD.checkAgain} onPress={checkAgain} />
+    <>{plan?.is_folder === false && <Button to={{ screen: 'editor', path }}>{ADD.editHere}</Button>}<PrimaryButton id="check again" label={ADD.checkAgain} onPress={checkAgain} /></>
   );
   return (
     <DialogBox
@@ -133,6 +133,21 @@ export function AddRunbookDialog({ path, onClose }: { path: string; onClose(): v
             </div>
           </>
         )}
+      </div>
+    </DialogBox>
+  );
+}
+
+export function AddRunbookDialog({ path, onClose }: { path: string; onClose(): void }) {
+  const { result, error } = useQuery('runbook.identify', { path });
+  if (result === null && error === null) return null;
+  if (result?.needs_import !== true) return <AddDialog path={path} onClose={onClose} />;
+  const actions = <PrimaryButton id="import" label={ADD.importFile} to={{ screen: 'editor', path }} />;
+  return (
+    <DialogBox title={ADD.title(false)} escape={CONTROLS.escapeCancels} actions={actions} onClose={onClose}>
+      <div className="stack loose">
+        <p className="mono s12 t2 anywhere">{escapeInvisible(path)}</p>
+        <p>{ADD.notRunbook}</p>
       </div>
     </DialogBox>
   );

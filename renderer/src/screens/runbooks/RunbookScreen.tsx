@@ -1,9 +1,9 @@
 /** A runbook to read: its steps in order, what it needs, what the linter says. */
 import type { ScreenProps } from '../../app/route.ts';
 import { Printer } from 'lucide-react';
-import { useState } from 'react';
+import { Fragment, useState, type ReactNode } from 'react';
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
-import type { Runbook } from '../../../../electron/contract/runbook.ts';
+import type { Runbook, Step } from '../../../../electron/contract/runbook.ts';
 import { linesOfRunbook } from '../../../../electron/contract/run/lines.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
@@ -63,7 +63,7 @@ function Parts({ runbook: { parts = [], part_of } }: { runbook: Runbook }) {
   );
 }
 
-export function RunbookDocument({ runbook, numbers }: { runbook: Runbook; numbers: ReadonlyMap<string, number> }) {
+export function RunbookDocument({ runbook, numbers, belowStep }: { runbook: Runbook; belowStep?: ((step: Step, number: number) => ReactNode) | undefined; numbers: ReadonlyMap<string, number> }) {
   const lines = linesOfRunbook(runbook);
   return (
     <div className="doc">
@@ -85,7 +85,7 @@ export function RunbookDocument({ runbook, numbers }: { runbook: Runbook; number
             {phase.steps.map((id) => {
               const step = runbook.steps.find((candidate) => candidate.id === id);
               return step === undefined ? null : (
-                <StepArticle key={id} step={step} number={numbers.get(id) ?? 0} runbook={runbook} />
+                <Fragment key={id}><StepArticle step={step} number={numbers.get(id) ?? 0} runbook={runbook} />{belowStep?.(step, numbers.get(id) ?? 0)}</Fragment>
               );
             })}
           </section>
@@ -107,7 +107,9 @@ function Reading({
   const [linting, setLinting] = useState(false);
   const { runbook } = read;
   const numbers = new Map(runbook.steps.map((step, index) => [step.id, index + 1]));
+  const edit = (): void => go({ screen: 'editor', path: runbook.path });
   useShortcuts([
+    { key: 'e', label: RUNBOOKS.edit, run: edit },
     {
       key: 'l',
       label: RUNBOOK.lint,
@@ -126,6 +128,7 @@ function Reading({
           <Printer size={16} strokeWidth={1.75} aria-hidden="true" />
           {RUNBOOK.print}
         </Button>
+        <Button letter="E" onPress={edit}>{RUNBOOKS.edit}</Button>
         <Button letter="L" onPress={() => setLinting(true)}>
           {RUNBOOK.lint}
         </Button>

@@ -53,6 +53,7 @@ function Row({ row }: { row: RunbookRow }) {
         {row.signature.reason !== undefined && <div className="s12 t3">{escapeInvisible(row.signature.reason)}</div>}
       </td>
       <td className="num nw">
+        {row.error !== null && <Button to={{ screen: 'editor', path: row.path }}>{RUNBOOKS.edit}</Button>}
         {row.error === null && (
           <span className="row end">
             <Button to={{ screen: 'readiness', id: row.id }} label={RUNBOOKS.readinessOf(row.title)}>
@@ -82,7 +83,7 @@ function Rows({ title, rows }: { title: string; rows: readonly RunbookRow[] }) {
 
 export function RunbooksScreen({ route }: ScreenProps<'runbooks'>) {
   const { dialogs } = useEngine();
-  const { start } = useNavigation();
+  const { start, go } = useNavigation();
   const list = useQuery('runbook.list', {});
   const own = useQuery('runbook.added', {});
   useReloadOnNews(list);
@@ -98,6 +99,7 @@ export function RunbooksScreen({ route }: ScreenProps<'runbooks'>) {
   });
   const [addFile, addFolder] = [() => choose.run(RUNBOOKS.chooseFile), () => choose.run(RUNBOOKS.chooseFolder)];
   useShortcuts([
+    { key: 'n', label: RUNBOOKS.create, run: () => go({ screen: 'new-runbook' }) },
     { key: 'a', label: RUNBOOKS.addFile, run: addFile },
     { key: 'f', label: RUNBOOKS.addFolder, run: addFolder },
   ]);
@@ -109,6 +111,7 @@ export function RunbooksScreen({ route }: ScreenProps<'runbooks'>) {
         title={list.result === null ? RUNBOOKS.title : RUNBOOKS.count(rows.length)}
         detail={RUNBOOKS.detail(rows.filter((row) => row.error !== null).length)}
       >
+        <Button letter="N" to={{ screen: 'new-runbook' }}>{RUNBOOKS.create}</Button>
         <Button letter="A" onPress={addFile}>
           {RUNBOOKS.addFile}
         </Button>

@@ -13,7 +13,7 @@ export const RUNBOOKS = {
   title: 'Runbooks',
   count: (count: number) => pluralize(count, 'runbook', 'runbooks'),
   detail: (broken: number) =>
-    `${broken === 0 ? '' : `${broken} cannot be read. `}To add your own, drop its file or folder on this window.`,
+    `${broken === 0 ? '' : `${broken} cannot be read. `}Drop a runbook, a wiki page or a script here to add it.`,
   own: 'Your runbooks',
   examples: 'Examples',
   columns: ['System', 'Severity', { numeric: 'Steps' }, 'Signature', { hidden: 'Actions' }],
@@ -22,9 +22,11 @@ export const RUNBOOKS = {
   run: 'Run…',
   runNamed: (title: string) => `Run ${title}`,
   runAny: 'Run a runbook…',
+  create: 'New runbook…',
+  edit: 'Edit',
   addFile: 'Add a runbook…',
   addFolder: 'Add a folder…',
-  chooseFile: { title: 'Choose a runbook', kinds: [{ name: 'Runbooks', extensions: ['md'] }] },
+  chooseFile: { title: 'Choose a runbook, or a page, script or job to import', kinds: [] },
   chooseFolder: { title: 'Choose a folder of runbooks', kinds: [], folder: true },
 };
 
@@ -42,6 +44,9 @@ export const ADDED = {
 export const ADD = {
   title: (isUpdate: boolean) => (isUpdate ? 'Update a runbook' : 'Add a runbook'),
   checking: 'Checking…',
+  notRunbook: 'This file is not a runbook yet. A page, a notebook, a shell script or a Rundeck job can be imported as a draft. Nothing runs, and the file stays as it is.',
+  importFile: 'Import as a draft',
+  editHere: 'Edit here',
   checkAgain: 'Check again',
   correct: (errors: number) =>
     `Correct ${pluralize(errors, 'error', 'errors')} in your editor and save. Blackstart checks again when you come back.`,

@@ -1,0 +1,45 @@
+/** Runbooks that are being written: from five answers, from a page or script, in the editor. */
+import { z } from 'zod';
+import { LintFinding, Runbook } from './runbook.ts';
+
+/** What an import could not carry over as it was. */
+export const ImportNote = z.object({
+  kind: z.enum(['secret', 'by-hand', 'changed', 'left-out']),
+  line: z.int().nullable(), // in the original
+  message: z.string(),
+});
+export type ImportNote = z.infer<typeof ImportNote>;
+
+export const OpenedText = z.object({
+  text: z.string(),
+  /** Null for a text that is in no file yet. */
+  file: z.object({ path: z.string(), sha256: z.string() }).nullable(),
+  imported: z.object({ format: z.string(), notes: z.array(ImportNote) }).nullable(),
+});
+export type OpenedText = z.infer<typeof OpenedText>;
+
+export const CheckedText = z.object({
+  id: z.string().nullable(),
+  runbook: Runbook.nullable(),
+  findings: z.array(LintFinding),
+});
+export type CheckedText = z.infer<typeof CheckedText>;
+
+const text = z.string().max(1024 * 1024);
+const path = z.string();
+
+export const AUTHORING_METHODS = {
+  'runbook.compose': {
+    params: z.strictObject({ what: text, backup: text, onto: text, works: text, tell: text }),
+    result: CheckedText.extend({ text }),
+  },
+  'runbook.identify': { params: z.strictObject({ path }), result: z.object({ needs_import: z.boolean() }) },
+  /** A runbook as it is; anything else is imported. Writes nothing. */
+  'runbook.open': { params: z.strictObject({ path }), result: OpenedText },
+  'runbook.check': { params: z.strictObject({ text, path: path.nullable() }), result: CheckedText },
+  'runbook.review': { params: z.strictObject({ text, step: z.string() }), result: z.object({ text }) },
+  'runbook.save': {
+    params: z.strictObject({ path, text, replaces: z.string().nullable() }),
+    result: z.object({ path, sha256: z.string() }),
+  },
+} as const;

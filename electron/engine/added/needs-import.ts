@@ -1,0 +1,14 @@
+/** Tells a runbook, however broken, from a page or script that has to be imported first. */
+import { isFile } from '../files/file-access.ts';
+import { readTextFile } from '../files/read-text-file.ts';
+import { attempt } from '../platform/attempt.ts';
+import { RUNBOOK_SUFFIX } from '../runbook/library.ts';
+
+export function isRunbookText(text: string): boolean {
+  return /^blackstart: *\d/mu.test(text);
+}
+
+export function needsImport(path: string): boolean {
+  if (path.endsWith(RUNBOOK_SUFFIX) || !isFile(path)) return false;
+  return !isRunbookText(attempt(() => readTextFile(path, { largest: 1024 * 1024 }).text) ?? '');
+}

@@ -1,0 +1,35 @@
+/** The markup of MediaWiki, DokuWiki and Confluence as Markdown: headings, lists and code. Other marks stay in the text. */
+import { formatFence } from '../runbook-text.ts';
+import type { Source } from '../source.ts';
+import { readMarkdown } from './markdown.ts';
+
+const CODE = /(\{(?:code|noformat)\b[^}]*\}[^]*?\{(?:code|noformat)\}|(?:<(?:pre|syntaxhighlight|source|file)\b[^>]*>|<code \w[^>]*>|<code>(?=\n))[^]*?<\/(?:pre|syntaxhighlight|source|file|code)>)/u;
+
+export function isWikiMarkup(text: string): boolean {
+  return /^(?:h[1-6]\. \S|={2,6} *[^=\s].*={2,6} *$|\{(?:code|noformat)\b)/mu.test(text) && !/^ *```/mu.test(text);
+}
+
+function convertCode(block: string): string {
+  const [, opening = '', body = ''] = /^(.*?[>}])\n?([^]*?)\n?(?:<\/\w+>|\{\w+\})$/u.exec(block) ?? [];
+  const language = /(?:lang(?:uage)?=["']?|code[: ](?!\w+=))(\w+)/u.exec(opening)?.[1] ?? '';
+  return `\n${formatFence(language, body)}\n`;
+}
+
+function convertText(text: string): string {
+  return text
+    .replace(/^(?:#+| {2,}- ) */gmu, '1. ')
+    .replace(/^ *\*+ /gmu, '- ')
+    .replace(/(?:^ +\S.*\n)+/gmu, (lines) => `${formatFence('', lines.replace(/^ /gmu, '').trimEnd())}\n`)
+    .replace(/^h([1-6])\. /gmu, (_all, depth: string) => `${'#'.repeat(Number(depth))} `)
+    .replace(/^=+ *(.+?) *=+ *$/gmu, '## $1')
+    .replace(/<(?:code|tt)>(.*?)<\/(?:code|tt)>|\{\{(.+?)\}\}/gu, '`$1$2`')
+    .replaceAll("'''", '**');
+}
+
+export function readWiki(text: string): Source {
+  const markdown = `${text}\n`.split(CODE).map((part, index) => (index % 2 === 1 ? convertCode(part) : convertText(part)));
+  const page = readMarkdown(markdown.join(''), 'wiki page');
+  // The lines of the Markdown are not those of the original.
+  const unplaced = <T>(items: T[]) => items.map((item) => ({ ...item, line: null }));
+  return { ...page, pieces: unplaced(page.pieces), notes: unplaced(page.notes) };
+}

@@ -1,0 +1,36 @@
+/** What a person would type of a block on a page: no prompts, no output, and the blanks filled in. */
+import { PROMPT, startsWithProgram } from '../formats/recognise-words.ts';
+
+/** A shell reads `<name>` as two redirections, so a blank is written with other marks while the commands are parsed. */
+export const BLANK = /‹([^›]+)›/gu;
+
+export function markBlanks(text: string): string {
+  return text.replace(/(?<!<)<([A-Za-z](?:[\w .-]*\w)?)>/gu, (all, name: string) => (text.includes(`</${name.split(' ')[0]}>`) ? all : `‹${name.replaceAll(' ', '·')}›`));
+}
+
+export function unmarkBlanks(text: string): string {
+  return text.replace(BLANK, (_all, name: string) => `<${name.replaceAll('·', ' ')}>`);
+}
+
+/** Lines keep their numbers. `doubt` says why the commands cannot be taken as they are. */
+export function removePrompts(block: string): { text: string; hasOutput: boolean; doubt: string | null } {
+  const lines = block.split('\n');
+  const prompts = lines.flatMap((line) => PROMPT.exec(line)?.groups ?? []);
+  if (prompts.length === 0) {
+    const isRoot = lines.every((line) => /^(?:#|\s|$)/u.test(line) || !startsWithProgram(line)) && lines.some((line) => line.startsWith('# ') && startsWithProgram(line.slice(2)));
+    const doubt = isRoot ? 'The "#" may be the prompt of root or a comment.' : /^(?:[\w[\]() ]*>|\w+=[#>]) /u.test(block) ? 'The block shows the prompt of another program.' : null;
+    return { text: block, hasOutput: false, doubt };
+  }
+  let continues = false;
+  const typed = lines.map((line) => {
+    const command = continues ? line.replace(/^> /u, '') : PROMPT.test(line) ? line.replace(PROMPT, '') : '';
+    continues = /(?:\\|\||&&)$/u.test(command);
+    return command;
+  });
+  const output = lines.filter((line, index) => typed[index] === '' && line.trim() !== '');
+  const text = typed.join('\n');
+  const host = prompts.find((groups) => groups['host'] !== undefined)?.['host'];
+  const isMixed = text.includes('<<') || output.some((line) => startsWithProgram(line.replace(/^# /u, '')));
+  const doubt = host !== undefined ? `The prompt shows that this was typed at ${host.trim()}.` : isMixed ? 'Commands and output cannot be told apart here.' : null;
+  return { text, hasOutput: output.length > 0, doubt };
+}

@@ -1,0 +1,38 @@
+/** The page's calls that write, import and edit a runbook. */
+import { hash } from 'node:crypto';
+import { userInfo } from 'node:os';
+import { checkRunbookText, markReviewed } from '../authoring/edit-runbook.ts';
+import { writeNewRunbook } from '../authoring/new-runbook.ts';
+import { saveRunbook } from '../authoring/save-runbook.ts';
+import { needsImport } from '../added/needs-import.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { readTextFile } from '../files/read-text-file.ts';
+import type { Handlers } from './serve-page.ts';
+
+export function authoringHandlers({ added }: DataFolder, changed: () => void) {
+  const author = () => ({ owner: userInfo().username, now: new Date() });
+  return {
+    'runbook.compose': (answers) => {
+      const { text } = writeNewRunbook(answers, author(), null);
+      return { text, ...checkRunbookText(text, null, new Date()) };
+    },
+    'runbook.identify': ({ path }) => ({ needs_import: needsImport(path) }),
+    'runbook.open': async (request) => {
+      const path = added.originalOf(request.path);
+      if (needsImport(path)) {
+        const { importRunbook } = await import('../authoring/import-runbook.ts');
+        const { text, format, notes } = importRunbook(path, author());
+        return { text, file: null, imported: { format, notes } };
+      }
+      const { text, bytes } = readTextFile(path, { largest: 1024 * 1024 });
+      return { text, file: { path, sha256: hash('sha256', bytes) }, imported: null };
+    },
+    'runbook.check': ({ text, path }) => checkRunbookText(text, path, new Date()),
+    'runbook.review': ({ text, step }) => ({ text: markReviewed(text, step).text }),
+    'runbook.save': ({ path, text, replaces }) => {
+      const sha256 = saveRunbook(path, text, replaces);
+      changed();
+      return { path, sha256 };
+    },
+  } satisfies Partial<Handlers>;
+}

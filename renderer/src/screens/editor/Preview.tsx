@@ -1,0 +1,25 @@
+/** The page beside what is typed. */
+import { useState, type ReactNode } from 'react';
+import type { CheckedText } from '../../../../electron/contract/authoring.ts';
+import type { Runbook, Step } from '../../../../electron/contract/runbook.ts';
+import { Notice } from '../../components/StatusLabels.tsx';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { RunbookDocument } from '../runbooks/RunbookScreen.tsx';
+import { EDITOR } from './texts.ts';
+import './editor.css';
+
+export function Preview({ checked, belowStep }: { checked: CheckedText | null; belowStep?: (step: Step, number: number) => ReactNode }) {
+  const [shown, setShown] = useState<Runbook | null>(null);
+  if (checked?.runbook != null && checked.runbook !== shown) setShown(checked.runbook);
+  return (
+    <section className="card editor-preview" aria-label={EDITOR.page} tabIndex={0}>
+      {checked?.runbook === null && <Notice tone="amber">{EDITOR.outdated}</Notice>}
+      {shown !== null && (
+        <>
+          <h2 className="editor-title">{escapeInvisible(shown.front.title)}</h2>
+          <RunbookDocument runbook={shown} numbers={new Map(shown.steps.map(({ id }, index) => [id, index + 1]))} belowStep={belowStep} />
+        </>
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,91 @@
+/** A runbook is written from five answers, edited, and imported from a page, all in the window. */
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Page } from 'playwright';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { NEW_RUNBOOK_QUESTIONS } from '../../electron/contract/new-runbook.ts';
+import { ROOT } from '../../electron/setup/places.mjs';
+import { EDITOR, NEW } from '../../renderer/src/screens/editor/texts.ts';
+import { ADD } from '../../renderer/src/screens/runbooks/texts.ts';
+import { enterUntil, goAnywhere, pressUntil, tabTo, typeHere } from '../support/drive-console.ts';
+import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
+import { expectAccessible, takePictures } from '../support/look.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'blackstart-editor-'));
+let opened: LaunchedConsole;
+let page: Page;
+const source = () => page.getByLabel(EDITOR.text);
+const button = (name: string) => page.getByRole('button', { name, disabled: false }).first();
+
+beforeAll(async () => {
+  opened = await launchConsole({ dataDir: join(folder, 'data') });
+  page = opened.page;
+  await page.locator('[data-primary]').waitFor();
+});
+afterAll(async () => {
+  await opened.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+async function look(name: string): Promise<void> {
+  await takePictures(opened, join(ROOT, 'screenshots', 'editor'), name);
+  await expectAccessible(page, name);
+}
+
+async function willChoose(name: string): Promise<string> {
+  await opened.app.evaluate((electron, filePath) => {
+    electron.dialog.showOpenDialog = () => Promise.resolve({ canceled: false, filePaths: [filePath] });
+    electron.dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath });
+  }, join(folder, name));
+  return join(folder, name);
+}
+
+it('writes a runbook from five answers, and edits its original with the errors in place', async () => {
+  const file = await willChoose('wiki.runbook.md');
+  await goAnywhere(page, 'Runbooks');
+  await pressUntil(page, 'n', page.getByText(NEW.detail));
+  for (const { question, example } of NEW_RUNBOOK_QUESTIONS) {
+    await tabTo(page, page.getByLabel(question));
+    await page.keyboard.insertText(example);
+  }
+  await page.getByRole('heading', { name: 'Notify the support team' }).waitFor();
+  await look('new');
+  await enterUntil(page, () => page.getByLabel(ADD.sign).isVisible());
+  await typeHere(page, 'Kim Lee');
+  await enterUntil(page, () => page.locator('.dialog').isHidden());
+  await button('Bring back the wiki').click();
+  await pressUntil(page, 'e', source());
+  await source().fill(readFileSync(file, 'utf8').replace('kind: notify', 'kind: otify'));
+  await button('Error in line').click();
+  expect(await page.locator('[data-severity=error] span').textContent()).toBe('kind: otify');
+  await look('error');
+  await page.keyboard.type('n');
+  await page.keyboard.press('End');
+  await page.keyboard.type('\n# checked');
+  await page.getByText(EDITOR.noProblems).waitFor();
+  await page.keyboard.press('Control+s');
+  await page.getByText(EDITOR.state(file, true), { exact: true }).waitFor();
+  expect(readFileSync(file, 'utf8')).toContain('kind: notify\n# checked');
+  appendFileSync(file, 'By somebody else.\n');
+  await page.keyboard.type('!');
+  await page.keyboard.press('Control+s');
+  await page.getByText('has changed since you opened it').waitFor();
+}, 120_000);
+
+it('imports a page, whose steps are accepted one by one', async () => {
+  writeFileSync(await willChoose('shop.md'), '# Restore the shop\n\nLoad the dump:\n\n```sh\ncd /srv\nexport PGPASSWORD=hunter22\npsql shop < shop.sql\n```\n\nCall Kim.\n');
+  await goAnywhere(page, 'Runbooks');
+  await pressUntil(page, 'a', page.getByText(ADD.notRunbook));
+  await button(ADD.importFile).click();
+  await page.getByText(EDITOR.toReview(2)).waitFor();
+  await look('import');
+  await tabTo(page, button(EDITOR.accept(1)));
+  await look('review');
+  await page.keyboard.press('Space');
+  await page.getByText(EDITOR.toReview(1)).waitFor();
+  const file = await willChoose('shop.runbook.md');
+  await button(EDITOR.saveAndAdd).click();
+  await page.getByLabel(ADD.sign).waitFor();
+  expect(readFileSync(file, 'utf8').match(/unreviewed|hunter22/gu)).toEqual(['unreviewed']);
+}, 120_000);
