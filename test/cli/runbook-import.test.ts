@@ -4,6 +4,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
+import { ROOT } from '../integration/command-line.ts';
 
 let here: CommandFolder;
 beforeEach(() => {
@@ -15,7 +16,8 @@ const DRAFT = 'work.runbook.md';
 const NEW = ['runbook', 'new', '--what', 'the wiki', '--onto', '# {{db2}}', '--works', 'yes', '--tell', 'Kim: 1'];
 const read = (name: string): string => readFileSync(join(here.folder, name), 'utf8');
 const deleteLines = (field: string) => here.write(DRAFT, read(DRAFT).replace(new RegExp(`^${field}:.*\n`, 'gmu'), ''));
-const run = (file: string, mode = 'rehearsal') => here.run('run', file, '--runbooks', '.', '--mode', mode, '--answers', here.write('answers.yaml', '{}'));
+const run = (file: string, mode = 'rehearsal') =>
+  here.run('run', file, '--runbooks', '.', '--mode', mode, '--answers', here.write('answers.yaml', '{}'));
 
 async function importScript(body: string): Promise<string> {
   const script = here.write('work.sh', `#!/bin/bash\nset -eu\ncd '${here.folder}'\n${body}\n`);
@@ -31,11 +33,21 @@ it('writes a runbook that passes the linter, and never over a file', async () =>
   expect((await here.run(...NEW, '--backup', 'elsewhere')).stderr).toContain('already exists');
 });
 
+it('gives a new runbook a real check when the backup is on this laptop', async () => {
+  await here.run(...NEW, '--backup', join(ROOT, 'docs/examples/wiki/backup'), '--out', DRAFT);
+  expect(read(DRAFT)).toContain('engine: tar');
+  expect(await here.run('ready', DRAFT)).toMatchObject({ status: 0 });
+});
+
 it('starts nothing that is unreviewed, not from another runbook either', async () => {
   await importScript('touch out');
   deleteLines('modes');
-  const caller = here.write('caller.runbook.md', wikiRunbook(`## Work\n${wikiStep('call', 'kind: call\nrunbook: work')}`));
-  for (const mode of ['live', 'rehearsal', 'tabletop']) expect((await run(DRAFT, mode)).stderr).toContain('nobody has reviewed');
+  const caller = here.write(
+    'caller.runbook.md',
+    wikiRunbook(`## Work\n${wikiStep('call', 'kind: call\nrunbook: work')}`),
+  );
+  for (const mode of ['live', 'rehearsal', 'tabletop'])
+    expect((await run(DRAFT, mode)).stderr).toContain('nobody has reviewed');
   expect((await run(caller)).stderr).toContain('nobody has reviewed');
   expect((await here.run('runbook', 'review', DRAFT)).stderr).toContain('needs a person');
   expect(existsSync(join(here.folder, 'out'))).toBe(false);

@@ -34,10 +34,13 @@ async function look(name: string): Promise<void> {
 }
 
 async function willChoose(name: string): Promise<string> {
-  await opened.app.evaluate((electron, filePath) => {
-    electron.dialog.showOpenDialog = () => Promise.resolve({ canceled: false, filePaths: [filePath] });
-    electron.dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath });
-  }, join(folder, name));
+  await opened.app.evaluate(
+    (electron, filePath) => {
+      electron.dialog.showOpenDialog = () => Promise.resolve({ canceled: false, filePaths: [filePath] });
+      electron.dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath });
+    },
+    join(folder, name),
+  );
   return join(folder, name);
 }
 
@@ -74,7 +77,10 @@ it('writes a runbook from five answers, and edits its original with the errors i
 }, 120_000);
 
 it('imports a page, whose steps are accepted one by one', async () => {
-  writeFileSync(await willChoose('shop.md'), '# Restore the shop\n\nLoad the dump:\n\n```sh\ncd /srv\nexport PGPASSWORD=hunter22\npsql shop < shop.sql\n```\n\nCall Kim.\n');
+  writeFileSync(
+    await willChoose('shop.md'),
+    '# Restore the shop\n\nLoad the dump:\n\n```sh\ncd /srv\nexport PGPASSWORD=hunter22\npsql shop < shop.sql\n```\n\nCall Kim.\n',
+  );
   await goAnywhere(page, 'Runbooks');
   await pressUntil(page, 'a', page.getByText(ADD.notRunbook));
   await button(ADD.importFile).click();

@@ -25,12 +25,17 @@ export function runbookImportCommand(): CliCommand {
       const path = saveNewRunbook(session, { id, text }, out);
       const { findings } = checkRunbookText(text, path, new Date());
       terminal.document({ id, path, format, steps, notes, findings });
-      terminal.line(`Imported the ${format} as ${path}: ${pluralize(steps.commands, 'command', 'commands')}, ${pluralize(steps.by_hand, 'step', 'steps')} by hand.`);
+      terminal.line(
+        `Imported the ${format} as ${path}: ${pluralize(steps.commands, 'command', 'commands')}, ${pluralize(steps.by_hand, 'step', 'steps')} by hand.`,
+      );
       if (summary.length > 0) terminal.line('\nNot carried over as it was:');
       for (const note of summary) terminal.line(`  ${note}`);
       const errors = findings.filter(({ severity }) => severity === 'error');
-      for (const { line, message, fix } of errors) terminal.line(`${path}:${line}: ${terminal.paint('red', 'error')} ${message} ${fix}`);
-      terminal.line(`\nNothing runs until you have reviewed each step: ${session.command(['runbook', 'review', path])}`);
+      for (const { line, message, fix } of errors)
+        terminal.line(`${path}:${line}: ${terminal.paint('red', 'error')} ${message} ${fix}`);
+      terminal.line(
+        `\nNothing runs until you have reviewed each step: ${session.command(['runbook', 'review', path])}`,
+      );
       return errors.length === 0 ? EXIT.good : EXIT.bad;
     });
 }
@@ -57,7 +62,12 @@ export function runbookReviewCommand(): CliCommand {
           const reviewed = markReviewed(text, step.id);
           questions.print(`\n${reviewed.section}`);
           await questions.discardTypedLines();
-          if (!/^\s*y(?:es)?\s*$/iu.test(await questions.line(`Accept step ${index + 1} of ${steps.length} as it is? [y/N] `))) continue;
+          if (
+            !/^\s*y(?:es)?\s*$/iu.test(
+              await questions.line(`Accept step ${index + 1} of ${steps.length} as it is? [y/N] `),
+            )
+          )
+            continue;
           text = reviewed.text;
           digest = saveRunbook(runbook.path, text, digest);
           left.delete(step.id);

@@ -1,12 +1,15 @@
 /** A first runbook from five questions, or from a ready recovery. */
+import { homedir } from 'node:os';
 import { EngineError } from '../../contract/errors.ts';
 import { NEW_RUNBOOK_QUESTIONS, NO_ANSWERS, type NewRunbookAnswers } from '../../contract/new-runbook.ts';
+import { findKnownBackup } from '../../engine/authoring/known-backup.ts';
 import { writeNewRunbook } from '../../engine/authoring/new-runbook.ts';
 import { CliCommand } from '../cli-command.ts';
 import { QuestionCancelled, Questions } from '../run-in-terminal/questions.ts';
 import { currentAuthor, OUT_OPTION, saveNewRunbook } from '../runbook-file.ts';
 import type { Session } from '../session.ts';
 import { copyStarter, printStarters } from '../starters.ts';
+import { parseTypedPath } from '../typed-path.ts';
 
 type NewOptions = Partial<NewRunbookAnswers> & { out?: string; from?: string | true };
 
@@ -44,10 +47,17 @@ export function runbookNewCommand(): CliCommand {
       if (options.from !== undefined) return copyStarter(session, options.from, options);
       const { terminal } = session;
       const answers = await askMissing(session, options);
-      const written = writeNewRunbook(answers, currentAuthor(), null);
+      const place = session.path(parseTypedPath(answers.backup, homedir()));
+      const known = await findKnownBackup(place, (at) => session.writer().proofs.recognise({ at }));
+      const written = writeNewRunbook(answers, currentAuthor(), known);
       const path = saveNewRunbook(session, written, options.out);
       terminal.document({ id: written.id, path });
       terminal.line(`Wrote ${path}, a draft.`);
+      terminal.line(
+        known === null
+          ? 'The backup was not read, so a person confirms it.'
+          : `Its check restores the newest of ${known.at}.`,
+      );
       terminal.line(`Rehearse it: ${session.command(['run', path, '--mode', 'rehearsal'])}`);
       terminal.line(`Add it to this laptop: ${session.command(['runbook', 'add', path, '--link'])}`);
     });

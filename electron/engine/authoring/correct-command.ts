@@ -10,11 +10,14 @@ const CORRECTIONS: Readonly<Record<string, (command: string) => string>> = {
   'velero-wait': (text) => text.replace(/restore create|create restore/u, '$& --wait'),
   'velero-from-backup': (text) => text.replace(/--from-backup[ =](?:\$\([^)]*\)|\S)+/u, '--from-schedule <schedule>'),
   'pgbackrest-target': (text) =>
-    text.replace('--target-time', text.includes('--type') ? '--target' : '--type=time --target').replace(/ ?(?:UTC|GMT)\b/u, '+00'),
+    text
+      .replace('--target-time', text.includes('--type') ? '--target' : '--type=time --target')
+      .replace(/ ?(?:UTC|GMT)\b/u, '+00'),
   'rds-engine': (text) => text.replace(/restore-db-\S+/u, '$& --engine <engine>'),
   'kubectl-namespace': (text) => text.replace(/\bkubectl /u, '$&-n <namespace> '),
   'rollout-undo-revision': (text) => text.replace('rollout undo', '$& --to-revision=<revision>'),
-  'follow-without-timeout': (text) => text.replace(/(\b(?:logs|tail|journalctl)\b.*?) (?:-[fF]|--follow)(?=\s|$)/u, '$1'),
+  'follow-without-timeout': (text) =>
+    text.replace(/(\b(?:logs|tail|journalctl)\b.*?) (?:-[fF]|--follow)(?=\s|$)/u, '$1'),
   'moving-tag': (text) => text.replace(':latest', '@sha256:<digest>'),
   'git-pull': (text) => text.replace(/^git pull\b.*/mu, 'git fetch && git checkout <commit>'),
 };

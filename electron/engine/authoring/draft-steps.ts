@@ -32,10 +32,12 @@ const ELSEWHERE = [
   /\b(?:become root|(?:go|change|switch|cd|navigate) (?:in)?to (?:(?:\S+ ){0,3}?(?:directory|folder|user)\b|`?[/~]\S*))/iu,
   /(?:(?<!`)`|^)(?:cd|export|source|ssh|su|sudo (?:su|-i\w*|-s))(?: [^`\n]*|(?=`))/u,
 ];
-const CONDITION = /^(?:if|unless|only|optional(?:ly)?|option \w|alternative(?:ly)?|otherwise|or|in case|roll ?back|troubleshooting|do not|don.t|never)\b/iu;
+const CONDITION =
+  /^(?:if|unless|only|optional(?:ly)?|option \w|alternative(?:ly)?|otherwise|or|in case|roll ?back|troubleshooting|do not|don.t|never)\b/iu;
 
 const plainText = (markdown: string): string => toString(fromMarkdown(markdown));
-const titleOf = (text: string): string => shorten(text.split(/(?<=\p{L}{3})[.!]\s/u)[0] ?? '', 70).replace(/[\s:.]+$/u, '');
+const titleOf = (text: string): string =>
+  shorten(text.split(/(?<=\p{L}{3})[.!]\s/u)[0] ?? '', 70).replace(/[\s:.]+$/u, '');
 
 export class StepDrafter {
   readonly phases: DraftPhase[];
@@ -59,20 +61,30 @@ export class StepDrafter {
       else this.#addWords(piece, pieces[index + 1]);
     }
     this.#flush();
-    for (const { fields } of this.phases.flatMap(({ steps }) => steps)) if (fields !== null) fields.cwd ??= this.shell.startFolder;
+    for (const { fields } of this.phases.flatMap(({ steps }) => steps))
+      if (fields !== null) fields.cwd ??= this.shell.startFolder;
     for (const name of this.shell.variables.asked.keys())
       if (!inputs.has(name))
-        this.notes.push({ kind: 'changed', line: null, message: `${name.replace(/^\b/u, '$')} has no value in the original. A run asks for it.` });
+        this.notes.push({
+          kind: 'changed',
+          line: null,
+          message: `${name.replace(/^\b/u, '$')} has no value in the original. A run asks for it.`,
+        });
   }
 
   #addWords({ kind, text, line, depth = 1 }: TextPiece, next: Piece | undefined): void {
     const isQuoted = text.endsWith('```');
     const leadsOn = next?.kind === 'commands' && next.runsIn !== 'script' && !isQuoted;
-    const elsewhere = isQuoted ? undefined : ELSEWHERE.map((pattern) => pattern.exec(text.replaceAll('*', ''))?.[0]).find((found) => found !== undefined);
+    const elsewhere = isQuoted
+      ? undefined
+      : ELSEWHERE.map((pattern) => pattern.exec(text.replaceAll('*', ''))?.[0]).find((found) => found !== undefined);
     const isFolder = /directory|folder|[/~]/u.test(elsewhere ?? '');
-    const isShown = leadsOn && (isFolder ? /^(?:\$ )?cd /u : /^(?:\$ )?(?:ssh|su|sudo (?:su|-[iu]\w*)|\w+ exec)\b/u).test(next.text);
+    const isShown =
+      leadsOn && (isFolder ? /^(?:\$ )?cd /u : /^(?:\$ )?(?:ssh|su|sudo (?:su|-[iu]\w*)|\w+ exec)\b/u).test(next.text);
     if (elsewhere !== undefined && !isShown)
-      this.shell.leaveToPerson(`The page says "${shorten(elsewhere.replace(/^[.!]|[`\\]/gu, ''), 80)}". Type this where the page means it.`);
+      this.shell.leaveToPerson(
+        `The page says "${shorten(elsewhere.replace(/^[.!]|[`\\]/gu, ''), 80)}". Type this where the page means it.`,
+      );
     if (kind === 'heading') {
       this.#flush();
       this.#phase = { title: shorten(text, 200), prose: [], steps: [] };
@@ -90,12 +102,18 @@ export class StepDrafter {
 
   #addCommands(piece: CommandPiece, rest: readonly Piece[]): void {
     const later = rest.flatMap(({ kind, text }) => (kind === 'commands' ? text : [])).join('\n');
-    const condition = [this.#title ?? '', ...this.#headings.map(({ text }) => text.replace(/^[\d. ]+/u, ''))].find((text) => CONDITION.test(text));
+    const condition = [this.#title ?? '', ...this.#headings.map(({ text }) => text.replace(/^[\d. ]+/u, ''))].find(
+      (text) => CONDITION.test(text),
+    );
     if (piece.title !== undefined) {
       this.#title = titleOf(piece.title);
       this.#keep(escapeMarkdown(piece.title));
     }
-    const byHand = piece.byHand ?? (condition === undefined || piece.runsIn === 'script' ? undefined : `The page says "${condition}". Decide whether this applies.`);
+    const byHand =
+      piece.byHand ??
+      (condition === undefined || piece.runsIn === 'script'
+        ? undefined
+        : `The page says "${condition}". Decide whether this applies.`);
     for (const one of this.shell.translate({ ...piece, byHand }, later)) this.#addTranslated(one, piece.language);
   }
 
@@ -104,7 +122,12 @@ export class StepDrafter {
     if (one.kind === 'program' || one.kind === 'by-hand') {
       this.#title ??= shorten(text.replace(/^#!.*|\\\n/gu, ' '), 60);
       this.#keep(formatFence(language, text));
-      const step = this.#addStep({ line, command: text, fields: one.kind === 'program' ? one.fields : null, context: one.context });
+      const step = this.#addStep({
+        line,
+        command: text,
+        fields: one.kind === 'program' ? one.fields : null,
+        context: one.context,
+      });
       if (one.kind === 'by-hand') this.remark(step, 'by-hand', `By hand: ${one.reason}`);
       else if (one.change !== undefined) this.remark(step, 'changed', one.change);
     } else if (one.kind === 'setting') {
@@ -114,7 +137,10 @@ export class StepDrafter {
       this.#keep(`The original shows this output. No step checks it.\n\n${formatFence('text', text)}`);
       this.#flush();
     } else {
-      const words = text.replace(/^echo\b *["']?(.*?)["']?$/su, '$1').replace(/^[ \t#;=*-]+|[ \t#=*-]+$/gmu, '').trim();
+      const words = text
+        .replace(/^echo\b *["']?(.*?)["']?$/su, '$1')
+        .replace(/^[ \t#;=*-]+|[ \t#=*-]+$/gmu, '')
+        .trim();
       if (words === '') return;
       this.#keep(escapeMarkdown(words));
       this.#title = titleOf(words.split('\n\n').at(-1) ?? '');
@@ -130,7 +156,12 @@ export class StepDrafter {
 
   #addStep(own: Pick<DraftStep, 'line' | 'command' | 'fields' | 'context'>): DraftStep {
     const title = this.#title === undefined || this.#title === '' ? 'Step' : this.#title;
-    const step = { ...own, title, prose: this.#pending.filter((text) => text.replace(/[:.]$/u, '') !== title), remarks: [] };
+    const step = {
+      ...own,
+      title,
+      prose: this.#pending.filter((text) => text.replace(/[:.]$/u, '') !== title),
+      remarks: [],
+    };
     this.#phase.steps.push(step);
     this.#pending = [];
     this.#title = undefined;

@@ -5,7 +5,6 @@ import { lintRunbook } from '../runbook/lint.ts';
 import { parseOutline } from '../runbook/outline.ts';
 import { parseRunbook } from '../runbook/parse.ts';
 
-
 export function checkRunbookText(text: string, path: string | null, at: Date): CheckedText {
   const [bytes, file] = [Buffer.from(text), path ?? 'unsaved.runbook.md'];
   const { id, findings } = lintRunbook(bytes, file, { at });
@@ -20,7 +19,12 @@ export function markReviewed(text: string, step: string): { text: string; sectio
       if (fence.info !== 'yaml step' || /^id: *["']?([\w-]+)/mu.exec(fence.text)?.[1] !== step) continue;
       const mark = fence.text.split('\n').findIndex((one) => one.startsWith('unreviewed:'));
       if (mark >= 0)
-        return { text: lines.filter((_, at) => at !== fence.contentLine - 1 + mark).join('\n'), section: lines.slice(line - 1, endLine).join('\n') };
+        return {
+          text: lines.filter((_, at) => at !== fence.contentLine - 1 + mark).join('\n'),
+          section: lines.slice(line - 1, endLine).join('\n'),
+        };
     }
-  throw new EngineError('not-found', `The mark of the step ${step} was not found in this file.`, { hint: 'Delete "unreviewed: true" in your editor.' });
+  throw new EngineError('not-found', `The mark of the step ${step} was not found in this file.`, {
+    hint: 'Delete "unreviewed: true" in your editor.',
+  });
 }

@@ -7,7 +7,9 @@ const before = (lead: string, flags = ''): RegExp => new RegExp(`${lead}${VALUE}
 
 const ANYWHERE = [
   before(String.raw`${SECRET_NAME}(?:=(?!=)|["']? +=>? +|\\?["']: *|', *(?='))`, 'i'),
-  before(String.raw`--[\w-]{0,30}(?<!no-|ask-)(?:password|passphrase|token|secret-key|api-key)(?<!\b(?:psql|pg_\w+) .{0,200}) +(?![-<>|&\\])`),
+  before(
+    String.raw`--[\w-]{0,30}(?<!no-|ask-)(?:password|passphrase|token|secret-key|api-key)(?<!\b(?:psql|pg_\w+) .{0,200}) +(?![-<>|&\\])`,
+  ),
   before(String.raw`\b(?:mysql|mariadb|7z)[^\n|;&]{0,300}?(?:\\\n[^\n|;&]{0,200}?){0,4}\s-p(?!\d+:)`),
   before(
     String.raw`\b(?:sshpass|(?:mongo(?:sh|dump|restore|import)?|(?:docker|az|oc) login)(?= )[^\n|;]{0,300}?) -p *(?!-|\d+:)`,

@@ -10,7 +10,16 @@ import { correctCommand } from './correct-command.ts';
 import { StepDrafter, type DraftStep } from './draft-steps.ts';
 import { isRunbookText } from '../added/needs-import.ts';
 import { readSource } from './read-source.ts';
-import { escapeMarkdown, escapeTemplate, formatBlock, formatFence, formatFrontMatter, shorten, toId, type Author } from './runbook-text.ts';
+import {
+  escapeMarkdown,
+  escapeTemplate,
+  formatBlock,
+  formatFence,
+  formatFrontMatter,
+  shorten,
+  toId,
+  type Author,
+} from './runbook-text.ts';
 import { wordSet } from './source.ts';
 
 export interface ImportedRunbook {
@@ -33,18 +42,31 @@ const TYPED_RULES = /^(?:psql-|pg-restore-|pgbackrest-|velero-|rds-engine|s3-glo
 
 function blockOf({ fields, command, context }: DraftStep): object {
   const modes = command === null ? undefined : { rehearsal: 'simulate' };
-  if (fields === null) return { kind: 'manual', confirm: 'I have done this.', checklist: context.length === 0 ? undefined : context, modes };
+  if (fields === null)
+    return {
+      kind: 'manual',
+      confirm: 'I have done this.',
+      checklist: context.length === 0 ? undefined : context,
+      modes,
+    };
   const destroys = (fields.pipe ?? [fields.run ?? []]).some((argv) => destructiveEffectOfLine(argv) !== null);
   return { kind: 'run', ...fields, point_of_no_return: destroys ? true : undefined, modes };
 }
 
 function summarise(notes: readonly ImportNote[]): string[] {
   const lines = new Map<string, Set<number>>();
-  for (const { message, line } of notes) lines.set(message, new Set([...(lines.get(message) ?? []), ...(line === null ? [] : [line])]));
-  return [...lines].map(([message, at]) => (at.size === 0 ? message : `${at.size === 1 ? 'Line' : 'Lines'} ${[...at].join(', ')}: ${message}`));
+  for (const { message, line } of notes)
+    lines.set(message, new Set([...(lines.get(message) ?? []), ...(line === null ? [] : [line])]));
+  return [...lines].map(([message, at]) =>
+    at.size === 0 ? message : `${at.size === 1 ? 'Line' : 'Lines'} ${[...at].join(', ')}: ${message}`,
+  );
 }
 
-function formatDraft(front: string, { phases, notes }: StepDrafter, toBlock = blockOf): { text: string; lines: Map<DraftStep, [number, number]> } {
+function formatDraft(
+  front: string,
+  { phases, notes }: StepDrafter,
+  toBlock = blockOf,
+): { text: string; lines: Map<DraftStep, [number, number]> } {
   const parts: string[] = [];
   let line = 1;
   const add = (...texts: string[]): void => {
@@ -55,16 +77,28 @@ function formatDraft(front: string, { phases, notes }: StepDrafter, toBlock = bl
   };
   const [ids, lines] = [new Set<string>(), new Map<DraftStep, [number, number]>()];
   add(front, INTRODUCTION);
-  if (notes.length > 0) add('## Notes from the import', summarise(notes).map((note) => `- ${escapeMarkdown(shorten(note, 2000))}`).join('\n'));
+  if (notes.length > 0)
+    add(
+      '## Notes from the import',
+      summarise(notes)
+        .map((note) => `- ${escapeMarkdown(shorten(note, 2000))}`)
+        .join('\n'),
+    );
   for (const [index, phase] of phases.entries()) {
-    if (index > 0 || phase.steps.length + phase.prose.length > 0) add(`## ${escapeMarkdown(phase.title)}`, ...phase.prose);
+    if (index > 0 || phase.steps.length + phase.prose.length > 0)
+      add(`## ${escapeMarkdown(phase.title)}`, ...phase.prose);
     for (const step of phase.steps) {
       const [base, first] = [toId(step.title, 'step'), line];
       let id = base;
       for (let count = 2; ids.has(id); count += 1) id = `${base}-${count}`;
       ids.add(id);
       const block = formatBlock('step', { id, unreviewed: true, ...toBlock(step), budget: '5m' });
-      add(`### ${escapeMarkdown(step.title)}`, ...step.prose, ...step.remarks.map((text) => text.replace(/^/gmu, '> ')), block);
+      add(
+        `### ${escapeMarkdown(step.title)}`,
+        ...step.prose,
+        ...step.remarks.map((text) => text.replace(/^/gmu, '> ')),
+        block,
+      );
       lines.set(step, [first, line]);
     }
   }
@@ -76,10 +110,17 @@ function addLinterRemarks(front: string, drafter: StepDrafter, at: Date): void {
   const lint = (toBlock = blockOf): [DraftStep, LintFinding[]][] => {
     const { text, lines } = formatDraft(front, drafter, toBlock);
     const { findings } = lintRunbook(Buffer.from(text), 'imported.runbook.md', { at });
-    return [...lines].map(([step, [from, to]]) => [step, findings.filter(({ line, rule }) => line >= from && line < to && !OWN_RULES.has(rule))]);
+    return [...lines].map(([step, [from, to]]) => [
+      step,
+      findings.filter(({ line, rule }) => line >= from && line < to && !OWN_RULES.has(rule)),
+    ]);
   };
   const asCommand = (step: DraftStep): object =>
-    blockOf(step.command === null ? step : { ...step, fields: step.fields ?? { run: ['bash', '-c', escapeTemplate(step.command.slice(0, 4000))] } });
+    blockOf(
+      step.command === null
+        ? step
+        : { ...step, fields: step.fields ?? { run: ['bash', '-c', escapeTemplate(step.command.slice(0, 4000))] } },
+    );
   for (const [step, findings] of lint(asCommand)) {
     const known = findings.filter(({ rule }) => step.fields !== null || TYPED_RULES.test(rule));
     const error = known.find(({ severity }) => severity === 'error');
@@ -88,8 +129,13 @@ function addLinterRemarks(front: string, drafter: StepDrafter, at: Date): void {
       drafter.remark(step, 'by-hand', `By hand: ${error.message}`);
       continue;
     }
-    step.remarks.push(...known.map(({ message, fix }) => `**Warning:** ${escapeMarkdown(shorten(`${message} ${fix}`, 600))}`));
-    const corrected = correctCommand(step.command ?? '', known.map(({ rule }) => rule));
+    step.remarks.push(
+      ...known.map(({ message, fix }) => `**Warning:** ${escapeMarkdown(shorten(`${message} ${fix}`, 600))}`),
+    );
+    const corrected = correctCommand(
+      step.command ?? '',
+      known.map(({ rule }) => rule),
+    );
     if (corrected !== null) step.remarks.push(`Corrected command:\n${formatFence('sh', corrected)}`);
   }
 }
@@ -98,7 +144,9 @@ function addLinterRemarks(front: string, drafter: StepDrafter, at: Date): void {
 export function importRunbook(path: string, author: Author): ImportedRunbook {
   const [name, original] = [basename(path), readTextFile(path, { largest: LARGEST_FILE }).text];
   if (isRunbookText(original))
-    throw new EngineError('refused', `The file ${name} is already a runbook.`, { hint: 'Add it with "blackstart runbook add".' });
+    throw new EngineError('refused', `The file ${name} is already a runbook.`, {
+      hint: 'Add it with "blackstart runbook add".',
+    });
   const source = readSource(original, name);
   const drafter = new StepDrafter(source);
   const steps = drafter.phases.flatMap((phase) => phase.steps);
@@ -112,12 +160,28 @@ export function importRunbook(path: string, author: Author): ImportedRunbook {
   const { params, secrets } = drafter.shell.variables;
   const unlessEmpty = <T extends object>(map: T): T | undefined => (Object.keys(map).length === 0 ? undefined : map);
   const front = formatFrontMatter(
-    { id, title, system: id, scenario: `Imported from ${name}.`, pace: 'steps', source: { document: name }, params: unlessEmpty(params), secrets: unlessEmpty(secrets) },
+    {
+      id,
+      title,
+      system: id,
+      scenario: `Imported from ${name}.`,
+      pace: 'steps',
+      source: { document: name },
+      params: unlessEmpty(params),
+      secrets: unlessEmpty(secrets),
+    },
     author,
   );
   addLinterRemarks(front, drafter, author.now);
   const commands = steps.filter(({ fields }) => fields !== null).length;
   const { notes } = drafter;
   if (commands > 0) notes.push({ kind: 'changed', line: null, message: RUNS_HERE });
-  return { id, text: formatDraft(front, drafter).text, format: source.format, steps: { commands, by_hand: steps.length - commands }, notes, summary: summarise(notes) };
+  return {
+    id,
+    text: formatDraft(front, drafter).text,
+    format: source.format,
+    steps: { commands, by_hand: steps.length - commands },
+    notes,
+    summary: summarise(notes),
+  };
 }

@@ -1,5 +1,4 @@
 /** A short runbook from five answers. */
-import type { BackupEngine } from '../../contract/check.ts';
 import { EngineError } from '../../contract/errors.ts';
 import type { NewRunbookAnswers } from '../../contract/new-runbook.ts';
 import { findSecrets } from './find-secrets.ts';
@@ -12,12 +11,7 @@ import {
   toId,
   type Author,
 } from './runbook-text.ts';
-
-/** A backup that this laptop can read. */
-export interface KnownBackup {
-  engine: BackupEngine;
-  at: string;
-}
+import type { KnownBackup } from './known-backup.ts';
 
 const tidy = (answer: string): string => shorten(answer.replace(/[\p{Cc}\p{Cf}]/gu, ' '), 1000) || '…';
 const step = (title: string, block: object): string => `### ${escapeMarkdown(title)}\n\n${formatBlock('step', block)}`;

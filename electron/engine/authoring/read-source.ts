@@ -14,7 +14,9 @@ const HIDDEN = /(?![\n\t])[\p{Cc}\p{Cf}]/gu;
 
 function refuseLong(length: number): void {
   if (length > MOST_CHARACTERS)
-    throw new EngineError('refused', 'This file is too long for one runbook.', { hint: 'Split it, and import each part.' });
+    throw new EngineError('refused', 'This file is too long for one runbook.', {
+      hint: 'Split it, and import each part.',
+    });
 }
 
 function readScript(text: string): Source {
@@ -29,7 +31,11 @@ function readScript(text: string): Source {
 
 function readFormat(text: string, name: string): Source {
   const isMarkdown = /\.(?:md|mdx|markdown)$/iu.test(name);
-  if (/\.x?html?$/iu.test(name) || (!isMarkdown && /^\s*<(?:!doctype html|html|meta|body|div|h\d|p|ac:)\b/iu.test(text))) return readHtml(text);
+  if (
+    /\.x?html?$/iu.test(name) ||
+    (!isMarkdown && /^\s*<(?:!doctype html|html|meta|body|div|h\d|p|ac:)\b/iu.test(text))
+  )
+    return readHtml(text);
   refuseLong(text.length);
   if (isMarkdown) return readMarkdown(text);
   if (/^\s*#!/u.test(text) || /\.(?:ba|z|k)?sh$/iu.test(name)) return readScript(text);
@@ -48,5 +54,8 @@ export function readSource(text: string, name: string): Source {
   // HTML can also spell them as entities.
   if ([text, ...source.pieces.map((piece) => piece.text)].some((one) => one.search(HIDDEN) >= 0))
     source.notes.push({ kind: 'left-out', line: null, message: 'Invisible characters were removed.' });
-  return removeSecrets({ ...source, pieces: source.pieces.map((piece) => ({ ...piece, text: piece.text.replace(HIDDEN, '') })) });
+  return removeSecrets({
+    ...source,
+    pieces: source.pieces.map((piece) => ({ ...piece, text: piece.text.replace(HIDDEN, '') })),
+  });
 }

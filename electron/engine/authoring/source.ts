@@ -15,7 +15,12 @@ export interface CommandPiece {
 }
 
 /** The text of a heading is plain; the others are Markdown. */
-export interface TextPiece { kind: 'heading' | 'prose' | 'instruction'; text: string; line: number | null; depth?: number }
+export interface TextPiece {
+  kind: 'heading' | 'prose' | 'instruction';
+  text: string;
+  line: number | null;
+  depth?: number;
+}
 
 export type Piece = CommandPiece | TextPiece;
 

@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto';
 import { userInfo } from 'node:os';
 import { checkRunbookText, markReviewed } from '../authoring/edit-runbook.ts';
+import { findKnownBackup } from '../authoring/known-backup.ts';
 import { writeNewRunbook } from '../authoring/new-runbook.ts';
 import { saveRunbook } from '../authoring/save-runbook.ts';
 import { needsImport } from '../added/needs-import.ts';
@@ -9,11 +10,12 @@ import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { readTextFile } from '../files/read-text-file.ts';
 import type { Handlers } from './serve-page.ts';
 
-export function authoringHandlers({ added }: DataFolder, changed: () => void) {
+export function authoringHandlers({ added, proofs }: DataFolder, changed: () => void) {
   const author = () => ({ owner: userInfo().username, now: new Date() });
   return {
-    'runbook.compose': (answers) => {
-      const { text } = writeNewRunbook(answers, author(), null);
+    'runbook.compose': async (answers) => {
+      const known = await findKnownBackup(answers.backup.trim(), (at) => proofs.recognise({ at }));
+      const { text } = writeNewRunbook(answers, author(), known);
       return { text, ...checkRunbookText(text, null, new Date()) };
     },
     'runbook.identify': ({ path }) => ({ needs_import: needsImport(path) }),

@@ -10,8 +10,12 @@ export function unreviewedSteps({ steps }: Runbook): Step[] {
 export function refuseUnreviewed(runbook: Runbook): void {
   const { length } = unreviewedSteps(runbook);
   if (length > 0)
-    throw new EngineError('refused', `The runbook ${runbook.front.id} has ${pluralize(length, 'imported step', 'imported steps')} that nobody has reviewed.`, {
-      hint: 'Press Edit on its page in the window, or run "blackstart runbook review" with its file.',
-      at: { file: runbook.path },
-    });
+    throw new EngineError(
+      'refused',
+      `The runbook ${runbook.front.id} has ${pluralize(length, 'imported step', 'imported steps')} that nobody has reviewed.`,
+      {
+        hint: 'Press Edit on its page in the window, or run "blackstart runbook review" with its file.',
+        at: { file: runbook.path },
+      },
+    );
 }

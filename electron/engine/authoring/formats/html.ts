@@ -22,14 +22,17 @@ function textOf(node: Nodes): string {
   return node.type === 'element' && /^(?:br|div)$/u.test(node.tagName) ? text.replace(/\n?$/u, '\n') : text;
 }
 
-const classesOf = ({ properties: { className } }: Element): string[] => (Array.isArray(className) ? className.map(String) : []);
+const classesOf = ({ properties: { className } }: Element): string[] =>
+  Array.isArray(className) ? className.map(String) : [];
 
 function codeBlock(text: string, language: string, { position }: Element): Element {
   return { ...h('pre', h('code', { className: [`language-${language}`] }, text)), position };
 }
 
 function languageOf(block: Element): string {
-  const said = elementsOf(block).map((one) => (one.properties['ac:name'] === 'language' ? `language-${textOf(one)}` : Object.values(one.properties).join(' ')));
+  const said = elementsOf(block).map((one) =>
+    one.properties['ac:name'] === 'language' ? `language-${textOf(one)}` : Object.values(one.properties).join(' '),
+  );
   return /(?:brush: *|lang(?:uage)?-)([\w-]+)/u.exec(said.join(' '))?.[1] ?? 'text';
 }
 
@@ -51,31 +54,62 @@ function markCode(parent: Element, isMonospace: (element: Element) => boolean): 
     }
     if (textOf(child).trim() !== '') open = undefined;
     const body = child.children.find((one) => one.type === 'element' && one.tagName === 'ac:plain-text-body');
-    if (child.tagName === 'pre' || body !== undefined) return [codeBlock(textOf(body ?? child), languageOf(child), child)];
-    if (child.tagName === 'span' && isMonospace(child) && textOf(child).trim() !== '') return [h('code', textOf(child))];
-    if (child.tagName === 'ac:task-list' || classesOf(child).some((name) => /^(?:to-do-list|inline-task-list)$/u.test(name))) child.tagName = 'ol';
+    if (child.tagName === 'pre' || body !== undefined)
+      return [codeBlock(textOf(body ?? child), languageOf(child), child)];
+    if (child.tagName === 'span' && isMonospace(child) && textOf(child).trim() !== '')
+      return [h('code', textOf(child))];
+    if (
+      child.tagName === 'ac:task-list' ||
+      classesOf(child).some((name) => /^(?:to-do-list|inline-task-list)$/u.test(name))
+    )
+      child.tagName = 'ol';
     markCode(child, isMonospace);
     // A Markdown table cannot hold a block of code, so such a table is read cell by cell.
     if (child.tagName === 'table' && elementsOf(child).some(({ tagName }) => tagName === 'pre'))
-      for (const one of elementsOf(child)) if (/^t(?:able|head|body|foot|r|d|h)$/u.test(one.tagName)) one.tagName = 'div';
+      for (const one of elementsOf(child))
+        if (/^t(?:able|head|body|foot|r|d|h)$/u.test(one.tagName)) one.tagName = 'div';
     return [child];
   });
 }
 
 export function readHtml(text: string): Source {
-  const html = text.replace(/<!\[CDATA\[([^]*?)\]\]>/gu, (_all, raw: string) => raw.replaceAll('&', '&amp;').replaceAll('<', '&lt;'));
+  const html = text.replace(/<!\[CDATA\[([^]*?)\]\]>/gu, (_all, raw: string) =>
+    raw.replaceAll('&', '&amp;').replaceAll('<', '&lt;'),
+  );
   const all = elementsOf(fromHtml(html));
   const named = (name: string): Element[] => all.filter(({ tagName }) => tagName === name);
-  for (const child of all.flatMap(({ children }) => children)) if (child.type === 'text') child.value = child.value.replace(CODE_MARKS, '');
-  const rules = [...named('style').map(textOf).join('').matchAll(/\.(c\d+)\s*\{([^}]*)/gu)];
+  for (const child of all.flatMap(({ children }) => children))
+    if (child.type === 'text') child.value = child.value.replace(CODE_MARKS, '');
+  const rules = [
+    ...named('style')
+      .map(textOf)
+      .join('')
+      .matchAll(/\.(c\d+)\s*\{([^}]*)/gu),
+  ];
   const monospace = new Set(rules.flatMap(([, name, rule = '']) => (MONOSPACE.test(rule) ? [name] : [])));
-  const content = all.find(({ properties }) => properties['id'] === 'main-content') ?? named('main')[0] ?? named('body')[0] ?? h('div');
+  const content =
+    all.find(({ properties }) => properties['id'] === 'main-content') ??
+    named('main')[0] ??
+    named('body')[0] ??
+    h('div');
   const notes: ImportNote[] = elementsOf(content)
     .filter(({ tagName }) => EMBEDDED.test(tagName))
-    .map(({ tagName, position }) => ({ kind: 'left-out', line: position?.start.line ?? null, message: `Embedded content (${tagName}) was not copied.` }));
+    .map(({ tagName, position }) => ({
+      kind: 'left-out',
+      line: position?.start.line ?? null,
+      message: `Embedded content (${tagName}) was not copied.`,
+    }));
   if (content.tagName !== 'body')
-    notes.push({ kind: 'left-out', line: null, message: 'Only the main part of the page was read: no menus, comments or attachments.' });
-  markCode(content, (one) => MONOSPACE.test(String(one.properties['style'] ?? '')) || classesOf(one).some((name) => monospace.has(name)));
+    notes.push({
+      kind: 'left-out',
+      line: null,
+      message: 'Only the main part of the page was read: no menus, comments or attachments.',
+    });
+  markCode(
+    content,
+    (one) =>
+      MONOSPACE.test(String(one.properties['style'] ?? '')) || classesOf(one).some((name) => monospace.has(name)),
+  );
   const root = toMdast({ type: 'root', children: content.children });
   const page = readPage(root.type === 'root' ? root : { type: 'root', children: [root] }, 'HTML page');
   return { ...page, title: page.title ?? named('title').map(textOf)[0] ?? null, notes: [...notes, ...page.notes] };

@@ -21,7 +21,9 @@ const descendants = (node: Nodes): Nodes[] => [node, ...('children' in node ? no
 
 /** Of a cell, `{"name":"x"}` or `{ name=x }`; of the front matter, `name: x`. */
 function attribute(text: string, name: string): string | undefined {
-  const found = new RegExp(String.raw`(?:^|[{,\s])"?${name}"? *[:=] *(?:"([^"]*)"|'([^']*)'|([^\s,}]+))`, 'u').exec(text);
+  const found = new RegExp(String.raw`(?:^|[{,\s])"?${name}"? *[:=] *(?:"([^"]*)"|'([^']*)'|([^\s,}]+))`, 'u').exec(
+    text,
+  );
   return found?.[1] ?? found?.[2] ?? found?.[3];
 }
 
@@ -53,13 +55,19 @@ class PageReader {
       source.title = /^title: *["']?(.+?)["']?$/mu.exec(node.value)?.[1] ?? null;
       this.#quote(node);
     } else if (node.type === 'heading') {
-      const text = toString(node).replace(/\s*\{#[\w-]+\}$/u, '').trim();
+      const text = toString(node)
+        .replace(/\s*\{#[\w-]+\}$/u, '')
+        .trim();
       if (node.depth === 1 && source.title === null) source.title = text;
       else if (text !== '') source.pieces.push({ kind: 'heading', text, depth: node.depth, line: lineOf(node) });
     } else if (node.type === 'code') this.#readCode(node);
     else if (node.type === 'list') this.#readList(node);
-    else if (node.type === 'html') this.#quote(node, /<(?:pre|code|table|img)\b/u.test(node.value) ? 'HTML' : undefined);
-    else if ((node.type === 'blockquote' || node.type === 'footnoteDefinition') && descendants(node).some(({ type }) => type === 'code'))
+    else if (node.type === 'html')
+      this.#quote(node, /<(?:pre|code|table|img)\b/u.test(node.value) ? 'HTML' : undefined);
+    else if (
+      (node.type === 'blockquote' || node.type === 'footnoteDefinition') &&
+      descendants(node).some(({ type }) => type === 'code')
+    )
       for (const child of node.children) this.read(child);
     else if (node.type !== 'thematicBreak') this.#readText(node, isStep);
   }
@@ -71,8 +79,11 @@ class PageReader {
       this.source.pieces.push({ kind: 'commands', text: plain, line, language: 'sh', runsIn: 'terminal' });
       return;
     }
-    const hasCommand = descendants(node).some((one) => one.type === 'inlineCode' && one.value.includes(' ') && looksLikeCommands(one.value));
-    const isTask = isStep || hasCommand || (node.type === 'paragraph' && (isInstruction(plain) || looksLikeCommands(plain)));
+    const hasCommand = descendants(node).some(
+      (one) => one.type === 'inlineCode' && one.value.includes(' ') && looksLikeCommands(one.value),
+    );
+    const isTask =
+      isStep || hasCommand || (node.type === 'paragraph' && (isInstruction(plain) || looksLikeCommands(plain)));
     const text = toMarkdown(node, { bullet: '-', extensions: [gfmToMarkdown({ tablePipeAlign: false })] }).trim();
     if (text !== '') this.source.pieces.push({ kind: isTask ? 'instruction' : 'prose', text, line });
   }
@@ -80,10 +91,13 @@ class PageReader {
   #readList(list: List): void {
     const paragraphs = descendants(list).filter((one) => one.type === 'paragraph');
     const hasCode = descendants(list).some(({ type }) => type === 'code');
-    const isContents = paragraphs.every(({ children }) => children.every((one) => one.type === 'link' && one.url.startsWith('#')));
+    const isContents = paragraphs.every(({ children }) =>
+      children.every((one) => one.type === 'link' && one.url.startsWith('#')),
+    );
     const areSteps = list.ordered === true || list.children.some(({ checked }) => typeof checked === 'boolean');
     if (hasCode || (!isContents && (areSteps || paragraphs.some((one) => isInstruction(toString(one))))))
-      for (const item of list.children) for (const [index, child] of item.children.entries()) this.read(child, areSteps && index === 0);
+      for (const item of list.children)
+        for (const [index, child] of item.children.entries()) this.read(child, areSteps && index === 0);
     else this.#readText(list, false);
   }
 
@@ -99,13 +113,19 @@ class PageReader {
       return;
     }
     const { start, end } = node.position ?? {};
-    const line = start === undefined || end === undefined ? null : start.line + (end.line - start.line >= text.split('\n').length ? 1 : 0);
+    const line =
+      start === undefined || end === undefined
+        ? null
+        : start.line + (end.line - start.line >= text.split('\n').length ? 1 : 0);
     const piece: CommandPiece = { kind: 'commands', text, line, language: 'sh', runsIn: 'terminal' };
     if (this.source.format === RUNME) Object.assign(piece, readCell(node.meta ?? '', this.#front));
-    else if (text.startsWith('#!')) piece.byHand = 'This is a whole script, and the page may mean you to save it as a file.';
+    else if (text.startsWith('#!'))
+      piece.byHand = 'This is a whole script, and the page may mean you to save it as a file.';
     if (!isShell) {
       piece.language = named || 'text';
-      piece.byHand = OTHER_LANGUAGES.has(named) ? `This is ${named}, not a shell command.` : 'The page does not say whether this block is a command.';
+      piece.byHand = OTHER_LANGUAGES.has(named)
+        ? `This is ${named}, not a shell command.`
+        : 'The page does not say whether this block is a command.';
     }
     this.source.pieces.push(piece);
   }
@@ -114,7 +134,8 @@ class PageReader {
   #quote(node: RootContent & { value: string }, listedAs?: string): void {
     const line = lineOf(node);
     this.source.pieces.push({ kind: 'prose', text: formatFence('text', node.value), line });
-    if (listedAs !== undefined) this.source.notes.push({ kind: 'left-out', line, message: `${listedAs} is kept as text, not as a step.` });
+    if (listedAs !== undefined)
+      this.source.notes.push({ kind: 'left-out', line, message: `${listedAs} is kept as text, not as a step.` });
   }
 }
 
@@ -123,7 +144,11 @@ export function readPage(root: Root, format: string): Source {
   for (const node of descendants(root)) {
     if (node.type !== 'image' && node.type !== 'imageReference') continue;
     const name = shorten(`${node.alt ?? ''} ${'url' in node && !node.url.startsWith('data:') ? node.url : ''}`, 200);
-    reader.source.notes.push({ kind: 'left-out', line: lineOf(node), message: `A picture was not copied: ${name || 'it has no name'}.` });
+    reader.source.notes.push({
+      kind: 'left-out',
+      line: lineOf(node),
+      message: `A picture was not copied: ${name || 'it has no name'}.`,
+    });
     Object.assign(node, { type: 'text', value: `(Picture: ${name})` });
   }
   for (const node of root.children) reader.read(node);
@@ -136,5 +161,10 @@ export function readMarkdown(text: string, format = 'Markdown page'): Source {
     // Without the transform that turns addresses into links, which would cut a password in one apart.
     mdastExtensions: [frontmatterFromMarkdown(['yaml']), gfmFromMarkdown().map((one) => ({ ...one, transforms: [] }))],
   });
-  return readPage(root, /^runme:|^ *```\w+ +\{.*\b(?:id|name|cwd|interactive|background|excludeFromRunAll|interpreter)"? *[:=]/mu.test(text) ? RUNME : format);
+  return readPage(
+    root,
+    /^runme:|^ *```\w+ +\{.*\b(?:id|name|cwd|interactive|background|excludeFromRunAll|interpreter)"? *[:=]/mu.test(text)
+      ? RUNME
+      : format,
+  );
 }

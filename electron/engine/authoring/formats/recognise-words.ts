@@ -1,17 +1,22 @@
 /** Tells commands from output, and instructions from explanations, where a page does not say which is which. */
 import { wordSet } from '../source.ts';
 
-export const SHELL_LANGUAGES = wordSet('sh bash shell zsh ksh dash ash console terminal shell-session shellsession sh-session shellscript');
-export const OTHER_LANGUAGES = wordSet(`sql psql pgsql plsql mysql postgresql powershell pwsh ps1 ps bat batch cmd fish python py ruby rb
+export const SHELL_LANGUAGES = wordSet(
+  'sh bash shell zsh ksh dash ash console terminal shell-session shellsession sh-session shellscript',
+);
+export const OTHER_LANGUAGES =
+  wordSet(`sql psql pgsql plsql mysql postgresql powershell pwsh ps1 ps bat batch cmd fish python py ruby rb
   perl php js javascript ts typescript`);
 
-const PROGRAMS = wordSet(`ansible ansible-playbook apt apt-get aws az bash borg brew bundle cat cd certbot chmod chown cp createdb crontab
+const PROGRAMS =
+  wordSet(`ansible ansible-playbook apt apt-get aws az bash borg brew bundle cat cd certbot chmod chown cp createdb crontab
   curl dd df dig dnf docker docker-compose dropdb du echo etcdctl exit export find gcloud git gpg grep gsutil gunzip gzip helm journalctl kill
   knife kubectl ln ls make mariadb mkdir mongo mongodump mongorestore mongosh mount mv mysql mysqldump nano npm oc openssl pg_basebackup pg_ctl
   pg_dump pg_dumpall pg_restore pgbackrest php ping pip podman ps psql python python3 rclone reboot redis-cli restic rm rsync scp sed service sh
   source sqlite3 ssh su sudo systemctl tail tar terraform touch umount unzip vault velero vi vim wget wp yum zcat zfs`);
 
-const VERBS = wordSet(`add apply ask attach boot browse call change check choose click close compare configure confirm connect contact copy create
+const VERBS =
+  wordSet(`add apply ask attach boot browse call change check choose click close compare configure confirm connect contact copy create
   delete deploy disable download drop edit email enable ensure enter escalate execute extract fetch find follow get go identify import inform
   install locate log login look make monitor mount move navigate notify open paste phone pick point post press promote provision put reboot
   remove rename repeat replace reset restart restore revoke rotate run save scale select send set shut sign ssh start stop switch take tell
@@ -28,10 +33,19 @@ export function startsWithProgram(line: string): boolean {
 export function looksLikeCommands(text: string): boolean {
   const lines = text.split('\n').filter((line) => line.trim() !== '');
   const first = lines.find((line) => !/^\s*#/u.test(line)) ?? '';
-  return PROMPT.test(first) || startsWithProgram(first) || startsWithProgram(lines[0]?.replace(/^#[ !]/u, '') ?? '') || /^\s*(?:[a-z][\w.-]*(?: [\w./-]+)* --?[a-z]|for \w+ in |if \[)/u.test(first);
+  return (
+    PROMPT.test(first) ||
+    startsWithProgram(first) ||
+    startsWithProgram(lines[0]?.replace(/^#[ !]/u, '') ?? '') ||
+    /^\s*(?:[a-z][\w.-]*(?: [\w./-]+)* --?[a-z]|for \w+ in |if \[)/u.test(first)
+  );
 }
 
 export function isInstruction(text: string): boolean {
-  const lead = /^(?:(?:if|when|once|after|before|on|in)\b[^,]*, |(?:now|then|next|first|finally|afterwards|also|please|step \d+|you (?:must|should|need to))[,:.]? )*/u;
-  return text.toLowerCase().split(/[.!:]\s+/u).some((sentence) => VERBS.has(sentence.trim().replace(lead, '').split(/\s/u)[0] ?? ''));
+  const lead =
+    /^(?:(?:if|when|once|after|before|on|in)\b[^,]*, |(?:now|then|next|first|finally|afterwards|also|please|step \d+|you (?:must|should|need to))[,:.]? )*/u;
+  return text
+    .toLowerCase()
+    .split(/[.!:]\s+/u)
+    .some((sentence) => VERBS.has(sentence.trim().replace(lead, '').split(/\s/u)[0] ?? ''));
 }

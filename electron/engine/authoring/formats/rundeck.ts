@@ -15,14 +15,20 @@ type XmlElement = Extract<XmlRoot['children'][number], { type: 'element' }>;
 
 const fieldsOf = (value: unknown): Fields => (isRecord(value) ? value : {});
 const listOf = (value: unknown): unknown[] => (value === undefined ? [] : [value].flat());
-const textOf = (value: unknown): string | undefined => (typeof value === 'string' && value.trim() !== '' ? value : undefined);
+const textOf = (value: unknown): string | undefined =>
+  typeof value === 'string' && value.trim() !== '' ? value : undefined;
 const variableOf = (option: string): string => `RD_OPTION_${option.toUpperCase().replace(/\W/gu, '_')}`;
 
 const OPTION = /\$\{(?:unquoted)?option\.([\w.-]+)\}|@option\.([\w.-]+)@/gu;
-const READ_OPTION_FIELDS = wordSet('name description label value values required secure valueExposed enforced enforcedvalues');
+const READ_OPTION_FIELDS = wordSet(
+  'name description label value values required secure valueExposed enforced enforcedvalues',
+);
 
 export function isRundeckJob(text: string): boolean {
-  return /^\s*(?:<\?xml[^>]*>\s*)?(?:<!--[^]*?-->\s*)?<joblist\b/u.test(text) || (/\bsequence"?\s*:/u.test(text) && /\bcommands"?\s*:/u.test(text));
+  return (
+    /^\s*(?:<\?xml[^>]*>\s*)?(?:<!--[^]*?-->\s*)?<joblist\b/u.test(text) ||
+    (/\bsequence"?\s*:/u.test(text) && /\bcommands"?\s*:/u.test(text))
+  );
 }
 
 /** Attributes and elements become fields, as in the YAML form. */
@@ -31,7 +37,11 @@ function toData(node: XmlRoot | XmlElement): unknown {
   let text = '';
   for (const child of node.children) {
     if (child.type === 'text' || child.type === 'cdata') text += child.value;
-    if (child.type === 'element') fields.set(child.name, fields.has(child.name) ? [...listOf(fields.get(child.name)), toData(child)] : toData(child));
+    if (child.type === 'element')
+      fields.set(
+        child.name,
+        fields.has(child.name) ? [...listOf(fields.get(child.name)), toData(child)] : toData(child),
+      );
   }
   return fields.size === 0 || text.trim() !== '' ? text : Object.fromEntries(fields);
 }
@@ -55,7 +65,8 @@ function formatFields(fields: Fields): string {
 function readOption(source: Source, option: Fields): void {
   const [name, value] = [textOf(option['name']) ?? '', textOf(option['value'])];
   const isSecret = option['secure'] === 'true' || isSecretName(name) || findSecrets(value ?? '').length > 0;
-  if (isSecret && value !== undefined) source.notes.push({ kind: 'secret', line: null, message: `Option ${name}: ${SECRET_NOTE}` });
+  if (isSecret && value !== undefined)
+    source.notes.push({ kind: 'secret', line: null, message: `Option ${name}: ${SECRET_NOTE}` });
   const choices = textOf(option['values'])?.split(',') ?? listOf(option['values']).flatMap((one) => textOf(one) ?? []);
   source.inputs?.set(variableOf(name), {
     prompt: textOf(option['description']) ?? textOf(option['label']) ?? name,
@@ -63,7 +74,11 @@ function readOption(source: Source, option: Fields): void {
     choices: (option['enforced'] ?? option['enforcedvalues']) === 'true' ? choices : [],
     isSecret,
   });
-  keepAsText(source, `the option ${name}`, Object.fromEntries(Object.entries(option).filter(([key]) => !READ_OPTION_FIELDS.has(key))));
+  keepAsText(
+    source,
+    `the option ${name}`,
+    Object.fromEntries(Object.entries(option).filter(([key]) => !READ_OPTION_FIELDS.has(key))),
+  );
 }
 
 function whyByHand(code: string | undefined, rest: Fields, { inputs }: Source): string | undefined {
@@ -72,10 +87,16 @@ function whyByHand(code: string | undefined, rest: Fields, { inputs }: Source): 
   if (['args', 'scriptargs', 'scriptInterpreter', 'scriptinterpreter'].some((name) => textOf(rest[name]) !== undefined))
     return 'Rundeck starts this script with arguments or with an interpreter.';
   if (/(?:\$\{|@)(?:node|job|data|globals|file|export)\./u.test(code)) return 'It uses values that only Rundeck has.';
-  if ([...code.matchAll(OPTION)].some(([, one, other]) => /[\s"'$*]/u.test(inputs?.get(variableOf(one ?? other ?? ''))?.value ?? '')))
+  if (
+    [...code.matchAll(OPTION)].some(([, one, other]) =>
+      /[\s"'$*]/u.test(inputs?.get(variableOf(one ?? other ?? ''))?.value ?? ''),
+    )
+  )
     return 'Rundeck pastes an option with quotes or blanks into this text.';
   const literals = code.match(/<<-? *["'\\][^]*|"[^"]*"|'[^']*'/gu) ?? [];
-  return literals.some((text) => !text.startsWith('"') && text.search(OPTION) >= 0) ? 'Rundeck fills an option into quoted text here.' : undefined;
+  return literals.some((text) => !text.startsWith('"') && text.search(OPTION) >= 0)
+    ? 'Rundeck fills an option into quoted text here.'
+    : undefined;
 }
 
 function readJob(source: Source, { name, description, options, context, sequence, ...settings }: Fields): void {
@@ -92,7 +113,10 @@ function readJob(source: Source, { name, description, options, context, sequence
   for (const step of listOf(commands ?? command)) {
     const { description: title, exec, script, ...rest } = fieldsOf(step);
     const code = textOf(exec) ?? textOf(script);
-    const byHand = nodes === undefined || code === undefined ? whyByHand(code, rest, source) : `Rundeck runs this on other machines (${nodes}).`;
+    const byHand =
+      nodes === undefined || code === undefined
+        ? whyByHand(code, rest, source)
+        : `Rundeck runs this on other machines (${nodes}).`;
     const text = code ?? formatFields(rest);
     source.pieces.push({
       kind: 'commands',
@@ -100,7 +124,10 @@ function readJob(source: Source, { name, description, options, context, sequence
       line: null,
       language: code === undefined ? 'text' : 'sh',
       title: textOf(title) ?? textOf(fieldsOf(rest['jobref'])['name']),
-      text: byHand === undefined ? text.replace(OPTION, (_all, one?: string, other?: string) => `\${${variableOf(one ?? other ?? '')}}`) : text,
+      text:
+        byHand === undefined
+          ? text.replace(OPTION, (_all, one?: string, other?: string) => `\${${variableOf(one ?? other ?? '')}}`)
+          : text,
       byHand,
     });
     if (code !== undefined) keepAsText(source, 'a step', rest);
@@ -109,16 +136,28 @@ function readJob(source: Source, { name, description, options, context, sequence
 
 export function readRundeck(text: string): Source {
   const data = attempt((): unknown =>
-    text.trimStart().startsWith('<') ? fieldsOf(fieldsOf(toData(fromXml(text.trim())))['joblist'])['job'] : parse(text, { schema: 'failsafe', logLevel: 'error' }),
+    text.trimStart().startsWith('<')
+      ? fieldsOf(fieldsOf(toData(fromXml(text.trim())))['joblist'])['job']
+      : parse(text, { schema: 'failsafe', logLevel: 'error' }),
   );
   const jobs = listOf(data).filter(isRecord);
   if (!jobs.some((job) => 'sequence' in job))
     throw new EngineError('refused', 'This file is not a valid Rundeck job.', {
       hint: 'Export the job again. Other files that can be imported are Markdown, wiki and HTML pages, and shell scripts.',
     });
-  const source: Source = { format: 'Rundeck job', title: textOf(jobs[0]?.['name']) ?? null, pieces: [], notes: [], inputs: new Map() };
+  const source: Source = {
+    format: 'Rundeck job',
+    title: textOf(jobs[0]?.['name']) ?? null,
+    pieces: [],
+    notes: [],
+    inputs: new Map(),
+  };
   if (jobs.length > 1)
-    source.notes.push({ kind: 'changed', line: null, message: `The ${jobs.length} jobs now run one after the other, and share options of the same name.` });
+    source.notes.push({
+      kind: 'changed',
+      line: null,
+      message: `The ${jobs.length} jobs now run one after the other, and share options of the same name.`,
+    });
   for (const job of jobs) readJob(source, job);
   return source;
 }

@@ -3,7 +3,8 @@ import { formatFence } from '../runbook-text.ts';
 import type { Source } from '../source.ts';
 import { readMarkdown } from './markdown.ts';
 
-const CODE = /(\{(?:code|noformat)\b[^}]*\}[^]*?\{(?:code|noformat)\}|(?:<(?:pre|syntaxhighlight|source|file)\b[^>]*>|<code \w[^>]*>|<code>(?=\n))[^]*?<\/(?:pre|syntaxhighlight|source|file|code)>)/u;
+const CODE =
+  /(\{(?:code|noformat)\b[^}]*\}[^]*?\{(?:code|noformat)\}|(?:<(?:pre|syntaxhighlight|source|file)\b[^>]*>|<code \w[^>]*>|<code>(?=\n))[^]*?<\/(?:pre|syntaxhighlight|source|file|code)>)/u;
 
 export function isWikiMarkup(text: string): boolean {
   return /^(?:h[1-6]\. \S|={2,6} *[^=\s].*={2,6} *$|\{(?:code|noformat)\b)/mu.test(text) && !/^ *```/mu.test(text);
@@ -27,7 +28,9 @@ function convertText(text: string): string {
 }
 
 export function readWiki(text: string): Source {
-  const markdown = `${text}\n`.split(CODE).map((part, index) => (index % 2 === 1 ? convertCode(part) : convertText(part)));
+  const markdown = `${text}\n`
+    .split(CODE)
+    .map((part, index) => (index % 2 === 1 ? convertCode(part) : convertText(part)));
   const page = readMarkdown(markdown.join(''), 'wiki page');
   // The lines of the Markdown are not those of the original.
   const unplaced = <T>(items: T[]) => items.map((item) => ({ ...item, line: null }));

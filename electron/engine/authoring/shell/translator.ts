@@ -2,7 +2,15 @@
  * Shell commands as steps. A shell remembers its folder, its variables and where it is logged in; steps do not. So each
  * step gets what the commands before it left behind, and where that cannot be known, the commands stay together.
  */
-import { forEachChild, parse, type ParsedScript, type Assignment, type Command, type Statement, type SyntaxNode } from 'unbash';
+import {
+  forEachChild,
+  parse,
+  type ParsedScript,
+  type Assignment,
+  type Command,
+  type Statement,
+  type SyntaxNode,
+} from 'unbash';
 import { canInjectCode } from '../../tool/environment.ts';
 import { isSecretName, REMOVED_SECRET } from '../find-secrets.ts';
 import { escapeTemplate, shorten } from '../runbook-text.ts';
@@ -27,9 +35,13 @@ interface Inseparable {
   reason: string;
 }
 
-const inseparable = (word: string): Inseparable => ({ kind: 'inseparable', reason: `Later commands depend on "${word}".` });
+const inseparable = (word: string): Inseparable => ({
+  kind: 'inseparable',
+  reason: `Later commands depend on "${word}".`,
+});
 const nameOf = (node: Node | undefined): string => (node?.type === 'Command' ? (node.name?.value ?? '') : '?');
-const mentions = (text: string, name: string): boolean => new RegExp(String.raw`(?:\$\{?[#!]?|\(\(.*\b|export .*\b)${name}\b`, 'u').test(text);
+const mentions = (text: string, name: string): boolean =>
+  new RegExp(String.raw`(?:\$\{?[#!]?|\(\(.*\b|export .*\b)${name}\b`, 'u').test(text);
 
 function endOf(node: SyntaxNode): number {
   let end = node.type === 'HereDoc' ? (node.closing ?? node.body).end : node.end;
@@ -43,8 +55,16 @@ function splitStatement(statement: Statement, isScript: boolean): (Node | Statem
   if (statement.background === true) return [statement];
   if (command.type !== 'AndOr' || endOf(command) > command.end) return [command];
   const [first, second] = command.commands;
-  if (first?.type === 'Command' && nameOf(first) === 'cd' && nameOf(second) === 'exit' && command.operators.join() === '||') return [first];
-  const isCondition = command.commands.slice(0, -1).some((one) => (isScript ? nameOf(one) !== 'cd' : /^(?:test|\[|grep|\?)$/u.test(nameOf(one))));
+  if (
+    first?.type === 'Command' &&
+    nameOf(first) === 'cd' &&
+    nameOf(second) === 'exit' &&
+    command.operators.join() === '||'
+  )
+    return [first];
+  const isCondition = command.commands
+    .slice(0, -1)
+    .some((one) => (isScript ? nameOf(one) !== 'cd' : /^(?:test|\[|grep|\?)$/u.test(nameOf(one))));
   return isCondition || command.operators.includes('||') ? [command] : [...command.commands];
 }
 
@@ -64,7 +84,8 @@ export class ShellTranslator {
 
   /** All further commands of the page are typed by hand. */
   leaveToPerson(reason: string): void {
-    if (this.#sessions.every(({ endsWithExit }) => endsWithExit)) this.#sessions.unshift({ reason, endsWithExit: false });
+    if (this.#sessions.every(({ endsWithExit }) => endsWithExit))
+      this.#sessions.unshift({ reason, endsWithExit: false });
   }
 
   /** @param later the commands of the pieces after it */
@@ -82,7 +103,11 @@ export class ShellTranslator {
       const results = this.#translateNodes(nodes, { ...piece, text }, isScript ? '' : later);
       return typed.hasOutput ? [...results, { kind: 'transcript', text: piece.text, line: piece.line }] : results;
     }
-    const result = { ...this.#byHand(this.#sessions.at(-1)?.reason ?? doubt, text), text: piece.text, line: piece.line };
+    const result = {
+      ...this.#byHand(this.#sessions.at(-1)?.reason ?? doubt, text),
+      text: piece.text,
+      line: piece.line,
+    };
     if (/(?:^|\s)(?:\\q|quit;?)\s*$/u.test(text) && this.#sessions.at(-1)?.endsWithExit === true) this.#sessions.pop();
     else if (carriesOver(piece, script) || typed.doubt?.startsWith('The prompt') === true)
       this.leaveToPerson('It depends on commands that were typed by hand. Use the same terminal.');
@@ -96,7 +121,8 @@ export class ShellTranslator {
     this.#options = [];
     this.#functions.clear();
     this.#sessions = this.#sessions.filter(({ endsWithExit }) => runsIn === 'cell' && !endsWithExit);
-    for (const [name, { isExported }] of this.variables.assigned) if (runsIn === 'script' || !isExported) this.variables.assigned.delete(name);
+    for (const [name, { isExported }] of this.variables.assigned)
+      if (runsIn === 'script' || !isExported) this.variables.assigned.delete(name);
   }
 
   #translateNodes(nodes: readonly (Node | Statement)[], piece: CommandPiece, later: string): Translated[] {
@@ -107,19 +133,28 @@ export class ShellTranslator {
       if (outcome.kind === 'by-hand' && last?.kind === 'by-hand' && last.reason === outcome.reason) {
         last.text += `${/^\s*&&/u.test(text.slice(end, from)) ? ' && ' : '\n'}${own}`;
         last.context = [...new Set([...last.context, ...outcome.context])];
-      } else if (outcome.kind !== 'comment' || /\p{L}/u.test(own)) results.push({ ...outcome, text: own, line: lineAt(piece, from) });
+      } else if (outcome.kind !== 'comment' || /\p{L}/u.test(own))
+        results.push({ ...outcome, text: own, line: lineAt(piece, from) });
     };
     let end = /^#!.*/u.exec(text)?.[0].length ?? 0;
     for (const [index, node] of nodes.entries()) {
       add({ kind: 'comment' }, end, node.pos);
       // A comment at the end of the line belongs to this command, not to the next.
-      const stop = endOf(node) + (/^(?: *\|\| *exit\b *\d*)?(?:[ \t]+#.*)?/u.exec(text.slice(endOf(node)))?.[0].length ?? 0);
+      const stop =
+        endOf(node) + (/^(?: *\|\| *exit\b *\d*)?(?:[ \t]+#.*)?/u.exec(text.slice(endOf(node)))?.[0].length ?? 0);
       const [own, next] = [text.slice(node.pos, endOf(node)), nodes[index + 1]];
       const following = next === undefined ? later.slice(0, 200) : text.slice(next.pos, next.end);
       const outcome =
         this.#inSession(node, own, piece) ??
-        (node.type === 'Statement' ? inseparable('&') : /\$\{?(?:\?|_\b|PIPESTATUS)/u.test(following) ? inseparable(shorten(own, 40)) : this.#translateNode(node, own, `${text.slice(stop)}\n${later}`));
-      const result = outcome.kind === 'inseparable' ? this.#keepTogether(nodes.slice(index), text.slice(node.pos), outcome.reason, piece) : outcome;
+        (node.type === 'Statement'
+          ? inseparable('&')
+          : /\$\{?(?:\?|_\b|PIPESTATUS)/u.test(following)
+            ? inseparable(shorten(own, 40))
+            : this.#translateNode(node, own, `${text.slice(stop)}\n${later}`));
+      const result =
+        outcome.kind === 'inseparable'
+          ? this.#keepTogether(nodes.slice(index), text.slice(node.pos), outcome.reason, piece)
+          : outcome;
       const takesRest = result !== outcome && this.#sessions.length === 0;
       add(result, node.pos, takesRest ? undefined : stop);
       if (takesRest) return results;
@@ -130,10 +165,17 @@ export class ShellTranslator {
   }
 
   #inSession(node: Node | Statement, text: string, { runsIn }: CommandPiece): Outcome | null {
-    const opens = (node.type === 'AndOr' ? node.commands : [node]).some((one) => one.type === 'Command' && opensSession(one));
+    const opens = (node.type === 'AndOr' ? node.commands : [node]).some(
+      (one) => one.type === 'Command' && opensSession(one),
+    );
     // The next lines of a script are not typed into the session: they wait for its end.
-    if (opens && runsIn !== 'terminal') return this.#byHand('This opens a session. Close it before the next step.', text);
-    if (opens) this.#sessions.push({ reason: `Type this in the session that "${shorten(unmarkBlanks(text), 80)}" opens.`, endsWithExit: true });
+    if (opens && runsIn !== 'terminal')
+      return this.#byHand('This opens a session. Close it before the next step.', text);
+    if (opens)
+      this.#sessions.push({
+        reason: `Type this in the session that "${shorten(unmarkBlanks(text), 80)}" opens.`,
+        endsWithExit: true,
+      });
     const session = this.#sessions.at(-1);
     if (session === undefined) return null;
     if (session.endsWithExit && /^(?:exit|logout|\.?quit|\\q)$/u.test(text)) this.#sessions.pop();
@@ -148,7 +190,10 @@ export class ShellTranslator {
     const isOpaque = /(?:^|[;&|]|then)\s*(?:source|\.|eval) |\b(?:getopts|shift)\b/mu.test(text);
     if (runsIn === 'script' && effects.needsPerson === null && !isOpaque && !text.includes(REMOVED_SECRET)) {
       // A trap names its functions and variables in a text.
-      const whole = effectsOf([...nodes, ...[...this.#functions.values()].map((one) => parse(one.text))], this.#functions);
+      const whole = effectsOf(
+        [...nodes, ...[...this.#functions.values()].map((one) => parse(one.text))],
+        this.#functions,
+      );
       for (const name of this.#functions.keys()) whole.functions.add(name);
       for (const name of this.variables.assigned.keys()) whole.reads.set(name, false);
       return this.#throughShell(text, whole, `${reason} The rest of the script is one step.`);
@@ -166,20 +211,37 @@ export class ShellTranslator {
       return { kind: 'setting' };
     }
     const effects = effectsOf([node], this.#functions);
-    const setting = node.type === 'Command' && effects.needsPerson === null ? this.#applySetting(node, text, effects) : null;
+    const setting =
+      node.type === 'Command' && effects.needsPerson === null ? this.#applySetting(node, text, effects) : null;
     if (setting !== null) return setting.kind === 'by-hand' ? inseparable(shorten(unmarkBlanks(text), 40)) : setting;
-    const around = [later, ...[...this.#functions].flatMap(([name, one]) => (effects.functions.has(name) ? [] : one.text))].join('\n');
-    const kept = [...effects.writes].find((name) => mentions(around, name) || this.variables.find(name) !== undefined || SHELL_VARIABLES.has(name) || DECLARATIONS.has(nameOf(node)));
+    const around = [
+      later,
+      ...[...this.#functions].flatMap(([name, one]) => (effects.functions.has(name) ? [] : one.text)),
+    ].join('\n');
+    const kept = [...effects.writes].find(
+      (name) =>
+        mentions(around, name) ||
+        this.variables.find(name) !== undefined ||
+        SHELL_VARIABLES.has(name) ||
+        DECLARATIONS.has(nameOf(node)),
+    );
     const isLastExit = effects.changesShell === 'exit' && later.trim() === '';
     const cause = (isLastExit ? null : effects.changesShell) ?? (kept === undefined ? null : `$${kept}`);
     if (cause !== null) return inseparable(cause);
-    if (effects.needsPerson !== null) return this.#byHand(`"${effects.needsPerson}" needs a terminal or the original file.`, text);
+    if (effects.needsPerson !== null)
+      return this.#byHand(`"${effects.needsPerson}" needs a terminal or the original file.`, text);
     // A test that does not hold is no failure.
-    if (node.type === 'AndOr' && node.operators.join() === '&&' && /^(?:test|\[\[?) /u.test(text) && endOf(node) === node.end) {
+    if (
+      node.type === 'AndOr' &&
+      node.operators.join() === '&&' &&
+      /^(?:test|\[\[?) /u.test(text) &&
+      endOf(node) === node.end
+    ) {
       const [test, action] = node.commands.map(({ pos, end }) => text.slice(pos - node.pos, end - node.pos));
       return this.#throughShell(`if ${test}; then ${action}; fi`, effects);
     }
-    const fields = effects.functions.size > 0 ? null : toDirectCommand(node, this.variables, (file) => this.#toPath(file));
+    const fields =
+      effects.functions.size > 0 ? null : toDirectCommand(node, this.variables, (file) => this.#toPath(file));
     return fields === null ? this.#throughShell(text, effects) : this.#program(fields, text, effects);
   }
 
@@ -196,7 +258,9 @@ export class ShellTranslator {
     if (name !== undefined && !DECLARATIONS.has(name)) return null;
     const items = [...command.prefix, ...command.args];
     if (name === 'export' && args.every((arg) => /^\w+$/u.test(arg))) {
-      for (const arg of args) if (!SHELL_VARIABLES.has(arg)) this.variables.assigned.set(arg, { ...this.variables.read(arg), isExported: true });
+      for (const arg of args)
+        if (!SHELL_VARIABLES.has(arg))
+          this.variables.assigned.set(arg, { ...this.variables.read(arg), isExported: true });
       return { kind: 'setting' };
     }
     if (!items.every(isPlainAssignment) || (items.length > 1 && /[$`~*?[{+]/u.test(text))) return null;
@@ -227,11 +291,22 @@ export class ShellTranslator {
     if (from !== undefined && variables.find(from) === undefined && !SHELL_VARIABLES.has(from))
       return set(isSecretName(name) ? variables.addSecret(name) : variables.addParam(name, name, fallback), false);
     const value = assignedValue(assignment, variables);
-    if (typeof value === 'string' && /^[\w./][\w./:@,=+-]*$/u.test(value)) return set(variables.addParam(name, name, value), false);
+    if (typeof value === 'string' && /^[\w./][\w./:@,=+-]*$/u.test(value))
+      return set(variables.addParam(name, name, value), false);
     if (value !== null)
-      return set(value, typeof value !== 'string' || /^$|[\s*?[]/u.test(value) || [...effects.reads.keys()].some((one) => variables.find(one)?.maySplit));
+      return set(
+        value,
+        typeof value !== 'string' ||
+          /^$|[\s*?[]/u.test(value) ||
+          [...effects.reads.keys()].some((one) => variables.find(one)?.maySplit),
+      );
     // The record keeps what a step captures.
-    if (isSecretName(name) || /secret|vault|passw/iu.test(text) || [...effects.reads.keys()].some((one) => isSecretName(one) || typeof variables.find(one)?.value === 'object')) return null;
+    if (
+      isSecretName(name) ||
+      /secret|vault|passw/iu.test(text) ||
+      [...effects.reads.keys()].some((one) => isSecretName(one) || typeof variables.find(one)?.value === 'object')
+    )
+      return null;
     const computed = this.#compute(name, `${text} && printf %s "$${name}"`, { ...effects, writes: new Set() });
     if (computed.outcome.kind === 'program') set(computed.value, true);
     return computed.outcome;
@@ -253,46 +328,87 @@ export class ShellTranslator {
     let argumentCount = 0;
     for (const [name, isOptional] of effects.reads) {
       if (/^\d/u.test(name)) argumentCount = Math.max(argumentCount, Math.min(99, Number(name)));
-      else if (this.variables.find(name) !== undefined || !(SHELL_VARIABLES.has(name) || (effects.writes.has(name) && !isOptional))) {
+      else if (
+        this.variables.find(name) !== undefined ||
+        !(SHELL_VARIABLES.has(name) || (effects.writes.has(name) && !isOptional))
+      ) {
         const { value, isExported } = this.variables.read(name, isOptional ? '' : undefined);
         env[name] = value;
         if (!isExported && TOOL_VARIABLE.test(name)) unexported.push(name);
       }
     }
-    const values = Array.from({ length: argumentCount }, (_, at) => this.variables.read(String(at + 1), effects.reads.get(String(at + 1)) === false ? undefined : '').value);
-    if (!values.every((value) => typeof value === 'string')) return this.#byHand('It takes a password as an argument.', text);
+    const values = Array.from(
+      { length: argumentCount },
+      (_, at) =>
+        this.variables.read(String(at + 1), effects.reads.get(String(at + 1)) === false ? undefined : '').value,
+    );
+    if (!values.every((value) => typeof value === 'string'))
+      return this.#byHand('It takes a password as an argument.', text);
     const functions = [...this.#functions].flatMap(([name, one]) => (effects.functions.has(name) ? one.text : []));
-    const script = [...this.#options, ...unexported.map((name) => `export -n ${name}`), ...functions, text.trim()].join('\n');
+    const script = [...this.#options, ...unexported.map((name) => `export -n ${name}`), ...functions, text.trim()].join(
+      '\n',
+    );
     const run = ['bash', '-c', escapeTemplate(script), ...(values.length === 0 ? [] : ['bash', ...values])];
     const showsSecret = Object.values(env).some((value) => typeof value === 'object');
-    return this.#program({ run, env }, text, effects, change ?? (showsSecret ? 'The shell may put a secret into arguments, where other programs can see it.' : undefined));
+    return this.#program(
+      { run, env },
+      text,
+      effects,
+      change ??
+        (showsSecret ? 'The shell may put a secret into arguments, where other programs can see it.' : undefined),
+    );
   }
 
   #program({ env: own, ...fields }: ProgramFields, text: string, effects: Effects, change?: string): Outcome {
     const env = { ...this.variables.exported(), ...own };
-    if (JSON.stringify([fields, env]).includes(REMOVED_SECRET)) return this.#byHand(`Type the password in place of ${REMOVED_SECRET}.`, text);
+    if (JSON.stringify([fields, env]).includes(REMOVED_SECRET))
+      return this.#byHand(`Type the password in place of ${REMOVED_SECRET}.`, text);
     const cwd = effects.usesRelativePath ? this.#folder() : this.#cwd;
-    return { kind: 'program', fields: { ...fields, cwd, env: Object.keys(env).length === 0 ? undefined : env }, context: this.#context(text), ...(change === undefined ? {} : { change }) };
+    return {
+      kind: 'program',
+      fields: { ...fields, cwd, env: Object.keys(env).length === 0 ? undefined : env },
+      context: this.#context(text),
+      ...(change === undefined ? {} : { change }),
+    };
   }
 
   #byHand(reason: string, text: string | null): Outcome {
-    return { kind: 'by-hand', reason, context: this.#sessions.at(-1)?.endsWithExit === true ? [] : this.#context(text) };
+    return {
+      kind: 'by-hand',
+      reason,
+      context: this.#sessions.at(-1)?.endsWithExit === true ? [] : this.#context(text),
+    };
   }
 
   /** @param text null: whatever any command may need */
   #context(text: string | null): string[] {
-    const all = [...new Map([...this.variables.asked, ...this.variables.assigned])].filter(([name]) => /^\w+$/u.test(name));
+    const all = [...new Map([...this.variables.asked, ...this.variables.assigned])].filter(([name]) =>
+      /^\w+$/u.test(name),
+    );
     return [
       ...(this.#cwd === undefined ? [] : [`I am in the folder ${this.#cwd}`]),
       ...all
-        .filter(([name, { isExported }]) => text === null || (isExported && !name.startsWith('RD_')) || mentions(text, name))
-        .map(([name, { value, isExported }]) => `$${name} is ${isExported ? 'exported' : 'set'}${typeof value === 'string' ? `: ${value}` : ''}`),
-      ...[...this.#functions.keys()].filter((name) => text?.includes(name) ?? true).map((name) => `The function ${name} is defined`),
+        .filter(
+          ([name, { isExported }]) => text === null || (isExported && !name.startsWith('RD_')) || mentions(text, name),
+        )
+        .map(
+          ([name, { value, isExported }]) =>
+            `$${name} is ${isExported ? 'exported' : 'set'}${typeof value === 'string' ? `: ${value}` : ''}`,
+        ),
+      ...[...this.#functions.keys()]
+        .filter((name) => text?.includes(name) ?? true)
+        .map((name) => `The function ${name} is defined`),
     ].slice(0, 100);
   }
 
   #folder(): string {
-    return this.#cwd ?? (this.startFolder ??= this.variables.addParam('start folder', 'Full path of the folder in which the commands start'));
+    return (
+      this.#cwd ??
+      (this.startFolder ??= this.variables.addParam(
+        'start folder',
+        'Full path of the folder in which the commands start',
+      ))
+    );
   }
 
   /** Null when only the run can tell whether it is relative. */
@@ -313,7 +429,14 @@ function carriesOver({ language, text }: CommandPiece, { commands, shebang }: Pa
 }
 
 function isPlainAssignment(node: SyntaxNode): node is Assignment {
-  return node.type === 'Assignment' && node.value.type === 'Word' && node.index === undefined && node.append !== true && node.name !== 'PATH' && !canInjectCode(node.name);
+  return (
+    node.type === 'Assignment' &&
+    node.value.type === 'Word' &&
+    node.index === undefined &&
+    node.append !== true &&
+    node.name !== 'PATH' &&
+    !canInjectCode(node.name)
+  );
 }
 
 function findDoubt(text: string, { errors = [], shebang = 'sh' }: ParsedScript): string | null {
@@ -321,6 +444,7 @@ function findDoubt(text: string, { errors = [], shebang = 'sh' }: ParsedScript):
   if (errors.length > 0) return 'This is not valid for a shell as it stands.';
   const code = text.replace(/(?:^|\s)#.*|"[^"\n]*"|'[^'\n]*'/gu, '');
   if (/[“”‘’„]|\s[–—−]/u.test(code)) return 'A word processor has changed quotes or dashes in it. Type plain ones.';
-  if (/\\[ \t]+$|\\\n\n/mu.test(code)) return 'A blank after a backslash would cut the command in two. Leave the blank out.';
+  if (/\\[ \t]+$|\\\n\n/mu.test(code))
+    return 'A blank after a backslash would cut the command in two. Leave the blank out.';
   return null;
 }

@@ -5,7 +5,9 @@ import { PROMPT, startsWithProgram } from '../formats/recognise-words.ts';
 export const BLANK = /‹([^›]+)›/gu;
 
 export function markBlanks(text: string): string {
-  return text.replace(/(?<!<)<([A-Za-z](?:[\w .-]*\w)?)>/gu, (all, name: string) => (text.includes(`</${name.split(' ')[0]}>`) ? all : `‹${name.replaceAll(' ', '·')}›`));
+  return text.replace(/(?<!<)<([A-Za-z](?:[\w .-]*\w)?)>/gu, (all, name: string) =>
+    text.includes(`</${name.split(' ')[0]}>`) ? all : `‹${name.replaceAll(' ', '·')}›`,
+  );
 }
 
 export function unmarkBlanks(text: string): string {
@@ -15,10 +17,16 @@ export function unmarkBlanks(text: string): string {
 /** Lines keep their numbers. `doubt` says why the commands cannot be taken as they are. */
 export function removePrompts(block: string): { text: string; hasOutput: boolean; doubt: string | null } {
   const lines = block.split('\n');
-  const prompts = lines.flatMap((line) => PROMPT.exec(line)?.groups ?? []);
+  const prompts = lines.map((line) => PROMPT.exec(line)?.groups).filter((groups) => groups !== undefined);
   if (prompts.length === 0) {
-    const isRoot = lines.every((line) => /^(?:#|\s|$)/u.test(line) || !startsWithProgram(line)) && lines.some((line) => line.startsWith('# ') && startsWithProgram(line.slice(2)));
-    const doubt = isRoot ? 'The "#" may be the prompt of root or a comment.' : /^(?:[\w[\]() ]*>|\w+=[#>]) /u.test(block) ? 'The block shows the prompt of another program.' : null;
+    const isRoot =
+      lines.every((line) => /^(?:#|\s|$)/u.test(line) || !startsWithProgram(line)) &&
+      lines.some((line) => line.startsWith('# ') && startsWithProgram(line.slice(2)));
+    const doubt = isRoot
+      ? 'The "#" may be the prompt of root or a comment.'
+      : /^(?:[\w[\]() ]*>|\w+=[#>]) /u.test(block)
+        ? 'The block shows the prompt of another program.'
+        : null;
     return { text: block, hasOutput: false, doubt };
   }
   let continues = false;
@@ -31,6 +39,11 @@ export function removePrompts(block: string): { text: string; hasOutput: boolean
   const text = typed.join('\n');
   const host = prompts.find((groups) => groups['host'] !== undefined)?.['host'];
   const isMixed = text.includes('<<') || output.some((line) => startsWithProgram(line.replace(/^# /u, '')));
-  const doubt = host !== undefined ? `The prompt shows that this was typed at ${host.trim()}.` : isMixed ? 'Commands and output cannot be told apart here.' : null;
+  const doubt =
+    host !== undefined
+      ? `The prompt shows that this was typed at ${host.trim()}.`
+      : isMixed
+        ? 'Commands and output cannot be told apart here.'
+        : null;
   return { text, hasOutput: output.length > 0, doubt };
 }

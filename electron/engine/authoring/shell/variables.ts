@@ -19,10 +19,12 @@ export interface Variable {
 }
 
 /** The shell has them by itself. */
-export const SHELL_VARIABLES = wordSet(`HOME USER PATH PWD OLDPWD IFS UID EUID HOSTNAME RANDOM SECONDS LINENO OSTYPE SHELL OPTARG OPTIND PIPESTATUS
+export const SHELL_VARIABLES =
+  wordSet(`HOME USER PATH PWD OLDPWD IFS UID EUID HOSTNAME RANDOM SECONDS LINENO OSTYPE SHELL OPTARG OPTIND PIPESTATUS
   BASH_REMATCH FUNCNAME LANG TZ TMPDIR TERM _`);
 /** Programs read these without being told. */
-export const TOOL_VARIABLE = /^(?:PG[A-Z]+$|KUBECONFIG$|(?:AWS|MYSQL|RESTIC|BORG|DOCKER|COMPOSE|VAULT|ETCDCTL|OS|TF|RD)_)/u;
+export const TOOL_VARIABLE =
+  /^(?:PG[A-Z]+$|KUBECONFIG$|(?:AWS|MYSQL|RESTIC|BORG|DOCKER|COMPOSE|VAULT|ETCDCTL|OS|TF|RD)_)/u;
 
 export class Variables {
   readonly params: Record<string, Param> = {};
@@ -75,7 +77,11 @@ export class Variables {
     if (known !== undefined) return known;
     const prompt = /^\d/u.test(name) ? `Argument ${name} of the script` : name;
     const value = isSecretName(name.replace(/>$/u, '')) ? this.addSecret(name) : this.addParam(name, prompt, fallback);
-    const variable = { value, isExported: TOOL_VARIABLE.test(name) && fallback === undefined, maySplit: fallback === '' };
+    const variable = {
+      value,
+      isExported: TOOL_VARIABLE.test(name) && fallback === undefined,
+      maySplit: fallback === '',
+    };
     this.asked.set(name, variable);
     return variable;
   }
@@ -87,7 +93,9 @@ export class Variables {
 
   /** Whether the default of a template begins at the root. */
   isAbsolute(template: string): boolean {
-    return template.replace(/^\{\{(\w+)\}\}/u, (_all, name: string) => String(this.params[name]?.default)).startsWith('/');
+    return template
+      .replace(/^\{\{(\w+)\}\}/u, (_all, name: string) => String(this.params[name]?.default))
+      .startsWith('/');
   }
 
   /** One argument as a template; null when only a shell can tell what it becomes. */
@@ -98,7 +106,9 @@ export class Variables {
 
   #join(parts: readonly WordPart[], isQuoted: boolean): string | null {
     const texts = parts.map((part) => this.#part(part, isQuoted));
-    const touchesBrace = texts.some((text, at) => text?.endsWith('{') === true && texts[at + 1]?.startsWith('{') === true);
+    const touchesBrace = texts.some(
+      (text, at) => text?.endsWith('{') === true && texts[at + 1]?.startsWith('{') === true,
+    );
     return texts.includes(null) || touchesBrace ? null : texts.join('');
   }
 
@@ -112,7 +122,9 @@ export class Variables {
   }
 
   #literal(text: string): string | null {
-    const parts = escapeTemplate(text).split(BLANK).map((part, index) => (index % 2 === 0 ? part : this.read(`<${part.replaceAll('·', ' ')}>`).value));
+    const parts = escapeTemplate(text)
+      .split(BLANK)
+      .map((part, index) => (index % 2 === 0 ? part : this.read(`<${part.replaceAll('·', ' ')}>`).value));
     return parts.every((part) => typeof part === 'string') ? parts.join('') : null;
   }
 }

@@ -126,11 +126,12 @@ export function runbookFolder(runbook: Runbook): string {
 /** @throws EngineError `usage` for params, operator or times; `waiting` when a live acknowledgement is missing */
 export function validateStart(
   request: StartRequest,
-  { signature }: FoundRunbook,
+  { runbook, signature }: FoundRunbook,
   readiness: ReadinessState,
   now: number,
   short: readonly UnderstaffedRole[],
 ): void {
+  refuseUnreviewed(runbook);
   parseIncidentTime('--outage-at', request.outage_at, now);
   parseIncidentTime('--declared-at', request.declared_at, now);
   if (request.mode !== 'live') return;

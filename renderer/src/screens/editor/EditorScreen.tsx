@@ -24,7 +24,10 @@ const unsaved = new Map<string, { opened: OpenedText; text: string }>();
 /** What a command gets besides its arguments, and the values in them. */
 function surroundingsOf({ block }: Step, runbook: Runbook | null): [string, string][] {
   if (block.kind !== 'run') return [];
-  const rows = Object.entries(block.env ?? {}).map(([name, value]): [string, string] => [`$${name}`, typeof value === 'string' ? value : EDITOR.secret(value.secret)]);
+  const rows = Object.entries(block.env ?? {}).map(([name, value]): [string, string] => [
+    `$${name}`,
+    typeof value === 'string' ? value : EDITOR.secret(value.secret),
+  ]);
   if (block.cwd !== undefined) rows.unshift([EDITOR.folder, block.cwd]);
   if (block.stdin !== undefined) rows.push([EDITOR.input, Object.values(block.stdin).join(' ')]);
   const written = JSON.stringify(block);
@@ -41,7 +44,10 @@ function Editor({ source, read, onDiscard }: { source: string; read: OpenedText;
   const [text, setText] = useState(unsaved.get(source)?.text ?? read.text);
   const { file, save } = useRunbookFile(opened);
   const path = file?.path ?? null;
-  const checked = useSettledQuery('runbook.check', useMemo(() => ({ text, path }), [text, path]));
+  const checked = useSettledQuery(
+    'runbook.check',
+    useMemo(() => ({ text, path }), [text, path]),
+  );
   const runbook = checked.result?.runbook ?? null;
   const change = (next: string): void => {
     unsaved.set(source, { opened: { ...opened, file, text: file?.text ?? opened.text }, text: next });
@@ -77,7 +83,10 @@ function Editor({ source, read, onDiscard }: { source: string; read: OpenedText;
     );
   return (
     <Page className="editor-page">
-      <PageHead title={opened.imported === null ? EDITOR.title : EDITOR.imported(opened.imported.format)} detail={escapeInvisible(EDITOR.state(path ?? source, file?.text === text))}>
+      <PageHead
+        title={opened.imported === null ? EDITOR.title : EDITOR.imported(opened.imported.format)}
+        detail={escapeInvisible(EDITOR.state(path ?? source, file?.text === text))}
+      >
         {text !== (file ?? opened).text && (
           <Button look="danger" onPress={onDiscard}>
             {EDITOR.discard}
@@ -85,16 +94,28 @@ function Editor({ source, read, onDiscard }: { source: string; read: OpenedText;
         )}
         {file !== null && <Button onPress={() => saving.run('elsewhere')}>{EDITOR.saveAs}</Button>}
         <Button onPress={() => saving.run('here')}>{EDITOR.save}</Button>
-        <PrimaryButton id="save and use" label={EDITOR.saveAndAdd} missing={checked.result?.runbook === null ? EDITOR.correct : undefined} busy={saving.busy} onPress={() => saving.run('and-use')} />
+        <PrimaryButton
+          id="save and use"
+          label={EDITOR.saveAndAdd}
+          missing={checked.result?.runbook === null ? EDITOR.correct : undefined}
+          busy={saving.busy}
+          onPress={() => saving.run('and-use')}
+        />
       </PageHead>
       <ErrorMessage error={saving.error ?? accept.error ?? checked.error} />
       {toReview > 0 && (
         <Notice tone="amber">
-          {EDITOR.toReview(toReview)} {opened.imported?.notes.some(({ kind }) => kind === 'secret') === true && EDITOR.secrets}
+          {EDITOR.toReview(toReview)}{' '}
+          {opened.imported?.notes.some(({ kind }) => kind === 'secret') === true && EDITOR.secrets}
         </Notice>
       )}
       <div className="editor-panes">
-        <SourceField text={text} area={area} onChange={change} findings={checked.result?.findings.filter(({ rule }) => rule !== 'unreviewed') ?? null} />
+        <SourceField
+          text={text}
+          area={area}
+          onChange={change}
+          findings={checked.result?.findings.filter(({ rule }) => rule !== 'unreviewed') ?? null}
+        />
         <Preview checked={checked.result} belowStep={review} />
       </div>
     </Page>

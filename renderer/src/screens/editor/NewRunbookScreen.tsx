@@ -31,10 +31,23 @@ export function NewRunbookScreen() {
       <div className="editor-panes">
         <div className="stack loose editor-questions">
           {NEW_RUNBOOK_QUESTIONS.map(({ name, question, example }) => (
-            <TextField key={name} required label={question} hint={NEW.example(example)} value={answers[name]} onChange={(answer) => setAnswers({ ...answers, [name]: answer })} />
+            <TextField
+              key={name}
+              required
+              label={question}
+              hint={NEW.example(example)}
+              value={answers[name]}
+              onChange={(answer) => setAnswers({ ...answers, [name]: answer })}
+            />
           ))}
           <div className="row">
-            <PrimaryButton id="save new" label={EDITOR.saveAndAdd} missing={isComplete ? undefined : NEW.missing} busy={finish.busy} onPress={finish.run} />
+            <PrimaryButton
+              id="save new"
+              label={EDITOR.saveAndAdd}
+              missing={isComplete ? undefined : NEW.missing}
+              busy={finish.busy}
+              onPress={finish.run}
+            />
           </div>
         </div>
         <Preview checked={composed.result} />

@@ -8,7 +8,13 @@ import { RunbookDocument } from '../runbooks/RunbookScreen.tsx';
 import { EDITOR } from './texts.ts';
 import './editor.css';
 
-export function Preview({ checked, belowStep }: { checked: CheckedText | null; belowStep?: (step: Step, number: number) => ReactNode }) {
+export function Preview({
+  checked,
+  belowStep,
+}: {
+  checked: CheckedText | null;
+  belowStep?: (step: Step, number: number) => ReactNode;
+}) {
   const [shown, setShown] = useState<Runbook | null>(null);
   if (checked?.runbook != null && checked.runbook !== shown) setShown(checked.runbook);
   return (
@@ -17,7 +23,11 @@ export function Preview({ checked, belowStep }: { checked: CheckedText | null; b
       {shown !== null && (
         <>
           <h2 className="editor-title">{escapeInvisible(shown.front.title)}</h2>
-          <RunbookDocument runbook={shown} numbers={new Map(shown.steps.map(({ id }, index) => [id, index + 1]))} belowStep={belowStep} />
+          <RunbookDocument
+            runbook={shown}
+            numbers={new Map(shown.steps.map(({ id }, index) => [id, index + 1]))}
+            belowStep={belowStep}
+          />
         </>
       )}
     </section>

@@ -22,7 +22,9 @@ interface SourceFieldProps {
 }
 
 export function SourceField({ text, findings, area, onChange }: SourceFieldProps) {
-  const errorsFirst = [...(findings ?? [])].sort((a, b) => Number(b.severity === 'error') - Number(a.severity === 'error'));
+  const errorsFirst = [...(findings ?? [])].sort(
+    (a, b) => Number(b.severity === 'error') - Number(a.severity === 'error'),
+  );
   const byLine = new Map([...errorsFirst].reverse().map((finding) => [finding.line, finding]));
   return (
     <div className="card editor-source">
@@ -39,7 +41,14 @@ export function SourceField({ text, findings, area, onChange }: SourceFieldProps
               );
             })}
           </div>
-          <textarea ref={area} aria-label={EDITOR.text} aria-invalid={errorsFirst[0]?.severity === 'error'} spellCheck={false} value={text} onChange={(event) => onChange(event.target.value)} />
+          <textarea
+            ref={area}
+            aria-label={EDITOR.text}
+            aria-invalid={errorsFirst[0]?.severity === 'error'}
+            spellCheck={false}
+            value={text}
+            onChange={(event) => onChange(event.target.value)}
+          />
         </div>
       </div>
       <section className="editor-problems s13" aria-label={EDITOR.problems} aria-live="polite">
@@ -48,7 +57,8 @@ export function SourceField({ text, findings, area, onChange }: SourceFieldProps
           <button type="button" className="plain" key={index} onClick={() => goToLine(area.current, line, column)}>
             <Glyph tone={severity === 'error' ? 'red' : 'amber'} />
             <span className="grow anywhere">
-              <b className="med">{EDITOR.problem(severity === 'error', line)}</b> {escapeInvisible(message)} <span className="t2">{escapeInvisible(fix)}</span>
+              <b className="med">{EDITOR.problem(severity === 'error', line)}</b> {escapeInvisible(message)}{' '}
+              <span className="t2">{escapeInvisible(fix)}</span>
             </span>
           </button>
         ))}

@@ -26,7 +26,8 @@ export const EDITOR = {
   saveAndAdd: 'Save and use…',
   correct: 'Correct the errors first',
   chooseFile: (id: string | null) => ({ title: 'Save the runbook', name: `${id ?? 'new'}.runbook.md`, kinds: [] }),
-  toReview: (steps: number) => `${pluralize(steps, 'step', 'steps')} to review. Nothing runs until you have accepted each one.`,
+  toReview: (steps: number) =>
+    `${pluralize(steps, 'step', 'steps')} to review. Nothing runs until you have accepted each one.`,
   secrets: 'Passwords or keys were left out. The notes from the import say where.',
   accept: (number: number) => `Accept step ${number}`,
   change: (number: number) => `Edit step ${number}`,

@@ -101,7 +101,10 @@ function AddDialog({ path, onClose }: { path: string; onClose(): void }) {
       />
     </>
   ) : (
-    <>{plan?.is_folder === false && <Button to={{ screen: 'editor', path }}>{ADD.editHere}</Button>}<PrimaryButton id="check again" label={ADD.checkAgain} onPress={checkAgain} /></>
+    <>
+      {plan?.is_folder === false && <Button to={{ screen: 'editor', path }}>{ADD.editHere}</Button>}
+      <PrimaryButton id="check again" label={ADD.checkAgain} onPress={checkAgain} />
+    </>
   );
   return (
     <DialogBox

@@ -63,7 +63,15 @@ function Parts({ runbook: { parts = [], part_of } }: { runbook: Runbook }) {
   );
 }
 
-export function RunbookDocument({ runbook, numbers, belowStep }: { runbook: Runbook; belowStep?: ((step: Step, number: number) => ReactNode) | undefined; numbers: ReadonlyMap<string, number> }) {
+export function RunbookDocument({
+  runbook,
+  numbers,
+  belowStep,
+}: {
+  runbook: Runbook;
+  belowStep?: ((step: Step, number: number) => ReactNode) | undefined;
+  numbers: ReadonlyMap<string, number>;
+}) {
   const lines = linesOfRunbook(runbook);
   return (
     <div className="doc">
@@ -85,7 +93,10 @@ export function RunbookDocument({ runbook, numbers, belowStep }: { runbook: Runb
             {phase.steps.map((id) => {
               const step = runbook.steps.find((candidate) => candidate.id === id);
               return step === undefined ? null : (
-                <Fragment key={id}><StepArticle step={step} number={numbers.get(id) ?? 0} runbook={runbook} />{belowStep?.(step, numbers.get(id) ?? 0)}</Fragment>
+                <Fragment key={id}>
+                  <StepArticle step={step} number={numbers.get(id) ?? 0} runbook={runbook} />
+                  {belowStep?.(step, numbers.get(id) ?? 0)}
+                </Fragment>
               );
             })}
           </section>
@@ -128,7 +139,9 @@ function Reading({
           <Printer size={16} strokeWidth={1.75} aria-hidden="true" />
           {RUNBOOK.print}
         </Button>
-        <Button letter="E" onPress={edit}>{RUNBOOKS.edit}</Button>
+        <Button letter="E" onPress={edit}>
+          {RUNBOOKS.edit}
+        </Button>
         <Button letter="L" onPress={() => setLinting(true)}>
           {RUNBOOK.lint}
         </Button>

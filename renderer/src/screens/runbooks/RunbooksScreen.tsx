@@ -111,7 +111,9 @@ export function RunbooksScreen({ route }: ScreenProps<'runbooks'>) {
         title={list.result === null ? RUNBOOKS.title : RUNBOOKS.count(rows.length)}
         detail={RUNBOOKS.detail(rows.filter((row) => row.error !== null).length)}
       >
-        <Button letter="N" to={{ screen: 'new-runbook' }}>{RUNBOOKS.create}</Button>
+        <Button letter="N" to={{ screen: 'new-runbook' }}>
+          {RUNBOOKS.create}
+        </Button>
         <Button letter="A" onPress={addFile}>
           {RUNBOOKS.addFile}
         </Button>

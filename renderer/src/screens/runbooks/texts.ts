@@ -44,7 +44,8 @@ export const ADDED = {
 export const ADD = {
   title: (isUpdate: boolean) => (isUpdate ? 'Update a runbook' : 'Add a runbook'),
   checking: 'Checking…',
-  notRunbook: 'This file is not a runbook yet. A page, a notebook, a shell script or a Rundeck job can be imported as a draft. Nothing runs, and the file stays as it is.',
+  notRunbook:
+    'This file is not a runbook yet. A page, a notebook, a shell script or a Rundeck job can be imported as a draft. Nothing runs, and the file stays as it is.',
   importFile: 'Import as a draft',
   editHere: 'Edit here',
   checkAgain: 'Check again',
