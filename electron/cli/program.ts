@@ -2,6 +2,7 @@
 import { type Command, CommanderError, Help, type Option } from 'commander';
 import { toEnvelope } from '../contract/errors.ts';
 import { abortCommand } from './commands/abort.ts';
+import { coverCommand } from './commands/cover.ts';
 import { drillCommand } from './commands/drill.ts';
 import { escrowCommand } from './commands/escrow.ts';
 import { examplesCommand } from './commands/examples.ts';
@@ -51,6 +52,7 @@ export function buildProgram(runAction: CommandRunner): Command {
     proveCommand,
     runbookCommand,
     readyCommand,
+    coverCommand,
     runCommand,
     resumeCommand,
     abortCommand,

@@ -10,7 +10,7 @@ export const FLOORS = `
   servers readiness prove tabletop
   run/rules run/steps run/manager
   report papers imported replicate
-  data-folder keep nightly drill home page
+  data-folder keep nightly drill home cover year page
 `
   .trim()
   .split(/\s+/);

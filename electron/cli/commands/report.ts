@@ -14,6 +14,7 @@ import { CliCommand } from '../cli-command.ts';
 import { readVerifierKey } from '../signing-keys.ts';
 import { renderReport, type ReportFormat } from '../../engine/report/render-report.ts';
 import { reportProofCommand } from './report-proof.ts';
+import { reportYearCommand } from './report-year.ts';
 
 interface Options {
   format: ReportFormat | 'pdf';
@@ -63,6 +64,7 @@ export function reportCommand(): CliCommand {
     .addCommand(completeCommand())
     .addCommand(hotWashCommand())
     .addCommand(reportProofCommand())
+    .addCommand(reportYearCommand())
     .addCommand(signCommand())
     .addCommand(verifyCommand());
 }

@@ -38,6 +38,7 @@ import { readDeviceVkey } from './trusted-keys.ts';
 
 export interface DataFolderReader {
   readonly dataDir: string;
+  readonly journal: JournalReader;
   readonly library: RunbookLibrary;
   readonly runs: {
     views(): RunView[];
@@ -83,6 +84,7 @@ export function readDataFolder(options: DataFolderOptions): DataFolderReader {
   const source = { reader, dataDir, clock, device };
   return {
     dataDir,
+    journal: reader,
     library,
     runs: { views, view, documents: () => views().map(toRunDocument) },
     proofs: { list: () => readProofs(reader), get: (id) => findProof(readProofs(reader), id) },

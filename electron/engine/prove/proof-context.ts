@@ -46,7 +46,7 @@ export interface BackupAccess {
 }
 
 export async function withProofContext<T>(
-  deps: ProofDeps,
+  deps: Omit<ProofDeps, 'journal'>,
   source: BackupSource,
   access: BackupAccess,
   work: (context: ProbeContext) => Promise<T>,

@@ -1,0 +1,101 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { CoverFile, type Coverage, type CoverItem } from '../../contract/cover.ts';
+import { EXIT } from '../../contract/exit-codes.ts';
+import { pluralize } from '../../contract/wording.ts';
+import { collectEvidence, type EvidenceHost } from '../../engine/cover/collect-evidence.ts';
+import { judgeCover } from '../../engine/cover/judge-cover.ts';
+import { readDeployment, type DeploymentOptions } from '../../engine/cover/read-deployment.ts';
+import { parseYamlOrThrow } from '../../engine/files/read-yaml.ts';
+import { CliCommand } from '../cli-command.ts';
+import { interruptible } from '../interruptible.ts';
+import { openBackup } from '../prove/open-backup.ts';
+import type { Session } from '../session.ts';
+import type { Colour, Terminal } from '../terminal.ts';
+
+const COVER_FILE = 'blackstart-cover.yaml';
+const GROUPS: readonly { state: CoverItem['state']; title: string; sign: string; colour: Colour }[] = [
+  { state: 'covered', title: 'Covered', sign: '✓', colour: 'green' },
+  { state: 'declared', title: 'Declared by you', sign: '○', colour: 'blue' },
+  { state: 'ignored', title: 'Ignored', sign: '–', colour: 'dim' },
+  { state: 'unproven', title: 'Not proven', sign: '?', colour: 'amber' },
+  { state: 'missing', title: 'No known backup', sign: '×', colour: 'red' },
+];
+
+interface Options extends DeploymentOptions {
+  coverFile?: string;
+  restore?: boolean;
+}
+
+export function coverCommand(): CliCommand {
+  return new CliCommand('cover')
+    .description('list what a deployment needs, and which backup or kit item covers it')
+    .argument('<path...>', 'Compose files, Kubernetes manifests, crontabs, or folders of them')
+    .option('--cover-file <file>', `where you say what covers what (default: ${COVER_FILE} beside the first path)`)
+    .option('--deployed-at <dir>', 'where the folder of the first path is on the server')
+    .option('--namespace <name>', 'namespace of the Kubernetes objects that name none')
+    .option('--restore', 'restore restic, encrypted and remote file backups again, to look inside')
+    .example('blackstart cover docker-compose.yml /etc/crontab')
+    .handle(async (session, paths: string[], options: Options) => {
+      const { terminal, path, readText } = session;
+      const inventory = readDeployment(paths.map(path), options);
+      const file = options.coverFile ?? join(inventory.base, COVER_FILE);
+      const said =
+        options.coverFile !== undefined || existsSync(file) ? parseYamlOrThrow(CoverFile, readText(file), file) : {};
+      const evidence = await interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
+        const found = await collectEvidence(inventory, {
+          folder: session.reader(),
+          options: session.folderOptions,
+          signal,
+          progress: (text) => terminal.progress(text),
+          restore: options.restore === true ? restorer(session, signal) : undefined,
+        });
+        if (signal.aborted) inventory.unread.add('The command was cancelled before every backup was read.');
+        return found;
+      });
+      const coverage = judgeCover(inventory, evidence, said);
+      terminal.document(coverage);
+      printCoverage(terminal, coverage, file);
+      return coverage.ok ? EXIT.good : EXIT.bad;
+    });
+}
+
+function restorer(session: Session, signal: AbortSignal): EvidenceHost['restore'] {
+  return async ({ backup }, whileRestored) => {
+    const opened = await openBackup(session, { ...backup.source, at: backup.pattern }, signal);
+    try {
+      return await session.writer().proofs.prove({ ...opened, by: 'the command cover', whileRestored, signal });
+    } finally {
+      opened.passphrase?.fill(0);
+    }
+  };
+}
+
+function printCoverage(terminal: Terminal, { items, unread, notes }: Coverage, file: string): void {
+  // Names come from files of others.
+  const plain = (text: string): string => text.replace(/\p{Cc}/gu, ' ');
+  const counts: string[] = [];
+  for (const { state, title, sign, colour } of GROUPS) {
+    const group = items.filter((item) => item.state === state);
+    if (group.length === 0) continue;
+    counts.push(`${title}: ${group.length}.`);
+    terminal.line(terminal.paint('bold', title));
+    for (const { id, used_by, reason } of group) {
+      terminal.line(
+        `  ${terminal.paint(colour, plain(`${sign} ${id}`))}${used_by.length === 0 ? '' : plain(`  (${used_by.join(', ')})`)}`,
+      );
+      if (reason !== '') terminal.line(`      ${plain(reason)}`);
+    }
+    terminal.line();
+  }
+  for (const text of unread) terminal.line(terminal.paint('amber', `Not read: ${plain(text)}`));
+  for (const text of notes) terminal.line(`Note: ${plain(text)}`);
+  terminal.line(`${pluralize(items.length, 'item', 'items')}. ${counts.join(' ')}`);
+  const open = items.find(({ state }) => state === 'missing' || state === 'unproven');
+  if (open === undefined) return;
+  terminal.line('Only proven backups count. To prove one, run: blackstart prove PATH');
+  terminal.line(`To say what covers an item, add a line to ${file}:`);
+  terminal.line(
+    `  ${JSON.stringify(open.id)}: { backup: NAME }   # or kit: PATH, check: RUNBOOK/CHECK, elsewhere: PLACE, ignore: REASON`,
+  );
+}

@@ -1,0 +1,57 @@
+import { EngineError } from '../../contract/errors.ts';
+import { writeReport } from '../../engine/report/write-report.ts';
+import { buildYear, type ReportPeriod } from '../../engine/year/build-year.ts';
+import { readRecordedTests } from '../../engine/year/recorded-tests.ts';
+import { NO_CLAIM } from '../../engine/year/requirements.ts';
+import { yearCsv } from '../../engine/year/year-csv.ts';
+import { signYearPage, summariseYear } from '../../engine/year/year-page.ts';
+import { CliCommand } from '../cli-command.ts';
+import { parseDayOption } from '../option-values.ts';
+
+export function reportYearCommand(): CliCommand {
+  return new CliCommand('year')
+    .description('list the tests of a year beside DORA, NIS2, ISO 27001 and SOC 2, with the gaps; as HTML or CSV')
+    .argument('[year]', 'a calendar year (default: the last twelve months)')
+    .option('--from <day>', 'first day of another period')
+    .option('--to <day>', 'its last day (default: today)')
+    .example('blackstart report year 2026 -o tests.html')
+    .handle(async (session, named: string | undefined, days: Partial<ReportPeriod>, command: CliCommand) => {
+      const { terminal, folderOptions } = session;
+      const { output, format } = command.optsWithGlobals<{ output?: string; format: string }>();
+      if (!['html', 'csv'].includes(format) || /\.(?:pdf|json|md)$/iu.test(output ?? ''))
+        throw new EngineError('usage', 'The year is written as HTML or CSV.', {
+          hint: 'Use -o FILE.html, -o FILE.csv or --json.',
+        });
+      const period = periodOf(named, days, new Date(folderOptions.clock.now()).toISOString().slice(0, 10));
+      const { tests, own } = readRecordedTests(session.reader(), folderOptions.clock);
+      const year = buildYear(tests, own, period);
+      const isCsv = format === 'csv' || /\.csv$/iu.test(output ?? '');
+      const path = output === undefined ? null : session.path(output);
+      if (path !== null)
+        writeReport(path, isCsv ? yearCsv(year) : signYearPage((await session.signing()).journal, year));
+      terminal.document({ ...year, path });
+      if (isCsv && path === null) {
+        terminal.line(yearCsv(year).trimEnd());
+        return;
+      }
+      terminal.line(`${year.from} to ${year.to}. ${summariseYear(year)}`);
+      for (const { system, text } of year.gaps) terminal.line(`  ${terminal.paint('red', '×')} ${system}: ${text}`);
+      terminal.line(NO_CLAIM);
+      terminal.line(path === null ? 'To write the page, add -o FILE.html or -o FILE.csv.' : `Written: ${path}`);
+    });
+}
+
+/** It ends today at the latest: days to come are no gap. */
+function periodOf(year: string | undefined, days: Partial<ReportPeriod>, today: string): ReportPeriod {
+  const hint = 'Give a year, such as 2026, or --from DAY and --to DAY.';
+  if (year !== undefined && (!/^2\d{3}$/u.test(year) || (days.from ?? days.to) !== undefined))
+    throw new EngineError('usage', 'The period is not clear.', { hint });
+  const last = year === undefined ? parseDayOption('--to', days.to ?? today) : `${year}-12-31`;
+  const to = last < today ? last : today;
+  const start = new Date(Date.parse(to) + 86_400_000);
+  start.setUTCFullYear(start.getUTCFullYear() - 1);
+  const from =
+    year === undefined ? parseDayOption('--from', days.from ?? start.toISOString().slice(0, 10)) : `${year}-01-01`;
+  if (from > to) throw new EngineError('usage', `The period begins on ${from}, which is after ${to}.`, { hint });
+  return { from, to };
+}

@@ -1,0 +1,43 @@
+/** YAML of other programs: any shape is accepted, and no message quotes the file, because it may hold secrets. */
+import { parseAllDocuments } from 'yaml';
+import { isRecord } from '../files/plain-data.ts';
+import { readTextFile } from '../files/read-text-file.ts';
+import { attempt } from '../platform/attempt.ts';
+
+const LARGEST = 16 * 1024 * 1024;
+
+export function tryReadDeploymentFile(path: string): string | null {
+  return attempt(() => readTextFile(path, { largest: LARGEST, pipes: /^\/(?:dev|proc)\//u.test(path) }).text);
+}
+
+export function parseDocuments(text: string): { documents: unknown[]; fault: string | null } {
+  const parsed = attempt(() => parseAllDocuments(text, { merge: true, uniqueKeys: false, logLevel: 'silent' }));
+  const [error] = (parsed ?? []).flatMap(({ errors }) => errors);
+  if (error !== undefined) return { documents: [], fault: `line ${error.linePos?.[0].line ?? 1} is not valid YAML` };
+  const documents = attempt(() => parsed?.map((one): unknown => one.toJS({ maxAliasCount: 5000 }))) ?? null;
+  // An alias inside its own anchor makes a value without an end.
+  return documents === null || attempt(() => JSON.stringify(documents)) === null
+    ? { documents: [], fault: 'its aliases cannot be resolved' }
+    : { documents, fault: null };
+}
+
+export function valueAt(value: unknown, ...path: string[]): unknown {
+  return path.reduce((inner, key) => (isRecord(inner) ? inner[key] : undefined), value);
+}
+
+export function textAt(value: unknown, ...path: string[]): string | undefined {
+  const found = valueAt(value, ...path);
+  return typeof found === 'string' || typeof found === 'number' || typeof found === 'boolean'
+    ? String(found)
+    : undefined;
+}
+
+/** A single value counts as a list of one. */
+export function listAt(value: unknown, ...path: string[]): unknown[] {
+  return [valueAt(value, ...path) ?? []].flat();
+}
+
+export function entriesAt(value: unknown, ...path: string[]): [string, unknown][] {
+  const found = valueAt(value, ...path);
+  return isRecord(found) ? Object.entries(found) : [];
+}

@@ -1,0 +1,82 @@
+/** What names and values say about the kind of an item. Nothing here decides whether it is covered. */
+
+const DATABASES: readonly { family: string; image: RegExp; data: RegExp }[] = [
+  {
+    family: 'PostgreSQL',
+    image: /^(?:postgres(?:ql)?|postgis|timescaledb(?:-ha)?|pgvector|pgvecto-rs|pgautoupgrade|spilo-\d+)$/u,
+    data: /^\/(?:var\/lib|bitnami)\/postgresql(?:\/data(?:\/pgdata)?|\/\d+\/\w+)?\/?$/u,
+  },
+  {
+    family: 'MySQL',
+    image: /^(?:mysql|mariadb|percona)(?:-server|-galera|[-_]xtradb[-_]cluster[\d_]*)?$/u,
+    data: /^\/(?:var\/lib|bitnami)\/(?:mysql|mariadb)\/?$/u,
+  },
+  { family: 'MongoDB', image: /^mongo(?:db(?:-community-server)?)?$/u, data: /^\/(?:data\/db|bitnami\/mongodb)\/?$/u },
+  { family: 'Redis', image: /^(?:redis(?:mod|-stack(?:-server)?)?|valkey|keydb)$/u, data: /^\/data\/?$/u },
+];
+const OTHER_DATABASE =
+  /(?:^|\/)(elasticsearch|opensearch|cassandra|couchdb|influxdb|clickhouse|cockroach|neo4j|etcd|rethinkdb|mssql|azure-sql-edge)(?:[-/]server)?$/u;
+
+/** An image of one's own is known by where it keeps its data. */
+export function databaseFamily(image: string, mounts: readonly string[]): string | null {
+  const repository = image.replace(/@.*/u, '').replace(/:(?:\$\{.*|[^/]*)$/u, '');
+  const name = repository.split('/').at(-1) ?? '';
+  const known =
+    DATABASES.find((one) => one.image.test(name)) ??
+    DATABASES.find(({ family, data }) => family !== 'Redis' && mounts.some((mount) => data.test(mount)));
+  return known?.family ?? OTHER_DATABASE.exec(repository)?.[1] ?? null;
+}
+
+export function isDataFolder(family: string | null, mount: string): boolean {
+  return DATABASES.some((one) => one.family === family && one.data.test(mount));
+}
+
+/** Of a backup's engine, a dump program or the scheme of an address. */
+export function familyOf(word: string): string | null {
+  if (/^(?:postgres|pg)/u.test(word)) return 'PostgreSQL';
+  if (/^(?:mysql|mariadb)/u.test(word)) return 'MySQL';
+  if (word.startsWith('sqlite')) return 'SQLite';
+  return word.startsWith('mongo') ? 'MongoDB' : null;
+}
+
+export function isSecretVariable(name: string, value = ''): boolean {
+  if (/:\/\/[^\s/]*:\S+@|password=/iu.test(value)) return true;
+  if (/_(?:FILE|PATH|DIR|LOCATION|ENABLED)$|ALLOW_EMPTY|RANDOM_ROOT|^PWD$/iu.test(name)) return false;
+  return /PASSW|PASSPHRASE|SECRET|TOKEN|CREDENTIAL|(?:PASS|PWD|_PW|KEYS?|SALT)(?:_|$)/iu.test(name);
+}
+
+/** The database that a variable points to. `host` is for comparing only: an odd password can end up in it. */
+export function databaseNamedBy(name: string, value: string): { family: string; host: string } | null {
+  const [, scheme, host = ''] =
+    /^(?:jdbc:)?(postgres|mysql|mariadb|mongodb)[\w+]*:\/\/(?:.*@)?([^:/?]*)/u.exec(value) ?? [];
+  if (scheme !== undefined) return { family: familyOf(scheme) ?? '', host };
+  const [, word] =
+    /(?:^|_)(DB|DATABASE|PG|POSTGRES(?:QL|DB)?|MYSQL|MARIADB|MONGO(?:DB)?)_?HOST(?:NAME)?$/u.exec(name) ?? [];
+  return word === undefined || value === ''
+    ? null
+    : { family: familyOf(word.toLowerCase()) ?? '', host: value.replace(/:\d+$/u, '') };
+}
+
+/** `$NAME`, `${NAME}` and `${NAME:-default}`. What is unknown or secret stays as `${NAME}`, so the result can be printed. */
+export function expandVariables(text: string, values: ReadonlyMap<string, string>): string {
+  return text.replace(VARIABLE, (whole, bare?: string, braced?: string, rest: string = '') => {
+    const name = bare ?? braced;
+    if (name === undefined) return whole;
+    const fallback = /^:?-(.*)$/su.exec(rest)?.[1];
+    const given = values.get(name);
+    const isUnset = given === undefined || (given === '' && rest.startsWith(':'));
+    const value = isUnset && fallback !== undefined ? expandVariables(fallback, values) : given;
+    const isUnderstood = /^(?:$|:?[-?])/u.test(rest) && value !== undefined && value.length < LONGEST_VALUE;
+    return isUnderstood && !isSecretVariable(name, value) ? value : `\${${name}}`;
+  });
+}
+
+export function variablesIn(text: string): { name: string; hasDefault: boolean }[] {
+  return [...text.matchAll(VARIABLE)].flatMap(([, bare, braced, rest = '']) => {
+    const name = bare ?? braced;
+    return name === undefined ? [] : [{ name, hasDefault: /^:?-./u.test(rest) }];
+  });
+}
+
+const LONGEST_VALUE = 4096;
+const VARIABLE = /\$(?:\$|([A-Za-z_]\w*)|\{([A-Za-z_]\w*)((?:[^{}]|\{[^{}]*\})*)\})/gu;

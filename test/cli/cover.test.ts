@@ -1,0 +1,152 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, utimesSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { Coverage } from '../../electron/contract/cover.ts';
+import { judgeCover } from '../../electron/engine/cover/judge-cover.ts';
+import { listKnownBackups } from '../../electron/engine/cover/known-backups.ts';
+import { readDeployment } from '../../electron/engine/cover/read-deployment.ts';
+import { SHOP_PROOF } from '../engine/papers/shop-proof.ts';
+import { commandFolder } from '../support/command-folder.ts';
+
+const COMPOSE = `name: shop
+services:
+  db:
+    image: postgres:16
+    environment: { POSTGRES_DB: shop, POSTGRES_PASSWORD: '\${DB_PASSWORD}' }
+    volumes: ['pg:/var/lib/postgresql/data']
+  web:
+    image: shop:\${TAG:-1}
+    environment: ['API_TOKEN=pa$hunter2secret', 'REPORTS=mysql://u:hunter2@a/b@reports.invalid/r']
+    volumes: ['./uploads:/uploads', './media:/media', './tls.key:/k:ro', '/etc/localtime:/etc/localtime']
+`;
+
+function deployment(files: Record<string, string>) {
+  const place = commandFolder();
+  onTestFinished(() => place.remove());
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(place.folder, name)), { recursive: true });
+    utimesSync(place.write(name, text), 1e9, 1e9);
+  }
+  const cover = async (...argv: string[]) => {
+    const { stdout, stderr, status } = await place.run('cover', ...argv, '--json');
+    expect(stdout + stderr).not.toContain('hunter2');
+    const coverage = Coverage.parse(JSON.parse(stdout));
+    return { ...coverage, status, states: Object.fromEntries(coverage.items.map(({ id, state }) => [id, state])) };
+  };
+  return { ...place, cover };
+}
+
+test('files are covered by what a proven backup holds, and a person’s word does not overrule it', async () => {
+  const { folder, run, write, cover } = deployment({
+    'compose.yaml': COMPOSE,
+    '.env': 'DB_PASSWORD=hunter2',
+    'uploads/a': 'a',
+    'media/b': 'b',
+    'media/c': 'c',
+    'media/d': 'd',
+    'tls.key': 'ours',
+    'other/tls.key': 'else',
+  });
+  execFileSync('tar', ['-czf', 'site.tgz', '.env', 'uploads', 'media/b', 'media/c', '-C', 'other', 'tls.key'], {
+    cwd: folder,
+  });
+  await run('prove', 'site.tgz');
+  expect((await cover('compose.yaml')).states).toEqual({
+    'database:db': 'missing',
+    'database:web/REPORTS': 'missing',
+    'volume:pg': 'missing',
+    'volume:./uploads': 'covered',
+    'volume:./media': 'unproven',
+    'env-file:./.env': 'covered',
+    'secret:DB_PASSWORD': 'covered',
+    'secret:web/API_TOKEN': 'missing',
+    'secret:web/REPORTS': 'missing',
+    'secret:./tls.key': 'missing',
+    'file:./compose.yaml': 'missing',
+    'image:postgres:16': 'missing',
+    'image:shop:1': 'missing',
+  });
+  write(
+    'blackstart-cover.yaml',
+    '"secret:./tls.key": { backup: site }\ndatabase:db: { backup: site }\n"image:*": { ignore: public }\n"file:*": { elsewhere: git }\n',
+  );
+  expect(await cover('compose.yaml')).toMatchObject({
+    status: 1,
+    states: {
+      'secret:./tls.key': 'unproven',
+      'database:db': 'unproven',
+      'image:shop:1': 'ignored',
+      'secret:web/REPORTS': 'declared',
+    },
+  });
+  execFileSync('tar', ['-czf', 'site.tgz', '.env', 'tls.key'], { cwd: folder });
+  expect((await cover('compose.yaml')).states['env-file:./.env']).toBe('missing');
+  expect((await cover('compose.yaml', '--restore')).states['env-file:./.env']).toBe('covered');
+});
+
+const DUMP = String.raw`docker exec shop-db-1 pg_dump -U app shop | gzip > /nas/shop-$(date +\%F).gz`;
+const COPY = '/nas/shop-2026-09-22.gz';
+
+test.each([
+  [DUMP, COPY, 1, 'covered'],
+  [DUMP.replace('docker exec shop-db-1', 'cd /srv/shop && docker-compose exec -T db'), COPY, 1, 'covered'],
+  [DUMP, COPY, 40, 'unproven'],
+  [DUMP, '/nas/shop-staging-2026-09-22.gz', 1, 'unproven'],
+  [DUMP.replace('-U', '--schema-only -U'), COPY, 1, 'unproven'],
+  [DUMP.replace('app shop', 'app postgres'), COPY, 1, 'missing'],
+  [DUMP.replace('shop-db-1', 'db'), COPY, 1, 'missing'],
+  [DUMP.replace('\\', ''), COPY, 1, 'missing'],
+])('%s with %s, %i days old: %s', (job, at, days, state) => {
+  const { folder } = deployment({ 'compose.yaml': COMPOSE, crontab: `0 2 * * * ${job}\n` });
+  const proof = { ...SHOP_PROOF, copy: { ...SHOP_PROOF.copy, at } };
+  const backups = listKnownBackups([proof], [], Date.parse(proof.ended_at) + days * 86_400_000);
+  const evidence = { backups, checks: [], kit: [], listings: [], images: [], local: new Map() };
+  const { items } = judgeCover(readDeployment([folder], { deployedAt: '/srv/shop' }), evidence, {});
+  expect(items.filter(({ id }) => id === 'database:db' || id === 'volume:pg')).toMatchObject([{ state }, { state }]);
+});
+
+test('a crontab gives what its jobs and scripts need, and none of their passwords', async () => {
+  const { folder, write, cover } = deployment({
+    'b.sh':
+      '#!/bin/sh\nexport RESTIC_PASSWORD=hunter2\nD=/srv/wiki\nrestic -r rest:https://u:hunter2@x.invalid backup "$D"\n',
+  });
+  write(
+    'crontab',
+    `@daily root mysqldump -uroot -p hunter2 wiki\n0 1 * * * root pg_dump postgres://u:hunter2@x.invalid/d\n0 2 * * * root ${folder}/b.sh hunter2\n`,
+  );
+  expect(Object.keys((await cover('crontab')).states)).toEqual([
+    'database:MySQL/wiki',
+    'database:./crontab:2',
+    'volume:/srv/wiki',
+    'secret:./b.sh/RESTIC_PASSWORD',
+    'file:./crontab',
+    'file:./b.sh',
+  ]);
+});
+
+test('manifests give what they refer to, and a file that cannot be read is never a success', async () => {
+  const { cover } = deployment({
+    'k/db.yaml': `apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: db, namespace: shop }
+spec:
+  volumeClaimTemplates: [{ metadata: { name: data } }]
+  template: { spec: { containers: [{ image: 'mariadb:11', envFrom: [{ secretRef: { name: login } }] }] } }
+---
+{ apiVersion: v1, kind: Secret, type: kubernetes.io/tls, metadata: { name: web }, stringData: { tls.key: hunter2 } }`,
+    'k/broken.yaml': 'apiVersion: v1\ndata: [hunter2: "',
+    'k/blackstart-cover.yaml': '"*": { elsewhere: the other site }',
+  });
+  const { states, status, unread } = await cover('k');
+  expect(Object.keys(states)).toEqual([
+    'database:shop/db',
+    'volume:shop/data-db',
+    'secret:shop/login',
+    'certificate:web',
+    'file:./db.yaml',
+    'image:mariadb:11',
+  ]);
+  expect([status, unread]).toEqual([1, ['./broken.yaml: line 2 is not valid YAML.']]);
+  expect((await cover('k/db.yaml')).status).toBe(0);
+});
