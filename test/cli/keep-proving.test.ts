@@ -110,6 +110,21 @@ describe('prove --all', () => {
     expect(posts).toHaveLength(1);
   });
 
+  it('warns of a check that would pass an old, empty database, and names what is skipped', async () => {
+    makeCopy(30, 0);
+    cli.write(
+      'own/wiki.runbook.md',
+      read('own/wiki.runbook.md')
+        .replace(/^(?:max_age|assert| {2}- ).*\n/gmu, '')
+        .replace('asserted', 'seen'),
+    );
+    const { stdout } = await cli.run('prove', '--all', ...OWN, ...CHANNELS, '--only-problems');
+    expect(stdout).toMatch(/content was not checked.*30 days old/u);
+    expect(posts[0]).toContain('"outcome":"warn"');
+    expect((await cli.run('prove', '--all', ...OWN, ...CHANNELS, '--skip', 'wiki-restore')).status).toBe(3);
+    expectAlarm('Not included: wiki-restore/restores');
+  });
+
   it('reports a broken older copy', async () => {
     cli.write(`nas/${makeCopy(30, 4)}`, '');
     makeCopy(1, 12);

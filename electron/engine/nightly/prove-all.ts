@@ -7,7 +7,7 @@ import { BackupFault, type ProbeResult } from '../../contract/readiness.ts';
 import { pluralize } from '../../contract/wording.ts';
 import { runReadinessChecks } from '../data-folder/run-readiness-checks.ts';
 import type { Clock } from '../platform/clock.ts';
-import { unknown } from '../readiness/probe.ts';
+import { unknown, warn } from '../readiness/probe.ts';
 import { createSecretStore } from '../secrets/secret-store.ts';
 import {
   backupsOf,
@@ -21,6 +21,8 @@ import { proveCopy } from './prove-copy.ts';
 
 const DAY_MS = 86_400_000;
 const OLDER_EVERY_DAYS = 7;
+/** More than a weekly job leaves between two copies. */
+const STALE_DAYS = 8;
 
 export interface NightRequest {
   by: string;
@@ -139,7 +141,19 @@ async function proveNewest(
   const { checks } = await runReadinessChecks(folder, request).finally(() => secrets.forgetAll());
   const result = checks.find(({ id }) => id === check.id);
   if (result === undefined || result.outcome === 'overridden') return unknown('fault', 'The check gave no result.');
-  return { ...result, outcome: result.outcome };
+  return warnOfWeakCheck({ ...result, outcome: result.outcome }, check);
+}
+
+/** A check without queries passes an empty database, and one without an age limit passes a job that has stopped. */
+function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check']): ProbeResult {
+  const days = Math.floor((Number(result.evidence['age_s'] ?? 0) * 1000) / DAY_MS);
+  const warnings: string[] = [];
+  if ((check.assert ?? check.key) === undefined)
+    warnings.push('Its content was not checked: add `assert` to the check.');
+  if ((check.max_age ?? check.rpo) === undefined && days >= STALE_DAYS)
+    warnings.push(`It is ${days} days old: look at the backup job, or add \`max_age\` to the check.`);
+  if (!isProven(result.outcome) || warnings.length === 0) return result;
+  return warn([result.summary, ...warnings].join(' '), result.evidence);
 }
 
 /** @returns null when none is due, or there is none */
