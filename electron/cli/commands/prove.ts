@@ -108,6 +108,7 @@ async function provePaths(
         const kept = await keepInTerminal(session, { proof: first, passphrase: opened.passphrase, signal }, options);
         results.proofs.push(kept?.proof ?? first);
         if (kept !== null) results.runbooks.push(kept);
+        offerStarter(session, kept?.proof ?? first);
       } catch (thrown) {
         const cause = signal.aborted
           ? new EngineError('bad', 'The proof was cancelled.', { hint: 'Run the command again to prove it.' })
@@ -153,7 +154,6 @@ async function proveOne(
       session.writer().proofs.prove({ ...opened, copy, by, fullSize, onProgress, signal }),
     ));
   printProof(terminal, proof);
-  offerStarter(session, proof);
   return proof;
 }
 

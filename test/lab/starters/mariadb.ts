@@ -38,7 +38,10 @@ export const mariadb: Scenario = {
   kept: 'grep -o damaged app-before-*/dump.sql',
   faults: [
     { step: 'dump-fits', spoil: `${DUMP} --all-databases | gzip > dump.sql.gz` },
-    { step: 'dump-fits', spoil: `${DUMP} app | sed '/^DROP TABLE/i CHANGE MASTER TO MASTER_LOG_POS=4;' | gzip > dump.sql.gz` },
+    {
+      step: 'dump-fits',
+      spoil: `${DUMP} app | sed '/^DROP TABLE/i CHANGE MASTER TO MASTER_LOG_POS=4;' | gzip > dump.sql.gz`,
+    },
     { step: 'dump-whole', spoil: `${DUMP} app | head -n -20 | gzip > dump.sql.gz` },
   ],
 };
