@@ -3,7 +3,7 @@ import { chmodSync, copyFileSync, mkdirSync, rmSync, symlinkSync, writeFileSync 
 import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { zstdDecompressSync } from 'node:zlib';
-import { extract, type Headers } from 'tar-stream';
+import { extract, type Header } from 'tar-stream';
 import { fromBufferPromise } from 'yauzl';
 import { z } from 'zod';
 import { replacePlaceholder } from './relocate.ts';
@@ -35,18 +35,18 @@ export async function unpackPackage(bytes: Buffer, target: UnpackTarget): Promis
   }
 }
 
-function writeMember(into: string, { name, type, linkname, mode = 0 }: Headers, content: Buffer | string): void {
+function writeMember(into: string, { name, type, linkname, mode }: Header, content: Buffer | string): void {
   const path = join(into, name);
   mkdirSync(dirname(path), { recursive: true });
   rmSync(path, { force: true }); // two packages may bring the same file
-  if (type === 'symlink') return symlinkSync(linkname ?? '', path);
-  if (type === 'link') copyFileSync(join(into, linkname ?? ''), path);
+  if (type === 'symlink') return symlinkSync(linkname, path);
+  if (type === 'link') copyFileSync(join(into, linkname), path);
   else writeFileSync(path, content, { flush: true });
   // whatever the umask: under root, the server's account reads them
   chmodSync(path, (mode & 0o100) === 0 ? 0o644 : 0o755);
 }
 
-async function readPart(bytes: Buffer, part: string): Promise<{ header: Headers; content: Buffer }[]> {
+async function readPart(bytes: Buffer, part: string): Promise<{ header: Header; content: Buffer }[]> {
   const members = [];
   const zip = await fromBufferPromise(bytes, { lazyEntries: true });
   for await (const entry of zip.eachEntry()) {

@@ -4,9 +4,9 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { postgresLaptopFault } from '../laptop-faults.ts';
 import { chooseRestoredDatabase } from '../postgres/choose-restored-database.ts';
-import { startScratchPostgres, type ScratchPostgres } from '../postgres/scratch-postgres.ts';
+import { restoreJobs, startScratchPostgres, type ScratchPostgres } from '../postgres/scratch-postgres.ts';
 import { ConnectionLost, isDatabaseError } from '../postgres/sql-session.ts';
-import { DumpDamaged, majorVersion, type DumpItems } from '../postgres-dump/dump-item.ts';
+import { DumpDamaged, majorVersion, readToEnd, type DumpItems } from '../postgres-dump/dump-item.ts';
 import { peekable } from '../postgres-dump/peekable.ts';
 import { openArchive, type Archive } from '../postgres-dump/read-archive.ts';
 import { readSqlDump } from '../postgres-dump/read-sql.ts';
@@ -43,6 +43,9 @@ const DUMP_ROLE = 'postgres';
 
 /** Enough for what programs print before a dump begins. */
 const HEAD_BYTES = 64 * 1024;
+
+/** Below it, further sessions cost more than they save. */
+const PARALLEL_FROM_BYTES = 4 * 1024 * 1024;
 
 type Opened =
   | { archive: Archive; wrapped: CompressionFacts }
@@ -85,7 +88,7 @@ export async function inspectDump(path: string, of: DumpScope, context: ProbeCon
 async function inspectOpened(opened: Opened, of: DumpScope): Promise<BackupInspection | string> {
   if ('fault' in opened) return opened.fault;
   const items = 'archive' in opened ? opened.archive.items : opened.items;
-  for await (const group of items) if (group.length < 0) return ''; // everything is read, nothing is kept
+  await readToEnd(items);
   if ('archive' in opened) return inspectArchive(opened.archive, opened.wrapped);
   const fault = faultOf(opened.notes, of);
   if (fault !== null) return fault;
@@ -157,11 +160,17 @@ function intactByBlocks(compression: Archive['head']['compression'], format: Arc
   return levelUnprovable('the format', `${why}, so a changed byte would not be noticed; give \`sums\` or \`sha256\``);
 }
 
+function jobsFor(path: string): number {
+  const found = statSync(path);
+  const size = found.isDirectory() ? (postgresCustom.folder?.(path)?.size ?? 0) : found.size;
+  return size < PARALLEL_FROM_BYTES ? 1 : Math.max(2, restoreJobs());
+}
+
 /** Whatever the name of the engine: what the file begins with tells what it is. */
 async function openAny(path: string, context: ProbeContext): Promise<Opened> {
   const isFolder = (await stat(path)).isDirectory();
   if (isFolder) {
-    const archive = await openArchive(path, null, context);
+    const archive = await openArchive(path, null, context, jobsFor(path));
     return archive === null
       ? { fault: 'the folder is not a dump of pg_dump: it has no table of contents (toc.dat)' }
       : { archive, wrapped: { wrapping: 'none', checksummed: false } };
@@ -169,7 +178,7 @@ async function openAny(path: string, context: ProbeContext): Promise<Opened> {
   const wrapped = await openContent(path, context); // whether all is checksummed is known at its end
   const { head, all } = await peekable(wrapped.content, HEAD_BYTES);
   if (head.toString('latin1', 0, 5) === 'PGDMP' || head.toString('latin1', 257, 262) === 'ustar') {
-    const archive = await openArchive(path, all, context);
+    const archive = await openArchive(path, all, context, wrapped.wrapping === 'none' ? jobsFor(path) : 1);
     if (archive !== null) return { archive, wrapped };
   }
   const fault = faultInBeginning(head);
@@ -202,6 +211,7 @@ export async function restoreAnyDump(
       reportTables('archive' in opened ? opened.archive.items : opened.items, context.observer),
       scratch,
       context.signal,
+      jobsFor(path),
     );
     const inside = await chooseRestored(scratch, restored, of, database, context);
     const leftOut =

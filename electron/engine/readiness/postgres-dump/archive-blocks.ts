@@ -17,6 +17,8 @@ export interface ArchiveBlock {
   oid: number | null;
   /** Unpacked; to be read to its end before the next block. */
   data: AsyncIterable<Buffer>;
+  /** In place of reading `data`, where the next block lies behind it. */
+  skip?: () => Promise<void>;
 }
 
 const ROWS = 1;
@@ -30,6 +32,7 @@ export async function* customBlocks(
   context: ProbeContext,
 ): AsyncGenerator<ArchiveBlock> {
   const byId = new Map(entries.map((entry) => [entry.id, entry]));
+  const skip = (): Promise<void> => bytes.skipBlock();
   while ((await bytes.peek(1)).length > 0) {
     if ((await bytes.peek(5)).toString('latin1') === 'PGDMP') throw secondDump();
     const kind = await bytes.takeByte();
@@ -40,12 +43,18 @@ export async function* customBlocks(
       yield {
         entry,
         oid: null,
+        skip,
         data: unpackBlock(bytes.takeBlock(), head.compression, `the data of ${entry.name}`, context),
       };
       continue;
     }
     for (let oid = await bytes.takeInt(); oid !== 0; oid = await bytes.takeInt()) {
-      yield { entry, oid, data: unpackBlock(bytes.takeBlock(), head.compression, `the large object ${oid}`, context) };
+      yield {
+        entry,
+        oid,
+        skip,
+        data: unpackBlock(bytes.takeBlock(), head.compression, `the large object ${oid}`, context),
+      };
     }
   }
 }
@@ -64,10 +73,10 @@ export async function* folderBlocks(
   entries: readonly ArchiveEntry[],
   context: ProbeContext,
 ): AsyncGenerator<ArchiveBlock> {
-  const open = (name: string, of: string): AsyncIterable<Buffer> => {
+  const open = async function* (name: string, of: string): AsyncGenerator<Buffer> {
     const found = ENDINGS.find(([ending]) => existsSync(join(folder, `${name}${ending}`)));
     if (found === undefined) throw new DumpDamaged(`the dump is incomplete: its file ${name} with ${of} is missing`);
-    return unpackBlock(
+    yield* unpackBlock(
       buffersOf(createReadStream(join(folder, `${name}${found[0]}`), { highWaterMark: 256 * 1024 })),
       found[1],
       of,

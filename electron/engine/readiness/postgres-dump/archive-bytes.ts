@@ -35,10 +35,7 @@ export class ArchiveBytes {
   }
 
   async takeInt(): Promise<number> {
-    const bytes = await this.take(1 + this.intSize);
-    let value = 0;
-    for (let place = this.intSize; place > 0; place -= 1) value = value * 256 + (bytes[place] ?? 0);
-    return bytes[0] === 0 ? value : -value;
+    return toInt(await this.take(1 + this.intSize));
   }
 
   /** Null is written as a length below zero. */
@@ -49,21 +46,39 @@ export class ArchiveBytes {
     return Buffer.from(await this.take(length));
   }
 
-  /** The pieces of one block of data: each with its length before it, the last of length 0. They are given on in larger ones. */
+  /** One block of data, in larger pieces than it was written in. */
   async *takeBlock(): AsyncGenerator<Buffer> {
-    const wanted = 64 * 1024;
+    for await (const pieces of this.#takePieces()) yield Buffer.concat(pieces);
+  }
+
+  async skipBlock(): Promise<void> {
+    const pieces = this.#takePieces();
+    while ((await pieces.next()).done !== true) continue;
+  }
+
+  /** Each has its length before it, the last the length 0. A gigabyte has 250,000, so only missing bytes are waited for. */
+  async *#takePieces(): AsyncGenerator<Buffer[]> {
+    const wanted = 256 * 1024;
     let held: Buffer[] = [];
     let size = 0;
-    for (let length = await this.takeInt(); length !== 0; length = await this.takeInt()) {
+    for (;;) {
+      const length = toInt(this.#takeRead(1 + this.intSize) ?? (await this.take(1 + this.intSize)));
+      if (length === 0) break;
       if (length < 0 || length > LONGEST_TEXT)
         throw new DumpDamaged('the dump is damaged: a block of its data has an impossible length');
-      held.push(await this.take(length));
+      held.push(this.#takeRead(length) ?? (await this.take(length)));
       size += length;
       if (size < wanted) continue;
-      yield held.length === 1 ? (held[0] ?? Buffer.alloc(0)) : Buffer.concat(held);
+      yield held;
       [held, size] = [[], 0];
     }
-    if (size > 0) yield Buffer.concat(held);
+    if (size > 0) yield held;
+  }
+
+  #takeRead(count: number): Buffer | null {
+    if (this.#bytes.length - this.#at < count) return null;
+    this.#at += count;
+    return this.#bytes.subarray(this.#at - count, this.#at);
   }
 
   /** The same bytes from the beginning; what was read is kept until then, or until `forget`. */
@@ -105,4 +120,10 @@ export class ArchiveBytes {
     }
     return size >= count;
   }
+}
+
+function toInt(bytes: Buffer): number {
+  let value = 0;
+  for (let place = bytes.length - 1; place > 0; place -= 1) value = value * 256 + (bytes[place] ?? 0);
+  return bytes[0] === 0 ? value : -value;
 }

@@ -8,6 +8,7 @@ import { customBlocks, folderBlocks, tarBlocks, type ArchiveBlock } from './arch
 import { readArchiveContents, type ArchiveEntry } from './archive-contents.ts';
 import { NEWEST_ARCHIVE_MINOR, OLDEST_ARCHIVE_MINOR, readArchiveHead, type ArchiveHead } from './archive-head.ts';
 import { DumpDamaged, majorVersion, type DumpItem, type DumpItems } from './dump-item.ts';
+import { SharedTables } from './shared-tables.ts';
 import { SqlSplitter } from './split-sql.ts';
 
 export interface Archive {
@@ -30,13 +31,14 @@ const OF_DATABASE = /^DATABASE\b/u;
 /** These ask for rights and rows of everything else, so pg_restore runs them last. */
 const LAST = new Set(['MATERIALIZED VIEW DATA', 'EVENT TRIGGER']);
 
-/** @param content of a file, already unpacked; null for a folder @returns null when it is no archive of pg_dump */
+/** @param content of a file, already unpacked; null for a folder @param jobs how many may read at once; 1 unless `content` is the file as it is @returns null when it is no archive of pg_dump */
 export async function openArchive(
   path: string,
   content: AsyncIterable<Buffer> | null,
   context: ProbeContext,
+  jobs = 1,
 ): Promise<Archive | null> {
-  if (content === null) return openFolder(path, context);
+  if (content === null) return openFolder(path, context, jobs);
   const bytes = new ArchiveBytes(content);
   const found = await readContents(bytes);
   if (found !== null) {
@@ -45,23 +47,41 @@ export async function openArchive(
       format: 'custom',
       head,
       entries,
-      items: readItems(head, entries, customBlocks(bytes, head, entries, context)),
+      items: readItems(
+        head,
+        entries,
+        customBlocks(bytes, head, entries, context),
+        Array.from({ length: jobs - 1 }, () => readBlocksAgain(path, context)),
+      ),
     };
   }
   return (await bytes.peek(262)).toString('latin1', 257) === 'ustar' ? openTar(bytes) : null;
 }
 
-async function openFolder(path: string, context: ProbeContext): Promise<Archive | null> {
+async function* readBlocksAgain(path: string, context: ProbeContext): AsyncGenerator<ArchiveBlock> {
+  const file = createReadStream(path, { highWaterMark: 1024 * 1024, signal: context.signal });
+  try {
+    const bytes = new ArchiveBytes(file);
+    const found = await readContents(bytes);
+    if (found !== null) yield* customBlocks(bytes, found.head, found.entries, context);
+  } finally {
+    file.destroy();
+  }
+}
+
+async function openFolder(path: string, context: ProbeContext, jobs: number): Promise<Archive | null> {
   const toc = join(path, 'toc.dat');
   if ((await stat(toc).catch(() => null))?.isFile() !== true) return null;
   const found = await readContentsFile(createReadStream(toc));
-  return found === null
-    ? null
-    : {
-        format: 'directory',
-        ...found,
-        items: readItems(found.head, found.entries, folderBlocks(path, found.head, found.entries, context)),
-      };
+  if (found === null) return null;
+  const { head, entries } = found;
+  const blocks = (): AsyncIterable<ArchiveBlock> => folderBlocks(path, head, entries, context);
+  return {
+    format: 'directory',
+    head,
+    entries,
+    items: readItems(head, entries, blocks(), Array.from({ length: jobs - 1 }, blocks)),
+  };
 }
 
 /** The table of contents is the first file in it, so that one reading does for all. */
@@ -137,6 +157,7 @@ async function* readItems(
   head: ArchiveHead,
   entries: readonly ArchiveEntry[],
   blocks: AsyncIterable<ArchiveBlock>,
+  furtherPasses: AsyncIterable<ArchiveBlock>[] = [],
 ): AsyncGenerator<readonly DumpItem[]> {
   const major = majorVersion(head.server ?? '');
   if (major !== null) yield [{ type: 'written-by', major }];
@@ -144,15 +165,30 @@ async function* readItems(
   const statements = new ArchiveStatements(head, entries);
   const places = new Map(entries.map((entry, place) => [entry, place]));
   const open = new Set(entries.filter(({ hasData }) => hasData));
+  const shared = new SharedTables(furtherPasses.length === 0 ? [] : entries);
+  let passed = 0;
   for await (const block of blocks) {
     yield* statements.upTo(places.get(block.entry) ?? 0);
     open.delete(block.entry);
-    yield* readBlock(block, statements);
+    passed += 1;
+    const isOwn = !shared.has(block) || shared.take(passed);
+    if (shared.has(block) && furtherPasses.length > 0)
+      yield [{ type: 'readers', readers: furtherPasses.splice(0).map((pass) => readTables(shared.takeFrom(pass))) }];
+    if (isOwn) yield* readBlock(block, statements);
+    else await block.skip?.();
   }
   const [missing] = [...open].filter(({ type }) => type !== 'BLOBS');
   if (missing !== undefined) throw new DumpDamaged(`the dump is cut off: the data of ${missing.name} are missing`);
   yield* statements.upTo(entries.length);
   yield* statements.last();
+}
+
+async function* readTables(blocks: AsyncIterable<ArchiveBlock>): DumpItems {
+  for await (const { entry, data } of blocks) {
+    yield [{ type: 'copy', sql: entry.copy, at: placeOf(entry) }];
+    for await (const bytes of data) yield [{ type: 'rows', bytes }];
+    yield [{ type: 'rows-end' }];
+  }
 }
 
 async function* readBlock(

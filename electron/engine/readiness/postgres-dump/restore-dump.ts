@@ -3,6 +3,7 @@ import type { ScratchPostgres } from '../postgres/scratch-postgres.ts';
 import { isDatabaseError } from '../postgres/sql-session.ts';
 import type { DumpItem, DumpItems } from './dump-item.ts';
 import { RestoreFailed } from '../backup/reader.ts';
+import { fastestCopy, loadTables, parallelKind, runInParallel } from './parallel-restore.ts';
 import { ScratchCluster } from './scratch-cluster.ts';
 import { StatementRunner } from './run-statement.ts';
 
@@ -24,10 +25,11 @@ export async function restoreDump(
   items: DumpItems,
   server: ScratchPostgres,
   signal: AbortSignal,
+  jobs = 1,
 ): Promise<RestoredDump> {
   const cluster = await ScratchCluster.open(server, signal);
   try {
-    const restore = new DumpRestore(cluster);
+    const restore = new DumpRestore(cluster, jobs);
     for await (const group of items) {
       for (const item of group) {
         const waiting = restore.take(item);
@@ -46,6 +48,11 @@ export async function restoreDump(
 class DumpRestore {
   readonly #cluster: ScratchCluster;
   readonly #runner: StatementRunner;
+  readonly #jobs: number;
+  /** Tables that other sessions are loading. */
+  #loading: Promise<unknown> | null = null;
+  /** Indexes or foreign keys that wait to be made together. */
+  #keys: Statement[] = [];
   #batch: Statement[] = [];
   #batchBytes = 0;
   /** Where rows go now; `nowhere` after a COPY that was left out. */
@@ -54,7 +61,8 @@ class DumpRestore {
     | { to: 'large-object'; oid: number; at: string | number; offset: number }
     | { to: 'nowhere' } = { to: 'nowhere' };
 
-  constructor(cluster: ScratchCluster) {
+  constructor(cluster: ScratchCluster, jobs: number) {
+    this.#jobs = jobs;
     this.#cluster = cluster;
     this.#runner = new StatementRunner(cluster);
   }
@@ -72,6 +80,7 @@ class DumpRestore {
 
   async end(): Promise<RestoredDump> {
     await this.#flush();
+    await this.#finishParallelWork();
     if (this.#cluster.session.isInTransaction)
       throw new RestoreFailed('the dump is cut off: it begins a transaction and never ends it');
     return { filled: [...this.#runner.filled], leftOut: this.#runner.leftOut };
@@ -79,7 +88,15 @@ class DumpRestore {
 
   async #takeOther(item: DumpItem): Promise<void> {
     await this.#flush();
+    if (item.type === 'statement' && (await this.#holdKey(item))) return;
+    if (this.#keys.length > 0 || !['copy', 'rows-end'].includes(item.type)) await this.#finishParallelWork();
+    await this.#runItem(item);
+  }
+
+  async #runItem(item: DumpItem): Promise<void> {
     switch (item.type) {
+      case 'readers':
+        return this.#startLoading(item.readers);
       case 'written-by':
         this.#runner.writtenBy = Math.max(item.major, this.#runner.writtenBy ?? 0);
         return;
@@ -90,7 +107,7 @@ class DumpRestore {
         await this.#runner.run(item.sql, item.at);
         return;
       case 'copy':
-        this.#rows = (await this.#runner.startCopy(item.sql, item.at))
+        this.#rows = (await this.#runner.startCopy(await this.#copyStatement(item.sql), item.at))
           ? { to: 'copy', sql: item.sql, at: item.at }
           : { to: 'nowhere' };
         return;
@@ -104,6 +121,38 @@ class DumpRestore {
       case 'rows-end':
         await this.#endRows();
     }
+  }
+
+  async #copyStatement(sql: Buffer): Promise<Buffer> {
+    return this.#jobs === 1 ? sql : fastestCopy(this.#cluster.session, sql);
+  }
+
+  async #startLoading(readers: readonly DumpItems[]): Promise<void> {
+    // other sessions would not see its tables; readers that never start take none
+    if (this.#cluster.session.isInTransaction) return;
+    const sessions = await this.#cluster.openMoreSessions(readers.length);
+    this.#loading = Promise.all(
+      readers.flatMap((reader) => sessions.splice(0, 1).map((session) => loadTables(reader, session, this.#runner))),
+    );
+    this.#loading.catch(() => {}); // it is looked at before the next statement
+  }
+
+  /** @returns whether it was kept for later */
+  async #holdKey(statement: Statement): Promise<boolean> {
+    const kind = this.#jobs === 1 || this.#cluster.session.isInTransaction ? null : parallelKind(statement.sql);
+    if (kind === null) return false;
+    if (this.#keys[0] !== undefined && parallelKind(this.#keys[0].sql) !== kind) await this.#finishParallelWork();
+    this.#keys.push(statement);
+    return true;
+  }
+
+  async #finishParallelWork(): Promise<void> {
+    await this.#loading;
+    this.#loading = null;
+    await this.#cluster.closeMoreSessions();
+    const keys = this.#keys.splice(0);
+    const left = keys.length > 1 ? await runInParallel(keys, this.#cluster, this.#jobs) : keys;
+    for (const { sql, at } of left) await this.#runner.run(sql, at);
   }
 
   async #connect(database: string): Promise<void> {
@@ -120,6 +169,7 @@ class DumpRestore {
   async #flush(): Promise<void> {
     const batch = this.#batch;
     if (batch.length === 0) return;
+    await this.#finishParallelWork();
     [this.#batch, this.#batchBytes] = [[], 0];
     if (batch.length > 1 && !this.#cluster.session.isInTransaction) {
       const { fault } = await this.#cluster.session.run(Buffer.concat(batch.flatMap(({ sql }) => [sql, SEPARATOR])));

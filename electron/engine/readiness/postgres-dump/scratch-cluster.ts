@@ -22,6 +22,7 @@ export class ScratchCluster {
   readonly #roles = new Set<string>();
   readonly #tablespaces = new Set<string>();
   readonly #prepared = new Set<string>();
+  readonly #more: SqlSession[] = [];
   #session: SqlSession;
 
   private constructor(
@@ -60,6 +61,28 @@ export class ScratchCluster {
     await this.#session.close();
     await this.#prepare(database);
     this.#session = await SqlSession.open({ ...this.server, user: ROLE, database }, this.#signal);
+  }
+
+  /** Further sessions with the settings that the dump has made in its own. */
+  async openMoreSessions(count: number): Promise<SqlSession[]> {
+    const call = "pg_catalog.format('SELECT pg_catalog.set_config(%L, %L, false);', name, setting)";
+    const settings = await this.#session.run(
+      `SELECT ${call} FROM pg_catalog.pg_settings WHERE source = 'session' AND context = 'user' AND name !~ '^transaction_'`,
+    );
+    orThrow(settings);
+    while (this.#more.length < count) {
+      const session = await SqlSession.open(
+        { ...this.server, user: ROLE, database: this.#session.database },
+        this.#signal,
+      );
+      this.#more.push(session);
+      orThrow(await session.run(settings.text));
+    }
+    return [...this.#more];
+  }
+
+  async closeMoreSessions(): Promise<void> {
+    await Promise.all(this.#more.splice(0).map((session) => session.close()));
   }
 
   /** One statement that is harmless whatever it says, with all rights. In a transaction it stands for itself. */
@@ -142,7 +165,7 @@ export class ScratchCluster {
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.#session.close(), this.#admin.close()]);
+    await Promise.all([this.#session.close(), this.#admin.close(), this.closeMoreSessions()]);
   }
 
   /** What a query of the check may read: everything, but nothing outside the server. */

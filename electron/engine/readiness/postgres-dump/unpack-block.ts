@@ -10,6 +10,9 @@ import type { ProbeContext } from '../probe.ts';
 import type { BlockCompression } from './archive-head.ts';
 import { DumpDamaged } from './dump-item.ts';
 
+/** Each piece is a call to another thread; with the usual 16 KiB the calls cost more than the unpacking. */
+const PIECES = { chunkSize: 512 * 1024 };
+
 /** @param of what the data belong to, for the message @throws DumpDamaged when they cannot be unpacked to their end */
 export async function* unpackBlock(
   chunks: AsyncIterable<Buffer>,
@@ -28,7 +31,11 @@ export async function* unpackBlock(
     else
       yield* throughStream(
         first,
-        compression === 'zstd' ? createZstdDecompress() : compression === 'gzip' ? createGunzip() : createInflate(),
+        compression === 'zstd'
+          ? createZstdDecompress(PIECES)
+          : compression === 'gzip'
+            ? createGunzip(PIECES)
+            : createInflate(PIECES),
       );
   } catch (thrown) {
     context.signal.throwIfAborted();

@@ -63,7 +63,13 @@ export async function startScratchPostgres(host: ScratchHost, options: ScratchOp
     const user = options.user ?? USER;
     const cluster = { programs: withinReach(programs, account, folder), account, folder };
     await initCluster(host, cluster, user);
-    const settings = { wal_level: 'minimal', max_wal_senders: '0', autovacuum: 'off', max_wal_size: '4GB' };
+    const settings = {
+      wal_level: 'minimal',
+      max_wal_senders: '0',
+      autovacuum: 'off',
+      max_wal_size: '4GB',
+      maintenance_work_mem: '256MB',
+    };
     const server = await startPostgresServer(host, cluster, { withinMs: START_MS, alone: options.alone, settings });
     const database = options.database ?? 'scratch';
     return await openDatabase(connectScratchPostgres(host, { ...cluster, server, user, database, own: true }));
