@@ -15,7 +15,7 @@ import { credentialFilePath } from '../engine/credentials/credential-file-format
 import { formatOwnCommand } from './own-command.ts';
 import { askNewSecret, askSecret, readNamedSecret, type SecretInputOptions } from './secret-input.ts';
 import { createTerminal, type ProcessContext, type Terminal } from './terminal.ts';
-import { parseTypedPath } from './typed-path.ts';
+import { parseTypedPath } from '../engine/files/typed-path.ts';
 import { hintForReading } from '../engine/files/path-hint.ts';
 
 /** What people write by hand is far smaller. */

@@ -37,7 +37,11 @@ export const HomeView = z.object({
   headline: z.string(),
   detail: z.string(),
   /** How far the first things to do have come; the rest of that is in `systems`. */
-  setup: z.object({ first_drill_at: z.string().nullable(), people: z.array(z.string()) }),
+  setup: z.object({
+    first_drill_at: z.string().nullable(),
+    people: z.array(z.string()),
+    has_proven_backup: z.boolean().optional(),
+  }),
   systems: z.array(SystemRow), // one's own
   /** `systems` is empty while they are hidden. */
   examples: z.object({ hidden: z.boolean(), names: z.array(z.string()), systems: z.array(SystemRow) }),

@@ -23,6 +23,7 @@ import { LintReport, Runbook, SignatureState } from './runbook.ts';
 import { Greeting, HomeView } from './home.ts';
 import { Typed, none, id, held } from './method-shapes.ts';
 import { ESCROW_METHODS } from './escrow-methods.ts';
+import { PROVE_METHODS } from './prove-methods.ts';
 import { RECORD_METHODS } from './record-methods.ts';
 import { RUN_METHODS } from './run-methods.ts';
 
@@ -198,6 +199,7 @@ export const METHODS = {
   ...ADDED_RUNBOOK_METHODS,
   ...AUTHORING_METHODS,
   ...ESCROW_METHODS,
+  ...PROVE_METHODS,
   ...RUN_METHODS,
   ...RECORD_METHODS,
 } as const;
@@ -217,6 +219,7 @@ export const EngineEvent = z.discriminatedUnion('event', [
   }),
   z.object({ event: z.literal('readiness.progress'), progress: CheckProgress }),
   z.object({ event: z.literal('readiness.changed'), report: ReadinessReport }),
+  z.object({ event: z.literal('prove.changed') }),
   z.object({ event: z.literal('home.changed') }),
   z.object({ event: z.literal('runbooks.changed') }),
   /** The register or the ceremony changed. */

@@ -32,7 +32,7 @@ function makeHello(folder: string): void {
 }
 
 /** What a person waits for: before the engine has answered, Home has a heading and nothing to press. */
-const USABLE = { selector: '[data-primary][aria-disabled="false"]', text: 'Run the First drill' };
+const USABLE = { selector: '[data-primary][aria-disabled="false"]', text: 'Prove a backup' };
 const GREETED = { selector: 'h1', text: 'Hello' };
 
 /** As text, since it runs in the page: resolves with the frame in which it is to be seen. Told by the page itself; asking again and again would round the times up to the next question. */

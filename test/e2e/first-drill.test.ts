@@ -30,9 +30,9 @@ afterAll(async () => {
 });
 
 describe('the First drill in the window', () => {
-  it('is the first thing to do on a fresh laptop', async () => {
+  it('is offered on a fresh laptop', async () => {
     await opened.page.getByRole('heading', { name: TEXTS.nothingSetUp }).waitFor();
-    expect(await primaryLabel(opened.page)).toContain('Run the First drill (5 min)');
+    await opened.page.getByRole('button', { name: 'Run the First drill (5 min)' }).waitFor();
     await picture('home');
   });
 
@@ -109,7 +109,7 @@ describe('the First drill in the window', () => {
   it('is ticked off on Home, where the other first things to do stay', async () => {
     const { page } = opened;
     await page.keyboard.press('Control+h');
-    await expect.poll(() => primaryLabel(page)).toContain(FIRST_STEPS.runbook.action);
+    await expect.poll(() => primaryLabel(page)).toContain(FIRST_STEPS.prove.action);
     expect(await page.locator('.first-steps').getByText(FIRST_STEPS.done, { exact: true }).count()).toBe(1);
     await page.getByRole('button', { name: FIRST_STEPS.people.action }).waitFor();
   });

@@ -2,7 +2,7 @@
 import type { Locator, Page } from 'playwright';
 import { expect } from 'vitest';
 import type { Mode } from '../../electron/contract/vocabulary.ts';
-import { EXAMPLES } from '../../renderer/src/screens/home/texts.ts';
+import { EXAMPLES, FIRST_STEPS } from '../../renderer/src/screens/home/texts.ts';
 import { MODES, OUTAGE, PICKER, START, VALUES } from '../../renderer/src/screens/start/texts.ts';
 import { enterUntil, goAnywhere, tabTo } from './drive-console.ts';
 import { choose, press, write } from './fill-in.ts';
@@ -67,11 +67,11 @@ export async function startRun(page: Page, answers: StartAnswers): Promise<void>
   await submitStart(page);
 }
 
-/** From the Home of a new laptop, where it is the primary action. */
+/** From the Home of a new laptop. */
 export async function startFirstDrill(page: Page): Promise<void> {
-  const steps = page.locator('.first-steps');
-  await steps.waitFor();
-  await enterUntil(page, async () => !(await steps.isVisible()));
+  const start = page.getByRole('button', { name: FIRST_STEPS.drill.action });
+  await start.waitFor();
+  await press(page, start);
   await page.locator('.clocks').waitFor({ timeout: 60_000 });
 }
 

@@ -7,7 +7,7 @@ import { START_CEREMONY } from '../../renderer/src/screens/escrow/dialogs/texts.
 import { ITEM_FORM } from '../../renderer/src/screens/findings/texts.ts';
 
 export const TEXTS = {
-  nothingSetUp: 'Nothing is set up yet',
+  nothingSetUp: 'No backup is proven yet',
   newPassphrase: ENROL.passphrase,
   repeatPassphrase: FIELDS.repeatPassphrase,
   passphrase: FORM.passphrase,

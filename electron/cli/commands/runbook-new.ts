@@ -9,7 +9,7 @@ import { QuestionCancelled, Questions } from '../run-in-terminal/questions.ts';
 import { currentAuthor, OUT_OPTION, saveNewRunbook } from '../runbook-file.ts';
 import type { Session } from '../session.ts';
 import { copyStarter, printStarters } from '../starters.ts';
-import { parseTypedPath } from '../typed-path.ts';
+import { parseTypedPath } from '../../engine/files/typed-path.ts';
 
 type NewOptions = Partial<NewRunbookAnswers> & { out?: string; from?: string | true };
 

@@ -26,6 +26,7 @@ export interface HomeFacts {
   kit: HomeView['kit'];
   /** Names of those who are enrolled now. */
   people: readonly string[];
+  hasProvenBackup: boolean;
   dead: readonly string[];
   /** Those that are open, newest first. */
   incidents?: readonly IncidentView[];
@@ -39,7 +40,7 @@ export function createHomeView(facts: HomeFacts): HomeView {
   const { examples } = facts;
   const exampleIds = new Set(examples.runbooks.map(({ front }) => front.id));
   const systems = systemRows({ ...facts, runbooks: facts.runbooks.filter(({ front }) => !exampleIds.has(front.id)) });
-  const isFresh = facts.runs.length === 0 && facts.people.length === 0;
+  const isFresh = facts.runs.length === 0 && facts.people.length === 0 && !facts.hasProvenBackup;
   const open = liveFirst(facts.runs.filter(({ state }) => state !== 'succeeded' && state !== 'aborted'));
   const incidents = liveFirst(facts.incidents ?? []);
   const urgent = mostUrgentWork(incidents[0], open[0]);
@@ -48,6 +49,7 @@ export function createHomeView(facts: HomeFacts): HomeView {
     setup: {
       first_drill_at: lastMeasured([FIRST_DRILL_ID], facts.runs)?.finished_at ?? null,
       people: [...facts.people],
+      has_proven_backup: facts.hasProvenBackup,
     },
     systems,
     examples: {
@@ -128,8 +130,8 @@ function headline(
   if (systems.length === 0)
     return isFresh
       ? {
-          headline: 'Nothing is set up yet',
-          detail: 'Start with the First drill. It shows a whole recovery, on invented data.',
+          headline: 'No backup is proven yet',
+          detail: 'Blackstart restores one on this laptop and counts what came back. The backup itself is only read.',
         }
       : {
           headline: 'None of your systems is here yet',

@@ -20,6 +20,7 @@ import { EscrowHandlers, type KeyTarget } from './escrow-handlers.ts';
 import { decodeTextOrThrow } from '../files/read-text-file.ts';
 import { createHomeView } from '../home/home-view.ts';
 import { saveOutageStatus, createOutageView, readOutageStatus } from '../outage/outage.ts';
+import { hasProvenBackup } from '../prove/read-proofs.ts';
 import { createSecretCache } from '../readiness/secret-cache.ts';
 import { lintPaths } from '../runbook/lint.ts';
 import { entryError, type LibraryEntry } from '../runbook/library.ts';
@@ -31,6 +32,8 @@ import { actionItemHandlers, createCombinedPlan } from './action-item-handlers.t
 import { credentialHandlers } from './credential-handlers.ts';
 import { incidentHandlers } from './incident-handlers.ts';
 import { kitHandlers } from './kit-handlers.ts';
+import { proveHandlers } from './prove-handlers.ts';
+import { timerHandlers } from './timer-handlers.ts';
 import { readinessHandlers } from './readiness-handlers.ts';
 import { recordHandlers } from './record-handlers.ts';
 import { peopleHandlers, runHandlers } from './run-handlers.ts';
@@ -63,6 +66,7 @@ export class ConsoleEngine implements PageEngine {
   readonly #secrets = createSecretCache();
   readonly #escrow: EscrowHandlers;
   readonly #kit: ReturnType<typeof kitHandlers>;
+  readonly #prove: ReturnType<typeof proveHandlers>;
   readonly #closing = new AbortController();
   #replicating: Promise<unknown> | null = null;
 
@@ -89,6 +93,7 @@ export class ConsoleEngine implements PageEngine {
     );
     this.#stopSurvivorWatch = watchSurvivors(() => this.#folders.liveRuns());
     this.#kit = kitHandlers(this.#folders, this.#options.clock, this.#publisher);
+    this.#prove = proveHandlers({ ...this.#options, folder: this.#folders.real }, this.#publisher);
     this.handlers = this.#createHandlers();
     void this.#unlockAtStart();
   }
@@ -101,7 +106,10 @@ export class ConsoleEngine implements PageEngine {
     this.#listeners.add(listener);
     return () => {
       this.#listeners.delete(listener);
-      if (this.#listeners.size === 0) this.#secrets.forgetAll(); // nobody is left who gave them
+      if (this.#listeners.size > 0) return;
+      // nobody is left who gave them
+      this.#secrets.forgetAll();
+      this.#prove.forget();
     };
   }
 
@@ -119,6 +127,8 @@ export class ConsoleEngine implements PageEngine {
     this.#stopSurvivorWatch();
     this.#secrets.forgetAll();
     this.#escrow.close();
+    this.#prove.forget();
+    await this.#prove.worker.stop();
     await this.#kit.importing.ended();
     await this.#replicating?.catch(() => undefined);
     await this.#folders.close();
@@ -133,6 +143,8 @@ export class ConsoleEngine implements PageEngine {
       ...this.#createReadHandlers(),
       ...this.#kit.handlers,
       ...authoringHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
+      ...this.#prove.handlers,
+      ...timerHandlers(this.#options),
       ...addedRunbookHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
       ...runHandlers(folders, runbookDirs),
       ...peopleHandlers(folders, changedHome),
@@ -284,6 +296,7 @@ export class ConsoleEngine implements PageEngine {
         runbooks: all.filter(isExample).flatMap(({ runbook }) => runbook ?? []),
       },
       people: people.list().flatMap(({ name, revoked_at }) => (revoked_at === null ? [name] : [])),
+      hasProvenBackup: hasProvenBackup(journal),
       dead: readOutageStatus(journal).dead,
       incidents: incidents.list().filter(({ state }) => state === 'open'),
       readiness: new Map(

@@ -136,6 +136,7 @@ function keyOf(event: EngineEvent, place: number): string {
       return `progress ${event.progress.runbook} ${event.progress.check}`;
     case 'readiness.changed':
       return `readiness ${event.report.runbook.id}`;
+    case 'prove.changed':
     case 'home.changed':
     case 'runbooks.changed':
     case 'greeting':

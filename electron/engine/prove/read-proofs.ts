@@ -6,6 +6,7 @@ import { BackupProof } from '../../contract/prove.ts';
 import { readBlobText } from '../journal/blob-text.ts';
 import type { JournalReader } from '../journal/journal.ts';
 import { parseJson } from '../platform/attempt.ts';
+import { isRestoredLevel } from '../readiness/backup/ladder.ts';
 
 export const PROOF_STARTED = 'proof.started';
 export const PROOF_ENDED = 'proof.ended';
@@ -34,4 +35,11 @@ export function findProof(proofs: readonly BackupProof[], wanted: string): Backu
       hint: 'To see the proofs, run: blackstart prove --list',
     },
   );
+}
+
+const Restored = z.object({ outcome: z.enum(['pass', 'warn']), level: z.string().refine(isRestoredLevel) });
+
+/** Whether any backup was ever restored here. Home asks often, so no blob is read. */
+export function hasProvenBackup(journal: Pick<JournalReader, 'events'>): boolean {
+  return [...journal.events({ types: [PROOF_ENDED] })].some(({ data }) => Restored.safeParse(data).success);
 }

@@ -15,7 +15,6 @@ import { lazyScreen, preloadScreens, useIsFirstScreenSettled } from './lazy-scre
 import { routeKey, type Route, type ScreenName, type ScreenProps, type StartRequest } from './route.ts';
 import { SCREENS, SIDE_BAR } from './screens.tsx';
 import { SHORTCUTS } from './texts.ts';
-import { useDroppedFiles } from './use-dropped-files.ts';
 
 const KeysOverlay = lazyScreen(async () => (await import('./ShortcutsOverlay.tsx')).ShortcutsOverlay);
 const Palette = lazyScreen(async () => (await import('./CommandPalette.tsx')).CommandPalette);
@@ -108,7 +107,6 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
       run: () => setOverlay({ kind: 'keys' }),
     },
   ]);
-  useDroppedFiles(at.screen === 'home', (add) => navigation.go({ screen: 'runbooks', add }));
   const close = (): void => setOverlay(null);
   return (
     <NavigationContext value={navigation}>

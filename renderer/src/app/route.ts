@@ -1,4 +1,5 @@
 import type { HomeView } from '../../../electron/contract/home.ts';
+import type { BackupSource } from '../../../electron/contract/prove.ts';
 import type { Mode } from '../../../electron/contract/vocabulary.ts';
 
 /** Every screen, and what it is opened with; `screens.tsx` says all the rest of it. */
@@ -9,6 +10,10 @@ export interface ScreenParams {
   'new-runbook': object;
   editor: { path: string }; // a runbook, or a page or script to import
   readiness: { id: string | null };
+  prove: { at?: string[]; source?: BackupSource }; // the first of these backups, opened as that one was
+  proving: object;
+  proof: { id: string };
+  'proof-page': { id: string };
   outage: object;
   incident: { id: string | null };
   'incident-report': { id: string };

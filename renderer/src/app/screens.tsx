@@ -3,6 +3,7 @@ import {
   BookOpen,
   Briefcase,
   CalendarClock,
+  DatabaseBackup,
   House,
   KeyRound,
   Layers,
@@ -53,6 +54,26 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
     component: HomeScreen,
     sideBar: { icon: House, route: { screen: 'home' } },
     shortcut: 'h',
+  },
+  prove: {
+    title: SCREEN_TITLES.prove,
+    component: lazyScreen(async () => (await import('../screens/prove/ProveScreen.tsx')).ProveScreen),
+    sideBar: { icon: DatabaseBackup, route: { screen: 'prove' } },
+  },
+  proving: {
+    title: SCREEN_TITLES.proving,
+    component: lazyScreen(async () => (await import('../screens/prove/ProvingScreen.tsx')).ProvingScreen),
+    sideBar: 'prove',
+  },
+  proof: {
+    title: SCREEN_TITLES.proof,
+    component: lazyScreen(async () => (await import('../screens/prove/ProofScreen.tsx')).ProofScreen),
+    sideBar: 'prove',
+  },
+  'proof-page': {
+    title: SCREEN_TITLES.proofPage,
+    component: lazyScreen(async () => (await import('../screens/prove/ProofPageScreen.tsx')).ProofPageScreen),
+    sideBar: 'prove',
   },
   runbooks: {
     title: SCREEN_TITLES.runbooks,

@@ -5,7 +5,11 @@ import { useDeferredValue } from 'react';
 import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
+import { useAction, useEngine } from '../../engine-context.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
+import { ActivityLine } from '../prove/ActivityLine.tsx';
+import { useBroughtBackups } from '../prove/use-brought-backups.ts';
+import { FirstStart } from './FirstStart.tsx';
 import { FirstSteps } from './FirstSteps.tsx';
 import { OpenIncidents } from './OpenIncidents.tsx';
 import { OpenRuns } from './OpenRuns.tsx';
@@ -57,6 +61,13 @@ function runsOutsideIncidents({ open_runs, incidents = [] }: HomeView): HomeView
 
 export function HomeScreen({ home: view }: ScreenProps<'home'>) {
   const below = useDeferredValue(true, false); // the head, with what to press, stands a moment sooner
+  const { client } = useEngine();
+  const { go } = useNavigation();
+  const openDropped = useAction(async (paths: string[]) => {
+    const isRunbook = await client.call('prove.is-runbook', { path: paths[0] ?? '' });
+    go(isRunbook ? { screen: 'runbooks', add: paths } : { screen: 'prove', at: paths });
+  });
+  useBroughtBackups((paths) => void openDropped.run(paths));
   if (view === null)
     return (
       <Page>
@@ -66,12 +77,15 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
   const { systems, incidents = [], examples } = view;
   const steps = listFirstSteps(view);
   const next = incidents.length + view.open_runs.length > 0 ? undefined : nextFirstStep(steps, systems.length > 0);
+  const isFirstStart = next !== undefined && view.setup.people.length === 0 && !steps.some(({ isDone }) => isDone);
   return (
     <Page>
       <Head view={view} next={next} />
       <OpenIncidents incidents={incidents} />
       {runsOutsideIncidents(view).length > 0 && <OpenRuns runs={runsOutsideIncidents(view)} />}
-      {steps.some(({ isDone }) => !isDone) && <FirstSteps steps={steps} next={next} />}
+      {below && <ActivityLine />}
+      {isFirstStart && <FirstStart steps={steps} />}
+      {!isFirstStart && steps.some(({ isDone }) => !isDone) && <FirstSteps steps={steps} next={next} />}
       {below && systems.length > 0 && <Systems label={SYSTEMS.label} systems={systems} />}
       {below && examples.names.length > 0 && <Examples examples={examples} />}
       {below && systems.length + view.drills.length + view.findings.length > 0 && <HomeSummaries view={view} />}

@@ -2,10 +2,11 @@
 import { FIRST_DRILL_ID } from '../../../../electron/contract/drill.ts';
 import { type HomeView, isRehearsed } from '../../../../electron/contract/home.ts';
 import type { Navigation } from '../../app/route.ts';
+import { countsAsBackup } from '../../components/Measures.tsx';
 import { FIRST_STEPS } from './texts.ts';
 
 export interface FirstStep {
-  id: 'drill' | 'runbook' | 'people' | 'check' | 'rehearse';
+  id: 'prove' | 'drill' | 'runbook' | 'people' | 'check' | 'rehearse';
   isDone: boolean;
   detail: string;
   /** Null while there is nothing to do it with. */
@@ -17,11 +18,20 @@ export function startFirstDrill({ start }: Navigation): void {
 }
 
 export function listFirstSteps({ setup, systems }: Pick<HomeView, 'setup' | 'systems'>): FirstStep[] {
-  const { drill, runbook, people, check, rehearse } = FIRST_STEPS;
+  const { prove, drill, runbook, people, check, rehearse } = FIRST_STEPS;
   const hasSystems = systems.length > 0;
   const unchecked = systems.find(({ checked }) => !checked);
   const untried = systems.find((system) => !isRehearsed(system));
+  const isProven =
+    setup.has_proven_backup === true ||
+    systems.some(({ backup }) => backup?.level != null && countsAsBackup(backup.level));
   return [
+    {
+      id: 'prove',
+      isDone: isProven,
+      detail: prove.detail,
+      action: { label: prove.action, run: ({ go }) => go({ screen: 'prove' }) },
+    },
     {
       id: 'drill',
       isDone: setup.first_drill_at !== null,

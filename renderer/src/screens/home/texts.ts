@@ -20,6 +20,11 @@ export const FIRST_STEPS = {
   done: 'done',
   next: 'next',
   needsRunbook: 'needs a runbook',
+  prove: {
+    title: 'Prove a backup',
+    detail: 'Restore one on this laptop and count what came back.',
+    action: 'Prove a backup…',
+  },
   drill: {
     title: 'See a recovery',
     detail: 'Bring an invented service back from its backup. Nothing real is touched.',

@@ -4,7 +4,8 @@ import type { CheckResult, ReadinessReport } from '../../../../electron/contract
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { Meter } from '../../components/Measures.tsx';
 import { restoreRate, type RestoreRate } from './restore-rate.ts';
-import { countProvenLevels, provenLevel, ladderLevels } from './ladder.ts';
+import { countProvenLevels, provenLevel, ladderLevels, type LadderLevel } from './ladder.ts';
+import './readiness.css';
 import { BACKUP } from './texts.ts';
 
 function text(check: CheckResult, key: string): string | null {
@@ -24,7 +25,28 @@ function shown(report: ReadinessReport, selected: CheckResult | null): CheckResu
   return [...backups].sort((a, b) => countProvenLevels(b) - countProvenLevels(a))[0] ?? null;
 }
 
-const CLASS = { proven: 'on', counts: 'counts', failed: 'bad', open: 'open' } as const;
+const CLASS = { proven: 'on', counts: 'counts', failed: 'bad', open: 'open', running: 'running' } as const;
+
+export function LevelList({ levels }: { levels: readonly LadderLevel[] }) {
+  return (
+    <ol className="rungs">
+      {levels.map((one, index) => {
+        const style: CSSProperties & Record<'--n', string> = { '--n': String(index) };
+        return (
+          <li key={one.level} style={style} className={CLASS[one.state]}>
+            <b>{capitalize(one.level)}</b>
+            <span
+              className={`few-lines${one.state === 'failed' ? ' tx c-red' : ''}`}
+              title={escapeInvisible(one.detail)}
+            >
+              {escapeInvisible(one.detail)}
+            </span>
+          </li>
+        );
+      })}
+    </ol>
+  );
+}
 
 function RestoreLine({ rate }: { rate: RestoreRate }) {
   const { measured, projected, verdict } = rate;
@@ -67,22 +89,7 @@ export function BackupLadder({
         <span className="t3 s12 cut">{facts.join(', ')}</span>
         <span className="end s12 t2 nw">{BACKUP.hint}</span>
       </header>
-      <ol className="rungs">
-        {ladderLevels(check).map((one, index) => {
-          const style: CSSProperties & Record<'--n', string> = { '--n': String(index) };
-          return (
-            <li key={one.level} style={style} className={CLASS[one.state]}>
-              <b>{capitalize(one.level)}</b>
-              <span
-                className={`few-lines${one.state === 'failed' ? ' tx c-red' : ''}`}
-                title={escapeInvisible(one.detail)}
-              >
-                {escapeInvisible(one.detail)}
-              </span>
-            </li>
-          );
-        })}
-      </ol>
+      <LevelList levels={ladderLevels(check)} />
       {rate !== null && <RestoreLine rate={rate} />}
     </section>
   );

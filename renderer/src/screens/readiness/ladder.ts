@@ -8,7 +8,7 @@ import { BACKUP, LEVEL_MEANINGS } from './texts.ts';
 export interface LadderLevel {
   level: ProofLevel;
   /** `counts`: proven, and high enough to call it a backup. */
-  state: 'proven' | 'counts' | 'failed' | 'open';
+  state: 'proven' | 'counts' | 'failed' | 'open' | 'running';
   /** What proved it or what did not hold. */
   detail: string;
 }

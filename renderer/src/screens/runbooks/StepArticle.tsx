@@ -13,7 +13,7 @@ import { approvalText, durationText, RUNBOOK, STEP } from './texts.ts';
 
 type Block = Step['block'];
 
-function commandsOf(block: Block): string[][] {
+export function commandsOf(block: Block): string[][] {
   switch (block.kind) {
     case 'run':
       return block.pipe ?? (block.run === undefined ? [] : [block.run]);

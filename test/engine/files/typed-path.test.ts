@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseTypedPath } from '../../electron/cli/typed-path.ts';
+import { parseTypedPath } from '../../../electron/engine/files/typed-path.ts';
 
 it.each([
   ['night shift/share 1.txt ', 'night shift/share 1.txt'],

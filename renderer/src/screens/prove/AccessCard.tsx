@@ -1,0 +1,40 @@
+import { Card } from '../../components/Card.tsx';
+import { PassphraseField, TextField } from '../../components/Fields.tsx';
+import { PathField } from './PathField.tsx';
+import { ACCESS, CHOOSE } from './texts.ts';
+import type { BackupAccess } from './use-backup.ts';
+
+export const isInStore = (at: string): boolean => /^\W*s3:/iu.test(at);
+
+/** Asks only for what is missing. */
+export function AccessCard({ access: { backup, source, field, passphrase } }: { access: BackupAccess }) {
+  if (backup?.needs === 'key' || backup?.needs === 'passphrase')
+    return (
+      <Card title={ACCESS.encrypted}>
+        <div className="body stack">
+          <div className="pair">
+            <PathField label={ACCESS.keyFile} autoFocus={backup.needs === 'key'} {...field('key_file')} />
+            <PassphraseField
+              label={ACCESS.passphrase}
+              autoFocus={backup.needs === 'passphrase'}
+              {...passphrase.field}
+            />
+          </div>
+          <p className="s13 t2">{ACCESS.notStored}</p>
+        </div>
+      </Card>
+    );
+  return (
+    <Card title={ACCESS.where}>
+      <div className="body stack loose">
+        <PathField label={CHOOSE.address} {...field('at')} />
+        {isInStore(source.at) && (
+          <div className="pair">
+            <TextField mono {...ACCESS.endpoint} {...field('endpoint')} />
+            <TextField mono {...ACCESS.credentials} {...field('credentials')} />
+          </div>
+        )}
+      </div>
+    </Card>
+  );
+}

@@ -1,0 +1,131 @@
+/** What was recognised, what is still missing, and what a restore will do. */
+import { useState } from 'react';
+import type { BackupSource, RecognisedBackup } from '../../../../electron/contract/prove.ts';
+import { LoadingPage } from '../../app/LoadingPage.tsx';
+import { useNavigation } from '../../app/navigation.ts';
+import { Page, PageHead } from '../../app/Page.tsx';
+import { Button, PrimaryButton, ScreenLink } from '../../components/Buttons.tsx';
+import { Card } from '../../components/Card.tsx';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { TextField } from '../../components/Fields.tsx';
+import { firstMissing } from '../../components/FormDialog.tsx';
+import { NameField } from '../../components/NameField.tsx';
+import { FORM } from '../../components/texts.ts';
+import { useCall } from '../../engine-context.ts';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { AccessCard, isInStore } from './AccessCard.tsx';
+import { ActivityLine } from './ActivityLine.tsx';
+import { CopiesCard } from './CopiesCard.tsx';
+import { CopyPicker, type CopyPick } from './CopyPicker.tsx';
+import { Levels, pendingLevels } from './Levels.tsx';
+import { ACCESS, CHOOSE, CHOSEN, COPIES, PICK } from './texts.ts';
+import { useBackup } from './use-backup.ts';
+import { useBroughtBackups } from './use-brought-backups.ts';
+
+const WITH_SEVERAL_DATABASES: readonly RecognisedBackup['engine'][] = [
+  'postgres-dumpall',
+  'pgbackrest',
+  'mysqldump',
+  'mongodump',
+];
+
+function OtherBackups({ dropped, backup }: { dropped: readonly string[]; backup: RecognisedBackup | null }) {
+  const { endpoint, credentials } = backup?.source ?? {};
+  const sources: BackupSource[] = [
+    ...[...new Set([...dropped, ...(backup?.others ?? [])])].map((at) => ({ at, endpoint, credentials })),
+    ...(backup?.other_stanzas?.map((stanza) => ({ ...backup.source, stanza })) ?? []),
+  ];
+  if (sources.length === 0) return null;
+  return (
+    <Card title={CHOSEN.others}>
+      <div className="body stack s13 anywhere">
+        {sources.map((source) => (
+          <ScreenLink
+            key={source.stanza ?? source.at}
+            className="link"
+            title={source.at}
+            to={{ screen: 'prove', at: [source.at], source }}
+          >
+            {escapeInvisible(source.stanza ?? source.at.replace(/^.*[/\\](?=.)/u, ''))}
+          </ScreenLink>
+        ))}
+      </div>
+    </Card>
+  );
+}
+
+export function ChosenBackup({ first, others }: { first: BackupSource; others: readonly string[] }) {
+  const { go } = useNavigation();
+  // An s3:// address does not say whose store it is: nothing is sent before the person has.
+  const access = useBackup(first, !isInStore(first.at) || first.endpoint !== undefined);
+  const { backup, source, error, open } = access;
+  const [typedName, setTypedName] = useState<string | null>(null);
+  const [pick, setPick] = useState<CopyPick>({});
+  const by = typedName ?? access.by;
+  const start = useCall(
+    'prove.start',
+    { source: { ...(backup?.source ?? source), database: source.database }, name: backup?.name ?? '', by, ...pick },
+    () => go({ screen: 'proving' }),
+  );
+  const isOpen = backup?.needs === null;
+  useBroughtBackups(backup?.needs == null ? undefined : ([path = '']) => access.field('key_file').onChange(path));
+  if (access.isLoading) return <LoadingPage texts={CHOSEN.loading} error={null} />;
+  return (
+    <Page className="prove">
+      <PageHead {...CHOSEN.head(backup, error !== null)}>
+        <Button to={{ screen: 'prove' }}>{CHOSEN.another}</Button>
+        {isOpen ? (
+          <PrimaryButton
+            id="restore and count"
+            label={CHOSEN.start}
+            missing={firstMissing([by, FORM.needName], [pick.words ?? true, PICK.needWords])}
+            busy={start.busy}
+            onPress={start.run}
+          />
+        ) : (
+          <PrimaryButton id="open backup" label={CHOOSE.open} busy={open.busy} onPress={open.run} />
+        )}
+      </PageHead>
+      <ErrorMessage error={start.error ?? error} />
+      <ActivityLine />
+      {backup !== null && backup.copies.length > 0 && (
+        <Levels title={CHOSEN.levels} levels={pendingLevels(COPIES.count(backup.copies.length), null)} />
+      )}
+      <div className="prove-halves">
+        <div className="prove-column">
+          {!isOpen && <AccessCard access={access} />}
+          {backup !== null && (
+            <Card title={CHOSEN.plan}>
+              <ol className="prove-list">
+                {CHOSEN.steps(backup.engine).map((step, index) => (
+                  <li key={step}>
+                    <span className="t3 num">{index + 1}</span>
+                    {step}
+                  </li>
+                ))}
+              </ol>
+              <p className="card-foot">{CHOSEN.unchanged}</p>
+            </Card>
+          )}
+          {isOpen && (
+            <div className="card">
+              <div className="body stack loose">
+                <CopyPicker copies={backup.copies} value={pick} onChange={setPick} />
+                <div className="pair">
+                  <NameField label={CHOSEN.name} value={by} onChange={setTypedName} />
+                  {WITH_SEVERAL_DATABASES.includes(backup.engine) && (
+                    <TextField mono label={ACCESS.database} {...access.field('database')} />
+                  )}
+                </div>
+              </div>
+            </div>
+          )}
+        </div>
+        <div className="prove-column">
+          {backup !== null && <CopiesCard backup={backup} />}
+          <OtherBackups dropped={others} backup={backup} />
+        </div>
+      </div>
+    </Page>
+  );
+}

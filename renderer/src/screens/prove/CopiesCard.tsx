@@ -1,0 +1,45 @@
+import type { RecognisedBackup } from '../../../../electron/contract/prove.ts';
+import { Card } from '../../components/Card.tsx';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { COPIES } from './texts.ts';
+
+const MAX_BARS = 60;
+
+/** Sizes side by side: a copy that is suddenly small shows before anything is restored. */
+export function CopiesCard({ backup }: { backup: RecognisedBackup }) {
+  const shown = backup.copies.slice(0, MAX_BARS).reverse();
+  const [oldest, newest] = [shown[0], shown.at(-1)];
+  if (oldest === undefined || newest === undefined) return null;
+  const largest = Math.max(1, ...shown.map(({ size }) => size));
+  return (
+    <Card title={COPIES.count(backup.copies.length)}>
+      <div className="body stack">
+        {shown.length > 1 && (
+          <>
+            <div className="copy-sizes" aria-hidden="true">
+              {shown.map(({ name, size }) => (
+                <i key={name} style={{ height: `${(size / largest) * 100}%` }} />
+              ))}
+            </div>
+            <p className="row s12 t3">
+              <span className="grow">{COPIES.dayAndSize(oldest)}</span>
+              {COPIES.dayAndSize(newest)}
+            </p>
+          </>
+        )}
+        <dl className="kv anywhere">
+          <dt>{COPIES.newest}</dt>
+          <dd>{escapeInvisible(newest.name)}</dd>
+          <dt>{COPIES.place}</dt>
+          <dd>{escapeInvisible(backup.source.at)}</dd>
+          {backup.version !== null && (
+            <>
+              <dt>{COPIES.version}</dt>
+              <dd>{escapeInvisible(backup.version)}</dd>
+            </>
+          )}
+        </dl>
+      </div>
+    </Card>
+  );
+}

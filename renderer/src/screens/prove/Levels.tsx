@@ -1,0 +1,27 @@
+import { ProofLevel } from '../../../../electron/contract/vocabulary.ts';
+import { LevelList } from '../readiness/BackupLadder.tsx';
+import type { LadderLevel } from '../readiness/ladder.ts';
+import { BACKUP } from '../readiness/texts.ts';
+import { LEVEL_QUESTIONS, PROVING } from './texts.ts';
+
+/** Before the end only one thing is certain: that the copy is there. */
+export function pendingLevels(seen: string, running: ProofLevel | null): LadderLevel[] {
+  return ProofLevel.options.map((level) => {
+    if (level === 'seen') return { level, state: 'proven', detail: seen };
+    return level === running
+      ? { level, state: 'running', detail: PROVING.running }
+      : { level, state: 'open', detail: LEVEL_QUESTIONS[level] };
+  });
+}
+
+export function Levels({ title, levels }: { title: string; levels: readonly LadderLevel[] }) {
+  return (
+    <section className="card ladder-card" aria-label={title}>
+      <header>
+        <h2 className="cut nw">{title}</h2>
+        <span className="end s12 t2 nw">{BACKUP.hint}</span>
+      </header>
+      <LevelList levels={levels} />
+    </section>
+  );
+}

@@ -1,0 +1,64 @@
+import type { ProofView } from '../../../../electron/contract/prove-methods.ts';
+import { useNavigation } from '../../app/navigation.ts';
+import { Button, ScreenLink } from '../../components/Buttons.tsx';
+import { Card } from '../../components/Card.tsx';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { StatusWord } from '../../components/StatusLabels.tsx';
+import { useAction, useEngine } from '../../engine-context.ts';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { SelectField } from '../../components/Fields.tsx';
+import { useState } from 'react';
+import { OLDER, proofStatus } from './texts.ts';
+import { useReopening } from './use-reopening.tsx';
+
+/** Offered where there is something to ask: the copy fails, or a table is empty. */
+export function OlderCopies({ view }: { view: ProofView }) {
+  const { proof, search } = view;
+  const { client } = useEngine();
+  const { go } = useNavigation();
+  const reopening = useReopening(view);
+  const questions = [
+    ...(proof.outcome === 'fail' ? [{ value: '', label: OLDER.fails }] : []),
+    ...proof.tables.filter(({ rows }) => rows === 0).map(({ name }) => ({ value: name, label: OLDER.isEmpty(name) })),
+  ];
+  const [table, setTable] = useState(search?.table ?? questions[0]?.value ?? '');
+  const start = useAction(async () => {
+    await reopening.open();
+    await client.call('prove.search', { id: proof.id, table: table === '' ? null : table });
+    go({ screen: 'proving' });
+  });
+  if (questions.length === 0 || proof.choice.among < 2) return null;
+  return (
+    <Card title={OLDER.title}>
+      {search !== null && (search.table ?? '') === table && (
+        <div className="body stack s13 anywhere">
+          <p className="med">{escapeInvisible(search.summary)}</p>
+          {search.checked.map(({ copy, outcome, proof: id }) => (
+            <p key={id} className="row">
+              <ScreenLink className="link grow" to={{ screen: 'proof', id }}>
+                {escapeInvisible(copy.name)}
+              </ScreenLink>
+              <StatusWord state={proofStatus({ outcome, level: 'restored' })} />
+            </p>
+          ))}
+        </div>
+      )}
+      <div className="body stack">
+        <SelectField
+          label={OLDER.question}
+          hint={OLDER.cost(proof.choice.among)}
+          options={questions}
+          value={table}
+          onChange={setTable}
+        />
+        {reopening.field}
+        <ErrorMessage error={start.error} />
+        <div>
+          <Button disabled={start.busy} onPress={start.run}>
+            {OLDER.search}
+          </Button>
+        </div>
+      </div>
+    </Card>
+  );
+}

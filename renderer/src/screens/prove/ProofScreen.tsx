@@ -1,0 +1,179 @@
+/** One proof: what came back and the checks to keep, the runbook that was kept, or why nothing is proven. */
+import { useState } from 'react';
+import type { ProofView } from '../../../../electron/contract/prove-methods.ts';
+import type { BackupProof } from '../../../../electron/contract/prove.ts';
+import { LoadingPage } from '../../app/LoadingPage.tsx';
+import { useNavigation } from '../../app/navigation.ts';
+import { Page, PageHead } from '../../app/Page.tsx';
+import type { Route, ScreenProps } from '../../app/route.ts';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
+import { Card } from '../../components/Card.tsx';
+import { countsAsBackup } from '../../components/Measures.tsx';
+import { Notice, StatusIcon, StatusWord } from '../../components/StatusLabels.tsx';
+import { useQuery } from '../../engine-context.ts';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { useNow } from '../../use-now.ts';
+import { ladderLevels } from '../readiness/ladder.ts';
+import { restoreRate } from '../readiness/restore-rate.ts';
+import { draftCheck, parseLimit, type CheckDraft } from './check-drafts.ts';
+import { KeepDialog } from './KeepDialog.tsx';
+import { KeptCard } from './KeptCard.tsx';
+import { Levels } from './Levels.tsx';
+import { NightlyDialog } from './NightlyDialog.tsx';
+import { OlderCopies } from './OlderCopies.tsx';
+import { ProposedChecks } from './ProposedChecks.tsx';
+import { ReturnedTables } from './ReturnedTables.tsx';
+import { StarterCard } from './StarterCard.tsx';
+import { KEEP, KEPT, NIGHTLY, proofStatus, RESULT } from './texts.ts';
+
+/** By proof, so that a look at the signed page does not undo them. */
+const editedChecks = new Map<string, CheckDraft[]>();
+
+function isRestored({ outcome, level }: BackupProof): boolean {
+  return (outcome === 'pass' || outcome === 'warn') && level !== null && countsAsBackup(level);
+}
+
+function routeToBackup({ backup: { source } }: BackupProof): Route {
+  return { screen: 'prove', at: [source.at], source };
+}
+
+function CheckResults({ checks }: Pick<BackupProof, 'checks'>) {
+  if (checks.length === 0) return null;
+  return (
+    <Card title={RESULT.checks}>
+      <ul className="prove-list">
+        {checks.map(({ title, ok, found }, index) => (
+          <li key={index}>
+            <StatusIcon state={ok ? RESULT.passed : RESULT.notPassed} />
+            <span>
+              {escapeInvisible(title)} <span className="block s12 t2">{escapeInvisible(found)}</span>
+            </span>
+          </li>
+        ))}
+      </ul>
+    </Card>
+  );
+}
+
+function TestFacts({ view: { proof, runbook, kept, picked_rows } }: { view: ProofView }) {
+  const rate = restoreRate(proof, null);
+  return (
+    <div className="card">
+      <div className="body stack s13 t2 anywhere">
+        <p>{RESULT.tested(proof)}</p>
+        {picked_rows.length > 0 && (
+          <details className="folded">
+            <summary>{RESULT.pickedRows}</summary>
+            {picked_rows.map(({ title, text }) => (
+              <p key={title}>
+                {escapeInvisible(title)}
+                <span className="block mono s12 t1">{escapeInvisible(text)}</span>
+              </p>
+            ))}
+          </details>
+        )}
+        {rate !== null && <p>{`${rate.measured} ${rate.projected}.`}</p>}
+        <p>{RESULT.removed}</p>
+        <div className="row">
+          {isRestored(proof) && <Button to={routeToBackup(proof)}>{RESULT.again}</Button>}
+          {runbook !== null && kept === null && <Button to={{ screen: 'runbook', id: runbook }}>{KEPT.open}</Button>}
+        </div>
+      </div>
+    </div>
+  );
+}
+
+function ResultNotices({ view: { proof, kept } }: { view: ProofView }) {
+  return (
+    <>
+      {proof.outcome === 'fail' && <Notice tone="red">{RESULT.failed}</Notice>}
+      {proof.outcome === 'unknown' && (
+        <Notice tone="amber" shape="unknown">
+          {RESULT.unknown}
+        </Notice>
+      )}
+      {kept?.untried != null && <Notice tone="amber">{escapeInvisible(kept.untried)}</Notice>}
+    </>
+  );
+}
+
+function Proof({ view }: { view: ProofView }) {
+  const { proof, proposed, kept, runbook, starter } = view;
+  const { id, backup } = proof;
+  const { start } = useNavigation();
+  const now = useNow();
+  const [dialog, setDialog] = useState<'keep' | 'nightly' | null>(null);
+  const [checks, setChecks] = useState(() => editedChecks.get(id) ?? proposed.map(draftCheck));
+  const timer = useQuery('timer.view', runbook === null ? null : {});
+  const ticked = checks.filter((check) => check.ticked);
+  const isGood = isRestored(proof);
+  const canKeep = isGood && runbook === null;
+  const until = kept?.good_until != null && Date.parse(kept.good_until) > now ? kept.good_until : null;
+  const edit = (changed: CheckDraft[]): void => {
+    editedChecks.set(id, changed);
+    setChecks(changed);
+  };
+  const close = (): void => {
+    setDialog(null);
+    timer.reload();
+  };
+  return (
+    <Page className="prove">
+      <PageHead
+        {...RESULT.head(proof, isGood, until)}
+        badge={proof.outcome !== 'pass' && <StatusWord badge state={proofStatus(proof)} />}
+      >
+        <Button to={{ screen: 'proof-page', id }}>{RESULT.page}</Button>
+        {!isGood && <PrimaryButton id={`again ${id}`} label={RESULT.again} to={routeToBackup(proof)} />}
+        {canKeep && (
+          <PrimaryButton
+            id={`checks ${id}`}
+            label={KEEP.open(ticked.length)}
+            missing={ticked.some((check) => parseLimit(check) === null) ? KEEP.needLimits : undefined}
+            onPress={() => setDialog('keep')}
+          />
+        )}
+        {isGood && runbook !== null && (
+          <>
+            <Button onPress={() => start({ runbook, mode: 'rehearsal' })}>{KEPT.rehearse}</Button>
+            <PrimaryButton id={`nightly ${id}`} label={KEPT.nightly} onPress={() => setDialog('nightly')} />
+          </>
+        )}
+      </PageHead>
+      <ResultNotices view={view} />
+      {timer.result !== null && <Notice tone="green">{NIGHTLY.isSet(timer.result)}</Notice>}
+      <Levels title={RESULT.copy(proof)} levels={ladderLevels(proof)} />
+      <div className={kept === null ? 'prove-halves even' : 'prove-halves'}>
+        <div className="prove-column">
+          {kept !== null && <KeptCard kept={kept} />}
+          {proof.tables.length > 0 && <ReturnedTables proof={proof} />}
+          <TestFacts view={view} />
+        </div>
+        <div className="prove-column">
+          {view.search !== null && <OlderCopies view={view} />}
+          {canKeep && (
+            <Card title={KEEP.checks}>
+              <ProposedChecks value={checks} onChange={edit} />
+            </Card>
+          )}
+          <CheckResults checks={proof.checks} />
+          {view.search === null && <OlderCopies view={view} />}
+          {isGood && starter !== null && <StarterCard {...starter} id={id} />}
+        </div>
+      </div>
+      {dialog === 'keep' && <KeepDialog view={view} checks={checks} onClose={close} />}
+      {dialog === 'nightly' && (
+        <NightlyDialog timer={timer.result} needsPassphrase={needsTypedPassphrase(backup)} onClose={close} />
+      )}
+    </Page>
+  );
+}
+
+function needsTypedPassphrase({ cipher, engine, source }: BackupProof['backup']): boolean {
+  return (cipher !== undefined || engine === 'restic') && (source.key_file ?? source.passphrase_file) === undefined;
+}
+
+export function ProofScreen({ route: { id } }: ScreenProps<'proof'>) {
+  const { result, error } = useQuery('prove.get', { id });
+  return result === null ? <LoadingPage texts={RESULT.loading} error={error} /> : <Proof view={result} />;
+}

@@ -1,0 +1,62 @@
+import {
+  describeCheck,
+  formatAmount,
+  holdsNow,
+  wordsAroundLimit,
+} from '../../../../electron/contract/proposed-check.ts';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { parseLimit, type CheckDraft } from './check-drafts.ts';
+import { KEEP } from './texts.ts';
+
+function CheckRow({ check, onChange }: { check: CheckDraft; onChange(check: CheckDraft): void }) {
+  const [before, after] = wordsAroundLimit(check).map(escapeInvisible);
+  const title = escapeInvisible(describeCheck(check));
+  const isValid = parseLimit(check) !== null;
+  const type = (typed: string): void =>
+    onChange({ ...check, typed, ticked: true, limit: parseLimit({ ...check, typed }) ?? check.limit });
+  return (
+    <li className={check.ticked ? undefined : 't2'}>
+      <input
+        type="checkbox"
+        aria-label={title}
+        checked={check.ticked}
+        onChange={({ target }) => onChange({ ...check, ticked: target.checked })}
+      />
+      <span>
+        {before}{' '}
+        <input
+          className="input"
+          aria-label={KEEP.limitOf(title)}
+          aria-invalid={!isValid}
+          value={check.typed}
+          onChange={({ target }) => type(target.value)}
+        />{' '}
+        {KEEP.unit(check)} {after}
+        {!isValid && <span className="block s12 tx c-red">{KEEP.invalidLimit(check)}</span>}
+      </span>
+      <span className={holdsNow(check) ? 's12 t2' : 's12 tx c-red'}>
+        {KEEP.found(formatAmount(check.found, check.unit), holdsNow(check))}
+      </span>
+    </li>
+  );
+}
+
+export function ProposedChecks({
+  value,
+  onChange,
+}: {
+  value: readonly CheckDraft[];
+  onChange(checks: CheckDraft[]): void;
+}) {
+  return (
+    <ul className="prove-list">
+      {value.map((check) => (
+        <CheckRow
+          key={check.id}
+          check={check}
+          onChange={(changed) => onChange(value.map((one) => (one === check ? changed : one)))}
+        />
+      ))}
+    </ul>
+  );
+}

@@ -1,0 +1,133 @@
+/** A restore while it runs. It leads on to its result, or says why there is none. */
+import { useEffect, useState } from 'react';
+import type { ProveActivity } from '../../../../electron/contract/prove-methods.ts';
+import type { ProofProgress } from '../../../../electron/contract/prove.ts';
+import { LoadingPage } from '../../app/LoadingPage.tsx';
+import { useNavigation } from '../../app/navigation.ts';
+import { Page, PageHead } from '../../app/Page.tsx';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { FormDialog } from '../../components/FormDialog.tsx';
+import { Meter } from '../../components/Measures.tsx';
+import { Flag } from '../../components/StatusLabels.tsx';
+import { Table } from '../../components/Table.tsx';
+import { useCall, useQuery } from '../../engine-context.ts';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { useNow } from '../../use-now.ts';
+import { formatStepClock } from '../../wording.ts';
+import { LEVEL_MEANINGS } from '../readiness/texts.ts';
+import { Levels, pendingLevels } from './Levels.tsx';
+import { formatCount, PROVING, STOP } from './texts.ts';
+import { useActivity } from './use-activity.ts';
+
+const SHOWN_TABLES = 9;
+
+function TableProgress({ tables }: Pick<ProofProgress, 'tables'>) {
+  const done = tables.filter(({ is_done }) => is_done).reverse();
+  const shown = [...tables.filter(({ is_done }) => !is_done).slice(0, 4), ...done].slice(0, SHOWN_TABLES);
+  return (
+    <div className="card">
+      <Table columns={PROVING.columns(done.length)} className="counted">
+        {shown.map(({ name, rows, is_done }) => (
+          <tr key={name}>
+            <td className="med anywhere">{escapeInvisible(name)}</td>
+            <td className="num">{rows === null ? '' : formatCount(rows)}</td>
+            <td>
+              <Flag tone={is_done ? 'green' : 'blue'}>{is_done ? PROVING.done : PROVING.notDone}</Flag>
+            </td>
+          </tr>
+        ))}
+      </Table>
+    </div>
+  );
+}
+
+function Progress({ activity: { progress, stage, started_at } }: { activity: ProveActivity }) {
+  const elapsed = Math.max(0, useNow() - started_at) / 1000;
+  const [left, done, total] = [progress?.left_ms ?? null, progress?.done_bytes ?? null, progress?.total_bytes ?? null];
+  return (
+    <div className="card restore-progress">
+      <div>
+        <span className="label">{left === null ? PROVING.elapsed : PROVING.left}</span>
+        <div className="v">{formatStepClock(left === null ? elapsed : left / 1000)}</div>
+      </div>
+      <div className="grow stack">
+        <Meter value={done === null || total === null ? null : Math.min(done, total)} target={total} tone="blue" />
+        <p className="row s13">
+          <span className="grow med">{PROVING.doing(progress?.doing ?? stage, done, total)}</span>
+          {left !== null && <span className="t2 tn">{PROVING.soFar(elapsed)}</span>}
+        </p>
+      </div>
+    </div>
+  );
+}
+
+function Running({ activity }: { activity: ProveActivity }) {
+  const [asksToStop, setAsksToStop] = useState(false);
+  const close = (): void => setAsksToStop(false);
+  const stop = useCall('prove.stop', {}, close);
+  const { progress, stage, state } = activity;
+  return (
+    <Page className="prove">
+      <PageHead title={PROVING.title(activity)} detail={PROVING.detail}>
+        <Button disabled={state === 'stopping'} onPress={() => setAsksToStop(true)}>
+          {STOP.open}
+        </Button>
+      </PageHead>
+      <Levels
+        title={escapeInvisible(stage ?? activity.name)}
+        levels={pendingLevels(LEVEL_MEANINGS.seen, progress?.level ?? null)}
+      />
+      <Progress activity={activity} />
+      {progress !== null && progress.tables.length > 0 && <TableProgress tables={progress.tables} />}
+      {asksToStop && (
+        <FormDialog id="stop restore" title={STOP.title} label={STOP.submit} submit={stop} onClose={close}>
+          <p>{STOP.consequence}</p>
+        </FormDialog>
+      )}
+    </Page>
+  );
+}
+
+function Ended({ activity: { task, source, proof, error, was_stopped } }: { activity: ProveActivity }) {
+  const { go } = useNavigation();
+  useQuery('prove.dismiss', {});
+  const result = error === null && !was_stopped ? proof : null;
+  useEffect(() => {
+    if (result !== null) go({ screen: 'proof', id: result });
+  }, [go, result]);
+  if (result !== null) return null;
+  return (
+    <Page className="prove">
+      <PageHead {...(was_stopped ? STOP.stopped : { title: PROVING.failed[task] })}>
+        <PrimaryButton
+          id="back to backup"
+          label={PROVING.back}
+          to={
+            task === 'restore' || proof === null
+              ? { screen: 'prove', at: [source.at], source }
+              : { screen: 'proof', id: proof }
+          }
+        />
+      </PageHead>
+      <ErrorMessage error={error} />
+    </Page>
+  );
+}
+
+export function ProvingScreen() {
+  const { activity, isLoaded, error } = useActivity();
+  // The engine forgets it once it is shown.
+  const [ended, setEnded] = useState<ProveActivity | null>(null);
+  if (ended === null && activity?.state === 'ended') setEnded(activity);
+  if (ended !== null) return <Ended activity={ended} />;
+  if (activity !== null) return <Running activity={activity} />;
+  if (!isLoaded) return <LoadingPage texts={PROVING.loading} error={error} />;
+  return (
+    <Page>
+      <PageHead {...PROVING.interrupted}>
+        <PrimaryButton id="choose backup" label={PROVING.chooseAgain} to={{ screen: 'prove' }} />
+      </PageHead>
+    </Page>
+  );
+}

@@ -1,0 +1,39 @@
+import { useState } from 'react';
+import type { BackupProof } from '../../../../electron/contract/prove.ts';
+import { Button } from '../../components/Buttons.tsx';
+import { Table } from '../../components/Table.tsx';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { formatCount, formatMoment, TABLES } from './texts.ts';
+
+const LARGEST = 8;
+const EMPTY = 3;
+
+/** The largest, and the empty ones, which are the likeliest surprise. */
+export function ReturnedTables({ proof: { tables, backup } }: { proof: BackupProof }) {
+  const [showsAll, setShowsAll] = useState(false);
+  const sorted = [...tables].sort((a, b) => b.rows - a.rows);
+  const shown = showsAll
+    ? sorted
+    : [
+        ...sorted.filter(({ rows }) => rows > 0).slice(0, LARGEST),
+        ...sorted.filter(({ rows }) => rows === 0).slice(0, EMPTY),
+      ];
+  return (
+    <section className="card" aria-label={TABLES.label}>
+      <Table columns={TABLES.columns(backup.engine)} className="counted">
+        {shown.map(({ name, rows, newest }) => (
+          <tr key={name}>
+            <td className="med anywhere">{escapeInvisible(name)}</td>
+            <td className="num">{rows === 0 ? TABLES.empty : formatCount(rows)}</td>
+            <td className="num t2 nw">{newest === null ? TABLES.noDate : formatMoment(newest.at)}</td>
+          </tr>
+        ))}
+      </Table>
+      {shown.length < tables.length && (
+        <p className="card-foot">
+          <Button onPress={() => setShowsAll(true)}>{TABLES.showAll(tables.length)}</Button>
+        </p>
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,273 @@
+/** The texts of "Prove a backup". What a backup is, and how its restore ended, comes from the engine. */
+import type { KeptStep, ProposedCheck } from '../../../../electron/contract/proposed-check.ts';
+import type { ProveActivity, TimerView } from '../../../../electron/contract/prove-methods.ts';
+import type { BackupProof, DatedCopy, RecognisedBackup } from '../../../../electron/contract/prove.ts';
+import {
+  capitalize,
+  formatBytes,
+  formatDuration,
+  pluralize,
+  toSentence,
+} from '../../../../electron/contract/wording.ts';
+import { countsAsBackup } from '../../components/Measures.tsx';
+import type { StatusLabel } from '../../components/texts.ts';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { formatHourMinute, formatShortDay, formatStepClock } from '../../wording.ts';
+
+type Engine = RecognisedBackup['engine'];
+
+export const formatCount = (count: number): string => count.toLocaleString('en-US');
+export const formatMoment = (at: string): string => `${formatShortDay(at, Date.now())} ${formatHourMinute(at)}`;
+const formatTook = (ms: number): string => (ms < 1000 ? 'less than 1 s' : formatDuration(ms / 1000));
+const named = (name: string): string => escapeInvisible(capitalize(name));
+const sentence = (text: string): string => escapeInvisible(toSentence(text));
+const holdsFiles = (engine: Engine): boolean => engine === 'tar' || engine === 'restic' || engine === 'velero';
+
+export function proofStatus({ outcome, level }: Pick<BackupProof, 'outcome' | 'level'>): StatusLabel {
+  if (outcome === 'fail') return { shape: 'failed', tone: 'red', word: 'Failed' };
+  if (outcome === 'unknown' || level === null || !countsAsBackup(level))
+    return { shape: 'unknown', tone: 'amber', word: 'Not proven' };
+  return outcome === 'warn'
+    ? { shape: 'needs', tone: 'amber', word: 'Restored, with a warning' }
+    : { shape: 'sensed', tone: 'green', word: 'Restored' };
+}
+
+export const CHOOSE = {
+  title: 'Prove a backup',
+  detail: 'Blackstart restores it on this laptop and counts what came back. The backup itself is only read.',
+  drop: 'Drop a backup here',
+  kinds: 'A dump, a database file, a folder of copies or a repository. Or paste an s3:// address.',
+  file: 'Choose a file…',
+  folder: 'Choose a folder…',
+  address: 'Path or address of the backup',
+  example: '/mnt/nas/backups or s3://bucket/folder/',
+  open: 'Open backup',
+  browse: 'Choose…',
+  browseFor: (label: string) => `Choose… ${label}`,
+};
+
+export const EARLIER = {
+  title: 'Earlier proofs',
+  columns: ['Copy', 'Result', 'Details', { numeric: 'Tested, UTC' }],
+  more: 'Show older proofs',
+};
+
+export const LEVEL_QUESTIONS = {
+  listed: 'Can it be read?',
+  intact: 'Is the file complete?',
+  restored: 'Does it restore?',
+  asserted: 'Is the data there?',
+  'key-proven': 'Does your key open it?',
+};
+
+export const ACCESS = {
+  encrypted: 'This backup is encrypted. Enter its key file or its passphrase.',
+  keyFile: 'Key file',
+  passphrase: 'Passphrase',
+  notStored: 'Blackstart does not save the key or the passphrase.',
+  where: 'Where is the backup?',
+  enterAgain: 'Enter the passphrase of the backup again.',
+  endpoint: { label: 'Endpoint', hint: 'Such as https://s3.example.com. Empty: from your AWS settings.' },
+  credentials: {
+    label: 'Access keys',
+    hint: 'A file with the keys, or an AWS profile. Empty: the keys of this laptop.',
+  },
+  database: 'Database, if the backup has several',
+};
+
+export const CHOSEN = {
+  loading: { title: CHOOSE.title, loading: 'Reading the backup.' },
+  head: (backup: RecognisedBackup | null, hasFailed: boolean) => {
+    if (backup === null) return { title: hasFailed ? 'No backup could be opened' : 'A backup in an object store' };
+    if (backup.needs === 'store-keys')
+      return { title: 'The object store needs access keys', detail: sentence(backup.summary) };
+    const [title = '', ...rest] = escapeInvisible(backup.summary).split(/[;:] /u);
+    return { title, detail: rest.map((part) => toSentence(capitalize(part))).join(' ') };
+  },
+  another: 'Choose another',
+  start: 'Restore and count',
+  levels: 'What will be proven',
+  plan: 'What will happen',
+  steps: (engine: Engine) => [
+    `Restore into a private scratch ${holdsFiles(engine) ? 'folder' : 'database'} on this laptop.`,
+    holdsFiles(engine)
+      ? 'Count the files, and find the newest.'
+      : 'Count tables and rows, and find the newest entries.',
+    'Remove everything that was restored or decrypted.',
+  ],
+  unchanged: 'The backup is not changed.',
+  name: 'Your name, for the signed page',
+  others: 'Other backups here',
+};
+
+export const COPIES = {
+  count: (count: number) => pluralize(count, 'copy', 'copies'),
+  dayAndSize: ({ made_at, size }: DatedCopy) =>
+    `${formatShortDay(made_at, Date.now())}${size === 0 ? '' : `, ${formatBytes(size)}`}`,
+  newest: 'Newest',
+  place: 'Place',
+  version: 'Version',
+};
+
+export const PICK = {
+  legend: 'Which copy?',
+  ways: [
+    { value: 'newest', label: 'The newest' },
+    { value: 'older', label: 'An older one' },
+    { value: 'auditor', label: 'The auditor picks' },
+  ] as const,
+  copy: 'Copy to restore',
+  option: ({ name, made_at }: DatedCopy) => `${formatMoment(made_at)} UTC, ${escapeInvisible(name)}`,
+  words: 'The auditor’s words',
+  wordsHint: 'They choose the copy and the rows. They are recorded before the restore, and printed on the signed page.',
+  needWords: 'Enter the auditor’s words.',
+  scan: 'Read a QR code…',
+};
+
+const TASKS = { restore: 'Restoring', keep: 'Trying the runbook of', search: 'Searching older copies of' };
+
+export const PROVING = {
+  loading: { title: CHOOSE.title, loading: 'Starting the restore.' },
+  title: ({ task, name, state }: ProveActivity) =>
+    state === 'stopping' ? 'Stopping, and removing the scratch data' : `${TASKS[task]} ${named(name)}`,
+  detail: 'You can leave this page; the restore continues. Closing Blackstart stops it.',
+  ended: (name: string) => `The restore of ${named(name)} has ended.`,
+  showResult: 'Show result',
+  showProgress: 'Show progress',
+  running: 'running',
+  elapsed: 'Time so far',
+  left: 'Time left, expected',
+  soFar: (seconds: number) => `${formatStepClock(seconds)} so far`,
+  doing: (doing: string | null, done: number | null, total: number | null) =>
+    `${named(doing ?? 'starting')}${done === null || total === null ? '' : `, ${formatBytes(done)} of ${formatBytes(total)}`}`,
+  columns: (done: number) => ['Table', { numeric: 'Rows' }, `${done} done`],
+  done: 'done',
+  notDone: 'in progress',
+  failed: {
+    restore: 'The restore could not start',
+    keep: 'The runbook could not be completed',
+    search: 'The search could not be completed',
+  },
+  back: 'Back to the backup',
+  interrupted: { title: 'The restore was interrupted', detail: 'Blackstart had to restart. Nothing is proven.' },
+  chooseAgain: 'Choose a backup',
+};
+
+export const STOP = {
+  open: 'Stop and remove…',
+  title: 'Stop the restore?',
+  consequence: 'The scratch data is removed, and this restore proves nothing. The backup is not changed.',
+  submit: 'Stop and remove',
+  stopped: { title: 'The restore was stopped', detail: 'The scratch data is removed. The backup was not changed.' },
+};
+
+export const TABLES = {
+  label: 'What came back',
+  columns: (engine: Engine) => {
+    const [group, item] = holdsFiles(engine)
+      ? ['Folder', 'Files']
+      : engine === 'mongodump'
+        ? ['Collection', 'Documents']
+        : ['Table', 'Rows'];
+    return [group, { numeric: item }, { numeric: 'Newest entry, UTC' }];
+  },
+  empty: 'empty',
+  noDate: 'no date',
+  showAll: (count: number) => `Show all ${count}`,
+};
+
+export const RESULT = {
+  loading: { title: 'Proof of a backup', loading: 'Loading the proof.' },
+  head: ({ backup, outcome, summary }: BackupProof, isRestored: boolean, until: string | null) => {
+    const good = until === null ? 'was restored' : `is proven until ${formatMoment(until)} UTC`;
+    const verdict = outcome === 'fail' ? 'failed the test' : isRestored ? good : 'could not be proven on this laptop';
+    return { title: `${named(backup.name)} ${verdict}`, detail: sentence(summary) };
+  },
+  copy: ({ copy }: BackupProof) =>
+    `${escapeInvisible(copy.name)}, ${formatBytes(copy.size)}, made ${formatMoment(copy.made_at)} UTC`,
+  failed: 'Do not rely on this copy. Check the job that writes the backup, and find the last good copy.',
+  unknown: 'This does not mean that the backup is broken. Correct the cause above, then prove it again.',
+  tested: ({ by, ended_at, choice: { words } }: BackupProof) =>
+    escapeInvisible(
+      `Tested by ${by}, ${formatMoment(ended_at)} UTC.${words === undefined ? '' : ` Chosen by the auditor’s words “${words}”.`}`,
+    ),
+  removed: 'The scratch data is removed. The backup was not changed.',
+  pickedRows: 'Show the picked rows (real data, not recorded)',
+  checks: 'Checks',
+  passed: { shape: 'sensed', tone: 'green', word: 'Passed' } as const,
+  notPassed: { shape: 'failed', tone: 'red', word: 'Failed' } as const,
+  again: 'Prove it again…',
+  page: 'Print the page',
+  pageFormats: { html: 'Signed HTML' },
+  back: 'Back to the proof',
+};
+
+export const KEEP = {
+  checks: 'What must be true every time',
+  open: (count: number) => `Keep ${pluralize(count, 'check', 'checks')}…`,
+  limitOf: (title: string) => `Limit: ${title}`,
+  unit: ({ unit, limit }: ProposedCheck) => (unit === 'hour' ? '' : `${unit}${limit === 1 ? '' : 's'}`),
+  invalidLimit: ({ unit }: ProposedCheck) =>
+    unit === 'hour' ? 'Enter hours or days, such as 36 hours.' : 'Enter a whole number above 0.',
+  needLimits: 'Correct the marked limit.',
+  found: (amount: string, holds: boolean) => `${holds ? 'now' : 'fails now:'} ${amount}`,
+  title: 'Save the checks as a runbook',
+  what: 'Blackstart writes the checks and the restore commands. Then it restores the backup again to try them.',
+  name: 'Name of the system',
+  needName: 'Enter a name.',
+  folder: 'Folder for the runbook',
+  needFolder: 'Choose a folder.',
+  secret: 'Also check a known secret or a planted row',
+  place: { label: 'Where is it stored?', hint: 'A column, such as settings.smtp_password, or a file of the archive.' },
+  needPlace: 'Enter where the value is stored.',
+  keyFile: 'Key file of the application, if the value is encrypted',
+  value: (hasKey: boolean) => ({
+    label: 'Expected value',
+    hint: hasKey
+      ? 'Optional. It is compared once and never saved.'
+      : 'Without a key file, this value is written into the runbook.',
+  }),
+  needValue: 'Enter a key file or the expected value.',
+  submit: 'Save and try runbook',
+};
+
+export const KEPT = {
+  title: (title: string) => `Runbook: ${escapeInvisible(title)}`,
+  draft: { shape: 'needs', tone: 'amber', word: 'Draft: add targets and people' } as const,
+  open: 'Open runbook',
+  took: ({ tried, took_ms }: KeptStep) => (!tried ? 'not tried' : took_ms === null ? 'worked' : formatTook(took_ms)),
+  worked: 'These commands have just worked on this laptop.',
+  saved: 'Saved as',
+  rehearse: 'Rehearse it…',
+  nightly: 'Prove it every night…',
+};
+
+export const OLDER = {
+  title: 'Older copies',
+  question: 'Question',
+  fails: 'Since when does it fail?',
+  isEmpty: (table: string) => `Since when is ${escapeInvisible(table)} empty?`,
+  search: 'Search older copies',
+  cost: (copies: number) =>
+    `About ${pluralize(Math.min(copies, Math.ceil(Math.log2(copies)) + 3), 'restore', 'restores')} for ${copies} copies.`,
+};
+
+export const STARTER = {
+  title: 'A ready recovery fits',
+  save: 'Save it to a folder…',
+};
+
+export const NIGHTLY = {
+  title: 'Prove your backups every night',
+  what: 'The timer of this laptop restores and checks the backups of all your runbooks. Leave the laptop on, and close this window for the night.',
+  at: 'Time of day, local',
+  mail: { label: 'Mail the result to', hint: 'Optional. It is sent by the sendmail of this laptop.' },
+  webhook: 'File with the address of a webhook, optional',
+  prometheus: 'File for the textfile collector of Prometheus, optional',
+  nobody: 'Nobody is notified of a failure. The result is only shown in Blackstart.',
+  typedPassphrase: 'Nobody can type a passphrase at night. In the runbook, name a file or the keyring as its source.',
+  submit: (isSet: boolean) => (isSet ? 'Replace timer' : 'Set timer'),
+  remove: 'Remove timer',
+  replaces: 'A new timer replaces this command and its notifications:',
+  isSet: ({ at, system, note }: TimerView) => `The timer is set for ${at} every night (${system}). ${note}`,
+};

@@ -1,0 +1,196 @@
+/** A folder of encrypted SQLite copies, from the drop on Home to a runbook, a signed page and a timer. */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import type { Page } from 'playwright';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ROOT } from '../../electron/setup/places.mjs';
+import {
+  ACCESS,
+  CHOOSE,
+  CHOSEN,
+  EARLIER,
+  KEEP,
+  KEPT,
+  NIGHTLY,
+  OLDER,
+  PICK,
+  PROVING,
+  RESULT,
+  STOP,
+  TABLES,
+} from '../../renderer/src/screens/prove/texts.ts';
+import { enterUntil } from '../support/drive-console.ts';
+import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
+import { expectAccessible, takePictures } from '../support/look.ts';
+
+const PASSPHRASE = 'four words of a kind';
+const folder = mkdtempSync(join(tmpdir(), 'blackstart-prove-'));
+const at = (...path: string[]): string => join(folder, ...path);
+const day = (age: number): string => new Date(Date.now() - age * 86_400_000).toISOString().slice(0, 10);
+let opened: LaunchedConsole;
+let page: Page;
+
+/** The sessions are missing since yesterday. */
+function writeCopy(age: number): void {
+  const file = at(`${age}.db`);
+  const database = new DatabaseSync(file);
+  database.exec(`CREATE TABLE orders (id, created_at TIMESTAMP); CREATE TABLE sessions (id);
+    WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1342) INSERT INTO orders SELECT i, '${day(age)} 00:00:00' FROM n;
+    INSERT INTO sessions SELECT 1 WHERE ${age} > 1;`);
+  database.close();
+  const copy = at('nas', `shop-${day(age)}.db.enc`);
+  execFileSync('openssl', ['enc', '-aes-256-cbc', '-pbkdf2', '-pass', 'stdin', '-in', file, '-out', copy], {
+    input: PASSPHRASE,
+  });
+}
+
+beforeAll(async () => {
+  for (const name of ['nas', 'bin']) mkdirSync(at(name));
+  [2, 1, 0].forEach(writeCopy);
+  // The timers of the machine that runs the test are left alone.
+  writeFileSync(at('bin', 'systemctl'), '#!/bin/sh\n', { mode: 0o755 });
+  opened = await launchConsole({
+    dataDir: at('data'),
+    env: { PATH: [at('bin'), process.env['PATH']].join(delimiter), XDG_CONFIG_HOME: at('config') },
+  });
+  ({ page } = opened);
+});
+afterAll(async () => {
+  await opened.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+const button = (name: string) => page.getByRole('button', { name });
+const heading = (name: string) => page.getByRole('heading', { name });
+const sideBar = () => page.locator('.rail').getByRole('button', { name: CHOOSE.title });
+
+async function look(name: string): Promise<void> {
+  await takePictures(opened, join(ROOT, 'screenshots', 'prove'), name);
+  await expectAccessible(page, name, { iframes: false });
+}
+
+async function open(path: string): Promise<void> {
+  await sideBar().click();
+  await page.getByPlaceholder(CHOOSE.example).fill(path);
+  await button(CHOOSE.open).click();
+}
+
+// Each test goes on where the one before it ended.
+describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () => {
+  it('recognises a folder that is dropped on Home, and asks until the passphrase is right', async () => {
+    await heading(CHOOSE.drop).waitFor();
+    await look('home');
+    const devtools = await page.context().newCDPSession(page);
+    for (const type of ['dragEnter', 'dragOver', 'drop'] as const)
+      await devtools.send('Input.dispatchDragEvent', {
+        type,
+        x: 600,
+        y: 400,
+        data: { items: [], files: [at('nas')], dragOperationsMask: 1 },
+      });
+    const passphrase = page.getByLabel(ACCESS.passphrase, { exact: true });
+    await passphrase.fill('another one');
+    await button(CHOOSE.open).click();
+    await page.getByText('does not open').waitFor();
+    await look('encrypted');
+    await passphrase.fill(PASSPHRASE);
+    await button(CHOOSE.open).click();
+    await heading('SQLite').waitFor();
+    await look('recognised');
+  });
+
+  it('shows what came back', async () => {
+    await enterUntil(page, async () => !(await button(CHOSEN.start).isVisible()));
+    expect(await page.getByRole('region', { name: TABLES.label }).innerText()).toMatch(
+      /orders\s+1,342.*sessions\s+empty/su,
+    );
+    await look('came-back');
+  });
+
+  it('keeps a changed limit in a runbook, also when the page is left meanwhile', async () => {
+    const limit = page.getByLabel(/^Limit: At least .* in orders/u);
+    await limit.fill('many');
+    await page.getByText(KEEP.needLimits).waitFor();
+    await limit.fill('1,111');
+    await enterUntil(page, () => heading(KEEP.title).isVisible());
+    await page.getByLabel(KEEP.folder, { exact: true }).fill(at('own'));
+    await look('keep');
+    await button(KEEP.submit).click();
+    await button(STOP.open).waitFor();
+    await page.keyboard.press('Control+h');
+    await button(PROVING.showResult).click({ timeout: 90_000 });
+    await heading('Shop is proven until').waitFor();
+    await look('kept');
+    const runbook = readFileSync(at('own', 'shop.runbook.md'), 'utf8');
+    expect(runbook).toContain('min: 1111');
+    expect(runbook).not.toContain(PASSPHRASE);
+  });
+
+  it('finds since when a table is empty', async () => {
+    await button(OLDER.search).click();
+    const older = page.getByRole('region', { name: OLDER.title });
+    await older
+      .locator('.row', { hasText: day(1) })
+      .getByText('Failed')
+      .waitFor({ timeout: 90_000 });
+    await older
+      .locator('.row', { hasText: day(2) })
+      .getByText('Restored')
+      .waitFor();
+    await look('searched');
+  });
+
+  it.runIf(process.platform === 'linux')('sets the timer', async () => {
+    await button(KEPT.nightly).click();
+    await page.getByLabel(NIGHTLY.at).fill('04:10');
+    await look('nightly');
+    await button(NIGHTLY.submit(false)).click();
+    await page.getByText('The timer is set for 04:10').waitFor();
+    expect(readdirSync(at('config', 'systemd', 'user'))).toContainEqual(expect.stringMatching(/\.timer$/u));
+  });
+
+  it('puts the auditor’s words on the signed page', async () => {
+    await button(RESULT.again).click();
+    await page.getByLabel('The auditor picks').check();
+    await page.getByLabel(PICK.words).fill('blue heron 42');
+    await button(CHOSEN.start).click();
+    await button(RESULT.page).click();
+    await page.frameLocator('iframe.sheet').getByText('blue heron 42').first().waitFor();
+    await look('page');
+  });
+
+  it('says that a copy is cut off, and offers no checks for it', async () => {
+    writeFileSync(at('cut.db'), readFileSync(at('0.db')).subarray(0, 20_000));
+    await open(`"${at('cut.db')}"`);
+    await button(CHOSEN.start).click();
+    await page.getByText(RESULT.failed).waitFor();
+    expect(await heading(KEEP.checks).count()).toBe(0);
+    await look('failed');
+  });
+
+  it('stops a restore, removes its data, and lists it as not proven', async () => {
+    writeFileSync(
+      at('slow.sql'),
+      `--\n-- PostgreSQL database dump\n--\n\nCREATE TABLE public.pages (id integer);\nCOPY public.pages (id) FROM stdin;\n1\n\\.\nSELECT pg_catalog.pg_sleep(150);\n\n--\n-- PostgreSQL database dump complete\n--\n`,
+    );
+    await open(at('slow.sql'));
+    await button(CHOSEN.start).click();
+    await page.locator('.restore-progress').getByText('Restoring').waitFor({ timeout: 90_000 });
+    await look('restoring');
+    await button(STOP.open).click();
+    await page.getByRole('dialog').getByRole('button', { name: STOP.submit }).click();
+    await heading(STOP.stopped.title).waitFor();
+    expect(readdirSync(at('data', 'scratch'))).toEqual([]);
+    await sideBar().click();
+    const newest = page.getByRole('region', { name: EARLIER.title }).locator('tbody tr').first();
+    expect(await newest.innerText()).toMatch(/slow\.sql\s+Not proven/u);
+    await look('earlier');
+    await newest.getByRole('button').click();
+    await page.getByText(RESULT.unknown).waitFor();
+    await look('unknown');
+    expect(opened.complaints).toEqual([]);
+  });
+});
