@@ -106,6 +106,8 @@ async function provePaths(
         if (opened.passphrase !== undefined) typed.push(opened.passphrase);
         const first = await proveOne(session, opened, options, signal);
         const kept = await keepInTerminal(session, { proof: first, passphrase: opened.passphrase, signal }, options);
+        // a runbook is tried on the newest copy, which does not stand for one that somebody chose
+        if (kept !== null && first.choice.by !== 'newest') results.proofs.push(first);
         results.proofs.push(kept?.proof ?? first);
         if (kept !== null) results.runbooks.push(kept);
         offerStarter(session, kept?.proof ?? first);

@@ -120,6 +120,11 @@ export function planPgBackRest(facts: RestoreFacts): RestorePlan {
   const env = { PGBACKREST_REPO1_CIPHER_TYPE: 'aes-256-cbc', PGBACKREST_REPO1_CIPHER_PASS: { secret: BACKUP_SECRET } };
   const plan = intoNewFolder(facts, [
     {
+      title: 'Create the folders of the server',
+      id: 'folders',
+      run: ['mkdir', '-m', '700', '{{folder}}/data', '{{folder}}/tablespaces'],
+    },
+    {
       title: 'Restore the newest backup',
       id: 'restore',
       run: [

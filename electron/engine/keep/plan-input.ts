@@ -17,7 +17,6 @@ export const AWS_VARIABLES = [
   'AWS_SESSION_TOKEN',
   'AWS_DEFAULT_REGION',
   'AWS_CA_BUNDLE',
-  'AWS_EC2_METADATA_DISABLED',
 ];
 export const TEMPORARY_FOLDER = { dir: { kind: 'directory', temporary: true } } as const;
 
@@ -56,6 +55,12 @@ function fromStore({ proof: { backup } }: RestoreFacts): BackupInput {
     /\[[^\]]+\]|[*?.+^$(){}|\\]/gu,
     (sign) => ({ '*': '[^/]*', '?': '.' })[sign] ?? (sign.length > 1 ? sign : `\\${sign}`),
   );
+  const { credentials = '' } = backup.source;
+  // without keys, aws would wait for a service that only machines in its cloud have
+  const env = {
+    AWS_EC2_METADATA_DISABLED: 'true',
+    ...(/^[\w-]+$/u.test(credentials) ? { AWS_PROFILE: credentials } : {}),
+  };
   const prefix = escapeTemplate(pattern.replace(/[*?[].*$/su, ''));
   return withWorkFolder({
     env_pass: AWS_VARIABLES,
@@ -75,12 +80,14 @@ function fromStore({ proof: { backup } }: RestoreFacts): BackupInput {
           '--query=reverse(sort_by(Contents, &LastModified))[].Key',
           '--output=json',
         ],
+        env,
         capture: { newest: { regex: `"(${expression})"`, type: 'string' } },
       },
       {
         title: 'Download it',
         id: 'download',
         run: [...aws, 's3', 'cp', '--no-progress', `s3://${bucket}/{{newest}}`, '{{work}}/backup'],
+        env,
       },
     ],
   });

@@ -5,6 +5,7 @@ import type { Param } from '../../contract/front-matter.ts';
 import { escapeTemplate } from '../authoring/runbook-text.ts';
 import { isFolder } from '../files/file-access.ts';
 import { firstBytes } from '../prove/identify-copy.ts';
+import { folderOptions } from '../readiness/mongodb/restore-mongodump.ts';
 import {
   type BackupInput,
   countStep,
@@ -128,14 +129,7 @@ function restorePostgres({ proof, layout }: RestoreFacts, input: BackupInput): P
     prose: 'sed leaves out what fails on a new server. Roles in the dump get their old passwords back.',
     ...feed(
       input,
-      [
-        'sed',
-        '-E',
-        '-e',
-        '1,/^.connect /{/^DROP DATABASE template1;/b',
-        '-e',
-        '/^(DROP |CREATE ROLE "?{{user}}"?;)/d;}',
-      ],
+      ['sed', '-E', '-e', '1,/^.connect /{/ template1;/b', '-e', '/^(DROP |CREATE ROLE "?{{user}}"?;)/d;}'],
       [...psql, '--dbname=postgres'],
     ),
   };
@@ -189,7 +183,8 @@ export function planMariaDb(facts: RestoreFacts, input: BackupInput): RestorePla
   };
 }
 
-export function planMongoDb(_facts: RestoreFacts, input: BackupInput): RestorePlan {
+export function planMongoDb({ proof }: RestoreFacts, input: BackupInput): RestorePlan {
+  const { at = '' } = proof.copy;
   const count = [
     'mongosh',
     '--quiet',
@@ -200,7 +195,7 @@ export function planMongoDb(_facts: RestoreFacts, input: BackupInput): RestorePl
   const restore = ['mongorestore', '--uri={{server}}', '--stopOnError', '--bypassDocumentValidation'];
   const program =
     input.params?.['backup']?.type === 'directory'
-      ? { run: [...restore, `--dir=${input.file}`] }
+      ? { run: [...restore, `--dir=${input.file}`, ...folderOptions(at).slice(1).map(escapeTemplate)] }
       : feed(input, [...restore, '--archive']);
   const modes = { rehearsal: 'simulate' } as const;
   return {

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { EngineError } from '../../contract/errors.ts';
 import type { KnownSecret, ProposedCheck } from '../../contract/proposed-check.ts';
 import type { BackupProof } from '../../contract/prove.ts';
+import { BackupEvidence } from '../../contract/readiness.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { hintForReading } from '../files/path-hint.ts';
 import { normalizeSecret } from '../files/typed-secret.ts';
@@ -44,7 +45,16 @@ export async function tryChecks(
     engine === 'postgres-plain' && first.evidence['databases'] === undefined ? undefined : source.database;
   const backup = await proofs.recognise({ ...source, database, at: pattern }, { passphrase, signal });
   const secrets = createSecretStore();
-  const common = { backup, by: about.by, passphrase, signal, onProgress, secrets };
+  const { size, full_size: full } = BackupEvidence.parse(first.evidence);
+  const common = {
+    backup,
+    fullSize: full === size ? undefined : full,
+    by: about.by,
+    passphrase,
+    signal,
+    onProgress,
+    secrets,
+  };
   try {
     const key = await findKey(proofs, common, first, knownSecret);
     const layouts: DumpLayout[] = [];

@@ -54,7 +54,8 @@ export async function restoreMongodump(
   }
 }
 
-function folderOptions(path: string): string[] {
+/** The folder comes first. */
+export function folderOptions(path: string): string[] {
   const isOneDatabase = readdirSync(path).some((name) => /\.metadata\.json(?:\.gz)?$/u.test(name));
   return [
     `--dir=${path}`,
