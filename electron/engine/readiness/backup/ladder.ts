@@ -69,6 +69,11 @@ export class ProofLadder {
     this.set(level, levelFailed(by, detail));
   }
 
+  /** Takes back this level and all above it. */
+  withdraw(from: ProofLevel): void {
+    for (const level of PROOF_LEVELS.slice(PROOF_LEVELS.indexOf(from))) this.#results.delete(level);
+  }
+
   wants(level: ProofLevel): boolean {
     return PROOF_LEVELS.indexOf(this.wanted) >= PROOF_LEVELS.indexOf(level);
   }

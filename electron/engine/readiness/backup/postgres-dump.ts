@@ -1,7 +1,8 @@
 /** Dumps of pg_dump and pg_dumpall in every format, read here and restored over PostgreSQL's protocol: no psql, no pg_restore. */
-import { statSync, readdirSync } from 'node:fs';
+import { createReadStream, openSync, statSync, readdirSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { readAt, withFile } from '../../files/file-access.ts';
 import { postgresLaptopFault } from '../laptop-faults.ts';
 import { chooseRestoredDatabase } from '../postgres/choose-restored-database.ts';
 import { restoreJobs, startScratchPostgres, type ScratchPostgres } from '../postgres/scratch-postgres.ts';
@@ -63,6 +64,7 @@ export const postgresDumpall = readerOf('cluster');
 /** Archives of pg_dump in its custom, directory and tar format. */
 export const postgresCustom: BackupReader = {
   ...postgresPlain,
+  preview: previewArchive,
   /** The directory format is a folder with a file for each table. */
   folder(path) {
     const contents = statSync(join(path, 'toc.dat'), { throwIfNoEntry: false });
@@ -71,6 +73,20 @@ export const postgresCustom: BackupReader = {
     return { size: sizes.reduce((sum, size) => sum + size, 0), mtimeMs: contents.mtimeMs };
   },
 };
+
+/** From the table of contents of a large archive that lies here as pg_dump wrote it. */
+async function previewArchive(path: string, context: ProbeContext): Promise<BackupInspection | null> {
+  if (jobsFor(path) === 1) return null;
+  const isFolder = statSync(path).isDirectory();
+  if (!isFolder && withFile(openSync(path, 'r'), (opened) => readAt(opened, 0, 5).toString()) !== 'PGDMP') return null;
+  const file = isFolder ? null : createReadStream(path);
+  // what is wrong with it, the full reading says
+  const archive = await openArchive(path, file, context).catch(() => null);
+  file?.destroy();
+  if (archive === null) return null;
+  const found = inspectArchive(archive, { wrapping: 'none', checksummed: false });
+  return typeof found === 'string' ? null : found;
+}
 
 /** Reads it all once: a cut or a damage shows before a server is started for it. */
 export async function inspectDump(path: string, of: DumpScope, context: ProbeContext): Promise<BackupInspection> {

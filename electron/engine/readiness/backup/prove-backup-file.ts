@@ -137,10 +137,26 @@ async function unpackAndProve(parts: LocalFileProof): Promise<void> {
   if (fault !== null) parts.ladder.set('listed', levelFailed('reading to the end', fault));
 }
 
-/** What can be said without restoring, then the restore. */
+/** A preview saves one reading. Only a restore that succeeds confirms it; after any other end the backup is read after all. */
 async function inspectAndProve(parts: LocalFileProof): Promise<void> {
+  const { reader, path, context, ladder } = parts;
+  const preview = ladder.wants('restored') ? await reader.preview?.(path, context) : null;
+  if (preview == null) return proveInspected(parts, await inspectOrName(parts));
+  const [attempt] = await Promise.allSettled([proveInspected(parts, preview)]);
+  if (!ladder.holds('restored')) {
+    context.signal.throwIfAborted();
+    const { listed } = await inspectOrName(parts);
+    if (listed.ok === false) {
+      ladder.withdraw('listed');
+      return ladder.fail('listed', listed.by, listed.detail);
+    }
+  }
+  if (attempt.status === 'rejected') throw attempt.reason;
+}
+
+/** What can be said without restoring, then the restore. */
+async function proveInspected(parts: LocalFileProof, inspection: BackupInspection): Promise<void> {
   const { context, ladder } = parts;
-  const inspection = await inspectOrName(parts);
   if (inspection.evidence !== undefined) Object.assign(parts.evidence, inspection.evidence);
   const { dumpedFrom } = inspection;
   if (dumpedFrom !== undefined) parts.evidence['dumped_from'] = `${dumpedFrom.name} ${dumpedFrom.series ?? ''}`.trim();

@@ -58,6 +58,8 @@ export interface BackupReader {
   within?(at: string): string;
   /** Which backup in an object store a key belongs to: the prefix of a folder, the key itself, or null for none. Default: every key but companions. */
   backupOf?(key: string): string | null;
+  /** What `inspect` would find if the restore succeeds, for a backup of which the restore checks every byte anyway; else null. */
+  preview?(path: string, context: ProbeContext): Promise<BackupInspection | null>;
   inspect(path: string, context: ProbeContext): Promise<BackupInspection>;
   /** @throws RestoreFailed when the backup is to blame, InconclusiveError when this laptop is, or when this version restores no such backup */
   restore(path: string, context: ProbeContext, options: RestoreOptions): Promise<RestoredBackup>;

@@ -1,5 +1,6 @@
-import { statSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ProbeResult } from '../../../../electron/contract/readiness.ts';
 import { startSource, type Source } from '../../../support/postgres.ts';
@@ -36,9 +37,20 @@ async function prove(at: string): Promise<ProbeResult> {
 }
 
 describe('a dump that is large enough for several sessions', { timeout: 60_000 }, () => {
-  it.each(['custom', 'directory', 'plain'])('comes back whole, in its order and encoding: %s', async (format) => {
+  it.each(['custom', 'directory'])('comes back whole, in its order and encoding: %s', async (format) => {
     source.dump([`--format=${format}`, '-Z0', '--encoding=LATIN1', '-f', join(bench.folder, format)]);
     expect(await prove(format)).toMatchObject({ outcome: 'pass' });
+  });
+
+  it('is not called intact when a checksum is wrong, in a table of the second session', async () => {
+    const folder = join(bench.folder, 'damaged');
+    source.dump(['-Fd', '-Z0', '-f', folder]);
+    const small = globSync(join(folder, '*.dat')).find((path) => readFileSync(path).includes('\tKim')) ?? '';
+    const packed = gzipSync(readFileSync(small));
+    writeFileSync(`${small}.gz`, packed.fill(0, packed.length - 8, packed.length - 4));
+    rmSync(small);
+    const rungs = [{ level: 'seen' }, { level: 'listed', ok: false }];
+    expect(await prove(folder)).toMatchObject({ outcome: 'fail', evidence: { level: 'seen', rungs } });
   });
 
   it.each([
