@@ -3,6 +3,7 @@ import { mkdirSync, utimesSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { Coverage } from '../../electron/contract/cover.ts';
+import { CheckResult } from '../../electron/contract/readiness.ts';
 import { judgeCover } from '../../electron/engine/cover/judge-cover.ts';
 import { listKnownBackups } from '../../electron/engine/cover/known-backups.ts';
 import { readDeployment } from '../../electron/engine/cover/read-deployment.ts';
@@ -149,4 +150,30 @@ spec:
   ]);
   expect([status, unread]).toEqual([1, ['./broken.yaml: line 2 is not valid YAML.']]);
   expect((await cover('k/db.yaml')).status).toBe(0);
+});
+
+test('a proof stops counting when a check fails on a later copy', () => {
+  const checked_at = '2026-09-23T09:00:00.000Z';
+  const check = CheckResult.parse({
+    id: 'restores',
+    title: '',
+    kind: 'backup',
+    severity: 'blocker',
+    outcome: 'fail',
+    expired: false,
+    summary: '',
+    evidence: { path: '/nas/shop/next.age' },
+    checked_at,
+    expires_at: null,
+    duration_ms: 1,
+    remedy: null,
+    suspects: [],
+    override: null,
+  });
+  const [proven] = listKnownBackups(
+    [SHOP_PROOF],
+    [{ ...check, name: 'shop/restores', engine: null, isGood: false }],
+    Date.parse(checked_at),
+  );
+  expect(proven?.fault).toBe('failed its last test');
 });

@@ -59,6 +59,10 @@ export function proveCommand(): CliCommand {
         throw new EngineError('usage', 'No backup was named.', {
           hint: 'Name a file or a folder: blackstart prove /mnt/nas/backups',
         });
+      if (options.page !== undefined && (options.all === true || options.sinceWhen === true))
+        throw new EngineError('usage', '--all and --since-when write no page.', {
+          hint: 'Leave out --page. Afterwards, run: blackstart report proof ID -o FILE.html',
+        });
       return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) => {
         const named = { ...options, by: options.by ?? accountName() };
         if (options.all === true) return proveNight(session, named, signal);

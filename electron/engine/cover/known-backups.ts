@@ -1,4 +1,5 @@
 /** The backups and checks that this laptop has results for. Those of the examples cover nothing. */
+import { matchesGlob } from 'node:path';
 import type { BackupProof } from '../../contract/prove.ts';
 import type { CheckResult } from '../../contract/readiness.ts';
 import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
@@ -63,7 +64,10 @@ export function listKnownBackups(
   return all.map((backup) => {
     const days = Math.floor((now - Date.parse(backup.madeAt)) / 86_400_000);
     const later = all.find(
-      ({ path, provenAt, fault }) => path === backup.path && provenAt > backup.provenAt && fault === FAILED,
+      (other) =>
+        other.fault === FAILED &&
+        other.provenAt > backup.provenAt &&
+        (isCopyOf(other, backup) || isCopyOf(backup, other)),
     );
     return {
       ...backup,
@@ -76,6 +80,14 @@ export function listKnownBackups(
 }
 
 const FAILED = 'failed its last test';
+
+/** A proof and a runbook's check can be about the same backup, each with another night's copy. */
+function isCopyOf(copy: KnownBackup, { path, proof }: KnownBackup): boolean {
+  return (
+    copy.path === path ||
+    (copy.proof === undefined && proof !== undefined && matchesGlob(copy.path, proof.backup.pattern))
+  );
+}
 
 function faultOf(outcome: string, level: unknown, engine: string | null): string | null {
   if (outcome === 'fail') return FAILED;

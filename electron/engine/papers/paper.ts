@@ -12,9 +12,10 @@ import { SIGNED_PAGE_META, signPage } from '../report/signed-page.ts';
 const PAPER_CSS = `
 h1,.sub,.finding{overflow-wrap:anywhere} h2{font-size:13px;margin:1rem 0 .3rem} .sub{margin-top:.4rem}
 .results{margin-top:.9rem} .sheet dl{grid-template-columns:6.5rem 1fr} .sheet>section:last-of-type{margin-bottom:.8rem}
+table,.results .value{font-variant-numeric:normal} dd{white-space:pre-line}
 .finding{border-left:3px solid;padding:.1rem .6rem;margin-top:.5rem}
-.counts{table-layout:fixed} .counts td{overflow-wrap:anywhere} .counts td:first-child{font-weight:550}
-.counts :is(td,th):nth-child(2){text-align:right;width:34%} .counts :is(td,th):nth-child(3){padding-left:1.5rem;width:19%}
+.counts{table-layout:fixed} .counts td{white-space:nowrap;overflow:hidden;text-overflow:ellipsis} .counts td:first-child{font-weight:550}
+.counts :is(td,th):nth-child(2){text-align:right;width:25%} .counts :is(td,th):nth-child(3){padding-left:1rem;width:19%}
 .target{height:14px;margin:.5rem 0 .3rem;border:1px solid var(--t1);background:repeating-linear-gradient(-45deg,var(--line) 0 1px,#fff 1px 5px)}
 .target i{display:block;height:100%;min-width:2px;background:var(--t1)}
 .seal{align-items:flex-end} .seal .by-hand{width:13rem} .foot .small{overflow-wrap:anywhere}

@@ -1,5 +1,4 @@
 /** One signed sheet about one restore: what was restored, when, what was counted, how long it took. */
-import { hash } from 'node:crypto';
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import type { BackupProof } from '../../contract/prove.ts';
@@ -17,7 +16,9 @@ import { section, signPaper, status, table } from './paper.ts';
 /** Of checks and tables together; more do not fit on the sheet. */
 const MOST_ROWS = 12;
 const MOST_CHECKS = 9;
-const LONGEST_WORDS = 160;
+/** Makes room on the sheet for the auditor's choice or the reason of a failure. */
+const DENSE_CSS =
+  '@media print{.sheet{font-size:10.5px;line-height:1.3} h1{font-size:19px} h2{font-size:12px;margin:.45rem 0 .15rem;padding-bottom:2px} .sheet td,.sheet th{padding-top:1px;padding-bottom:1px;font-size:inherit} .results{margin-top:.5rem}}';
 
 interface PageSources {
   journal: Journal;
@@ -42,7 +43,7 @@ export function signProofPage({ journal, library }: PageSources, proof: BackupPr
     ...timeSection(proof, target),
     backupSection(proof),
   ];
-  return signPaper(journal, { title, body });
+  return signPaper(journal, { title, body, css: isPlainPass && proof.choice.by !== 'auditor' ? '' : DENSE_CSS });
 }
 
 function headline({ backup, outcome, level, checks }: BackupProof): string {
@@ -108,8 +109,8 @@ function checksSection(proof: BackupProof): Element[] {
     .toSorted((a, b) => Number(a.ok) - Number(b.ok))
     .slice(0, MOST_CHECKS)
     .map(({ title, found, ok }) => [
-      shorten(title, 52),
-      shorten(found, 36),
+      shorten(title, 64),
+      /^\d{1,15}$/u.test(found) ? formatCount(Number(found)) : shorten(found, 36),
       status(ok ? statusMark('good', 'Passed') : statusMark('bad', 'Failed')),
     ]);
   return [
@@ -192,8 +193,8 @@ function backupSection({ id, backup, copy, choice, evidence, level, runbook, che
     ['SHA-256', typeof sha256 === 'string' ? sha256 : undefined],
     ['Format', format.join(', ')],
     ['Chosen', describeChoice(choice)],
-    ['Auditor’s words', choice.words === undefined ? undefined : quoteWords(choice.words)],
-    ['Picked rows', picked.length === 0 ? undefined : picked.join('; ')],
+    ['Auditor’s words', choice.words === undefined ? undefined : `“${choice.words}”`],
+    ['Picked rows', picked.length === 0 ? undefined : picked.join('\n')],
     [
       'Proof',
       `${id}; level reached: ${level ?? 'none'}${runbook === null ? '' : `; checks of the runbook ${runbook}`}`,
@@ -218,11 +219,6 @@ function describeChoice({ by, among, draw }: BackupProof['choice']): string {
     case 'auditor':
       return `By the auditor’s words, from ${copies}. The choice was recorded before the restore.${draw === undefined ? '' : ` Try ${draw.attempt} for this backup on this laptop. Copy ${draw.position} from the oldest: the first 12 hex digits of the words’ SHA-256, modulo ${among}, plus 1.`}`;
   }
-}
-
-function quoteWords(words: string): string {
-  const shown = shorten(words, LONGEST_WORDS);
-  return shown === words ? `“${words}”` : `“${shown}” (SHA-256 of all: ${hash('sha256', words)})`;
 }
 
 /** In the middle: names of copies and paths differ at their ends. */

@@ -81,7 +81,9 @@ function requirementRow({ requirements, tests, gaps }: YearReport, kind: TestKin
   const found = [
     h('p', [
       status(
-        open === 0 ? statusMark('good', 'Each system was tested') : statusMark('bad', pluralize(open, 'gap', 'gaps')),
+        open === 0
+          ? statusMark('good', 'Each system at least once')
+          : statusMark('bad', pluralize(open, 'gap', 'gaps')),
       ),
     ]),
     h(
