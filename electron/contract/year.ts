@@ -18,7 +18,7 @@ export const RecordedTest = z.object({
   detail: z.string(),
   /** Where it is in the record. */
   reference: z.string(),
-  not_counted: z.enum(['example', 'emulated', 'entered in a runbook']).nullable(),
+  not_counted: z.enum(['example', 'emulated', 'draft runbook', 'entered in a runbook']).nullable(),
 });
 export type RecordedTest = z.infer<typeof RecordedTest>;
 

@@ -42,7 +42,7 @@ test('files are covered by what a proven backup holds, and a person’s word doe
   const { folder, run, write, cover } = deployment({
     'compose.yaml': COMPOSE,
     '.env': 'DB_PASSWORD=hunter2',
-    'uploads/a': 'a',
+    'uploads/.x/y/.a': 'a',
     'media/b': 'b',
     'media/c': 'c',
     'media/d': 'd',
@@ -81,9 +81,9 @@ test('files are covered by what a proven backup holds, and a person’s word doe
       'secret:web/REPORTS': 'declared',
     },
   });
-  execFileSync('tar', ['-czf', 'site.tgz', '.env', 'tls.key'], { cwd: folder });
+  execFileSync('tar', ['-czf', 'site.tgz', '.env', 'uploads'], { cwd: folder });
   expect((await cover('compose.yaml')).states['env-file:./.env']).toBe('missing');
-  expect((await cover('compose.yaml', '--restore')).states['env-file:./.env']).toBe('covered');
+  expect((await cover('compose.yaml', '--restore')).states['volume:./uploads']).toBe('covered');
 });
 
 const DUMP = String.raw`docker exec shop-db-1 pg_dump -U app shop | gzip > /nas/shop-$(date +\%F).gz`;

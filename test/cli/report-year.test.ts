@@ -12,7 +12,7 @@ function place() {
   return { ...here, year };
 }
 
-test('an emulated rehearsal closes no gap, also after the runbook is edited', async () => {
+test('a rehearsal of an emulation or a draft closes no gap, also after the runbook is edited', async () => {
   const { run, write, year } = place();
   const step = wikiStep('restore', "kind: run\nrun: ['true']\nmodes: { rehearsal: run }");
   const rehearse = async (more: string) => {
@@ -21,10 +21,15 @@ test('an emulated rehearsal closes no gap, also after the runbook is edited', as
     ).toMatchObject({ status: 0 });
   };
   await rehearse('rehearsal_emulates: AWS\n');
+  await rehearse('draft: true\n');
   expect((await year()).gaps.map(({ kind }) => kind)).toEqual(['restore', 'recovery', 'exercise']);
   await rehearse('drills: [{ kind: rehearsal, title: Quarterly, every: 90d }]\n');
   const { tests, gaps } = await year();
-  expect(tests).toMatchObject([{ not_counted: 'emulated' }, { not_counted: null, result: 'passed' }]);
+  expect(tests).toMatchObject([
+    { not_counted: 'emulated' },
+    { not_counted: 'draft runbook' },
+    { not_counted: null, result: 'passed' },
+  ]);
   expect(gaps.filter(({ kind }) => kind === 'recovery').map(({ text }) => text.slice(0, 28))).toEqual([
     '“Quarterly” is due every 90d',
   ]);

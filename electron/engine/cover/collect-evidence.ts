@@ -6,12 +6,14 @@ import type { KitFile } from '../../contract/kit.ts';
 import type { BackupProof } from '../../contract/prove.ts';
 import type { DataFolderOptions } from '../data-folder/folder-options.ts';
 import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
+import { hashFile } from '../files/hash-file.ts';
 import { kitRoot } from '../files/kit-place.ts';
 import { parseKitManifest, readKitManifestNote } from '../kit/kit-manifest.ts';
 import { splitNote } from '../note/note.ts';
 import { attempt } from '../platform/attempt.ts';
-import type { RestoredQuery } from '../prove/count-tables.ts';
+import type { RestoredQuestions } from '../prove/examine-restored.ts';
 import { withProofContext } from '../prove/proof-context.ts';
+import { listFilesForQuery } from '../readiness/backup/folder-query.ts';
 import { readTar } from '../readiness/backup/read-tar.ts';
 import type { ProbeContext } from '../readiness/probe.ts';
 import { runProbe } from '../readiness/run-probe.ts';
@@ -43,7 +45,7 @@ export interface EvidenceHost {
   signal: AbortSignal;
   progress(text: string): void;
   /** Proves the newest copy of that backup again. Without it, only archives that open without a key are looked into. */
-  restore?: ((earlier: BackupProof, look: (query: RestoredQuery) => Promise<void>) => Promise<BackupProof>) | undefined;
+  restore?: ((earlier: BackupProof, look: RestoredQuestions['whileRestored']) => Promise<BackupProof>) | undefined;
 }
 
 export async function collectEvidence(inventory: Inventory, host: EvidenceHost): Promise<CoverEvidence> {
@@ -142,13 +144,9 @@ async function listByRestoring(
 ): Promise<Members | null> {
   if (restore === undefined || backup.proof === undefined) return null;
   const members = new Map<string, { size: number; sha256: string }>();
-  const proof = await restore(backup.proof, async (query) => {
-    // `**` passes over names that begin with a dot.
-    const listing = await query('files {**/,**/.*/**/,**/.*/**/.*/**/}{*,.*}');
-    for (const [, name = '', bytes] of listing.matchAll(/^(.+)\t(\d+)$/gmu)) {
-      const size = Number(bytes);
-      members.set(name, { size, sha256: sizes.has(size) ? await query(`sha256 ${name}`).catch(() => '') : '' });
-    }
+  const proof = await restore(backup.proof, async (_query, _tables, restored) => {
+    for (const { name, path, size } of restored === undefined ? [] : listFilesForQuery(restored))
+      members.set(name, sizes.has(size) ? await hashFile(path) : { size, sha256: '' });
   });
   Object.assign(backup, listKnownBackups([proof], [], options.clock.now())[0]);
   return backup.fault === null ? members : null;

@@ -14,8 +14,8 @@ import { isRestoredLevel } from '../readiness/backup/ladder.ts';
 import { section, signPaper, status, table } from './paper.ts';
 
 /** Of checks and tables together; more do not fit on the sheet. */
-const MOST_ROWS = 12;
-const MOST_CHECKS = 9;
+const MOST_ROWS = 10;
+const MOST_CHECKS = 8;
 /** Makes room on the sheet for the auditor's choice or the reason of a failure. */
 const DENSE_CSS =
   '@media print{.sheet{font-size:10.5px;line-height:1.3} h1{font-size:19px} h2{font-size:12px;margin:.45rem 0 .15rem;padding-bottom:2px} .sheet td,.sheet th{padding-top:1px;padding-bottom:1px;font-size:inherit} .results{margin-top:.5rem}}';
@@ -141,7 +141,7 @@ function tablesSection({ tables, checks, backup }: BackupProof): Element[] {
   const empty = tables.filter((one) => one.rows === 0).length;
   const title = `What came back: ${formatCount(total)} ${unit}${total === 1 ? '' : 's'} in ${pluralize(tables.length, group, `${group}s`)}${empty === 0 ? '' : `, ${empty} of them empty`}`;
   return [
-    section(title, [
+    section(unit === 'file' ? `${title} (hidden files are not counted)` : title, [
       table('counts', ['Name', `Number of ${unit}s`, 'Newest date'], rows),
       ...more(tables.length - rows.length),
     ]),
@@ -223,7 +223,7 @@ function describeChoice({ by, among, draw }: BackupProof['choice']): string {
 
 /** In the middle: names of copies and paths differ at their ends. */
 function shorten(text: string, most: number): string {
-  return text.length <= most ? text : `${text.slice(0, most / 2)}…${text.slice(1 - most / 2)}`.toWellFormed();
+  return text.length <= most ? text : `${text.slice(0, most / 2)}…${text.slice(1 - most / 2)}`;
 }
 
 const formatTime = (seconds: number): string => (seconds < 1 ? 'under 1 s' : formatDuration(seconds));

@@ -25,7 +25,12 @@ export interface RestoredQuestions {
   assert?: readonly QueryAssertion[] | undefined;
   /** Runs while the copy takes queries. Checks that it returns are recorded, and count as the others do. */
   whileRestored?:
-    ((query: RestoredQuery, tables: readonly CountedTable[]) => Promise<readonly ProofCheck[] | void>) | undefined;
+    | ((
+        query: RestoredQuery,
+        tables: readonly CountedTable[],
+        folder?: string,
+      ) => Promise<readonly ProofCheck[] | void>)
+    | undefined;
 }
 
 export class RestoredContent {
@@ -68,7 +73,7 @@ export class RestoredContent {
     this.tables.sort((a, b) => b.rows - a.rows);
     if (assert.length > 0) this.#progress.report('checking the restored data');
     for (const assertion of assert) this.checks.push(await this.#check(assertion, query, madeMs));
-    this.checks.push(...((await whileRestored?.(query, this.tables)) ?? []));
+    this.checks.push(...((await whileRestored?.(query, this.tables, folder)) ?? []));
     if (this.isEmpty && !this.isOnlyRoles)
       return levelFailed(
         'counting',

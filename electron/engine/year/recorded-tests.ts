@@ -130,7 +130,6 @@ function ofRun(view: RunView, { folder, clock, exampleIds }: Sources): RecordedT
     execution.some(({ verdict }) => verdict === 'pass') &&
     execution.every(({ verdict }) => verdict !== 'fail');
   const isPassed = view.state === 'succeeded' && (isTabletop ? results.met === true : isCarriedOut);
-  const isEmulated = view.mode === 'rehearsal' && front.rehearsal_emulates !== undefined;
   const hasFailed =
     results.met === false ||
     (!isTabletop && view.steps.some(({ state }) => state === 'failed') && view.state !== 'succeeded');
@@ -147,10 +146,15 @@ function ofRun(view: RunView, { folder, clock, exampleIds }: Sources): RecordedT
     not_counted:
       exampleIds.has(front.id) || isExample({ path, runbook }) || isOfManual(path)
         ? 'example'
-        : isEmulated
-          ? 'emulated'
-          : null,
+        : whyOnlyPractice(view, runbook),
   };
+}
+
+/** Saving a proof rehearses its draft by itself, which is no test of a recovery plan. */
+function whyOnlyPractice({ mode }: RunView, { front }: Runbook): RecordedTest['not_counted'] {
+  if (mode !== 'rehearsal') return null;
+  if (front.rehearsal_emulates !== undefined) return 'emulated';
+  return front.draft === true ? 'draft runbook' : null;
 }
 
 function keyVerifications(folder: DataFolderReader): RecordedTest[] {
