@@ -9,7 +9,9 @@ import type { Colour, Terminal } from '../terminal.ts';
 const TABLES_SHOWN = 20;
 /** A log gets a line this often. */
 const LOG_MS = 10_000;
-export const CLEAR_LINE = '\r\u001b[K';
+export /** Of a shorter restore, much is the start of the server. */
+const SHORT_SAMPLE_MS = 10_000;
+const CLEAR_LINE = '\r\u001b[K';
 
 const VERDICTS: Readonly<Record<BackupProof['outcome'], readonly [Colour, string]>> = {
   pass: ['green', '✓ Proven'],
@@ -78,7 +80,9 @@ export function printProof(terminal: Terminal, proof: BackupProof): void {
       `  Restoring ${full === size ? 'the full ' : ''}${formatBytes(size)} took ${formatTime(took)}; the whole proof took ${formatTime(ended - Date.parse(proof.started_at))}.`,
     );
     if (full !== size)
-      terminal.line(`  At this speed, the full size (${formatBytes(full)}) would take about ${formatTime(projected)}.`);
+      terminal.line(
+        `  At this speed, the full size (${formatBytes(full)}) would take about ${formatTime(projected)}.${took < SHORT_SAMPLE_MS ? ' A sample this small overstates the time.' : ''}`,
+      );
   }
   terminal.line(`  Recorded as proof ${proof.id}.${took === undefined ? '' : ' The restored data is removed.'}`);
 }
