@@ -16,7 +16,7 @@ import { section, signPaper, status, table } from './paper.ts';
 /** Of checks and tables together; more do not fit on the sheet. */
 const MOST_ROWS = 10;
 const MOST_CHECKS = 8;
-/** Makes room on the sheet for the auditor's choice or the reason of a failure. */
+/** Makes room on the sheet for two long tables, the auditor's choice or the reason of a failure. */
 const DENSE_CSS =
   '@media print{.sheet{font-size:10.5px;line-height:1.3} h1{font-size:19px} h2{font-size:12px;margin:.45rem 0 .15rem;padding-bottom:2px} .sheet td,.sheet th{padding-top:1px;padding-bottom:1px;font-size:inherit} .results{margin-top:.5rem}}';
 
@@ -43,7 +43,9 @@ export function signProofPage({ journal, library }: PageSources, proof: BackupPr
     ...timeSection(proof, target),
     backupSection(proof),
   ];
-  return signPaper(journal, { title, body, css: isPlainPass && proof.choice.by !== 'auditor' ? '' : DENSE_CSS });
+  const hasFewRows = proof.checks.length === 0 || proof.checks.length + proof.tables.length < MOST_CHECKS;
+  const hasRoom = isPlainPass && proof.choice.by !== 'auditor' && hasFewRows;
+  return signPaper(journal, { title, body, css: hasRoom ? '' : DENSE_CSS });
 }
 
 function headline({ backup, outcome, level, checks }: BackupProof): string {
