@@ -39,6 +39,17 @@ const plainText = (markdown: string): string => toString(fromMarkdown(markdown))
 const titleOf = (text: string): string =>
   shorten(text.split(/(?<=\p{L}{3})[.!]\s/u)[0] ?? '', 70).replace(/[\s:.]+$/u, '');
 
+/** The words of a move that the commands after them do not make themselves. */
+function findMove(text: string, commands: string): string | undefined {
+  const moves = ELSEWHERE.flatMap((pattern) => pattern.exec(text.replaceAll('*', ''))?.[0] ?? []);
+  const first = commands.replace(/^\$ /u, '');
+  return moves.find((move) => {
+    if (/(?:container|pod)s?\b/iu.test(move)) return !/^(?:\w+ ){1,2}exec\b/u.test(first);
+    if (/\b(?:ssh|log|login|connect|on)\b/iu.test(move)) return !first.startsWith('ssh ');
+    return !(/directory|folder|[/~]/u.test(move) ? /^cd /u : /^(?:su|sudo (?:su|-i\w*))\b/u).test(first);
+  });
+}
+
 export class StepDrafter {
   readonly phases: DraftPhase[];
   readonly notes: ImportNote[];
@@ -75,13 +86,8 @@ export class StepDrafter {
   #addWords({ kind, text, line, depth = 1 }: TextPiece, next: Piece | undefined): void {
     const isQuoted = text.endsWith('```');
     const leadsOn = next?.kind === 'commands' && next.runsIn !== 'script' && !isQuoted;
-    const elsewhere = isQuoted
-      ? undefined
-      : ELSEWHERE.map((pattern) => pattern.exec(text.replaceAll('*', ''))?.[0]).find((found) => found !== undefined);
-    const isFolder = /directory|folder|[/~]/u.test(elsewhere ?? '');
-    const isShown =
-      leadsOn && (isFolder ? /^(?:\$ )?cd /u : /^(?:\$ )?(?:ssh|su|sudo (?:su|-[iu]\w*)|\w+ exec)\b/u).test(next.text);
-    if (elsewhere !== undefined && !isShown)
+    const elsewhere = isQuoted ? undefined : findMove(text, leadsOn ? next.text : '');
+    if (elsewhere !== undefined)
       this.shell.leaveToPerson(
         `The page says "${shorten(elsewhere.replace(/^[.!]|[`\\]/gu, ''), 80)}". Type this where the page means it.`,
       );

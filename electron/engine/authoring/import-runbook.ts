@@ -33,15 +33,15 @@ export interface ImportedRunbook {
 }
 
 const LARGEST_FILE = 16 * 1024 * 1024;
-const INTRODUCTION = 'The commands name real systems, so a rehearsal only simulates them. Every budget is a guess.';
+const INTRODUCTION = 'The steps name real systems, so a rehearsal only simulates them. Every budget is a guess.';
 const RUNS_HERE = 'Commands run on this laptop, without the variables of your terminal. Check where the original ran.';
 /** They are about the form of the draft, not about the original's commands. */
 const OWN_RULES = wordSet('unreviewed shell pace');
 /** The mistakes that are also mistakes when a person types the command. */
 const TYPED_RULES = /^(?:psql-|pg-restore-|pgbackrest-|velero-|rds-engine|s3-glob|rollout-undo|kubectl-)/u;
 
-function blockOf({ fields, command, context }: DraftStep): object {
-  const modes = command === null ? undefined : { rehearsal: 'simulate' };
+function blockOf({ fields, context }: DraftStep): object {
+  const modes = { rehearsal: 'simulate' };
   if (fields === null)
     return {
       kind: 'manual',
@@ -166,6 +166,7 @@ export function importRunbook(path: string, author: Author): ImportedRunbook {
       system: id,
       scenario: `Imported from ${name}.`,
       pace: 'steps',
+      rehearsal_emulates: 'the imported steps',
       source: { document: name },
       params: unlessEmpty(params),
       secrets: unlessEmpty(secrets),

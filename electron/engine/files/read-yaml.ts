@@ -20,7 +20,7 @@ export function checkYaml<S extends z.ZodType>(schema: S, text: string, largest 
 }
 
 /** A file that was copied out of a chat or a wiki with the marks around it; its lines keep their numbers. */
-function withoutFence(text: string): string {
+export function withoutFence(text: string): string {
   return text.replace(/^(\s*)(`{3,}|~{3,})[^\n`]*(\n[\s\S]*?\n)\2[`~]*\s*$/u, '$1$3');
 }
 

@@ -14,7 +14,9 @@ export function authoringHandlers({ added, proofs }: DataFolder, changed: () => 
   const author = () => ({ owner: userInfo().username, now: new Date() });
   return {
     'runbook.compose': async (answers) => {
-      const known = await findKnownBackup(answers.backup.trim(), (at) => proofs.recognise({ at }));
+      // Not before the next answer: a half-typed path names folders that nobody meant.
+      const place = answers.onto === '' ? '' : answers.backup.trim();
+      const known = await findKnownBackup(place, (at) => proofs.recognise({ at }));
       const { text } = writeNewRunbook(answers, author(), known);
       return { text, ...checkRunbookText(text, null, new Date()) };
     },

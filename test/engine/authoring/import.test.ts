@@ -95,6 +95,9 @@ it.each([
   ].map((code) => sh(code)),
   'SSH into the database server.',
   'Log in to db1.',
+  `Log in to the server:${sh('sudo -u postgres dropdb wiki')}`,
+  `On the server:${sh('docker exec db true')}`,
+  `Run these as root:${sh('sudo -u root true')}`,
   '## On the replica',
   '**On db2:**',
   'Run `cd /srv` first.',
@@ -185,4 +188,9 @@ it('keeps a block of the runbook format as text, and lists it with the pictures'
   );
   expect(runbook?.checks).toEqual([]);
   expect(summary.join('\n')).toMatch(/Line 3: .*map\.png.*\nLine 5: .*kept as text/u);
+});
+
+it('reads a job that was copied from a wiki, and names the line of one that is broken', () => {
+  expect(imported('```yaml\nsequence:\u00a0{commands: [{exec: date}]}\n```', 'job.yaml').steps.commands).toBe(1);
+  expect(() => imported('sequence:\n\tcommands: []', 'job.yaml')).toThrow(/Tabs.*line 2/u);
 });

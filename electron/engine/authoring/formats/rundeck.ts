@@ -3,7 +3,9 @@ import { fromXml } from 'xast-util-from-xml';
 import { parse, stringify } from 'yaml';
 import { EngineError } from '../../../contract/errors.ts';
 import { isRecord } from '../../files/plain-data.ts';
-import { attempt } from '../../platform/attempt.ts';
+import { normalizeSpaces } from '../../files/plain-characters.ts';
+import { withoutFence } from '../../files/read-yaml.ts';
+import { errorMessage } from '../../platform/attempt.ts';
 import { findSecrets, isSecretName } from '../find-secrets.ts';
 import { SECRET_NOTE } from '../remove-secrets.ts';
 import { escapeMarkdown, formatFence } from '../runbook-text.ts';
@@ -134,13 +136,22 @@ function readJob(source: Source, { name, description, options, context, sequence
   }
 }
 
-export function readRundeck(text: string): Source {
-  const data = attempt((): unknown =>
-    text.trimStart().startsWith('<')
+function parseJobs(text: string): unknown {
+  try {
+    return text.trimStart().startsWith('<')
       ? fieldsOf(fieldsOf(toData(fromXml(text.trim())))['joblist'])['job']
-      : parse(text, { schema: 'failsafe', logLevel: 'error' }),
-  );
-  const jobs = listOf(data).filter(isRecord);
+      : parse(normalizeSpaces(withoutFence(text)), { schema: 'failsafe', logLevel: 'error' });
+  } catch (cause) {
+    // The further lines of the message quote the file, which may hold a password.
+    const [why = ''] = errorMessage(cause).split(/:?\n/u);
+    throw new EngineError('refused', `This file cannot be read as a Rundeck job: ${why}.`, {
+      hint: 'Correct it, or export the job again.',
+    });
+  }
+}
+
+export function readRundeck(text: string): Source {
+  const jobs = listOf(parseJobs(text)).filter(isRecord);
   if (!jobs.some((job) => 'sequence' in job))
     throw new EngineError('refused', 'This file is not a valid Rundeck job.', {
       hint: 'Export the job again. Other files that can be imported are Markdown, wiki and HTML pages, and shell scripts.',

@@ -18,7 +18,7 @@ export const EDITOR = {
   problems: 'Errors and warnings',
   noProblems: 'No errors, no warnings.',
   problem: (isError: boolean, line: number) => `${isError ? 'Error' : 'Warning'} in line ${line}:`,
-  outdated: 'The text has errors. This page follows again when they are corrected.',
+  outdated: 'The text has errors. Correct them to update this page.',
   state: (path: string, isSaved: boolean) => `${isSaved ? 'Saved' : 'Not saved'}: ${path}`,
   save: 'Save',
   discard: 'Discard changes',
