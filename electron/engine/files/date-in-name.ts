@@ -33,10 +33,14 @@ const SECONDS = /(?<!\d)(1\d{9})(?!\d)/u;
 export function parseTimeInName(name: string): TimeInName | null {
   const seconds = SECONDS.exec(name)?.[1];
   if (seconds !== undefined) return { from: Number(seconds) * 1000, until: Number(seconds) * 1000, local: false };
-  const found = SPELLINGS.flatMap((spelling) =>
-    [...name.matchAll(spelling)].flatMap(({ groups }) => (groups === undefined ? [] : (timeOf(groups) ?? []))),
-  );
-  return found.toSorted((a, b) => b.from - a.from)[0] ?? null;
+  let latest: TimeInName | null = null;
+  // matchAll would copy each expression for each of 10,000 names
+  for (const spelling of SPELLINGS)
+    for (let match = spelling.exec(name); match !== null; match = spelling.exec(name)) {
+      const time = timeOf(match.groups ?? {});
+      if (time !== null && (latest === null || time.from > latest.from)) latest = time;
+    }
+  return latest;
 }
 
 function timeOf(groups: Readonly<Record<string, string | undefined>>): TimeInName | null {
