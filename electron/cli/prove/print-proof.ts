@@ -11,7 +11,7 @@ const TABLES_SHOWN = 20;
 const LOG_MS = 10_000;
 export /** Of a shorter restore, much is the start of the server. */
 const SHORT_SAMPLE_MS = 10_000;
-const CLEAR_LINE = '\r\u001b[K';
+export const CLEAR_LINE = '\r\u001b[K';
 
 const VERDICTS: Readonly<Record<BackupProof['outcome'], readonly [Colour, string]>> = {
   pass: ['green', '✓ Proven'],
