@@ -5,6 +5,7 @@ import { Typed, id, none } from './method-shapes.ts';
 import { CopySearch, TimerSystem } from './nightly.ts';
 import { KeptRunbook, KnownSecret, ProposedCheck } from './proposed-check.ts';
 import { BackupProof, BackupSource, ProofProgress, RecognisedBackup } from './prove.ts';
+import { Size } from './scalars.ts';
 
 /** The one piece of long work of a window. It stays after its end, until a page has shown how it ended. */
 export const ProveActivity = z.object({
@@ -62,6 +63,7 @@ export const PROVE_METHODS = {
       by: Filled,
       copy: z.string().optional(),
       words: Filled.optional(),
+      full_size: Size.optional(),
     }),
     result: none,
   },

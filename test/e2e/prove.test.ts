@@ -34,11 +34,12 @@ let opened: LaunchedConsole;
 let page: Page;
 
 /** The sessions are missing since yesterday. */
-function writeCopy(age: number): void {
+function writeCopy(age: number, orders = 1342): void {
   const file = at(`${age}.db`);
+  rmSync(file, { force: true });
   const database = new DatabaseSync(file);
   database.exec(`CREATE TABLE orders (id, created_at TIMESTAMP); CREATE TABLE sessions (id);
-    WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1342) INSERT INTO orders SELECT i, '${day(age)} 00:00:00' FROM n;
+    WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ${orders}) INSERT INTO orders SELECT i, '${day(age)} 00:00:00' FROM n;
     INSERT INTO sessions SELECT 1 WHERE ${age} > 1;`);
   database.close();
   const copy = at('nas', `shop-${day(age)}.db.enc`);
@@ -49,7 +50,7 @@ function writeCopy(age: number): void {
 
 beforeAll(async () => {
   for (const name of ['nas', 'bin']) mkdirSync(at(name));
-  [2, 1, 0].forEach(writeCopy);
+  for (const age of [2, 1, 0]) writeCopy(age);
   // The timers of the machine that runs the test are left alone.
   writeFileSync(at('bin', 'systemctl'), '#!/bin/sh\n', { mode: 0o755 });
   opened = await launchConsole({
@@ -92,9 +93,10 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
         data: { items: [], files: [at('nas')], dragOperationsMask: 1 },
       });
     const passphrase = page.getByLabel(ACCESS.passphrase, { exact: true });
+    await page.locator('[type=password]:focus').waitFor();
     await passphrase.fill('another one');
     await button(CHOOSE.open).click();
-    await page.getByText('does not open').waitFor();
+    await page.getByText(ACCESS.stillClosed).waitFor();
     await look('encrypted');
     await passphrase.fill(PASSPHRASE);
     await button(CHOOSE.open).click();
@@ -152,6 +154,12 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     expect(readdirSync(at('config', 'systemd', 'user'))).toContainEqual(expect.stringMatching(/\.timer$/u));
   });
 
+  it('leads to a rehearsal of the runbook', async () => {
+    await button(KEPT.rehearse).click();
+    await heading('Rehearse Shop').waitFor();
+    await page.keyboard.press('Escape');
+  });
+
   it('puts the auditor’s words on the signed page', async () => {
     await button(RESULT.again).click();
     await page.getByLabel('The auditor picks').check();
@@ -162,8 +170,21 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await look('page');
   });
 
+  it('asks the kept checks of a backup whose path is pasted', async () => {
+    writeCopy(0, 5);
+    await page.keyboard.press('Control+h');
+    await page.locator('.sys').waitFor();
+    await opened.app.evaluate(({ clipboard }, text) => clipboard.writeText(text), at('nas'));
+    await page.keyboard.press('Control+v');
+    await button(CHOSEN.start).click();
+    await page
+      .locator('.page-head')
+      .getByText(/fails the check .At least 1,111/u)
+      .waitFor();
+  });
+
   it('says that a copy is cut off, and offers no checks for it', async () => {
-    writeFileSync(at('cut.db'), readFileSync(at('0.db')).subarray(0, 20_000));
+    writeFileSync(at('cut.db'), readFileSync(at('1.db')).subarray(0, 20_000));
     await open(`"${at('cut.db')}"`);
     await button(CHOSEN.start).click();
     await page.getByText(RESULT.failed).waitFor();

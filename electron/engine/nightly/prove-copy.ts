@@ -39,7 +39,12 @@ export function proveCopy(
     key,
     fullSize: request.fullSize ?? fullSize,
     // Without the age of the copy, its digest and a point in time: they describe the newest.
-    check: { sums, cipher: hasSecret ? cipher : undefined, restore: restore && { config: restore.config } },
+    check: {
+      ...request.check,
+      sums,
+      cipher: hasSecret ? cipher : undefined,
+      restore: restore && { config: restore.config },
+    },
   });
 }
 

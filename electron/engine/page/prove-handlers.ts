@@ -11,7 +11,8 @@ import { namesInFolder } from '../files/file-access.ts';
 import { canKeep, keepProof, placeRunbook } from '../keep/keep-proof.ts';
 import { proposeChecks } from '../keep/propose-checks.ts';
 import { normalizeWords, proveAuditorPick } from '../nightly/auditor-pick.ts';
-import type { ProvingHost } from '../nightly/own-backups.ts';
+import { findOwnBackup, withRunbookSecrets, type ProvingHost } from '../nightly/own-backups.ts';
+import { proveCopy, type CopiesRequest } from '../nightly/prove-copy.ts';
 import { searchCopies } from '../nightly/search-copies.ts';
 import { findSinceWhen } from '../nightly/since-when.ts';
 import { signProofPage } from '../papers/proof-page.ts';
@@ -30,6 +31,24 @@ function isRunbook(path: string): boolean {
 
 function fittingStarter({ backup, tables }: BackupProof): ProofView['starter'] {
   return starterFor({ engine: backup.engine, tableNames: tables.map(({ name }) => name) });
+}
+
+/** With the checks of its runbook, if it has one: a second try must not pass by asking less. */
+async function proveWithKeptChecks(
+  host: ProvingHost,
+  request: CopiesRequest,
+  name: string | undefined,
+): Promise<BackupProof> {
+  const { copies } = request.backup;
+  const own = findOwnBackup(host, request.backup, undefined);
+  const copy = copies.find((one) => name === undefined || one.name === name);
+  if (own === null || copy === undefined) return host.folder.proofs.prove({ ...request, copy: name });
+  const { max_age, rpo, sha256 } = own.check;
+  const check = name === undefined ? { max_age, rpo, sha256 } : {};
+  const choice = { by: name === undefined ? 'newest' : 'person', among: copies.length } as const;
+  return withRunbookSecrets(host, own.runbook, (secrets) =>
+    proveCopy(host, own, { ...request, copy, choice, check, secrets }, 'lowered'),
+  );
 }
 
 /** @param table asks only whether this one has rows; null asks the checks of the runbook */
@@ -78,16 +97,16 @@ export function proveHandlers(host: ProvingHost, publisher: EventPublisher) {
       backup: await opener.recognise(source, passphrase),
       by: attempt(() => userInfo().username) ?? '',
     }),
-    'prove.start': ({ source, name, by, copy, words: typed }) => {
+    'prove.start': ({ source, name, by, copy, words: typed, full_size: fullSize }) => {
       const words = typed && normalizeWords(typed);
       worker.start({ task: 'restore', name, source, proof: null }, async (task) => {
         if (words !== undefined) {
-          const { proof, rows } = await proveAuditorPick(host, { ...task, by, words });
+          const { proof, rows } = await proveAuditorPick(host, { ...task, by, words, fullSize });
           pickedRows.set(proof.id, rows);
           return proof.id;
         }
         task.onStage(copy ?? task.backup.copies[0]?.name ?? name);
-        return (await proofs.prove({ ...task, by, copy })).id;
+        return (await proveWithKeptChecks(host, { ...task, by, fullSize }, copy)).id;
       });
       return {};
     },

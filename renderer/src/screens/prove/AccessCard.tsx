@@ -7,12 +7,12 @@ import type { BackupAccess } from './use-backup.ts';
 export const isInStore = (at: string): boolean => /^\W*s3:/iu.test(at);
 
 /** Asks only for what is missing. */
-export function AccessCard({ access: { backup, source, field, passphrase } }: { access: BackupAccess }) {
+export function AccessCard({ access: { backup, source, field, passphrase, wasTried } }: { access: BackupAccess }) {
   if (backup?.needs === 'key' || backup?.needs === 'passphrase')
     return (
       <Card title={ACCESS.encrypted}>
         <div className="body stack">
-          <div className="pair">
+          <div className="field-columns">
             <PathField label={ACCESS.keyFile} autoFocus={backup.needs === 'key'} {...field('key_file')} />
             <PassphraseField
               label={ACCESS.passphrase}
@@ -20,6 +20,11 @@ export function AccessCard({ access: { backup, source, field, passphrase } }: { 
               {...passphrase.field}
             />
           </div>
+          {wasTried && (
+            <p className="s13 tx c-red" role="alert">
+              {ACCESS.stillClosed}
+            </p>
+          )}
           <p className="s13 t2">{ACCESS.notStored}</p>
         </div>
       </Card>
@@ -29,7 +34,7 @@ export function AccessCard({ access: { backup, source, field, passphrase } }: { 
       <div className="body stack loose">
         <PathField label={CHOOSE.address} {...field('at')} />
         {isInStore(source.at) && (
-          <div className="pair">
+          <div className="field-columns">
             <TextField mono {...ACCESS.endpoint} {...field('endpoint')} />
             <TextField mono {...ACCESS.credentials} {...field('credentials')} />
           </div>

@@ -1,7 +1,7 @@
 /** What was recognised, what is still missing, and what a restore will do. */
 import { useState } from 'react';
 import type { BackupSource, RecognisedBackup } from '../../../../electron/contract/prove.ts';
-import { LoadingPage } from '../../app/LoadingPage.tsx';
+import { Size } from '../../../../electron/contract/scalars.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton, ScreenLink } from '../../components/Buttons.tsx';
@@ -61,15 +61,29 @@ export function ChosenBackup({ first, others }: { first: BackupSource; others: r
   const { backup, source, error, open } = access;
   const [typedName, setTypedName] = useState<string | null>(null);
   const [pick, setPick] = useState<CopyPick>({});
+  const [typedSize, setTypedSize] = useState('');
+  const fullSize = Size.optional().safeParse(typedSize.replaceAll(' ', '') || undefined);
   const by = typedName ?? access.by;
   const start = useCall(
     'prove.start',
-    { source: { ...(backup?.source ?? source), database: source.database }, name: backup?.name ?? '', by, ...pick },
+    {
+      source: { ...(backup?.source ?? source), database: source.database },
+      name: backup?.name ?? '',
+      by,
+      full_size: fullSize.data,
+      ...pick,
+    },
     () => go({ screen: 'proving' }),
   );
   const isOpen = backup?.needs === null;
   useBroughtBackups(backup?.needs == null ? undefined : ([path = '']) => access.field('key_file').onChange(path));
-  if (access.isLoading) return <LoadingPage texts={CHOSEN.loading} error={null} />;
+  // The same Page as below: a new one would take the focus from the passphrase field.
+  if (access.isLoading)
+    return (
+      <Page className="prove">
+        <PageHead {...CHOSEN.loading} />
+      </Page>
+    );
   return (
     <Page className="prove">
       <PageHead {...CHOSEN.head(backup, error !== null)}>
@@ -78,7 +92,11 @@ export function ChosenBackup({ first, others }: { first: BackupSource; others: r
           <PrimaryButton
             id="restore and count"
             label={CHOSEN.start}
-            missing={firstMissing([by, FORM.needName], [pick.words ?? true, PICK.needWords])}
+            missing={firstMissing(
+              [by, FORM.needName],
+              [pick.words ?? true, PICK.needWords],
+              [fullSize.success, CHOSEN.needSize],
+            )}
             busy={start.busy}
             onPress={start.run}
           />
@@ -111,8 +129,9 @@ export function ChosenBackup({ first, others }: { first: BackupSource; others: r
             <div className="card">
               <div className="body stack loose">
                 <CopyPicker copies={backup.copies} value={pick} onChange={setPick} />
-                <div className="pair">
+                <div className="field-columns">
                   <NameField label={CHOSEN.name} value={by} onChange={setTypedName} />
+                  <TextField label={CHOSEN.fullSize} value={typedSize} onChange={setTypedSize} />
                   {WITH_SEVERAL_DATABASES.includes(backup.engine) && (
                     <TextField mono label={ACCESS.database} {...access.field('database')} />
                   )}

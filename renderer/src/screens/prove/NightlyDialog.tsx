@@ -44,7 +44,7 @@ export function NightlyDialog({
         </p>
       )}
       {needsPassphrase && <Notice tone="amber">{NIGHTLY.typedPassphrase}</Notice>}
-      <div className="pair">
+      <div className="field-columns">
         <TextField autoFocus required label={NIGHTLY.at} {...field('at')} />
         <TextField {...NIGHTLY.mail} {...field('mail')} />
       </div>

@@ -72,7 +72,8 @@ function TestFacts({ view: { proof, runbook, kept, picked_rows } }: { view: Proo
             ))}
           </details>
         )}
-        {rate !== null && <p>{`${rate.measured} ${rate.projected}.`}</p>}
+        {rate !== null && <p>{rate.measured}</p>}
+        {rate !== null && proof.evidence['full_size'] !== proof.evidence['size'] && <p>{rate.projected}.</p>}
         <p>{RESULT.removed}</p>
         <div className="row">
           {isRestored(proof) && <Button to={routeToBackup(proof)}>{RESULT.again}</Button>}

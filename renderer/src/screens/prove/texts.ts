@@ -66,6 +66,7 @@ export const ACCESS = {
   passphrase: 'Passphrase',
   notStored: 'Blackstart does not save the key or the passphrase.',
   where: 'Where is the backup?',
+  stillClosed: 'The backup is not open yet. Check the key file or the passphrase, then try again.',
   enterAgain: 'Enter the passphrase of the backup again.',
   endpoint: { label: 'Endpoint', hint: 'Such as https://s3.example.com. Empty: from your AWS settings.' },
   credentials: {
@@ -76,7 +77,7 @@ export const ACCESS = {
 };
 
 export const CHOSEN = {
-  loading: { title: CHOOSE.title, loading: 'Reading the backup.' },
+  loading: { title: CHOOSE.title, detail: 'Reading the backup.' },
   head: (backup: RecognisedBackup | null, hasFailed: boolean) => {
     if (backup === null) return { title: hasFailed ? 'No backup could be opened' : 'A backup in an object store' };
     if (backup.needs === 'store-keys')
@@ -97,6 +98,8 @@ export const CHOSEN = {
   ],
   unchanged: 'The backup is not changed.',
   name: 'Your name, for the signed page',
+  fullSize: 'Full size, if this is only a sample',
+  needSize: 'Write the size as 300 GB.',
   others: 'Other backups here',
 };
 
@@ -178,8 +181,12 @@ export const TABLES = {
 
 export const RESULT = {
   loading: { title: 'Proof of a backup', loading: 'Loading the proof.' },
-  head: ({ backup, outcome, summary }: BackupProof, isRestored: boolean, until: string | null) => {
-    const good = until === null ? 'was restored' : `is proven until ${formatMoment(until)} UTC`;
+  head: ({ backup, outcome, summary, evidence }: BackupProof, isRestored: boolean, until: string | null) => {
+    const took = evidence['restore_ms'];
+    const good =
+      until === null
+        ? `was restored${typeof took === 'number' ? ` in ${formatTook(took)}` : ''}`
+        : `is proven until ${formatMoment(until)} UTC`;
     const verdict = outcome === 'fail' ? 'failed the test' : isRestored ? good : 'could not be proven on this laptop';
     return { title: `${named(backup.name)} ${verdict}`, detail: sentence(summary) };
   },
@@ -249,7 +256,7 @@ export const OLDER = {
   isEmpty: (table: string) => `Since when is ${escapeInvisible(table)} empty?`,
   search: 'Search older copies',
   cost: (copies: number) =>
-    `About ${pluralize(Math.min(copies, Math.ceil(Math.log2(copies)) + 3), 'restore', 'restores')} for ${copies} copies.`,
+    `About ${pluralize(Math.min(copies, Math.ceil(Math.log2(copies)) + 3), 'restore', 'restores')} for ${copies} copies. Each is recorded as passed or failed.`,
 };
 
 export const STARTER = {

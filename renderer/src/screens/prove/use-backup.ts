@@ -27,7 +27,18 @@ export function useBackup(first: BackupSource, isWanted = true) {
   const result = opened ?? query.result;
   const error = open.error ?? (result === null ? query.error : null);
   const isLoading = isWanted && result === null && query.error === null;
-  return { backup: result?.backup ?? null, by: result?.by ?? '', source, error, isLoading, open, field, passphrase };
+  const wasTried = opened !== null && !open.busy;
+  return {
+    wasTried,
+    backup: result?.backup ?? null,
+    by: result?.by ?? '',
+    source,
+    error,
+    isLoading,
+    open,
+    field,
+    passphrase,
+  };
 }
 
 export type BackupAccess = ReturnType<typeof useBackup>;

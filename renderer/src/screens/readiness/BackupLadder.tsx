@@ -25,7 +25,7 @@ function shown(report: ReadinessReport, selected: CheckResult | null): CheckResu
   return [...backups].sort((a, b) => countProvenLevels(b) - countProvenLevels(a))[0] ?? null;
 }
 
-const CLASS = { proven: 'on', counts: 'counts', failed: 'bad', open: 'open', running: 'running' } as const;
+const CLASS = { proven: 'on', counts: 'counts', failed: 'bad', open: 'open', running: 'active' } as const;
 
 export function LevelList({ levels }: { levels: readonly LadderLevel[] }) {
   return (
