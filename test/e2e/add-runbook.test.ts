@@ -87,7 +87,7 @@ it('never signs a text that changed after the person gave their word', async () 
 it('on paper it begins with at most half a page', async () => {
   await page.getByRole('button', { name: 'Bring the wiki back', exact: true }).press('Enter');
   const summary = page.getByRole('region', { name: SUMMARY.title });
-  expect(await summary.innerText()).toMatch(/newest backup restores.*Restore \(cannot be undone\)\s+1–2/su);
+  expect(await summary.innerText()).toMatch(/newest backup restores.*Restore \(cannot be undone\)\s+1–3/su);
   await look('runbook');
   await page.emulateMedia({ media: 'print' });
   const box = await summary.boundingBox();

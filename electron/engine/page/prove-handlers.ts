@@ -169,16 +169,12 @@ export function proveHandlers(host: ProvingHost, publisher: EventPublisher) {
     },
     'prove.starter': ({ id, name, into }) => {
       const [{ by, backup }, starter] = [proofs.get(id), readStarter(name)];
-      const path = join(into, `${starter.name}${RUNBOOK_SUFFIX}`);
-      saveRunbook(
-        path,
-        personaliseStarter(
-          starter,
-          { owner: by, now: new Date(clock.now()) },
-          takesBackup(starter, backup) ? backup.pattern : null,
-        ),
-        null,
-      );
+      const backups = takesBackup(starter, backup) ? backup.pattern : null;
+      const text = personaliseStarter(starter, { owner: by, now: new Date(clock.now()) }, backups);
+      // The runbook that is kept of the same proof may have the starter's own id and file name.
+      const ownId = `${starter.name}-recovery`;
+      const path = join(into, `${ownId}${RUNBOOK_SUFFIX}`);
+      saveRunbook(path, text.replace(/^id: .*/mu, `id: ${ownId}`), null);
       return { path };
     },
   } satisfies Partial<Handlers>;

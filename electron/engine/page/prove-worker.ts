@@ -85,7 +85,8 @@ export class ProveWorker {
   #update(change: Partial<ProveActivity>): void {
     if (this.#activity === null) return;
     this.#activity = { ...this.#activity, ...change };
-    this.#timer ??= setTimeout(() => {
+    if (this.#timer !== undefined) return;
+    this.#timer = setTimeout(() => {
       this.#timer = undefined;
       this.#publisher.emit({ event: 'prove.changed' });
     }, PROGRESS_INTERVAL_MS).unref();

@@ -73,7 +73,9 @@ function TestFacts({ view: { proof, runbook, kept, picked_rows } }: { view: Proo
           </details>
         )}
         {rate !== null && <p>{rate.measured}</p>}
-        {rate !== null && proof.evidence['full_size'] !== proof.evidence['size'] && <p>{rate.projected}.</p>}
+        {rate !== null && proof.evidence['full_size'] !== proof.evidence['size'] && (
+          <p>{RESULT.projected(rate.projected)}</p>
+        )}
         <p>{RESULT.removed}</p>
         <div className="row">
           {isRestored(proof) && <Button to={routeToBackup(proof)}>{RESULT.again}</Button>}
@@ -157,7 +159,7 @@ function Proof({ view }: { view: ProofView }) {
               <ProposedChecks value={checks} onChange={edit} />
             </Card>
           )}
-          <CheckResults checks={proof.checks} />
+          <CheckResults checks={proof.checks.filter(({ is_sample }) => is_sample !== true)} />
           {view.search === null && <OlderCopies view={view} />}
           {isGood && starter !== null && <StarterCard {...starter} id={id} />}
         </div>

@@ -199,6 +199,7 @@ export const RESULT = {
       `Tested by ${by}, ${formatMoment(ended_at)} UTC.${words === undefined ? '' : ` Chosen by the auditor’s words “${words}”.`}`,
     ),
   removed: 'The scratch data is removed. The backup was not changed.',
+  projected: (time: string) => `${time}. A small sample overstates the time.`,
   pickedRows: 'Show the picked rows (real data, not recorded)',
   checks: 'Checks',
   passed: { shape: 'sensed', tone: 'green', word: 'Passed' } as const,
