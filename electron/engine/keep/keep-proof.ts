@@ -14,6 +14,7 @@ import { RUNBOOK_SUFFIX } from '../runbook/library.ts';
 import { parseRunbook } from '../runbook/parse.ts';
 import { KEY_PASSPHRASE } from './plan-input.ts';
 import { toAssertions } from './propose-checks.ts';
+import { refusePinnedSnapshot } from './refuse-pinned.ts';
 import { notRehearsed, type Rehearsed, rehearseDraft } from './rehearse-draft.ts';
 import type { PlannedStep, RestorePlan } from './restore-plan.ts';
 import { type ChecksRequest, tryChecks } from './try-checks.ts';
@@ -66,6 +67,7 @@ export async function keepProof(folder: DataFolder, request: KeepRequest): Promi
   });
   request.onStage?.('Trying the checks on the newest copy');
   const tried = await tryChecks(folder, request, { by, runbook: id });
+  refusePinnedSnapshot(tried.proof, tried.questions);
   const content: RunbookContent = {
     ...tried,
     id,

@@ -32,7 +32,7 @@ export async function recogniseRepository(
       : await readStanzas({ ...given, at }, folder?.marks ?? [], place, context);
   const title = `${engine === 'restic' ? 'restic' : 'pgBackRest'} repository`;
   const closed: RecognisedBackup = {
-    name: backupName(known.source.stanza ?? at),
+    name: backupName(known.source.stanza?.replaceAll('*', '') ?? at),
     summary: `${title}, encrypted`,
     engine: null,
     version: null,
@@ -75,7 +75,7 @@ export async function recogniseRepository(
     summary: describeBackup(backupTitle(engine, version ?? ''), copies, context.clock.now()),
     ...(others.length === 0
       ? {}
-      : { name: backupName(stanza), source: { ...closed.source, stanza }, other_stanzas: others }),
+      : { name: backupName(stanza.replaceAll('*', '')), source: { ...closed.source, stanza }, other_stanzas: others }),
   };
 }
 

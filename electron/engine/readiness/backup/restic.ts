@@ -5,6 +5,7 @@ import { z } from 'zod';
 import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { pluralize, formatBytes } from '../../../contract/wording.ts';
 import { nonEmptyLines } from '../../files/characters.ts';
+import { isDated, seriesPattern } from '../../prove/series.ts';
 import { ageSeconds } from '../age.ts';
 import {
   type ProbeContext,
@@ -178,13 +179,18 @@ function seriesOf({ hostname, paths }: Snapshot): string[] {
   return [paths.join(','), hostname, `${hostname}:${paths.join(',')}`];
 }
 
+/** Snapshots of /db-DATE.sql are copies of one backup, as files of such names are. */
+function undatedSeriesOf(snapshot: Snapshot): string[] {
+  return seriesOf({ ...snapshot, paths: snapshot.paths.map((path) => (isDated(path) ? seriesPattern(path) : path)) });
+}
+
 function toRepositoryCopy(snapshot: Snapshot): RepositoryCopy {
   const { id, time, summary } = snapshot;
   return {
     name: id.slice(0, 8),
     size: summary?.total_bytes_processed ?? 0,
     madeMs: Date.parse(time),
-    series: seriesOf(snapshot),
+    series: undatedSeriesOf(snapshot),
   };
 }
 
@@ -213,7 +219,10 @@ async function askSnapshots({ call, probe, context }: Repository): Promise<Snaps
     );
   const { stanza, restore } = probe;
   return (read.data ?? [])
-    .filter((one) => stanza === undefined || [...seriesOf(one), ...(one.tags ?? [])].includes(stanza))
+    .filter(
+      (one) =>
+        stanza === undefined || [...seriesOf(one), ...undatedSeriesOf(one), ...(one.tags ?? [])].includes(stanza),
+    )
     .filter(({ id }) => restore?.set === undefined || id.startsWith(restore.set))
     .toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time));
 }
