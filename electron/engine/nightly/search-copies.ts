@@ -6,10 +6,13 @@ import { formatUtcDateTime, pluralize } from '../../contract/wording.ts';
 /** After so many, the cause is on this laptop, and more restores will not help. */
 const MOST_UNKNOWN = 8;
 const CROSS_CHECKS = 2;
+const REPLAYED =
+  'Each pgBackRest copy was recovered to the end of the archive, so the checks saw the latest data. This shows which copies restore, not when data was lost. To see earlier data, set a time as `restore.target` in the check of a runbook.';
 
 export interface SearchRequest {
   /** Newest first. */
   copies: readonly DatedCopy[];
+  engine?: BackupProof['backup']['engine'];
   prove(copy: DatedCopy): Promise<Pick<BackupProof, 'id' | 'outcome' | 'summary'>>;
   /** Halving alone never contradicts itself. So many more copies are restored to test its answer. */
   crossChecks?: number | undefined;
@@ -36,7 +39,8 @@ export async function searchCopies(request: SearchRequest): Promise<CopySearch> 
     checked.push(result);
     request.onChecked?.(result);
   }
-  return conclude(copies, outcomes, checked);
+  const found = conclude(copies, outcomes, checked);
+  return request.engine === 'pgbackrest' ? { ...found, summary: `${found.summary} ${REPLAYED}` } : found;
 }
 
 /** The newest good copy, and the oldest bad one after it. One that was not found lies just outside of the list. */

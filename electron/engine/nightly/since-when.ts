@@ -22,6 +22,7 @@ export async function findSinceWhen(
     searchCopies({
       ...request,
       copies,
+      engine: request.backup.engine,
       prove: (copy) => proveCopy(host, own, { ...request, copy, choice, secrets }, 'same'),
     }),
   );

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { searchCopies } from '../../../electron/engine/nightly/search-copies.ts';
 
 /** @param days oldest first: `+` good, `-` bad, `?` unknown. A copy's name is its day, from 0. */
-function search(days: string, crossChecks?: number) {
+function search(days: string, crossChecks?: number, engine: 'tar' | 'pgbackrest' = 'tar') {
   const copies = Array.from(days, (_, day) => ({
     name: String(day),
     size: 1,
@@ -11,6 +11,7 @@ function search(days: string, crossChecks?: number) {
   return searchCopies({
     copies: copies.reverse(),
     crossChecks,
+    engine,
     prove: async ({ name }) => {
       const sign = days[Number(name)];
       return { id: name, summary: '', outcome: sign === '+' ? 'pass' : sign === '-' ? 'fail' : 'unknown' };
@@ -48,6 +49,11 @@ describe('the search for the first broken copy', () => {
   it('finds the recent good copies when the old ones are too small for the checks', async () => {
     const found = await search(`${'-'.repeat(80)}+++++++---`);
     expect(found).toMatchObject({ first_bad: { name: '87' }, is_monotonic: false });
+  });
+
+  it('says that pgBackRest copies do not show the data of their own day', async () => {
+    expect((await search('---', 0, 'pgbackrest')).summary).toContain('not when data was lost');
+    expect((await search('---', 0)).summary).not.toContain('pgBackRest');
   });
 
   it('checks every copy when asked to', async () => {
