@@ -125,6 +125,36 @@ describe('prove --all', () => {
     expectAlarm('Not included: wiki-restore/restores');
   });
 
+  it('repeats that a database in an archive was not restored', async () => {
+    rmSync(join(cli.folder, 'own', 'wiki.runbook.md'));
+    makeCopy(1, 12);
+    execFileSync('tar', ['-cf', 'site.tar', 'nas'], { cwd: cli.folder });
+    await cli.run('prove', 'site.tar', '--save', '--no-rehearse', '--into', 'own', ...OWN);
+    expect((await cli.run('prove', '--all', ...OWN, ...CHANNELS, '--only-problems')).stdout).toContain(
+      'No database was restored',
+    );
+    expect(posts[0]).toContain('no database was restored');
+  });
+
+  it.each([
+    [0, 0, /older than the runbook.*"Planted", "Tags"/u],
+    [40, 1, /fails the check "Planted"/u],
+  ])(
+    'judges a month-old copy without a planted row and a table, by a runbook of %i days',
+    async (days, status, words) => {
+      makeCopy(30, 4);
+      new Database(join(cli.folder, 'nas', makeCopy(1, 12))).exec('CREATE TABLE tags AS SELECT 1').close();
+      writeRunbook(`  - { title: Planted, query: "SELECT count(*) FROM pages t WHERE t.id = '12'", number: { min: 1 } }
+  - { title: Tags, query: 'SELECT count(*) FROM tags', number: { min: 1 } }`);
+      const day = new Date(Date.now() - days * 86_400_000).toISOString().slice(0, 10);
+      cli.write('own/wiki.runbook.md', read('own/wiki.runbook.md').replace(/reviewed: .*/u, `reviewed: ${day}`));
+      const night = await cli.run('prove', '--all', ...OWN, ...CHANNELS, '--only-problems');
+      expect(night.stdout).toMatch(words);
+      expect(night.status).toBe(status);
+      expect(posts).toHaveLength(1);
+    },
+  );
+
   it('reports a broken older copy', async () => {
     cli.write(`nas/${makeCopy(30, 4)}`, '');
     makeCopy(1, 12);

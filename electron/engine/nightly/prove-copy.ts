@@ -4,7 +4,9 @@ import type { BackupEngine } from '../../contract/check.ts';
 import type { BackupProof, DatedCopy } from '../../contract/prove.ts';
 import type { ProofRequest } from '../prove/proofs.ts';
 import { SQL_DIALECTS } from '../prove/sql-dialects.ts';
-import type { OwnBackup, ProvingHost } from './own-backups.ts';
+import { coversBackup, type OwnBackup, type ProvingHost } from './own-backups.ts';
+
+const LOWERED = 'Lowered to 1: ';
 
 /** What the search and the auditor's pick take. `runbook` is its id or path; default the one that checks this backup. */
 export type CopiesRequest = Pick<
@@ -26,6 +28,8 @@ export function proveCopy(
   const { engine, assert = [], key, cipher, sums, restore, database, full_size: fullSize } = own.check;
   const isNewest = copy === backup.copies[0];
   const dated = assert.map((one) => withClockAt(one, engine, copy.made_at));
+  const isLowered = minimums === 'lowered' && !isNewest;
+  const asked = isLowered ? dated.map(lowerMinimum) : dated;
   const hasSecret = cipher !== undefined && secrets?.get(cipher.secret) != null;
   return folder.proofs.prove({
     ...request,
@@ -35,7 +39,8 @@ export function proveCopy(
       source: { ...backup.source, database: backup.source.database ?? database },
     },
     runbook: own.runbook.front.id,
-    assert: minimums === 'same' || isNewest ? dated : dated.map(lowerMinimum),
+    assert: asked,
+    laterChecks: isLowered ? findLaterChecks(asked, own, copy, folder.proofs.list()) : [],
     key,
     fullSize: request.fullSize ?? fullSize,
     // Without the age of the copy, its digest and a point in time: they describe the newest.
@@ -46,6 +51,21 @@ export function proveCopy(
       restore: restore && { config: restore.config },
     },
   });
+}
+
+/** A review moves the runbook's date, so a check that this copy or an older one has passed does not count as later. */
+function findLaterChecks(
+  asked: readonly QueryAssertion[],
+  own: OwnBackup,
+  copy: DatedCopy,
+  proofs: readonly BackupProof[],
+): QueryAssertion[] {
+  const made = new Date(copy.made_at);
+  if (made.toISOString().slice(0, 10) > own.runbook.front.reviewed) return [];
+  const passed = proofs
+    .filter((proof) => Date.parse(proof.copy.made_at) <= made.getTime() && coversBackup(own, proof.backup, proof.copy))
+    .flatMap(({ checks }) => checks.filter(({ ok }) => ok).map(({ title }) => title.replace(LOWERED, '')));
+  return asked.filter(({ query, title = query }) => !passed.includes(title.replace(LOWERED, '')));
 }
 
 /** Quoted text is matched too, so that it is passed over as a whole. */
@@ -68,5 +88,5 @@ export function withClockAt(assertion: QueryAssertion, engine: BackupEngine, ins
 function lowerMinimum(assertion: QueryAssertion): QueryAssertion {
   const { query, title = query, number } = assertion;
   if ((number?.min ?? 0) <= 1 || !/\bcount\b/iu.test(query)) return assertion;
-  return { ...assertion, title: `Lowered to 1: ${title}`, number: { ...number, min: 1 } };
+  return { ...assertion, title: `${LOWERED}${title}`, number: { ...number, min: 1 } };
 }

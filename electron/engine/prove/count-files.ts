@@ -2,17 +2,12 @@
 import type { CountedTable } from '../../contract/prove.ts';
 import { listFilesForQuery } from '../readiness/backup/folder-query.ts';
 import { forPeople } from './count-tables.ts';
-import { detectEngine } from './detect-content.ts';
+import { findDatabaseFiles } from './find-database-files.ts';
 import { groupBy } from './group-by.ts';
-import { firstBytes } from './identify-copy.ts';
 import { escapePattern } from './series.ts';
 
 /** More folders are named after customers or uploads, not after parts of a system. */
 const MOST_FOLDERS = 40;
-/** The largest files are opened to see whether they are a database. */
-const MOST_OPENED = 200;
-const DATABASE_NAME =
-  /(?:\.(?:sql|dump|pgdump|sqlite3?|db|archive|bson)(?:\.(?:gz|zst|xz|bz2|lz4|age|gpg|enc))+|\.(?:dump|bson|rdb)|(?:^|\/)(?:PG_VERSION|ibdata1|WiredTiger))$/u;
 
 export interface CountedFiles {
   folders: CountedTable[];
@@ -42,19 +37,11 @@ export function countFiles(folder: string, now: number): CountedFiles {
           : { at: new Date(newestMs).toISOString(), column: 'modified', query: `newest ${pattern}` },
     };
   });
-  const databases = files
-    .toSorted((a, b) => b.size - a.size)
-    .filter(
-      ({ name, path, size }, rank) =>
-        DATABASE_NAME.test(name) ||
-        (size === 0 && name.endsWith('.sql')) ||
-        (rank < MOST_OPENED && (detectEngine(firstBytes(path)) ?? 'tar') !== 'tar'),
-    );
   return {
     folders: folders.filter(({ rows }) => rows > 0),
     count: files.length,
     bytes: files.reduce((sum, { size }) => sum + size, 0),
-    databases: databases.map(({ name }) => forPeople(name)),
+    databases: findDatabaseFiles(files).map((name) => forPeople(name)),
   };
 }
 

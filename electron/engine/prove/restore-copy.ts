@@ -1,4 +1,5 @@
 /** One copy goes up the proof levels as the check of a runbook would take it, and is counted while it is restored. */
+import type { QueryAssertion } from '../../contract/assertion.ts';
 import type { BackupEngine } from '../../contract/check.ts';
 import type { BackupProof, CopyChoice, DatedCopy, ProofProgress, RecognisedBackup } from '../../contract/prove.ts';
 import { ProbeResult } from '../../contract/readiness.ts';
@@ -10,6 +11,7 @@ import { forPeople } from './count-tables.ts';
 import { RestoredContent, type RestoredQuestions } from './examine-restored.ts';
 import { findSeries } from './find-copies.ts';
 import { identifyCopy } from './identify-copy.ts';
+import { isSubjectAbsent, warnOfLeftOut } from './later-checks.ts';
 import { withPlace } from './place.ts';
 import { BACKUP_SECRET, type BackupAccess, probeFor } from './proof-context.ts';
 import { isRepository } from './recognise-repository.ts';
@@ -24,6 +26,8 @@ export interface ProofRequest extends BackupAccess, RestoredQuestions {
   by: string;
   /** Its secret is among `secrets`. */
   key?: BackupProbe['key'];
+  /** Those of `assert` that are newer than the copy. Where it lacks their subject, that is a warning. */
+  laterChecks?: readonly QueryAssertion[] | undefined;
   /** More of a runbook's check. Paths in it are absolute. */
   check?: Partial<Pick<BackupProbe, 'max_age' | 'rpo' | 'sums' | 'sha256' | 'restore' | 'cipher'>> | undefined;
   runbook?: string | null | undefined;
@@ -46,14 +50,18 @@ export async function restoreCopy(
   const progress = trackProgress(context.clock, request.onProgress);
   const content = new RestoredContent(context, progress);
   const databases: string[] = [];
+  const leftOut: QueryAssertion[] = [];
   const observe = (engine: BackupEngine): BackupObserver => ({
     loading: (table, isDone) => progress.table(forPeople(table), isDone),
     chooseDatabase(names) {
       databases.push(...names);
       return names[0];
     },
-    judge: (query, folder) =>
-      content.examine({ engine, query, folder, name: copy.name, madeMs: Date.parse(copy.made_at) }, request),
+    async judge(query, folder) {
+      for (const one of request.laterChecks ?? []) if (await isSubjectAbsent(one, query)) leftOut.push(one);
+      const questions = { ...request, assert: request.assert?.filter((one) => !leftOut.includes(one)) };
+      return content.examine({ engine, query, folder, name: copy.name, madeMs: Date.parse(copy.made_at) }, questions);
+    },
   });
   progress.report('looking at the backup');
   const probe = await buildProbe(request, copy, context).catch((thrown: unknown) => findingOf(thrown, context.signal));
@@ -62,7 +70,7 @@ export async function restoreCopy(
       ? probe
       : await runProbe(probe, { ...context, progress: progress.report, observer: observe(probe.engine) });
   return {
-    ...withoutFileContent(describeResult(found, content, databases)),
+    ...withoutFileContent(warnOfLeftOut(describeResult(found, content, databases), leftOut)),
     tables: content.tables,
     checks: content.checks,
     database: databases[0],

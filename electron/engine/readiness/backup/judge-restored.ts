@@ -2,10 +2,12 @@
 import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { sizeBytes } from '../../../contract/scalars.ts';
 import { formatDuration, formatUtcDateTime } from '../../../contract/wording.ts';
+import { findDatabaseFiles } from '../../prove/find-database-files.ts';
 import { ageSeconds, judgeAge, formatPeriod } from '../age.ts';
 import { type ProbeContext, InconclusiveError, fail, unknown, warn, type BackupProbe } from '../probe.ts';
 import { judgeCopySchedule } from '../schedule.ts';
 import { checkContentAssertions, proveKeyOnContent } from './assert-content.ts';
+import { listFilesForQuery } from './folder-query.ts';
 import type { ProofLadder } from './ladder.ts';
 import type { BackupTime } from './made-at.ts';
 import type { RestoredBackup } from './reader.ts';
@@ -24,6 +26,11 @@ export async function judgeRestored(
   folder?: string,
 ): Promise<void> {
   const { probe, context, ladder, evidence } = parts;
+  // an observer counts the files itself
+  if (folder !== undefined && context.observer?.judge === undefined) {
+    const { length } = findDatabaseFiles(listFilesForQuery(folder));
+    if (length > 0) evidence['databases_not_restored'] = length;
+  }
   const observed = await context.observer?.judge?.(query, folder);
   if (observed != null && !ladder.set('asserted', observed)) return;
   if (!ladder.wants('asserted')) return;
