@@ -68,7 +68,13 @@ export const PROVE_METHODS = {
     result: none,
   },
   'prove.keep': {
-    params: id.extend({ checks: z.array(ProposedCheck), secret: KnownSecret.optional(), name: Filled, into: Filled }),
+    params: id.extend({
+      checks: z.array(ProposedCheck),
+      secret: KnownSecret.optional(),
+      name: Filled,
+      into: Filled,
+      rehearse: z.boolean().optional(),
+    }),
     result: none,
   },
   'prove.activity': { params: none, result: z.object({ activity: ProveActivity.nullable() }) },

@@ -110,12 +110,12 @@ export function proveHandlers(host: ProvingHost, publisher: EventPublisher) {
       });
       return {};
     },
-    'prove.keep': ({ id, checks, secret, name, into: typed }) => {
+    'prove.keep': ({ id, checks, secret, name, into: typed, rehearse }) => {
       const [proof, into] = [proofs.get(id), resolveTypedPath(typed)];
       const knownSecret = secret && { ...secret, key_file: secret.key_file && resolveTypedPath(secret.key_file) };
       placeRunbook(folder, name, into); // a name that is taken is refused while the form is still open
       worker.start({ task: 'keep', ...about(proof) }, async (task) => {
-        const runbook = await keepProof(folder, { ...task, proof, checks, knownSecret, name, into });
+        const runbook = await keepProof(folder, { ...task, proof, checks, knownSecret, name, into, rehearse });
         kept.set(runbook.proof.id, runbook);
         publisher.emit({ event: 'runbooks.changed' });
         return runbook.proof.id;

@@ -12,6 +12,7 @@ import { useReopening } from './use-reopening.tsx';
 interface KeepForm {
   name: string;
   into: string;
+  rehearse: boolean;
   hasSecret: boolean;
   place: string;
   keyFile: string;
@@ -25,9 +26,16 @@ export function KeepDialog({ view, checks, onClose }: { view: ProofView; checks:
   const { client } = useEngine();
   const { go } = useNavigation();
   const { form, field } = useForm<KeepForm>(
-    submitted.get(id) ?? { name: backup.name, into: view.folder, hasSecret: false, place: '', keyFile: '' },
+    submitted.get(id) ?? {
+      name: backup.name,
+      into: view.folder,
+      rehearse: true,
+      hasSecret: false,
+      place: '',
+      keyFile: '',
+    },
   );
-  const { name, into, hasSecret, place } = form;
+  const { name, into, rehearse, hasSecret, place } = form;
   const keyFile = emptyToNull(form.keyFile) ?? undefined;
   const value = usePassphrase();
   const reopening = useReopening(view);
@@ -35,7 +43,7 @@ export function KeepDialog({ view, checks, onClose }: { view: ProofView; checks:
     submitted.set(id, form);
     await reopening.open();
     const secret = hasSecret ? { place: place.trim(), key_file: keyFile, value: value.take() || undefined } : undefined;
-    await client.call('prove.keep', { id, checks, name, into, secret });
+    await client.call('prove.keep', { id, checks, name, into, secret, rehearse });
     go({ screen: 'proving' });
   });
   const missing = firstMissing(
@@ -57,6 +65,7 @@ export function KeepDialog({ view, checks, onClose }: { view: ProofView; checks:
       <TextField autoFocus required label={KEEP.name} {...field('name')} />
       <PathField folder required label={KEEP.folder} {...field('into')} />
       {reopening.field}
+      <CheckField label={KEEP.rehearse} {...field('rehearse')} />
       <CheckField label={KEEP.secret} {...field('hasSecret')} />
       {hasSecret && (
         <>

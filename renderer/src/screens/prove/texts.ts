@@ -225,6 +225,7 @@ export const KEEP = {
   needName: 'Enter a name.',
   folder: 'Folder for the runbook',
   needFolder: 'Choose a folder.',
+  rehearse: 'Try the commands now. Untick this if you do not trust the backup: they run it with full rights',
   secret: 'Also check a known secret or a planted row',
   place: { label: 'Where is it stored?', hint: 'A column, such as settings.smtp_password, or a file of the archive.' },
   needPlace: 'Enter where the value is stored.',
