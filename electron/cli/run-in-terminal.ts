@@ -116,7 +116,10 @@ function printOutcome(
   if (jsonLines === true) io.stdout.write(`${JSON.stringify({ type: 'run.summary', run })}\n`);
   else if (terminal.json) terminal.document({ run });
   else if (run.finished_at !== null && view.pace !== undefined && terminal.interactive) printLines(terminal, view);
-  else if (run.finished_at !== null) printResult(terminal, run);
+  else if (run.finished_at !== null) {
+    terminal.line(`Run ${run.id}, ${run.mode}, ${run.state}: ${run.runbook.id}`);
+    printResult(terminal, run);
+  }
 }
 
 /** With `--json-lines` every event as it is acknowledged; otherwise a line for each step that changes. */

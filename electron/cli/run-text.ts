@@ -108,10 +108,14 @@ export function printResult(terminal: Terminal, run: RunDocument): void {
   const judged = (met: boolean | null): string =>
     met === null ? 'not measured' : met ? terminal.paint('green', 'met') : terminal.paint('red', 'not met');
   const span = (seconds: number | null): string => (seconds === null ? '–' : formatDuration(seconds));
+  const measured = ({ achieved_s, target_s, met }: typeof rto | typeof rpo): string =>
+    target_s === null
+      ? `${achieved_s === null ? 'not measured' : span(achieved_s)}; the runbook sets no target`
+      : `${span(achieved_s)}, target ${span(target_s)}: ${judged(met)}`;
   for (const correction of run.outage_corrections ?? [])
     terminal.line(`Outage time corrected ${describeOutageCorrection(correction)}`);
-  terminal.line(`Recovery time ${span(rto.achieved_s)}, target ${span(rto.target_s)}: ${judged(rto.met)}`);
-  terminal.line(`Data lost     ${span(rpo.achieved_s)}, target ${span(rpo.target_s)}: ${judged(rpo.met)}`);
+  terminal.line(`Recovery time ${measured(rto)}`);
+  terminal.line(`Data lost     ${measured(rpo)}`);
   terminal.line(`Tools ${span(clocks.tool_s)}, people ${span(clocks.human_s)}, blocked ${span(clocks.blocked_s)}`);
   for (const { step, pids, command, stop } of run.left_running ?? []) {
     terminal.line(`Left running by step ${step}: ${command} (process ${pids.join(', ')})`);
