@@ -56,6 +56,8 @@ export function offerStarter(session: Session, { backup, tables, outcome }: Back
   const starter = starterFor({ engine: backup.engine, tableNames: tables.map(({ name }) => name) });
   if (starter === null) return;
   const place = takesBackup(starter, backup) ? ['--backup', backup.pattern] : [];
-  session.terminal.line(`There is a ready recovery, "${starter.title}". Copy it:`);
+  session.terminal.line(
+    `Optional: the ready recovery "${starter.title}" also replaces the data of a damaged server. Copy it:`,
+  );
   session.terminal.line(`  ${session.command(['runbook', 'new', '--from', starter.name, ...place])}`);
 }

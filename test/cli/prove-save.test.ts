@@ -1,5 +1,5 @@
 import { createCipheriv, randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, utimesSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, it, onTestFinished } from 'vitest';
@@ -135,4 +135,13 @@ it('restores a plain PostgreSQL dump whose owner is unknown and which drops its 
   );
   expect(keptOf(await cli.save()).untried).toBeNull();
   expect((await cli.run('runbook', 'lint', cli.path)).stdout).toContain('0 errors, 0 warnings');
+});
+
+it('keeps the proofs of several backups when their runbooks cannot be saved', async () => {
+  const cli = shop();
+  copyFileSync(cli.addCopy(0), join(cli.folder, 'nas {{x}}', 'wiki.db'));
+  for (const name of ['shop', 'wiki']) cli.write(`${name}.runbook.md`, 'mine');
+  const result = await cli.save();
+  expect(result.status).not.toBe(0);
+  expect(result.json()).toMatchObject({ outcome: 'pass', proofs: [{}, {}], errors: [], unsaved: [{}, {}] });
 });

@@ -1,6 +1,6 @@
 import { userInfo } from 'node:os';
 import { InvalidArgumentError } from 'commander';
-import { EngineError, type ErrorEnvelope, toEnvelope } from '../../contract/errors.ts';
+import { describeError, EngineError, type ErrorEnvelope, toEnvelope } from '../../contract/errors.ts';
 import { EXIT, exitStatusOf, type ExitStatus } from '../../contract/exit-codes.ts';
 import type { BackupProof, BackupSource } from '../../contract/prove.ts';
 import type { KeptRunbook } from '../../contract/proposed-check.ts';
@@ -41,6 +41,8 @@ interface Results {
   runbooks: KeptRunbook[];
   /** Of backups whose proof could not begin. */
   errors: { path: string; error: ErrorEnvelope }[];
+  /** Of backups that were proven, but whose runbook could not be saved. */
+  unsaved: Results['errors'];
 }
 
 export function proveCommand(): CliCommand {
@@ -96,7 +98,7 @@ async function provePaths(
   signal: AbortSignal,
 ): Promise<ExitStatus> {
   checkKeepOptions(options);
-  const results: Results = { proofs: [], runbooks: [], errors: [] };
+  const results: Results = { proofs: [], runbooks: [], errors: [], unsaved: [] };
   const sources = paths.map((path) => sourceOf(session, path, options));
   const typed: Uint8Array[] = [];
   session.writer();
@@ -109,7 +111,13 @@ async function provePaths(
         });
         if (opened.passphrase !== undefined) typed.push(opened.passphrase);
         const first = await proveOne(session, opened, options, signal);
-        const kept = await keepInTerminal(session, { proof: first, passphrase: opened.passphrase, signal }, options);
+        const proven = { proof: first, passphrase: opened.passphrase, signal };
+        const kept = await keepInTerminal(session, proven, options).catch((thrown: unknown) => {
+          if (!(thrown instanceof EngineError) || signal.aborted || sources.length === 1) throw thrown;
+          results.unsaved.push({ path: source.at, error: toEnvelope(thrown) });
+          session.terminal.line(`  The runbook was not saved. ${describeError(thrown)}`);
+          return null;
+        });
         // a runbook is tried on the newest copy, which does not stand for one that somebody chose
         if (kept !== null && first.choice.by !== 'newest') results.proofs.push(first);
         results.proofs.push(kept?.proof ?? first);
@@ -160,10 +168,16 @@ async function proveOne(
       session.writer().proofs.prove({ ...opened, copy, by, fullSize, onProgress, signal }),
     ));
   printProof(terminal, proof);
+  if (proof.outcome === 'fail' && opened.backup.copies.length > 1)
+    terminal.line('  To find the last good copy, run this command again with --since-when.');
   return proof;
 }
 
-function conclude({ terminal }: Session, { proofs, runbooks, errors }: Results, pages: readonly string[]): ExitStatus {
+function conclude(
+  { terminal }: Session,
+  { proofs, runbooks, errors, unsaved }: Results,
+  pages: readonly string[],
+): ExitStatus {
   const outcomes = [
     ...proofs.map((proof) => proof.outcome),
     ...errors.map(({ error }) => (error.code === 'bad' ? 'fail' : 'unknown')),
@@ -175,8 +189,10 @@ function conclude({ terminal }: Session, { proofs, runbooks, errors }: Results, 
     pages,
     errors,
     ...(runbooks.length === 0 ? {} : { runbooks }),
+    ...(unsaved.length === 0 ? {} : { unsaved }),
   });
   if (outcomes.length > 1) terminal.line(`${good} of ${outcomes.length} backups passed.`);
   if (good < proofs.length || runbooks.some(({ rehearsal }) => rehearsal?.ok === false)) return EXIT.bad;
-  return errors[0] === undefined ? EXIT.good : exitStatusOf(errors[0].error.code);
+  const [first] = [...errors, ...unsaved];
+  return first === undefined ? EXIT.good : exitStatusOf(first.error.code);
 }

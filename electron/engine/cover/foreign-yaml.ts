@@ -10,11 +10,15 @@ export function tryReadDeploymentFile(path: string): string | null {
   return attempt(() => readTextFile(path, { largest: LARGEST, pipes: /^\/(?:dev|proc)\//u.test(path) }).text);
 }
 
+function valueOf(document: { toJS(options: { maxAliasCount: number }): unknown }): unknown {
+  return document.toJS({ maxAliasCount: 5000 });
+}
+
 export function parseDocuments(text: string): { documents: unknown[]; fault: string | null } {
   const parsed = attempt(() => parseAllDocuments(text, { merge: true, uniqueKeys: false, logLevel: 'silent' }));
   const [error] = (parsed ?? []).flatMap(({ errors }) => errors);
   if (error !== undefined) return { documents: [], fault: `line ${error.linePos?.[0].line ?? 1} is not valid YAML` };
-  const documents = attempt(() => parsed?.map((one): unknown => one.toJS({ maxAliasCount: 5000 }))) ?? null;
+  const documents = attempt(() => parsed?.map(valueOf)) ?? null;
   // An alias inside its own anchor makes a value without an end.
   return documents === null || attempt(() => JSON.stringify(documents)) === null
     ? { documents: [], fault: 'its aliases cannot be resolved' }

@@ -90,7 +90,8 @@ function newestResult({ tables, copy, ended_at }: BackupProof): Element {
     .flatMap((one) => (one.newest === null ? [] : [Date.parse(one.newest.at)]))
     .filter((time) => time <= Date.parse(ended_at))
     .sort((a, b) => b - a);
-  if (newest === undefined) return result(label, '–', statusMark('quiet', 'None was found'));
+  if (newest === undefined)
+    return result(label, '–', statusMark('quiet', tables.length === 0 ? 'No data was examined' : 'None was found'));
   const gap = (Date.parse(copy.made_at) - newest) / 1000;
   const text = `${formatDuration(gap)} ${gap < 0 ? 'after' : 'before'} the backup`;
   return result(label, formatMinute(new Date(newest).toISOString()), statusMark('quiet', text));

@@ -21,7 +21,7 @@ export function postgresAdvice(major?: number, fit: 'exact' | 'or-newer' = 'exac
       : builds.find((one) => one.major === major || (fit === 'or-newer' && one.major > major));
   return build === undefined
     ? installPostgresAdvice(major ?? 18)
-    : `Run \`blackstart kit add postgres@${build.major}\` while there is a network.`;
+    : `Run \`blackstart kit add postgres@${build.major}\` while there is a network, or add \`--from FOLDER\` if the packages are on a stick.`;
 }
 
 export function installPostgresAdvice(major: number): string {
