@@ -110,6 +110,22 @@ describe('prove --all', () => {
     expect(posts).toHaveLength(1);
   });
 
+  it('records no text of a damaged dump', async () => {
+    cli.write('nas/wiki-1.db', `7\t${ROW}\n`);
+    cli.write('own/wiki.runbook.md', read('own/wiki.runbook.md').replace('sqlite', 'postgres-plain'));
+    const { stdout } = await cli.run('prove', '--all', ...OWN, '--json');
+    expect(stdout).toContain('not a dump of pg_dump');
+    expect([stdout.includes(ROW), isStored(ROW)]).toEqual([false, false]);
+  });
+
+  it('records no value that a check selects', async () => {
+    makeCopy(30, 12);
+    makeCopy(1, 12);
+    writeRunbook("  - { title: Salary, query: 'SELECT max(id) * 7654321.01 FROM pages', number: { min: 1 } }");
+    expect((await cli.run('prove', '--all', ...OWN)).stdout).toContain('1 of 1 older copy proven');
+    expect(isStored('91851852.1')).toBe(false);
+  });
+
   it('warns of a check that would pass an old, empty database, and names what is skipped', async () => {
     makeCopy(30, 0);
     cli.write(

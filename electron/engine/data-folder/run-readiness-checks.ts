@@ -20,6 +20,8 @@ export interface CheckRequest {
   only?: readonly string[] | undefined;
   /** See `CheckOptions`. */
   prove?: boolean | undefined;
+  /** See `ProbeContext`. */
+  hidesData?: boolean | undefined;
   /** Holds what a person gave; sources of the runbook fill the rest. The caller forgets it. */
   secrets: SecretStore;
   actor: string;
@@ -42,6 +44,7 @@ export async function runReadinessChecks(folder: DataFolder, request: CheckReque
   return folder.readiness.check(runbook, {
     ...(only === undefined ? {} : { only }),
     ...(prove === undefined ? {} : { prove }),
+    hidesData: request.hidesData,
     fill: (block) => fillCheck(block, values),
     secrets,
     redactor: createRedactor([...secrets.all(), ...proxyPasswordSecrets(request.env)]),

@@ -132,6 +132,7 @@ async function proveNewest(
     params: {},
     only: [check.id],
     prove: true,
+    hidesData: true,
     secrets,
     actor: 'engine',
     env,

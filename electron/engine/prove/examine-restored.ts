@@ -4,6 +4,7 @@ import type { BackupEngine } from '../../contract/check.ts';
 import type { BackupProof, CountedTable } from '../../contract/prove.ts';
 import { formatBytes, pluralize } from '../../contract/wording.ts';
 import { judgeQueryAssertion } from '../assertion/judge.ts';
+import { describeAnswer } from '../readiness/backup/describe-answer.ts';
 import { levelFailed, levelProven, type LevelResult } from '../readiness/backup/ladder.ts';
 import { InconclusiveError, type ProbeContext, QueryFailed } from '../readiness/probe.ts';
 import { queryFaultWithoutValues } from '../readiness/without-values.ts';
@@ -19,7 +20,6 @@ export type ProofCheck = BackupProof['checks'][number];
 /** A framework fills these in a database that nobody has used. */
 const BOOKKEEPING =
   /(?:^|[._])(?:migrations?(?:_lock|_versions)?|schema_(?:version|history)|alembic_version|ar_internal_metadata|databasechangelog(?:lock)?|goose_db_version|sequelizemeta|efmigrationshistory|django_content_type|auth_permission)$/iu;
-const COUNT_OR_DATE = /^(?:-?\d+(?:\.\d+)?|\d{4}-\d\d-\d\d[\d T:.+Z-]*|t|f|true|false)$/u;
 
 export interface RestoredQuestions {
   assert?: readonly QueryAssertion[] | undefined;
@@ -114,16 +114,7 @@ export class RestoredContent {
     try {
       const answer = await query(assertion.query);
       const { ok } = await judgeQueryAssertion(assertion, answer, this.#context.redactor, madeMs);
-      if (answer === '' || answer === '\\N') return { title, ok, found: 'nothing' };
-      return {
-        title,
-        ok,
-        found: COUNT_OR_DATE.test(answer)
-          ? this.#context.redactor.text(answer)
-          : ok
-            ? 'the expected text'
-            : 'another text',
-      };
+      return { title, ok, found: this.#context.redactor.text(describeAnswer(assertion, answer, ok)) };
     } catch (thrown) {
       if (!(thrown instanceof QueryFailed)) throw thrown;
       return { title, ok: false, found: `an error: ${queryFaultWithoutValues(thrown.message)}` };

@@ -5,7 +5,7 @@ import { KnownAnswer } from '../../contract/known-answer.ts';
 import { readAt, withFile } from '../files/file-access.ts';
 import { detectCompression } from '../readiness/backup/content/compression.ts';
 import { decryptSealedBackup } from '../readiness/backup/open-seal.ts';
-import type { ProbeContext } from '../readiness/probe.ts';
+import { InconclusiveError, type ProbeContext } from '../readiness/probe.ts';
 import { createPrivateTemporaryFolder, removeAfter } from '../tool/temporary-folder.ts';
 import { backupTitle, type DetectedContent, detectContent, faultyContent, UNKNOWN_CONTENT } from './detect-content.ts';
 import type { FoundCopy } from './find-copies.ts';
@@ -72,7 +72,14 @@ function identifyBeginning(
     if (context.secrets.get(BACKUP_SECRET) === null) return closed;
     for (const answer of answers) {
       rmSync(to, { force: true });
-      const opened = await decryptSealedBackup({ secret: BACKUP_SECRET, answer }, from, to, context, true);
+      const opened = await decryptSealedBackup({ secret: BACKUP_SECRET, answer }, from, to, context, true).catch(
+        (thrown: unknown) => {
+          if (thrown instanceof InconclusiveError && thrown.reason === 'not-decrypted') return thrown.message;
+          throw thrown;
+        },
+      );
+      if (typeof opened === 'string')
+        return { ...UNKNOWN_CONTENT, title: closed.title, layers: [program], advice: opened };
       const isEmpty = (statSync(to, { throwIfNoEntry: false })?.size ?? 0) === 0;
       if (isEmpty && opened.ok !== true) continue;
       const inside = isEmpty

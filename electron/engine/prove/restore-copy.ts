@@ -2,9 +2,10 @@
 import type { QueryAssertion } from '../../contract/assertion.ts';
 import type { BackupEngine } from '../../contract/check.ts';
 import type { BackupProof, CopyChoice, DatedCopy, ProofProgress, RecognisedBackup } from '../../contract/prove.ts';
-import { ProbeResult } from '../../contract/readiness.ts';
+import type { ProbeResult } from '../../contract/readiness.ts';
 import { toSentence } from '../../contract/wording.ts';
 import { withFaultKind } from '../readiness/backup/name-fault.ts';
+import { withoutFileContent } from '../readiness/backup/without-file-content.ts';
 import { type BackupObserver, type BackupProbe, fail, type ProbeContext, unknown } from '../readiness/probe.ts';
 import { findingOf, runProbe } from '../readiness/run-probe.ts';
 import { forPeople } from './count-tables.ts';
@@ -151,16 +152,4 @@ function describeResult(
     summary: `${summary} No database was restored: ${names} came back only as ${unopened.length === 1 ? 'a file' : 'files'}. Unpack the backup and prove the database too.`,
     evidence: { ...evidence, databases_not_restored: unopened.length },
   };
-}
-
-/** Where a reader quotes a damaged file, that may be a row. The message of a program that failed stays. */
-const QUOTED_CONTENT =
-  /(begins with|psql command|instead of (?:SQL|a backup):|for an encrypted value failed:) (?!"?(?:pg_dump|mysqldump|mariadb-dump|mongodump|the message)).*$/su;
-
-function withoutFileContent(result: ProbeResult): ProbeResult {
-  return ProbeResult.parse(
-    JSON.parse(JSON.stringify(result), (_name, value: unknown) =>
-      typeof value === 'string' ? value.replace(QUOTED_CONTENT, '$1 … (not shown, because it may be data).') : value,
-    ),
-  );
 }

@@ -61,6 +61,8 @@ export interface ProbeContext {
   dataDir: string;
   /** For large temporary data; on the same disk as the data folder. */
   scratchDir: string;
+  /** The result quotes neither a damaged backup nor the answer to a query, except counts and ages. */
+  hidesData?: boolean | undefined;
   /** Whole environment of a tool; its PATH already begins with the kit's toolbox. */
   env: Readonly<Record<string, string>>;
   /** Where keys of an object store may stand (AWS_…, HOME): the engine's own environment; default `env`. */

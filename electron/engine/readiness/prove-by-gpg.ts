@@ -2,13 +2,15 @@
  * `openpgp`: gpg itself decrypts the whole sample in a home folder of its own; its session key alone would accept a wrong
  * passphrase, so the integrity code (MDC or AEAD) at the end of the message has to hold.
  */
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync, openSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { KeyProof } from '../../contract/known-answer.ts';
 import { looksLikeSecretKey } from '../escrow/key/gpg-home.ts';
+import { isSealedByRfc9580 } from '../escrow/key/openpgp-packets.ts';
 import { toKeyProof, type SampleVerdict, sampleUndecided, sampleRefused } from '../escrow/proof/judge-plain.ts';
 import { gpgDecryptArguments, judgeGpgStatus } from '../escrow/proof/prove-openpgp.ts';
+import { readAt, withFile } from '../files/file-access.ts';
 import type { ToolOutcome } from '../tool/tool.ts';
 import { findProgramPath } from '../tool/find-program.ts';
 import { createPrivateTemporaryFolder } from '../tool/temporary-folder.ts';
@@ -16,6 +18,10 @@ import { type ProgramHost, runProgram } from './run-program.ts';
 
 const GPG_MS = 10 * 60_000;
 const BACKUP_MS = 6 * 3_600_000;
+const HEAD_BYTES = 64 * 1024;
+/** The status lines say DECRYPTION_FAILED for these too. */
+const SYSTEM_ERROR =
+  /: (No space left on device|Dis[kc] quota exceeded|File too large|Input\/output error|Read-only file system|Permission denied|No such file or directory|Too many open files|Cannot allocate memory|No agent running)\r?$/mu;
 
 /** @param secret a passphrase, or a private key without one, armored or binary @param path of the sample */
 export async function proveByGpg(secret: Uint8Array, path: string, host: ProgramHost): Promise<KeyProof> {
@@ -45,16 +51,30 @@ export async function tryGpg(
     });
   try {
     const isKey = looksLikeSecretKey(Buffer.from(secret));
-    if (isKey && !(await call(['--import'], secret)).ok)
-      return sampleRefused('the secret is not an OpenPGP private key that gpg can read');
+    const imported = isKey ? await call(['--import'], secret) : null;
+    if (imported?.ok === false)
+      return laptopFault(imported) ?? sampleRefused('the secret is not an OpenPGP private key that gpg can read');
     const passphrase = isKey ? keep?.passphrase : secret;
     const unlock = passphrase === undefined ? ['--passphrase', ''] : ['--passphrase-fd', '0'];
     const outcome = await call([...unlock, ...gpgDecryptArguments(path, folder, keep?.to)], passphrase);
-    return judgeGpgStatus(outcome.ok, outcome.stdout.text);
+    const verdict = laptopFault(outcome) ?? judgeGpgStatus(outcome.ok, outcome.stdout.text);
+    return verdict.opens === false &&
+      isSealedByRfc9580(withFile(openSync(path, 'r'), (file) => readAt(file, 0, HEAD_BYTES)))
+      ? sampleUndecided('the message is encrypted by RFC 9580, which gpg cannot read: use another program, such as sq')
+      : verdict;
   } finally {
     await endAgent(host, home, folder);
     rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   }
+}
+
+/** Null when gpg came far enough to judge the key and the message. */
+function laptopFault({ ok, how, reason, stages, stderr }: ToolOutcome): SampleVerdict | null {
+  if (ok) return null;
+  if (how !== 'exited' || stages.some(({ signal }) => signal !== null))
+    return sampleUndecided(reason ?? 'gpg did not finish');
+  const error = SYSTEM_ERROR.exec(stderr.text)?.[1];
+  return error === undefined ? null : sampleUndecided(`gpg failed on this laptop (${error})`);
 }
 
 /** gpg leaves its agent running, which would outlive the folder. */

@@ -61,6 +61,8 @@ export interface CheckOptions {
   only?: readonly string[];
   /** Backups are proven as far as the runbook can judge them, also where their check would be content with less. */
   prove?: boolean;
+  /** See `ProbeContext`. */
+  hidesData?: boolean | undefined;
   /** Puts parameter values into the templates of a check; an EngineError makes that check unknown. */
   fill: (block: CheckBlock) => CheckBlock;
   secrets: SecretStore;
@@ -240,7 +242,7 @@ export class ReadinessChecks {
       const otherwise = 'With these values, the check cannot be run. Correct the parameters of the runbook.';
       return unknown('not-filled', thrown instanceof EngineError ? describeError(thrown) : otherwise);
     }
-    return runProbe(probe, this.#context(runbook, block, run));
+    return runProbe(probe, { ...this.#context(runbook, block, run), hidesData: run.hidesData });
   }
 
   #context(runbook: Runbook, block: CheckBlock, run: CheckRun): ProbeContext {

@@ -3,6 +3,7 @@ import { type CheckBlock, type CheckKind, Probe, type ProbeOf } from '../../cont
 import { describeError, EngineError } from '../../contract/errors.ts';
 import type { ProbeResult } from '../../contract/readiness.ts';
 import { errorCode, errorMessage } from '../platform/attempt.ts';
+import { withoutFileContent } from './backup/without-file-content.ts';
 import { type ProbeContext, InconclusiveError, unknown } from './probe.ts';
 import { PROBES } from './probe-table.ts';
 import { withStoredCredentials } from './s3/stored-credentials.ts';
@@ -27,7 +28,8 @@ export function probeOf(block: CheckBlock): Probe {
 /** The finding is masked with the context's redactor, and with what the keyring or the credential file gave for it. */
 export async function runProbe(probe: Probe, given: ProbeContext): Promise<ProbeResult> {
   return withStoredCredentials(probe, given, async (context) => {
-    const finding = await runOrUnknown(probe, context);
+    const found = await runOrUnknown(probe, context);
+    const finding = context.hidesData === true ? withoutFileContent(found) : found;
     return { ...finding, summary: context.redactor.text(finding.summary), evidence: masked(finding.evidence, context) };
   });
 }

@@ -77,6 +77,16 @@ describe('an archive of tar', () => {
     });
   });
 
+  it.each([
+    ['"id":7', 'pass'],
+    ['absent', 'fail'],
+  ])('quotes no file in which it looks for %s', async (contains, outcome) => {
+    const assert = [{ query: 'read data/tenants/7.json', stdout: { contains } }];
+    const found = await bench.probe({ ...probe, at: 'a.tar.gz', level: 'asserted', assert });
+    expect(found.outcome).toBe(outcome);
+    expect(JSON.stringify(found)).not.toContain('lantern');
+  });
+
   it('says what its restore took, and what that of the whole would take', async () => {
     const { rungs = [], ...measured } = BackupEvidence.parse(
       (await bench.probe({ ...probe, at: 'a.tar.gz', level: 'restored', full_size: '10GiB' })).evidence,

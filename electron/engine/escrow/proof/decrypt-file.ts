@@ -10,8 +10,9 @@ import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import { withFile, readAt } from '../../files/file-access.ts';
 import { errorCode } from '../../platform/attempt.ts';
 import { decodeStrictly } from './decode.ts';
+import type { DecryptionFault } from './known-answer-protocol.ts';
 import { openAeadSample } from './prove-aead.ts';
-import { createAgeDecrypter } from './prove-age.ts';
+import { createAgeDecrypter, foreignIdentity } from './prove-age.ts';
 import { deriveOpensslKey, SALT_HEADER_BYTES, type OpensslEncAnswer } from './prove-cbc.ts';
 
 /** Node's largest buffer for a one-shot cipher, kept well below. */
@@ -27,27 +28,33 @@ export async function decryptFile(
   to: string,
   /** `from` is cut off on purpose, to see what it holds: what came out of it stays. */
   isBeginning = false,
-): Promise<string | null> {
+): Promise<DecryptionFault | null> {
   try {
     const fault = await unsealInto(answer, secret, from, to);
     if (fault !== null) rmSync(to, { force: true });
     return fault;
   } catch (thrown) {
     if (!isBeginning) rmSync(to, { force: true });
-    if (isDiskFault(thrown)) throw thrown;
+    if (isLaptopFault(thrown)) throw thrown;
     return 'the key does not open the backup, or the backup is damaged or cut off';
   }
 }
 
 /** Throws what the cipher throws for a wrong key or a damaged file; `unseal` turns that into words. */
-async function unsealInto(answer: KnownAnswer, secret: Buffer, from: string, to: string): Promise<string | null> {
+async function unsealInto(
+  answer: KnownAnswer,
+  secret: Buffer,
+  from: string,
+  to: string,
+): Promise<DecryptionFault | null> {
   switch (answer.kind) {
     case 'openssl-enc':
       return unsealOpenssl(answer, secret, from, to);
     case 'age':
       return unsealAge(answer, secret, from, to);
     case 'aead': {
-      if (statSync(from).size > AEAD_BYTES) return 'Blackstart cannot open an AEAD message of this size (over 1 GiB)';
+      if (statSync(from).size > AEAD_BYTES)
+        return { undecided: 'Blackstart cannot open an AEAD message of this size (over 1 GiB)' };
       const plain = openAeadSample(answer, secret, readFileSync(from));
       if (typeof plain === 'string') return plain;
       writeFileSync(to, plain, { mode: 0o600 });
@@ -60,7 +67,7 @@ async function unsealInto(answer: KnownAnswer, secret: Buffer, from: string, to:
     case 'openpgp':
     case 'public-key-match':
     case 'command':
-      return `Blackstart cannot open backups that are encrypted as ${answer.kind}`;
+      return { undecided: `Blackstart cannot open backups that are encrypted as ${answer.kind}` };
   }
 }
 
@@ -70,8 +77,9 @@ async function unsealOpenssl(
   secret: Buffer,
   from: string,
   to: string,
-): Promise<string | null> {
-  if (getCipherInfo(answer.cipher) === undefined) return `Blackstart does not support the cipher ${answer.cipher}`;
+): Promise<DecryptionFault | null> {
+  if (getCipherInfo(answer.cipher) === undefined)
+    return { undecided: `Blackstart does not support the cipher ${answer.cipher}` };
   if (answer.encoding !== undefined && answer.encoding !== 'raw') return unsealOpensslText(answer, secret, from, to);
   const header = firstBytes(from, SALT_HEADER_BYTES);
   if (header.toString('latin1', 0, 8) !== 'Salted__' || header.length < SALT_HEADER_BYTES)
@@ -88,9 +96,9 @@ async function unsealOpenssl(
 }
 
 /** `openssl enc -a`: the same bytes in base64. */
-function unsealOpensslText(answer: OpensslEncAnswer, secret: Buffer, from: string, to: string): string | null {
+function unsealOpensslText(answer: OpensslEncAnswer, secret: Buffer, from: string, to: string): DecryptionFault | null {
   if (statSync(from).size > TEXT_BYTES)
-    return 'Blackstart cannot open a backup of this size (over 256 MiB) in a text form';
+    return { undecided: 'Blackstart cannot open a backup of this size (over 256 MiB) in a text form' };
   const bytes = decodeStrictly(readFileSync(from), answer.encoding ?? 'raw');
   if (bytes?.toString('latin1', 0, 8) !== 'Salted__' || bytes.length < SALT_HEADER_BYTES)
     return 'the backup was not written by `openssl enc` with a password, or not in the stated encoding';
@@ -108,11 +116,14 @@ async function unsealAge(
   secret: Buffer,
   from: string,
   to: string,
-): Promise<string | null> {
+): Promise<DecryptionFault | null> {
+  const foreign = answer.identity === 'passphrase' ? null : foreignIdentity(secret.toString('utf8'));
+  if (foreign !== null) return { undecided: `${foreign}, so only the program age can open this file` };
   const decrypter = createAgeDecrypter(answer, secret);
   if (typeof decrypter === 'string') return decrypter;
   if (firstBytes(from, 10).toString('latin1') === '-----BEGIN') {
-    if (statSync(from).size > TEXT_BYTES) return 'Blackstart cannot open an armored backup of this size (over 256 MiB)';
+    if (statSync(from).size > TEXT_BYTES)
+      return { undecided: 'Blackstart cannot open an armored backup of this size (over 256 MiB)' };
     writeFileSync(to, await decrypter.decrypt(armor.decode(readFileSync(from, 'latin1'))), { mode: 0o600 });
     return null;
   }
@@ -137,7 +148,7 @@ function firstBytes(path: string, length: number): Buffer {
   return withFile(openSync(path, 'r'), (file) => readAt(file, 0, length));
 }
 
-/** Faults of the disk must not read as a wrong key. */
-function isDiskFault(thrown: unknown): boolean {
-  return ['ENOSPC', 'EIO', 'EACCES', 'EROFS', 'ENOENT', 'EDQUOT'].includes(errorCode(thrown));
+/** Faults of the disk or the memory must not read as a wrong key. */
+function isLaptopFault(thrown: unknown): boolean {
+  return (thrown instanceof Error && 'syscall' in thrown) || errorCode(thrown) === 'ERR_MEMORY_ALLOCATION_FAILED';
 }

@@ -15,8 +15,12 @@ const KeyTask = z.discriminatedUnion('do', [
 export const KnownAnswerRequest = z.object({ answer: KnownAnswer, secret: z.int(), work: KeyTask });
 export type KnownAnswerRequest = z.infer<typeof KnownAnswerRequest>;
 
+/** A text blames the key or the backup; `undecided` blames neither. */
+const DecryptionFault = z.union([z.string(), z.object({ undecided: z.string() })]);
+export type DecryptionFault = z.infer<typeof DecryptionFault>;
+
 export const KnownAnswerReply = z.discriminatedUnion('do', [
   z.object({ do: z.literal('prove'), proof: KeyProof.omit({ sample_sha256: true }) }),
-  z.object({ do: z.literal('unseal'), fault: z.string().nullable(), bytes: z.int() }),
+  z.object({ do: z.literal('unseal'), fault: DecryptionFault.nullable(), bytes: z.int() }),
 ]);
 export type KnownAnswerReply = z.infer<typeof KnownAnswerReply>;

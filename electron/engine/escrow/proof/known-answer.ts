@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import type { KeyProof, KnownAnswer } from '../../../contract/known-answer.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { type KeyChildOptions, callKeyChild } from '../child/call-key-child.ts';
-import { type KnownAnswerRequest, KnownAnswerReply } from './known-answer-protocol.ts';
+import { type DecryptionFault, type KnownAnswerRequest, KnownAnswerReply } from './known-answer-protocol.ts';
 import { type EncryptedSample, sampleDigest } from './sample.ts';
 
 export { readSample, toSample } from './sample.ts';
@@ -39,7 +39,7 @@ export async function proveKnownAnswer(request: ProofRequest, options: KeyChildO
 export async function decryptBackupFile(
   request: { answer: KnownAnswer; secret: Uint8Array; from: string; to: string; isBeginning?: boolean },
   options: KeyChildOptions = {},
-): Promise<string | null> {
+): Promise<DecryptionFault | null> {
   const { answer, secret, from, to, isBeginning = false } = request;
   const reply = await callKnownAnswerChild(
     { answer, secret: secret.length, work: { do: 'unseal', from, to, isBeginning } },

@@ -39,7 +39,7 @@ export async function proveAge(answer: AgeAnswer, secret: Buffer, sample: Encryp
 }
 
 /** Identities that are sound and that no library opens with. */
-function foreignIdentity(text: string): string | null {
+export function foreignIdentity(text: string): string | null {
   const plugin = /^AGE-PLUGIN-([A-Z0-9+._-]+?)-1/mu.exec(text)?.[1];
   if (plugin !== undefined) return `the age plugin ${plugin.toLowerCase()} has the key`;
   return isOpensshKey(text) ? 'the secret is an SSH key' : null;

@@ -4,6 +4,8 @@ import { pluralize } from '../../../contract/wording.ts';
 import { judgeQueryAssertion } from '../../assertion/judge.ts';
 import { proveKnownAnswer, toSample } from '../../escrow/proof/known-answer.ts';
 import { QueryFailed, type ProbeContext, type BackupProbe } from '../probe.ts';
+import { queryFaultWithoutValues } from '../without-values.ts';
+import { describeAnswer } from './describe-answer.ts';
 import { levelFailed, levelProven, levelUnprovable, type LevelResult } from './ladder.ts';
 import type { RestoredBackup } from './reader.ts';
 
@@ -11,6 +13,8 @@ import type { RestoredBackup } from './reader.ts';
 const MOST_SAID = 3;
 /** Of sealed values; more prove no more, and each costs a derivation. */
 const MOST_SAMPLES = 1_000;
+/** A file that holds a marker can hold passwords beside it. */
+const FILE_CONTENT = /^\s*read\s/u;
 
 type Query = RestoredBackup['query'];
 
@@ -30,15 +34,18 @@ export async function checkContentAssertions(
     const answer = await answerOrFault(query, assertion.query);
     if ('fault' in answer) {
       Object.assign(evidence, captures);
-      return levelFailed(name, `the query failed: ${answer.fault}`);
+      const fault = context.hidesData === true ? queryFaultWithoutValues(answer.fault) : answer.fault;
+      return levelFailed(name, `the query failed: ${fault}`);
     }
     const verdict = await judgeQueryAssertion(assertion, answer.text, context.redactor, madeAtMs);
+    const isHidden = context.hidesData === true || FILE_CONTENT.test(assertion.query);
+    const actual = isHidden ? describeAnswer(assertion, answer.text, verdict.ok) : verdict.actual;
     if (!verdict.ok) {
       Object.assign(evidence, { asserted: index, captures });
-      return levelFailed(name, `${name}: expected ${verdict.expected}, found ${verdict.actual}`);
+      return levelFailed(name, `${name}: expected ${verdict.expected}, found ${actual}`);
     }
-    found.push(`${name}: ${verdict.actual}`);
-    if (assertion.capture !== undefined) captures[assertion.capture.name] = answer.text;
+    found.push(`${name}: ${actual}`);
+    if (assertion.capture !== undefined && context.hidesData !== true) captures[assertion.capture.name] = answer.text;
   }
   evidence['asserted'] = assertions.length;
   if (Object.keys(captures).length > 0) evidence['captures'] = captures;

@@ -1,6 +1,7 @@
 /** Opens a sealed backup with the key that its check names. */
 import type { ProbeOf } from '../../../contract/check.ts';
 import { decryptBackupFile } from '../../escrow/proof/known-answer.ts';
+import type { DecryptionFault } from '../../escrow/proof/known-answer-protocol.ts';
 import { type ProbeContext, InconclusiveError, requireSecret } from '../probe.ts';
 import type { SecretHandle } from '../../secrets/secret.ts';
 import { tryGpg } from '../prove-by-gpg.ts';
@@ -32,6 +33,11 @@ export async function decryptSealedBackup(
           { answer, secret: secret.bytes(), from, to, isBeginning },
           { nodePath: context.nodePath, signal: context.signal },
         );
+  if (fault !== null && typeof fault !== 'string')
+    throw new InconclusiveError(
+      'not-decrypted',
+      `The decryption gave no result: ${fault.undecided}. The key and the backup may both be good.`,
+    );
   return fault === null
     ? levelProven(answer.kind, 'opened')
     : levelFailed(answer.kind, `${fault} (tried with the secret ${name})`);
@@ -43,11 +49,12 @@ async function decryptByGpg(
   from: string,
   to: string,
   context: ProbeContext,
-): Promise<string | null> {
+): Promise<DecryptionFault | null> {
   requireProgram('gpg', context);
   const passphrase = context.secrets.get(`${secret.name}_passphrase`)?.bytes();
-  const { opens } = await tryGpg(secret.bytes(), from, context, { to, passphrase });
-  return opens === true ? null : 'the key does not open the backup, or the backup is damaged or cut off';
+  const { opens, detail } = await tryGpg(secret.bytes(), from, context, { to, passphrase });
+  if (opens === null) return { undecided: detail };
+  return opens ? null : 'the key does not open the backup, or the backup is damaged or cut off';
 }
 
 /** age, OpenPGP and AEAD authenticate every byte; `openssl enc` proves nothing about the bytes. */

@@ -16,9 +16,11 @@ export function faultInBeginning(head: Buffer): string | null {
   if (message !== null)
     return `the file begins with the message of a program instead of SQL: "${shorten(message)}". Delete that message, and let pg_dump write the file itself (\`--file\`)`;
   if (SQL.test(text)) return null;
+  // A proof keeps the message of a dump program, and rows can follow it.
+  const beginning = /^(?:pg_|mysql|mariadb-|mongo)dump.*/u.exec(text)?.[0] ?? text;
   return /[\0\ufffd]/u.test(text.slice(0, SHOWN))
     ? 'the file is not a dump of pg_dump: it begins neither with PGDMP nor with SQL'
-    : `the file is not a dump of pg_dump: it begins with "${shorten(text)}"`;
+    : `the file is not a dump of pg_dump: it begins with "${shorten(beginning)}"`;
 }
 
 /** What people put before a dump is comments, commands of psql or SQL; only a message lacks the semicolon at its end. */
