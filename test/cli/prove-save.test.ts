@@ -145,3 +145,16 @@ it('keeps the proofs of several backups when their runbooks cannot be saved', as
   expect(result.status).not.toBe(0);
   expect(result.json()).toMatchObject({ outcome: 'pass', proofs: [{}, {}], errors: [], unsaved: [{}, {}] });
 });
+
+it('asks the kept checks when the folder is proven again, but not the age of one old file', async () => {
+  const cli = shop();
+  const old = cli.addCopy(30, { rows: 500 });
+  cli.addCopy(1);
+  await cli.save('--no-rehearse');
+  cli.addCopy(0, { rows: 7 });
+  expect(await cli.run('prove', 'nas {{x}}')).toMatchObject({
+    status: 1,
+    stdout: expect.stringContaining('At least 1,200'),
+  });
+  expect(await cli.run('prove', old)).toMatchObject({ status: 0 });
+});

@@ -5,6 +5,7 @@ import { EXIT, exitStatusOf, type ExitStatus } from '../../contract/exit-codes.t
 import type { BackupProof, BackupSource } from '../../contract/prove.ts';
 import type { KeptRunbook } from '../../contract/proposed-check.ts';
 import { Size } from '../../contract/scalars.ts';
+import { proveWithKeptChecks } from '../../engine/nightly/prove-copy.ts';
 import { attempt } from '../../engine/platform/attempt.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
@@ -17,6 +18,7 @@ import {
 } from '../prove/open-backup.ts';
 import { checkKeepOptions, keepInTerminal, type KeepOptions, withKeepOptions } from '../prove/keep.ts';
 import {
+  hostOf,
   type KeepProvingOptions,
   proveNight,
   provePicked,
@@ -122,7 +124,7 @@ async function provePaths(
         if (kept !== null && first.choice.by !== 'newest') results.proofs.push(first);
         results.proofs.push(kept?.proof ?? first);
         if (kept !== null) results.runbooks.push(kept);
-        offerStarter(session, kept?.proof ?? first);
+        if (first.runbook === null) offerStarter(session, kept?.proof ?? first);
       } catch (thrown) {
         const cause = signal.aborted
           ? new EngineError('bad', 'The proof was cancelled.', { hint: 'Run the command again to prove it.' })
@@ -165,9 +167,10 @@ async function proveOne(
   const proof =
     (await provePicked(session, { ...opened, by, fullSize, signal }, options)) ??
     (await withProgressLine(session, (onProgress) =>
-      session.writer().proofs.prove({ ...opened, copy, by, fullSize, onProgress, signal }),
+      proveWithKeptChecks(hostOf(session), { ...opened, by, fullSize, onProgress, signal }, copy),
     ));
   printProof(terminal, proof);
+  if (proof.runbook !== null) terminal.line(`  The checks are those of the runbook ${proof.runbook}.`);
   if (proof.outcome === 'fail' && opened.backup.copies.length > 1)
     terminal.line('  To find the last good copy, run this command again with --since-when.');
   return proof;

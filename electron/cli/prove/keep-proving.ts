@@ -91,7 +91,7 @@ function refuseIgnoredOptions(command: CliCommand): void {
     refuse('--since-when takes one path. Put a pattern in quotes.');
 }
 
-const hostOf = (session: Session): ProvingHost => ({ ...session.folderOptions, folder: session.writer() });
+export const hostOf = (session: Session): ProvingHost => ({ ...session.folderOptions, folder: session.writer() });
 
 export async function proveNight(session: Session, options: Options, signal: AbortSignal): Promise<ExitStatus> {
   const { terminal, folderOptions } = session;

@@ -69,6 +69,7 @@ export async function keepInTerminal(
   if (options.save === false || proof.choice.by === 'auditor' || !canKeep(proof)) return null;
   let choice = choiceOf(session, proof, options);
   if (options.save === true) return save(session, { ...proven, ...choice });
+  if (proof.runbook !== null) return null;
   if (!isInteractiveSession(session)) {
     session.terminal.line('  To keep checks and restore commands as a runbook, add --save.');
     return null;

@@ -46,7 +46,10 @@ export function proposeChecks(proof: BackupProof): ProposedCheck[] {
   };
   return [
     ...main.slice(0, MOST_COUNTED).map((table) => rows(table, lowerLimit(table.rows))),
-    ...proposeEntryAge(main, Date.parse(proof.copy.made_at)),
+    // Files may rest for months in a healthy backup.
+    ...proposeEntryAge(main, Date.parse(proof.copy.made_at)).map((check) =>
+      UNITS[engine] === 'file' ? { ...check, ticked: false } : check,
+    ),
     ...(SQL_DIALECTS[engine] === undefined ? [] : [all]),
     ...main.slice(MOST_COUNTED, MOST_COUNTED + MOST_NOT_EMPTY).map((table) => rows(table, 1)),
     proposeCopyAge(proof),

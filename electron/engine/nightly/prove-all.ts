@@ -142,7 +142,16 @@ async function proveNewest(
   const { checks } = await runReadinessChecks(folder, request).finally(() => secrets.forgetAll());
   const result = checks.find(({ id }) => id === check.id);
   if (result === undefined || result.outcome === 'overridden') return unknown('fault', 'The check gave no result.');
-  return warnOfWeakCheck({ ...result, outcome: result.outcome }, check);
+  const advice = result.evidence['reason'] === 'secret-missing' ? howToStoreSecret({ runbook, check }) : '';
+  return warnOfWeakCheck({ ...result, summary: `${result.summary}${advice}`, outcome: result.outcome }, check);
+}
+
+function howToStoreSecret({ runbook, check }: OwnBackup): string {
+  const sources = runbook.front.secrets?.[(check.cipher ?? check.key)?.secret ?? '']?.sources ?? [];
+  const [entry] = sources.flatMap((source) =>
+    typeof source === 'object' && 'keychain' in source ? [source.keychain] : [],
+  );
+  return entry === undefined ? '' : ` Nobody can be asked at night, so store it once: blackstart vault set ${entry}`;
 }
 
 /** A check without queries passes an empty database, and one without an age limit passes a job that has stopped. */

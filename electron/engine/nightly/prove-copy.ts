@@ -4,7 +4,7 @@ import type { BackupEngine } from '../../contract/check.ts';
 import type { BackupProof, DatedCopy } from '../../contract/prove.ts';
 import type { ProofRequest } from '../prove/proofs.ts';
 import { SQL_DIALECTS } from '../prove/sql-dialects.ts';
-import { coversBackup, type OwnBackup, type ProvingHost } from './own-backups.ts';
+import { coversBackup, findOwnBackup, withRunbookSecrets, type OwnBackup, type ProvingHost } from './own-backups.ts';
 
 const LOWERED = 'Lowered to 1: ';
 
@@ -16,6 +16,30 @@ export type CopiesRequest = Pick<
   runbook?: string | undefined;
 };
 
+/** With the checks of its runbook, if it has one: a second try must not pass by asking less. */
+export async function proveWithKeptChecks(
+  host: ProvingHost,
+  request: CopiesRequest,
+  name: string | undefined,
+): Promise<BackupProof> {
+  const { copies } = request.backup;
+  const own = findOwnBackup(host, request.backup, undefined);
+  const copy = copies.find((one) => name === undefined || one.name === name);
+  if (own === null || copy === undefined) return host.folder.proofs.prove({ ...request, copy: name });
+  const { max_age, rpo, sha256 } = own.check;
+  const isNewest = name === undefined && !isSingledOut(own, request.backup);
+  const check = isNewest ? { max_age, rpo, sha256 } : {};
+  const choice = { by: isNewest ? 'newest' : 'person', among: copies.length } as const;
+  return withRunbookSecrets(host, own.runbook, (secrets) =>
+    proveCopy(host, own, { ...request, copy, choice, check, secrets }, 'lowered'),
+  );
+}
+
+/** One file of the runbook's series was named, so nothing says that it is the newest. */
+function isSingledOut({ check }: OwnBackup, { source, copies }: CopiesRequest['backup']): boolean {
+  return copies.length === 1 && copies[0]?.at === source.at && check.at !== source.at;
+}
+
 /** @param minimums `lowered`: an older copy may have fewer rows than today's checks ask for, but not none */
 export function proveCopy(
   { folder }: ProvingHost,
@@ -26,7 +50,7 @@ export function proveCopy(
   if (own === null) return folder.proofs.prove(request);
   const { backup, copy, secrets } = request;
   const { engine, assert = [], key, cipher, sums, restore, database, full_size: fullSize } = own.check;
-  const isNewest = copy === backup.copies[0];
+  const isNewest = copy === backup.copies[0] && !isSingledOut(own, backup);
   const dated = assert.map((one) => withClockAt(one, engine, copy.made_at));
   const isLowered = minimums === 'lowered' && !isNewest;
   const asked = isLowered ? dated.map(lowerMinimum) : dated;

@@ -11,8 +11,8 @@ import { namesInFolder } from '../files/file-access.ts';
 import { canKeep, keepProof, placeRunbook } from '../keep/keep-proof.ts';
 import { proposeChecks } from '../keep/propose-checks.ts';
 import { normalizeWords, proveAuditorPick } from '../nightly/auditor-pick.ts';
-import { findOwnBackup, withRunbookSecrets, type ProvingHost } from '../nightly/own-backups.ts';
-import { proveCopy, type CopiesRequest } from '../nightly/prove-copy.ts';
+import type { ProvingHost } from '../nightly/own-backups.ts';
+import { proveWithKeptChecks } from '../nightly/prove-copy.ts';
 import { searchCopies } from '../nightly/search-copies.ts';
 import { findSinceWhen } from '../nightly/since-when.ts';
 import { signProofPage } from '../papers/proof-page.ts';
@@ -31,24 +31,6 @@ function isRunbook(path: string): boolean {
 
 function fittingStarter({ backup, tables }: BackupProof): ProofView['starter'] {
   return starterFor({ engine: backup.engine, tableNames: tables.map(({ name }) => name) });
-}
-
-/** With the checks of its runbook, if it has one: a second try must not pass by asking less. */
-async function proveWithKeptChecks(
-  host: ProvingHost,
-  request: CopiesRequest,
-  name: string | undefined,
-): Promise<BackupProof> {
-  const { copies } = request.backup;
-  const own = findOwnBackup(host, request.backup, undefined);
-  const copy = copies.find((one) => name === undefined || one.name === name);
-  if (own === null || copy === undefined) return host.folder.proofs.prove({ ...request, copy: name });
-  const { max_age, rpo, sha256 } = own.check;
-  const check = name === undefined ? { max_age, rpo, sha256 } : {};
-  const choice = { by: name === undefined ? 'newest' : 'person', among: copies.length } as const;
-  return withRunbookSecrets(host, own.runbook, (secrets) =>
-    proveCopy(host, own, { ...request, copy, choice, check, secrets }, 'lowered'),
-  );
 }
 
 /** @param table asks only whether this one has rows; null asks the checks of the runbook */

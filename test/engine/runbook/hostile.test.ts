@@ -348,7 +348,7 @@ describe('a value of the wrong make is told in words that lead on', () => {
     [
       'owner: operations',
       'owner: operations\nscratch: { d: { kind: oracle } }',
-      'kind "oracle" does not exist; there are postgres, directory.',
+      'kind "oracle" does not exist; there are postgres, mariadb, directory.',
       'Choose one of them.',
     ],
     [
