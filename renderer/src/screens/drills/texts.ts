@@ -26,7 +26,7 @@ export const DRILLS = {
   noneLate: 'No drill is late',
   next: (title: string, when: string) => `Next: “${title}”, ${when}.`,
   start: ({ overdue_days, rehearsal_emulates }: ScheduledDrill) =>
-    `${rehearsal_emulates === undefined ? 'Start' : 'Practise'} the ${overdue_days > 0 ? 'most overdue' : 'next'} drill`,
+    `${rehearsal_emulates === undefined ? 'Start' : 'Rehearse anyway'} the ${overdue_days > 0 ? 'most overdue' : 'next'} drill`,
 };
 
 const DAY_MS = 86_400_000;
@@ -62,7 +62,7 @@ export const CALENDAR = {
   realExercise: 'Real exercise',
   emulation: describeEmulation,
   startNamed: ({ title, rehearsal_emulates }: ScheduledDrill | TriggeredDrill) =>
-    `${rehearsal_emulates === undefined ? 'Start' : 'Practise'}: ${title}`,
+    `${rehearsal_emulates === undefined ? 'Start' : 'Rehearse anyway'}: ${title}`,
   afterEvents: 'Drills after an event',
   afterEvent: (event: string, runbook: string) => `after ${event}, “${runbook}”`,
   lastDone: (last: string | null, now: number) => (last === null ? 'never done' : `last ${formatShortDay(last, now)}`),
