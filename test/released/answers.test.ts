@@ -13,7 +13,7 @@ const NEWLY_ASKED: Readonly<Record<string, readonly string[]>> = {
   // promote-aurora lies behind a new option, which no old answer chooses.
   'kredete-database-failover': ['promote-aurora: typed'],
   'kredete-region-failover': ['promote-aurora: approvals=1'],
-  'kredete-full-recovery': ['restore-other-stores: confirmation evidence=note'],
+  'kredete-full-recovery': ['protect-mongo-backups: confirmation', 'restore-other-stores: confirmation evidence=note'],
 };
 
 const plans = plansIn(SHIPPED);

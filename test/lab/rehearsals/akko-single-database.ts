@@ -14,10 +14,22 @@ import {
 } from '../akko/akko.ts';
 import { typed, ticked, writeAnswers } from '../answers.ts';
 import { kubectl } from '../kubernetes/cluster.ts';
-import type { Rehearsal } from '../rehearsal.ts';
+import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
 
 /** What an earlier run kept of the damaged database: the only copy of it. */
 const EARLIER = { file: 'superset_metadata-before-restore.dump', text: 'kept by the first run' };
+
+export function writeDrillAnswers(place: RehearsalPlace): string {
+  return writeAnswers(place, {
+    confirmations: {
+      'tell-users': { note: 'Told by phone.' },
+      'tell-restored': { note: 'Told by phone.' },
+      'note-number': { note: 'In the drill log.', checklist: ticked(3) },
+    },
+    approvals: { 'recreate-database': [{ by: 'Dora', credential_env: 'DORA' }] },
+    point_of_no_return: typed('recreate-database'),
+  });
+}
 
 export const rehearsal: Rehearsal = {
   runbook: 'akko-single-database',
@@ -46,15 +58,7 @@ export const rehearsal: Rehearsal = {
     return {
       outageAt,
       params: { last_good: lastGood, rows_min: String(DASHBOARDS) },
-      answers: writeAnswers(place, {
-        confirmations: {
-          'tell-users': { note: 'Told by phone.' },
-          'tell-restored': { note: 'Told by phone.' },
-          'note-number': { note: 'In the drill log.', checklist: ticked(3) },
-        },
-        approvals: { 'recreate-database': [{ by: 'Dora', credential_env: 'DORA' }] },
-        point_of_no_return: typed('recreate-database'),
-      }),
+      answers: writeDrillAnswers(place),
     };
   },
   async check(place) {
