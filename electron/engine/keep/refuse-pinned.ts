@@ -1,7 +1,7 @@
 /** restic selects snapshots only by an exact path, host or tag. With a date in it, a runbook would stay on one snapshot. */
 import { EngineError } from '../../contract/errors.ts';
 import type { BackupProof } from '../../contract/prove.ts';
-import { isDated } from '../prove/series.ts';
+import { isDated } from '../readiness/backup/series.ts';
 import type { BackupProbe } from '../readiness/probe.ts';
 
 export function refusePinnedSnapshot(

@@ -2,9 +2,9 @@
 import type { CountedTable } from '../../contract/prove.ts';
 import { listFilesForQuery } from '../readiness/backup/folder-query.ts';
 import { forPeople } from './count-tables.ts';
-import { findDatabaseFiles } from './find-database-files.ts';
+import { findDatabaseFiles } from '../readiness/backup/find-database-files.ts';
 import { groupBy } from './group-by.ts';
-import { escapePattern } from './series.ts';
+import { escapePattern } from '../readiness/backup/series.ts';
 
 /** More folders are named after customers or uploads, not after parts of a system. */
 const MOST_FOLDERS = 40;

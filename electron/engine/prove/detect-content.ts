@@ -3,6 +3,7 @@ import { Readable } from 'node:stream';
 import type { BackupEngine } from '../../contract/check.ts';
 import { ByteSource } from '../readiness/backup/content/byte-source.ts';
 import { openContent } from '../readiness/backup/content/open-content.ts';
+import { detectEngine } from '../readiness/backup/detect-engine.ts';
 import { detectOtherContent } from '../readiness/backup/detect-other-content.ts';
 import { readOrDescribeFault } from '../readiness/backup/read-compressed.ts';
 import { ArchiveBytes } from '../readiness/postgres-dump/archive-bytes.ts';
@@ -33,19 +34,6 @@ export const UNKNOWN_CONTENT: DetectedContent = {
   layers: [],
 };
 
-/** Binary marks first: an archive or a database can hold the text of a dump. */
-const MARKS: readonly [BackupEngine, RegExp][] = [
-  ['postgres-custom', /^(?:toc\.dat\0.{504})?PGDMP/su],
-  ['sqlite', /^SQLite format 3\0/u],
-  ['mongodump', /^\x6d\xe2\x99\x81/u],
-  ['velero', /^metadata\/version\0.{240}ustar/su],
-  ['tar', /^[^\0].{256}ustar[\0 ]/su],
-  ['postgres-dumpall', /^-- PostgreSQL database cluster dump/mu],
-  ['postgres-plain', /^-- PostgreSQL database dump/mu],
-  ['mysqldump', /^(?:-- (?:MySQL|MariaDB|phpMyAdmin SQL) [dD]ump|\/\*M?!\d{5}|CREATE TABLE [^;]*?\) ENGINE=)/mu],
-  ['postgres-plain', /^(?:SET standard_conforming_strings|SELECT pg_catalog\.|COPY \S.* FROM stdin;)/mu],
-];
-
 const NOT_READ: readonly [RegExp, string, string][] = [
   [
     /^PRAGMA foreign_keys=OFF;\r?\nBEGIN/u,
@@ -58,11 +46,6 @@ const NOT_READ: readonly [RegExp, string, string][] = [
     'Rehearse its restore with a runbook: blackstart runbook new --from redis',
   ],
 ];
-
-export function detectEngine(head: Buffer): BackupEngine | null {
-  const text = head.toString('latin1');
-  return MARKS.find(([, mark]) => mark.test(text))?.[0] ?? null;
-}
 
 export async function detectContent(path: string, context: ProbeContext): Promise<DetectedContent> {
   const read = await readOrDescribeFault(

@@ -6,7 +6,14 @@ import { dateBackup } from '../readiness/backup/made-at.ts';
 import { hasUnfinishedName } from '../files/unfinished.ts';
 import { groupBy } from './group-by.ts';
 import type { Place, PlacedFile } from './place.ts';
-import { distinctPattern, escapePattern, exactPattern, isDated, isPattern, seriesPattern } from './series.ts';
+import {
+  distinctPattern,
+  escapePattern,
+  exactPattern,
+  isDated,
+  isPattern,
+  seriesPattern,
+} from '../readiness/backup/series.ts';
 
 export interface FoundCopy extends PlacedFile {
   name: string;

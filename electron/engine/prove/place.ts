@@ -26,7 +26,7 @@ import { NoSuchBucket } from '../readiness/s3/s3-faults.ts';
 import { openS3, type S3Store } from '../readiness/s3/s3-store.ts';
 import { withStoredCredentials } from '../readiness/s3/stored-credentials.ts';
 import { probeFor } from './proof-context.ts';
-import { isPattern } from './series.ts';
+import { isPattern } from '../readiness/backup/series.ts';
 
 /** Enough for YEAR/MONTH/DAY/DATABASE/FILE. */
 const DEEPEST = 5;

@@ -13,7 +13,7 @@ import { groupBy } from './group-by.ts';
 import { detectEncryption } from './identify-copy.ts';
 import type { Place } from './place.ts';
 import { BACKUP_SECRET, probeFor } from './proof-context.ts';
-import { backupName } from './series.ts';
+import { backupName } from '../readiness/backup/series.ts';
 
 export const isRepository = (engine: string | null | undefined): engine is 'restic' | 'pgbackrest' =>
   engine === 'restic' || engine === 'pgbackrest';

@@ -9,7 +9,7 @@ import { type CopySeries, findSeries } from './find-copies.ts';
 import { identifyCopy } from './identify-copy.ts';
 import { normalizeAddress, type Place, withPlace } from './place.ts';
 import { isRepository, recogniseRepository } from './recognise-repository.ts';
-import { backupName, hasBackupName } from './series.ts';
+import { backupName, hasBackupName } from '../readiness/backup/series.ts';
 
 /** A folder with more files that have to be opened one by one is no folder of backups. */
 const MOST_OPENED = 500;

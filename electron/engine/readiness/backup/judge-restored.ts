@@ -2,7 +2,7 @@
 import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { sizeBytes } from '../../../contract/scalars.ts';
 import { formatDuration, formatUtcDateTime } from '../../../contract/wording.ts';
-import { findDatabaseFiles } from '../../prove/find-database-files.ts';
+import { findDatabaseFiles } from './find-database-files.ts';
 import { ageSeconds, judgeAge, formatPeriod } from '../age.ts';
 import { type ProbeContext, InconclusiveError, fail, unknown, warn, type BackupProbe } from '../probe.ts';
 import { judgeCopySchedule } from '../schedule.ts';

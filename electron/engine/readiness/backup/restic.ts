@@ -5,7 +5,7 @@ import { z } from 'zod';
 import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { pluralize, formatBytes } from '../../../contract/wording.ts';
 import { nonEmptyLines } from '../../files/characters.ts';
-import { isDated, seriesPattern } from '../../prove/series.ts';
+import { isDated, seriesPattern } from './series.ts';
 import { ageSeconds } from '../age.ts';
 import {
   type ProbeContext,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { backupName, distinctPattern, seriesPattern } from '../../../electron/engine/prove/series.ts';
+import { backupName, distinctPattern, seriesPattern } from '../../../../electron/engine/readiness/backup/series.ts';
 
 it.each([
   ['db1-20261001.dump', 'db1-*.dump', 'db1'],

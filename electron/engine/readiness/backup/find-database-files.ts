@@ -1,8 +1,8 @@
 /** Dumps and database files among restored files: that they came back does not prove that they restore. */
 import { openSync } from 'node:fs';
-import { type FoundFile, readAt, withFile } from '../files/file-access.ts';
-import { attempt } from '../platform/attempt.ts';
-import { detectEngine } from './detect-content.ts';
+import { type FoundFile, readAt, withFile } from '../../files/file-access.ts';
+import { attempt } from '../../platform/attempt.ts';
+import { detectEngine } from './detect-engine.ts';
 
 /** The largest files are opened to see whether they are a database. */
 const MOST_OPENED = 200;
