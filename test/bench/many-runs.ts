@@ -5,6 +5,7 @@
  */
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { z } from 'zod';
 import { fileURLToPath } from 'node:url';
 import { METHODS, type MethodName, type MethodParams } from '../../electron/contract/methods.ts';
 import { systemClock } from '../../electron/engine/platform/clock.ts';
@@ -63,7 +64,7 @@ async function makeRecord(): Promise<void> {
 }
 
 function again({ type, actor, data }: JournalEvent, run: string): NewEvent {
-  return { type, run, actor, data };
+  return { type: z.custom<NewEvent['type']>().parse(type), run, actor, data };
 }
 
 async function timed(what: string, act: () => unknown): Promise<void> {

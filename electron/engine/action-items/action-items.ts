@@ -15,7 +15,7 @@ import type { RunView } from '../../contract/run.ts';
 import type { Runbook } from '../../contract/runbook.ts';
 import { withParts } from '../../contract/runbook-parts.ts';
 import type { Clock } from '../platform/clock.ts';
-import type { Journal, JournalReader } from '../journal/journal.ts';
+import type { Journal, JournalReader, NewEvent } from '../journal/journal.ts';
 import { personId, revokedRefusal, type People } from '../people/people.ts';
 import { toCanonicalJson } from '../files/canonical-json.ts';
 import { toNoteLine } from '../note/note.ts';
@@ -178,7 +178,7 @@ export class ActionItems {
   }
 
   #write(
-    type: string,
+    type: NewEvent['type'],
     run: string | null,
     { runbook, id }: { runbook: string; id: string },
     by: string,

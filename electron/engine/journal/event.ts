@@ -94,6 +94,6 @@ export function clockChangeEvent(last: JournalEvent | null, clock: Clock): NewEv
 }
 
 /** What this laptop says of itself, outside of any run. */
-export function deviceEvent(type: string, data: EventData): NewEvent {
+export function deviceEvent(type: NewEvent['type'], data: EventData): NewEvent {
   return { type, run: null, actor: 'device', data };
 }

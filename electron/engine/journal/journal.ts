@@ -2,6 +2,7 @@
 import type { OutputSink, StoredOutput } from '../tool/tool.ts';
 import type { Signer } from '../note/note.ts';
 import type { KeyOpenResult } from './wrap-device-key.ts';
+import type { EventType } from './event-types.ts';
 import type { DeviceIdentity } from './device-identity.ts';
 
 /** JSON with integers only, as the canonical form allows. */
@@ -10,7 +11,7 @@ export type EventData = { [key: string]: EventValue };
 
 /** What a writer says; the journal adds v, seq, prev, id, wall, boot and up. */
 export interface NewEvent {
-  type: string;
+  type: EventType | `test.${string}`;
   run: string | null;
   /** `person/ID`, `engine` or `device`. */
   actor: string;
@@ -18,7 +19,9 @@ export interface NewEvent {
 }
 
 /** One acknowledged event. */
-export interface JournalEvent extends NewEvent {
+export interface JournalEvent extends Omit<NewEvent, 'type'> {
+  /** Perhaps of another version. */
+  type: string;
   v: 1;
   seq: number; // from 1
   prev: string; // hex leaf hash of the event before; 64 zeros for the first

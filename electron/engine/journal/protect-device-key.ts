@@ -23,7 +23,7 @@ import {
   type WrappedDeviceKey,
 } from './device-key.ts';
 import { withDiskErrors, writeFileDurably } from '../files/durable-file.ts';
-import type { Journal, JournalReader } from './journal.ts';
+import type { Journal, JournalReader, NewEvent } from './journal.ts';
 import { KEYRING_SERVICE, openWrappedSeed, openWrappedKey, wrapWithKeyring, keyToText } from './wrap-device-key.ts';
 
 const PROTECTING = 'device.protecting';
@@ -112,7 +112,7 @@ export function recoverKeyChange(journal: Journal, dataDir: string): void {
   const open = openIntent(journal);
   if (open === null) return;
   const { id, guards } = open;
-  const end = holdsIntent(folder, open)
+  const end: Pick<NewEvent, 'type' | 'data'> = holdsIntent(folder, open)
     ? { type: PROTECTED, data: { id, guards, after_crash: true } }
     : { type: PROTECT_FAILED, data: { id, why: 'It was cut off; the key has the guards that it had.' } };
   journal.append({ ...end, run: null, actor: 'engine' });

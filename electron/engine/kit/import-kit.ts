@@ -18,7 +18,7 @@ import {
   withDiskErrors,
   writeFileDurably,
 } from '../files/durable-file.ts';
-import type { EventData, Journal } from '../journal/journal.ts';
+import type { EventData, Journal, NewEvent } from '../journal/journal.ts';
 import type { Verifier } from '../note/note.ts';
 import { MANIFEST_FILE } from '../runbook/manifest.ts';
 import { KIT_IMPORT_FAILED, KIT_IMPORTED, KIT_IMPORTING, readKitState, type KitImport } from './kit-state.ts';
@@ -85,7 +85,7 @@ export async function importKit(place: KitImportHost, request: KitImportRequest)
   for (const left of leftoverKits(dataDir)) removeKit(dataDir, left);
 }
 
-function record(journal: Journal, type: string, data: EventData): void {
+function record(journal: Journal, type: NewEvent['type'], data: EventData): void {
   journal.append({ type, run: null, actor: 'engine', data });
 }
 

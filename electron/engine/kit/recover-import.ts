@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { withDiskErrors } from '../files/durable-file.ts';
-import type { Journal } from '../journal/journal.ts';
+import type { Journal, NewEvent } from '../journal/journal.ts';
 import { KIT_IMPORT_FAILED, KIT_IMPORTED, readKitState } from './kit-state.ts';
 import { kitsFolder, leftoverKits, activeKitName, activateKit, removeKit } from '../files/kit-place.ts';
 
@@ -14,7 +14,7 @@ export function recoverImport(journal: Journal, dataDir: string): void {
       activateKit(dataDir, inPlace.name);
     if (open !== null) {
       const { name, root } = open;
-      const end =
+      const end: Pick<NewEvent, 'type' | 'data'> =
         activeKitName(dataDir) === name
           ? { type: KIT_IMPORTED, data: { name, root, after_crash: true } }
           : { type: KIT_IMPORT_FAILED, data: { name, root, reason: 'It was cut off before the kit was in place.' } };

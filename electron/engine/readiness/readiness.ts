@@ -8,7 +8,7 @@ import { EngineError, describeError } from '../../contract/errors.ts';
 import type { CheckProgress, Evidence, ProbeResult, ReadinessReport } from '../../contract/readiness.ts';
 import type { BackupProof } from '../../contract/prove.ts';
 import type { Runbook } from '../../contract/runbook.ts';
-import type { EventData, EventValue, Journal, JournalEvent } from '../journal/journal.ts';
+import type { EventData, EventValue, Journal, JournalEvent, NewEvent } from '../journal/journal.ts';
 import { withAddedServers } from './postgres/find-postgres.ts';
 import { findContactsFile, toolboxFolders } from '../files/kit-place.ts';
 import { reducePinEvents, KIT_PINNED, type PinnedTools } from '../kit/pins.ts';
@@ -275,7 +275,7 @@ export class ReadinessChecks {
     };
   }
 
-  #append(runbook: Runbook, block: CheckBlock, type: string, actor: string, data: EventData): JournalEvent {
+  #append(runbook: Runbook, block: CheckBlock, type: NewEvent['type'], actor: string, data: EventData): JournalEvent {
     return this.#deps.journal.append({
       type,
       run: null,

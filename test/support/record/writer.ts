@@ -44,7 +44,7 @@ function acknowledge(events: readonly JournalEvent[] | null): void {
   for (const { seq, id, type } of events ?? []) say(`ack ${seq} ${id} ${type}`);
 }
 
-function said(type: string, step: number): NewEvent {
+function said(type: NewEvent['type'], step: number): NewEvent {
   return {
     type,
     run: 'r1',

@@ -8,7 +8,7 @@ import {
 } from '../../../contract/escrow-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Clock } from '../../platform/clock.ts';
-import type { EventData, Journal, JournalReader } from '../../journal/journal.ts';
+import type { Journal, JournalReader, NewEvent } from '../../journal/journal.ts';
 import { type EnrolledPerson, type People, readPeople } from '../../people/people.ts';
 import type { RunTool } from '../../tool/tool.ts';
 import { ESCROW_EVENT_TYPES, ESCROW_EVENTS, type EscrowEventType } from './events.ts';
@@ -139,7 +139,7 @@ export function toEscrowEvent<T extends EscrowEventType>(
   data: z.input<(typeof ESCROW_EVENTS)[T]>,
   actor = 'engine',
   run: string | null = null,
-): { type: string; run: string | null; actor: string; data: EventData } {
+): NewEvent {
   return { type, run, actor, data: Json.parse(JSON.parse(JSON.stringify(ESCROW_EVENTS[type].parse(data)))) };
 }
 

@@ -494,10 +494,10 @@ export class RunManager {
     const incident = named.created.incident?.id;
     const runs = incident === undefined ? [named] : this.summaries().filter((run) => run.incident?.id === incident);
     const events = journal.appendAll([
-      ...runs.map(({ id }) => ({ type: 'run.outage-corrected', run: id, actor, data: change })),
+      ...runs.map(({ id }) => ({ type: 'run.outage-corrected' as const, run: id, actor, data: change })),
       ...(incident === undefined
         ? []
-        : [{ type: 'incident.outage-corrected', run: null, actor, data: { ...change, incident } }]),
+        : [{ type: 'incident.outage-corrected' as const, run: null, actor, data: { ...change, incident } }]),
     ]);
     for (const event of events) {
       if (event.run === null) continue;
