@@ -16,6 +16,7 @@ import {
   type ShellToEngineMessage,
 } from './contract/shell-engine-messages.ts';
 import { canHostEngine } from './electron-compat.ts';
+import { PROGRAM_FOLDER } from './engine/platform/app-layout.ts';
 import { findDataDir } from './engine/platform/data-dir.ts';
 import { withoutInjectingVariables } from './security.ts';
 
@@ -38,15 +39,20 @@ interface Listeners {
   onExit(how: string): void;
 }
 
-/** @returns where the engine lies; unpacked, because a plain Node cannot read inside an archive */
+/** The folder with `build/`; in a package it is beside the archive, because a plain Node cannot read inside one. */
+export function programRoot(): string {
+  return app.isPackaged ? join(process.resourcesPath, PROGRAM_FOLDER) : join(__dirname, '..', '..');
+}
+
 function engineFile(): string {
   const named = __EXTERNAL_ENGINE__ ? process.env['BLACKSTART_ENGINE_FILE'] : undefined;
-  return named ?? join(__dirname, '..', 'engine', 'engine-host.mjs').replace(/app\.asar([\\/])/, 'app.asar.unpacked$1');
+  return named ?? join(programRoot(), 'build', 'engine', 'engine-host.mjs');
 }
 
 /** A Node of one's own choice, for development and for runtimes that cannot host the engine; unknown to a shipping bundle. */
 function externalNode(): string | null {
-  return __EXTERNAL_ENGINE__ ? (process.env['BLACKSTART_ENGINE_NODE'] ?? null) : null;
+  if (!__EXTERNAL_ENGINE__) return null;
+  return process.env['BLACKSTART_ENGINE_NODE'] ?? (app.isPackaged && !canHostIt() ? findNodeForChildren() : null);
 }
 
 /** Tests lose patience sooner. */

@@ -1,7 +1,7 @@
 /** The shell's start: one console a data folder, the engine beside it, one window that can come and go. */
 import { mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import {
   app,
   ipcMain,
@@ -19,6 +19,7 @@ import { Theme } from './contract/preferences.ts';
 import { configureChromium } from './electron-compat.ts';
 import { dataDirFromCommandLine, EngineSupervisor, type EngineStatus } from './engine-process.ts';
 import { FAILURE_PAGE_URL, failurePage, RETRY_URL } from './failure-page.ts';
+import { commandLine, handOverToChosenVersion } from './installed-program.ts';
 import { servePageCalls } from './page-calls.ts';
 import { ParticipantsWindow } from './participants.ts';
 import { savePreferences, readPreferences } from './preferences.ts';
@@ -46,13 +47,6 @@ function settleUserData(dataDir: string): void {
     // The engine will say what is wrong with the data folder; the window must open to show it.
     app.setPath('userData', mkdtempSync(join(tmpdir(), 'blackstart-window-')));
   }
-}
-
-/** How a person calls the command line that belongs to this window. */
-function commandLine(): string {
-  return app.isPackaged
-    ? join(dirname(process.execPath), process.platform === 'win32' ? 'blackstart-cli.cmd' : 'blackstart-cli')
-    : 'npm run -s blackstart --';
 }
 
 /** The page as it comes in the light theme: from its first moment, as there is no flash of the dark one then. */
@@ -265,5 +259,5 @@ const dataDir = dataDirFromCommandLine();
 settleUserData(dataDir);
 configureChromium();
 protocol.registerSchemesAsPrivileged([{ scheme: 'app', privileges: { standard: true, secure: true } }]);
-if (app.requestSingleInstanceLock()) start(dataDir);
+if (!handOverToChosenVersion(dataDir) && app.requestSingleInstanceLock()) start(dataDir);
 else app.exit(0);

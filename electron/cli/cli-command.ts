@@ -16,6 +16,8 @@ export class CliCommand extends Command {
   /** Set by `buildProgram`. */
   runner: CommandRunner = () => Promise.reject(new Error(`the command ${this.name()} is in no program`));
 
+  readonly notes: string[] = [];
+
   /** @param action gets the session, then the arguments, then the options */
   handle<Given extends unknown[]>(action: (session: Session, ...given: Given) => Outcome | Promise<Outcome>): this {
     return this.action((...given: Given) => this.runner(this, (session) => action(session, ...given)));
@@ -23,6 +25,7 @@ export class CliCommand extends Command {
 
   /** A paragraph of the help, below the options. */
   note(text: string): this {
+    this.notes.push(text);
     return this.addHelpText('after', `\n${text}`);
   }
 
@@ -42,4 +45,9 @@ export class CliCommand extends Command {
   runArgument(): this {
     return this.argument('<run>', 'id of the run, the first characters of it, or "last"');
   }
+}
+
+/** The command itself, and all below it. */
+export function descendants(command: Command): Command[] {
+  return [command, ...command.commands.flatMap(descendants)];
 }

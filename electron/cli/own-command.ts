@@ -1,7 +1,7 @@
 /** A command of ours as the caller can type it: from a checkout through npm, from a package by its name or path. */
 import { accessSync, constants, existsSync } from 'node:fs';
-import { delimiter, dirname, join, relative } from 'node:path';
-import { findInstallation } from '../engine/tool/installation.ts';
+import { basename, delimiter, dirname, join, relative } from 'node:path';
+import { findInstallation, kindOfInstallation } from '../engine/tool/installation.ts';
 
 /** Where a command was called. */
 interface CallerPlace {
@@ -31,11 +31,9 @@ export function withOwnCommands(text: string, place: CallerPlace): string {
 
 function programWords(env: CallerPlace['env'], cwd: string, launcher: string): string[] {
   const root = dirname(dirname(dirname(launcher)));
-  const isCheckout =
-    existsSync(join(root, 'package.json')) && existsSync(join(root, 'electron', 'setup', 'blackstart.mjs'));
-  if (isCheckout)
+  if (kindOfInstallation(root) === 'checkout')
     return ['npm', ...(packageAbove(cwd) === root ? [] : ['--prefix', root]), 'run', '-s', 'blackstart', '--'];
-  return isOnPath('blackstart', env) ? ['blackstart'] : [launcher];
+  return isOnPath(basename(launcher), env) ? ['blackstart'] : [launcher];
 }
 
 /** The folder whose package npm takes when it is called in `folder`. */

@@ -24,12 +24,14 @@ import { statusCommand } from './commands/status.ts';
 import { takeoverCommand } from './commands/takeover.ts';
 import { timerCommand } from './commands/timer.ts';
 import { vaultCommand } from './commands/vault.ts';
+import { setupCommand, windowCommand, wordsWithoutArguments } from './commands/window.ts';
+import { completionCommand, manualCommand } from './commands/shell-help.ts';
 import { EXIT, EXIT_HELP, exitStatusOf, type ExitStatus } from '../contract/exit-codes.ts';
 import { withOwnCommands } from './own-command.ts';
 import { openSession } from './session.ts';
 import { createTerminal, type ProcessContext } from './terminal.ts';
 import { VERSION } from '../engine/platform/version.ts';
-import { type CommandRunner, CliCommand } from './cli-command.ts';
+import { type CommandRunner, CliCommand, descendants } from './cli-command.ts';
 import { usageError } from './usage-error.ts';
 
 export function buildProgram(runAction: CommandRunner): Command {
@@ -72,15 +74,15 @@ export function buildProgram(runAction: CommandRunner): Command {
     replicateCommand,
     timerCommand,
     examplesCommand,
+    windowCommand,
+    setupCommand,
+    completionCommand,
+    manualCommand,
   ]) {
     program.addCommand(make());
   }
   for (const command of descendants(program)) finish(command, runAction);
   return program;
-}
-
-function descendants(command: Command): Command[] {
-  return [command, ...command.commands.flatMap(descendants)];
 }
 
 /** Every help has the exit statuses, and no command ends the process by itself. */
@@ -121,7 +123,7 @@ export async function runCommandLine(io: ProcessContext): Promise<ExitStatus> {
       },
     });
   try {
-    await program.parseAsync([...io.argv], { from: 'user' });
+    await program.parseAsync(io.argv.length === 0 ? wordsWithoutArguments(io.env) : [...io.argv], { from: 'user' });
     return status;
   } catch (thrown) {
     if (thrown instanceof CommanderError && thrown.code === 'commander.help' && !json) {

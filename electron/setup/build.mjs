@@ -16,7 +16,7 @@ const TARGETS = {
   },
   shell: {
     configs: ['vite.main.config.ts', 'vite.preload.config.ts', 'vite.participants.config.ts'],
-    sources: ['electron/contract', 'electron/engine/platform/data-dir.ts'],
+    sources: ['electron/contract', 'electron/engine/platform'],
     flat: 'electron',
   },
   renderer: {

@@ -7,7 +7,7 @@ export const FLOORS = `
   tool journal people credentials assertion
   runbook kit added authoring starters escrow
   outage incident comms anchor action-items
-  servers readiness prove tabletop
+  servers program readiness prove tabletop
   run/rules run/steps run/manager
   report papers imported replicate
   data-folder keep nightly drill home cover year page

@@ -1,10 +1,10 @@
 import { EngineError } from '../../contract/errors.ts';
 import { formatBytes } from '../../contract/wording.ts';
-import { isFolder } from '../../engine/files/file-access.ts';
 import { addImage } from '../../engine/servers/added-images.ts';
 import { mariaDbAdvice, mongoDbAdvice } from '../../engine/servers/install-advice.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
+import { parseSource } from '../package-source.ts';
 import type { Session } from '../session.ts';
 
 export function kitAddCommand(): CliCommand {
@@ -27,7 +27,7 @@ export function kitAddCommand(): CliCommand {
       const { terminal, dataDir, io } = session;
       const { addPostgres, requirePinnedBuild } = await import('../../engine/servers/add-postgres.ts');
       const build = requirePinnedBuild(parseMajor(server));
-      const from = parseSource(session, options.from ?? io.env['BLACKSTART_PACKAGES'] ?? '');
+      const from = parseSource(session, options.from ?? io.env['BLACKSTART_PACKAGES'] ?? '', 'BLACKSTART_PACKAGES');
       const save = options.save === undefined ? undefined : session.path(options.save);
       const size = build.packages.reduce((sum, one) => sum + one.size, 0);
       terminal.progress(`PostgreSQL ${build.version}: ${build.packages.length} packages, ${formatBytes(size)}`);
@@ -72,15 +72,5 @@ function parseMajor(server: string): number {
   if (major !== undefined) return Number(major);
   throw new EngineError('usage', `"${server}" is not a server that can be added.`, {
     hint: 'Write postgres@ and the major version, such as postgres@16. `kit status` shows which one your backups need.',
-  });
-}
-
-function parseSource(session: Session, from: string): URL | string | undefined {
-  if (from === '') return undefined;
-  const address = /^https?:\/\//iu.test(from) ? URL.parse(from) : null;
-  if (address !== null) return address;
-  if (isFolder(session.path(from))) return session.path(from);
-  throw new EngineError('not-found', 'The source of the packages is neither a folder nor an http(s) address.', {
-    hint: 'Check --from, or BLACKSTART_PACKAGES.',
   });
 }

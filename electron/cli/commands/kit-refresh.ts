@@ -3,6 +3,7 @@ import { userInfo } from 'node:os';
 import { EngineError } from '../../contract/errors.ts';
 import type { InstalledKit, MissingItem, KitImportProgress } from '../../contract/kit.ts';
 import { pluralize, formatBytes, formatDuration } from '../../contract/wording.ts';
+import { keyToWords } from '../../engine/data-folder/trusted-keys.ts';
 import { readKitFile, requireFilesMatchList } from '../../engine/kit/kit-files.ts';
 import { createProgressReporter } from '../../engine/kit/import-kit.ts';
 import {
@@ -15,6 +16,7 @@ import {
 } from '../../engine/kit/kit-manifest.ts';
 import { signKit } from '../../engine/kit/sign-kit.ts';
 import type { Verifier } from '../../engine/note/note.ts';
+import { describeWaitingUpdate } from '../../engine/program/program-rows.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
 import type { Terminal } from '../terminal.ts';
@@ -23,7 +25,8 @@ import { interruptible } from '../interruptible.ts';
 import { readVerifierKey, readSigner, readVerifiers, printRefusal } from '../signing-keys.ts';
 import { requireFolder } from '../option-values.ts';
 
-const TRUST = ['--trust <vkey>', 'a verifier key, or a file with one'] as const;
+export const TRUST = ['--trust <vkey>', 'a verifier key, or a file with one'] as const;
+export const BY_OPTION = ['--by <name>', 'your name, for the record; default: the name of your account'] as const;
 
 export function kitSignCommand(): CliCommand {
   return new CliCommand('sign')
@@ -49,6 +52,7 @@ export function kitSignCommand(): CliCommand {
       const { name, vkey } = signer;
       session.terminal.document({ kit: summariseKit(kit), signer: vkey });
       session.terminal.line(`Signed kit ${kit.number}: ${amount(kit)}, by ${name}.`);
+      session.terminal.line(`A laptop that does not know this key asks you to compare its words: ${keyToWords(vkey)}`);
     });
 }
 
@@ -114,32 +118,43 @@ export function kitImportCommand(): CliCommand {
     .description('import a signed kit; it replaces the kit on this laptop')
     .argument('<folder>', 'folder of the kit, for example on a USB stick')
     .repeatableOption(...TRUST)
-    .option('--by <name>', 'your name, for the record; default: the name of your account')
+    .option(...BY_OPTION)
     .option('--allow-older <reason>', 'import an older kit than the present one; needs --by; the reason is recorded')
     .example('blackstart kit import /media/stick/kit --by "Kim Lee"')
-    .handle(async (session, folder: string, { trust, by, allowOlder }: ImportOptions) => {
-      if (allowOlder !== undefined && (allowOlder.trim() === '' || by === undefined))
-        throw new EngineError('usage', '--allow-older needs a reason and --by NAME.', {
-          hint: 'The record keeps both.',
-        });
-      const path = requireFolder(session.path(folder));
-      const { kits } = session.writer();
-      const kit = await interruptible(['SIGINT', 'SIGTERM'], (signal) =>
-        kits.import({
-          folder: path,
-          by: by ?? userInfo().username,
-          older: allowOlder,
-          signal,
-          trust: trust.map((text) => readVerifierKey(session, text)),
-          onProgress: progressTeller(session.terminal),
-        }),
-      );
-      if (session.terminal.json) session.terminal.document({ kit, lacks: kit.lacks, gone: kit.gone });
-      else printImported(session, kit);
+    .handle(async (session, folder: string, options: ImportOptions) => {
+      requireNameForOlder(options);
+      const kit = await importKitFolder(session, requireFolder(session.path(folder)), options);
+      session.terminal.document({ kit, lacks: kit.lacks, gone: kit.gone });
+      printImported(session, kit);
+      const waiting = describeWaitingUpdate(session.writer().journal, session.dataDir);
+      if (waiting !== null) session.terminal.line(waiting);
     });
 }
 
-function printImported({ terminal, command }: Session, kit: InstalledKit): void {
+export function requireNameForOlder({ by, allowOlder }: Omit<ImportOptions, 'trust'>): void {
+  if (allowOlder !== undefined && (allowOlder.trim() === '' || by === undefined))
+    throw new EngineError('usage', '--allow-older needs a reason and --by NAME.', { hint: 'The record keeps both.' });
+}
+
+export function importKitFolder(
+  session: Session,
+  folder: string,
+  { trust, by, allowOlder }: ImportOptions,
+): Promise<InstalledKit> {
+  const { kits } = session.writer();
+  return interruptible(['SIGINT', 'SIGTERM'], (signal) =>
+    kits.import({
+      folder,
+      by: by ?? userInfo().username,
+      older: allowOlder,
+      signal,
+      trust: trust.map((text) => readVerifierKey(session, text)),
+      onProgress: progressTeller(session.terminal),
+    }),
+  );
+}
+
+export function printImported({ terminal, command }: Session, kit: InstalledKit): void {
   const { sheet, older_because } = kit;
   terminal.line(
     `${terminal.paint('green', 'Imported')}: kit ${sheet.number} of ${sheet.made_at.slice(0, 10)}, ${pluralize(sheet.files, 'file', 'files')}, ${formatBytes(sheet.bytes)}, signed by ${sheet.signers.join(', ')}.`,

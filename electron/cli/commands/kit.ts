@@ -8,6 +8,8 @@ import { EXIT } from '../../contract/exit-codes.ts';
 import type { Colour, Terminal } from '../terminal.ts';
 import { kitAddCommand } from './kit-add.ts';
 import { kitImportCommand, printMissingItems, kitSignCommand, kitVerifyCommand } from './kit-refresh.ts';
+import { kitPackCommand, kitProgramCommand, kitRollbackCommand, kitUpdateCommand } from './kit-program.ts';
+import { kitSetupCommand } from './kit-setup.ts';
 import { CliCommand } from '../cli-command.ts';
 
 export function kitCommand(): CliCommand {
@@ -16,9 +18,14 @@ export function kitCommand(): CliCommand {
     .addCommand(statusCommand())
     .addCommand(kitAddCommand())
     .addCommand(pinCommand())
+    .addCommand(kitPackCommand())
     .addCommand(kitSignCommand())
     .addCommand(kitVerifyCommand())
-    .addCommand(kitImportCommand());
+    .addCommand(kitImportCommand())
+    .addCommand(kitSetupCommand())
+    .addCommand(kitProgramCommand())
+    .addCommand(kitUpdateCommand())
+    .addCommand(kitRollbackCommand());
 }
 
 function statusCommand(): CliCommand {

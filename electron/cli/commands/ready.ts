@@ -5,6 +5,7 @@ import { runReadinessChecks, requireParams } from '../../engine/data-folder/run-
 import type { DataFolder } from '../../engine/data-folder/open-data-folder.ts';
 import type { Runbook } from '../../contract/runbook.ts';
 import type { ReadinessState } from '../../contract/vocabulary.ts';
+import { findWindowPlace, findWindowProblem } from '../../engine/program/find-window.ts';
 import { findMissingPrograms } from '../../engine/readiness/missing-programs.ts';
 import { parseAnswers, type Answers } from '../../engine/run/manager/answers.ts';
 import type { EscrowAccess } from '../../engine/credentials/escrow-access.ts';
@@ -80,7 +81,9 @@ async function runChecks(
     override(folder, runbook, answers);
     const find = (id: string): Runbook => folder.library.find(id).runbook;
     const missing_programs = findMissingPrograms(runbook, { ...session.folderOptions, find });
-    return { ...folder.readiness.view(runbook), missing_programs };
+    const report = folder.readiness.view(runbook);
+    const warnings = report.warnings.concat(findWindowProblem(findWindowPlace(io.env)) ?? []);
+    return { ...report, warnings, missing_programs };
   } finally {
     secrets.forgetAll();
   }

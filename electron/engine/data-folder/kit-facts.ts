@@ -6,6 +6,8 @@ import { hashToWords } from '../journal/hash-to-words.ts';
 import type { KitOverviewSources } from '../kit/kit-overview.ts';
 import type { InstalledKitSources } from '../kit/kits.ts';
 import { readPinnedTools } from '../kit/pins.ts';
+import { findWindowPlace } from '../program/find-window.ts';
+import { listProgramRows } from '../program/program-rows.ts';
 import { readProofs } from '../prove/read-proofs.ts';
 import { listNeededServers } from '../readiness/needed-servers.ts';
 import { withToolbox } from '../readiness/readiness.ts';
@@ -39,7 +41,10 @@ export function collectKitFacts(
   return {
     now,
     runbooks,
-    servers: listNeededServers(backups, { dataDir, env: withToolbox(toolEnvironment(env, []), dataDir) }),
+    software: [
+      ...listProgramRows(journal, dataDir, findWindowPlace(env)),
+      ...listNeededServers(backups, { dataDir, env: withToolbox(toolEnvironment(env, []), dataDir) }),
+    ],
     pins: [...readPinnedTools(journal).values()],
     imported,
     words: size === 0 ? null : hashToWords(hash),

@@ -1,6 +1,9 @@
 /** The keys whose signatures count on this laptop. */
+import { hash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../files/durable-file.ts';
+import { hashToWords } from '../journal/hash-to-words.ts';
 import { parseVerifier, type Verifier } from '../note/note.ts';
 import { RELEASE_KEYS } from '../platform/release-keys.ts';
 
@@ -19,4 +22,16 @@ export function readTrustedKeys(dataDir: string, device: string | null): Verifie
         .map((name) => readFileSync(join(folder, name), 'utf8').trim())
     : [];
   return [...RELEASE_KEYS, ...(device === null ? [] : [device]), ...added].map((vkey) => parseVerifier(vkey));
+}
+
+/** Twelve words by which two people compare a key. */
+export function keyToWords(vkey: string): string {
+  return hashToWords(hash('sha256', vkey));
+}
+
+export function addTrustedKey(dataDir: string, { keyId, vkey }: Verifier): void {
+  withDiskErrors('keeping the key', () => {
+    createPrivateFolder(join(dataDir, 'trust'));
+    writeFileDurably(join(dataDir, 'trust', `kit-${keyId}.vkey`), `${vkey}\n`);
+  });
 }

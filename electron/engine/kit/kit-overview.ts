@@ -10,8 +10,8 @@ export interface KitOverviewSources {
   laptop: string;
   now: number;
   runbooks: readonly { runbook: Runbook; signature: SignatureState; report: ReadinessReport }[];
-  /** Database servers that the known backups need. */
-  servers?: readonly KitRow[];
+  /** Blackstart itself, and the database servers that the known backups need. */
+  software?: readonly KitRow[];
   pins: readonly PinnedTool[];
   imported: InstalledKit | null;
   words: string | null;
@@ -24,7 +24,7 @@ export function buildKitOverview({
   laptop,
   now,
   runbooks,
-  servers = [],
+  software = [],
   pins,
   imported,
   words,
@@ -33,7 +33,7 @@ export function buildKitOverview({
   const itself = [
     ...importedRow(imported),
     ...bundleRow(runbooks),
-    ...servers,
+    ...software,
     ...KIT_GROUPS.filter((group) => group !== 'Restores').flatMap((group) =>
       partRow(
         group,

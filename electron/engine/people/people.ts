@@ -11,7 +11,7 @@ import { generateSeed, openNote, parseVerifier, signerFromSeed, signNote, type S
 import { SealedKey, sealWithPassphrase, openWithPassphrase } from '../secrets/seal.ts';
 
 /** `seal` is the scrypt-sealed Ed25519 seed. */
-const Enrolled = z.object({
+export const Enrolled = z.object({
   id: z.string(),
   name: z.string(),
   roles: z.array(z.string()),

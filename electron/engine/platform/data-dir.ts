@@ -10,7 +10,7 @@ export interface SystemEnvironment {
   cwd: string;
 }
 
-function platformDefault({ platform, env, home }: SystemEnvironment): string {
+function platformDefault({ platform, env, home }: Omit<SystemEnvironment, 'cwd'>): string {
   if (platform === 'win32')
     return win32.join(env['LOCALAPPDATA'] ?? win32.join(home, 'AppData', 'Local'), 'Blackstart');
   if (platform === 'darwin') return posix.join(home, 'Library', 'Application Support', 'Blackstart');
@@ -18,6 +18,14 @@ function platformDefault({ platform, env, home }: SystemEnvironment): string {
   const named = env['XDG_DATA_HOME'];
   const base = named !== undefined && posix.isAbsolute(named) ? named : posix.join(home, '.local', 'share');
   return posix.join(base, 'blackstart');
+}
+
+/**
+ * Where this account keeps Electron and the versions that came in a kit. Never inside a data folder: that may be a copy
+ * from another laptop, and opening it must not run its code.
+ */
+export function findProgramsDir(surroundings: Omit<SystemEnvironment, 'cwd'>): string {
+  return `${platformDefault(surroundings)}-programs`;
 }
 
 /** @param named the value of `--data-dir`, if one was given @returns an absolute path; nothing is created */

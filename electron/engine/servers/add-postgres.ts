@@ -1,14 +1,14 @@
 /** `kit add postgres@16`: fetched, compared with the pins, unpacked, and put in place by a rename. */
-import { existsSync, mkdirSync, realpathSync, renameSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { realpathSync } from 'node:fs';
+import { join } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
-import { createPrivateFolder, syncFolder, toDiskError, writeFileDurably } from '../files/durable-file.ts';
-import { createTemporaryFolder, removeAfter, removeLeftoverFolders } from '../tool/temporary-folder.ts';
+import { createPrivateFolder, toDiskError, writeFileDurably } from '../files/durable-file.ts';
 import { ADDED_NOTE, serversFolder, type AddedServer } from './added-servers.ts';
 import { downloadByConda } from './download-by-conda.ts';
-import { fetchPackage, type FetchContext } from './fetch-package.ts';
+import { fetchPackage, savePackage, type FetchContext } from './fetch-package.ts';
 import { installPostgresAdvice } from './install-advice.ts';
 import { pinnedBuilds, splitPackageName, type PinnedBuild, type PinnedPackage } from './pinned-builds.ts';
+import { putInPlace } from './put-in-place.ts';
 import { unpackPackage } from './unpack-package.ts';
 
 /** What only compilers and readers of manuals need. */
@@ -40,24 +40,18 @@ export function requirePinnedBuild(major: number): PinnedBuild {
 export async function addPostgres(build: PinnedBuild, request: AddServerRequest): Promise<AddedServer> {
   try {
     createPrivateFolder(serversFolder(request.dataDir));
-    const servers = realpathSync(serversFolder(request.dataDir));
-    removeLeftoverFolders(servers);
-    const folder = join(servers, `postgres-${build.major}`);
+    const folder = join(realpathSync(serversFolder(request.dataDir)), `postgres-${build.major}`);
     const note = { major: build.major, version: build.version, prefix: folder };
-    await removeAfter(createTemporaryFolder(servers), async (work) => {
-      const into = join(work, 'new');
+    await putInPlace(folder, async (into, work) => {
       const from = request.from ?? (await downloadByConda(build, work, request));
       for (const [index, pinned] of build.packages.entries()) {
         request.signal.throwIfAborted();
         request.progress(`${index + 1} of ${build.packages.length}: ${splitPackageName(pinned).name}`);
         const bytes = await fetchPackage(from, pinned, request);
-        if (request.save !== undefined) savePackage(join(request.save, pinned.path), bytes);
+        if (request.save !== undefined) savePackage(request.save, pinned, bytes);
         await unpackPackage(bytes, { into, prefix: folder, isWanted: (path) => isWanted(pinned, path) });
       }
       writeFileDurably(join(into, ADDED_NOTE), JSON.stringify(note));
-      if (existsSync(folder)) renameSync(folder, join(work, 'old'));
-      renameSync(into, folder);
-      syncFolder(servers);
     });
     return { ...note, folder };
   } catch (thrown) {
@@ -68,9 +62,4 @@ export async function addPostgres(build: PinnedBuild, request: AddServerRequest)
 /** `bin` goes on the PATH of runbooks, where the openssl of a library's package must not hide the system's. */
 function isWanted(pinned: PinnedPackage, path: string): boolean {
   return path.startsWith('bin/') ? splitPackageName(pinned).name === 'postgresql' : !UNUSED.test(path);
-}
-
-function savePackage(path: string, bytes: Buffer): void {
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileDurably(path, bytes, 0o644);
 }

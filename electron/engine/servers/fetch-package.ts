@@ -1,11 +1,12 @@
 /** One pinned package from a folder or an address. Neither is trusted: only the digest decides. */
 import { createHash } from 'node:crypto';
-import { createReadStream, globSync } from 'node:fs';
+import { createReadStream, globSync, mkdirSync } from 'node:fs';
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { EngineError } from '../../contract/errors.ts';
+import { writeFileDurably } from '../files/durable-file.ts';
 import { isFile } from '../files/file-access.ts';
 import { errorCode, errorMessage } from '../platform/attempt.ts';
 import type { PinnedPackage } from './pinned-builds.ts';
@@ -17,6 +18,8 @@ export interface FetchContext {
   /** Names the proxies. */
   env: Readonly<Record<string, string | undefined>>;
   signal: AbortSignal;
+  /** What the address must be, for one that does not answer; default: a channel of conda. */
+  addressHint?: string;
 }
 
 /** @throws EngineError `not-found` when it cannot be had, `refused` when its bytes are not the pinned ones */
@@ -29,6 +32,12 @@ export async function fetchPackage(from: URL | string, pinned: PinnedPackage, co
   throw new EngineError('refused', `${pinned.path} does not have its pinned SHA-256. Nothing was added.`, {
     hint: 'The file is damaged or was changed. Get it again, or from another place.',
   });
+}
+
+/** Into a folder from which another laptop can fetch it. */
+export function savePackage(folder: string, { path }: PinnedPackage, bytes: Buffer): void {
+  mkdirSync(dirname(join(folder, path)), { recursive: true });
+  writeFileDurably(join(folder, path), bytes, 0o644);
 }
 
 /** Laid out as a channel, side by side, or as a package cache has them. */
@@ -53,7 +62,7 @@ async function download(channel: URL, { path, size }: PinnedPackage, context: Fe
     throw new EngineError('not-found', `${path} could not be fetched from ${channel.host}: ${why}.`, {
       hint: /certificate/iu.test(why)
         ? 'If your network has its own certificate authority, name its file in NODE_EXTRA_CA_CERTS.'
-        : 'Check the network and the address. It must be that of the channel, which usually ends in /conda-forge.',
+        : `Check the network and the address. ${context.addressHint ?? 'It must be that of the channel, which usually ends in /conda-forge.'}`,
     });
   }
 }

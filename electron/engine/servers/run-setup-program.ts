@@ -1,9 +1,7 @@
 /** A package manager or a container engine, called for `kit add`. */
 import { basename } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
-import { nonEmptyLines } from '../files/characters.ts';
-import { createRedactor } from '../secrets/create-redactor.ts';
-import { runTool } from '../tool/run-tool.ts';
+import { runQuietly } from '../tool/run-quietly.ts';
 import type { ToolRequest } from '../tool/tool.ts';
 
 const DOWNLOAD_MS = 30 * 60_000;
@@ -14,17 +12,7 @@ export async function runSetupProgram(
   request: Pick<ToolRequest, 'cwd' | 'env' | 'signal'>,
   hint: string,
 ): Promise<string> {
-  const outcome = await runTool({
-    ...request,
-    stages: [argv],
-    marker: 'kit/add',
-    okExitCodes: [0],
-    timeoutMs: DOWNLOAD_MS,
-    redactor: createRedactor([]),
-    output: { write() {}, ready: async () => {}, finish: async () => ({ sha256: '', size: 0 }) },
-  });
-  request.signal?.throwIfAborted();
-  if (outcome.ok) return outcome.stdout.text.trim();
-  const why = nonEmptyLines(outcome.stderr.text).slice(-3).join(' ').slice(0, 400) || outcome.reason;
-  throw new EngineError('not-found', `${basename(argv[0])} failed: ${why}`, { hint });
+  const { stdout, problem } = await runQuietly(argv, { ...request, marker: 'kit/add', timeoutMs: DOWNLOAD_MS });
+  if (problem === null) return stdout;
+  throw new EngineError('not-found', `${basename(argv[0])} failed: ${problem}`, { hint });
 }

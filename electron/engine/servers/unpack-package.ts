@@ -1,12 +1,11 @@
 /** A `.conda` package is a zip of two tar archives in zstd: `info-…` says which files hold the placeholder, `pkg-…` has the files. */
-import { chmodSync, copyFileSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { zstdDecompressSync } from 'node:zlib';
 import { extract, type Header } from 'tar-stream';
 import { fromBufferPromise } from 'yauzl';
 import { z } from 'zod';
 import { replacePlaceholder } from './relocate.ts';
+import { writeMember } from './write-member.ts';
 
 const PackagePaths = z.object({
   paths: z.array(
@@ -33,17 +32,6 @@ export async function unpackPackage(bytes: Buffer, target: UnpackTarget): Promis
     const isText = placeholder !== undefined && mode !== 'binary';
     writeMember(target.into, header, isText ? content.toString().split(placeholder).join(target.prefix) : content);
   }
-}
-
-function writeMember(into: string, { name, type, linkname, mode }: Header, content: Buffer | string): void {
-  const path = join(into, name);
-  mkdirSync(dirname(path), { recursive: true });
-  rmSync(path, { force: true }); // two packages may bring the same file
-  if (type === 'symlink') return symlinkSync(linkname, path);
-  if (type === 'link') copyFileSync(join(into, linkname), path);
-  else writeFileSync(path, content, { flush: true });
-  // whatever the umask: under root, the server's account reads them
-  chmodSync(path, (mode & 0o100) === 0 ? 0o644 : 0o755);
 }
 
 async function readPart(bytes: Buffer, part: string): Promise<{ header: Header; content: Buffer }[]> {

@@ -6,6 +6,10 @@ import { fileURLToPath } from 'node:url';
 import type { RunTool } from './tool.ts';
 
 export interface Installation {
+  /** `app`: from a package of the system, or a copy of one. `npm`: from npm, without Electron of its own. */
+  kind: 'checkout' | 'app' | 'npm';
+  /** The folder with `build/` and `runbooks/`. */
+  root: string;
   /** The bundled runbooks. */
   runbooks: string;
   /** The program that `{{blackstart}}` names. */
@@ -23,11 +27,14 @@ export function findInstallation(
     platform === 'win32'
       ? new URL('../../cli/blackstart.cmd', import.meta.url)
       : new URL('../../cli/blackstart', import.meta.url);
-  return {
-    runbooks: fileURLToPath(new URL('../../../runbooks', import.meta.url)),
-    launcher: fileURLToPath(launcher),
-    node,
-  };
+  const runbooks = fileURLToPath(new URL('../../../runbooks', import.meta.url));
+  const root = dirname(runbooks);
+  return { kind: kindOfInstallation(root), root, runbooks, launcher: fileURLToPath(launcher), node };
+}
+
+export function kindOfInstallation(root: string): Installation['kind'] {
+  if (existsSync(join(root, 'electron', 'setup', 'blackstart.mjs'))) return 'checkout';
+  return existsSync(join(root, '..', 'app.asar')) ? 'app' : 'npm';
 }
 
 /**

@@ -1,0 +1,131 @@
+/** Blackstart itself in a kit: packed on one laptop; tried, taken over or given up on another. */
+import { mkdirSync } from 'node:fs';
+import { userInfo } from 'node:os';
+import { EngineError } from '../../contract/errors.ts';
+import { toDiskError } from '../../engine/files/durable-file.ts';
+import { listEventTypes } from '../../engine/journal/event-types.ts';
+import type { Program } from '../../engine/platform/chosen-program.ts';
+import { VERSION } from '../../engine/platform/version.ts';
+import {
+  earlierPrograms,
+  rollBackProgram,
+  updateProgram,
+  type ProgramChange,
+} from '../../engine/program/change-program.ts';
+import { findWindowPlace, findWindowProblem } from '../../engine/program/find-window.ts';
+import { packPeople, packProgram, packRunbooks } from '../../engine/program/pack-kit.ts';
+import { describeWaitingUpdate } from '../../engine/program/program-rows.ts';
+import { CliCommand } from '../cli-command.ts';
+import { interruptible } from '../interruptible.ts';
+import type { Session } from '../session.ts';
+import { BY_OPTION, requireNameForOlder } from './kit-refresh.ts';
+
+const runningProgram = ({ installation: { root, node } }: Session): Program => ({ version: VERSION, root, node });
+
+/** Holds the data folder meanwhile, so that no run is under way when the program changes. */
+export function changeProgram(
+  session: Session,
+  by: string | undefined,
+  work: (change: ProgramChange) => Promise<Program>,
+): Promise<Program> {
+  const { io, terminal, installation, dataDir } = session;
+  if (installation.kind === 'checkout')
+    throw new EngineError('refused', 'A checkout does not change its version from a kit.', {
+      hint: 'Use git here, or install Blackstart from a package.',
+    });
+  const { programsDir } = findWindowPlace(io.env);
+  const change = {
+    journal: session.writer().journal,
+    dataDir,
+    programsDir,
+    running: runningProgram(session),
+    env: io.env,
+  };
+  return interruptible(['SIGINT', 'SIGTERM'], (signal) =>
+    work({ ...change, by: by ?? userInfo().username, signal, progress: terminal.progress }),
+  );
+}
+
+export function kitPackCommand(): CliCommand {
+  return new CliCommand('pack')
+    .description('put Blackstart, your signed runbooks and the enrolled people into the folder of a kit')
+    .argument('<folder>', 'folder of the kit; it is made if it is missing')
+    .option('--no-program', 'leave Blackstart itself out')
+    .example('blackstart kit pack /media/stick/kit')
+    .handle(async (session, named: string, options: { program: boolean }) => {
+      const { terminal, io, dataDir } = session;
+      const [folder, place] = [session.path(named), findWindowPlace(io.env)];
+      const { journal, added } = session.writer();
+      try {
+        mkdirSync(folder, { recursive: true });
+        if (options.program) terminal.progress(`Packing Blackstart ${VERSION}`);
+        const program = options.program
+          ? await interruptible(['SIGINT', 'SIGTERM'], (signal) => packProgram(folder, place, signal))
+          : null;
+        const runbooks = await packRunbooks(folder, { journal, dataDir, added: added.list() });
+        const people = packPeople(folder, journal);
+        terminal.document({ program, runbooks, people });
+        if (program !== null)
+          terminal.line(`Blackstart: ${program.archive}. A fresh laptop starts with ${program.script}.`);
+        const problem = program === null ? null : findWindowProblem(place);
+        if (problem !== null) terminal.line(`  ! ${problem}`);
+        terminal.line(`Runbooks: ${runbooks.packed.join(', ') || 'none'}.`);
+        for (const { from, why } of runbooks.left_out) terminal.line(`  ! ${from} is left out. ${why}`);
+        terminal.line(`People: ${people.join(', ') || 'nobody'}.`);
+        terminal.line(`Add backups and tools to the folder, then run: ${session.command(['kit', 'sign', folder])}`);
+      } catch (thrown) {
+        throw toDiskError(thrown, `writing ${folder}`);
+      }
+    });
+}
+
+export function kitProgramCommand(): CliCommand {
+  return new CliCommand('program')
+    .description('show which version of Blackstart is in use, and which one a rollback returns to')
+    .example('blackstart kit program')
+    .handle((session) => {
+      const { terminal, io, dataDir } = session;
+      const program = runningProgram(session);
+      const earlier = earlierPrograms(findWindowPlace(io.env).programsDir, program).at(-1) ?? null;
+      terminal.document({ program, earlier, event_types: listEventTypes() });
+      terminal.line(`Blackstart ${program.version} is in use, from ${program.root}.`);
+      if (earlier !== null) terminal.line(`To go back to ${earlier.version}, run: blackstart kit rollback REASON`);
+      const waiting = describeWaitingUpdate(session.reader().journal, dataDir);
+      if (waiting !== null) terminal.line(waiting);
+    });
+}
+
+export function kitUpdateCommand(): CliCommand {
+  return new CliCommand('update')
+    .description('try the Blackstart that the imported kit carries, and use it from now on')
+    .option(...BY_OPTION)
+    .option('--allow-older <reason>', 'use an older version than the present one; needs --by; the reason is recorded')
+    .example('blackstart kit update')
+    .handle(async (session, options: { by?: string; allowOlder?: string }) => {
+      requireNameForOlder(options);
+      const program = await changeProgram(session, options.by, (change) => updateProgram(change, options.allowOlder));
+      session.terminal.document({ program });
+      session.terminal.line(describeUpdate(program));
+    });
+}
+
+export function describeUpdate({ version }: Program): string {
+  return version === VERSION
+    ? `Blackstart ${version} is already in use.`
+    : `Blackstart ${version} passed its First drill and is now in use. To go back to ${VERSION}, run: blackstart kit rollback REASON`;
+}
+
+export function kitRollbackCommand(): CliCommand {
+  return new CliCommand('rollback')
+    .description('go back to the version of Blackstart that was in use before the last update')
+    .argument('<reason>', 'why, for the record')
+    .option(...BY_OPTION)
+    .example('blackstart kit rollback "The window stays empty"')
+    .handle(async (session, reason: string, { by }: { by?: string }) => {
+      if (reason.trim() === '')
+        throw new EngineError('usage', 'The reason is missing.', { hint: 'Say why you go back. The record keeps it.' });
+      const program = await changeProgram(session, by, (change) => rollBackProgram(change, reason.trim()));
+      session.terminal.document({ program });
+      session.terminal.line(`Blackstart ${program.version} is in use again.`);
+    });
+}

@@ -1,0 +1,120 @@
+/** One guided import: the signer's key, the kit with its runbooks, the people, and Blackstart itself. */
+import { existsSync } from 'node:fs';
+import { homedir, userInfo } from 'node:os';
+import { dirname, delimiter, join } from 'node:path';
+import { EngineError } from '../../contract/errors.ts';
+import { addTrustedKey, keyToWords } from '../../engine/data-folder/trusted-keys.ts';
+import { kitRoot } from '../../engine/files/kit-place.ts';
+import { readTextFile } from '../../engine/files/read-text-file.ts';
+import { openKitManifest, readKitManifestNote } from '../../engine/kit/kit-manifest.ts';
+import { parseVerifier } from '../../engine/note/note.ts';
+import { importPeople, PEOPLE_FILE, type PeopleImport } from '../../engine/people/people-file.ts';
+import { attempt } from '../../engine/platform/attempt.ts';
+import type { Program } from '../../engine/platform/chosen-program.ts';
+import { compareVersions, VERSION } from '../../engine/platform/version.ts';
+import { updateProgram } from '../../engine/program/change-program.ts';
+import { findImportedProgram } from '../../engine/program/find-kit-program.ts';
+import { addCommand } from '../../engine/program/first-install.ts';
+import { SIGNER_FILE } from '../../engine/program/pack-kit.ts';
+import { CliCommand } from '../cli-command.ts';
+import { requireFolder } from '../option-values.ts';
+import { QuestionCancelled, Questions } from '../run-in-terminal/questions.ts';
+import type { Session } from '../session.ts';
+import { readVerifierKey, readVerifiers } from '../signing-keys.ts';
+import { changeProgram, describeUpdate } from './kit-program.ts';
+import { BY_OPTION, importKitFolder, printImported, TRUST } from './kit-refresh.ts';
+
+const LARGEST_PEOPLE_FILE = 16 * 1024 * 1024;
+
+interface Options {
+  trust: string[];
+  by?: string;
+  install?: boolean;
+}
+
+export function kitSetupCommand(): CliCommand {
+  return new CliCommand('setup')
+    .description(
+      'set this laptop up from a stick: import the kit, enrol its people, and use its Blackstart if that is newer',
+    )
+    .argument('<folder>', 'folder of the kit')
+    .repeatableOption(...TRUST)
+    .option(...BY_OPTION)
+    .option('--install', 'this laptop has no Blackstart yet; the install script of the kit adds this')
+    .example('blackstart kit setup /media/stick/kit')
+    .handle(async (session, named: string, options: Options) => {
+      const { terminal } = session;
+      const folder = requireFolder(session.path(named));
+      const by = options.by ?? userInfo().username;
+      if (options.trust.length === 0) await agreeOnSigner(session, folder);
+      const kit = await importKitFolder(session, folder, { trust: options.trust, by });
+      printImported(session, kit);
+      const people = enrolPeople(session, kit.sheet.root);
+      const program = await (options.install === true ? install(session, by) : updateIfNewer(session, by));
+      terminal.document({ kit, people, program });
+    });
+}
+
+/** The stick names its own key, which proves nothing until a person has compared it. */
+async function agreeOnSigner(session: Session, folder: string): Promise<void> {
+  const note = readKitManifestNote(folder);
+  const isTrusted = attempt(() => openKitManifest(note, readVerifiers(session, []))) !== null;
+  // Without the file, the import says which key is missing.
+  if (isTrusted || !existsSync(join(folder, SIGNER_FILE))) return;
+  const key = parseVerifier(readVerifierKey(session, join(folder, SIGNER_FILE)));
+  const { number, made_at } = openKitManifest(note, [key]);
+  if (!session.terminal.interactive)
+    throw new EngineError('waiting', 'This laptop does not know the key that signed the kit.', {
+      hint: 'Run this in a terminal to compare the key, or name it with --trust FILE.',
+    });
+  const questions = new Questions(session.io);
+  questions.say(
+    `Kit ${number} of ${made_at.slice(0, 10)} is signed by a key that this laptop does not know. Its words are:`,
+  );
+  questions.print(`\n  ${keyToWords(key.vkey)}\n`);
+  questions.say(
+    'The laptop that signed the kit showed the words of its key. Get them from the person who signed, not from the stick.',
+  );
+  const answer = await questions
+    .line('Are they the same? Then this key is trusted from now on. Type yes or no: ')
+    .catch((thrown: unknown) => {
+      if (thrown instanceof QuestionCancelled) return 'no';
+      throw thrown;
+    });
+  if (!/^y(?:es)?$/iu.test(answer.trim()))
+    throw new EngineError('refused', 'The key is not trusted, so nothing was imported.', {
+      hint: 'Ask the person who signed the kit for the words, or for a new stick.',
+    });
+  addTrustedKey(session.dataDir, key);
+}
+
+function enrolPeople({ dataDir, writer, terminal }: Session, kit: string): PeopleImport | null {
+  const file = join(kitRoot(dataDir), PEOPLE_FILE);
+  if (!existsSync(file)) return null;
+  const people = importPeople(writer().journal, readTextFile(file, { largest: LARGEST_PEOPLE_FILE }).text, kit);
+  const say = (names: readonly string[], what: string): void => {
+    if (names.length > 0) terminal.line(`${what}: ${names.join(', ')}.`);
+  };
+  say(people.enrolled, 'Enrolled, with the passphrases that they already have');
+  say(people.revoked, 'Revoked, as on the laptop that made the kit');
+  say(people.different, 'Not changed, because this laptop has revoked them or knows another key');
+  return people;
+}
+
+async function updateIfNewer(session: Session, by: string): Promise<Program | null> {
+  const offered = findImportedProgram(session.writer().journal, session.dataDir);
+  if (offered === null || compareVersions(offered.version, VERSION) <= 0) return null;
+  const program = await changeProgram(session, by, updateProgram);
+  session.terminal.line(describeUpdate(program));
+  return program;
+}
+
+async function install(session: Session, by: string): Promise<Program> {
+  const { io, terminal } = session;
+  const program = await changeProgram(session, by, (change) => updateProgram({ ...change, running: null }));
+  const command = addCommand(program, homedir());
+  const typed = (io.env['PATH'] ?? '').split(delimiter).includes(dirname(command)) ? 'blackstart' : command;
+  terminal.line(`Blackstart ${program.version} passed its First drill and is installed. To open it, run: ${typed}`);
+  if (typed === command) terminal.line(`To call it by its name, add ${dirname(command)} to your PATH.`);
+  return program;
+}

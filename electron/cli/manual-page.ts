@@ -1,0 +1,58 @@
+/** blackstart(1) in roff, from the same texts as `--help`. */
+import { Help, type Command } from 'commander';
+import { EXIT_HELP } from '../contract/exit-codes.ts';
+import { toSentence } from '../contract/wording.ts';
+import { VERSION } from '../engine/platform/version.ts';
+import { CliCommand } from './cli-command.ts';
+import { listCommands, type ListedCommand } from './command-tree.ts';
+
+/** Text that roff takes as it is; a hyphen stays one that can be pasted. */
+function plain(text: string): string {
+  return text
+    .replaceAll('\\', '\\e')
+    .replaceAll('-', '\\-')
+    .replace(
+      /[^\n -~]/gu,
+      (letter) => `\\[u${(letter.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}]`,
+    )
+    .replace(/^[.']/gmu, '\\&$&');
+}
+
+const entry = (term: string, text: string): string => `.TP\n\\fB${plain(term)}\\fR\n${plain(text)}`;
+const asItStands = (text: string): string => `.PP\n.nf\n${plain(text.trim())}\n.fi`;
+
+function describeOptions({ options }: ListedCommand): string[] {
+  return options.map((option) =>
+    entry(option.flags, new Help().optionDescription(option).replace(' (default: [])', '')),
+  );
+}
+
+function describeCommand(listed: ListedCommand): string[] {
+  const { path, command } = listed;
+  return [
+    `.SS ${plain(`${path} ${command.usage()}`)}`,
+    plain(toSentence(command.description())),
+    ...command.registeredArguments.map((argument) => entry(argument.name(), argument.description)),
+    ...describeOptions(listed),
+    ...(command instanceof CliCommand ? command.notes.map(asItStands) : []),
+  ];
+}
+
+export function formatManualPage(program: Command): string {
+  const all = listCommands(program);
+  return `${[
+    `.TH BLACKSTART 1 "" "Blackstart ${VERSION}"`,
+    '.SH NAME',
+    'blackstart \\- the offline recovery console',
+    '.SH SYNOPSIS',
+    '\\fBblackstart\\fR [options] [command]',
+    '.SH DESCRIPTION',
+    plain(`${program.description()} Without a command it opens its window. To learn it, run: blackstart drill first`),
+    '.SH OPTIONS',
+    ...all.slice(0, 1).flatMap(describeOptions),
+    '.SH COMMANDS',
+    ...all.slice(1).flatMap(describeCommand),
+    '.SH EXIT STATUS',
+    asItStands(EXIT_HELP.replace('EXIT STATUS\n', '').replace(/^ {2}/gmu, '')),
+  ].join('\n')}\n`;
+}

@@ -1,0 +1,14 @@
+import { EngineError } from '../contract/errors.ts';
+import { isFolder } from '../engine/files/file-access.ts';
+import type { Session } from './session.ts';
+
+/** The value of `--from`, or of the variable that stands for it: an address or a folder. */
+export function parseSource(session: Session, from: string, variable: string): URL | string | undefined {
+  if (from === '') return undefined;
+  const address = /^https?:\/\//iu.test(from) ? URL.parse(from) : null;
+  if (address !== null) return address;
+  if (isFolder(session.path(from))) return session.path(from);
+  throw new EngineError('not-found', 'The source of the packages is neither a folder nor an http(s) address.', {
+    hint: `Check --from, or the variable ${variable}.`,
+  });
+}

@@ -1,0 +1,82 @@
+/** Puts into a kit's folder what a fresh laptop needs from this one: the program, the added runbooks, the people, the key. */
+import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { EngineError } from '../../contract/errors.ts';
+import type { AddedRunbooks } from '../../contract/added-runbooks.ts';
+import { folderOf, readAdditions } from '../added/added-state.ts';
+import { stageFiles } from '../added/copy-files.ts';
+import { readEntries, surveyFiles } from '../added/survey.ts';
+import { writeFileDurably } from '../files/durable-file.ts';
+import { namesInFolder } from '../files/file-access.ts';
+import type { Journal } from '../journal/journal.ts';
+import { readPeople } from '../people/people.ts';
+import { formatPeopleFile, PEOPLE_FILE } from '../people/people-file.ts';
+import { VERSION } from '../platform/version.ts';
+import { archivePath, THIS_SYSTEM } from './find-kit-program.ts';
+import { findElectronFolder, type WindowPlace } from './find-window.ts';
+import { installScript } from './first-install.ts';
+import { partsOfInstallation, resourcesInArchive, writeProgramArchive } from './program-archive.ts';
+
+export const SIGNER_FILE = 'signer.vkey';
+
+/** Replaces what the folder had for this system. @returns paths in the kit */
+export async function packProgram(
+  folder: string,
+  place: WindowPlace,
+  signal: AbortSignal,
+): Promise<{ archive: string; script: string }> {
+  const { installation } = place;
+  if (installation.kind === 'checkout' || !existsSync(join(installation.root, 'node_modules', 'better-sqlite3')))
+    throw new EngineError('refused', 'Only an installed Blackstart can be put into a kit.', {
+      hint: 'Install it from a package or with "npm install -g", or add --no-program.',
+    });
+  const archive = archivePath(VERSION);
+  const [programs, partial] = [join(folder, 'program'), join(folder, `${archive}.part`)];
+  mkdirSync(programs, { recursive: true });
+  try {
+    await writeProgramArchive(partsOfInstallation(installation, findElectronFolder(place)), partial, signal);
+    for (const name of namesInFolder(programs))
+      if (name.endsWith(`-${THIS_SYSTEM}.tar.gz`)) rmSync(join(programs, name));
+    renameSync(partial, join(folder, archive));
+  } finally {
+    rmSync(partial, { force: true });
+  }
+  const { name, text } = installScript(process.platform, archive, resourcesInArchive(installation));
+  writeFileDurably(join(folder, name), text, 0o755);
+  return { archive, script: name };
+}
+
+/** @returns the names of those who are enrolled */
+export function packPeople(folder: string, journal: Journal): string[] {
+  const people = [...readPeople(journal).values()];
+  writeFileDurably(join(folder, PEOPLE_FILE), formatPeopleFile(people), 0o644);
+  writeFileDurably(join(folder, SIGNER_FILE), `${journal.device.vkey}\n`, 0o644);
+  return people.filter(({ revoked_at }) => revoked_at === null).map(({ name }) => name);
+}
+
+/** Into `runbooks/added/`, which is made again. Only signed ones: the kit's signature must not vouch for what nobody read. */
+export async function packRunbooks(
+  folder: string,
+  { journal, dataDir, added }: { journal: Journal; dataDir: string; added: readonly AddedRunbooks[] },
+): Promise<{ packed: string[]; left_out: { from: string; why: string }[] }> {
+  const target = join(folder, 'runbooks', 'added');
+  rmSync(target, { recursive: true, force: true });
+  const [packed, left_out]: [string[], { from: string; why: string }[]] = [[], []];
+  for (const [index, addition] of readAdditions(journal).entries()) {
+    const { from, file } = addition;
+    if (added.find((one) => one.from === from)?.signature.state !== 'signed') {
+      left_out.push({ from, why: 'It is not signed, or was changed since.' });
+      continue;
+    }
+    const place = { folder: folderOf(addition, dataDir), file };
+    const entries = readEntries(place);
+    const survey = surveyFiles(place, entries);
+    if (survey.linkOnly !== null) {
+      left_out.push({ from, why: survey.linkOnly });
+      continue;
+    }
+    await stageFiles(place.folder, survey, join(target, `${index + 1}-${entries[0]?.id ?? basename(from)}`));
+    packed.push(...entries.flatMap(({ id }) => id ?? []));
+  }
+  return { packed, left_out };
+}
