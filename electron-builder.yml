@@ -8,7 +8,8 @@ npmRebuild: false
 nodeGypRebuild: false
 publish: null
 asar: true
-# What a plain Node reads (engine, command line, native modules, runbooks) lies beside the archive, in app.asar.unpacked.
+artifactName: blackstart-${version}-${os}-${arch}.${ext}
+# What a plain Node reads (engine, command line, native modules, runbooks) is beside the archive, in resources/program.
 files:
   - "**/*"
 electronLanguages:
@@ -23,19 +24,23 @@ electronFuses:
   onlyLoadAppFromAsar: true
   loadBrowserProcessSpecificV8Snapshot: false
   grantFileProtocolExtraPrivileges: false
+  # Flipping a fuse breaks the signature, and Apple Silicon starts nothing without one.
+  resetAdHocDarwinSignature: true
 linux:
   category: Utility
   executableName: blackstart
   icon: icon.png
   maintainer: The Blackstart authors
   synopsis: The offline recovery console
+  # The .deb is made by electron/setup/linux-package.ts.
   target:
     - dir
-    - deb
+    - rpm
     - AppImage
-deb:
-  depends: [libgtk-3-0, libnss3, libasound2, libgbm1, libxss1, libatk-bridge2.0-0, libdrm2]
-  recommends: [age, openssl, postgresql-client]
+rpm:
+  depends: [gtk3, nss, alsa-lib, mesa-libgbm, libXScrnSaver, at-spi2-atk, libdrm]
+  # Build ids would clash with those of other Electron programs.
+  fpm: ['--rpm-rpmbuild-define=_build_id_links none']
 mac:
   category: public.app-category.utilities
   icon: icon.png

@@ -9,6 +9,15 @@ import { MODULES, ROOT, say, stop } from './places.mjs';
 
 const STAMP = join(MODULES, '.blackstart-installed');
 const LOCKFILE = join(ROOT, 'package-lock.json');
+/** Whatever the npm that called us was told: `npm install -g git+…` and `npm pack --dry-run` also come here. */
+const HERE_AND_WHOLE = [
+  '--global=false',
+  '--location=user',
+  '--dry-run=false',
+  '--json=false',
+  '--include=dev',
+  '--include=optional',
+];
 
 function wanted() {
   return `${createHash('sha256').update(readFileSync(LOCKFILE)).digest('hex')} ${process.platform}-${process.arch}\n`;
@@ -65,7 +74,14 @@ export async function ensureInstalled() {
     if (isStamped()) return;
     if (!isInPlace()) {
       say('installing packages (npm ci), this takes a minute the first time …');
-      const { status, error } = runNpm(['ci', '--ignore-scripts', '--no-audit', '--no-fund', '--prefer-offline']);
+      const { status, error } = runNpm([
+        'ci',
+        '--ignore-scripts',
+        '--no-audit',
+        '--no-fund',
+        '--prefer-offline',
+        ...HERE_AND_WHOLE,
+      ]);
       if (status !== 0)
         stop(
           `npm ci failed${error ? ` (${error.message})` : ''}; its messages are above. Nothing is marked as installed: the next call tries again.`,

@@ -1,4 +1,4 @@
-// `npm run package [-- --flavour fallback-test] [TARGET…]`: an unpacked application in release/, or what the targets name (deb, AppImage, dmg, nsis).
+// `npm run package [-- --flavour fallback-test] [TARGET…]`: an unpacked application in release/, or what the targets name (deb, rpm, AppImage, dmg, nsis).
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -26,12 +26,11 @@ export async function makePackage(flavour, targets = []) {
   const script = fileURLToPath(new URL('./make-package.mjs', import.meta.url));
   // Under a test runner electron-builder would link files instead of copying: a file of two names could be changed from elsewhere.
   const { NODE_OPTIONS: _options, VITEST: _runner, ...env } = process.env;
+  const arch = process.arch === 'x64' ? '' : `-${process.arch}`;
   const unpacked = join(
     out,
     'dist',
-    { linux: 'linux-unpacked', darwin: `mac${process.arch === 'arm64' ? '-arm64' : ''}`, win32: 'win-unpacked' }[
-      process.platform
-    ] ?? '',
+    { linux: `linux${arch}-unpacked`, darwin: `mac${arch}`, win32: `win${arch}-unpacked` }[process.platform] ?? '',
   );
   const { status } = spawnSync(findNode(), [script, flavour, out, unpacked, JSON.stringify(runtime), ...targets], {
     cwd: ROOT,
@@ -48,5 +47,5 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const flavour = at < 0 ? 'shipping' : words.splice(at, 2)[1];
   if (flavour !== 'shipping' && flavour !== 'fallback-test') stop('there are two flavours: shipping and fallback-test');
   await ensureInstalled();
-  say(`the application lies in ${await makePackage(flavour, words)}`);
+  say(`the application is in ${await makePackage(flavour, words)}`);
 }

@@ -1,11 +1,10 @@
 // Lays out what goes into the package: the bundles, the runbooks, and of node_modules only the native modules, for this system alone.
 import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { OUTSIDE_BUNDLES } from './outside-bundles.mjs';
 import { BUILD, MODULES, ROOT } from './places.mjs';
 
 const PLATFORM = `${process.platform}-${process.arch}`;
-/** What the bundles leave outside; the rest is inside them. keytar is there where the machine could build it. */
-const NATIVE = ['better-sqlite3', '@lydell/node-pty', '@napi-rs/keyring', 'keytar'];
 const ABOUT = ['name', 'productName', 'version', 'description', 'license', 'author', 'homepage'];
 
 function copy(from, to, filter = () => true) {
@@ -23,6 +22,7 @@ function binariesOf(name) {
     .map((entry) => `${scope}/${entry}`);
 }
 
+/** keytar is there where the machine could build it. */
 function isBuilt(name) {
   return name !== 'keytar' || existsSync(join(MODULES, 'keytar', 'build', 'Release', 'keytar.node'));
 }
@@ -43,7 +43,7 @@ function isNeeded(path) {
 }
 
 function stageModules(folder) {
-  const present = NATIVE.filter((name) => existsSync(join(MODULES, name)) && isBuilt(name));
+  const present = OUTSIDE_BUNDLES.filter((name) => existsSync(join(MODULES, name)) && isBuilt(name));
   const all = present.flatMap((name) => [name, ...binariesOf(name)]);
   for (const name of all) copy(join(MODULES, name), join(folder, 'node_modules', name), isNeeded);
 }
@@ -61,7 +61,7 @@ export function stagePackage(folder, shell) {
   copy(join(BUILD, 'engine'), join(unpacked, 'build', 'engine'), noStamp);
   const launcher = process.platform === 'win32' ? 'blackstart.cmd' : 'blackstart';
   copy(join(ROOT, 'electron', 'cli', launcher), join(unpacked, 'electron', 'cli', launcher));
-  for (const part of ['runbooks', 'assets/fonts', 'assets/report-drawings', 'LICENSE'])
+  for (const part of ['runbooks', 'assets/fonts', 'assets/report-drawings', 'assets/icon.svg', 'LICENSE'])
     copy(join(ROOT, part), join(unpacked, part));
   stageModules(unpacked);
   const about = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));

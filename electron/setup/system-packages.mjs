@@ -4,8 +4,18 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { say, stop } from './places.mjs';
 
+export const FOR_WINDOWS = [
+  'xvfb',
+  'libgtk-3-0',
+  'libnss3',
+  'libasound2',
+  'libgbm1',
+  'libxss1',
+  'libatk-bridge2.0-0',
+  'libdrm2',
+];
 const PACKAGES = [
-  ...['xvfb', 'libgtk-3-0', 'libnss3', 'libasound2', 'libgbm1', 'libxss1', 'libatk-bridge2.0-0', 'libdrm2'],
+  ...FOR_WINDOWS,
   ...[
     'postgresql',
     'pgbackrest',
@@ -38,18 +48,27 @@ export function isDebian() {
   return process.platform === 'linux' && existsSync('/usr/bin/dpkg-query');
 }
 
+/**
+ * Debian 13 and Ubuntu 24.04 have some libraries under their name with `t64`.
+ * @param known the names that count, such as those that are installed
+ */
+export function nameHere(name, known) {
+  return [`${name}t64`, name].find((one) => known.has(one)) ?? null;
+}
+
+const wordsOf = (program, words) => spawnSync(program, words, { encoding: 'utf8', maxBuffer: 2 ** 26 }).stdout ?? '';
+
+/** As this system's apt calls them. */
+function namesToInstall(names) {
+  const offered = new Set(wordsOf('apt-cache', ['pkgnames', 'lib']).split('\n'));
+  return names.map((name) => nameHere(name, offered) ?? name);
+}
+
 /** Those of the packages that are not installed. */
 export function missingPackages(names) {
-  const { stdout } = spawnSync('dpkg-query', ['-W', '-f', '${db:Status-Status} ${Package}\n', ...names], {
-    encoding: 'utf8',
-  });
-  const present = new Set(
-    stdout
-      .split('\n')
-      .filter((line) => line.startsWith('installed '))
-      .map((line) => line.slice('installed '.length)),
-  );
-  return names.filter((name) => !present.has(name));
+  const lines = wordsOf('dpkg-query', ['-W', '-f', '${db:Status-Status} ${Package}\n']).split('\n');
+  const present = new Set(lines.filter((line) => line.startsWith('installed ')).map((line) => line.split(' ')[1]));
+  return names.filter((name) => nameHere(name, present) === null);
 }
 
 function apt(words) {
@@ -62,20 +81,22 @@ function apt(words) {
 /** Root only. Whether they are installed now. */
 export function installPackages(names) {
   say(`installing Debian packages: ${names.join(' ')}`);
-  const install = ['install', '-y', '--no-install-recommends', ...names];
-  return apt(install) || (apt(['update']) && apt(install));
+  const install = () => apt(['install', '-y', '--no-install-recommends', ...namesToInstall(names)]);
+  return install() || (apt(['update']) && install());
 }
 
 /** Installs what is missing when we may; otherwise says how, and ends with a status that is not 0. */
-export function ensureSystemPackages() {
+export function ensureSystemPackages(names = [...PACKAGES, ...KUBECTL]) {
   if (!isDebian()) return;
-  const missing = missingPackages([...PACKAGES, ...KUBECTL]);
+  const missing = missingPackages(names);
   if (missing.length === 0) return;
-  const line = `apt-get install -y --no-install-recommends ${missing.join(' ')}`;
+  const line = `apt-get install -y --no-install-recommends ${namesToInstall(missing).join(' ')}`;
   if (process.getuid?.() !== 0) stop(`the tests need Debian packages that are not installed. Run:\n  sudo ${line}`);
   if (!installPackages(missing)) stop(`could not install them; run by hand:\n  ${line}`);
 }
 
-// Run by itself it lists them, for another installer.
+// Run by itself it lists them, for another installer; with `window` only those that a window needs.
 if (process.argv[1] === fileURLToPath(import.meta.url))
-  process.stdout.write(`${[...PACKAGES, ...KUBECTL].join(' ')}\n`);
+  process.stdout.write(
+    `${namesToInstall(process.argv[2] === 'window' ? FOR_WINDOWS : [...PACKAGES, ...KUBECTL]).join(' ')}\n`,
+  );

@@ -4,12 +4,11 @@ import { basename, dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vite';
 import { prepareRunbooks } from '../engine/runbook/prepare-runbooks.ts';
+import { OUTSIDE_BUNDLES } from './outside-bundles.mjs';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 /** Where the modules lie below the root, in a checkout and in the package alike. */
 const FLAT = resolve(ROOT, 'build/engine');
-/** Native modules stay outside: they find their binaries beside themselves. */
-const NATIVE = ['better-sqlite3', '@lydell/node-pty', '@napi-rs/keyring', 'keytar'];
 /** A place that is computed would keep pointing where it did before the bundle, and nothing would be there. */
 const COMPUTED_PLACE = /new URL\(\s*(?!['"])[^)]*import\.meta\.url\s*\)/;
 const PLACE = /new URL\(\s*(['"])(\.{1,2}\/[^'"]+)\1\s*,\s*import\.meta\.url\s*\)/g;
@@ -75,11 +74,12 @@ export default defineConfig({
       (process.env['BLACKSTART_RELEASE_VKEY'] ?? '').split(/\s+/).filter((key) => key !== ''),
     ),
   },
-  ssr: { noExternal: true, external: NATIVE },
+  ssr: { noExternal: true, external: OUTSIDE_BUNDLES },
   build: {
     ssr: true,
     target: 'node22',
     minify: false,
+    license: { fileName: 'licenses.json' },
     sourcemap: false,
     emptyOutDir: false,
     rollupOptions: {

@@ -42,6 +42,7 @@ export function pageConfig(name: 'index' | 'participants'): UserConfig {
         output: { codeSplitting: { groups: [{ name: firstChunk, debugName: 'first' }] } },
       },
       emptyOutDir: false,
+      license: { fileName: `licenses-${name}.json` },
       chunkSizeWarningLimit: 4000,
     },
   };

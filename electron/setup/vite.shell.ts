@@ -26,6 +26,7 @@ export function shellConfig(entry: 'main' | 'preload' | 'participants-preload'):
       minify: false,
       sourcemap: false,
       emptyOutDir: false,
+      license: { fileName: `licenses-${entry}.json` },
       lib: { entry: resolve(ROOT, `electron/${entry}.ts`), formats: ['cjs'], fileName: () => `${entry}.cjs` },
       rollupOptions: { external: ['electron', /^node:/, ...builtinModules] },
     },

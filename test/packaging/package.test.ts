@@ -60,7 +60,7 @@ afterAll(() => rmSync(home, { recursive: true, force: true }));
 
 describe.runIf(isLinux)('the package', () => {
   it('carries a Node of its own, the native modules for this system alone, and no development files', () => {
-    const unpacked = join(folder, 'resources', 'app.asar.unpacked');
+    const unpacked = join(folder, 'resources', 'program');
     expect(
       spawnSync(join(folder, 'resources', 'runtime', 'node'), ['--version'], { encoding: 'utf8' }).stdout.trim(),
     ).toBe(process.version);
@@ -92,9 +92,9 @@ describe.runIf(isLinux)('the package', () => {
   it('is signed file by file: what was changed, added or taken away shows', async () => {
     const trusted = [parseVerifier(signer.vkey)];
     expect(await checkBundle(folder, trusted)).toEqual([]);
-    const changed = join(folder, 'resources', 'app.asar.unpacked', 'build', 'engine', 'blackstart.mjs');
+    const changed = join(folder, 'resources', 'program', 'build', 'engine', 'blackstart.mjs');
     const size = statSync(changed).size;
-    const added = join(folder, 'resources', 'app.asar.unpacked', 'build', 'engine', 'added.mjs');
+    const added = join(folder, 'resources', 'program', 'build', 'engine', 'added.mjs');
     appendFileSync(changed, '\n');
     writeFileSync(added, '');
     expect(await checkBundle(folder, trusted)).toEqual([
@@ -113,7 +113,7 @@ describe.runIf(isLinux)('the package', () => {
     const { status, stdout } = runPackaged([
       'runbook',
       'verify',
-      join(folder, 'resources', 'app.asar.unpacked', 'runbooks'),
+      join(folder, 'resources', 'program', 'runbooks'),
       '--trust',
       signer.vkey,
       '--json',
