@@ -8,6 +8,7 @@ import { existsSync, globSync, lstatSync, readdirSync, readlinkSync, renameSync,
 import { randomBytes } from 'node:crypto';
 import { isAbsolute, join, sep } from 'node:path';
 import { syncFolder } from './durable-file.ts';
+import { pathBelow } from '../platform/paths.ts';
 
 const LINK = 'current';
 /** How runbooks write the kit's folder; the imported kit stands for it wherever it has what is named. */
@@ -80,7 +81,8 @@ export function resolveInKit(written: string, root: string): string {
 
 /** The place of something in the kit, as a runbook writes it, wherever the kit lies. */
 export function toRunbookPath(path: string, root: string): string {
-  return path.startsWith(`${root}${sep}`) ? WRITTEN + path.slice(root.length) : path;
+  const below = pathBelow(root, path);
+  return below === null ? path : `${WRITTEN}/${below}`;
 }
 
 export function pathExists(path: string): boolean {

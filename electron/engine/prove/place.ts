@@ -102,7 +102,7 @@ function walk(path: string, depth: number): PlacedFile[] {
   return readdirSync(path, { withFileTypes: true })
     .filter(({ name }) => !NO_BACKUPS.test(name))
     .filter((entry) => !entry.isSymbolicLink() || !leadsInto(join(path, entry.name), path))
-    .flatMap(({ name }) => walk(`${path}/${name}`, depth - 1));
+    .flatMap(({ name }) => walk(`${path.replace(/(?<=^[a-z]:)\/$/iu, '')}/${name}`, depth - 1)); // D:/ has its slash
 }
 
 /** `latest.dump` is a second name of a copy. */

@@ -14,6 +14,7 @@ import { digestOf, type ReadBeside, readBesideOnDisk } from './includes.ts';
 import { parseRunbook, type RunbookReadResult } from './parse.ts';
 import { toRunbookError, readRunbookBytes } from './read-runbook.ts';
 import { preparedRunbooks, type PreparedRunbooks } from './prepared.ts';
+import { pathBelow } from '../platform/paths.ts';
 
 export const RUNBOOK_SUFFIX = '.runbook.md';
 const MAX_DEPTH = 6;
@@ -267,9 +268,8 @@ function entryAt(
 ): LibraryEntry {
   const path = isAbsolute(wanted) ? wanted : resolve(options.base ?? process.cwd(), wanted);
   for (const folder of searchOrder(folders, options)) {
-    if (!path.startsWith(`${folder}/`)) continue;
-    const judged = judgeFolder(folder, options);
-    return entryOf(path, judged, path.slice(folder.length + 1));
+    const below = pathBelow(folder, path);
+    if (below !== null) return entryOf(path, judgeFolder(folder, options), below);
   }
   const entry = options.added?.find((one) => one.path === path) ?? entryOf(path, NOT_SIGNED);
   if (entry.error?.code === 'not-found') throw entry.error;

@@ -9,5 +9,14 @@ it.each([
   ['~/a.share', '/home/kim/a.share'],
   [String.raw`C:\shares\a.share`, String.raw`C:\shares\a.share`],
 ])('takes %s as a file manager or a shell would write it', (typed, path) => {
-  expect(parseTypedPath(typed, '/home/kim')).toBe(path);
+  expect(parseTypedPath(typed, '/home/kim', 'linux')).toBe(path);
+  expect(parseTypedPath(typed, '/home/kim', 'darwin')).toBe(path);
+});
+
+it.each([
+  [String.raw`"D:\night shift\a.share"`, String.raw`D:\night shift\a.share`],
+  [String.raw`D:\(old)\&more\a.share`, String.raw`D:\(old)\&more\a.share`],
+  [String.raw`~\a.share`, String.raw`C:\Users\kim\a.share`],
+])('keeps the backslashes of %s on Windows', (typed, path) => {
+  expect(parseTypedPath(typed, String.raw`C:\Users\kim`, 'win32')).toBe(path);
 });

@@ -5,6 +5,7 @@ import { listFiles } from '../../files/file-access.ts';
 import { type ProbeContext, InconclusiveError } from '../probe.ts';
 import { matchesChecksum, readChecksumFile, formatAlgorithm } from '../sums.ts';
 import { levelFailed, levelProven, type LevelResult } from './ladder.ts';
+import { pathBelow } from '../../platform/paths.ts';
 
 /** Null when no checksum was given. The sums may lie in the folder itself or beside it; a file that they do not list is a fault. */
 export async function judgeFolderSums(
@@ -35,7 +36,7 @@ export async function judgeFolderSums(
       );
     listed.delete(file.path);
   }
-  const missing = [...listed.keys()].find((path) => path.startsWith(`${folder}/`));
+  const missing = [...listed.keys()].find((path) => pathBelow(folder, path) !== null);
   if (missing !== undefined)
     return levelFailed(by, `${relative(folder, missing)} is missing, although ${basename(sums)} lists it`);
   return levelProven(by, `the SHA-256 of all ${files.length} files is the recorded one`);

@@ -11,6 +11,7 @@ import { hashFile } from '../../files/hash-file.ts';
 import { type ProbeContext, type ProbeRunner, InconclusiveError, fail, pass, warn } from '../probe.ts';
 import { judgeCopySchedule } from '../schedule.ts';
 import { normalizeDigest, matchesChecksum, readChecksumFile } from '../sums.ts';
+import { toSlashes } from '../../platform/paths.ts';
 
 /** Files below the folder, at any depth; links are not followed. Sums may lie inside or beside it. */
 export const probeDir: ProbeRunner<'dir'> = async (probe, context) => {
@@ -74,9 +75,9 @@ export async function verifySumsFile(
 /** SHA-256 over the lines that `sha256sum` would print for all files, sorted by name. */
 async function folderDigest(folder: string, files: FoundFile[], context: ProbeContext): Promise<string> {
   const hash = createHash('sha256');
-  for (const file of files.toSorted((a, b) => (a.path < b.path ? -1 : 1))) {
+  for (const file of files.toSorted((a, b) => (toSlashes(a.path) < toSlashes(b.path) ? -1 : 1))) {
     const { sha256 } = await hashFile(file.path, { signal: context.signal });
-    hash.update(`${sha256}  ${relative(folder, file.path)}\n`);
+    hash.update(`${sha256}  ${toSlashes(relative(folder, file.path))}\n`);
   }
   return hash.digest('hex');
 }

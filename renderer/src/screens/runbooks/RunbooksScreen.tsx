@@ -39,7 +39,7 @@ function Row({ row }: { row: RunbookRow }) {
         )}
         {row.error !== null && <div className="tx c-red s12">{escapeInvisible(row.error)}</div>}
         <div className="t3 s12 mono cut path" title={escapeInvisible(row.path)}>
-          {escapeInvisible(row.path.split('/').slice(-2).join('/'))}
+          {escapeInvisible(row.path.split(/[/\\]/u).slice(-2).join('/'))}
         </div>
       </td>
       <td>{escapeInvisible(row.system)}</td>

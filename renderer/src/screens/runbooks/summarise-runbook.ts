@@ -43,7 +43,7 @@ export function summariseRunbook(runbook: Runbook, called: readonly Runbook[]) {
     ]),
     programs: distinct(
       all.flatMap(({ checks }) =>
-        checks.flatMap(({ block }) => (block.kind === 'tool' ? block.tool.replace(/^.*\//u, '') : [])),
+        checks.flatMap(({ block }) => (block.kind === 'tool' ? block.tool.replace(/^.*[/\\]/u, '') : [])),
       ),
     ),
     material: distinct(blockers.filter(({ kind }) => kind !== 'tool').map(({ title }) => title)),
