@@ -1,8 +1,8 @@
 /** The copy of added runbooks in the data folder. Files are replaced one by one: what a run wrote beside them stays. */
-import { mkdirSync, renameSync, rmdirSync, rmSync } from 'node:fs';
+import { mkdirSync, rmdirSync, rmSync } from 'node:fs';
 import { chmod, copyFile, mkdir, open, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { syncFolder } from '../files/durable-file.ts';
+import { syncFolder, renamePatiently } from '../files/durable-file.ts';
 import { attempt } from '../platform/attempt.ts';
 import type { RecordedFile } from './added-state.ts';
 import type { Survey } from './survey.ts';
@@ -28,7 +28,7 @@ export async function stageFiles(from: string, { files, bytes }: Survey, staging
 export function moveFiles(staging: string, files: readonly RecordedFile[], folder: string): void {
   for (const { path } of files) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
-    renameSync(join(staging, path), join(folder, path));
+    renamePatiently(join(staging, path), join(folder, path));
   }
   for (const place of [...foldersOf(files, folder), dirname(folder)]) syncFolder(place);
 }

@@ -3,24 +3,14 @@
  * made in a data folder of its own, so that nothing of it ever mixes with the real record, people or keys.
  */
 import { createHash, randomBytes } from 'node:crypto';
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { FIRST_DRILL_ID } from '../../contract/drill.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { writeOciLayout } from './oci-layout.ts';
 import { sealValue } from './seal-value.ts';
+import { renamePatiently, syncFile, syncFolder } from '../files/durable-file.ts';
+import { toSlashes } from '../platform/paths.ts';
 
 /** The people of the drill. Their passphrases stand in the runbook for everybody to read: they protect nothing. */
 export const FIRST_DRILL_PEOPLE = [
@@ -83,8 +73,9 @@ export async function prepareDrillMaterial(host: DrillMaterialOptions): Promise<
   const temporary = join(host.dataDir, `${FOLDER}.new-${randomBytes(6).toString('hex')}`);
   await makeMaterial(temporary, host);
   syncTree(temporary);
-  if (existsSync(folder)) renameSync(folder, join(host.dataDir, `${FOLDER}.old-${randomBytes(6).toString('hex')}`));
-  renameSync(temporary, folder);
+  if (existsSync(folder))
+    renamePatiently(folder, join(host.dataDir, `${FOLDER}.old-${randomBytes(6).toString('hex')}`));
+  renamePatiently(temporary, folder);
   syncFolder(host.dataDir);
   removeLeftovers(host.dataDir);
   return true;
@@ -218,7 +209,7 @@ function makeManifests(folder: string): void {
 function filesBelow(folder: string): string[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
-    .map((entry) => join(entry.parentPath, entry.name).slice(folder.length + 1))
+    .map((entry) => toSlashes(join(entry.parentPath, entry.name).slice(folder.length + 1)))
     .sort();
 }
 
@@ -234,14 +225,8 @@ function sumsOf(folder: string, except: readonly string[]): string {
     .join('');
 }
 
-function syncFolder(folder: string): void {
-  const handle = openSync(folder, 'r');
-  fsyncSync(handle);
-  closeSync(handle);
-}
-
 function syncTree(folder: string): void {
-  for (const name of filesBelow(folder)) syncFolder(join(folder, name));
+  for (const name of filesBelow(folder)) syncFile(join(folder, name));
   for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true }))
     if (entry.isDirectory()) syncFolder(join(entry.parentPath, entry.name));
   syncFolder(folder);

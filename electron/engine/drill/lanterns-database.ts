@@ -2,10 +2,11 @@
  * The SQLite side of the First drill. It uses Node's own SQLite and runs in short-lived processes of the command line
  * (`drill tool …`), never in the engine's process.
  */
-import { closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import type * as sqliteModule from 'node:sqlite';
 import { EngineError, messageOf } from '../../contract/errors.ts';
 import { createLanternsRows, LANTERNS_SCHEMA } from './lanterns-data.ts';
+import { renamePatiently, syncFile } from '../files/durable-file.ts';
 
 type Sqlite = typeof sqliteModule;
 
@@ -72,13 +73,11 @@ export async function installDatabase(file: string, content: Uint8Array): Promis
   const temporary = `${file}.part`;
   rmSync(temporary, { force: true });
   writeFileSync(temporary, content, { mode: 0o600 });
-  const handle = openSync(temporary, 'r');
-  fsyncSync(handle);
-  closeSync(handle);
+  syncFile(temporary);
   const tables = Number(
     (await queryDatabase(temporary, "SELECT count(*) FROM sqlite_schema WHERE type = 'table'")).trim(),
   );
   const integrity = (await queryDatabase(temporary, 'PRAGMA integrity_check(1)')).trim();
-  renameSync(temporary, file);
+  renamePatiently(temporary, file);
   return { bytes: content.length, tables, integrity };
 }

@@ -48,7 +48,8 @@ async function makeDatabase(
   { file, until, masterKeyFile }: { file: string; until: number; masterKeyFile: string },
 ): Promise<void> {
   await new Promise<void>((resolve, reject) => {
-    execFile(node, ['--no-warnings', CHILD, file, String(until), masterKeyFile], (error, _stdout, stderr) => {
+    const args = ['--no-warnings', CHILD, file, String(until), masterKeyFile];
+    execFile(node, args, { windowsHide: true }, (error, _stdout, stderr) => {
       if (error === null) resolve();
       else
         reject(

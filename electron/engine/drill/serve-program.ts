@@ -1,11 +1,12 @@
 /** Runs the drill's service in this process, and ends it from another one without touching any process by number. */
 import { randomBytes } from 'node:crypto';
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { pathToFileURL } from 'node:url';
 import { z } from 'zod';
 import { EngineError } from '../../contract/errors.ts';
 import { removeFinalNewline } from '../files/final-newline.ts';
+import { renamePatiently } from '../files/durable-file.ts';
 
 export interface ServiceFiles {
   program: string;
@@ -44,7 +45,7 @@ export async function serveProgram(files: ServiceFiles, print: (line: string) =>
   });
   const state = { port: z.int().parse(started), pid: process.pid, token };
   writeFileSync(`${files.state}.part`, JSON.stringify(state), { mode: 0o600 });
-  renameSync(`${files.state}.part`, files.state);
+  renamePatiently(`${files.state}.part`, files.state);
   print(`${JSON.stringify({ port: state.port, pid: state.pid })}\n`);
   await stopped;
   rmSync(files.state, { force: true });

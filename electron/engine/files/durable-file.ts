@@ -4,6 +4,7 @@ import { fsyncSync, mkdirSync, openSync, renameSync, rmSync, writeSync } from 'n
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { withFile } from './file-access.ts';
+import { errorCode } from '../platform/attempt.ts';
 
 const ErrorWithCode = z.object({ code: z.string(), message: z.string() });
 
@@ -67,6 +68,26 @@ export function syncFolder(folder: string): void {
   withFile(openSync(folder, 'r'), fsyncSync);
 }
 
+/** Windows syncs only a file that is open for writing. */
+export function syncFile(path: string): void {
+  withFile(openSync(path, process.platform === 'win32' ? 'r+' : 'r'), fsyncSync);
+}
+
+const RENAME_PAUSES_MS = [10, 20, 50, 100, 200, 400, 800];
+
+/** Windows refuses a rename while a reader or a virus scanner has the file open, so it is tried again for a moment. */
+export function renamePatiently(from: string, to: string, platform: NodeJS.Platform = process.platform): void {
+  for (const pause of platform === 'win32' ? RENAME_PAUSES_MS : []) {
+    try {
+      return renameSync(from, to);
+    } catch (thrown) {
+      if (!['EPERM', 'EACCES', 'EBUSY'].includes(errorCode(thrown))) throw thrown;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pause);
+    }
+  }
+  renameSync(from, to);
+}
+
 /** Makes a folder for its owner alone, with every parent that is missing, and makes the names durable. */
 export function createPrivateFolder(folder: string): void {
   const made = mkdirSync(folder, { recursive: true, mode: 0o700 });
@@ -87,7 +108,7 @@ export function writeFileDurably(path: string, bytes: Uint8Array | string, mode 
       writeAll(handle, typeof bytes === 'string' ? Buffer.from(bytes) : bytes);
       fsyncSync(handle);
     });
-    renameSync(temporary, path);
+    renamePatiently(temporary, path);
   } catch (thrown) {
     rmSync(temporary, { force: true });
     throw thrown;

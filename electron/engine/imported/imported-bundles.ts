@@ -2,7 +2,7 @@
  * Runs of other laptops: evidence bundles, kept as they came under `imported/SHA256.zip`, to read and never to write. Each
  * is verified when it comes and each time it is shown.
  */
-import { closeSync, copyFileSync, existsSync, fsyncSync, mkdirSync, openSync, renameSync, rmSync } from 'node:fs';
+import { closeSync, copyFileSync, existsSync, fsyncSync, mkdirSync, openSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { EngineError } from '../../contract/errors.ts';
@@ -11,7 +11,7 @@ import type { Report } from '../../contract/report.ts';
 import type { RunView } from '../../contract/run.ts';
 import { toRunSummary } from '../../contract/run/run-document.ts';
 import type { Clock } from '../platform/clock.ts';
-import { toDiskError, syncFolder } from '../files/durable-file.ts';
+import { toDiskError, syncFolder, renamePatiently } from '../files/durable-file.ts';
 import type { Journal, JournalReader } from '../journal/journal.ts';
 import { hashToWords } from '../journal/hash-to-words.ts';
 import { withoutKeys, readPeople } from '../people/people.ts';
@@ -102,7 +102,7 @@ async function copyIntoFolder(dataDir: string, file: string): Promise<{ path: st
     const handle = openSync(temporary, 'r+');
     fsyncSync(handle);
     closeSync(handle);
-    renameSync(temporary, path);
+    renamePatiently(temporary, path);
     syncFolder(folder);
     return { path, sha256, bytes };
   } catch (thrown) {

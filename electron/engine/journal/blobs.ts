@@ -7,7 +7,6 @@ import {
   fdatasync,
   fstatSync,
   openSync,
-  renameSync,
   rmSync,
   statSync,
   write as writeCallback,
@@ -23,6 +22,7 @@ import {
   createPrivateFolder,
   withDiskErrors,
   writeFileDurably,
+  renamePatiently,
 } from '../files/durable-file.ts';
 import type { BlobStore } from './journal.ts';
 
@@ -189,7 +189,7 @@ class BlobSink implements OutputSink {
     const sha256 = this.#hash.digest('hex');
     const path = blobPath(this.#folder, sha256);
     createPrivateFolder(join(this.#folder, sha256.slice(0, 2)));
-    renameSync(this.#path, path);
+    renamePatiently(this.#path, path);
     syncFolder(join(this.#folder, sha256.slice(0, 2)));
     return { sha256, size: this.#size };
   }

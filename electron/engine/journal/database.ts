@@ -38,6 +38,7 @@ export class EntryTable {
       requireOurTable(db, path);
       db.pragma('journal_mode = WAL');
       db.pragma('synchronous = FULL');
+      db.pragma('fullfsync = ON'); // on macOS a plain fsync leaves the data in the disk's cache
       return new EntryTable(db, true);
     } catch (thrown) {
       db.close();

@@ -15,7 +15,6 @@ import {
   existsSync,
   fsyncSync,
   openSync,
-  renameSync,
   rmSync,
   statSync,
   writeSync,
@@ -24,7 +23,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { ZipFile } from 'yazl';
-import { toDiskError, syncFolder } from '../files/durable-file.ts';
+import { toDiskError, syncFolder, renamePatiently } from '../files/durable-file.ts';
 import { canonicalJson } from './canonical.ts';
 import type { Journal, JournalEvent } from './journal.ts';
 import { leafHash } from './merkle.ts';
@@ -152,7 +151,7 @@ async function writeZip(path: string, members: readonly Member[]): Promise<strin
   try {
     await packZip(openSync(temporary, 'w', 0o600), members);
     const sha256 = await sealZip(temporary);
-    renameSync(temporary, path);
+    renamePatiently(temporary, path);
     syncFolder(dirname(path));
     return sha256;
   } catch (thrown) {

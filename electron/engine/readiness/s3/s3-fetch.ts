@@ -3,7 +3,7 @@
  * or failed check has fetched is kept for a day, so that the next one does not begin again.
  */
 import { createHash } from 'node:crypto';
-import { createWriteStream, mkdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { createWriteStream, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -11,6 +11,7 @@ import { namesInFolder } from '../../files/file-access.ts';
 import { type ProbeContext, InconclusiveError } from '../probe.ts';
 import { toS3Fault, isBrokenConnection, throwS3Fault } from './s3-faults.ts';
 import type { ObjectHead, S3Store } from './s3-store.ts';
+import { renamePatiently } from '../../files/durable-file.ts';
 
 const PARKED = 'fetched-in-part';
 const KEEP_MS = 86_400_000;
@@ -132,7 +133,7 @@ function nameOf(store: S3Store, head: ObjectHead): string {
 /** Renaming is atomic: of two checks that want the same, one gets it. @returns bytes that are there already */
 function claim(parked: string, to: string, size: number): number {
   try {
-    renameSync(parked, to);
+    renamePatiently(parked, to);
   } catch {
     return 0; // nothing was kept, or another check took it
   }
@@ -144,7 +145,7 @@ function claim(parked: string, to: string, size: number): number {
 function park(from: string, parked: string): void {
   if (sizeOf(from) < WORTH_KEEPING) return rmSync(from, { force: true });
   mkdirSync(join(parked, '..'), { recursive: true, mode: 0o700 });
-  renameSync(from, parked);
+  renamePatiently(from, parked);
 }
 
 /** @returns how many were older than a day */
