@@ -27,7 +27,7 @@ export function printHowToResume(session: Session, folder: DataFolder, { view, g
   const { io } = session;
   const say = (text: string): void => session.terminal.progress(wrapWords(text, io.stderr.columns));
   const needs = listPendingInputs(view, {
-    by: view.operator?.name ?? io.env['USER'] ?? 'operator',
+    by: view.operator?.name ?? io.env['USER'] ?? io.env['USERNAME'] ?? 'operator',
     people: folder.people.list(),
   });
   say('');

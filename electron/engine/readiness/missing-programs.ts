@@ -10,6 +10,7 @@ import { fillTemplate, variablesIn } from '../runbook/template.ts';
 import { toolEnvironment } from '../tool/environment.ts';
 import { findProgramPath } from '../tool/find-program.ts';
 import { withToolbox } from './readiness.ts';
+import { toSlashes } from '../platform/paths.ts';
 
 export interface ProgramSearchContext {
   dataDir: string;
@@ -84,7 +85,8 @@ function programsOf({ block }: Step, { path, front }: Runbook, { launcher, dataD
     .flatMap((name) => {
       if (!variablesIn(name).every((one) => values[one] !== undefined)) return [];
       const program = name.includes('{{') ? fillTemplate(name, values, { in: 'text' }) : name;
-      return program.includes('/') && !isAbsolute(program) ? [] : [program]; // relative to a folder that the run makes
+      if (program === launcher && /\.cmd$/iu.test(program)) return []; // see `withNodeLauncher`
+      return toSlashes(program).includes('/') && !isAbsolute(program) ? [] : [program]; // relative to a folder that the run makes
     });
 }
 

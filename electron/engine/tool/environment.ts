@@ -1,13 +1,18 @@
 /** The environment of tools: a short list of inherited variables, and nothing that loads foreign code into a tool. */
-import { delimiter, isAbsolute, resolve } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
 import { isNetworkVariable } from '../../contract/network-environment.ts';
+import { pathRules } from '../platform/paths.ts';
 
 /** Every tool gets these and the ways to the network, as far as they are set; `env_pass` of the runbook adds to them. */
 const INHERITED = ['PATH', 'HOME', 'USER', 'LANG', 'TZ', 'TMPDIR', 'TERM'];
 const INHERITED_PREFIX = 'LC_';
-/** Windows programs do not start without these. */
-const INHERITED_WINDOWS = ['SYSTEMROOT', 'TEMP', 'TMP', 'USERPROFILE', 'PATHEXT'];
+/** Without these, Windows programs do not start, or do not find their settings. */
+const INHERITED_WINDOWS = [
+  ...['SYSTEMROOT', 'SYSTEMDRIVE', 'WINDIR', 'COMSPEC', 'PATHEXT', 'TEMP', 'TMP', 'PROGRAMDATA', 'PROGRAMFILES'],
+  ...['USERNAME', 'USERPROFILE', 'HOMEDRIVE', 'HOMEPATH', 'APPDATA', 'LOCALAPPDATA'],
+];
+/** An app that is opened in the Finder has only the system's folders on its PATH. */
+const HOMEBREW_FOLDERS = ['/opt/homebrew/bin', '/usr/local/bin'];
 
 /** Variables with which a loader, a shell or a language runtime runs code before the tool's own. */
 const CODE_LOADING = [
@@ -47,6 +52,7 @@ export function canInjectCode(name: string): boolean {
 export function toolEnvironment(
   processEnv: Readonly<Record<string, string | undefined>>,
   envPass: readonly string[],
+  platform: NodeJS.Platform = process.platform,
 ): Record<string, string> {
   for (const name of envPass) {
     if (canInjectCode(name)) {
@@ -57,19 +63,30 @@ export function toolEnvironment(
       );
     }
   }
-  const names = new Set([...INHERITED, ...envPass, ...(process.platform === 'win32' ? INHERITED_WINDOWS : [])]);
+  const spelled = (name: string): string => (platform === 'win32' ? name.toUpperCase() : name);
+  const names = new Set([...INHERITED, ...envPass.map(spelled), ...(platform === 'win32' ? INHERITED_WINDOWS : [])]);
   const environment: Record<string, string> = {};
   for (const [name, value] of Object.entries(processEnv)) {
     if (value === undefined) continue;
-    const known = process.platform === 'win32' ? name.toUpperCase() : name;
+    const known = spelled(name);
     if (names.has(known) || known.startsWith(INHERITED_PREFIX) || isNetworkVariable(known)) environment[known] = value;
   }
   if (environment['PATH'] !== undefined)
-    environment['PATH'] = pathFolders(environment['PATH'], process.cwd()).join(delimiter);
+    environment['PATH'] = pathFolders(withHomebrew(environment['PATH'], platform), process.cwd(), platform).join(
+      pathRules(platform).delimiter,
+    );
   return environment;
 }
 
+/** On macOS, the PATH with Homebrew's folders at its end. */
+export function withHomebrew(path: string, platform: NodeJS.Platform = process.platform): string {
+  return platform === 'darwin' ? [...new Set([...path.split(':'), ...HOMEBREW_FOLDERS])].join(':') : path;
+}
+
 /** The absolute folders of a PATH in order; an empty or relative entry and `cwd` itself are left out. */
-export function pathFolders(path: string, cwd: string): string[] {
-  return path.split(delimiter).filter((folder) => isAbsolute(folder) && resolve(folder) !== resolve(cwd));
+export function pathFolders(path: string, cwd: string, platform: NodeJS.Platform = process.platform): string[] {
+  const rules = pathRules(platform);
+  return (platform === 'win32' ? path.replaceAll('"', '') : path) // Windows allows quotes around a folder
+    .split(rules.delimiter)
+    .filter((folder) => rules.isAbsolute(folder) && rules.relative(folder, cwd) !== '');
 }

@@ -22,7 +22,10 @@ export function findProgram(
   if (name.includes('\0')) return { problem: 'The name of the program contains a NUL byte.' };
   if (platform === 'win32' && /\.(?:cmd|bat)$/iu.test(name)) return { problem: batchFile(name) };
   if (name.includes('/') || (platform === 'win32' && name.includes('\\'))) {
-    return judge(isAbsolute(name) ? name : resolve(cwd, name)) ?? { problem: `There is no program at ${name}.` };
+    const path = isAbsolute(name) ? name : resolve(cwd, name);
+    const [found] = endingsOf(name, platform).flatMap((ending) => judge(path + ending) ?? []);
+    if (found !== undefined) return found;
+    return { problem: isReachableFile(path) ? noWindowsProgram(name) : `There is no program at ${name}.` };
   }
   return onPath(name, env, cwd, platform);
 }
@@ -34,10 +37,9 @@ function onPath(
   platform: NodeJS.Platform,
 ): FoundProgram {
   const folders = pathFolders(env['PATH'] ?? '', cwd);
-  const endings = platform === 'win32' && !/\.(?:exe|com)$/iu.test(name) ? ['.exe', '.com'] : [''];
   let problem: FoundProgram | null = null;
   for (const folder of folders) {
-    for (const ending of endings) {
+    for (const ending of endingsOf(name, platform)) {
       const found = judge(join(folder, name + ending));
       if (found !== null && 'path' in found) return found;
       problem ??= found;
@@ -48,6 +50,15 @@ function onPath(
   if (problem !== null) return problem;
   const where = folders.length === 0 ? 'the PATH is empty' : `looked in ${[...new Set(folders)].join(', ')}`;
   return { problem: `${name} was not found: ${where}. Install it, or write its whole path.` };
+}
+
+/** Windows starts only these files itself; any other would be handed to a shell. */
+function endingsOf(name: string, platform: NodeJS.Platform): string[] {
+  return platform === 'win32' && !/\.(?:exe|com)$/iu.test(name) ? ['.exe', '.com'] : [''];
+}
+
+function noWindowsProgram(name: string): string {
+  return `${name} is not a Windows program (.exe). If it is a script, write its interpreter before it, such as bash or python.`;
 }
 
 /** Null when there is nothing at `path`; a file that may not be run is a problem worth telling. */

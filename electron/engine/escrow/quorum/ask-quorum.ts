@@ -17,6 +17,7 @@ import { withFile } from '../../files/file-access.ts';
 import { type KeyChildOptions, callKeyChild } from '../child/call-key-child.ts';
 import { type EscrowRequest, type KeyQuestionMessage, type KeySource, EscrowReply } from './protocol.ts';
 import type { KeyQuestion, KeyReleaseOptions, ShareSet, WholeKey } from './quorum.ts';
+import { withHomebrew } from '../../tool/environment.ts';
 
 export { commitmentToWords } from './commitment-to-words.ts';
 export { loadTrial } from './read-trial.ts';
@@ -268,7 +269,7 @@ function payloadsOf(source: ShareSet | WholeKey): Uint8Array[] {
   return source.passphrase === undefined ? secrets : [...secrets, source.passphrase];
 }
 
-const searchPath = (): string => process.env['PATH'] ?? '';
+const searchPath = (): string => withHomebrew(process.env['PATH'] ?? '');
 
 function refusal(
   source: ShareSet | WholeKey,

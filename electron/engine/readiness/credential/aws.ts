@@ -125,7 +125,8 @@ function judgeSso(profile: string, values: ReadonlyMap<string, string>, advice: 
   const name = createHash('sha1')
     .update(values.get('sso_session') ?? values.get('sso_start_url') ?? '')
     .digest('hex');
-  const home = (context.credentialsEnv ?? context.env)['HOME'] ?? '/';
+  const env = context.credentialsEnv ?? context.env;
+  const home = env['HOME'] ?? env['USERPROFILE'] ?? '/';
   const login = Login.safeParse(parseJson(readText(join(home, '.aws', 'sso', 'cache', `${name}.json`)) ?? ''));
   if (!login.success)
     return unknown(
