@@ -19,13 +19,13 @@ export interface Survivor {
 /**
  * Living processes of a step: those recorded, everything in their sessions, process groups and below them, and every
  * process that carries the marker. A child that has both left its session and been started with an emptied environment
- * is not found once its parent has ended. On systems without /proc the list is empty.
+ * is not found once its parent has ended. On Windows the list is empty.
  */
 export function findSurvivors(trace: StepTrace): Survivor[] {
   const living = livingProcesses();
   const roots = new Set(trace.processes.filter((known) => isSame(known, living)).map((known) => known.pid));
   const groups = new Set(trace.processes.filter((known) => !isReused(known, living)).map((known) => known.pid));
-  const markers = new Map(living.map((entry) => [entry.pid, readMarker(entry.pid)]));
+  const markers = new Map(living.map((entry) => [entry.pid, entry.marker ?? readMarker(entry.pid)]));
   const found = new Set<number>();
   for (const entry of living) {
     const marker = markers.get(entry.pid) ?? null;

@@ -9,8 +9,9 @@ export function makeOwnedFolder(parent: string, prefix: string): string {
   return mkdtempSync(join(parent, `${prefix}-${ownedFolderMark()}-`));
 }
 
+/** Only Linux compares the start time. On macOS it would bring the path of gpg's socket close to its limit. */
 export function ownedFolderMark(): string {
-  return `${process.pid}-${startTimeOf(process.pid) ?? '0'}`;
+  return `${process.pid}-${(process.platform === 'linux' ? startTimeOf(process.pid) : null) ?? '0'}`;
 }
 
 /** Folders of this user below `parent` whose owner no longer lives (as `isLiving` has it). In a folder that everybody may write to, a name alone proves nothing. */

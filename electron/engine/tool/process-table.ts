@@ -1,34 +1,32 @@
 /**
- * The system's processes as Linux shows them under /proc; elsewhere the table is empty.
+ * The system's processes as Linux shows them under /proc, and macOS with `ps`. On Windows the table is empty.
  *
  * Source: proc(5). `kill -0` is no test for life, since it succeeds for a process that has ended and was never reaped.
  */
 import { openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import { withFile } from '../files/file-access.ts';
 import { attempt } from '../platform/attempt.ts';
+import { listWithPs, MARKER_NAME, type ProcessEntry } from './processes-without-proc.ts';
 
-export interface ProcessEntry {
-  pid: number;
-  parent: number;
-  group: number;
-  session: number;
-  /** Clock ticks since boot. */
-  startTime: string;
-}
+export { MARKER_NAME, type ProcessEntry };
+
+/** Without it, an empty list of processes means that nobody knows. */
+export const HAS_PROCESS_TABLE = process.platform === 'linux' || process.platform === 'darwin';
 
 /** Counted from 1, as in proc(5). */
 const START_TIME = 22;
-export const MARKER_NAME = 'BLACKSTART_STEP';
 /** Environments are at most a few pages; what lies behind is not searched. */
 const MAX_ENVIRONMENT = 4 * 1024 * 1024;
 
 /** Every process that has not ended, zombies left out. */
 export function livingProcesses(): ProcessEntry[] {
+  if (process.platform === 'darwin') return listWithPs();
   return pids().flatMap((pid) => readProcess(pid) ?? []);
 }
 
 /** Null when there is no such process, or it has ended and only waits to be reaped. */
 export function readProcess(pid: number): ProcessEntry | null {
+  if (process.platform === 'darwin') return listWithPs(pid)[0] ?? null;
   const [state, parent, group, session, ...rest] = statFields(pid);
   const startTime = rest[START_TIME - 7];
   if (state === undefined || startTime === undefined || state === 'Z' || state === 'X') return null;
@@ -48,6 +46,7 @@ export function isLiving({ pid, startTime }: { pid: number; startTime: string | 
 
 /** Also of a process that has ended but was not yet reaped; null where it cannot be known. */
 export function startTimeOf(pid: number): string | null {
+  if (process.platform === 'darwin') return readProcess(pid)?.startTime ?? null;
   return statFields(pid)[START_TIME - 3] ?? null;
 }
 

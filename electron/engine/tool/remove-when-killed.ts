@@ -7,6 +7,7 @@ const WAIT_AND_REMOVE = 'read -r _ && exit; sleep 2; for parent; do rm -rf -- "$
 
 /** Without a shell, and after a power cut, the folders stay for the next start. @param parents are cleared in this order */
 export async function removeWhenKilled<T>(parents: readonly string[], work: () => Promise<T>): Promise<T> {
+  if (process.platform === 'win32') return work();
   const shell = spawn('/bin/sh', ['-c', WAIT_AND_REMOVE, ownedFolderMark(), ...parents], {
     detached: true,
     cwd: '/',

@@ -1,8 +1,8 @@
 /**
  * Runs a tool or a pipe of tools to its end, and ends it with everything it started when time is up.
  *
- * The arguments reach the program as they are; no shell is involved. Without /proc (macOS, Windows) what a tool left
- * behind cannot be found, and only its process groups are ended.
+ * The arguments reach the program as they are; no shell is involved. On Windows, a program whose parent has ended
+ * cannot be found, and is not ended.
  */
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -25,6 +25,8 @@ import {
 } from './start-stages.ts';
 import { startOnTerminal } from './start-terminal.ts';
 import type { RunTool, StageOutcome, ToolOutcome, ToolRequest } from './tool.ts';
+import { killWindowsTree } from './processes-without-proc.ts';
+import { attempt } from '../platform/attempt.ts';
 
 const KEEP_BYTES = 16 * 1024 * 1024;
 /** The longest that a timer of Node can wait. */
@@ -70,7 +72,7 @@ class ToolRun {
     this.#request = request;
     this.#graceMs = graceMs;
     this.#drainMs = drainMs;
-    this.#spawner = node === undefined ? null : () => spawnerIn(node);
+    this.#spawner = node === undefined || process.platform === 'win32' ? null : () => spawnerIn(node); // it needs named pipes
     this.#killed = new Promise((resolve, reject) => {
       this.#kill = () => void this.#killAll().then(resolve, reject);
     });
@@ -98,6 +100,7 @@ class ToolRun {
       cwd: request.cwd,
       env: { ...request.env, [MARKER_NAME]: request.marker },
       stdin: request.stdin,
+      mayOutlive: request.letGo !== undefined,
       ...(this.#spawner === null ? {} : { spawner: this.#spawner }),
     };
     const [only] = stages;
@@ -167,21 +170,14 @@ class ToolRun {
 
   async #killAll(): Promise<number[]> {
     const trace = { processes: this.#stages, marker: this.#request.marker };
-    if (process.platform === 'linux') return killSurvivors(() => findSurvivors(trace), this.#graceMs);
-    this.#signalGroups('SIGTERM');
-    await waitAtMost(Promise.all(this.#stages.map((stage) => stage.ended)), this.#graceMs);
-    this.#signalGroups('SIGKILL');
-    return [];
-  }
-
-  #signalGroups(name: NodeJS.Signals): void {
-    for (const stage of this.#stages) {
-      try {
-        process.kill(process.platform === 'win32' ? stage.pid : -stage.pid, name);
-      } catch {
-        // The group has ended.
-      }
+    const left = await killSurvivors(() => findSurvivors(trace), this.#graceMs);
+    if (process.platform === 'linux') return left;
+    // What no list has shown. A stage that has ended is left alone: Windows soon gives its pid to another process.
+    for (const { pid } of await stagesRunningAfter(this.#stages, 0)) {
+      if (process.platform === 'win32') killWindowsTree(pid);
+      else attempt(() => process.kill(-pid, 'SIGKILL'));
     }
+    return [...new Set([...left, ...(await stagesRunningAfter(this.#stages, this.#graceMs)).map(({ pid }) => pid)])];
   }
 
   /** A process that even KILL does not end (it waits for a dead disk) is given up once the killing is. */
@@ -291,6 +287,12 @@ async function waitAtMost(work: Promise<unknown>, ms: number): Promise<void> {
   const over = new AbortController();
   await Promise.race([work, delay(ms, undefined, { signal: over.signal }).catch(() => {})]);
   over.abort();
+}
+
+async function stagesRunningAfter(stages: readonly StartedStage[], ms: number): Promise<StartedStage[]> {
+  const running = new Set(stages);
+  await waitAtMost(Promise.all(stages.map((stage) => stage.ended.then(() => running.delete(stage)))), ms);
+  return [...running];
 }
 
 function ended(stage: StageOutcome): string {

@@ -34,6 +34,8 @@ export interface StartOptions {
   cwd: string;
   env: Readonly<Record<string, string>>;
   stdin: ToolInput | undefined;
+  /** Whether the tool may go on after this process has ended. */
+  mayOutlive?: boolean;
   /** Starts the programs in place of this process; asked for again with every tool. */
   spawner?: () => Spawner | null;
 }
@@ -205,7 +207,7 @@ export async function startOverSockets(
       const from: Source = index > 0 || bytes !== null ? 'pipe' : (input ?? 'ignore');
       const one = await startOne(stage, index, options, [from, 'pipe', 'pipe'], started);
       started.push(one.stage);
-      if (before !== null && one.stdin !== null) before.pipe(one.stdin);
+      if (before !== null && one.stdin !== null) connect(before, one.stdin);
       if (index === 0 && bytes !== null) one.stdin?.end(bytes);
       one.stdin?.on('error', () => {}); // the stage may end before it has read everything
       before = one.stdout;
@@ -215,6 +217,11 @@ export async function startOverSockets(
     if (input !== null) closeSync(input);
   }
   return { stages: started, stdout: before ?? Readable.from([]), stderr: merged(errors) };
+}
+
+/** As with a real pipe, a writer whose reader has gone fails and does not wait for ever. */
+function connect(from: Readable, to: Writable): void {
+  from.pipe(to).once('close', () => from.destroy());
 }
 
 interface OneStarted {
@@ -238,7 +245,8 @@ async function startOne(
     stdin: incoming(stdio[0]),
     stdout: outgoing(stdio[1]),
     stderr: outgoing(stdio[2]),
-    detached: true,
+    // On Windows it takes the console away: PowerShell then does nothing, and each child opens a window.
+    detached: process.platform !== 'win32' || options.mayOutlive === true,
     cleanup: false,
     buffer: false,
     reject: false,

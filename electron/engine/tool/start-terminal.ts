@@ -38,7 +38,10 @@ export function startOnTerminal(
   });
   const started = {
     stage: 0,
-    pid: terminal.pid,
+    /** Windows may know it only a moment later. */
+    get pid() {
+      return terminal.pid;
+    },
     startTime: startTimeOf(terminal.pid),
     program: stage.program,
     ended,
@@ -58,6 +61,7 @@ function screen(terminal: IPty): Readable {
 }
 
 function signalName(number: number | undefined): NodeJS.Signals | null {
+  if (number === undefined) return null; // Windows; it would match each signal that Windows lacks
   return SIGNALS.find((name) => constants.signals[name] === number) ?? null;
 }
 

@@ -29,7 +29,7 @@ export async function removeAfter<T>(folder: string, work: (folder: string) => P
   try {
     return await work(folder);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   }
 }
 
@@ -69,6 +69,7 @@ export function removeLeftoverTemporaryFolders(scratchDir: string): number {
 
 /** A server names its folders in its arguments. Only processes of this user are ended, and only where /proc tells. */
 function endProcessesIn(path: string): void {
+  if (process.platform !== 'linux') return;
   for (const { pid } of livingProcesses()) {
     try {
       if (readFileSync(`/proc/${pid}/cmdline`, 'latin1').includes(`${path}/`)) process.kill(pid, 'SIGKILL');

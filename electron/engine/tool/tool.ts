@@ -47,7 +47,7 @@ export interface ToolRequest {
 export interface ToolProcess {
   stage: number;
   pid: number;
-  /** Clock ticks since boot at which the process started (field 22 of /proc/PID/stat), or null where unknown. */
+  /** When the process started, as `ProcessEntry` has it, or null where unknown. */
   startTime: string | null;
   /** For `tty` runs: sends what the operator types. */
   type?: (text: string) => void;

@@ -64,17 +64,22 @@ async function ask(node: string, argv: readonly string[]): Promise<VerifierReply
     PASSED_ON.flatMap((name) => (process.env[name] === undefined ? [] : [[name, process.env[name]]])),
   );
   const answer = await new Promise<string>((resolve, reject) => {
-    execFile(node, [PROGRAM, ...argv], { maxBuffer: MAX_ANSWER_BYTES, env }, (error, stdout, stderr) => {
-      if (error === null) resolve(stdout);
-      else
-        reject(
-          new EngineError(
-            'internal',
-            `The verifier could not run: ${stderr.trim() === '' ? error.message : stderr.trim()}`,
-            { cause: error },
-          ),
-        );
-    });
+    execFile(
+      node,
+      [PROGRAM, ...argv],
+      { maxBuffer: MAX_ANSWER_BYTES, env, windowsHide: true },
+      (error, stdout, stderr) => {
+        if (error === null) resolve(stdout);
+        else
+          reject(
+            new EngineError(
+              'internal',
+              `The verifier could not run: ${stderr.trim() === '' ? error.message : stderr.trim()}`,
+              { cause: error },
+            ),
+          );
+      },
+    );
   });
   return VerifierReply.parse(JSON.parse(answer));
 }

@@ -31,6 +31,7 @@ export function openGpgHome(programs: string): TemporaryGpgHome | null {
       cwd: folder,
       env: { LC_ALL: 'C', GNUPGHOME: home, PATH: programs },
       timeout: GPG_MS,
+      windowsHide: true,
       maxBuffer: OUTPUT_BYTES,
       stdio: ['pipe', 'pipe', 'ignore'],
     });

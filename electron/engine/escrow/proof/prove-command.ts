@@ -56,6 +56,7 @@ function accepts(answer: CommandAnswer, program: string, secret: Uint8Array, con
         cwd: folder,
         env: { PATH: context.programs, LC_ALL: 'C', HOME: folder },
         timeout: COMMAND_MS,
+        windowsHide: true,
         maxBuffer: OUTPUT_BYTES,
         stdio: ['pipe', 'ignore', 'ignore'],
       },

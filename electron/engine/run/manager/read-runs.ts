@@ -4,7 +4,7 @@ import type { RunView } from '../../../contract/run.ts';
 import type { RunState } from '../../../contract/run/state.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { JournalReader } from '../../journal/journal.ts';
-import { readProcess } from '../../tool/process-table.ts';
+import { isLiving } from '../../tool/process-table.ts';
 import { CLOCK_EVENT_TYPES, ClockChanges } from './clock-changes.ts';
 import { templateVariables } from '../rules/template-variables.ts';
 import { RunIndex } from './run-index.ts';
@@ -13,15 +13,7 @@ import { createRunView } from './run-view.ts';
 /** Whether the process that owns a run lives: same boot, same pid, same start. */
 export function isOwnedByLivingProcess({ engine, finished, parked }: RunState, boot: string): boolean {
   if (finished !== null || parked !== null) return false;
-  if (engine.boot !== boot) return false;
-  if (process.platform === 'linux')
-    return engine.start_time !== null && readProcess(engine.pid)?.startTime === engine.start_time; // one that ended and was not reaped is gone as well
-  try {
-    process.kill(engine.pid, 0);
-    return true;
-  } catch {
-    return false;
-  }
+  return engine.boot === boot && isLiving({ pid: engine.pid, startTime: engine.start_time });
 }
 
 /** The view of a run that this process does not own; @param isOwned whether another one does, when that is known */

@@ -5,6 +5,9 @@ import { findSurvivors, killSurvivors, type Survivor } from '../../tool/find-sur
 import { programNameOfProcess } from '../../tool/program-name.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import { adoptService } from '../steps/background-services.ts';
+import { HAS_PROCESS_TABLE } from '../../tool/process-table.ts';
+
+const CANNOT_SEE = 'Blackstart cannot see on Windows whether its programs are still running: look in Task Manager';
 
 /** Living processes of a step. Recorded pids count only within the boot that they were started in. */
 export function findStepSurvivors(context: RunContext, step: StepState): Survivor[] {
@@ -31,7 +34,7 @@ export function createInterruptionEvents(context: RunContext): RunEventBody[] {
           survivors: survivors
             .slice(0, 100)
             .map(({ pid }) => ({ pid, what: programNameOfProcess(pid) ?? 'started by it' })),
-          reason: `Blackstart stopped during this step${surviving}`,
+          reason: `Blackstart stopped during this step${HAS_PROCESS_TABLE ? surviving : `. ${CANNOT_SEE}`}`,
         },
       };
     });
@@ -41,16 +44,14 @@ export function createInterruptionEvents(context: RunContext): RunEventBody[] {
 export function adoptServices(context: RunContext, before: readonly StepState[]): RunEventBody[] {
   return before.map((step): RunEventBody => {
     const service = adoptService(context, step.plan.path);
+    const gone = HAS_PROCESS_TABLE ? 'It ended with the process that carried the run' : CANNOT_SEE;
     if (service !== null) context.registerService(step.plan.path, service);
     return {
       type: 'step.service',
       data: {
         step: step.plan.path,
         state: service === null ? 'died' : 'running',
-        detail:
-          service === null
-            ? 'It ended with the process that carried the run'
-            : 'It outlived the process that carried the run and goes on',
+        detail: service === null ? gone : 'It outlived the process that carried the run and goes on',
       },
     };
   });
