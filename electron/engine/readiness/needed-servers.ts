@@ -9,6 +9,8 @@ import { requireMariaDb } from './mariadb/find-mariadb.ts';
 import { findMongoDb } from './mongodb/scratch-mongodb.ts';
 import { findPostgresForDump } from './postgres/find-postgres.ts';
 import type { ProbeContext } from './probe.ts';
+import { scratchServerLimit } from './system-limits.ts';
+import { describeError } from '../../contract/errors.ts';
 
 type Laptop = Pick<ProbeContext, 'env' | 'dataDir'>;
 type Availability = Pick<KitRow, 'state' | 'found'>;
@@ -31,11 +33,17 @@ export function listNeededServers(backups: readonly KnownBackup[], laptop: Lapto
     const users = needs.get(what) ?? [];
     const [name = '', series] = what.split(' ');
     const isExact = users.some(({ evidence }) => evidence['reason'] === 'version' || 'stanza' in evidence);
-    const { state, found } = name === 'PostgreSQL' ? judgePostgres(series, isExact, laptop) : judgeOther(name, laptop);
+    const { state, found } =
+      judgeSystem(name) ?? (name === 'PostgreSQL' ? judgePostgres(series, isExact, laptop) : judgeOther(name, laptop));
     const names = [...new Set(users.map((one) => one.name))].join(', ');
     const need = names === '' ? 'No known backup needs it.' : `Needed for ${names}.`;
     return { what, state, found: `${need} ${found}`, verified_at: null, good_until: null };
   });
+}
+
+function judgeSystem(name: string): Availability | null {
+  const limit = scratchServerLimit(name);
+  return limit === null ? null : { state: 'unknown', found: describeError(limit) };
 }
 
 /** @param isExact another version refused the dump, or the backup is a copy of the server's files */

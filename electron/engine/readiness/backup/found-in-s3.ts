@@ -20,6 +20,7 @@ import { isCompanionFile } from '../../files/is-companion-file.ts';
 import { proveBackupFile } from './prove-backup-file.ts';
 import type { BackupReader } from './reader.ts';
 import { hasUnfinishedName } from '../../files/unfinished.ts';
+import { requireStorableName } from '../system-limits.ts';
 
 export async function proveS3Backup(
   probe: BackupProbe,
@@ -107,7 +108,7 @@ function foundObject(
     evidence,
     toFetch: head.size,
     fetch: async (folder, guarded) => {
-      const path = join(folder, 'fetched', basename(head.key)); // under its own name, since sums list names
+      const path = join(folder, 'fetched', requireStorableName(basename(head.key))); // under its own name, since sums list names
       mkdirSync(dirname(path), { mode: 0o700 });
       const { bytes, resumedAt, milliseconds } = await fetchObject(store, head, path, guarded);
       noteFetch(evidence, bytes - resumedAt, milliseconds);

@@ -30,6 +30,7 @@ import { listFilesForQuery, queryFolder } from './folder-query.ts';
 import { applyMaxAge, judgeRestored, recordRestoreRate, type ProofInProgress } from './judge-restored.ts';
 import { levelFailed, levelProven, ProofLadder, type LevelResult, nothingProven } from './ladder.ts';
 import { withFreeSpace } from './with-free-space.ts';
+import { fileSystemLimit } from '../system-limits.ts';
 
 const Snapshots = z
   .array(
@@ -287,6 +288,10 @@ function forbiddenPaths({ stderr }: ToolOutcome): string[] | null {
     : paths.flatMap((path) => path ?? []);
 }
 
+/** What restic says when the fault is in the repository, not in the folder that it writes to. */
+const DAMAGED_DATA =
+  /ciphertext verification failed|(?:invalid|wrong) data returned|not found in (?:repository|index)/iu;
+
 async function restoreAndJudge(repository: Repository, newest: Snapshot): Promise<void> {
   const { ladder, evidence, context, call, scratch } = repository;
   const target = join(scratch, 'restored');
@@ -297,6 +302,8 @@ async function restoreAndJudge(repository: Repository, newest: Snapshot): Promis
   const forbidden = outcome.ok ? [] : forbiddenPaths(outcome);
   if (forbidden === null) {
     const { detail } = refused(outcome, 'it cannot be opened');
+    const limit = DAMAGED_DATA.test(outcome.stderr.text) ? null : fileSystemLimit(faultLine(outcome));
+    if (limit !== null) throw limit;
     return ladder.fail('restored', 'restic restore', `it cannot be restored: ${detail}`);
   }
   if (process.getuid?.() !== 0) makeAccessibleToOwner(target);

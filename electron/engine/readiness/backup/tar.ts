@@ -14,6 +14,8 @@ import { feedProgram } from './content/pipe-through.ts';
 import { intactByCompression, readOrDescribeFault } from './read-compressed.ts';
 import { type MemberReader, type TarReading, readTar, TarFault } from './read-tar.ts';
 import { type BackupReader, type BackupInspection, type RestoredBackup, RestoreFailed, notListed } from './reader.ts';
+import { fileSystemLimit } from '../system-limits.ts';
+import { toSlashes } from '../../platform/paths.ts';
 
 export const tar: BackupReader = {
   async inspect(path, context): Promise<BackupInspection> {
@@ -57,7 +59,7 @@ export const tar: BackupReader = {
       };
     } catch (thrown) {
       await stop();
-      throw thrown;
+      throw (thrown instanceof RestoreFailed ? fileSystemLimit(thrown.message) : null) ?? thrown;
     }
   },
 };
@@ -87,7 +89,7 @@ async function unpack(
       ]
     : [];
   const { content } = await openContent(path, context);
-  const words = ['-x', '-f', '-', '-C', target, ...careful, '--no-same-owner'];
+  const words = ['-x', '-f', '-', '-C', toSlashes(target), ...careful, '--no-same-owner'];
   if (specials.length > 0) words.push('-X', without);
   const end = await feedProgram(new ByteSource(content), program, words, {
     cwd: folder,

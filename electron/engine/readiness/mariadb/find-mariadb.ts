@@ -1,7 +1,6 @@
 /** Where the MariaDB programs lie; the server's is often outside an operator's PATH. */
-import { delimiter, isAbsolute, join } from 'node:path';
+import { delimiter, isAbsolute } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import { namesInFolder } from '../../files/file-access.ts';
 import { mariaDbAdvice } from '../../servers/install-advice.ts';
 import { findProgramPath } from '../../tool/find-program.ts';
 
@@ -22,11 +21,10 @@ const FOLDERS = [
   '/opt/homebrew/opt/mariadb/bin',
   '/usr/local/opt/mariadb/bin',
 ];
-const WINDOWS = 'C:\\Program Files';
 
 /** EngineError `not-found` in words when a program is missing. MySQL's own programs will not do: they make their data folder another way. */
 export function requireMariaDb(env: Readonly<Record<string, string>>): MariaDbPrograms {
-  const path = [env['PATH'] ?? '', ...FOLDERS, ...windowsFolders()].filter((folder) => folder !== '').join(delimiter);
+  const path = [env['PATH'] ?? '', ...FOLDERS].filter((folder) => folder !== '').join(delimiter);
   const find = (name: string): string | null => {
     const found = findProgramPath(name, { ...env, PATH: path });
     return found !== null && isAbsolute(found) ? found : null;
@@ -40,11 +38,4 @@ export function requireMariaDb(env: Readonly<Record<string, string>>): MariaDbPr
     `MariaDB is not installed on this laptop, so nothing can be restored (missing: ${missing.join(', ')}).`,
     { hint: mariaDbAdvice() },
   );
-}
-
-function windowsFolders(): string[] {
-  if (process.platform !== 'win32') return [];
-  return namesInFolder(WINDOWS)
-    .filter((name) => name.startsWith('MariaDB'))
-    .map((name) => join(WINDOWS, name, 'bin'));
 }

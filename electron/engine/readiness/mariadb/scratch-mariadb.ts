@@ -19,6 +19,7 @@ import { lastErrorLine, runProgram } from '../run-program.ts';
 import { type MariaDbPrograms, requireMariaDb } from './find-mariadb.ts';
 import { type MysqlServer, parseServerVersion } from './mysql-server.ts';
 import { parseXmlRows } from './read-rows.ts';
+import { scratchServerLimit } from '../system-limits.ts';
 
 const IN_IMAGE = { server: 'mariadbd', installer: 'mariadb-install-db', client: 'mariadb' };
 const START_MS = 60_000;
@@ -54,6 +55,8 @@ export async function startScratchMariaDb(
   host: ScratchHost & { dataDir?: string },
   dataParent: string,
 ): Promise<ScratchMariaDb> {
+  const limit = scratchServerLimit('MariaDB');
+  if (limit !== null) throw limit;
   const image = host.dataDir === undefined ? null : readAddedImage(host.dataDir, 'mariadb');
   const programs = image === null ? requireMariaDb(host.env) : IN_IMAGE;
   const account = serverAccount('MariaDB', ['mysql', 'nobody']);
@@ -97,10 +100,7 @@ async function install(parts: Parts): Promise<void> {
   for (const path of [plugins(folder), files(folder)]) makeFolderFor(account, path);
   const dataDir = `--datadir=${folder.dataDir}`;
   const options = ['--auth-root-authentication-method=normal', '--skip-test-db', '--skip-name-resolve'];
-  const argv = [
-    programs.installer,
-    ...(process.platform === 'win32' ? [dataDir] : ['--no-defaults', dataDir, ...options]),
-  ];
+  const argv = [programs.installer, '--no-defaults', dataDir, ...options];
   const outcome = await runProgram(host, {
     ...parts.runtime.command(account, argv, { env: environment(host, folder) }),
     cwd: folder.base,

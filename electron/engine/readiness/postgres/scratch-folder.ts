@@ -53,6 +53,7 @@ export function removeLeftoverScratchFolders(dataParent?: string): number {
 }
 
 function shortTemp(): string {
+  if (process.platform === 'win32') return tmpdir(); // it has no /tmp, and gets no socket
   const fits = (folder: string): boolean =>
     Buffer.byteLength(join(folder, LONGEST_NAME, 's', '.s.PGSQL.5432')) <= SOCKET_BYTES;
   const folder = [tmpdir(), '/tmp'].find(fits);

@@ -17,6 +17,7 @@ import { type PostgresPrograms, findPostgres, findPostgresForDump } from './find
 import { makeScratchFolder, removeLeftoverScratchFolders, type ScratchFolder } from './scratch-folder.ts';
 import { startPostgresServer, type PostgresCluster, SOCKET_PORT, clientEnv } from './server.ts';
 import { ConnectionLost, isDatabaseError, SqlSession, type SqlSessionOptions } from './sql-session.ts';
+import { scratchServerLimit } from '../system-limits.ts';
 
 const USER = 'postgres';
 const START_MS = 60_000;
@@ -54,6 +55,8 @@ export interface ScratchOptions {
 
 /** EngineError `not-found` without PostgreSQL on this laptop, `bad` when the server does not come up. */
 export async function startScratchPostgres(host: ScratchHost, options: ScratchOptions = {}): Promise<ScratchPostgres> {
+  const limit = scratchServerLimit('PostgreSQL');
+  if (limit !== null) throw limit;
   const programs = findPostgresForDump(host.env, options.major);
   if (programs === null) throw notInstalled(options.major, 'or-newer');
   const account = serverAccount();

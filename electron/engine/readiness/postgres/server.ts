@@ -57,7 +57,7 @@ function serverArgv({ programs, folder }: PostgresCluster, start: PostgresServer
     synchronous_commit: 'off',
     full_page_writes: 'off',
     // in the data folder, so that nothing stays in memory after a kill
-    ...(process.platform === 'win32' ? {} : { dynamic_shared_memory_type: 'mmap' }),
+    dynamic_shared_memory_type: 'mmap',
     logging_collector: 'off',
     log_destination: 'stderr',
     ssl: 'off',

@@ -1,6 +1,6 @@
 /** The laptop itself: `disk`, `memory`, `power`, `encryption`. */
-import { existsSync, readdirSync, statSync } from 'node:fs';
-import { freemem } from 'node:os';
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { freemem, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { sizeBytes } from '../../../contract/scalars.ts';
@@ -28,6 +28,8 @@ export const probeDisk: ProbeRunner<'disk'> = async (probe, context) => {
 export const probeMemory: ProbeRunner<'memory'> = async (probe) => {
   const [free, wanted] = [availableMemory(), sizeBytes(probe.free)];
   const evidence: Evidence = { free, wanted };
+  if (process.platform === 'darwin' && free < wanted && wanted < totalmem())
+    return checkYourself(`macOS does not say whether it can free ${formatBytes(wanted)} of memory.`, evidence);
   return free >= wanted
     ? pass(`${formatBytes(free)} of memory are available.`, evidence)
     : fail(`Only ${formatBytes(free)} of memory are available; ${formatBytes(wanted)} are needed.`, evidence);
@@ -75,6 +77,9 @@ export const probeEncryption: ProbeRunner<'encryption'> = async (probe, context)
     case 'linux':
       return linuxEncryption(path, context);
     case 'darwin':
+      // FileVault speaks only for the disk that macOS starts from
+      if (realpathSync(path).startsWith('/Volumes/'))
+        return checkYourself(`Blackstart cannot see whether the disk with ${path} is encrypted.`, { path });
       return asked(context, ['fdesetup', 'status'], /FileVault is On/u, /FileVault is Off/u, path);
     case 'win32':
       return asked(context, ['manage-bde', '-status', path.slice(0, 2)], /Protection On/u, /Protection Off/u, path);

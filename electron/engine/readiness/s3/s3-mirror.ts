@@ -6,6 +6,7 @@ import { type ProbeContext, InconclusiveError } from '../probe.ts';
 import { compareWithStore } from './s3-checksum.ts';
 import { fetchObject } from './s3-fetch.ts';
 import type { S3Store, StoredObject } from './s3-store.ts';
+import { requireStorableName } from '../system-limits.ts';
 
 /** Small files spend their time waiting for the store. */
 const AT_ONCE = 8;
@@ -89,7 +90,7 @@ function safeName(name: string): string {
       'refused',
       `The object "${name.slice(0, 100)}" has a name that leads outside of the target folder.`,
     );
-  return name;
+  return requireStorableName(name);
 }
 
 function makeFolders(folder: string, top: string, open: boolean): void {

@@ -1,0 +1,25 @@
+import { expect, it } from 'vitest';
+import { InconclusiveError } from '../../electron/engine/readiness/probe.ts';
+import {
+  fileSystemLimit,
+  requireStorableName,
+  scratchServerLimit,
+} from '../../electron/engine/readiness/system-limits.ts';
+
+it('a scratch server is refused on Windows like one that is missing, with the way out', () => {
+  expect([scratchServerLimit('MariaDB', 'linux'), scratchServerLimit('MariaDB', 'darwin')]).toEqual([null, null]);
+  expect(scratchServerLimit('MariaDB', 'win32')?.code).toBe('not-found');
+  expect(scratchServerLimit('MariaDB', 'win32')?.hint).toContain('WSL');
+});
+
+it('a file that did not arrive counts against the backup only on Linux', () => {
+  const fault = 'README is listed, and was not restored';
+  expect(fileSystemLimit(fault, 'linux')).toBeNull();
+  expect(fileSystemLimit(fault, 'darwin')?.message).toContain(fault);
+  expect(fileSystemLimit(fault, 'win32')).toBeInstanceOf(InconclusiveError);
+});
+
+it('an object whose name Windows cannot store is not judged there', () => {
+  expect(requireStorableName('db-03:00.dump', 'darwin')).toBe('db-03:00.dump');
+  expect(() => requireStorableName('db-03:00.dump', 'win32')).toThrow(InconclusiveError);
+});
