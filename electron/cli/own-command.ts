@@ -2,6 +2,7 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative } from 'node:path';
 import { findInstallation, kindOfInstallation } from '../engine/tool/installation.ts';
+import { quoteWord } from './quote-word.ts';
 
 /** Where a command was called. */
 interface CallerPlace {
@@ -9,11 +10,9 @@ interface CallerPlace {
   cwd: string;
 }
 
-const PLAIN = /^[\w@%+=:,./-]+$/u;
-
-/** A word for a POSIX shell. */
+/** A word for the shell of this system. */
 export function quoteForShell(text: string): string {
-  return PLAIN.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+  return quoteWord(text, process.platform);
 }
 
 /** @param launcher the program that `blackstart` names */

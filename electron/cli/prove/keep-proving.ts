@@ -19,6 +19,7 @@ import { channelsOf, parseCount, withNightlyOptions, type NightlyOptions } from 
 import { openBackup, sourceOf, type SourceOptions } from './open-backup.ts';
 import { isGoodNight, outcomeSign, printNight } from './print-night.ts';
 import { CLEAR_LINE, withProgressLine } from './print-proof.ts';
+import { quoteWord } from '../quote-word.ts';
 
 export interface KeepProvingOptions extends NightlyOptions, SourceOptions {
   all?: boolean;
@@ -188,7 +189,7 @@ export async function provePicked(
     `The words "${used}" pick copy ${draw?.position ?? 0} of ${among}, counted from the oldest: ${proof.copy.name}`,
   );
   terminal.line(
-    `  To check: echo $(( 0x$(printf %s ${quoteForShell(used)} | sha256sum | cut -c1-12) % ${among} + 1 ))`,
+    `  To check: echo $(( 0x$(printf %s ${quoteWord(used, 'linux')} | ${process.platform === 'darwin' ? 'shasum -a 256' : 'sha256sum'} | cut -c1-12) % ${among} + 1 ))`,
   );
   if (earlier.length > 0)
     terminal.line(
