@@ -15,6 +15,12 @@ export const SLOW = [
   ...['readiness', 'replicate', 'report', 'run', 'secrets', 'tool', 'verify'].map((topic) => `engine/${topic}`),
 ];
 
+/** Folders whose tests also run on macOS and Windows. One that needs Linux is guarded there with `it.runIf`. */
+export const PORTABLE = [
+  ...['contract', 'renderer', 'systems'],
+  ...['anchor', 'comms', 'drill', 'files', 'nightly', 'note', 'platform', 'prove'].map((topic) => `engine/${topic}`),
+];
+
 /** Every test file, relative to the checkout, by suite. */
 export function testFiles(root = ROOT) {
   const suites = { unit: [], e2e: [], packaging: [] };
@@ -30,6 +36,11 @@ export function testFiles(root = ROOT) {
 /** The unit tests for the inner loop. */
 export function quickFiles({ unit } = testFiles()) {
   return unit.filter((file) => !SLOW.some((folder) => file.startsWith(`test/${folder}/`)));
+}
+
+/** The unit tests that need no Linux program, no server and no /proc. */
+export function portableFiles({ unit } = testFiles()) {
+  return unit.filter((file) => PORTABLE.some((folder) => file.startsWith(`test/${folder}/`)));
 }
 
 /** The files of an area by suite: those whose path has the word. */

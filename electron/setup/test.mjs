@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
-import { dirname, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { ALL, ensureBuilt } from './build.mjs';
 import { closingLines, countsWithSecond, failedFiles, readCounts } from './counts.mjs';
 import { ensureElectron } from './electron-runtime.mjs';
@@ -12,7 +12,7 @@ import { findNode } from './node.mjs';
 import { CACHE, MODULES, ROOT, say, stop } from './places.mjs';
 import { watchForStalls } from './stalled.mjs';
 import { ensureSystemPackages } from './system-packages.mjs';
-import { areaNames, filesOfArea, quickFiles, SLOW } from './test-files.mjs';
+import { areaNames, filesOfArea, PORTABLE, portableFiles, quickFiles, SLOW } from './test-files.mjs';
 
 /** Seconds: the longest file takes three minutes on two busy cores. */
 const STALLED = 600;
@@ -20,11 +20,11 @@ const STALLED = 600;
 /** Runs one of our tools under the toolchain's Node, which is also the first `node` that it finds. */
 async function runTool(words, { isUrgent = false, meanwhile = () => undefined } = {}) {
   const node = findNode();
-  const { NODE_OPTIONS: _, ...env } = process.env;
+  const { NODE_OPTIONS: _, Path: _onWindows, ...env } = process.env;
   const child = spawn(node, words, {
     cwd: ROOT,
     stdio: ['ignore', 'inherit', 'inherit'],
-    env: { ...env, PATH: `${dirname(node)}:${process.env.PATH}` },
+    env: { ...env, PATH: `${dirname(node)}${delimiter}${process.env.PATH}` },
   });
   if (!isUrgent) setPriority(child.pid, Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
   const ended = new AbortController();
@@ -106,6 +106,11 @@ const STAGES = {
   quick: async () => {
     say(`left out: lint, dependency rule, windows, packaging, and the slower unit tests (${SLOW.join(', ')})`);
     return sum([await STAGES.types(), await runSuite('unit', quickFiles())]);
+  },
+  /** For macOS and Windows. */
+  portable: async () => {
+    say(`only types and the unit tests of ${PORTABLE.join(', ')}`);
+    return sum([await STAGES.types(), await runSuite('unit', portableFiles())]);
   },
   /** The same tests at full length: thousands of kills and power cuts instead of dozens. Hours, not minutes. */
   long: async () => {

@@ -2,7 +2,15 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { ROOT } from '../../electron/setup/places.mjs';
-import { areaNames, filesOfArea, quickFiles, SLOW, testFiles } from '../../electron/setup/test-files.mjs';
+import {
+  areaNames,
+  filesOfArea,
+  PORTABLE,
+  portableFiles,
+  quickFiles,
+  SLOW,
+  testFiles,
+} from '../../electron/setup/test-files.mjs';
 
 it('an area is every unit, command line and window test whose path has the word', () => {
   const escrow = new Map(filesOfArea('escrow'));
@@ -23,6 +31,10 @@ it('the quick tests are unit tests, without the folders that are said to be left
   expect(quickFiles().length).toBeGreaterThan(50);
   const leftOut = testFiles().unit.filter((file) => !quickFiles().includes(file));
   expect(SLOW.filter((folder) => !leftOut.some((file) => file.startsWith(`test/${folder}/`)))).toEqual([]);
+});
+
+it('every folder of the portable tests has tests', () => {
+  expect(PORTABLE.filter((folder) => !portableFiles().some((file) => file.startsWith(`test/${folder}/`)))).toEqual([]);
 });
 
 it('a name that is neither stage nor area is refused, with what there is', () => {

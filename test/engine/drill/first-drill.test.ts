@@ -111,7 +111,7 @@ describe('the material of the First drill', () => {
     expect(certificate.checkPrivateKey(createPrivateKey(material.text('tls/server.key')))).toBe(true);
   });
 
-  it('keeps keys readable by their owner only', () => {
+  it.runIf(process.platform !== 'win32')('keeps keys readable by their owner only', () => {
     for (const part of ['custodians/1-ines-marlowe.share', 'kit/backup-identity.txt', 'tls/server.key'])
       expect(statSync(material.path(part)).mode & 0o777).toBe(0o600);
   });

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -44,7 +43,12 @@ describe('text as people save it', () => {
     ],
     ['a zero in its midst', Buffer.from(`${WORDS}${WORDS}b\0${WORDS}`), /NUL.*line 5/u, { line: 5, column: 2 }],
     ['a letter for Word', Buffer.from('PK\u0003\u0004rest'), /office document/u, { line: 1, column: 1 }],
-    ['bzip2', execFileSync('bzip2', { input: 'text' }), /compressed by bzip2/u, { line: 1, column: 1 }],
+    [
+      'bzip2',
+      Buffer.from('QlpoOTFBWSZTWcso0y0AAACBgAIABEAgACGYGYMsLuSKcKEhllGmWg==', 'base64'),
+      /compressed by bzip2/u,
+      { line: 1, column: 1 },
+    ],
     ['a dump', Buffer.from('PGDMP\u0001rest'), /PostgreSQL dump/u, { line: 1, column: 1 }],
   ])('is refused by name: %s', (_, bytes, message, place) => {
     const decoded = decodeText(bytes);
@@ -72,6 +76,9 @@ describe('a text file', () => {
     expect(() => readTextFile(path, { largest: 8 })).toThrow(/too large/u);
     expect(() => readTextFile(folder, { largest: 8 })).toThrow(/is a folder/u);
     expect(() => readTextFile(join(folder, 'b.yaml'), { largest: 8 })).toThrow(/There is no file/u);
+  });
+
+  it.runIf(process.platform === 'linux')('is read to its end when it states no size', () => {
     expect(readTextFile('/proc/self/status', { largest: 64 * 1024 }).text).toMatch(/^Name:/u);
   });
 });

@@ -11,7 +11,7 @@ describe('the table of screens', () => {
     const files = readdirSync(join(ROOT, 'renderer/src/screens'), { recursive: true, encoding: 'utf8' });
     // the screen of an exercise is that of its run
     const screens = files.filter((file) => file.endsWith('Screen.tsx') && !file.endsWith('TabletopScreen.tsx'));
-    expect(screens.filter((file) => !table.includes(`/screens/${file}'`))).toEqual([]);
+    expect(screens.filter((file) => !table.includes(`/screens/${file.replaceAll('\\', '/')}'`))).toEqual([]);
     expect(screens.length).toBe(Object.keys(SCREENS).length);
   });
 

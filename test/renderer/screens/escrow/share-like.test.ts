@@ -37,7 +37,7 @@ describe('what looks like a share', () => {
     expect(describeShareLike(Buffer.from(share, 'base64').toString('hex'))).toBe('a share in hex');
   });
 
-  it('is what the real programs print, each of them', async () => {
+  it.runIf(process.platform === 'linux')('is what the real programs print, each of them', async () => {
     const secret = randomBytes(32);
     for (const share of await vaultShares(secret, 5, 3))
       expect(describeShareLike(share.toString('latin1'))).not.toBeNull();
