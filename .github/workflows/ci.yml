@@ -2,39 +2,133 @@ name: ci
 on:
   push:
     branches: [main]
+    tags: ['v*']
   pull_request:
 
 permissions:
   contents: read
 
+defaults:
+  run:
+    shell: bash
+
 jobs:
   test:
+    name: All tests (Linux)
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/prepare
+        with:
+          packages: all
+      - run: npm test
+        env:
+          BLACKSTART_PICTURES: 1
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: screenshots
+          path: screenshots
+          if-no-files-found: ignore
+
+  portable:
+    name: Tests that need no Linux (${{ matrix.os }})
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-15, windows-2025]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/prepare
+      - run: npm test -- portable
+
+  shipping:
+    name: The app on the Electron that ships (${{ matrix.os }})
     strategy:
       fail-fast: false
       matrix:
         os: [ubuntu-24.04, macos-15, windows-2025]
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 60
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 24
-          cache: npm
-      - name: Allow unprivileged user namespaces (Chromium's sandbox)
-        if: runner.os == 'Linux'
-        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      - name: Install the Debian packages that the tests use
-        if: runner.os == 'Linux'
-        run: sudo apt-get update && node electron/setup/system-packages.mjs | xargs sudo apt-get install -y --no-install-recommends
-      - run: npm test
+      - uses: ./.github/prepare
+      - run: npm run test:shipping
+
+  install:
+    name: Every way to install, in clean Debian roots
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/prepare
+      - run: sudo apt-get install -y --no-install-recommends debian-archive-keyring
+      - run: sudo --preserve-env env "PATH=$PATH" npm run test:install
+
+  package:
+    name: Packages (${{ matrix.os }})
+    if: github.ref_type == 'tag'
+    strategy:
+      matrix:
+        include:
+          - { os: ubuntu-24.04, targets: deb rpm AppImage }
+          - { os: macos-15, targets: dmg }
+          - { os: windows-2025, targets: nsis }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    env:
+      # Without the variable and the secret the packages are not signed, and the build says so.
+      BLACKSTART_RELEASE_VKEY: ${{ vars.BLACKSTART_RELEASE_VKEY }}
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/prepare
+      - name: The tag is the version
+        run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./package.json").version')"
+      - if: runner.os == 'Linux'
+        run: sudo apt-get install -y --no-install-recommends rpm
+      - name: Build
         env:
-          BLACKSTART_PICTURES: 1
-      - name: Test the product on its own Electron
-        run: npm run test:shipping
+          SIGNING_KEY: ${{ secrets.BLACKSTART_SIGNING_KEY }}
+          TARGETS: ${{ matrix.targets }}
+        run: |
+          if [ -n "$SIGNING_KEY" ]; then
+            export BLACKSTART_SIGNING_KEY="$RUNNER_TEMP/signing-key"
+            (umask 077 && printf '%s\n' "$SIGNING_KEY" > "$BLACKSTART_SIGNING_KEY")
+          fi
+          unset SIGNING_KEY
+          read -ra targets <<< "$TARGETS"
+          npm run package -- "${targets[@]}"
+      - if: runner.os == 'Linux'
+        run: npm pack --pack-destination release/shipping/dist
       - uses: actions/upload-artifact@v4
-        if: always()
         with:
-          name: screenshots-${{ matrix.os }}
-          path: screenshots
-          if-no-files-found: ignore
+          name: packages-${{ matrix.os }}
+          path: |
+            release/shipping/dist/blackstart*
+            !release/shipping/dist/*.blockmap
+          if-no-files-found: error
+
+  release:
+    name: Attach the packages to the tag
+    needs: [test, portable, shipping, install, package]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      contents: write
+      id-token: write
+      attestations: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: packages-*
+          merge-multiple: true
+      - run: sha256sum -- blackstart* > SHA256SUMS
+      - uses: actions/attest-build-provenance@v3
+        with:
+          subject-checksums: SHA256SUMS
+      - run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --verify-tag --generate-notes -- blackstart* SHA256SUMS
+        env:
+          GH_TOKEN: ${{ github.token }}

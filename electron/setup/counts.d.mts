@@ -4,6 +4,7 @@ export interface Counts {
   skipped: number;
   /** What failed and passed when it was run again, by name. */
   flaky: string[];
+  failures?: string[];
 }
 interface Totals {
   numPassedTests: number;
@@ -25,5 +26,7 @@ export function countsWithSecond(
   report: FileReport,
   second: { report: (FileReport & Totals) | null; good: boolean },
 ): Counts;
-/** The line that a run ends with; what is flaky is named above it. */
+/** The counts of a suite with the names of what failed. */
+export function withFailures(counts: Counts, suite: string, report: FileReport | null): Counts;
+/** The line that a run ends with; what failed or is flaky is named above it. */
 export function closingLines(counts: Counts): string[];

@@ -48,10 +48,17 @@ export function countsWithSecond(report, second) {
   };
 }
 
-/** The line that a run ends with; what is flaky is named above it. */
-export function closingLines({ passed, failed, skipped, flaky }) {
+/** The counts of a suite with the names of what failed: in the output of two lanes they are hard to find. */
+export function withFailures(counts, suite, report) {
+  const named = namesOf(report, 'failed');
+  return { ...counts, failures: counts.failed > 0 && named.length === 0 ? [`${suite}, outside its tests`] : named };
+}
+
+/** The line that a run ends with; what failed or is flaky is named above it. */
+export function closingLines({ passed, failed, skipped, flaky, failures = [] }) {
   const more = [...(skipped > 0 ? [`${skipped} skipped`] : []), ...(flaky.length > 0 ? [`${flaky.length} flaky`] : [])];
   return [
+    ...failures.map((name) => `failed: ${name}`),
     ...flaky.map((name) => `flaky, it failed and passed when it was run again: ${name}`),
     [`${passed} passed`, `${failed} failed`, ...more].join(', '),
   ];

@@ -6,7 +6,7 @@ import { ROOT } from './places.mjs';
 /** Suites with a folder of their own below `test/`; all other folders are the unit tests'. */
 const OWN_FOLDER = ['e2e', 'packaging'];
 /** Programs that tests run, and what only its own stage tests. */
-const LEFT_OUT = ['fixtures', 'shipping'];
+const LEFT_OUT = ['fixtures', 'shipping', 'install'];
 
 /** Folders whose tests start servers and programs, or check passphrases: nine tenths of the unit tests' time. */
 export const SLOW = [

@@ -5,13 +5,13 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { ALL, ensureBuilt } from './build.mjs';
-import { closingLines, countsWithSecond, failedFiles, readCounts } from './counts.mjs';
+import { closingLines, countsWithSecond, failedFiles, readCounts, withFailures } from './counts.mjs';
 import { ensureElectron } from './electron-runtime.mjs';
 import { ensureInstalled } from './install.mjs';
 import { findNode } from './node.mjs';
 import { CACHE, MODULES, ROOT, say, stop } from './places.mjs';
 import { watchForStalls } from './stalled.mjs';
-import { ensureSystemPackages } from './system-packages.mjs';
+import { ensureSystemPackages, FOR_WINDOWS } from './system-packages.mjs';
 import { areaNames, filesOfArea, PORTABLE, portableFiles, quickFiles, SLOW } from './test-files.mjs';
 
 /** Seconds: the longest file takes three minutes on two busy cores. */
@@ -41,7 +41,7 @@ const tools =
     const ended = await Promise.all(commands.map(([file, ...words]) => runTool([join(MODULES, file), ...words])));
     const good = ended.every(Boolean);
     say(`${name}: ${good ? 'good' : 'FAILED'}`);
-    return { passed: good ? 1 : 0, failed: good ? 0 : 1, skipped: 0, flaky: [] };
+    return { passed: good ? 1 : 0, failed: good ? 0 : 1, skipped: 0, flaky: [], failures: good ? [] : [name] };
   };
 
 const endStalls = (pid, signal) =>
@@ -75,6 +75,7 @@ const SUITES = {
   e2e: { config: 'test/e2e/vitest.config.ts', built: ALL, hasWindows: true },
   packaging: { config: 'test/packaging/vitest.config.ts', built: ALL, hasWindows: true },
   shipping: { config: 'test/shipping/vitest.config.ts', built: ALL, hasWindows: true },
+  install: { config: 'test/install/vitest.config.ts', built: ALL, hasWindows: true },
 };
 
 /** A suite, or some of its files. */
@@ -83,9 +84,10 @@ async function runSuite(name, files = []) {
   await ensureBuilt(suite.built);
   const { report, good } = await runVitest(name, suite, files);
   const failed = AGAIN.has(name) ? failedFiles(report) : [];
-  if (failed.length === 0) return readCounts(report, good);
+  if (failed.length === 0) return withFailures(readCounts(report, good), name, report);
   say(`${failed.length} of the files failed and are run once more, from their beginning: ${failed.join(', ')}`);
-  return countsWithSecond(report, await runVitest(`${name}-again`, suite, failed));
+  const second = await runVitest(`${name}-again`, suite, failed);
+  return withFailures(countsWithSecond(report, second), name, second.report);
 }
 
 /** A file that has not changed is not read again. */
@@ -118,6 +120,8 @@ const STAGES = {
     return sum([await runSuite('unit'), await runSuite('e2e')]);
   },
 };
+/** Stages that need fewer or other Debian packages than the tests as a whole. */
+const OWN_PACKAGES = { shipping: FOR_WINDOWS, install: [...FOR_WINDOWS, 'debootstrap', 'iproute2'], portable: [] };
 const USUAL = ['types', 'lint', 'rule', 'unit', 'e2e', 'packaging'];
 
 const sum = (all) =>
@@ -127,8 +131,9 @@ const sum = (all) =>
       failed: total.failed + one.failed,
       skipped: total.skipped + one.skipped,
       flaky: [...total.flaky, ...one.flaky],
+      failures: [...total.failures, ...one.failures],
     }),
-    { passed: 0, failed: 0, skipped: 0, flaky: [] },
+    { passed: 0, failed: 0, skipped: 0, flaky: [], failures: [] },
   );
 
 /** @param jobs `[name, work]`; names of stages, or of suites of which only an area runs */
@@ -163,8 +168,8 @@ function jobsFor(word) {
 const words = process.argv.slice(2);
 const jobs = (words.length > 0 ? words : USUAL).flatMap(jobsFor);
 await ensureInstalled();
-ensureSystemPackages();
-if (jobs.some(([name]) => ['e2e', 'packaging', 'shipping', 'long'].includes(name))) await ensureElectron();
+for (const [name] of jobs) ensureSystemPackages(OWN_PACKAGES[name]);
+if (jobs.some(([name]) => name === 'long' || SUITES[name]?.hasWindows)) await ensureElectron();
 const counts = await runJobs(jobs);
 process.stdout.write(`${closingLines(counts).join('\n')}\n`);
 process.exitCode = counts.failed === 0 ? 0 : 1;

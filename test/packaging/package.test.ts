@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import {
   appendFileSync,
   existsSync,
+  globSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -109,6 +110,17 @@ describe.runIf(isLinux)('the package', () => {
     );
   });
 
+  it('has a list of what it contains: libraries of engine and page, native modules, Node and Electron', () => {
+    const [file = ''] = globSync(join(folder, '..', '*.cdx.json'));
+    const names = ['@aws-sdk/client-s3', 'react', 'better-sqlite3', 'node', 'electron'];
+    const list = readFileSync(file, 'utf8');
+    expect(JSON.parse(list)).toMatchObject({
+      bomFormat: 'CycloneDX',
+      components: expect.arrayContaining(names.map((name) => expect.objectContaining({ name }))),
+    });
+    expect(list).not.toContain('vitest');
+  });
+
   it('carries runbooks that its release key signed', () => {
     const { status, stdout } = runPackaged([
       'runbook',
@@ -146,7 +158,6 @@ describe.runIf(isLinux)('the package', () => {
       PATH: process.env['PATH'],
       HOME: home,
       DISPLAY: process.env['DISPLAY'],
-      BLACKSTART_ENGINE_NODE: join(folder, 'resources', 'runtime', 'node'),
     };
     const window = await openPackagedWindow(join(folder, 'blackstart'), [...asRoot, `--data-dir=${dataDir}`], env);
     onTestFinished(() => window.close());

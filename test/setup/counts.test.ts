@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { closingLines, countsWithSecond, failedFiles, readCounts } from '../../electron/setup/counts.mjs';
+import { closingLines, countsWithSecond, failedFiles, readCounts, withFailures } from '../../electron/setup/counts.mjs';
 
 const report = (
   passed: number,
@@ -60,6 +60,14 @@ describe('a run whose failed files are run once more', () => {
     const counts = countsWithSecond(first, second('failed'));
     expect(counts).toEqual({ passed: 2, failed: 1, skipped: 1, flaky: [] });
     expect(closingLines(counts)).toEqual(['2 passed, 1 failed, 1 skipped']);
+  });
+  it('names what failed in its last lines, and the suite where no test did', () => {
+    const again = second('failed');
+    expect(closingLines(withFailures(countsWithSecond(first, again), 'e2e', again.report))).toEqual([
+      'failed: test/e2e/b.test.ts: closes',
+      '2 passed, 1 failed, 1 skipped',
+    ]);
+    expect(withFailures(readCounts(null, false), 'e2e', null).failures).toEqual(['e2e, outside its tests']);
   });
   it('names the file when it failed outside of its tests', () => {
     const before = { testResults: [file('b', 'failed', { opens: 'skipped', closes: 'skipped' })] };

@@ -4,16 +4,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { appLayout } from '../../electron/engine/platform/app-layout.ts';
 import { ensureElectron } from '../../electron/setup/electron-runtime.mjs';
 import { makePackage } from '../../electron/setup/package.mjs';
 import { openPackagedWindow, startFirstDrill } from '../support/packaged-window.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'blackstart-shipping-'));
-const EXECUTABLE: Partial<Record<NodeJS.Platform, string>> = {
-  linux: 'blackstart',
-  darwin: 'Blackstart.app/Contents/MacOS/Blackstart',
-  win32: 'Blackstart.exe',
-};
+const layout = appLayout(process.platform);
 let folder: string;
 
 beforeAll(async () => {
@@ -36,7 +33,7 @@ describe('the shipping flavour', () => {
       BLACKSTART_ENGINE_FILE: '/nonexistent/engine.mjs',
     };
     const window = await openPackagedWindow(
-      join(folder, EXECUTABLE[process.platform] ?? ''),
+      join(folder, layout.window),
       [...asRoot, `--data-dir=${join(home, 'data')}`],
       env,
     );
@@ -48,8 +45,8 @@ describe('the shipping flavour', () => {
     await window.close();
   });
 
-  it.runIf(process.platform !== 'darwin')('carries the First drill through on the command line', () => {
-    const launcher = join(folder, process.platform === 'win32' ? 'blackstart-cli.cmd' : 'blackstart-cli');
+  it('carries the First drill through on the command line', () => {
+    const launcher = join(folder, layout.commandLine);
     const { status, stdout, stderr } = spawnSync(launcher, ['drill', 'first', '--data-dir', join(home, 'drill')], {
       encoding: 'utf8',
       shell: process.platform === 'win32',

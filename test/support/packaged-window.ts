@@ -5,7 +5,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';
-import { vi } from 'vitest';
+import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 
 const Targets = z.array(
@@ -27,6 +27,18 @@ export interface PackagedWindow {
   close(): Promise<void>;
 }
 
+/** Not vitest's: this file also serves a program of its own, which runs where the network is cut. */
+async function waitUntil<T>(
+  find: () => Promise<T | undefined | false> | T | undefined,
+  { timeout, interval }: { timeout: number; interval: number },
+): Promise<T> {
+  for (const end = Date.now() + timeout; Date.now() < end; await delay(interval)) {
+    const found = await find();
+    if (found !== undefined && found !== false) return found;
+  }
+  throw new Error(`the window did not get there within ${timeout / 1000} s`);
+}
+
 /** Reads on for as long as the window lives: a closed pipe would be one more thing that no user has. */
 function keepErrors(stderr: Readable): () => string {
   let text = '';
@@ -37,7 +49,7 @@ function keepErrors(stderr: Readable): () => string {
 }
 
 async function debuggingPort(child: ChildProcess, said: () => string): Promise<string> {
-  return vi.waitUntil(
+  return waitUntil(
     () => {
       if (child.exitCode !== null || child.signalCode !== null)
         throw new Error(`the window ended before it could be reached: ${said().slice(-2000)}`);
@@ -53,7 +65,7 @@ async function pageAddress(port: string): Promise<string> {
     return Targets.parse(await answer.json()).find(({ type, url }) => type === 'page' && url.startsWith('app://'))
       ?.webSocketDebuggerUrl;
   };
-  return vi.waitUntil(find, { timeout: 20_000, interval: 100 });
+  return waitUntil(find, { timeout: 20_000, interval: 100 });
 }
 
 /** A reply that a page's navigation swallowed never comes; the question is put again. */
@@ -65,7 +77,7 @@ export async function openPackagedWindow(
   words: string[],
   env: NodeJS.ProcessEnv,
 ): Promise<PackagedWindow> {
-  const child = spawn(executable, ['--remote-debugging-port=0', ...words], {
+  const child = spawn(executable, [...words, '--remote-debugging-port=0'], {
     env,
     stdio: ['ignore', 'ignore', 'pipe'],
   });
@@ -97,7 +109,7 @@ export async function openPackagedWindow(
 
 /** Clicks until the First drill runs: by then key material was made and enrolled in children of the engine. */
 export async function startFirstDrill(window: PackagedWindow): Promise<void> {
-  await vi.waitUntil(
+  await waitUntil(
     async () => {
       const isRunning = await window.evaluate(`(() => {
       [...document.querySelectorAll('button')].find((button) => button.textContent.includes('Run the First drill'))?.click();

@@ -2,6 +2,8 @@
 import { tryReadText } from '../files/file-access.ts';
 import { pinnedBuilds } from './pinned-builds.ts';
 
+const IN_WSL = 'On Windows, run Blackstart in WSL for this.';
+
 type SystemFamily = 'debian' | 'redhat' | 'macos' | 'windows' | 'other';
 
 function systemFamily(): SystemFamily {
@@ -29,7 +31,7 @@ export function installPostgresAdvice(major: number): string {
     debian: `Run \`sudo apt install postgresql-${major}\`; it may need the apt repository of the PostgreSQL project.`,
     redhat: `Run \`sudo dnf install postgresql${major}-server postgresql${major}-contrib\`; it may need the yum repository of the PostgreSQL project.`,
     macos: `Run \`brew install postgresql@${major}\`.`,
-    windows: `Run \`winget install PostgreSQL.PostgreSQL.${major}\`.`,
+    windows: IN_WSL,
     other: `Install PostgreSQL ${major}, and put the folder with initdb on the PATH.`,
   }[systemFamily()];
 }
@@ -40,14 +42,14 @@ export function mariaDbAdvice(): string {
       debian: 'Run `sudo apt install mariadb-server`.',
       redhat: 'Run `sudo dnf install mariadb-server`.',
       macos: 'Run `brew install mariadb`.',
-      windows: 'Run `winget install MariaDB.Server`.',
+      windows: IN_WSL,
       other: 'Install the package mariadb-server or mariadb.',
     }[systemFamily()] + containerAdvice('mariadb@11.8')
   );
 }
 
 export function mongoDbAdvice(): string {
-  if (process.platform === 'win32') return 'On Windows, run Blackstart in WSL for this.';
+  if (process.platform === 'win32') return IN_WSL;
   if (process.platform === 'darwin') return 'Run `brew install mongodb/brew/mongodb-community`.';
   return `Run \`micromamba create -p ~/mongodb -c conda-forge mongodb mongo-tools\` and put ~/mongodb/bin on the PATH, or install MongoDB's package mongodb-org.${containerAdvice('mongodb@8.0')}`;
 }

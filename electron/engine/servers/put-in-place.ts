@@ -1,7 +1,7 @@
 /** A folder of programs that is whole or absent, also after a power cut. */
-import { existsSync, readdirSync, renameSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { createPrivateFolder, syncFolder, toDiskError } from '../files/durable-file.ts';
+import { createPrivateFolder, renamePatiently, syncFolder, toDiskError } from '../files/durable-file.ts';
 import { createTemporaryFolder, removeAfter, removeLeftoverFolders } from '../tool/temporary-folder.ts';
 
 /** @param fill writes and syncs the files below `into`, and may use `work`; when it throws, nothing has changed */
@@ -16,8 +16,8 @@ export async function putInPlace(folder: string, fill: (into: string, work: stri
       syncFolder(into);
       for (const entry of readdirSync(into, { recursive: true, withFileTypes: true }))
         if (entry.isDirectory()) syncFolder(join(entry.parentPath, entry.name));
-      if (existsSync(folder)) renameSync(folder, join(work, 'old'));
-      renameSync(into, folder);
+      if (existsSync(folder)) renamePatiently(folder, join(work, 'old'));
+      renamePatiently(into, folder);
       syncFolder(parent);
     });
   } catch (thrown) {

@@ -1,0 +1,25 @@
+name: Prepare
+description: Node, and on Linux what a window needs
+inputs:
+  packages:
+    description: '"window", or "all" for everything that the tests use'
+    default: window
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-node@v5
+      with:
+        node-version: 24
+        cache: npm
+    - name: Allow unprivileged user namespaces (Chromium's sandbox)
+      if: runner.os == 'Linux'
+      shell: bash
+      run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+    - name: Install the system's packages
+      if: runner.os == 'Linux'
+      shell: bash
+      env:
+        WHICH: ${{ inputs.packages }}
+      run: |
+        sudo apt-get update
+        node electron/setup/system-packages.mjs "$WHICH" | xargs sudo apt-get install -y --no-install-recommends

@@ -1,0 +1,93 @@
+/** From one laptop to another by `kit pack` and `kit setup`. A checkout cannot pack itself; test/install does that. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { createPeople } from '../../electron/engine/people/people.ts';
+import { openJournal } from '../../electron/engine/journal/open-journal.ts';
+import { systemClock } from '../../electron/engine/platform/clock.ts';
+import { sitAt } from '../support/at-terminal.ts';
+import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
+
+const PASS = 'four unrelated words here';
+const first = commandFolder({ PASS });
+const stick = join(first.folder, 'stick');
+const TRUST = ['--trust', join(stick, 'signer.vkey')];
+const enrol = (laptop: CommandFolder, name: string) =>
+  laptop.run('people', 'enroll', name, '--role', 'dba', '--passphrase-env', 'PASS');
+let packed: string;
+let words: string;
+
+async function packAndSign(): Promise<void> {
+  packed = (await first.run('kit', 'pack', stick, '--no-program')).stdout;
+  words = /its words: (.+)/u.exec((await first.run('kit', 'sign', stick)).stdout)?.[1] ?? 'no words';
+}
+
+function freshLaptop(): CommandFolder {
+  const laptop = commandFolder({ PASS });
+  onTestFinished(() => laptop.remove());
+  return laptop;
+}
+
+beforeAll(async () => {
+  const runbook = wikiRunbook(
+    `## Work\n${wikiStep('greet', 'kind: run\nrun: [echo, hello]\nverify: [{ stdout: { equals: hello } }]')}`,
+  );
+  await first.run('runbook', 'add', first.write('wiki.runbook.md', runbook), '--sign');
+  await first.run('runbook', 'add', first.write('unread.runbook.md', runbook.replace('wiki-restore', 'unread')));
+  await enrol(first, 'Ada Keeper');
+  await packAndSign();
+});
+afterAll(() => first.remove());
+
+it('packs the signed runbooks, and names the one that it leaves out', () => {
+  expect(packed).toMatch(/Runbooks: wiki-restore\.\n.+unread\.runbook\.md is left out/u);
+});
+
+it.each([
+  ['yes', 0],
+  ['', 4],
+])('shows the words of an unknown key; the answer "%s" ends with status %i', async (answer, status) => {
+  const laptop = freshLaptop();
+  const person = sitAt(['kit', 'setup', stick, '--data-dir', laptop.data], {
+    env: { PATH: process.env['PATH'] ?? '' },
+    cwd: laptop.folder,
+  });
+  await person.at(words);
+  await person.at('yes or no: ', answer);
+  expect(await person.end()).toMatchObject({ status });
+  expect(existsSync(join(laptop.data, 'trust'))).toBe(status === 0);
+  expect((await laptop.run('runbook', 'list')).stdout.includes('wiki-restore')).toBe(status === 0);
+});
+
+it('does not take the key from the stick when nobody can be asked', async () => {
+  expect(await freshLaptop().run('kit', 'setup', stick)).toMatchObject({ status: 5 });
+});
+
+it('leaves somebody alone who is enrolled here with another key', async () => {
+  const laptop = freshLaptop();
+  await enrol(laptop, 'Ada Keeper');
+  expect((await laptop.run('kit', 'setup', stick, ...TRUST, '--json')).json()).toMatchObject({
+    people: { enrolled: [], different: ['Ada Keeper'] },
+  });
+});
+
+it('enrols people with the passphrases that they have, and revokes them with a later kit', async () => {
+  const laptop = freshLaptop();
+  await laptop.run('kit', 'setup', stick, ...TRUST);
+  const journal = openJournal({ dataDir: laptop.data, clock: systemClock() });
+  await expect(createPeople(journal).unlock('ada-keeper', PASS)).resolves.toMatchObject({ name: 'person/ada-keeper' });
+  journal.close();
+  await first.run('people', 'revoke', 'ada-keeper');
+  await packAndSign();
+  expect((await laptop.run('kit', 'setup', stick, ...TRUST, '--json')).json()).toMatchObject({
+    people: { revoked: ['Ada Keeper'] },
+  });
+  expect(await laptop.run('record', 'verify')).toMatchObject({ status: 0 });
+});
+
+it('says of a checkout that it cannot pack, update or open itself', async () => {
+  const statuses = [['kit', 'pack', stick], ['kit', 'update'], ['window'], ['setup']];
+  const ended = [];
+  for (const command of statuses) ended.push((await first.run(...command)).status);
+  expect(ended).toEqual([4, 4, 2, 2]);
+});

@@ -1,0 +1,122 @@
+/** The Debian package in clean roots, as the README installs it; and from there, a stick to a laptop that has nothing. */
+import { cpSync, existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { formatSigningKey, generateSeed, parseVerifier, signerFromSeed } from '../../electron/engine/note/note.ts';
+import { VERSION } from '../../electron/engine/platform/version.ts';
+import { checkBundle } from '../../electron/setup/bundle-manifest.ts';
+import { ensureElectron } from '../../electron/setup/electron-runtime.mjs';
+import { makePackage } from '../../electron/setup/package.mjs';
+import { CACHE, ROOT } from '../../electron/setup/places.mjs';
+import { canMakeRoots, installWithApt, makeCleanRoot, runFirstDrill, type CleanRoot } from './clean-root.ts';
+
+const seed = generateSeed();
+const DATA = '/home/kim/.local/share/blackstart';
+let deb: string;
+
+function makeLaptop(suite: 'bookworm' | 'trixie', more = ''): CleanRoot {
+  const root = makeCleanRoot(suite);
+  cpSync(deb, root.path('/tmp/blackstart.deb'));
+  installWithApt(root, `/tmp/blackstart.deb ${more}`);
+  return root;
+}
+
+describe.runIf(canMakeRoots)('the Debian package', () => {
+  beforeAll(async () => {
+    const key = join(CACHE, 'test-signing-key');
+    writeFileSync(key, formatSigningKey('release.test', seed));
+    vi.stubEnv('BLACKSTART_SIGNING_KEY', key);
+    const unpacked = await makePackage((await ensureElectron()).fallback ? 'fallback-test' : 'shipping', ['deb']);
+    deb = globSync(join(unpacked, '..', `blackstart_${VERSION}_*.deb`))[0] ?? 'no package was made';
+  });
+
+  describe.each(['bookworm', 'trixie'] as const)('on %s', (suite) => {
+    let root: CleanRoot;
+    beforeAll(() => {
+      root = makeLaptop(suite);
+    });
+    afterAll(() => root.remove());
+
+    it('is installed file by file as it was signed', async () => {
+      const trusted = parseVerifier(signerFromSeed('release.test', seed).vkey);
+      expect(await checkBundle(root.path('/opt/Blackstart'), [trusted])).toEqual([]);
+    });
+
+    it('lists its commands where there is no display, as they can be typed', () => {
+      expect(root.run('blackstart')).toMatchObject({ status: 2, said: expect.stringContaining('Commands:') });
+      expect(root.run('blackstart status last').said).toContain('run: blackstart ');
+    });
+
+    it('takes the First drill to its report, with the network cut', () => {
+      expect(runFirstDrill(root)).toContain('First drill');
+    });
+
+    it('opens its window in the sandbox, with the network cut', () => {
+      expect(root.driveWindow()).toContain('First drill');
+    });
+
+    it('has a manual page, a menu entry, and completions for three shells', () => {
+      installWithApt(root, 'man-db zsh fish desktop-file-utils');
+      expect(root.must('MANWIDTH=120 man --warnings blackstart')).toMatch(/^BLACKSTART\(1\)[^]+blackstart kit sign/u);
+      expect(root.must('desktop-file-validate /usr/share/applications/blackstart.desktop')).toBe('');
+      const bash = `. /usr/share/bash-completion/completions/blackstart; COMP_WORDS=(blackstart kit ro); COMP_CWORD=2; _blackstart; echo $COMPREPLY`;
+      expect(root.must(`bash -c '${bash}'`)).toBe('rollback\n');
+      expect(root.must(`fish -c 'complete -C "blackstart kit ro"'`)).toMatch(/^rollback\t/u);
+      const zsh = `zmodload zsh/zpty; zpty z zsh -f; zpty -w z "autoload compinit; compinit -u"; zpty -wn z "blackstart kit ro\t"; zpty -r z out "*rollback*"; print -r -- $out`;
+      expect(root.must(`timeout 60 zsh -fc '${zsh}'`, { env: { TERM: 'dumb' } })).toContain('rollback');
+    });
+
+    it('leaves the data when it is removed', () => {
+      root.must('apt-get purge -y blackstart', { asRoot: true });
+      expect(['/opt/Blackstart', '/usr/bin/blackstart'].filter((path) => existsSync(root.path(path)))).toEqual([]);
+      expect(existsSync(root.path(`${DATA}/journal.sqlite`))).toBe(true);
+    });
+  });
+
+  describe('on a stick', () => {
+    let first: CleanRoot;
+    const NEWER = '99.0.0';
+    const TRUST = '--trust /media/kit/signer.vkey';
+
+    beforeAll(() => {
+      first = makeLaptop('bookworm');
+      cpSync(join(ROOT, 'docs', 'examples', 'wiki'), first.path('/tmp/wiki'), { recursive: true });
+      first.must('install -d -o kim /media/kit', { asRoot: true });
+      first.must(`PASS="four unrelated words here" blackstart people enroll "Ada Keeper" --role dba --passphrase-env PASS
+        blackstart runbook add /tmp/wiki/wiki.runbook.md --sign
+        blackstart kit pack /media/kit && blackstart kit sign /media/kit`);
+    });
+    afterAll(() => first.remove());
+
+    it('sets up a laptop that has nothing: program, runbooks and people', () => {
+      const fresh = makeCleanRoot('trixie');
+      onTestFinished(() => fresh.remove());
+      cpSync(first.path('/media/kit'), fresh.path('/media/kit'), { recursive: true });
+      fresh.must('chmod -R a=rX /media/kit && find /media/kit -type f -exec chmod a-x {} +', { asRoot: true });
+      expect(fresh.run('sh /media/kit/install-linux.sh')).toMatchObject({ status: 5 });
+      expect(fresh.must(`sh /media/kit/install-linux.sh ${TRUST}`)).toContain('To open it, run: blackstart\n');
+      expect(fresh.must('ls -A').split('\n')).toEqual(['.local', '']);
+      expect(fresh.must('blackstart people list')).toContain('Ada Keeper');
+      expect(fresh.must('blackstart ready wiki-restore')).toContain('Ready');
+      expect(runFirstDrill(fresh)).toContain('First drill');
+      expect(fresh.run('blackstart setup')).toMatchObject({ status: 3, said: expect.stringContaining('libgtk-3') });
+      installWithApt(fresh, 'libgtk-3-0 libnss3 libasound2 libgbm1');
+      expect(fresh.driveWindow()).toContain('First drill');
+    });
+
+    it('brings a newer version, which is tried and taken over; one command goes back', () => {
+      // The same build under a higher number stands in for the next release.
+      first.must('cp -r /opt/Blackstart next');
+      for (const file of globSync(first.path('/home/kim/next/resources/program/build/engine/*.mjs')))
+        writeFileSync(file, readFileSync(file, 'utf8').replaceAll(`"${VERSION}"`, `"${NEWER}"`));
+      first.must('next/blackstart-cli kit pack /media/kit && blackstart kit sign /media/kit && rm -r next');
+      expect(first.must('blackstart kit import /media/kit')).toContain('run: blackstart kit update');
+      expect(first.must('blackstart kit update')).toContain(`Blackstart ${NEWER} passed its First drill`);
+      expect(first.must('blackstart --version')).toBe(`${NEWER}\n`);
+      expect(first.driveWindow()).toContain('First drill');
+      first.must('blackstart kit rollback "It was only a test"');
+      expect(first.must('blackstart --version')).toBe(`${VERSION}\n`);
+      first.must('blackstart record verify');
+    });
+  });
+});

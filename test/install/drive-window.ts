@@ -1,0 +1,14 @@
+/** `drive-window.ts PROGRAM WORD…`: opens the window with that command, starts the First drill in it, and prints what the page says. */
+import { openPackagedWindow, startFirstDrill } from '../support/packaged-window.ts';
+
+const [program = '', ...words] = process.argv.slice(2);
+const window = await openPackagedWindow(program, words, process.env);
+try {
+  await startFirstDrill(window);
+  process.stdout.write(String(await window.evaluate('document.body.innerText')));
+} catch (thrown) {
+  process.stderr.write(`${String(await window.evaluate('document.body.innerText'))}\n${window.said()}`);
+  throw thrown;
+} finally {
+  await window.close();
+}

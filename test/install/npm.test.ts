@@ -1,0 +1,95 @@
+/** `npm install -g` from the tarball and from a git address: in a clean root, by an ordinary account with an empty home. */
+import { execFileSync } from 'node:child_process';
+import { cpSync, existsSync, globSync, mkdirSync, symlinkSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { VERSION } from '../../electron/engine/platform/version.ts';
+import { ensureElectron } from '../../electron/setup/electron-runtime.mjs';
+import { npmCommand } from '../../electron/setup/install.mjs';
+import { ROOT } from '../../electron/setup/places.mjs';
+import { canMakeRoots, installWithApt, makeCleanRoot, runFirstDrill, type CleanRoot } from './clean-root.ts';
+
+const git = (...words: string[]): string => execFileSync('git', words, { cwd: ROOT, encoding: 'utf8' });
+const npm = (...words: string[]): string => execFileSync(...npmCommand(words), { cwd: ROOT, encoding: 'utf8' });
+const ELECTRON = { ELECTRON_OVERRIDE_DIST_PATH: '/opt/electron' };
+
+/** The files as they are now, committed or not. */
+function makeRepository(folder: string): void {
+  for (const file of git('ls-files', '-z', '--cached', '--others', '--exclude-standard').split('\0'))
+    if (file !== '' && existsSync(join(ROOT, file))) cpSync(join(ROOT, file), join(folder, file));
+  git('-C', folder, 'init', '--quiet');
+  git('-C', folder, 'add', '--all');
+  git('-C', folder, '-c', 'user.name=Test', '-c', 'user.email=test@example.invalid', 'commit', '--quiet', '-m', 'All');
+}
+
+describe.runIf(canMakeRoots)('installed with npm', () => {
+  let root: CleanRoot;
+
+  beforeAll(async () => {
+    root = makeCleanRoot('bookworm');
+    installWithApt(root, 'git libgtk-3-0 libnss3 libasound2 libgbm1');
+    // This machine's own Node and npm, which may be older than the engine needs. The root has no compiler.
+    cpSync(process.env['npm_node_execpath'] ?? process.execPath, root.path('/usr/local/bin/node'), {
+      dereference: true,
+    });
+    cpSync(dirname(dirname(process.env['npm_execpath'] ?? 'run this with npm')), root.path('/usr/local/lib/npm'), {
+      recursive: true,
+    });
+    symlinkSync('../lib/npm/bin/npm-cli.js', root.path('/usr/local/bin/npm'));
+    cpSync((await ensureElectron()).dist, root.path('/opt/electron'), { recursive: true });
+    mkdirSync(root.path('/srv/clone'));
+    makeRepository(root.path('/srv/clone'));
+    npm('pack', '--silent', '--pack-destination', root.path('/srv'));
+    root.must('chown -R kim /srv && chmod -R a+rX /opt/electron', { asRoot: true });
+  });
+  afterAll(() => root.remove());
+
+  describe.each([`/srv/blackstart-${VERSION}.tgz`, 'git+file:///srv/clone'])('from %s', (address) => {
+    beforeAll(() => {
+      root.must('find . -mindepth 1 -delete');
+      const env = { npm_config_registry: npm('config', 'get', 'registry').trim() };
+      root.must(`npm install -g --prefix ~/.local ${address} && rm -rf .npm`, { withNetwork: true, env });
+    });
+
+    it('has what is built, and neither sources nor tests', () => {
+      const files = globSync('**', { cwd: root.path('/home/kim/.local/lib/node_modules/blackstart') });
+      expect(files).toContain('build/renderer/index.html');
+      expect(files.filter((file) => /^(?:test|docs|renderer)\b|^(?!node_modules).*\.tsx?$|keytar/u.test(file))).toEqual(
+        [],
+      );
+    });
+
+    it('lists its commands where there is no display, as they can be typed', () => {
+      expect(root.run('blackstart')).toMatchObject({ status: 2, said: expect.stringContaining('Commands:') });
+      expect(root.run('blackstart status last').said).toContain('run: blackstart ');
+    });
+
+    it('takes the First drill to its report without Electron, with the network cut', () => {
+      expect(runFirstDrill(root)).toContain('First drill');
+    });
+
+    it('says that it has no window yet, and how to get one', () => {
+      for (const command of ['kit status', 'ready /srv/clone/docs/examples/wiki/wiki.runbook.md'])
+        expect(root.run(`blackstart ${command}`).stdout).toContain('has no window yet');
+      expect(root.run('blackstart setup')).toMatchObject({ status: 3, said: expect.stringContaining('--from FOLDER') });
+    });
+
+    it('opens its window without arguments, once it has Electron', () => {
+      const env = { ...ELECTRON, DISPLAY: process.env['DISPLAY'] ?? '', BLACKSTART_DATA: '/home/kim/by-window' };
+      root.must(
+        'blackstart & for i in $(seq 120); do [ -f by-window/journal.sqlite ] && break; sleep 0.5; done; kill $!; wait',
+        { env },
+      );
+      expect(existsSync(root.path('/home/kim/by-window/journal.sqlite'))).toBe(true);
+      expect(root.driveWindow(ELECTRON)).toContain('First drill');
+      expect(root.run('blackstart kit status', { env }).stdout).not.toContain('has no window yet');
+    });
+  });
+
+  it('goes on a stick with its Node, for a laptop that has none', () => {
+    root.must('blackstart kit pack kit && blackstart kit sign kit', { env: ELECTRON });
+    root.must('rm -r /usr/local/bin/node /opt/electron /home/kim/.local', { asRoot: true });
+    root.must('sh kit/install-linux.sh --trust kit/signer.vkey');
+    expect(root.driveWindow()).toContain('First drill');
+  });
+});
