@@ -81,7 +81,7 @@ function apt(words) {
 /** Root only. Whether they are installed now. */
 export function installPackages(names) {
   say(`installing Debian packages: ${names.join(' ')}`);
-  const install = () => apt(['install', '-y', '--no-install-recommends', ...namesToInstall(names)]);
+  const install = () => apt(['install', '-y', '-o', 'DPkg::Lock::Timeout=300', '--no-install-recommends', ...namesToInstall(names)]);
   return install() || (apt(['update']) && install());
 }
 
