@@ -1,11 +1,11 @@
-/** The command line's entry: nothing but the process around it. */
+/** The command line's entry: the process around it. It loads little, since what it loads, every command waits for. */
+import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { EXIT } from '../contract/exit-codes.ts';
-import { commandLineOf, findSuccessor, readProgramChoice } from '../engine/platform/chosen-program.ts';
-import { findProgramsDir } from '../engine/platform/data-dir.ts';
+import { EXIT, exitStatusOf, type ExitStatus } from '../contract/exit-codes.ts';
+import { choiceFile, findProgramsDir } from '../engine/platform/data-dir.ts';
 import { VERSION } from '../engine/platform/version.ts';
 import { findInstallation } from '../engine/tool/installation.ts';
-import { replaceProcess } from '../engine/tool/replace-process.ts';
+import type { ProcessContext } from './terminal.ts';
 
 /** The reader of the output may leave (`| head`); a run goes on without a listener, and a full disk under the output is reported. */
 function onBrokenOutput(error: NodeJS.ErrnoException): void {
@@ -14,24 +14,57 @@ function onBrokenOutput(error: NodeJS.ErrnoException): void {
   process.exitCode = EXIT.fault;
 }
 
-const argv = process.argv.slice(2);
-const { kind, root } = findInstallation();
-if (kind !== 'checkout') {
-  const choice = readProgramChoice(findProgramsDir({ platform: process.platform, env: process.env, home: homedir() }));
-  const successor = findSuccessor(choice, { version: VERSION, root });
+async function handOverToChosenVersion(argv: readonly string[]): Promise<void> {
+  const { kind, root } = findInstallation();
+  const programsDir = findProgramsDir({ platform: process.platform, env: process.env, home: homedir() });
+  if (kind === 'checkout' || !existsSync(choiceFile(programsDir))) return;
+  const { commandLineOf, findSuccessor, readProgramChoice } = await import('../engine/platform/chosen-program.ts');
+  const { replaceProcess } = await import('../engine/tool/replace-process.ts');
+  const successor = findSuccessor(readProgramChoice(programsDir), { version: VERSION, root });
   if (successor !== null)
     replaceProcess(successor.node, [...process.execArgv, commandLineOf(successor), ...argv], process.env);
 }
 
+/** The steps of the First drill call these a dozen times, and loading the engine would take longer than their work. */
+async function runAsDrillTool(io: ProcessContext): Promise<ExitStatus> {
+  const { runDrillTool } = await import('../engine/drill/drill-tool.ts');
+  try {
+    await runDrillTool(io.argv.slice(2), (text) => void io.stdout.write(text));
+    return EXIT.good;
+  } catch (thrown) {
+    const [{ toEnvelope }, { createTerminal }] = await Promise.all([
+      import('../contract/errors.ts'),
+      import('./terminal.ts'),
+    ]);
+    const error = toEnvelope(thrown);
+    createTerminal(io, false).error(error);
+    return exitStatusOf(error.code);
+  }
+}
+
+async function run(io: ProcessContext): Promise<ExitStatus> {
+  const line = io.argv.join(' ');
+  if (line === '--version') {
+    io.stdout.write(`${VERSION}\n`);
+    return EXIT.good;
+  }
+  const hasCommonOption = / (?:-h|-V|--help|--version|--json|--data-dir|--runbooks|--(?:device|vault)-)/u.test(line);
+  if (line.startsWith('drill tool ') && !hasCommonOption) return runAsDrillTool(io);
+  return (await import('./program.ts')).runCommandLine(io);
+}
+
+const argv = process.argv.slice(2);
+await handOverToChosenVersion(argv);
 process.stdout.on('error', onBrokenOutput);
 process.stderr.on('error', () => undefined);
-
-const { runCommandLine } = await import('./program.ts');
-const status = await runCommandLine({
+const status = await run({
   argv,
   env: process.env,
   cwd: process.env['INIT_CWD'] ?? process.cwd(),
-  stdin: process.stdin,
+  // Opening it takes time, and few commands read it.
+  get stdin() {
+    return process.stdin;
+  },
   stdout: process.stdout,
   stderr: process.stderr,
 });

@@ -10,8 +10,8 @@ import { openKitManifest, readKitManifestNote } from '../../engine/kit/kit-manif
 import { parseVerifier } from '../../engine/note/note.ts';
 import { importPeople, PEOPLE_FILE, type PeopleImport } from '../../engine/people/people-file.ts';
 import { attempt } from '../../engine/platform/attempt.ts';
-import type { Program } from '../../engine/platform/chosen-program.ts';
-import { compareVersions, VERSION } from '../../engine/platform/version.ts';
+import { compareVersions, type Program } from '../../engine/platform/chosen-program.ts';
+import { VERSION } from '../../engine/platform/version.ts';
 import { updateProgram } from '../../engine/program/change-program.ts';
 import { findImportedProgram } from '../../engine/program/find-kit-program.ts';
 import { addCommand } from '../../engine/program/first-install.ts';

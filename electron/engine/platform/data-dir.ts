@@ -1,5 +1,5 @@
 /** Where everything of one Blackstart lies: `--data-dir`, else `BLACKSTART_DATA`, else the platform's folder for data. */
-import { posix, resolve, win32 } from 'node:path';
+import { join, posix, resolve, win32 } from 'node:path';
 
 export interface SystemEnvironment {
   platform: NodeJS.Platform;
@@ -27,6 +27,9 @@ function platformDefault({ platform, env, home }: Omit<SystemEnvironment, 'cwd'>
 export function findProgramsDir(surroundings: Omit<SystemEnvironment, 'cwd'>): string {
   return `${platformDefault(surroundings)}-programs`;
 }
+
+/** Says which version is in use: see `chosen-program.ts`. */
+export const choiceFile = (programsDir: string): string => join(programsDir, 'chosen.json');
 
 /** @param named the value of `--data-dir`, if one was given @returns an absolute path; nothing is created */
 export function findDataDir(named: string | undefined, surroundings: SystemEnvironment): string {

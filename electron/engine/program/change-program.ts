@@ -7,13 +7,13 @@ import { kitRoot } from '../files/kit-place.ts';
 import type { Journal } from '../journal/journal.ts';
 import { refuseKit } from '../kit/kit-manifest.ts';
 import {
-  choiceFile,
+  compareVersions,
   isOnDisk,
   readProgramChoice,
   type Program,
   type ProgramChoice,
 } from '../platform/chosen-program.ts';
-import { compareVersions } from '../platform/version.ts';
+import { choiceFile } from '../platform/data-dir.ts';
 import { putInPlace } from '../servers/put-in-place.ts';
 import { findImportedProgram, THIS_SYSTEM } from './find-kit-program.ts';
 import { programIn, unpackProgramArchive } from './program-archive.ts';

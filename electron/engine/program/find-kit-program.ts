@@ -4,7 +4,7 @@ import type { KitFile } from '../../contract/kit.ts';
 import type { JournalReader } from '../journal/journal.ts';
 import { installedKitImport, openInstalledKit } from '../kit/judge-kit.ts';
 import { readKitState } from '../kit/kit-state.ts';
-import { compareVersions } from '../platform/version.ts';
+import { compareVersions } from '../platform/chosen-program.ts';
 
 export const THIS_SYSTEM = `${process.platform}-${process.arch}`;
 const NAME = /^program\/blackstart-(.+)-([a-z0-9]+-[a-z0-9]+)\.tar\.gz$/u;

@@ -2,7 +2,8 @@
 import type { KitRow } from '../../contract/kit.ts';
 import type { JournalReader } from '../journal/journal.ts';
 import { attempt } from '../platform/attempt.ts';
-import { compareVersions, VERSION } from '../platform/version.ts';
+import { compareVersions } from '../platform/chosen-program.ts';
+import { VERSION } from '../platform/version.ts';
 import { findImportedProgram } from './find-kit-program.ts';
 import { findWindowProblem, type WindowPlace } from './find-window.ts';
 
