@@ -38,7 +38,7 @@ linux:
     - rpm
     - AppImage
 rpm:
-  depends: [gtk3, nss, alsa-lib, mesa-libgbm, libXScrnSaver, at-spi2-atk, libdrm]
+  depends: [gtk3, nss, alsa-lib, mesa-libgbm, libXScrnSaver, at-spi2-atk, libdrm, libX11-xcb]
   # Build ids would clash with those of other Electron programs.
   fpm: ['--rpm-rpmbuild-define=_build_id_links none']
 mac:

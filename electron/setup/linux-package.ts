@@ -27,7 +27,7 @@ const { commandLine } = appLayout('linux');
 /** Debian 13 and Ubuntu 24.04 have some under a name with t64; there the old name of ALSA also means an emulation. */
 const DEPENDS = [
   ...['libasound2', 'libgtk-3-0', 'libatk-bridge2.0-0'].map((name) => `${name}t64 | ${name}`),
-  ...['libnss3', 'libgbm1', 'libxss1', 'libdrm2', 'libstdc++6'],
+  ...['libnss3', 'libgbm1', 'libxss1', 'libdrm2', 'libx11-xcb1', 'libstdc++6'],
 ];
 
 export function laySystemFiles(folder: string, unpacked: string): void {

@@ -13,6 +13,7 @@ export const FOR_WINDOWS = [
   'libxss1',
   'libatk-bridge2.0-0',
   'libdrm2',
+  'libx11-xcb1',
 ];
 const PACKAGES = [
   ...FOR_WINDOWS,
@@ -81,7 +82,8 @@ function apt(words) {
 /** Root only. Whether they are installed now. */
 export function installPackages(names) {
   say(`installing Debian packages: ${names.join(' ')}`);
-  const install = () => apt(['install', '-y', '-o', 'DPkg::Lock::Timeout=300', '--no-install-recommends', ...namesToInstall(names)]);
+  const install = () =>
+    apt(['install', '-y', '-o', 'DPkg::Lock::Timeout=300', '--no-install-recommends', ...namesToInstall(names)]);
   return install() || (apt(['update']) && install());
 }
 

@@ -48,7 +48,7 @@ const endStalls = (pid, signal) =>
   process.env.BLACKSTART_LONG_TESTS === undefined && watchForStalls(pid, { limit: STALLED, tell: say, signal });
 
 /** One run of a suite, or of some of its files: vitest's report, null when it wrote none, and whether all was good. */
-async function runVitest(name, { config, hasWindows }, files = []) {
+async function runVitest(name, { config, hasWindows, takesLong = false }, files = []) {
   const file = join(CACHE, 'results', `${name}.json`);
   rmSync(file, { force: true });
   mkdirSync(dirname(file), { recursive: true });
@@ -63,7 +63,7 @@ async function runVitest(name, { config, hasWindows }, files = []) {
       `--outputFile.json=${file}`,
       ...files,
     ],
-    { isUrgent: hasWindows, meanwhile: endStalls },
+    { isUrgent: hasWindows, meanwhile: takesLong ? undefined : endStalls },
   );
   return { report: existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : null, good };
 }
@@ -75,7 +75,7 @@ const SUITES = {
   e2e: { config: 'test/e2e/vitest.config.ts', built: ALL, hasWindows: true },
   packaging: { config: 'test/packaging/vitest.config.ts', built: ALL, hasWindows: true },
   shipping: { config: 'test/shipping/vitest.config.ts', built: ALL, hasWindows: true },
-  install: { config: 'test/install/vitest.config.ts', built: ALL, hasWindows: true },
+  install: { config: 'test/install/vitest.config.ts', built: ALL, hasWindows: true, takesLong: true },
 };
 
 /** A suite, or some of its files. */

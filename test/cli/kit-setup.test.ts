@@ -40,7 +40,7 @@ beforeAll(async () => {
 afterAll(() => first.remove());
 
 it('packs the signed runbooks, and names the one that it leaves out', () => {
-  expect(packed).toMatch(/Runbooks: wiki-restore\.\n.+unread\.runbook\.md is left out/u);
+  expect(packed).toMatch(/Runbooks.*: wiki-restore\.\n.+unread\.runbook\.md is left out/u);
 });
 
 it.each([

@@ -80,8 +80,9 @@ export function makeCleanRoot(suite: 'bookworm' | 'trixie'): CleanRoot {
     run,
     must,
     driveWindow: (env = {}) => {
+      const BLACKSTART_DATA = `/home/kim/window-${crypto.randomUUID()}`; // in which the First drill is still to do
       const command = [
-        ...inside({ env: { DISPLAY: process.env['DISPLAY'] ?? '', ...env } }),
+        ...inside({ env: { DISPLAY: process.env['DISPLAY'] ?? '', BLACKSTART_DATA, ...env } }),
         'blackstart',
         'window',
         '--',

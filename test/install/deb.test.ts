@@ -44,7 +44,7 @@ describe.runIf(canMakeRoots)('the Debian package', () => {
 
     it('lists its commands where there is no display, as they can be typed', () => {
       expect(root.run('blackstart')).toMatchObject({ status: 2, said: expect.stringContaining('Commands:') });
-      expect(root.run('blackstart status last').said).toContain('run: blackstart ');
+      expect(root.run('blackstart status nothing').said).toContain('run: blackstart ');
     });
 
     it('takes the First drill to its report, with the network cut', () => {
@@ -100,7 +100,7 @@ describe.runIf(canMakeRoots)('the Debian package', () => {
       expect(fresh.must('blackstart ready wiki-restore')).toContain('Ready');
       expect(runFirstDrill(fresh)).toContain('First drill');
       expect(fresh.run('blackstart setup')).toMatchObject({ status: 3, said: expect.stringContaining('libgtk-3') });
-      installWithApt(fresh, 'libgtk-3-0 libnss3 libasound2 libgbm1');
+      installWithApt(fresh, 'libgtk-3-0 libnss3 libasound2 libgbm1 libx11-xcb1');
       expect(fresh.driveWindow()).toContain('First drill');
     });
 

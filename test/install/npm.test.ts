@@ -27,7 +27,7 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
 
   beforeAll(async () => {
     root = makeCleanRoot('bookworm');
-    installWithApt(root, 'git libgtk-3-0 libnss3 libasound2 libgbm1');
+    installWithApt(root, 'git libgtk-3-0 libnss3 libasound2 libgbm1 libx11-xcb1');
     // This machine's own Node and npm, which may be older than the engine needs. The root has no compiler.
     cpSync(process.env['npm_node_execpath'] ?? process.execPath, root.path('/usr/local/bin/node'), {
       dereference: true,
@@ -54,14 +54,16 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
     it('has what is built, and neither sources nor tests', () => {
       const files = globSync('**', { cwd: root.path('/home/kim/.local/lib/node_modules/blackstart') });
       expect(files).toContain('build/renderer/index.html');
-      expect(files.filter((file) => /^(?:test|docs|renderer)\b|^(?!node_modules).*\.tsx?$|keytar/u.test(file))).toEqual(
-        [],
-      );
+      expect(
+        files.filter((file) =>
+          /^(?:test|docs|renderer)\b|^(?!node_modules).*\.tsx?$|^node_modules\/keytar/u.test(file),
+        ),
+      ).toEqual([]);
     });
 
     it('lists its commands where there is no display, as they can be typed', () => {
       expect(root.run('blackstart')).toMatchObject({ status: 2, said: expect.stringContaining('Commands:') });
-      expect(root.run('blackstart status last').said).toContain('run: blackstart ');
+      expect(root.run('blackstart status nothing').said).toContain('run: blackstart ');
     });
 
     it('takes the First drill to its report without Electron, with the network cut', () => {

@@ -69,7 +69,9 @@ export function kitPackCommand(): CliCommand {
           terminal.line(`Blackstart: ${program.archive}. A fresh laptop starts with ${program.script}.`);
         const problem = program === null ? null : findWindowProblem(place);
         if (problem !== null) terminal.line(`  ! ${problem}`);
-        terminal.line(`Runbooks: ${runbooks.packed.join(', ') || 'none'}.`);
+        terminal.line(
+          `Runbooks, with the files and backups in their folders: ${runbooks.packed.join(', ') || 'none'}.`,
+        );
         for (const { from, why } of runbooks.left_out) terminal.line(`  ! ${from} is left out. ${why}`);
         terminal.line(`People: ${people.join(', ') || 'nobody'}.`);
         terminal.line(`Add backups and tools to the folder, then run: ${session.command(['kit', 'sign', folder])}`);

@@ -16,6 +16,7 @@ import { updateProgram } from '../../engine/program/change-program.ts';
 import { findImportedProgram } from '../../engine/program/find-kit-program.ts';
 import { addCommand } from '../../engine/program/first-install.ts';
 import { SIGNER_FILE } from '../../engine/program/pack-kit.ts';
+import { setExamplesHidden } from '../../engine/runbook/examples.ts';
 import { CliCommand } from '../cli-command.ts';
 import { requireFolder } from '../option-values.ts';
 import { QuestionCancelled, Questions } from '../run-in-terminal/questions.ts';
@@ -47,6 +48,8 @@ export function kitSetupCommand(): CliCommand {
       const folder = requireFolder(session.path(named));
       const by = options.by ?? userInfo().username;
       if (options.trust.length === 0) await agreeOnSigner(session, folder);
+      // as in a data folder that the window makes
+      if (!existsSync(join(session.dataDir, 'journal.sqlite'))) setExamplesHidden(session.dataDir, true);
       const kit = await importKitFolder(session, folder, { trust: options.trust, by });
       printImported(session, kit);
       const people = enrolPeople(session, kit.sheet.root);

@@ -98,18 +98,21 @@ async function download(session: Session, { programsDir, env }: WindowPlace, opt
 
 /** A server or a container lacks the libraries of a desktop, and the loader would name only the first. */
 async function requireLibraries(program: string, { io }: Session): Promise<void> {
-  const { stdout } = await runQuietly(['ldd', program], {
-    cwd: '/',
-    env: toolEnvironment(io.env, []),
-    marker: 'setup',
-  });
-  const missing = new Set([...stdout.matchAll(/^\s*(\S+) => not found$/gmu)].map(([, name]) => name));
+  const request = { cwd: '/', env: toolEnvironment(io.env, []), marker: 'setup' };
+  const [linked, known] = await Promise.all([
+    runQuietly(['ldd', program], request),
+    runQuietly(['/sbin/ldconfig', '-p'], request),
+  ]);
+  const missing = new Set([...linked.stdout.matchAll(/^\s*(\S+) => not found$/gmu)].map(([, name]) => name));
+  // Chromium loads this one later, and ends without a word if it cannot.
+  if (!io.env['WAYLAND_DISPLAY'] && known.stdout.includes('libc.so') && !known.stdout.includes('libX11-xcb.so'))
+    missing.add('libX11-xcb.so.1');
   if (missing.size > 0)
     throw new EngineError(
       'not-found',
       `The window needs libraries that are not installed (${[...missing].join(', ')}).`,
       {
-        hint: 'On Debian, run: sudo apt install libgtk-3-0 libnss3 libasound2 libgbm1',
+        hint: 'On Debian, run: sudo apt install libgtk-3-0 libnss3 libasound2 libgbm1 libx11-xcb1',
       },
     );
 }
