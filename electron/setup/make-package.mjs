@@ -107,6 +107,8 @@ writeFileSync(
 );
 if (targets.includes('deb') || targets.includes('rpm')) laySystemFiles(systemFiles, unpacked);
 if (targets.includes('deb')) makeDeb({ unpacked, systemFiles, version, out: join(out, 'dist') });
+// The maker of the rpm writes a menu entry of its own.
+rmSync(join(systemFiles, 'usr', 'share', 'applications'), { recursive: true, force: true });
 const others = targets.filter((target) => target !== 'deb');
 // On macOS electron-builder wants the app itself, not the folder around it.
 const prepackaged = process.platform === 'darwin' ? join(unpacked, layout.resources, '..', '..') : unpacked;
