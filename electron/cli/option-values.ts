@@ -47,9 +47,9 @@ export function parseValue<T>(schema: z.ZodType<T>, option: string, text: string
 }
 
 /** @throws EngineError `not-found` when nothing is there, `usage` when it is a file */
-export function requireFolder(path: string): string {
+export function requireFolder(path: string, hintForFile = 'Name the folder that it is in.'): string {
   if (isFolder(path)) return path;
   throw existsSync(path)
-    ? new EngineError('usage', `${path} is a file, not a folder.`, { hint: 'Name the folder that it is in.' })
+    ? new EngineError('usage', `${path} is a file, not a folder.`, { hint: hintForFile })
     : new EngineError('not-found', `The folder ${path} does not exist.`, { hint: hintForMissing(path) });
 }

@@ -14,6 +14,8 @@ const stick = join(first.folder, 'stick');
 const TRUST = ['--trust', join(stick, 'signer.vkey')];
 const enrol = (laptop: CommandFolder, name: string) =>
   laptop.run('people', 'enroll', name, '--role', 'dba', '--passphrase-env', 'PASS');
+const CHECK =
+  '```yaml check\n{ id: there, title: It is there, kind: backup, engine: tar, level: seen, at: /nas/wiki.tar, severity: blocker, expires: 1d }\n```\n\n';
 let packed: string;
 let words: string;
 
@@ -30,7 +32,7 @@ function freshLaptop(): CommandFolder {
 
 beforeAll(async () => {
   const runbook = wikiRunbook(
-    `## Work\n${wikiStep('greet', 'kind: run\nrun: [echo, hello]\nverify: [{ stdout: { equals: hello } }]')}`,
+    `${CHECK}## Work\n${wikiStep('greet', 'kind: run\nrun: [echo, hello]\nverify: [{ stdout: { equals: hello } }]')}`,
   );
   await first.run('runbook', 'add', first.write('wiki.runbook.md', runbook), '--sign');
   await first.run('runbook', 'add', first.write('unread.runbook.md', runbook.replace('wiki-restore', 'unread')));
@@ -40,7 +42,8 @@ beforeAll(async () => {
 afterAll(() => first.remove());
 
 it('packs the signed runbooks, and names the one that it leaves out', () => {
-  expect(packed).toMatch(/Runbooks.*: wiki-restore\.\n.+unread\.runbook\.md is left out/u);
+  expect(packed).toMatch(/Runbooks.*: wiki-restore\.\n.+unread\.runbook\.md is left out.+runbook add .+ --sign/u);
+  expect(packed).toContain('wiki-restore reads its backup from /nas/wiki.tar');
 });
 
 it.each([

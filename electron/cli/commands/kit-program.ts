@@ -1,6 +1,7 @@
 /** Blackstart itself in a kit: packed on one laptop; tried, taken over or given up on another. */
 import { mkdirSync } from 'node:fs';
 import { userInfo } from 'node:os';
+import { join } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
 import { toDiskError } from '../../engine/files/durable-file.ts';
 import { listEventTypes } from '../../engine/journal/event-types.ts';
@@ -13,8 +14,10 @@ import {
   type ProgramChange,
 } from '../../engine/program/change-program.ts';
 import { findWindowPlace, findWindowProblem } from '../../engine/program/find-window.ts';
-import { packPeople, packProgram, packRunbooks } from '../../engine/program/pack-kit.ts';
+import { packPeople, packProgram, packRunbooks, type PackedRunbooks } from '../../engine/program/pack-kit.ts';
 import { describeWaitingUpdate } from '../../engine/program/program-rows.ts';
+import { listAddedServers } from '../../engine/servers/added-servers.ts';
+import { listBuildsIn } from '../../engine/servers/pinned-builds.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import type { Session } from '../session.ts';
@@ -69,16 +72,30 @@ export function kitPackCommand(): CliCommand {
           terminal.line(`Blackstart: ${program.archive}. A fresh laptop starts with ${program.script}.`);
         const problem = program === null ? null : findWindowProblem(place);
         if (problem !== null) terminal.line(`  ! ${problem}`);
-        terminal.line(
-          `Runbooks, with the files and backups in their folders: ${runbooks.packed.join(', ') || 'none'}.`,
-        );
-        for (const { from, why } of runbooks.left_out) terminal.line(`  ! ${from} is left out. ${why}`);
+        printPackedRunbooks(session, runbooks);
         terminal.line(`People: ${people.join(', ') || 'nobody'}.`);
+        for (const { major } of listAddedServers(dataDir))
+          if (!listBuildsIn(folder).some((build) => build.major === major))
+            terminal.line(
+              `  ! PostgreSQL ${major} is not in the kit. With a network, run: ${session.command(['kit', 'add', `postgres@${major}`, '--save', join(folder, 'servers')])}`,
+            );
         terminal.line(`Add backups and tools to the folder, then run: ${session.command(['kit', 'sign', folder])}`);
       } catch (thrown) {
         throw toDiskError(thrown, `writing ${folder}`);
       }
     });
+}
+
+function printPackedRunbooks({ terminal, command }: Session, { packed, left_out, outside }: PackedRunbooks): void {
+  terminal.line(`Runbooks, with the files and backups in their folders: ${packed.join(', ') || 'none'}.`);
+  for (const { from, why } of left_out)
+    terminal.line(
+      `  ! ${from} is left out. ${why ?? `It is not signed. Read it, then run: ${command(['runbook', 'add', from, '--sign'])}`}`,
+    );
+  for (const { runbook, at } of outside)
+    terminal.line(
+      `  ! ${runbook} reads its backup from ${at}. If the other laptop has no such path, copy the backup into backups/ of the kit, and write /media/kit/backups/… in the runbook.`,
+    );
 }
 
 export function kitProgramCommand(): CliCommand {

@@ -1,4 +1,4 @@
-/** One guided import: the signer's key, the kit with its runbooks, the people, and Blackstart itself. */
+/** One guided import: the signer's key, the kit with its runbooks, the people, PostgreSQL, and Blackstart itself. */
 import { existsSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import { dirname, delimiter, join } from 'node:path';
@@ -17,7 +17,10 @@ import { findImportedProgram } from '../../engine/program/find-kit-program.ts';
 import { addCommand } from '../../engine/program/first-install.ts';
 import { SIGNER_FILE } from '../../engine/program/pack-kit.ts';
 import { setExamplesHidden } from '../../engine/runbook/examples.ts';
+import { listAddedServers } from '../../engine/servers/added-servers.ts';
+import { listBuildsIn } from '../../engine/servers/pinned-builds.ts';
 import { CliCommand } from '../cli-command.ts';
+import { interruptible } from '../interruptible.ts';
 import { requireFolder } from '../option-values.ts';
 import { QuestionCancelled, Questions } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
@@ -53,8 +56,9 @@ export function kitSetupCommand(): CliCommand {
       const kit = await importKitFolder(session, folder, { trust: options.trust, by });
       printImported(session, kit);
       const people = enrolPeople(session, kit.sheet.root);
+      const servers = await addServers(session);
       const program = await (options.install === true ? install(session, by) : updateIfNewer(session, by));
-      terminal.document({ kit, people, program });
+      terminal.document({ kit, people, servers, program });
     });
 }
 
@@ -102,6 +106,19 @@ function enrolPeople({ dataDir, writer, terminal }: Session, kit: string): Peopl
   say(people.revoked, 'Revoked, as on the laptop that made the kit');
   say(people.different, 'Not changed, because this laptop has revoked them or knows another key');
   return people;
+}
+
+/** @returns the versions of PostgreSQL that the kit has and this laptop did not */
+async function addServers({ dataDir, io, terminal }: Session): Promise<string[]> {
+  const present = listAddedServers(dataDir).map(({ version }) => version);
+  const builds = listBuildsIn(kitRoot(dataDir)).filter(({ version }) => !present.includes(version));
+  for (const build of builds) {
+    const { addPostgres } = await import('../../engine/servers/add-postgres.ts');
+    const request = { dataDir, from: join(kitRoot(dataDir), 'servers'), env: io.env, progress: () => undefined };
+    await interruptible(['SIGINT', 'SIGTERM'], (signal) => addPostgres(build, { ...request, signal }));
+    terminal.line(`PostgreSQL ${build.version} is added, for restores on this laptop.`);
+  }
+  return builds.map(({ version }) => version);
 }
 
 async function updateIfNewer(session: Session, by: string): Promise<Program | null> {

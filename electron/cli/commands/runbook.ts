@@ -118,7 +118,11 @@ function signCommand(): CliCommand {
     .option('--key <file>', 'file with the signing key; default: the key of this laptop')
     .example('blackstart runbook sign runbooks')
     .handle(async (session, dir: string, { key }: { key?: string }) => {
-      const folder = requireFolder(session.path(dir));
+      const path = session.path(dir);
+      const folder = requireFolder(
+        path,
+        `To sign one runbook, run: ${session.command(['runbook', 'add', path, '--sign'])}`,
+      );
       const signer = await readSigner(session, key);
       const version = (existingManifestVersion(folder) ?? 0) + 1;
       const signed = { ...signRunbooks(folder, [signer], version), version, signer: signer.vkey };

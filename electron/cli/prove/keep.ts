@@ -161,5 +161,6 @@ function printKept(
   terminal.line();
   if (rehearsal?.ok === false) terminal.line(`See why:     ${command(['status', rehearsal.run])}`);
   terminal.line(`Read it:     ${command(['runbook', 'show', id])}`);
+  terminal.line(`Sign it:     ${command(['runbook', 'add', path, '--sign'])}`);
   terminal.line(`Rehearse it: ${command(['run', id, '--mode', 'rehearsal'])}`);
 }

@@ -69,12 +69,16 @@ export function toolboxFolders(dataDir: string): string[] {
   return existsSync(kitRoot(dataDir)) ? [own, join(kitRoot(dataDir), 'toolbox')] : [own];
 }
 
+export function isWrittenInKit(written: string): boolean {
+  return written === WRITTEN || written.startsWith(`${WRITTEN}/`);
+}
+
 /**
  * A path or glob that a runbook writes below `/media/kit`, in the imported kit when that has it, else as it is written.
  * @param root the kit to look in, for one that is not in place yet
  */
 export function resolveInKit(written: string, root: string): string {
-  if (written !== WRITTEN && !written.startsWith(`${WRITTEN}/`)) return written;
+  if (!isWrittenInKit(written)) return written;
   const path = join(root, ...written.slice(WRITTEN.length).split('/'));
   return pathExists(path) ? path : written;
 }

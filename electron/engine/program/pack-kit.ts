@@ -1,6 +1,6 @@
 /** Puts into a kit's folder what a fresh laptop needs from this one: the program, the added runbooks, the people, the key. */
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, isAbsolute, join } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
 import type { AddedRunbooks } from '../../contract/added-runbooks.ts';
 import { folderOf, readAdditions } from '../added/added-state.ts';
@@ -8,6 +8,7 @@ import { stageFiles } from '../added/copy-files.ts';
 import { readEntries, surveyFiles } from '../added/survey.ts';
 import { writeFileDurably } from '../files/durable-file.ts';
 import { namesInFolder } from '../files/file-access.ts';
+import { isWrittenInKit } from '../files/kit-place.ts';
 import type { Journal } from '../journal/journal.ts';
 import { readPeople } from '../people/people.ts';
 import { formatPeopleFile, PEOPLE_FILE } from '../people/people-file.ts';
@@ -54,29 +55,42 @@ export function packPeople(folder: string, journal: Journal): string[] {
   return people.filter(({ revoked_at }) => revoked_at === null).map(({ name }) => name);
 }
 
+export interface PackedRunbooks {
+  packed: string[];
+  /** `why` is null for one that only lacks its signature. */
+  left_out: { from: string; why: string | null }[];
+  /** Backups that a packed runbook looks for on this laptop, where another one will not find them. */
+  outside: { runbook: string; at: string }[];
+}
+
 /** Into `runbooks/added/`, which is made again. Only signed ones: the kit's signature must not vouch for what nobody read. */
 export async function packRunbooks(
   folder: string,
   { journal, dataDir, added }: { journal: Journal; dataDir: string; added: readonly AddedRunbooks[] },
-): Promise<{ packed: string[]; left_out: { from: string; why: string }[] }> {
+): Promise<PackedRunbooks> {
   const target = join(folder, 'runbooks', 'added');
   rmSync(target, { recursive: true, force: true });
-  const [packed, left_out]: [string[], { from: string; why: string }[]] = [[], []];
+  const result: PackedRunbooks = { packed: [], left_out: [], outside: [] };
   for (const [index, addition] of readAdditions(journal).entries()) {
     const { from, file } = addition;
     if (added.find((one) => one.from === from)?.signature.state !== 'signed') {
-      left_out.push({ from, why: 'It is not signed, or was changed since.' });
+      result.left_out.push({ from, why: existsSync(from) ? null : 'It is no longer there.' });
       continue;
     }
     const place = { folder: folderOf(addition, dataDir), file };
     const entries = readEntries(place);
     const survey = surveyFiles(place, entries);
     if (survey.linkOnly !== null) {
-      left_out.push({ from, why: survey.linkOnly });
+      result.left_out.push({ from, why: survey.linkOnly });
       continue;
     }
     await stageFiles(place.folder, survey, join(target, `${index + 1}-${entries[0]?.id ?? basename(from)}`));
-    packed.push(...entries.flatMap(({ id }) => id ?? []));
+    for (const { front, checks } of entries.flatMap(({ runbook }) => runbook ?? [])) {
+      result.packed.push(front.id);
+      for (const { block } of checks)
+        if (block.kind === 'backup' && isAbsolute(block.at) && !isWrittenInKit(block.at))
+          result.outside.push({ runbook: front.id, at: block.at });
+    }
   }
-  return { packed, left_out };
+  return result;
 }

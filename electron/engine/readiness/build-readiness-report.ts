@@ -6,6 +6,7 @@ import { addPeriod } from '../../contract/scalars.ts';
 import type { ReadinessState } from '../../contract/vocabulary.ts';
 import { findDownDependencies, blocksRecovery } from '../outage/dependencies.ts';
 import { type RecordedChecks, recordedCheckKey } from './recorded-checks.ts';
+import { isNotTheBackupsFault } from './probe.ts';
 import { rankSuspects } from './rank-suspects.ts';
 
 /** A result this much ahead of the clock was recorded under another clock, and its age cannot be told. */
@@ -78,7 +79,11 @@ function resultOf(runbook: Runbook, block: CheckBlock, recorded: RecordedChecks,
     title: block.title,
     kind: block.kind,
     severity: block.severity,
-    remedy: block.remedy ?? null,
+    // it is written for a bad backup; the summary says what to do about the laptop
+    remedy:
+      result?.outcome === 'unknown' && isNotTheBackupsFault(block.kind, result.evidence)
+        ? null
+        : (block.remedy ?? null),
     suspects: block.suspects ?? [],
     ...ageOf(override?.at ?? result?.at ?? null, block.expires, now),
     override,

@@ -128,3 +128,11 @@ export function requireSecret({ secrets }: ProbeContext, name: string, so: strin
   if (secret !== null) return secret;
   throw new InconclusiveError('secret-missing', `The secret ${name} is not available, so ${so}.`, evidence);
 }
+
+/** Reasons that lie with this laptop, its network, its credentials or this version of Blackstart. */
+const NOT_THE_BACKUP =
+  /^(?:\w+-missing|no-\w+|not-found|unreachable|tls|clock|credentials|login|denied|server-\w+|unsupported|tool-too-old|version)$/u;
+
+export function isNotTheBackupsFault(kind: string, { reason }: Evidence): boolean {
+  return kind === 'backup' && typeof reason === 'string' && NOT_THE_BACKUP.test(reason);
+}

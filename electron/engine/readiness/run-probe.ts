@@ -4,7 +4,7 @@ import { describeError, EngineError } from '../../contract/errors.ts';
 import type { ProbeResult } from '../../contract/readiness.ts';
 import { errorCode, errorMessage } from '../platform/attempt.ts';
 import { withoutFileContent } from './backup/without-file-content.ts';
-import { type ProbeContext, InconclusiveError, unknown } from './probe.ts';
+import { type ProbeContext, InconclusiveError, unknown, isNotTheBackupsFault } from './probe.ts';
 import { PROBES } from './probe-table.ts';
 import { withStoredCredentials } from './s3/stored-credentials.ts';
 
@@ -34,18 +34,13 @@ export async function runProbe(probe: Probe, given: ProbeContext): Promise<Probe
   });
 }
 
-/** Reasons that lie with this laptop, its network, its credentials or this version of Blackstart. */
-const NOT_THE_BACKUP =
-  /^(?:\w+-missing|no-\w+|not-found|unreachable|tls|clock|credentials|login|denied|server-\w+|unsupported|tool-too-old|version)$/u;
-
 async function runOrUnknown(probe: Probe, context: ProbeContext): Promise<ProbeResult> {
   try {
     context.signal.throwIfAborted();
     return await dispatch(probe.kind, probe, context);
   } catch (thrown) {
     const finding = findingOf(thrown, context.signal);
-    const { reason } = finding.evidence;
-    const isElsewhere = probe.kind === 'backup' && typeof reason === 'string' && NOT_THE_BACKUP.test(reason);
+    const isElsewhere = isNotTheBackupsFault(probe.kind, finding.evidence);
     return isElsewhere ? { ...finding, summary: `${finding.summary} This is not a fault of the backup.` } : finding;
   }
 }

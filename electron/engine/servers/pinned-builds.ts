@@ -1,4 +1,6 @@
 /** The builds of PostgreSQL that can be added: conda-forge's, each package pinned. `setup/pin-servers.mjs` makes the table. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import table from './postgres-packages.json' with { type: 'json' };
 
 export interface PinnedPackage {
@@ -28,6 +30,11 @@ export function pinnedBuilds(platform = `${process.platform}-${process.arch}`): 
       const packages = rows.filter(({ majors }) => majors.includes(major)).map(({ pinned }) => pinned);
       return { major, version, packages };
     });
+}
+
+/** The builds of which a kit has every package, as `kit add --save KIT/servers` leaves them. */
+export function listBuildsIn(kit: string): PinnedBuild[] {
+  return pinnedBuilds().filter(({ packages }) => packages.every(({ path }) => existsSync(join(kit, 'servers', path))));
 }
 
 export function splitPackageName({ path }: PinnedPackage): { name: string; version: string; build: string } {
