@@ -1,0 +1,40 @@
+/** A rehearsal in the real engine, for the measurements in test/bench. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { openJournal } from '../../electron/engine/journal/open-journal.ts';
+import { createPeople } from '../../electron/engine/people/people.ts';
+import { systemClock } from '../../electron/engine/platform/clock.ts';
+import { RunManager } from '../../electron/engine/run/manager/run-manager.ts';
+import { runWithAnswers } from '../../electron/engine/run/manager/run-with-answers.ts';
+import { loadRunbook } from '../../electron/engine/runbook/load-runbook.ts';
+import { createRunTool } from '../../electron/engine/tool/run-tool.ts';
+import { secondsOf } from './bench-figures.ts';
+
+/** Seconds from reading the runbook to the durable end of the run, in a new data folder below `folder`. */
+export async function timeRehearsal(folder: string, runbook: string): Promise<number> {
+  const dataDir = mkdtempSync(join(folder, 'data-'));
+  const clock = systemClock();
+  const journal = openJournal({ dataDir, clock });
+  const people = createPeople(journal);
+  const runs = new RunManager({
+    clock,
+    runTool: createRunTool({ node: process.execPath }),
+    journal,
+    dataDir,
+    people,
+    processEnv: process.env,
+    blackstart: 'blackstart',
+    readiness: () => 'READY',
+    findRunbook: (path) => ({ runbook: loadRunbook(path), signature: { state: 'signed', signers: [] } }),
+  });
+  try {
+    return await secondsOf(async () => {
+      const live = await runs.start({ id: runbook, mode: 'rehearsal', params: {} }, 'auto');
+      const outcome = await runWithAnswers(live, {}, { people, env: {}, folder });
+      if (outcome.state !== 'succeeded') throw new Error(outcome.why);
+    });
+  } finally {
+    journal.close();
+    rmSync(dataDir, { recursive: true, force: true });
+  }
+}
