@@ -1,7 +1,8 @@
 /** Executes a run on the command line: live progress, answers from a file or from the person at the terminal, the document at the end. */
 import { dirname } from 'node:path';
 import { toRunDocument } from '../contract/run/run-document.ts';
-import type { RunDocument, RunView } from '../contract/run.ts';
+import type { RunDocument, RunStepDocument, RunView } from '../contract/run.ts';
+import { hasLines } from '../contract/run/line-pace.ts';
 import type { RunPace } from '../contract/run/events.ts';
 import type { Mode } from '../contract/vocabulary.ts';
 import type { DataFolder } from '../engine/data-folder/open-data-folder.ts';
@@ -142,10 +143,13 @@ function watch(
     if (news.kind === 'fault') questions.say(news.message);
     if (news.kind !== 'event' || !(news.event.type.startsWith('step.') || news.event.type === 'comms.sent')) return;
     const step = news.event.data['step'];
-    if (typeof step !== 'string') return;
-    const view = folder.runs.view(news.run);
-    if (isAsked && view.pace !== undefined) progress.showChange(view, step);
-    else for (const line of changeLines(terminal, view, { step, seen, isAsked })) questions.say(line);
+    const changed = typeof step === 'string' ? folder.runs.stepProgress(news.run, step) : null;
+    if (changed === null) return;
+    const run = folder.runs.live(news.run)?.runState ?? folder.runs.stateOf(news.run);
+    if (isAsked && hasLines(run)) progress.showChange(changed);
+    else
+      for (const line of changeLines(terminal, changed, { outageAt: run.created.outage_at, seen, isAsked }))
+        questions.say(line);
   });
 }
 
@@ -157,14 +161,13 @@ function eventLine({ seq, type, wall, actor, run, data }: JournalEvent) {
 /** Nothing for a step that stands as it did; what is asked next tells by itself that a step waits, or why it failed. */
 function changeLines(
   terminal: Terminal,
-  now: RunView,
-  { step, seen, isAsked }: { step: string; seen: Map<string, string>; isAsked: boolean },
+  changed: RunStepDocument,
+  { outageAt, seen, isAsked }: { outageAt: string | null; seen: Map<string, string>; isAsked: boolean },
 ): string[] {
-  const changed = now.steps.find(({ id }) => id === step);
-  if (changed === undefined || seen.get(step) === changed.state) return [];
-  seen.set(step, changed.state);
+  if (seen.get(changed.id) === changed.state) return [];
+  seen.set(changed.id, changed.state);
   if (isAsked && (changed.state === 'waiting' || changed.state === 'pending')) return [];
-  const elapsed = now.outage_at === null ? undefined : (Date.now() - Date.parse(now.outage_at)) / 1000;
+  const elapsed = outageAt === null ? undefined : (Date.now() - Date.parse(outageAt)) / 1000;
   const lines = formatStepLines(terminal, changed, elapsed);
   return isAsked && (changed.state === 'failed' || changed.state === 'unknown') ? lines.slice(0, 1) : lines;
 }

@@ -1,5 +1,5 @@
 /** What a person at the terminal sees while a line runs by itself: each command, what it prints, and how it ended. */
-import type { RunView, StepView } from '../../contract/run.ts';
+import type { StepProgress } from '../../contract/run/view-step.ts';
 import { plainText } from '../../engine/tool/terminal-text.ts';
 import { formatStepLines } from '../run-text.ts';
 import { indent, showCommands, type TerminalPrompt } from './terminal-prompt.ts';
@@ -18,9 +18,9 @@ export class LineProgress {
     this.#at = at;
   }
 
-  showChange({ steps }: RunView, id: string): void {
-    const step = steps.find((one) => one.id === id);
-    if (step === undefined || this.#shownStates.get(id) === step.state) return;
+  showChange(step: StepProgress): void {
+    const { id } = step;
+    if (this.#shownStates.get(id) === step.state) return;
     this.#shownStates.set(id, step.state);
     this.#print(this.#held.get(id));
     this.#held.delete(id);
@@ -37,7 +37,7 @@ export class LineProgress {
     this.#held.set(step, all.subarray(end));
   }
 
-  #showStep(step: StepView): void {
+  #showStep(step: StepProgress): void {
     const rows = formatStepLines(this.#at.terminal, { ...step, id: step.title });
     // The question that follows a failure says why.
     for (const row of step.waiting_for === null ? rows : rows.slice(0, 1)) this.#at.questions.say(`  ${row}`);

@@ -27,7 +27,11 @@ export function indent(text: string, by = '  '): string {
 }
 
 /** As they can be pasted into a shell; a pipe ends its line. Of a table, the rows that are left. */
-export function showCommands({ questions }: Pick<TerminalPrompt, 'questions'>, step: StepView, by = '    '): void {
+export function showCommands(
+  { questions }: Pick<TerminalPrompt, 'questions'>,
+  step: Pick<StepView, 'rows' | 'commands'>,
+  by = '    ',
+): void {
   for (const { commands } of step.rows?.filter(({ done }) => !done) ?? [step])
     if (commands.length > 0)
       questions.print(indent(commands.map((argv) => argv.map(quoteForShell).join(' ')).join(' |\n  '), by));

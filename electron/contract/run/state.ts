@@ -236,8 +236,9 @@ export function approvers(step: StepState): string[] {
 /** Values by name that a step of this scope can see: params, decisions, captures. Unset names are absent. */
 export function valuesInScope(run: RunState, scope: string): Record<string, string> {
   const frozen = scope === '' ? run.plan.snapshot.root.params : (requireStep(run, scope).called ?? {});
-  const captured = run.order.filter((step) => step.plan.scope === scope).map((step) => step.captures);
-  return Object.fromEntries([frozen, ...captured].flatMap((values) => Object.entries(values)));
+  const values = { ...frozen };
+  for (const step of run.order) if (step.plan.scope === scope) Object.assign(values, step.captures);
+  return values;
 }
 
 /** A step as its runbook names it, for example in `goto`. */

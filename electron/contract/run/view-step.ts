@@ -72,10 +72,32 @@ interface StepSources {
   now: ClockReading;
   forecast: Forecast;
   spans: readonly TimeInterval[];
-  notNeeded: ReadonlySet<StepState>;
 }
 
-function stepDocument(run: RunState, step: StepState, { sources, now, spans }: StepSources): RunStepDocument {
+/** What a line of progress shows of a step. Unlike the whole view it needs no forecast, so no look at the other steps. */
+export type StepProgress = RunStepDocument & Pick<StepView, 'title' | 'waiting_for' | 'commands' | 'rows' | 'off_path'>;
+
+export function viewStepProgress(run: RunState, step: StepState, given: Omit<StepSources, 'forecast'>): StepProgress {
+  const { sources } = given;
+  return {
+    ...stepDocument(run, step, given),
+    title: fillForStep(run, step, sources)(step.plan.title),
+    waiting_for: waitedFor(step),
+    ...whatRuns(step, sources),
+    ...placeInRun(run, step, sources),
+  };
+}
+
+function fillForStep(run: RunState, step: StepState, sources: RunViewSources): (text: string) => string {
+  const filled = (text: string): string => sources.fill?.(step, text) ?? text;
+  return run.exercise === null ? filled : (text) => maskContacts(filled(text));
+}
+
+function stepDocument(
+  run: RunState,
+  step: StepState,
+  { sources, now, spans }: Omit<StepSources, 'forecast'>,
+): RunStepDocument {
   const { plan } = step;
   const interrupted = step.effect !== null && !sources.alive;
   return {
@@ -111,8 +133,7 @@ function parsed<T>(
 export function viewStep(run: RunState, step: StepState, given: StepSources): StepView {
   const { plan } = step;
   const { sources, forecast } = given;
-  const filled = (text: string): string => sources.fill?.(step, text) ?? text;
-  const fill = run.exercise === null ? filled : (text: string): string => maskContacts(filled(text));
+  const fill = fillForStep(run, step, sources);
   const window = forecast.steps.get(plan.path);
   return {
     ...stepDocument(run, step, given),
@@ -145,7 +166,7 @@ export function viewStep(run: RunState, step: StepState, given: StepSources): St
     approvals_needed: approvalsNeeded(plan),
     captures: { ...step.captures },
     forecast: window === undefined ? null : { start: iso(window.start), end: iso(window.end) },
-    ...placeInRun(run, step, given),
+    ...placeInRun(run, step, sources),
     ...placeInLine(run, step, sources),
     ...(step.byHand === null ? {} : { by_hand: true }),
     undoable:
@@ -162,10 +183,16 @@ function isAboutToBeSimulated(run: RunState, step: StepState, sources: RunViewSo
   return isAhead && sources.simulates?.(step) === true;
 }
 
+function isNotNeeded(step: StepState, sources: RunViewSources): boolean {
+  // A mode skips a step before its condition is asked.
+  const isUnasked = step.state === 'pending' || (step.state === 'skipped' && !step.offPath && !step.jumpedTo);
+  return isUnasked && sources.ruledOut?.(step) === true;
+}
+
 function placeInRun(
   run: RunState,
   step: StepState,
-  { notNeeded, sources }: StepSources,
+  sources: RunViewSources,
 ): Pick<StepView, 'not_needed' | 'off_path' | 'teardown'> {
   const chain = stepAndCallers(run, step);
   const isSkippedByMode = ({ plan }: StepState): boolean => plan.block.modes?.[run.mode] === 'skip';
@@ -173,10 +200,10 @@ function placeInRun(
   const isOffPathToo = (one: StepState): boolean =>
     isSkippedByMode(one) && (run.mode === 'live' || sources.ruledOut?.(one) === true);
   return {
-    ...(notNeeded.has(step) || (step.state === 'pending' && hasLines(run) && chain.some(isSkippedByMode))
+    ...(isNotNeeded(step, sources) || (step.state === 'pending' && hasLines(run) && chain.some(isSkippedByMode))
       ? { not_needed: true }
       : {}),
-    ...(chain.some((one) => one.offPath || notNeeded.has(one) || isOffPathToo(one)) ? { off_path: true } : {}),
+    ...(chain.some((one) => one.offPath || isNotNeeded(one, sources) || isOffPathToo(one)) ? { off_path: true } : {}),
     ...(chain.some(({ plan }) => plan.block.teardown === true) ? { teardown: true } : {}),
   };
 }

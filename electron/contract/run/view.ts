@@ -31,11 +31,6 @@ export function runStatusOf(run: RunState, isOwned: boolean): RunStatus {
 }
 
 export function viewRun(run: RunState, sources: RunViewSources): RunView {
-  // A mode skips a step before its condition is asked.
-  const unasked = run.order.filter(
-    ({ state, offPath, jumpedTo }) => state === 'pending' || (state === 'skipped' && !offPath && !jumpedTo),
-  );
-  const notNeeded = new Set(unasked.filter((step) => sources.ruledOut?.(step) === true));
   const forecast = sources.forecast ?? forecastRun(run, sources.now);
   const now = sources.alive ? sources.now : run.last; // nobody works on an interrupted run: its clocks stand
   const spans = spansByStep(run.stretches);
@@ -44,13 +39,7 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
   return {
     ...head(run, sources, now, forecast),
     steps: run.order.map((step) =>
-      viewStep(run, step, {
-        sources,
-        now,
-        forecast,
-        spans: spans.get(step.plan.path) ?? [],
-        notNeeded,
-      }),
+      viewStep(run, step, { sources, now, forecast, spans: spans.get(step.plan.path) ?? [] }),
     ),
     title: front.title,
     system: front.system,

@@ -47,6 +47,8 @@ import { RunbookEditTracker, requireUsableEdit } from './runbook-edit-tracker.ts
 import { createRunDir } from '../steps/programs.ts';
 import { isOwnedByLivingProcess, runDirPath, createStoredRunView } from './read-runs.ts';
 import { repeatLostSteps, repeatTornDownSteps } from '../rules/repeat-steps.ts';
+import type { StepProgress } from '../../../contract/run/view-step.ts';
+import { createStepProgress } from './run-view.ts';
 import { RecentOutput, type OutputPart } from './recent-output.ts';
 import { RunIndex } from './run-index.ts';
 import { createInterruptionEvents, handleSurvivors, findStepSurvivors, adoptServices } from './resume.ts';
@@ -454,6 +456,14 @@ export class RunManager {
     );
     if (runState.finished !== null) this.#finishedViews.set(run, view);
     return { ...view, ...this.#edits.view(runState) };
+  }
+
+  /** One step, for those who follow every event: a view of all steps each time would make a long run quadratic. */
+  stepProgress(run: string, step: string): StepProgress | null {
+    const live = this.live(run);
+    return live === null
+      ? (this.view(run).steps.find(({ id }) => id === step) ?? null)
+      : createStepProgress(live, step);
   }
 
   /** The run as it is active here, or null. */

@@ -5,6 +5,7 @@ import { runbookOf } from '../../../contract/run/plan.ts';
 import { valuesInScope as namesOfScope, type RunState, type StepState } from '../../../contract/run/state.ts';
 import type { ClockReading } from '../../../contract/run/clock-reading.ts';
 import { viewRun } from '../../../contract/run/view.ts';
+import { type RunViewSources, type StepProgress, viewStepProgress } from '../../../contract/run/view-step.ts';
 import type { JournalReader } from '../../journal/journal.ts';
 import type { SecretStore } from '../../secrets/secret.ts';
 import { Assertion } from '../../../contract/assertion.ts';
@@ -14,7 +15,7 @@ import { rowStepsOf } from '../steps/table-step.ts';
 import { fillNestedTemplates } from '../../runbook/nested-templates.ts';
 import { describeAssertion } from '../../../contract/describe-assertion.ts';
 import { destructiveEffectOfStep } from '../rules/line-gate.ts';
-import { createRuleOut, forecastLongestWay } from '../rules/longest-way.ts';
+import { type RuleOut, createRuleOut, forecastLongestWay } from '../rules/longest-way.ts';
 import { modeRule } from '../rules/mode-rules.ts';
 import { type TemplateVariables, fillForDisplay, pastScratchVariables } from '../rules/template-variables.ts';
 import { TYPED_BY_PERSON } from '../steps/obtain-secrets.ts';
@@ -43,23 +44,45 @@ function isWanted(runState: RunState, { when = 'true' }: Audience): boolean | nu
 }
 
 export function createRunView(run: RunViewSource, isOwned: boolean): RunView {
-  const names = new Map<string, TemplateVariables>();
-  const namesOf = (scope: string): TemplateVariables => {
-    const known = names.get(scope) ?? run.templateVariables(scope);
-    names.set(scope, known);
-    return known;
+  const sources = createViewSources(run, isOwned);
+  const view = viewRun(run.runState, {
+    ...sources,
+    forecast: forecastLongestWay(run.runState, sources.now, sources.ruledOut),
+  });
+  return {
+    ...view,
+    ...(run.diskProblem === null ? {} : { disk_problem: run.diskProblem }),
+    lookout: [...(run.diskProblem === null ? [] : [run.diskProblem]), ...run.clockChanges(), ...view.lookout],
   };
-  const shownNames = (scope: string): TemplateVariables => {
-    const known = namesOf(scope);
+}
+
+/** One step of a run that this process owns; null when the run has no such step. */
+export function createStepProgress(run: RunViewSource, path: string): StepProgress | null {
+  const { runState } = run;
+  const step = runState.steps.get(path);
+  if (step === undefined) return null;
+  const sources = createViewSources(run, true);
+  const spans = runState.stretches.filter((stretch) => stretch.step === path);
+  return viewStepProgress(runState, step, { sources, now: sources.now, spans });
+}
+
+/** For one moment of a run. The names of a scope are gathered from all its steps, so they are gathered once. */
+function createViewSources(run: RunViewSource, isOwned: boolean): RunViewSources & { ruledOut: RuleOut } {
+  const namesByScope = new Map<string, TemplateVariables>();
+  const gatherNames = (scope: string): TemplateVariables => {
+    const known = run.templateVariables(scope);
     // for the eye: what a resource that is gone was called stays known
     return { ...known, values: { ...known.values, ...pastScratchVariables(run.runState, scope) } };
   };
+  const shownNames = (scope: string): TemplateVariables => {
+    const names = namesByScope.get(scope) ?? gatherNames(scope);
+    namesByScope.set(scope, names);
+    return names;
+  };
   const shown = (text: string, scope: string): string =>
     text.includes('{{') ? fillForDisplay(text, shownNames(scope)) : text;
-  const now = run.now();
-  const ruledOut = createRuleOut(run.runState);
-  const view = viewRun(run.runState, {
-    now,
+  return {
+    now: run.now(),
     alive: isOwned,
     load: (blob) => readBlobText(run.journal.blobs, blob.sha256),
     fill: (step, text) => shown(text, step.plan.scope),
@@ -71,8 +94,7 @@ export function createRunView(run: RunViewSource, isOwned: boolean): RunView {
       findTypedSecrets(run, step).map(
         (name) => runbookOf(run.runState.plan, step.plan.scope).front.secrets?.[name]?.prompt ?? name,
       ),
-    ruledOut,
-    forecast: forecastLongestWay(run.runState, now, ruledOut),
+    ruledOut: createRuleOut(run.runState),
     wanted: (audience) => isWanted(run.runState, audience),
     simulates: (step) => modeRule(run.runState, step).do === 'simulate',
     destroys: (step) => destructiveEffectOfStep(run.runState, step),
@@ -87,11 +109,6 @@ export function createRunView(run: RunViewSource, isOwned: boolean): RunView {
       ),
     lastOutput: (step) => run.lastOutputAt(step.plan.path),
     checkpointWords: run.checkpointWords,
-  });
-  return {
-    ...view,
-    ...(run.diskProblem === null ? {} : { disk_problem: run.diskProblem }),
-    lookout: [...(run.diskProblem === null ? [] : [run.diskProblem]), ...run.clockChanges(), ...view.lookout],
   };
 }
 
@@ -150,7 +167,7 @@ function shownText(
   return run.redactor().text(
     fillForDisplay(
       text.replace(/\{\{(secret_file:[a-z0-9_]+)\}\}/gu, (whole, name: string) => files[name] ?? whole),
-      { ...names, values: { ...names.values } },
+      names,
     ),
   );
 }

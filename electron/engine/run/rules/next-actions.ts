@@ -54,7 +54,9 @@ export function findNextActions(runState: RunState, rules: StepEvaluator): NextA
   if (runState.finished !== null) return NOTHING;
   if (runState.aborted !== null && !runState.teardown) return afterAbort(runState);
   if (runState.exercise?.ended != null) return markRestUnreached(runState, 'The exercise was ended before');
-  const steps = runState.order.map((step) => nextActionsOfStep(runState, step, rules));
+  const steps = runState.order
+    .map((step) => nextActionsOfStep(runState, step, rules))
+    .filter((actions) => actions !== NOTHING);
   const merged: NextActions = {
     events: steps.flatMap(({ events }) => events),
     launch: steps.flatMap(({ launch }) => launch),

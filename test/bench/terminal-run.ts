@@ -1,0 +1,53 @@
+/**
+ * The whole of `blackstart run` with many steps that do nothing, beside the same run with `--json-lines`, which draws nothing.
+ * Run: node test/bench/terminal-run.ts [steps, default 500]. Mark: linear, and at most 10 ms a step.
+ * A run of one step is taken off each time: it is what the program needs to start and to end.
+ */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  LAUNCHER,
+  benchSize,
+  makeBenchFolder,
+  median,
+  say,
+  sayGrowth,
+  sayMark,
+  secondsOf,
+  writeRunbook,
+  type TimeAtSize,
+} from '../support/bench-figures.ts';
+
+const ROUNDS = 3;
+/** What noise may add to a growth that is linear. */
+const LINEAR = 1.25;
+const steps = Math.round(benchSize(500));
+const folder = makeBenchFolder('terminal');
+
+async function timeRun(size: number, ...flags: string[]): Promise<number> {
+  const runbook = writeRunbook(folder, size);
+  const times: number[] = [];
+  for (let round = 0; round < ROUNDS; round += 1) {
+    const argv = ['run', runbook, '--mode', 'rehearsal', '--data-dir', mkdtempSync(join(folder, 'data-')), ...flags];
+    times.push(await secondsOf(() => execFileSync(LAUNCHER, argv, { stdio: 'pipe', maxBuffer: Infinity })));
+  }
+  return median(times);
+}
+
+const oneStep = await timeRun(1);
+
+async function measure(what: string, size: number, ...flags: string[]): Promise<TimeAtSize> {
+  const whole = await timeRun(size, ...flags);
+  const seconds = whole - oneStep;
+  say(`${what}: ${size} steps in ${whole.toFixed(2)} s, ${((1000 * seconds) / size).toFixed(1)} ms a step`);
+  return { size, seconds };
+}
+
+say(`terminal: 1 step in ${oneStep.toFixed(2)} s`);
+const small = await measure('terminal', Math.ceil(steps / 5));
+const large = await measure('terminal', steps);
+const peer = await measure('--json-lines', steps, '--json-lines');
+say(`the terminal takes ${(large.seconds / peer.seconds).toFixed(2)} × --json-lines`);
+const growth = sayGrowth('step', small, large);
+sayMark('linear, at most 10 ms a step', growth <= LINEAR && large.seconds / steps <= 0.01);
