@@ -10,7 +10,7 @@ import {
   statfsSync,
   lstatSync,
 } from 'node:fs';
-import { resolve } from 'node:path';
+import { join, resolve, sep } from 'node:path';
 import { attempt } from '../platform/attempt.ts';
 
 /** Larger reads save system calls, smaller ones stay in the processor's cache; measured best between 256 KiB and 1 MiB. */
@@ -78,13 +78,19 @@ export interface FoundFile {
   mtimeMs: number;
 }
 
-/** Regular files below a folder; links are not followed. */
+/** Regular files below a folder; links are not followed. Node's own recursive listing follows them, and looks every file up for that. */
 export function listFiles(folder: string): FoundFile[] {
-  return readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => {
-      const path = resolve(entry.parentPath, entry.name);
+  const files: FoundFile[] = [];
+  const folders = [resolve(folder)];
+  for (const parent of folders) {
+    const prefix = join(parent, sep);
+    for (const entry of readdirSync(parent, { withFileTypes: true })) {
+      const path = prefix + entry.name;
+      if (entry.isDirectory()) folders.push(path);
+      if (!entry.isFile()) continue;
       const { size, mtimeMs } = lstatSync(path);
-      return { path, size, mtimeMs };
-    });
+      files.push({ path, size, mtimeMs });
+    }
+  }
+  return files;
 }

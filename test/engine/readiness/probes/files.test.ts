@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { chmodSync, mkdirSync, rmSync, statfsSync, utimesSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, rmSync, statfsSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ageSeconds } from '../../../../electron/engine/readiness/age.ts';
@@ -90,6 +90,13 @@ describe('dir', () => {
     );
     rmSync(join(bench.folder, 'kit/b/c'));
     expect((await bench.probe(probe)).summary).toContain('b/c is missing');
+  });
+
+  it('does not count the files of a folder that a link leads to', async () => {
+    write('kit/a', 'rope');
+    write('elsewhere/b', 'lamp');
+    symlinkSync(join(bench.folder, 'elsewhere'), join(bench.folder, 'kit/link'), 'junction');
+    expect(await bench.probe({ kind: 'dir', path: 'kit' })).toMatchObject({ evidence: { files: 1, size: 4 } });
   });
 
   it('without any file is no pass', async () => {
