@@ -94,3 +94,8 @@ export function listFiles(folder: string): FoundFile[] {
   }
   return files;
 }
+
+/** Of the file that was changed last. Not by spreading into `Math.max`: a large folder has more files than a call has arguments. */
+export function newestTime(files: readonly FoundFile[]): number {
+  return files.reduce((newest, { mtimeMs }) => Math.max(newest, mtimeMs), -Infinity);
+}

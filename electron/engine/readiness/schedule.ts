@@ -25,7 +25,7 @@ export function judgeCopySchedule(
 ): CopyScheduleResult {
   const warnings: string[] = [];
   const evidence: Evidence = {};
-  const newest = Math.max(...copies);
+  const newest = copies.reduce((a, b) => Math.max(a, b), -Infinity);
   if (wanted.schedule !== undefined) {
     const read = parseSchedule(wanted.schedule);
     const interval = read.kind === 'every' ? read.seconds : null;
@@ -51,7 +51,7 @@ export function judgeCopySchedule(
 
 function judgeKeeping(keeps: Keeps, copies: readonly number[], now: number): string[] {
   if ('for' in keeps) {
-    const oldest = Math.min(...copies);
+    const oldest = copies.reduce((a, b) => Math.min(a, b));
     const due = addPeriod(new Date(oldest), keeps.for).getTime();
     return due > now + DAY_S * 1000
       ? [`The copies go back ${formatDuration((now - oldest) / 1000)}, not ${formatPeriod(keeps.for)}.`]

@@ -150,7 +150,9 @@ function certutilName(about: string): string {
 /** A text says why the line is no checksum that can be used. */
 function readLine(line: string, file: string): WrittenChecksum | string {
   for (const form of FORMS) {
-    const { label, digest: written = '', name = '', escaped = '' } = form.exec(line)?.groups ?? {};
+    const groups = form.exec(line)?.groups;
+    if (groups === undefined) continue;
+    const { label, digest: written = '', name = '', escaped = '' } = groups;
     const digest = written.replace(/[\s:]/gu, '').toLowerCase();
     const algorithms = algorithmsOf(label, digest.length, file);
     if (algorithms === 'foreign')

@@ -3,8 +3,8 @@ import { getHashes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { decodeText } from '../files/decode-text.ts';
-import { digestFile, type HashOptions } from '../files/hash-file.ts';
-import { InconclusiveError } from './probe.ts';
+import { SMALL_FILE_BYTES, digestFile, type HashOptions } from '../files/hash-file.ts';
+import { InconclusiveError, type ProbeContext } from './probe.ts';
 import { type ChecksumAlgorithm, type WrittenChecksum, parseChecksums } from './sums-text.ts';
 
 export interface ChecksumEntry extends Omit<WrittenChecksum, 'name'> {
@@ -14,6 +14,8 @@ export interface ChecksumEntry extends Omit<WrittenChecksum, 'name'> {
 
 /** Algorithms with which a forger can make another file of the same checksum. They still show damage. */
 const WEAK: ReadonlySet<ChecksumAlgorithm> = new Set<ChecksumAlgorithm>(['md5', 'sha1']);
+const REPORT_EVERY = 200;
+const COMPUTABLE: ReadonlySet<string> = new Set(getHashes());
 const SPOKEN: Record<ChecksumAlgorithm, string> = {
   md5: 'MD5',
   sha1: 'SHA-1',
@@ -47,11 +49,15 @@ export function readChecksumFile(path: string): ChecksumEntry[] {
     throw new InconclusiveError('sums-unreadable', `Line ${fault.line} of ${path} cannot be used: ${fault.why}.`);
   if (sums.length === 0) throw new InconclusiveError('sums-unreadable', `The checksum file ${path} is empty.`);
   const folder = dirname(resolve(path));
+  const names = sums.map(({ name }) => withoutStrayBlanks(name, folder));
+  const paths = locate(names, folder);
   return newestOfEach(
-    locate(
-      sums.map((sum) => ({ ...sum, name: withoutStrayBlanks(sum.name, folder) })),
-      folder,
-    ),
+    sums.map(({ algorithms, digest }, index) => ({
+      algorithms,
+      digest,
+      name: names[index] ?? 'its file',
+      path: paths[index] ?? null,
+    })),
   );
 }
 
@@ -69,7 +75,7 @@ export function findChecksum(entries: readonly ChecksumEntry[], path: string, sh
   const scored = entries
     .filter((entry) => entry.path !== null)
     .map((entry) => ({ entry, alike: commonEnd(partsOf(entry.name), wanted) }));
-  const most = Math.max(0, ...scored.map(({ alike }) => alike));
+  const most = scored.reduce((best, { alike }) => Math.max(best, alike), 0);
   const named = most === 0 ? [] : scored.filter(({ alike }) => alike === most).map(({ entry }) => entry);
   const isAmbiguous = new Set(named.map((entry) => entry.name)).size > 1;
   if (named.length > 0 && !isAmbiguous) return strongest(named);
@@ -97,7 +103,7 @@ export async function matchesChecksum(
   options: HashOptions & { known?: string },
 ): Promise<boolean> {
   for (const algorithm of entry.algorithms) {
-    if (!getHashes().includes(algorithm))
+    if (!COMPUTABLE.has(algorithm))
       throw new InconclusiveError(
         'unsupported',
         `This laptop cannot compute ${SPOKEN[algorithm]} checksums. Record the SHA-256 of the file instead.`,
@@ -109,6 +115,17 @@ export async function matchesChecksum(
     if (digest === entry.digest) return true;
   }
   return false;
+}
+
+/** Names each large file, and one small file in many: a report costs more than checking a small file does. */
+export function reportChecking(
+  context: Pick<ProbeContext, 'progress'>,
+  { name, size }: { name: string; size: number },
+  index: number,
+  total: number,
+): void {
+  if (size >= SMALL_FILE_BYTES || index % REPORT_EVERY === 0)
+    context.progress(`checking ${name}`, index, total, 'items');
 }
 
 /** "SHA-256" */
@@ -130,30 +147,33 @@ export function normalizeDigest(text: string): string {
 
 /** Blanks around a name come from copying and editing, unless a file really has them. */
 function withoutStrayBlanks(name: string | null, folder: string): string | null {
-  return name === null || existsSync(resolve(folder, name)) ? name : name.trim();
+  return name === null || name === name.trim() || existsSync(resolve(folder, name)) ? name : name.trim();
 }
 
 /**
  * Where the named files lie now. Sums are often written in another folder, or on another machine, than where they are read: as many
  * leading folders of the names are left out, of all alike, as it takes to find one of the files.
  */
-function locate(sums: readonly WrittenChecksum[], folder: string): ChecksumEntry[] {
-  const parts = sums.map(({ name }) => (name === null ? [] : partsOf(name)));
-  const asWritten = sums.map(({ name }) => (name === null || isOfWindows(name) ? null : resolve(folder, name)));
-  const placed = (skipped: number): (string | null)[] =>
-    parts.map((one) => (one.length > skipped ? join(folder, ...one.slice(skipped)) : null));
-  const isFound = (paths: readonly (string | null)[]): boolean =>
-    paths.some((path) => path !== null && existsSync(path));
-  const deepest = Math.max(0, ...parts.map(({ length }) => length));
-  const skipped = isFound(asWritten)
-    ? undefined
-    : Array.from({ length: deepest }, (_, index) => index).find((count) => isFound(placed(count)));
-  const moved = skipped === undefined ? null : placed(skipped);
-  return sums.map(({ name, ...sum }, index) => ({
-    ...sum,
-    name: name ?? 'its file',
-    path: name === null ? null : (moved?.[index] ?? asWritten[index] ?? join(folder, ...(parts[index] ?? []))),
-  }));
+function locate(names: readonly (string | null)[], folder: string): (string | null)[] {
+  const asWritten = names.map((name) => (name === null || isOfWindows(name) ? null : resolve(folder, name)));
+  const moved = hasExistingPath(asWritten) ? null : locateMoved(names, folder);
+  return names.map((name, index) =>
+    name === null ? null : (moved?.[index] ?? asWritten[index] ?? join(folder, ...partsOf(name))),
+  );
+}
+
+function locateMoved(names: readonly (string | null)[], folder: string): (string | null)[] | null {
+  const parts = names.map((name) => (name === null ? [] : partsOf(name)));
+  const deepest = parts.reduce((most, { length }) => Math.max(most, length), 0);
+  for (let skipped = 0; skipped < deepest; skipped += 1) {
+    const paths = parts.map((one) => (one.length > skipped ? join(folder, ...one.slice(skipped)) : null));
+    if (hasExistingPath(paths)) return paths;
+  }
+  return null;
+}
+
+function hasExistingPath(paths: readonly (string | null)[]): boolean {
+  return paths.some((path) => path !== null && existsSync(path));
 }
 
 /** A file that is written again gets a new line below the old one. */

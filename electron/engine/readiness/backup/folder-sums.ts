@@ -3,7 +3,7 @@ import { basename, relative } from 'node:path';
 import type { ProbeOf } from '../../../contract/check.ts';
 import { listFiles } from '../../files/file-access.ts';
 import { type ProbeContext, InconclusiveError } from '../probe.ts';
-import { matchesChecksum, readChecksumFile, formatAlgorithm } from '../sums.ts';
+import { matchesChecksum, readChecksumFile, formatAlgorithm, reportChecking } from '../sums.ts';
 import { levelFailed, levelProven, type LevelResult } from './ladder.ts';
 import { pathBelow } from '../../platform/paths.ts';
 
@@ -26,10 +26,10 @@ export async function judgeFolderSums(
   const files = listFiles(folder).filter((file) => file.path !== sums);
   for (const [index, file] of files.entries()) {
     const name = relative(folder, file.path);
-    context.progress(`checking ${name}`, index, files.length, 'items');
+    reportChecking(context, { name, size: file.size }, index, files.length);
     const wanted = listed.get(file.path);
     if (wanted === undefined) return levelFailed(by, `${basename(sums)} has no checksum for ${name}`);
-    if (!(await matchesChecksum(wanted, file.path, { signal: context.signal })))
+    if (!(await matchesChecksum(wanted, file.path, { signal: context.signal, size: file.size })))
       return levelFailed(
         by,
         `${name} was changed or is damaged: its ${formatAlgorithm(wanted)} is not the one in ${basename(sums)}`,

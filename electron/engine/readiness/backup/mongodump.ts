@@ -6,7 +6,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, posix, relative } from 'node:path';
 import type { Evidence } from '../../../contract/readiness.ts';
 import { pluralize } from '../../../contract/wording.ts';
-import { listFiles, isFolder } from '../../files/file-access.ts';
+import { listFiles, isFolder, newestTime } from '../../files/file-access.ts';
 import { mongoSeries, restoreMongodump } from '../mongodb/restore-mongodump.ts';
 import type { ProbeContext } from '../probe.ts';
 import { BsonFault, DocumentStream, readDocument } from './bson.ts';
@@ -35,7 +35,7 @@ export const mongodump: BackupReader = {
     if (files.some((file) => relative(path, file.path).split(/[/\\]/u).length > 2)) return null;
     return {
       size: files.reduce((sum, file) => sum + file.size, 0),
-      mtimeMs: Math.max(...files.map((file) => file.mtimeMs)),
+      mtimeMs: newestTime(files),
     };
   },
 

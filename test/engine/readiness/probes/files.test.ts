@@ -3,6 +3,7 @@ import { chmodSync, mkdirSync, rmSync, statfsSync, symlinkSync, utimesSync, writ
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ageSeconds } from '../../../../electron/engine/readiness/age.ts';
+import { readChecksumFile } from '../../../../electron/engine/readiness/sums.ts';
 import { clockAhead, makeBench, type Bench } from '../../../support/probe.ts';
 import { TEXTS } from '../../../support/texts.ts';
 
@@ -97,6 +98,12 @@ describe('dir', () => {
     write('elsewhere/b', 'lamp');
     symlinkSync(join(bench.folder, 'elsewhere'), join(bench.folder, 'kit/link'), 'junction');
     expect(await bench.probe({ kind: 'dir', path: 'kit' })).toMatchObject({ evidence: { files: 1, size: 4 } });
+  });
+
+  it('reads sums with more lines than a call has arguments', () => {
+    const digest = write('kit/0', 'rope');
+    write('kit/SHA256SUMS', Array.from({ length: 150_000 }, (_, name) => `${digest}  ${name}\n`).join(''));
+    expect(readChecksumFile(join(bench.folder, 'kit/SHA256SUMS'))).toHaveLength(150_000);
   });
 
   it('without any file is no pass', async () => {
