@@ -1,98 +1,70 @@
 /**
- * How fast a flood of tool output is masked, hashed and stored, as a ratio to `tee FILE | sha256sum` on the same bytes.
- * Run: node test/bench/output-flood.ts [GiB, default 1]. Aims: ≥ 0.6 × tee, engine below 250 MB.
- * A process of its own for each round keeps the memory figure honest.
+ * How fast a step's flood of output is masked, hashed and stored, as a ratio to `tee FILE | sha256sum` on the same bytes.
+ * Ours is on the disk when it ends; the peer's copy is not.
+ * Run: node test/bench/output-flood.ts [GiB, default 1; twice as much is measured too]. Mark: ≥ 1 × at both sizes.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, openSync, closeSync, rmSync, writeSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { openSync, closeSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { z } from 'zod';
-import { openBlobStore } from '../../electron/engine/journal/blobs.ts';
-import { createSecretStore } from '../../electron/engine/secrets/secret-store.ts';
-import { createRedactor } from '../../electron/engine/secrets/create-redactor.ts';
-import { runTool } from '../../electron/engine/tool/run-tool.ts';
+import {
+  benchSize,
+  hasPeer,
+  makeBenchFolder,
+  median,
+  say,
+  sayGrowth,
+  sayMark,
+  secondsOf,
+  writeRunbook,
+  type TimeAtSize,
+} from '../support/bench-figures.ts';
+import { timeRehearsal } from '../support/bench-run.ts';
 
-const Figures = z.object({ seconds: z.number(), rss: z.number() });
-const ROUNDS = 5;
 const MATERIAL_BYTES = 64 * 2 ** 20;
 const SECRETS = ['correct horse battery staple', 'pg-Password-17!', 'enc:v1:k8f0aQ2w9sLx7ZrTq1', 'short6'];
 
-const [first = '1', material, store] = process.argv.slice(2);
-if (material === undefined || store === undefined) compare(Number(first));
-else await flood(Number(first), material, store);
+const copies = Math.max(1, Math.round((benchSize(1) * 2 ** 30) / MATERIAL_BYTES));
+const folder = makeBenchFolder('flood');
+const material = join(folder, 'material');
+const isCompared = hasPeer('sha256sum', 'coreutils');
+writeMaterial(material);
+for (const [index, secret] of SECRETS.entries()) process.env[`BENCH_SECRET_${index}`] = secret;
 
-/** One round of ours: the engine's own path, from the tool's pipe to the stored blob. Prints its figures as JSON. */
-async function flood(times: number, path: string, folder: string): Promise<void> {
-  const secrets = createSecretStore();
-  SECRETS.forEach((secret, index) => secrets.put(`s${index}`, Buffer.from(secret), 'bench'));
-  const start = performance.now();
-  const outcome = await runTool({
-    stages: [['cat', ...Array.from({ length: times }, () => path)]],
-    cwd: tmpdir(),
-    env: { PATH: '/usr/bin:/bin' },
-    marker: 'bench/flood/1',
-    okExitCodes: [0],
-    redactor: createRedactor(secrets.all()),
-    output: openBlobStore(folder).sink(),
-  });
-  const seconds = (performance.now() - start) / 1000;
-  if (!outcome.ok) throw new Error(outcome.reason ?? 'the flood failed');
-  process.stdout.write(
-    JSON.stringify({ seconds, size: outcome.output.size, rss: process.resourceUsage().maxRSS * 1024 }),
-  );
+const small = await measure(copies, 3);
+const large = await measure(2 * copies, 1);
+sayGrowth('MiB', small, large);
+say(`most memory ${Math.round(process.resourceUsage().maxRSS / 1000)} MB`);
+if (isCompared) sayMark('at least 1 × tee | sha256sum at both sizes', small.ratio >= 1 && large.ratio >= 1);
+
+async function measure(count: number, rounds: number): Promise<TimeAtSize & { ratio: number }> {
+  const files = Array.from({ length: count }, () => material);
+  const runbook = writeFloodRunbook(files);
+  const times: { ours: number; peer: number }[] = [];
+  for (let round = 0; round < rounds; round += 1)
+    times.push({ peer: isCompared ? await timeTee(files) : Number.NaN, ours: await timeRehearsal(folder, runbook) });
+  const [seconds, peer] = [median(times.map(({ ours }) => ours)), median(times.map((one) => one.peer))];
+  const size = (count * MATERIAL_BYTES) / 2 ** 20;
+  const beside = isCompared
+    ? `   tee | sha256sum ${Math.round(size / peer)} MiB/s   ${(peer / seconds).toFixed(2)} ×`
+    : '';
+  say(`${size} MiB: ours ${Math.round(size / seconds)} MiB/s${beside}`);
+  return { size, seconds, ratio: peer / seconds };
 }
 
-function compare(gibibytes: number): void {
-  const folder = mkdtempSync(join(tmpdir(), 'flood-bench-'));
-  try {
-    const path = join(folder, 'material');
-    writeMaterial(path);
-    const times = Math.max(1, Math.round((gibibytes * 2 ** 30) / MATERIAL_BYTES));
-    const rounds = Array.from({ length: ROUNDS }, () => ({
-      tee: teeSeconds(times, path, folder),
-      ours: oursIn(times, path, folder),
-    }));
-    const bytes = times * MATERIAL_BYTES;
-    for (const { tee, ours } of rounds) {
-      const rate = (seconds: number): string => `${Math.round(bytes / seconds / 1e6)} MB/s`;
-      process.stdout.write(
-        `tee | sha256sum ${rate(tee)}   ours ${rate(ours.seconds)}   ${(tee / ours.seconds).toFixed(2)} × tee   ${Math.round(ours.rss / 1e6)} MB resident\n`,
-      );
-    }
-    const ratios = rounds.map(({ tee, ours }) => tee / ours.seconds).sort((a, b) => a - b);
-    const memory = Math.max(...rounds.map(({ ours }) => ours.rss));
-    process.stdout.write(
-      `median ratio ${(ratios[Math.floor(ROUNDS / 2)] ?? 0).toFixed(2)} (aim 0.60), most memory ${Math.round(memory / 1e6)} MB (aim 250)\n`,
-    );
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+/** The step is given the secrets, so the run masks them. */
+function writeFloodRunbook(files: readonly string[]): string {
+  const env = SECRETS.map((_, index) => `S${index}: {secret: s${index}}`);
+  const secrets = SECRETS.map((_, index) => `s${index}: {sources: [{env: BENCH_SECRET_${index}}]}`);
+  const step = `run: ${JSON.stringify(['cat', ...files])}\nenv: {${env.join(', ')}}`;
+  return writeRunbook(folder, 1, step, `secrets: {${secrets.join(', ')}}`);
 }
 
-function teeSeconds(times: number, path: string, folder: string): number {
-  const start = performance.now();
+async function timeTee(files: readonly string[]): Promise<number> {
   const copy = join(folder, 'tee');
-  execFileSync('/bin/sh', [
-    '-c',
-    'copy=$1; shift; cat "$@" | tee "$copy" | sha256sum',
-    'sh',
-    copy,
-    ...Array.from({ length: times }, () => path),
-  ]);
-  const seconds = (performance.now() - start) / 1000;
+  const script = 'copy=$1; shift; cat "$@" | tee "$copy" | sha256sum';
+  const seconds = await secondsOf(() => execFileSync('/bin/sh', ['-c', script, 'sh', copy, ...files]));
   rmSync(copy);
   return seconds;
-}
-
-function oursIn(times: number, path: string, folder: string): { seconds: number; rss: number } {
-  const blobs = join(folder, 'blobs');
-  const text = execFileSync(process.execPath, [fileURLToPath(import.meta.url), String(times), path, blobs], {
-    encoding: 'utf8',
-  });
-  rmSync(blobs, { recursive: true, force: true });
-  return Figures.parse(JSON.parse(text));
 }
 
 /** Lines like those of a restore, none like another, with a secret in one of ten thousand. */

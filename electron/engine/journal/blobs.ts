@@ -33,6 +33,8 @@ const sync = promisify(fdatasync);
 const CHUNK_BYTES = 1024 * 1024;
 /** `ready` waits while so many chunks are on their way to the disk. */
 const CHUNKS_IN_FLIGHT = 8;
+/** The disk is told to take what was written after so many bytes. Left alone, it would begin only at the end, while the step waits. */
+const SYNC_BYTES = 32 * 1024 * 1024;
 
 /** @param folder the data folder's `blobs`; made when missing */
 export function openBlobStore(folder: string): BlobStore {
@@ -114,6 +116,8 @@ class BlobSink implements OutputSink {
   #filled = 0;
   #size = 0;
   #pump: Promise<void> | null = null;
+  #syncing: Promise<void> | null = null;
+  #unsynced = 0;
   #failure: Error | null = null;
   #waiting: (() => void)[] = [];
 
@@ -147,6 +151,7 @@ class BlobSink implements OutputSink {
     try {
       this.#pass();
       await this.#pump;
+      await this.#syncing;
       if (this.#failure !== null) throw this.#failure;
       await sync(this.#handle);
       return this.#publish();
@@ -171,14 +176,31 @@ class BlobSink implements OutputSink {
         for (let written = 0; written < chunk.length;)
           written += (await write(this.#handle, chunk, written)).bytesWritten;
         this.#full.shift();
+        this.#syncAhead(chunk.length);
         if (chunk.length === CHUNK_BYTES) this.#spare.push(chunk);
         if (this.#full.length < CHUNKS_IN_FLIGHT) this.#release();
       }
     } catch (thrown) {
-      this.#failure = thrown instanceof Error ? thrown : new Error(String(thrown));
+      this.#fail(thrown);
     }
     this.#pump = null;
     this.#release();
+  }
+
+  /** A failure is kept: the system tells of a lost write once, and the last sync would succeed. */
+  #syncAhead(written: number): void {
+    this.#unsynced += written;
+    if (this.#unsynced < SYNC_BYTES || this.#syncing !== null) return;
+    this.#unsynced = 0;
+    this.#syncing = sync(this.#handle)
+      .catch((thrown: unknown) => this.#fail(thrown))
+      .finally(() => {
+        this.#syncing = null;
+      });
+  }
+
+  #fail(thrown: unknown): void {
+    this.#failure ??= thrown instanceof Error ? thrown : new Error(String(thrown));
   }
 
   #release(): void {

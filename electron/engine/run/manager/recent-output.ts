@@ -10,29 +10,52 @@ export interface OutputPart {
 }
 
 export class RecentOutput {
-  readonly #byStep = new Map<string, { start: number; bytes: Buffer }>();
+  readonly #byStep = new Map<string, OutputTail>();
 
   add(run: string, step: string, offset: number, bytes: Uint8Array): void {
     const key = `${run} ${step}`;
-    const before = this.#byStep.get(key) ?? { start: offset, bytes: Buffer.alloc(0) };
-    const joined = Buffer.concat([before.bytes, bytes]);
-    const cut = Math.max(0, joined.length - RECENT_BYTES);
-    this.#byStep.set(key, { start: before.start + cut, bytes: joined.subarray(cut) });
+    const tail = this.#byStep.get(key) ?? new OutputTail(offset);
+    this.#byStep.set(key, tail);
+    tail.add(bytes);
   }
 
   /** Null when nothing of this step is kept here. */
   read(run: string, step: string, offset: number, length: number): OutputPart | null {
-    const recent = this.#byStep.get(`${run} ${step}`);
-    if (recent === undefined) return null;
-    const from = Math.max(0, offset - recent.start);
-    return {
-      offset: recent.start + from,
-      bytes: recent.bytes.subarray(from, from + length),
-      size: recent.start + recent.bytes.length,
-    };
+    return this.#byStep.get(`${run} ${step}`)?.read(offset, length) ?? null;
   }
 
   forget(run: string, step: string): void {
     this.#byStep.delete(`${run} ${step}`);
+  }
+}
+
+/** A ring: each byte of a flood is copied once. Pages of memory that were never written cost nothing. */
+class OutputTail {
+  readonly #ring = Buffer.allocUnsafeSlow(RECENT_BYTES);
+  readonly #first: number;
+  /** The offset behind the last byte. A byte lies in the ring at its offset, modulo the ring's size. */
+  #end: number;
+
+  constructor(offset: number) {
+    this.#first = offset;
+    this.#end = offset;
+  }
+
+  add(bytes: Uint8Array): void {
+    for (let from = 0; from < bytes.length;) {
+      const at = this.#end % RECENT_BYTES;
+      const part = bytes.subarray(from, from + RECENT_BYTES - at);
+      this.#ring.set(part, at);
+      this.#end += part.length;
+      from += part.length;
+    }
+  }
+
+  read(wanted: number, length: number): OutputPart {
+    const offset = Math.max(wanted, this.#first, this.#end - RECENT_BYTES);
+    const bytes = Buffer.alloc(Math.max(0, Math.min(length, this.#end - offset)));
+    const beforeWrap = this.#ring.copy(bytes, 0, offset % RECENT_BYTES);
+    this.#ring.copy(bytes, beforeWrap);
+    return { offset, bytes, size: this.#end };
   }
 }
