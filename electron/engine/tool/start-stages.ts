@@ -6,6 +6,7 @@ import { constants } from 'node:os';
 import { Readable, type Writable } from 'node:stream';
 import { z } from 'zod';
 import { errorMessage } from '../platform/attempt.ts';
+import { PipeReader } from './pipe-reader.ts';
 import { openPipes, type Pipe, type PipeSet } from './pipes.ts';
 import { startTimeOf } from './process-table.ts';
 import type { ProcessEnd, Spawner } from './spawner.ts';
@@ -117,7 +118,7 @@ async function startOverPipes(
   }
   if (ours !== null && bytes !== null) feedBytes(ours, bytes);
   keepAwake(started, inputs, remove);
-  return { stages: started, stdout: reader(stdout.readEnd), stderr: reader(stderr.readEnd) };
+  return { stages: started, stdout: new PipeReader(stdout.readEnd), stderr: new PipeReader(stderr.readEnd) };
 }
 
 /** Input, output, errors; without an input there is nothing to read. */
@@ -339,10 +340,6 @@ function nameOf(file: string, descriptor: number): string | null {
 function feedBytes(stream: Writable, bytes: Uint8Array): void {
   stream.on('error', () => {}); // EPIPE: a tool need not read all of its input
   stream.write(bytes, () => stream.destroy()); // an `end` would wait for the other direction, which a pipe has not
-}
-
-function reader(descriptor: number): Readable {
-  return new Socket({ fd: descriptor, readable: true, writable: false });
 }
 
 function merged(streams: readonly Readable[]): Readable {

@@ -12,6 +12,7 @@ export interface StoredOutput {
 
 /** Receives the masked bytes as they come and stores them; the journal's blob store provides it. */
 export interface OutputSink {
+  /** Copy what is to be kept: the bytes are overwritten later. */
   write(bytes: Uint8Array): void;
   /** Resolves when the sink can take more; keeps memory flat under a flood. */
   ready(): Promise<void>;
@@ -38,6 +39,7 @@ export interface ToolRequest {
   /** Keep at most so many masked bytes of stdout in memory for assertions and captures; default 16 MiB. */
   keepBytes?: number;
   onSpawn?: (process: ToolProcess) => void;
+  /** Copy what is to be kept: the bytes are overwritten later. */
   onOutput?: (bytes: Uint8Array) => void;
   signal?: AbortSignal;
   /** Aborted when the tool is to go on without this process: what it prints from then on is kept nowhere. */

@@ -1,3 +1,5 @@
+import { createHash, hash, randomBytes } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { createSecretStore } from '../../../electron/engine/secrets/secret-store.ts';
 import { createRedactor } from '../../../electron/engine/secrets/create-redactor.ts';
@@ -55,6 +57,17 @@ describe('a flood of output', () => {
     expect(outcome.stdout.text.startsWith(`${mask}xxx`)).toBe(true);
     expect(characters).toBe(MEGABYTES * MEGABYTE + mask.length);
     expect(output.peak() - before).toBeLessThan(HEADROOM);
+  });
+
+  it('arrives unchanged at a store that takes its time over each chunk', async () => {
+    const [bytes, stored] = [randomBytes(2 * MEGABYTE), createHash('sha256')];
+    const output: OutputSink = {
+      write: (chunk) => void stored.update(chunk),
+      ready: () => delay(1),
+      finish: async () => ({ sha256: stored.digest('hex'), size: bytes.length }),
+    };
+    const outcome = await runTool(toolRequest(['cat'], { stdin: { bytes }, output }));
+    expect(outcome.output.sha256).toBe(hash('sha256', bytes));
   });
 
   it('waits for a store that is behind instead of filling the memory', async () => {

@@ -91,6 +91,7 @@ export interface RunManagerDeps {
 
 export type RunUpdate =
   | { kind: 'event'; run: string; event: JournalEvent }
+  /** Copy what is to be kept: the bytes are overwritten later. */
   | { kind: 'output'; run: string; step: string; offset: number; bytes: Uint8Array }
   | { kind: 'fault'; run: string; message: string };
 
