@@ -62,4 +62,9 @@ async function measure(size: number): Promise<TimeAtSize & { ratio: number }> {
 const small = await measure(Math.ceil(files / 10));
 const large = await measure(files);
 sayGrowth('file', small, large);
-if (isCompared) sayMark('at most 2 × sha256sum', large.ratio <= 2);
+if (isCompared)
+  sayMark(
+    'at most 2 × sha256sum',
+    large.ratio <= 2,
+    'the check also lists the folder for sizes and ages, and reads sums of any form; more needs a second thread',
+  );
