@@ -46,7 +46,7 @@ export function buildProgram(runAction: CommandRunner): Command {
     .option('--vault-passphrase-file <file>', 'file with the passphrase of the credential file')
     .option(
       '--runbooks <dir>',
-      'folder of runbooks (repeatable; default: the bundled runbooks)',
+      'use only the runbooks in this folder (repeatable)',
       (dir: string, all: string[]) => [...all, dir],
       [],
     );

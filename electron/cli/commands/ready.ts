@@ -13,6 +13,7 @@ import { storeSecret } from '../../engine/credentials/obtain-secret.ts';
 import { createSecretStore } from '../../engine/secrets/secret-store.ts';
 import type { SecretStore } from '../../engine/secrets/secret.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
+import { askMissingSecrets } from '../ask-missing-secrets.ts';
 import { printDependency } from '../print-dependency.ts';
 import type { Session } from '../session.ts';
 import type { Colour, Terminal } from '../terminal.ts';
@@ -78,6 +79,11 @@ async function runChecks(
     await takeSecrets(session, folder, runbook, answers, secrets);
     attest(folder, runbook, answers);
     await runReadinessChecks(folder, request);
+    if (file === undefined && !session.terminal.json) {
+      const ran = folder.readiness.view(runbook).checks.filter(({ id }) => request.only?.includes(id) ?? true);
+      const again = await askMissingSecrets(session, runbook, ran, secrets);
+      if (again.length > 0) await runReadinessChecks(folder, { ...request, only: again });
+    }
     override(folder, runbook, answers);
     const find = (id: string): Runbook => folder.library.find(id).runbook;
     const missing_programs = findMissingPrograms(runbook, { ...session.folderOptions, find });

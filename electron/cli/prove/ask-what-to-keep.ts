@@ -59,7 +59,9 @@ async function askChecks({ say, ask }: Dialog, proposed: readonly ProposedCheck[
       say(
         `${String(index + 1).padStart(3)} [${check.ticked ? 'x' : ' '}] ${describeCheck(check)} (${holdsNow(check) ? '' : 'fails '}now: ${formatAmount(check.found, check.unit)})`,
       );
-    const answer = await ask('Enter keeps these. 2 ticks or unticks line 2; 1=500 or 4=3d sets a limit: ');
+    const answer = await ask(
+      'Enter keeps these. 2 ticks or unticks line 2. 1=500 sets the limit of line 1; write an age as 3d: ',
+    );
     if (answer === '') return checks;
     for (const word of answer.replace(/\s*=\s*/gu, '=').split(/,?\s+/u)) {
       const changed = applyChange(checks, word);
@@ -84,8 +86,10 @@ function applyChange(checks: readonly ProposedCheck[], word: string): ProposedCh
 }
 
 async function askKnownSecret({ say, ask, askHidden, session }: Dialog): Promise<KnownSecret | undefined> {
-  say('Optional: a value that you planted in the data, or a stored secret that proves the key of your application.');
-  const place = await ask('Its TABLE.COLUMN or file (Enter to skip): ');
+  say(
+    'Optional: every copy can be checked for a value that you know, or for a secret that your application’s key must open.',
+  );
+  const place = await ask('Where is it? TABLE.COLUMN, or a file in the backup (Enter to skip): ');
   if (place === '') return undefined;
   const keyFile = await ask('File of the key that opens it (Enter if it is not encrypted): ');
   if (keyFile === '') return { place, value: (await ask('The value (it is written into the runbook): ')) || undefined };

@@ -3,11 +3,13 @@ import { existsSync } from 'node:fs';
 import { EngineError } from '../../contract/errors.ts';
 import type { BackupSource, RecognisedBackup } from '../../contract/prove.ts';
 import { toSentence } from '../../contract/wording.ts';
+import { MIN_SECRET_BYTES } from '../../engine/secrets/mask-forms.ts';
 import type { CliCommand } from '../cli-command.ts';
 import { askSecret, readNamedSecret } from '../secret-input.ts';
 import type { Session } from '../session.ts';
 
 const TRIES = 3;
+const KEY_QUESTION = 'Path of the key file, or the key itself (not shown): ';
 
 export interface SourceOptions {
   passphraseFile?: string;
@@ -78,15 +80,22 @@ export async function openBackup(
     const asksKey = backup.needs === 'key' && (source.key_file === undefined || backup.layers[0] !== 'gpg');
     const mayAsk = terminal.interactive && tries < TRIES && named === null && backup.needs !== 'store-keys';
     if (mayAsk) terminal.progress(toSentence(backup.summary));
-    const answer = mayAsk
-      ? await askSecret(io, asksKey ? 'Path of the key file, or the key itself (not shown): ' : 'Passphrase: ')
-      : null;
+    const answer = mayAsk ? await (asksKey ? askSecret(io, KEY_QUESTION) : askPassphrase(session)) : null;
     if (answer === null) return stillClosed({ backup, passphrase });
     const file = asksKey ? session.typedPath(Buffer.from(answer).toString('utf8')) : '';
     const isFile = existsSync(file);
     if (asksKey) source = { ...source, key_file: isFile ? file : undefined };
     passphrase = isFile ? undefined : answer;
   }
+}
+
+async function askPassphrase(session: Session): Promise<Uint8Array | null> {
+  const typed = await askSecret(session.io, 'Passphrase: ');
+  if (typed === null || typed.length >= MIN_SECRET_BYTES) return typed;
+  session.terminal.progress(
+    `That is under ${MIN_SECRET_BYTES} characters, too short to hide in what programs print. Type it again, or press Enter to stop.`,
+  );
+  return askPassphrase(session);
 }
 
 /** People who use restic have set its own variables. */

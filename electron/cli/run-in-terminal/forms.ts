@@ -112,7 +112,8 @@ async function decide(
 async function secret(at: TerminalPrompt, step: StepView): Promise<PromptResult> {
   const { prompt = step.title, sources = [] } = step.asks?.kind === 'secret' ? step.asks : {};
   const tried = sources.filter((source) => source !== 'prompt');
-  if (tried.length > 0) at.questions.say(`  It was not found in: ${tried.join(', ')}.`);
+  if (tried.length > 0)
+    at.questions.say(`  Blackstart looked for this secret, without success, in: ${tried.join(', ')}.`);
   const isEscrowed = tried.some((source) => source.startsWith('escrow '));
   const value = await at.questions.hidden(
     `${prompt}${isEscrowed ? ' (hidden while you type; press Enter to give share files instead)' : ' (hidden while you type; Enter for more options)'}: `,

@@ -6,7 +6,7 @@ import type { ProofRequest } from '../prove/proofs.ts';
 import { SQL_DIALECTS } from '../prove/sql-dialects.ts';
 import { coversBackup, findOwnBackup, withRunbookSecrets, type OwnBackup, type ProvingHost } from './own-backups.ts';
 
-const LOWERED = 'Lowered to 1: ';
+const LOWERED = 'An older copy needs only 1, not today’s number: ';
 
 /** What the search and the auditor's pick take. `runbook` is its id or path; default the one that checks this backup. */
 export type CopiesRequest = Pick<

@@ -212,7 +212,7 @@ function describeChoice({ by, among, draw }: BackupProof['choice']): string {
   const copies = pluralize(among, 'copy', 'copies');
   switch (by) {
     case 'newest':
-      return among === 1 ? 'The only copy that was given' : `The newest of ${copies}`;
+      return among === 1 ? 'There was only this copy' : `The newest of ${copies}`;
     case 'person':
       return `By the tester, from ${copies}`;
     case 'chance':

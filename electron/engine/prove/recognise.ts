@@ -53,7 +53,10 @@ async function recogniseAt(source: BackupSource, place: Place, context: ProbeCon
   const [series, ...rest] = found[0]?.newest.at === source.at ? found : await onlyBackups(found, place, context);
   if (series === undefined)
     throw new EngineError('not-found', `There is no backup at ${source.at}.`, {
-      hint: found.length === 0 ? 'Check the path, and that the disk or share is mounted.' : KINDS_READ,
+      hint:
+        found.length === 0
+          ? 'The place is empty or missing. Check the path, and that the disk or share is mounted.'
+          : KINDS_READ,
     });
   const others = rest.map(({ pattern }) => pattern);
   const backup = isRepository(series.newest.folder?.engine)

@@ -1,0 +1,33 @@
+/** Secrets that checks could not get: a person at the terminal is asked for them, anybody else is told how to give them. */
+import type { CheckResult } from '../contract/readiness.ts';
+import type { Runbook } from '../contract/runbook.ts';
+import { storeSecret } from '../engine/credentials/obtain-secret.ts';
+import type { SecretStore } from '../engine/secrets/secret.ts';
+import { askSecret } from './secret-input.ts';
+import type { Session } from './session.ts';
+
+/** @returns the ids of the checks that can run now */
+export async function askMissingSecrets(
+  { io, terminal, command }: Session,
+  { front }: Runbook,
+  checks: readonly CheckResult[],
+  secrets: SecretStore,
+): Promise<string[]> {
+  const again = new Set<string>();
+  for (const [name, spec] of Object.entries(front.secrets ?? {})) {
+    const waiting = checks.filter(
+      ({ evidence, summary }) => evidence['reason'] === 'secret-missing' && summary.includes(`secret ${name} `),
+    );
+    if (waiting.length === 0 || !spec.sources.includes('prompt')) continue;
+    const [place] = spec.sources.flatMap((source) =>
+      source !== 'prompt' && 'keychain' in source ? source.keychain : [],
+    );
+    if (place !== undefined)
+      terminal.progress(`To keep the secret ${name} on this laptop, run: ${command(['vault', 'set', place])}`);
+    const typed = await askSecret(io, `The secret ${name}, for this check only (Enter to skip): `);
+    if (typed === null) continue;
+    storeSecret(name, spec, typed, 'prompt', secrets);
+    for (const { id } of waiting) again.add(id);
+  }
+  return [...again];
+}
