@@ -19,14 +19,16 @@ const PAGE_ROWS = 512;
 export class EntryTable {
   readonly #db: Database.Database;
   readonly #insert: Database.Statement<[number, Uint8Array]> | null;
-  readonly #page: Database.Statement<[number, number]>;
+  readonly #page: Database.Statement<[number, number, number]>;
   /** By the number of needles. */
   readonly #pagesContaining = new Map<number, Database.Statement<(number | Uint8Array)[]>>();
 
   private constructor(db: Database.Database, writable: boolean) {
     this.#db = db;
     this.#insert = writable ? db.prepare<[number, Uint8Array]>('INSERT INTO entry(seq, bytes) VALUES (?, ?)') : null;
-    this.#page = db.prepare<[number, number]>('SELECT seq, bytes FROM entry WHERE seq > ? ORDER BY seq LIMIT ?');
+    this.#page = db.prepare<[number, number, number]>(
+      'SELECT seq, bytes FROM entry WHERE seq > ? AND seq <= ? ORDER BY seq LIMIT ?',
+    );
   }
 
   /** Makes the file when it is missing. EngineError `refused` when it holds anything but our one table. */
@@ -69,8 +71,8 @@ export class EntryTable {
   }
 
   /** Rows after `seq`, in order, in pages: other statements may run between two of them. */
-  *rows(after = 0): IterableIterator<EntryRow> {
-    yield* inPages(after, (from) => this.#page.all(from, PAGE_ROWS));
+  *rows(after = 0, until = Number.MAX_SAFE_INTEGER): IterableIterator<EntryRow> {
+    yield* inPages(after, (from) => this.#page.all(from, until, PAGE_ROWS));
   }
 
   /** Rows whose bytes contain one of the needles; the caller decides on the parsed event. */
@@ -86,7 +88,7 @@ export class EntryTable {
   }
 
   row(seq: number): EntryRow | null {
-    const row = this.#page.all(seq - 1, 1).map((found) => EntryRow.parse(found))[0];
+    const row = this.#page.all(seq - 1, seq, 1).map((found) => EntryRow.parse(found))[0];
     return row?.seq === seq ? row : null;
   }
 

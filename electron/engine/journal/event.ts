@@ -77,6 +77,18 @@ export function parseEntry(bytes: Buffer): JournalEvent | null {
   return attempt(() => JournalEventSchema.parse(JSON.parse(bytes.toString('utf8'))));
 }
 
+/** Canonical bytes end with these members, in this order, whatever `data` holds. */
+const ENTRY_END =
+  /^,"prev":"([0-9a-f]{64})","run":(?:null|"([^"\\]*)"),"seq":\d+,"type":"([^"\\]+)","up":\d+,"v":1,"wall":"[^"\\]+"\}$/u;
+const PREV_MEMBER = Buffer.from(',"prev":"');
+
+/** For those who pass over all entries: several times as fast as `parseEntry`. Null when the bytes are no event. */
+export function readEntryLabel(bytes: Buffer): Pick<JournalEvent, 'prev' | 'run' | 'type'> | null {
+  const end = bytes.toString('utf8', Math.max(0, bytes.lastIndexOf(PREV_MEMBER)));
+  const [, prev, run = null, type] = ENTRY_END.exec(end) ?? [];
+  return prev === undefined || type === undefined ? parseEntry(bytes) : { prev, run, type };
+}
+
 /** How far the wall clock may drift from the time since boot before it counts as set: milliseconds. */
 export const CLOCK_TOLERANCE_MS = 2000;
 

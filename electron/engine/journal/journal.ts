@@ -1,4 +1,5 @@
 /** The journal: the one door through which anything becomes durable. */
+import type { z } from 'zod';
 import type { OutputSink, StoredOutput } from '../tool/tool.ts';
 import type { Signer } from '../note/note.ts';
 import type { KeyOpenResult } from './wrap-device-key.ts';
@@ -50,13 +51,31 @@ export interface EventFilter {
   types?: readonly string[];
 }
 
-/** A journal as a reader sees it: no lock taken, nothing written, nothing checkpointed. */
+export type IndexFileName = 'entries' | 'summaries' | 'documents';
+
+/** A file of the index is written when it spares reading so many entries; fewer are read faster than it is written. */
+export const INDEX_EVERY_ENTRIES = 1000;
+
+/** What lies beside the journal to spare reading all of it. Files that cannot be read or written are no error. */
+export interface JournalIndex {
+  /** Of the newest entry of a type; null when there is none, or the index does not know. */
+  lastSeq(type: string): number | null;
+  /** What `write` was given, if it was made from the first `size` entries of this journal; else null. */
+  read<T>(name: IndexFileName, schema: z.ZodType<T>): { size: number; content: T } | null;
+  write(name: IndexFileName, size: number, content: unknown): void;
+  /** Writes the positions of entries, if enough are new. A reader writes nothing unless it is asked to. */
+  save(): void;
+}
+
+/** A journal as a reader sees it: no lock taken, no entry written, nothing checkpointed. */
 export interface JournalReader {
   /** In order, from `after` (exclusive). */
   events(filter?: EventFilter): IterableIterator<JournalEvent>;
   readonly blobs: Pick<BlobStore, 'read' | 'size' | 'path'>;
   /** `hash` is the Merkle root over all entries, hex. */
   readonly head: { size: number; hash: string };
+  /** A journal in a bundle has none. */
+  readonly index?: JournalIndex;
   close(): void;
 }
 
@@ -68,6 +87,13 @@ export interface Journal extends JournalReader {
   append(event: NewEvent): JournalEvent;
   /** Several events in one transaction: all of them or none. */
   appendAll(events: readonly NewEvent[]): JournalEvent[];
+  /** The exact bytes of the entries up to `until`, in order; never by way of the index. */
+  rows(until: number): IterableIterator<{ seq: number; bytes: Buffer }>;
+  /**
+   * Compares the positions in the index with the whole journal: before evidence is signed, which a forged index must not
+   * shorten. EngineError `bad` when they differ.
+   */
+  checkIndex(): void;
   /** Called after each acknowledged append, in order of seq. Returns the unsubscriber. */
   subscribe(listener: (events: readonly JournalEvent[]) => void): () => void;
   /**

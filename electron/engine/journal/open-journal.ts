@@ -8,7 +8,8 @@ import { cosignNote, parseVerifier, signNote, type Signer } from '../note/note.t
 import { removeUnfinishedBlobs, openBlobStore } from './blobs.ts';
 import { readChain, type JournalChain } from './chain.ts';
 import { CheckpointFolder, formatCheckpoint, type TreeHead } from './checkpoints.ts';
-import { EntryTable } from './database.ts';
+import { EntryTable, type EntryRow } from './database.ts';
+import { EntryIndex } from './entry-index.ts';
 import { makeRunKey } from './device-key.ts';
 import { toDiskError, syncFolder, createPrivateFolder, withDiskErrors } from '../files/durable-file.ts';
 import { buildEntry, clockChangeEvent, parseEntry, type JournalEntry, deviceEvent } from './event.ts';
@@ -56,6 +57,7 @@ export function openJournal(options: OpenJournalOptions): Journal {
 
 class RecordJournal implements Journal {
   readonly blobs: BlobStore;
+  readonly index: EntryIndex;
   readonly #path: string;
   readonly #clock: Clock;
   readonly #key: DeviceKeyHolder;
@@ -79,6 +81,7 @@ class RecordJournal implements Journal {
     this.blobs = openBlobStore(join(dataDir, 'blobs'));
     this.#folder = new CheckpointFolder(join(dataDir, 'checkpoints'));
     this.#path = join(dataDir, 'journal.sqlite');
+    this.index = new EntryIndex(dataDir, () => this.#usableTable());
     this.#checkpointedUp = clock.uptime();
     this.#table = openTable(this.#path);
     try {
@@ -114,7 +117,15 @@ class RecordJournal implements Journal {
   }
 
   *events(filter: EventFilter = {}): IterableIterator<JournalEvent> {
-    yield* selectEvents(this.#usableTable(), filter);
+    yield* selectEvents(this.#usableTable(), this.index, filter);
+  }
+
+  rows(until: number): IterableIterator<EntryRow> {
+    return this.#usableTable().rows(0, until);
+  }
+
+  checkIndex(): void {
+    this.index.check();
   }
 
   subscribe(listener: (events: readonly JournalEvent[]) => void): () => void {
@@ -188,6 +199,7 @@ class RecordJournal implements Journal {
 
   close(): void {
     if (this.#isClosed) return;
+    if (this.#table !== null) this.index.save();
     this.#isClosed = true;
     this.#runKeys.clear();
     try {
@@ -227,6 +239,7 @@ class RecordJournal implements Journal {
       });
     }
     this.#key.requireSigner(); // what is gone on with has to be signed as it stands
+    this.index.discard();
     this.#commit([
       { type: 'record.damaged', run: null, actor: accepted.actor, data: { found: damage, reason: accepted.reason } },
     ]);

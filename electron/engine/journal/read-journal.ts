@@ -1,10 +1,11 @@
-/** The journal for those who only look: no lock, no checkpoint, no write. */
+/** The journal for those who only look: no lock, no checkpoint, no new entry. */
 import { EngineError } from '../../contract/errors.ts';
 import { copyFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openBlobReader } from './blobs.ts';
 import { EntryTable } from './database.ts';
+import { EntryIndex } from './entry-index.ts';
 import type { EventFilter, JournalEvent, JournalReader } from './journal.ts';
 import { leafHash, MerkleFrontier } from './merkle.ts';
 import { withDiskErrors } from '../files/durable-file.ts';
@@ -26,10 +27,12 @@ export function openJournalReader(dataDir: string): JournalReader {
     'opening the journal for reading',
     () => openDirectly(path) ?? openCopy(path),
   );
+  const index = new EntryIndex(dataDir, () => table);
   return {
+    index,
     blobs: openBlobReader(join(dataDir, 'blobs')),
     *events(filter: EventFilter = {}): IterableIterator<JournalEvent> {
-      yield* selectEvents(table, filter);
+      yield* selectEvents(table, index, filter);
     },
     get head() {
       return readHead(table);

@@ -41,5 +41,6 @@ const Restored = z.object({ outcome: z.enum(['pass', 'warn']), level: z.string()
 
 /** Whether any backup was ever restored here. Home asks often, so no blob is read. */
 export function hasProvenBackup(journal: Pick<JournalReader, 'events'>): boolean {
-  return [...journal.events({ types: [PROOF_ENDED] })].some(({ data }) => Restored.safeParse(data).success);
+  for (const { data } of journal.events({ types: [PROOF_ENDED] })) if (Restored.safeParse(data).success) return true;
+  return false;
 }

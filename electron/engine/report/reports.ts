@@ -115,6 +115,7 @@ export class ReportManager {
   /** The newest revision while it is current, else a new one, frozen now over a fresh checkpoint. */
   #revisionToSign(view: RunView): ReportRevision {
     const { reader: journal, clock } = this.#record;
+    journal.checkIndex();
     const current = readReportedRun(this.#record, view).history.revisions.findLast((revision) => revision.current);
     if (current !== undefined) return current;
     journal.checkpoint(`report of run ${view.id}`);
