@@ -24,10 +24,11 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { ZipFile } from 'yazl';
 import { toDiskError, syncFolder, renamePatiently } from '../files/durable-file.ts';
-import { canonicalJson } from './canonical.ts';
+import { readEntryLabel } from './event.ts';
 import type { Journal, JournalEvent } from './journal.ts';
 import { leafHash } from './merkle.ts';
 import { blobReferencesIn } from './blob-references.ts';
+import { requireEvent } from './select-events.ts';
 import { VERIFY_SCRIPT } from './verify-script.ts';
 
 export interface BundleRequest {
@@ -40,10 +41,12 @@ export interface BundleRequest {
 
 /** All zip dates are this one, so that a bundle tells no more about the exporting machine than it must. */
 const ZIP_DATE = new Date('2000-01-01T00:00:00Z');
+/** Hashing and packing cost by the call, and most lines are short. */
+const LINES_IN_CHUNK = 4096;
 const REPORT_NAME = /^report\.(?:html|pdf|json|csv|md)$/u;
 
 type Member = { path: string; sha256: string; size: number } & (
-  { bytes: Uint8Array } | { file: string } | { lines: () => Iterable<string> }
+  { bytes: Uint8Array } | { file: string } | { chunks: readonly Buffer[] }
 );
 
 /**
@@ -61,6 +64,7 @@ export async function exportBundle(
     throw new EngineError('not-found', `The journal holds no run ${run}.`, {
       hint: 'To see all runs, run: blackstart runs',
     });
+  journal.checkIndex();
   const { note, size } = journal.checkpoint(`evidence of run ${run}`);
   const members = listMembers(journal, run, size, note, reports);
   const manifest = journal.sign(manifestText(run, members), run);
@@ -82,14 +86,10 @@ function fromBytes(path: string, bytes: Uint8Array): Member {
   return { path, bytes, size: bytes.length, sha256: createHash('sha256').update(bytes).digest('hex') };
 }
 
-function fromLines(path: string, lines: () => Iterable<string>): Member {
+function fromChunks(path: string, chunks: readonly Buffer[]): Member {
   const digest = createHash('sha256');
-  let size = 0;
-  for (const line of lines()) {
-    digest.update(line);
-    size += Buffer.byteLength(line);
-  }
-  return { path, lines, size, sha256: digest.digest('hex') };
+  for (const chunk of chunks) digest.update(chunk);
+  return { path, chunks, size: chunks.reduce((sum, { length }) => sum + length, 0), sha256: digest.digest('hex') };
 }
 
 /** The signed list: two lines of heading, then `sha256 size path`, sorted by path. */
@@ -106,33 +106,31 @@ function listMembers(
   note: string,
   reports: BundleRequest['reports'],
 ): Member[] {
-  const members = [
-    fromLines('journal.ndjson', () => journalLines(journal, run, size)),
+  const [keys, blobs] = [new Map<string, Member>(), new Map<string, Member>()];
+  const chunks: Buffer[] = [];
+  let lines = '';
+  for (const row of journal.rows(size)) {
+    const label = readEntryLabel(row.bytes) ?? requireEvent(row);
+    if (label.run === null || label.run === run) {
+      const event = requireEvent(row);
+      const key = runKeyMember(event);
+      if (key !== null) keys.set(key.path, key);
+      for (const { sha256 } of blobReferencesIn(event.data)) blobs.set(sha256, blobMember(journal, sha256));
+      lines += `${row.bytes.toString('utf8')}\n`;
+    } else lines += `${leafHash(row.bytes)}\n`;
+    if (row.seq % LINES_IN_CHUNK !== 0) continue;
+    chunks.push(Buffer.from(lines));
+    lines = '';
+  }
+  return [
+    fromChunks('journal.ndjson', [...chunks, Buffer.from(lines)]),
     fromBytes('checkpoint', Buffer.from(note)),
     fromBytes('device.vkey', Buffer.from(`${journal.device.vkey}\n`)),
     fromBytes('verify.py', Buffer.from(VERIFY_SCRIPT)),
     ...reports.map(({ name, bytes }) => fromBytes(name, bytes)),
+    ...keys.values(),
+    ...blobs.values(),
   ];
-  const [keys, blobs] = [new Map<string, Member>(), new Map<string, Member>()];
-  for (const event of journal.events()) {
-    if (event.seq > size || !isShown(event, run)) continue;
-    const key = runKeyMember(event);
-    if (key !== null) keys.set(key.path, key);
-    for (const { sha256 } of blobReferencesIn(event.data)) blobs.set(sha256, blobMember(journal, sha256));
-  }
-  return [...members, ...keys.values(), ...blobs.values()];
-}
-
-function isShown(event: JournalEvent, run: string): boolean {
-  return event.run === null || event.run === run;
-}
-
-function* journalLines(journal: Journal, run: string, size: number): Iterable<string> {
-  for (const event of journal.events()) {
-    if (event.seq > size) return;
-    const text = canonicalJson({ ...event });
-    yield `${isShown(event, run) ? text : leafHash(Buffer.from(text))}\n`;
-  }
 }
 
 function runKeyMember({ type, data }: JournalEvent): Member | null {
@@ -181,7 +179,7 @@ function addMember(zip: ZipFile, member: Member): void {
   else if ('file' in member) zip.addFile(member.file, member.path, options);
   else
     zip.addReadStreamLazy(member.path, { ...options, size: member.size }, (give) =>
-      give(null, Readable.from(member.lines(), { objectMode: false })),
+      give(null, Readable.from(member.chunks, { objectMode: false })),
     );
 }
 
