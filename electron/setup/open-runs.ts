@@ -9,7 +9,7 @@ import { systemClock } from '../engine/platform/clock.ts';
 import { findDataDir } from '../engine/platform/data-dir.ts';
 import { firstDrillDataDir } from '../engine/drill/first-drill.ts';
 import { openJournalReader } from '../engine/journal/read-journal.ts';
-import { readRunViews } from '../engine/run/manager/read-runs.ts';
+import { readRunSummaries } from '../engine/run/manager/read-runs.ts';
 
 interface OpenRun {
   id: string;
@@ -24,7 +24,7 @@ function newestOpen(folder: string, dataDir: string | null): OpenRun[] {
   if (!existsSync(join(folder, 'journal.sqlite'))) return [];
   const reader = openJournalReader(folder);
   try {
-    const run = readRunViews(reader, systemClock(), folder).find(({ state }) => !OVER.includes(state));
+    const run = readRunSummaries(reader, systemClock(), folder).find(({ state }) => !OVER.includes(state));
     return run === undefined ? [] : [{ id: run.id, title: run.title, dataDir }];
   } finally {
     reader.close();

@@ -105,7 +105,7 @@ function dueCommand(): CliCommand {
     .handle(({ terminal, reader }) => {
       const { library, runs } = reader();
       const runbooks = library.inUse.runbooks();
-      const due = listDueDrills(runbooks, runs.views(), Date.now());
+      const due = listDueDrills(runbooks, runs.summaries(), Date.now());
       terminal.document({
         drills: due.map(({ runbook, title, kind, at, last, overdueDays, rehearsal_emulates }) => ({
           runbook,
@@ -146,7 +146,7 @@ function scheduleCommand(): CliCommand {
     .handle(({ terminal, reader, path }, { days, ics }: { days: number; ics?: string }) => {
       const { library, runs } = reader();
       const now = Date.now();
-      const { drills, after_events, results } = createDrillCalendar(library.inUse.runbooks(), runs.views(), now);
+      const { drills, after_events, results } = createDrillCalendar(library.inUse.runbooks(), runs.summaries(), now);
       const dates = listDrillDates(drills, now, now + days * DAY_MS);
       if (ics !== undefined) writeReport(path(ics), renderDrillCalendar(dates, now));
       terminal.document({

@@ -9,7 +9,8 @@ export function runsCommand(): CliCommand {
     .example('blackstart runs --json')
     .handle(async ({ terminal, reader }) => {
       const folder = reader();
-      const runs = folder.runs.documents();
+      // only JSON shows the steps
+      const runs = terminal.json ? folder.runs.documents() : folder.runs.summaries();
       const others = (await folder.imported.list()).filter(
         ({ imported: { run } }) => !runs.some(({ id }) => id === run),
       );

@@ -128,7 +128,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     clock,
     find: (runbook) => library.find(runbook).runbook,
     expected: (runbook, mode) => runs.expectedRecoveryMs(runbook, mode),
-    runs: () => runs.summaries().flatMap(({ id, incident: part }) => (part === undefined ? [] : [runs.view(id)])),
+    runs: () => runs.incidentViews(),
   });
   const source = { reader: journal, dataDir, clock, device };
   const reportReader = createReportReader(source, (run) => runs.view(run));

@@ -7,7 +7,7 @@ import type { EscrowView, VerificationRecord } from '../../contract/escrow-regis
 import type { ReadinessReport } from '../../contract/readiness.ts';
 import type { Person } from '../../contract/record.ts';
 import type { RunDocument, RunView } from '../../contract/run.ts';
-import { toRunDocument } from '../../contract/run/run-document.ts';
+import type { RunSummary } from '../../contract/run/summary.ts';
 import type { Runbook } from '../../contract/runbook.ts';
 import type { EscrowRegisterState } from '../escrow/register/register-state.ts';
 import { readRegister, readVerificationRecord, viewEscrowRegister } from '../escrow/register/register.ts';
@@ -26,7 +26,13 @@ import { findProof, readProofs } from '../prove/read-proofs.ts';
 import type { BackupProofs } from '../prove/proofs.ts';
 import { buildReadinessReport } from '../readiness/build-readiness-report.ts';
 import { reduceReadinessEvents, READINESS_EVENTS } from '../readiness/recorded-checks.ts';
-import { readRunView, readRunViews } from '../run/manager/read-runs.ts';
+import {
+  readIncidentRunViews,
+  readRunDocuments,
+  readRunSummaries,
+  readRunView,
+  readRunViews,
+} from '../run/manager/read-runs.ts';
 import { createCredentials, type Credentials } from '../credentials/credentials.ts';
 import type { DataFolderOptions } from './folder-options.ts';
 import { readImportedRuns, type ImportedRuns } from './imported-runs.ts';
@@ -41,7 +47,9 @@ export interface DataFolderReader {
   readonly journal: JournalReader;
   readonly library: RunbookLibrary;
   readonly runs: {
+    /** Replays every run; `summaries` and `documents` do not. */
     views(): RunView[];
+    summaries(): RunSummary[];
     view(name: string): RunView;
     documents(): RunDocument[];
   };
@@ -79,14 +87,18 @@ export function readDataFolder(options: DataFolderOptions): DataFolderReader {
     libraries: options.keyrings,
   });
   const view = (name: string): RunView => readRunView(reader, name, clock, dataDir);
-  const views = (): RunView[] => readRunViews(reader, clock, dataDir);
   const library = openLibrary(options, reader, device);
   const source = { reader, dataDir, clock, device };
   return {
     dataDir,
     journal: reader,
     library,
-    runs: { views, view, documents: () => views().map(toRunDocument) },
+    runs: {
+      view,
+      views: () => readRunViews(reader, clock, dataDir),
+      summaries: () => readRunSummaries(reader, clock, dataDir),
+      documents: () => readRunDocuments(reader, clock, dataDir),
+    },
     proofs: { list: () => readProofs(reader), get: (id) => findProof(readProofs(reader), id) },
     people: () => withoutKeys(readPeople(reader)),
     outage: () => readOutageStatus(reader),
@@ -114,7 +126,11 @@ export function readDataFolder(options: DataFolderOptions): DataFolderReader {
     reports: createReportReader(source, view),
     record: createRecordReader(options, reader),
     imported: readImportedRuns(source),
-    incidents: createIncidentReader({ journal: reader, clock, runs: views }),
+    incidents: createIncidentReader({
+      journal: reader,
+      clock,
+      runs: () => readIncidentRunViews(reader, clock, dataDir),
+    }),
     close: () => {
       credentials.close();
       reader.close();

@@ -21,7 +21,8 @@ export interface HomeFacts {
   examples: { hidden: boolean; runbooks: readonly Runbook[] };
   /** By runbook id. */
   readiness: ReadonlyMap<string, ReadinessReport>;
-  runs: readonly RunSummary[]; // newest first
+  /** Newest first. Of those that are over, only the last of each runbook, mode and result need be there. */
+  runs: readonly RunSummary[];
   drills: readonly DueDrill[];
   kit: HomeView['kit'];
   /** Names of those who are enrolled now. */

@@ -284,7 +284,7 @@ export class ConsoleEngine implements PageEngine {
     const all = library.list();
     const entries = withoutHiddenExamples(dataDir, all);
     const runbooks = entries.flatMap(({ runbook }) => runbook ?? []);
-    const runs = folders.listRunSummaries();
+    const runs = folders.listLatestRunSummaries();
     return createHomeView({
       runbooks,
       runs,

@@ -86,9 +86,16 @@ export class RealAndDrillFolders {
       .sort((a, b) => compareCodeUnits(b.id, a.id));
   }
 
+  /** Newest first; see `RunManager.latestSummaries`. */
+  listLatestRunSummaries(): RunSummary[] {
+    return this.all()
+      .flatMap(({ runs }) => runs.latestSummaries())
+      .sort((a, b) => compareCodeUnits(b.id, a.id));
+  }
+
   /** Runs that this process owns. */
   liveRuns(): LiveRun[] {
-    return this.all().flatMap(({ runs }) => runs.ids().flatMap((id) => runs.live(id) ?? []));
+    return this.all().flatMap(({ runs }) => runs.liveRuns());
   }
 
   async close(): Promise<void> {

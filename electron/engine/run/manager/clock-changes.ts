@@ -4,7 +4,7 @@ import { formatDuration, formatUtcDateTime } from '../../../contract/wording.ts'
 import type { JournalEvent, JournalReader } from '../../journal/journal.ts';
 
 /** These belong to the laptop, so they name no run. */
-export const CLOCK_EVENT_TYPES: readonly string[] = ['clock.jump', 'clock.rollback'];
+const CLOCK_EVENT_TYPES: readonly string[] = ['clock.jump', 'clock.rollback'];
 
 /** One sentence; null for any other event. */
 export function describeClockEvent({ type, wall, data }: Pick<JournalEvent, 'type' | 'wall' | 'data'>): string | null {

@@ -1,7 +1,9 @@
 /**
  * All runs of a journal, replayed as it grows: each event is read once, however often the runs are looked at. Of a run that is
- * over only its summary stays in memory; it is replayed on demand, from its own stretch of the journal.
+ * over only its summary stays in memory; it is replayed on demand, from its own entries. The summaries are saved
+ * beside the journal, so that the next process replays only the runs that are open or new.
  */
+import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import { type BlobReference, type RunEvent, readRunEvent } from '../../../contract/run/events.ts';
 import { applyEvent } from '../../../contract/run/reduce-run.ts';
@@ -10,27 +12,49 @@ import { RunSnapshot } from '../../../contract/run/snapshot.ts';
 import type { RunState } from '../../../contract/run/state.ts';
 import { createRunStateWithTakeover } from '../../../contract/run/take-over.ts';
 import { summariseRun } from '../../../contract/run/view.ts';
-import type { RunSummary } from '../../../contract/run/summary.ts';
-import type { JournalEvent, JournalReader } from '../../journal/journal.ts';
+import { RunSummary } from '../../../contract/run/summary.ts';
+import { INDEX_EVERY_ENTRIES, type JournalEvent, type JournalReader } from '../../journal/journal.ts';
+import { attempt } from '../../platform/attempt.ts';
+import { selectLatestRuns } from './latest-runs.ts';
 import { readTakenOverEvents } from './taken-over-events.ts';
+import { areBlobsUnchanged, noteUsedBlobs, UsedBlobs } from './used-blobs.ts';
 
 interface IndexedRun {
-  first: number; // seq of `run.created`
-  last: number;
+  /** Exactly one of these three is not null. */
   runState: RunState | null;
   over: RunSummary | null;
   /** Why it is invalid. */
   fault: EngineError | null;
+  blobs: UsedBlobs;
 }
 
+/** Checks and hands on the value itself: a parsed copy would have its members in another order, and JSON output with it. */
+export function unchanged<T>(schema: z.ZodType<T>): z.ZodType<T> {
+  return z.custom<T>((value) => schema.safeParse(value).success);
+}
+
+const SavedRuns = z.object({
+  runs: z.array(z.object({ id: z.string(), over: unchanged(RunSummary).nullable(), blobs: UsedBlobs })),
+  measured: z.array(z.tuple([z.string(), z.number()])),
+});
+type SavedRuns = z.infer<typeof SavedRuns>;
+
+type Reader = Pick<JournalReader, 'events' | 'blobs' | 'index'>;
+
 export class RunIndex {
-  readonly #reader: Pick<JournalReader, 'events' | 'blobs'>;
+  readonly #reader: Reader;
   readonly #runs = new Map<string, IndexedRun>();
   readonly #ids: string[] = [];
-  readonly #measured = new Map<string, number>();
+  /** Readable runs that are not over, oldest first. */
+  readonly #open = new Set<string>();
+  #measured = new Map<string, number>();
+  /** Selections from the runs that are over; null after these have changed. */
+  #selected: { latest: RunSummary[]; inIncidents: string[] } | null = null;
   #seen = 0;
+  /** Entries that the saved summaries cover; null until the first look. */
+  #savedSize: number | null = null;
 
-  constructor(reader: Pick<JournalReader, 'events' | 'blobs'>) {
+  constructor(reader: Reader) {
     this.#reader = reader;
   }
 
@@ -59,24 +83,38 @@ export class RunIndex {
         hint: 'To see all runs, run: blackstart runs',
       });
     if (indexed.fault !== null) throw indexed.fault;
-    return indexed.runState ?? this.#readAgain(run, indexed);
+    return indexed.runState ?? this.#readAgain(run, this.#seen);
   }
 
   /** Of a run that is over; null for every other. */
   summary(run: string): RunSummary | null {
     this.#catchUp();
-    const indexed = this.#runs.get(run);
-    if (indexed === undefined) return null;
-    if (indexed.over === null && indexed.runState === null && indexed.fault === null) {
-      const runState = this.#readAgain(run, indexed);
-      indexed.over = summariseRun(runState, { now: runState.last, alive: false });
-    }
-    return indexed.over;
+    return this.#runs.get(run)?.over ?? null;
+  }
+
+  /** Of every readable run, oldest first. @param summariseOpen for a run that is not over */
+  summaries(summariseOpen: (runState: RunState) => RunSummary): RunSummary[] {
+    this.#catchUp();
+    return [...this.#runs.values()].flatMap(
+      ({ over, runState }) => over ?? (runState === null ? [] : summariseOpen(runState)),
+    );
+  }
+
+  /** The same of the open runs and those of `selectLatestRuns`, in no order; its cost does not grow with the record. */
+  latestSummaries(summariseOpen: (runState: RunState) => RunSummary): RunSummary[] {
+    this.#catchUp();
+    return [...this.#select().latest, ...this.#openStates().map(summariseOpen)];
+  }
+
+  /** Readable runs that belong to an incident, oldest first. */
+  incidentIds(): readonly string[] {
+    this.#catchUp();
+    return this.#select().inIncidents;
   }
 
   /** A whole id, a unique prefix, or `last`. EngineError `not-found` or `usage`. */
   resolveId(name: string): string {
-    return resolveId(this.ids(), name);
+    return name !== 'last' && this.has(name) ? name : resolveId(this.ids(), name);
   }
 
   /** Newest measured milliseconds of each step's block in runs that did it for real. */
@@ -85,7 +123,52 @@ export class RunIndex {
     return Object.fromEntries(this.#measured);
   }
 
+  /** How many entries all answers so far are made from. */
+  get size(): number {
+    return this.#seen;
+  }
+
+  /** Saves what was replayed, if that is enough to be worth it. Never fails, and replays nothing if nobody has looked yet. */
+  save(): void {
+    attempt(() => {
+      if (this.#savedSize === null) return;
+      this.#readNewEvents();
+      const { index } = this.#reader;
+      index?.save();
+      if (this.#seen - this.#savedSize < INDEX_EVERY_ENTRIES) return;
+      const runs = [...this.#runs].map(([id, { over, blobs }]) => ({ id, over, blobs }));
+      index?.write('summaries', this.#seen, { runs, measured: [...this.#measured] } satisfies SavedRuns);
+      this.#savedSize = this.#seen;
+    });
+  }
+
   #catchUp(): void {
+    if (this.#savedSize !== null) return this.#readNewEvents();
+    this.#savedSize = this.#restore();
+    this.#readNewEvents();
+    this.save();
+  }
+
+  /** @returns how many entries need not be read */
+  #restore(): number {
+    const saved = this.#reader.index?.read('summaries', SavedRuns) ?? null;
+    if (saved === null || !saved.content.runs.every(({ blobs }) => areBlobsUnchanged(this.#reader.blobs, blobs)))
+      return 0;
+    // All is read before anything changes, so that a failed read leaves nothing half done.
+    const runs = saved.content.runs.map((run) => ({
+      ...run,
+      events: run.over === null ? [...this.#reader.events({ run: run.id, until: saved.size })] : [],
+    }));
+    for (const { id, over, blobs, events } of runs) {
+      if (over !== null) this.#add(id, { runState: null, over, fault: null, blobs });
+      for (const event of events) this.#take(id, event);
+    }
+    this.#measured = new Map(saved.content.measured);
+    this.#seen = saved.size;
+    return saved.size;
+  }
+
+  #readNewEvents(): void {
     for (const event of this.#reader.events({ after: this.#seen })) {
       this.#seen = event.seq;
       if (event.run !== null) this.#take(event.run, event);
@@ -93,50 +176,86 @@ export class RunIndex {
   }
 
   #take(run: string, stored: JournalEvent): void {
-    const indexed = this.#runs.get(run);
-    if (indexed === undefined && stored.type !== 'run.created') return; // a run's key comes before it
-    if (indexed !== undefined) indexed.last = stored.seq;
-    if (indexed !== undefined && indexed.fault !== null) return;
+    const known = this.#runs.get(run);
+    if (known === undefined && stored.type !== 'run.created') return; // a run's key comes before it
+    const indexed = known ?? this.#add(run, { runState: null, over: null, fault: null, blobs: [] });
+    if (indexed.fault !== null) return;
     try {
       const event = readRunEvent(stored);
-      if (event !== null) this.#apply(run, indexed, event);
+      if (event?.type === 'run.created' && known === undefined) this.#begin(run, indexed, event);
+      else if (event !== null) this.#apply(run, indexed, event);
     } catch (cause) {
-      const fault = unreadable(run, cause);
-      if (indexed !== undefined) Object.assign(indexed, { fault, runState: null });
-      else this.#add(run, { first: stored.seq, last: stored.seq, runState: null, over: null, fault });
+      Object.assign(indexed, { fault: unreadable(run, cause), runState: null, over: null });
+      this.#open.delete(run);
+      this.#selected = null;
     }
   }
 
-  #apply(run: string, indexed: IndexedRun | undefined, event: RunEvent): void {
-    if (event.type === 'run.created' && indexed === undefined) {
-      return this.#add(run, {
-        first: event.seq,
-        last: event.seq,
-        runState: initialState(run, event, this.#reader),
-        over: null,
-        fault: null,
-      });
+  #begin(run: string, indexed: IndexedRun, event: RunEvent & { type: 'run.created' }): void {
+    indexed.runState = initialState(run, event, { blobs: noteUsedBlobs(this.#reader.blobs, indexed.blobs) });
+    this.#open.add(run);
+    if (event.data.incident !== undefined) this.#selected = null;
+  }
+
+  #apply(run: string, indexed: IndexedRun, event: RunEvent): void {
+    const { runState } = indexed;
+    if (runState === null) {
+      if (event.type === 'run.outage-corrected') this.#finish(indexed, this.#readAgain(run, event.seq));
+      return;
     }
-    if (indexed !== undefined && event.type === 'run.outage-corrected') indexed.over = null; // `summary` makes it again
-    if (indexed === undefined || indexed.runState === null) return;
-    applyEvent(indexed.runState, event);
+    applyEvent(runState, event);
     if (event.type === 'step.result' && event.data.ok && event.data.purpose === 'work' && event.data.duration_ms > 0)
       this.#measured.set(event.data.block, event.data.duration_ms);
-    if (indexed.runState.finished === null) return;
-    indexed.over = summariseRun(indexed.runState, { now: indexed.runState.last, alive: false });
-    indexed.runState = null;
+    // A run that is active here shares its state, which may be ahead of the event.
+    if (runState.finished !== null && runState.seq === event.seq) this.#finish(indexed, runState);
   }
 
-  #add(run: string, indexed: IndexedRun): void {
+  #finish(indexed: IndexedRun, runState: RunState): void {
+    indexed.over = summariseRun(runState, { now: runState.last, alive: false });
+    indexed.runState = null;
+    this.#open.delete(runState.id);
+    this.#selected = null;
+  }
+
+  #add(run: string, indexed: IndexedRun): IndexedRun {
     this.#runs.set(run, indexed);
     this.#ids.push(run);
+    return indexed;
   }
 
-  #readAgain(run: string, { first, last }: IndexedRun): RunState {
-    const runState = replayRun(run, this.#reader.events({ after: first - 1, until: last }), this.#reader);
+  #openStates(): RunState[] {
+    return [...this.#open].flatMap((run) => this.#runs.get(run)?.runState ?? []);
+  }
+
+  #select(): { latest: RunSummary[]; inIncidents: string[] } {
+    this.#selected ??= {
+      latest: selectLatestRuns([...this.#runs.values()].flatMap(({ over }) => over ?? [])),
+      inIncidents: [...this.#runs].flatMap(([id, { over, runState }]) =>
+        (over ?? runState?.created)?.incident === undefined ? [] : id,
+      ),
+    };
+    return this.#selected;
+  }
+
+  #readAgain(run: string, until: number): RunState {
+    const runState = replayRun(run, this.#reader.events({ run, until }), this.#reader);
     if (runState === null) throw new Error(`the journal does not begin the run ${run} where it did`);
     return runState;
   }
+}
+
+/** One run, replayed alone. @param name id, unique prefix or `last`. EngineError as `resolveId` and `runState` of `RunIndex` */
+export function readRunState(reader: Reader, name: string): RunState {
+  const run = resolveId(findCandidateIds(reader, name), name);
+  return new RunIndex({ blobs: reader.blobs, events: (filter) => reader.events({ ...filter, run }) }).runState(run);
+}
+
+/** Only a prefix needs the ids of all runs. */
+function findCandidateIds(reader: Reader, name: string): string[] {
+  const types = ['run.created'];
+  if (name !== 'last' && reader.events({ run: name, types }).next().done !== true) return [name];
+  const after = name === 'last' ? (reader.index?.lastSeq('run.created') ?? 1) - 1 : 0;
+  return [...new Set([...reader.events({ types, after })].flatMap(({ run }) => run ?? []))];
 }
 
 /** The state that the run's own events among `events` make; null when its beginning is missing. */

@@ -211,7 +211,8 @@ export class RunManager {
   ): AdmittedRun | null {
     const { incident, mode, outage_at, despite_dependencies: despite } = request;
     if (incident === undefined) return null;
-    return admitRun(this.#deps.journal, { incident, runbook, mode, outage_at, by, despite }, this.#allStates());
+    const runs = this.#index.incidentIds().map((run) => this.#index.runState(run));
+    return admitRun(this.#deps.journal, { incident, runbook, mode, outage_at, by, despite }, runs);
   }
 
   /** Milliseconds from the start of a run to the service restored; null when the runbook does not say. */
@@ -232,7 +233,9 @@ export class RunManager {
     const prepared = prepareTakeOver({ ...this.#sources(), readiness: this.#deps.readiness }, source, request, {
       runDir: runDirPath(dataDir, run),
       measured: this.#index.measuredDurations(),
-      known: this.#allStates(),
+      known: this.summaries().flatMap(({ id, taken_over }) =>
+        taken_over === undefined ? [] : this.#index.runState(id),
+      ),
     });
     if (request.answers !== undefined) checkAnswers(request.answers, planRun(prepared.snapshot));
     const operator = await authenticateOperator(people, prepared.there.mode, request.operator, request.passphrase);
@@ -407,15 +410,25 @@ export class RunManager {
 
   /** What a list says of each, newest first: cheap, however many there are. Those that are invalid are left out. */
   summaries(): RunSummary[] {
+    return this.#index.summaries((runState) => this.#summariseOpen(runState)).reverse();
+  }
+
+  /** The open runs, and of the others the last of each runbook, mode and result; in no order. Enough for Home. */
+  latestSummaries(): RunSummary[] {
+    return this.#index.latestSummaries((runState) => this.#summariseOpen(runState));
+  }
+
+  /** Of the runs that belong to an incident, newest first. */
+  incidentViews(): RunView[] {
     return this.#index
-      .readableIds()
-      .map((run) => this.#index.summary(run) ?? this.#summaryOf(run))
+      .incidentIds()
+      .map((run) => this.view(run))
       .reverse();
   }
 
-  #summaryOf(run: string): RunSummary {
+  #summariseOpen(runState: RunState): RunSummary {
     const { clock } = this.#deps;
-    const runState = this.#index.runState(run);
+    const run = runState.id;
     const now = { wall: clock.now(), boot: clock.bootId(), up: clock.uptime() };
     return summariseRun(runState, {
       now,
@@ -471,6 +484,11 @@ export class RunManager {
   live(run: string): LiveRun | null {
     const live = this.#liveRuns.get(run);
     return live?.isOwned === true ? live : null;
+  }
+
+  /** All that are active here. */
+  liveRuns(): LiveRun[] {
+    return [...this.#liveRuns.values()].filter(({ isOwned }) => isOwned);
   }
 
   resolveId(name: string): string {
@@ -537,21 +555,16 @@ export class RunManager {
 
   /** EngineError `disk` when a run could not be parked; it is left then, and taken up like one that was interrupted. */
   async close(): Promise<void> {
-    const ends = [...this.#liveRuns.values()]
-      .filter(({ isOwned }) => isOwned)
-      .map(async (live) => {
-        try {
-          await live.park('closed', 'Blackstart was closed');
-        } finally {
-          live.release();
-        }
-      });
+    const ends = this.liveRuns().map(async (live) => {
+      try {
+        await live.park('closed', 'Blackstart was closed');
+      } finally {
+        live.release();
+      }
+    });
     const fault = (await Promise.allSettled(ends)).find((end) => end.status === 'rejected');
     if (fault !== undefined) throw fault.reason;
-  }
-
-  #allStates(): RunState[] {
-    return this.#index.readableIds().map((run) => this.#index.runState(run));
+    this.#index.save();
   }
 
   #sources(): StartContext {

@@ -65,6 +65,7 @@ export interface PreparedTakeOver {
 interface TakeOverTarget {
   runDir: string;
   measured: Record<string, number>;
+  /** Runs of this laptop that were taken over. */
   known: readonly RunState[];
 }
 

@@ -1,0 +1,23 @@
+/** A long history in little time: the events of one real run, written again under other ids by the real writer. */
+import { z } from 'zod';
+import type { Journal, NewEvent } from '../../../electron/engine/journal/journal.ts';
+import { createRunId } from '../../../electron/engine/journal/run-id.ts';
+
+const RUNS_IN_COMMIT = 20;
+const EventType = z.custom<NewEvent['type']>();
+
+/** @returns the new ids, oldest first; they are older than that of any run that begins now */
+export function repeatRun(journal: Journal, run: string, times: number): string[] {
+  const events = [...journal.events({ run })].filter(({ type }) => !type.startsWith('run.key'));
+  const first = Date.parse('2020-01-01T00:00:00Z') + journal.head.size * 1000;
+  const ids = Array.from({ length: times }, (_, made) => createRunId(first + made * 1000));
+  for (let from = 0; from < times; from += RUNS_IN_COMMIT)
+    journal.appendAll(
+      ids
+        .slice(from, from + RUNS_IN_COMMIT)
+        .flatMap((id) =>
+          events.map(({ type, actor, data }) => ({ type: EventType.parse(type), run: id, actor, data })),
+        ),
+    );
+  return ids;
+}
