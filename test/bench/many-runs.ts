@@ -1,38 +1,72 @@
 /**
- * What the window asks most, on a laptop with a long history: Home, the list of runs, and one change of a run under way.
- * `node test/bench/many-runs.ts [RUNS] [FOLDER]` makes a record of so many runs of a hundred events with the real writer
- * (2,000 by default; kept in FOLDER and used again when one is named) and prints the times.
+ * A laptop with a long history: each figure at several sizes, with its growth and its mark.
+ * `node test/bench/many-runs.ts [RUNS…]`, after `npm run build`; by default 10, 2,000 and 10,000 runs of a hundred events.
+ * Commands are the built command line in a process of its own, with its start. Those that read everything by their nature
+ * are measured up to 2,000 runs, unless sizes are named.
  */
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
 import { fileURLToPath } from 'node:url';
-import { METHODS, type MethodName, type MethodParams } from '../../electron/contract/methods.ts';
+import { METHODS } from '../../electron/contract/methods.ts';
 import { systemClock } from '../../electron/engine/platform/clock.ts';
+import type { DataFolderOptions } from '../../electron/engine/data-folder/folder-options.ts';
 import { openDataFolder } from '../../electron/engine/data-folder/open-data-folder.ts';
 import { findInstallation } from '../../electron/engine/tool/installation.ts';
-import type { JournalEvent, NewEvent } from '../../electron/engine/journal/journal.ts';
 import { openConsoleEngine, type ConsoleEngine } from '../../electron/engine/page/page-engine.ts';
 import { runWithAnswers } from '../../electron/engine/run/manager/run-with-answers.ts';
-import { createRunId } from '../../electron/engine/journal/run-id.ts';
 import { callHandler } from '../../electron/engine/page/serve-page.ts';
+import { repeatRun } from '../support/record/repeat-run.ts';
 
 const EVENTS = 100;
-const runs = Number(process.argv[2] ?? '2000');
-const here = fileURLToPath(new URL('../../build', import.meta.url));
-mkdirSync(here, { recursive: true });
-const kept = process.argv[3];
-const folder = kept ?? mkdtempSync(join(here, 'many-runs-'));
-const dataDir = join(folder, 'data');
+const USUAL = 2000;
+const HOME_ROUNDS = 200;
+const named = process.argv.slice(2).map(Number);
+const sizes = named.length > 0 ? named.toSorted((a, b) => a - b) : [10, USUAL, 10_000];
+const build = fileURLToPath(new URL('../../build', import.meta.url));
+mkdirSync(build, { recursive: true });
+const folder = mkdtempSync(join(build, 'many-runs-'));
 const books = join(folder, 'books');
-const options = {
-  dataDir,
-  runbookDirs: [books],
-  clock: systemClock(),
-  nodePath: process.execPath,
-  launcher: findInstallation().launcher,
-  env: process.env,
+
+/** Milliseconds by what was measured and by the number of runs. */
+const figures = new Map<string, Map<number, number>>();
+
+interface Mark {
+  text: string;
+  /** Undefined when a size that it needs was not measured. */
+  isReached(at: (runs: number) => number): boolean | undefined;
+}
+
+const judge = (value: number, limit: number): boolean | undefined =>
+  Number.isNaN(value + limit) ? undefined : value <= limit;
+const below = (ms: number): Mark => ({ text: `< ${ms} ms at ${USUAL}`, isReached: (at) => judge(at(USUAL), ms) });
+
+const HOME = 'Home after a change';
+const OPENING = 'opening the data folder';
+const EXPORT = 'record export';
+const VERIFY = 'record verify (peer of export)';
+const MARKS: Readonly<Record<string, Mark>> = {
+  [HOME]: { text: 'at 10000 ≤ 1.2 × at 10', isReached: (at) => judge(at(10_000), 1.2 * at(10)) },
+  [OPENING]: below(300),
+  runs: below(1000),
+  'runs --json': below(1000),
+  // A bundle has a line for every entry of the record, so it cannot cost less than a pass over all.
+  [EXPORT]: {
+    text: `≤ 2 × record verify at ${USUAL}`,
+    isReached: (at) => judge(at(USUAL), 2 * (figures.get(VERIFY)?.get(USUAL) ?? NaN)),
+  },
 };
+
+function optionsOf(runs: number): DataFolderOptions {
+  return {
+    dataDir: join(folder, String(runs)),
+    runbookDirs: [books],
+    clock: systemClock(),
+    nodePath: process.execPath,
+    launcher: findInstallation().launcher,
+    env: process.env,
+  };
+}
 
 function writeBook(): void {
   mkdirSync(books, { recursive: true });
@@ -49,71 +83,106 @@ function writeBook(): void {
   );
 }
 
-/** One real run, and as many more as its events tell again under other ids. */
-async function makeRecord(): Promise<void> {
-  writeBook();
+/** One real run, and its events again under other ids; from a copy of the next smaller record, if there is one. */
+async function makeRecord(runs: number, smaller: number | undefined): Promise<void> {
+  const options = optionsOf(runs);
+  if (smaller !== undefined) cpSync(optionsOf(smaller).dataDir, options.dataDir, { recursive: true });
   const data = openDataFolder(options);
   const live = await data.runs.start({ id: 'bench', mode: 'rehearsal', params: {} }, 'auto');
   await runWithAnswers(live, { decisions: { choose: 'left' } }, { people: data.people, env: {}, folder });
-  const told = [...data.journal.events({ run: live.id })].filter(({ type }) => !type.startsWith('run.key'));
-  for (let made = 1; made < runs; made += 1) {
-    const run = createRunId(Date.parse('2026-01-01T00:00:00Z') + made * 3_600_000);
-    data.journal.appendAll(told.map((event) => again(event, run)));
-  }
-  await data.close();
+  repeatRun(data.journal, live.id, runs - (smaller ?? 0) - 1);
+  data.journal.checkpoint('as at the end of every run');
+  data.journal.close(); // not the whole folder, which would replay the new runs for the index
+  rmSync(join(options.dataDir, 'index'), { recursive: true, force: true });
 }
 
-function again({ type, actor, data }: JournalEvent, run: string): NewEvent {
-  return { type: z.custom<NewEvent['type']>().parse(type), run, actor, data };
-}
-
-async function timed(what: string, act: () => unknown): Promise<void> {
+async function time(act: () => unknown): Promise<number> {
   const begun = performance.now();
   await act();
-  console.log(`${what.padEnd(44)} ${(performance.now() - begun).toFixed(1).padStart(9)} ms`);
+  return performance.now() - begun;
 }
 
-async function call<M extends MethodName>(engine: ConsoleEngine, method: M, params: MethodParams<M>): Promise<unknown> {
-  return METHODS[method].result.parse(await callHandler(engine.handlers, method, params));
+function note(what: string, runs: number, times: readonly number[]): void {
+  const median = times.toSorted((a, b) => a - b)[Math.floor(times.length / 2)] ?? NaN;
+  figures.set(what, (figures.get(what) ?? new Map<number, number>()).set(runs, median));
 }
 
-/** From a person's command to the view that the page is told. */
-async function oneChange(engine: ConsoleEngine, run: string): Promise<void> {
-  const changed = new Promise<void>((resolve) => {
-    const end = engine.subscribe((event) => {
-      if (event.event !== 'run.changed') return;
-      end();
-      resolve();
-    });
-  });
-  await call(engine, 'run.command', { run, command: { do: 'note', step: null, text: 'a note' } });
-  await changed;
+async function measure(what: string, runs: number, rounds: number, act: () => unknown): Promise<void> {
+  const times: number[] = [];
+  for (let round = 0; round < rounds; round += 1) times.push(await time(act));
+  note(what, runs, times);
 }
 
-if (!existsSync(dataDir)) await timed(`making ${runs} runs`, makeRecord);
-let engine = openConsoleEngine(options);
-await timed('closing', () => engine.close());
-await timed('opening', () => {
-  engine = openConsoleEngine(options);
-});
-await timed('home.view, the first', () => call(engine, 'home.view', {}));
-await timed('run.list, the first', () => call(engine, 'run.list', {}));
-for (const round of [1, 2]) {
-  await timed(`home.view, again ${round}`, () => call(engine, 'home.view', {}));
-  await timed(`run.list, again ${round}`, () => call(engine, 'run.list', {}));
+async function measureOpening(runs: number): Promise<void> {
+  const options = optionsOf(runs);
+  const openToHome = async (): Promise<void> => {
+    const engine = openConsoleEngine(options);
+    await callHandler(engine.handlers, 'home.view', {});
+    await engine.close();
+  };
+  await measure('opening and Home, without index (once)', runs, 1, openToHome);
+  await measure(OPENING, runs, 3, () => openConsoleEngine(options).close());
+  await measure('opening and the first Home', runs, 3, openToHome);
 }
-await timed('readiness.view', () => call(engine, 'readiness.view', { id: 'bench' }));
-let run = '';
-await timed('run.start', async () => {
-  run = METHODS['run.start'].result.parse(
-    await callHandler(engine.handlers, 'run.start', { id: 'bench', mode: 'rehearsal', params: {} }),
-  ).run;
-});
-for (const round of [1, 2, 3])
-  await timed(`one command and its run.changed (16 ms wait) ${round}`, () => oneChange(engine, run));
-await timed('home.view after a change', () => call(engine, 'home.view', {}));
-await timed('run.list after a change', () => call(engine, 'run.list', {}));
-const { runs: all } = METHODS['run.list'].result.parse(await callHandler(engine.handlers, 'run.list', {}));
-await timed('run.view of an old run', () => call(engine, 'run.view', { run: all.at(-2)?.id ?? '' }));
-await engine.close();
-if (kept === undefined) rmSync(folder, { recursive: true });
+
+async function measureCommands(runs: number): Promise<void> {
+  const command = (...argv: string[]) => {
+    const all = [join(build, 'engine', 'blackstart.mjs'), ...argv, '--data-dir', optionsOf(runs).dataDir];
+    return () => execFileSync(process.execPath, [...all, '--runbooks', books], { stdio: ['ignore', 'ignore', 'pipe'] });
+  };
+  await measure('status last', runs, 3, command('status', 'last'));
+  await measure('runs', runs, 3, command('runs'));
+  if (named.length === 0 && runs > USUAL) return;
+  await measure('runs --json, the first (once)', runs, 1, command('runs', '--json'));
+  await measure('runs --json', runs, 3, command('runs', '--json'));
+  await measure(EXPORT, runs, 1, command('record', 'export', 'last', '-o', join(folder, 'evidence.zip')));
+  await measure(VERIFY, runs, 1, command('record', 'verify'));
+}
+
+/** All sizes take turns, so that a warm compiler or a busy moment favours none. */
+async function measureHome(): Promise<void> {
+  const consoles: { runs: number; engine: ConsoleEngine; run: string; times: number[] }[] = [];
+  for (const runs of sizes) {
+    const engine = openConsoleEngine(optionsOf(runs));
+    const started = await callHandler(engine.handlers, 'run.start', { id: 'bench', mode: 'rehearsal', params: {} });
+    consoles.push({ runs, engine, run: METHODS['run.start'].result.parse(started).run, times: [] });
+  }
+  for (let round = 0; round < HOME_ROUNDS; round += 1)
+    for (const { engine, run, times } of consoles) {
+      await callHandler(engine.handlers, 'run.command', { run, command: { do: 'note', step: null, text: 'a note' } });
+      times.push(await time(() => callHandler(engine.handlers, 'home.view', {})));
+    }
+  for (const { runs, engine, times } of consoles) {
+    note(HOME, runs, times);
+    await engine.close();
+  }
+}
+
+function printFigures(): void {
+  const row = (what: string, cells: readonly string[], rest: string): void =>
+    console.log(`${what.padEnd(40)}${cells.map((cell) => cell.padStart(10)).join('')}  ${rest}`.trimEnd());
+  row('milliseconds, at so many runs', [...sizes.map(String), 'growth'], 'mark');
+  for (const [what, bySize] of figures) {
+    const times = [...bySize.values()];
+    const growth = `${((times.at(-1) ?? NaN) / (times[0] ?? NaN)).toFixed(2)} ×`;
+    const mark = MARKS[what];
+    const isReached = mark?.isReached((runs) => bySize.get(runs) ?? NaN);
+    const verdict = isReached === undefined ? 'not measured' : isReached ? 'reached' : 'MISSED';
+    const cells = sizes.map((runs) => bySize.get(runs)?.toFixed(1) ?? '-');
+    row(what, [...cells, growth], mark === undefined ? '' : `${mark.text}: ${verdict}`);
+  }
+}
+
+try {
+  writeBook();
+  for (const [place, runs] of sizes.entries()) {
+    console.error(`making and measuring ${runs} runs`);
+    await makeRecord(runs, sizes[place - 1]);
+    await measureOpening(runs);
+    await measureCommands(runs);
+  }
+  await measureHome();
+  printFigures();
+} finally {
+  rmSync(folder, { recursive: true });
+}
