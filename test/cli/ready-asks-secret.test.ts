@@ -8,16 +8,20 @@ const here = commandFolder();
 afterAll(() => here.remove());
 
 here.write('page.txt', 'A page');
-execFileSync('sh', ['-c', 'tar c page.txt | openssl enc -aes-256-cbc -pbkdf2 -pass env:PASSPHRASE -out wiki.tar.enc'], {
-  cwd: here.folder,
-  env: { ...process.env, PASSPHRASE },
-});
+execFileSync(
+  'sh',
+  ['-c', 'tar cz page.txt | openssl enc -aes-256-cbc -pbkdf2 -pass env:PASSPHRASE -out wiki.tar.enc'],
+  {
+    cwd: here.folder,
+    env: { ...process.env, PASSPHRASE },
+  },
+);
 const runbook = here.write(
   'wiki.runbook.md',
   wikiRunbook(
     `\`\`\`yaml check
 { id: restores, title: It restores, kind: backup, engine: tar, level: restored, at: wiki.tar.enc, severity: blocker, expires: 1d,
-  cipher: { secret: backup_key, answer: { kind: openssl-enc } }, remedy: Look at the backup job. }
+  cipher: { secret: backup_key, answer: { kind: openssl-enc, magic: gzip } }, remedy: Look at the backup job. }
 \`\`\`
 
 ## Work

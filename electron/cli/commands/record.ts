@@ -10,6 +10,7 @@ import { personId } from '../../engine/people/people.ts';
 import { readDeviceVkey, readTrustedKeys } from '../../engine/data-folder/trusted-keys.ts';
 import { writeReport } from '../../engine/report/write-report.ts';
 import { verifyBundle } from '../../engine/verify/verify-bundle.ts';
+import { withIndexChecked } from '../../engine/data-folder/check-index.ts';
 import { verifyRecordInChild } from '../../engine/verify/verify-in-child.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import { readPassphrase } from '../passphrase.ts';
@@ -79,10 +80,11 @@ function verifyCommand(): CliCommand {
           throw new EngineError('usage', '--by is only used together with --accept-damage.', {
             hint: 'Add --accept-damage REASON.',
           });
-        // Nothing else is opened: a database that nobody should use is what this is for.
+        // Nothing else is opened first: a database that nobody should use is what this is for.
+        const found = await verifyRecordInChild(dataDir, { anchors: anchor.map(path) }, installation.node);
         return printVerification(
           terminal,
-          await verifyRecordInChild(dataDir, { anchors: anchor.map(path) }, installation.node),
+          withIndexChecked(found, dataDir, () => session.reader().journal),
         );
       },
     );

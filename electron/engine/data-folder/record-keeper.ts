@@ -12,6 +12,7 @@ import { readReplications } from '../replicate/replications.ts';
 import type { RunManager } from '../run/manager/run-manager.ts';
 import type { Credentials } from '../credentials/credentials.ts';
 import { matchRecordInChild, verifyRecordInChild } from '../verify/verify-in-child.ts';
+import { withIndexChecked } from './check-index.ts';
 import type { DataFolderOptions } from './folder-options.ts';
 import type { ReportReader } from './read-reports.ts';
 import { readTrustedKeys } from './trusted-keys.ts';
@@ -41,7 +42,8 @@ export interface RecordKeeper extends RecordReader {
 
 export function createRecordReader({ dataDir, nodePath }: DataFolderOptions, reader: JournalReader): RecordReader {
   return {
-    verify: async (anchors) => verifyRecordInChild(dataDir, { anchors: [...anchors] }, nodePath),
+    verify: async (anchors) =>
+      withIndexChecked(await verifyRecordInChild(dataDir, { anchors: [...anchors] }, nodePath), dataDir, () => reader),
     match: async (text) => {
       const people = [...readPeople(reader).values()].map(({ vkey }) => parseVerifier(vkey));
       const cosigners = people.map(({ name, publicKey }) => cosignerVkey(name, Buffer.from(publicKey, 'hex')));

@@ -83,6 +83,14 @@ export class EntryIndex implements JournalIndex {
     this.#savedSize = last.seq;
   }
 
+  hasFalseFile(): boolean {
+    const file = this.#folder.read('entries', StoredRanges);
+    if (file === null) return false;
+    const made = noPositions();
+    addNewEntries(made, this.#table(), file.covers.seq);
+    return !isDeepStrictEqual(made.ranges, new Map(file.content));
+  }
+
   /** See `Journal.checkIndex`. */
   check(): void {
     const used = this.#catchUp();
@@ -124,9 +132,9 @@ function noPositions(): Positions {
   return { ranges: new Map(), last: { seq: 0, leaf: FIRST_ENTRY_PREV }, isChained: true };
 }
 
-function addNewEntries(positions: Positions, table: EntryTable): void {
+function addNewEntries(positions: Positions, table: EntryTable, until?: number): void {
   if (!positions.isChained) return;
-  for (const { seq, bytes } of table.rows(positions.last.seq)) {
+  for (const { seq, bytes } of table.rows(positions.last.seq, until)) {
     const label = readEntryLabel(bytes);
     if (label?.prev !== positions.last.leaf || seq !== positions.last.seq + 1) {
       positions.isChained = false;

@@ -65,6 +65,8 @@ export interface JournalIndex {
   write(name: IndexFileName, size: number, content: unknown): void;
   /** Writes the positions of entries, if enough are new. A reader writes nothing unless it is asked to. */
   save(): void;
+  /** Whether the saved positions differ from the journal's. Reads all entries, and changes nothing. */
+  hasFalseFile(): boolean;
 }
 
 /** A journal as a reader sees it: no lock taken, no entry written, nothing checkpointed. */

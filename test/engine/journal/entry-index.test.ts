@@ -27,6 +27,7 @@ import { systemClock } from '../../../electron/engine/platform/clock.ts';
 import { VERSION } from '../../../electron/engine/platform/version.ts';
 import { verifyRecord } from '../../../electron/engine/verify/verify-record.ts';
 import { forgeIndexFile } from '../../support/record/index-files.ts';
+import { callCommand } from '../../support/call-command.ts';
 import { seededRandom } from '../../support/record/random.ts';
 import { mayMount, mountSmallDisk } from '../../support/small-disk.ts';
 
@@ -232,10 +233,13 @@ describe('an index that cannot be written', () => {
 });
 
 describe('a forged index', () => {
-  it('hides entries, but not from the verification, and is found before evidence is signed', async () => {
+  it('hides entries, but record verify names it, and it is found before evidence is signed', async () => {
     const verified = await verifyRecord(dir);
+    const verify = () => callCommand({ env: {}, cwd: root }, 'record', 'verify', '--data-dir', dir);
+    expect(await verify()).toMatchObject({ status: 0 });
     forgeIndexFile(dir, 'entries', hideTestA);
     expect(await verifyRecord(dir)).toEqual(verified);
+    expect(await verify()).toMatchObject({ status: 1, stdout: expect.stringContaining('its index was changed') });
     const journal = open();
     expect([...journal.events({ types: ['test.a'] })]).toEqual([]);
     expect(() => journal.checkIndex()).toThrow('did not match the record');
