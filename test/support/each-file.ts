@@ -2,6 +2,7 @@
 import { afterAll, afterEach, expect, vi } from 'vitest';
 import { noteFileStart } from '../../electron/setup/stalled.mjs';
 import { takeFaultsOfErrors } from './engine-errors.ts';
+import './property-seed.ts';
 import './scrypt.ts';
 
 noteFileStart();
