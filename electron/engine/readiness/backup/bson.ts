@@ -13,6 +13,7 @@ export type BsonValue = string | bigint | boolean | null;
 
 /** @returns the document's length @throws BsonFault when no document can have it */
 export function documentLength(bytes: Buffer, at = 0): number {
+  if (bytes.length < at + 4) throw new BsonFault('a document is cut off');
   const length = bytes.readInt32LE(at);
   if (length < LEAST_BYTES || length > MOST_BYTES) throw new BsonFault(`a document says that it has ${length} bytes`);
   return length;
@@ -116,7 +117,9 @@ function plainValue(type: number, bytes: Buffer, at: number, size: number): Bson
 
 /** Bytes in chunks of any size, given out as documents. `between` is asked where a document could begin; the bytes that it takes are none. */
 export class DocumentStream {
-  #rest = Buffer.alloc(0);
+  /** The beginning of a document, joined only when it is whole: else one of 48 MiB is copied with every chunk. */
+  #rest: Buffer[] = [];
+  #missing = 0;
   readonly #take: (document: Buffer) => void;
   readonly #between: (bytes: Buffer) => number;
 
@@ -126,7 +129,13 @@ export class DocumentStream {
 
   /** @throws BsonFault */
   push(chunk: Buffer): void {
-    const bytes = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
+    if (chunk.length < this.#missing) {
+      this.#missing -= chunk.length;
+      this.#rest.push(Buffer.from(chunk));
+      return;
+    }
+    const bytes = this.#rest.length === 0 ? chunk : Buffer.concat([...this.#rest, chunk]);
+    this.#missing = 0;
     let at = 0;
     while (bytes.length - at >= 4) {
       const passed = this.#between(bytes.subarray(at));
@@ -135,11 +144,12 @@ export class DocumentStream {
         continue;
       }
       const length = documentLength(bytes, at);
-      if (bytes.length - at < length) break;
+      this.#missing = Math.max(0, length - (bytes.length - at));
+      if (this.#missing > 0) break;
       this.#take(bytes.subarray(at, at + length));
       at += length;
     }
-    this.#rest = Buffer.from(bytes.subarray(at));
+    this.#rest = at === bytes.length ? [] : [Buffer.from(bytes.subarray(at))];
   }
 
   /** @throws BsonFault when it ended inside a document */

@@ -1,9 +1,11 @@
 /** The data in an archive of pg_dump, in the order in which they lie there: one kind of place for each of its formats. */
-import { createReadStream, existsSync } from 'node:fs';
+import { createReadStream, openSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { extract } from 'tar-stream';
+import { readAt, withFile } from '../../files/file-access.ts';
+import { attempt } from '../../platform/attempt.ts';
 import { type ProbeContext, InconclusiveError } from '../probe.ts';
 import type { ArchiveBytes } from './archive-bytes.ts';
 import type { ArchiveEntry } from './archive-contents.ts';
@@ -73,27 +75,41 @@ export async function* folderBlocks(
   entries: readonly ArchiveEntry[],
   context: ProbeContext,
 ): AsyncGenerator<ArchiveBlock> {
-  const open = async function* (name: string, of: string): AsyncGenerator<Buffer> {
-    const found = ENDINGS.find(([ending]) => existsSync(join(folder, `${name}${ending}`)));
+  const opened = new Set<string>();
+  /** A damaged name must not lead out of the folder, or to the rows of another table. */
+  const isOwnFile = (name: string): boolean =>
+    !/[/\\\0]/u.test(name) && !opened.has(name) && attempt(() => statSync(join(folder, name)).isFile()) === true;
+  const open = async function* (name: string, of: string, isCopy = false): AsyncGenerator<Buffer> {
+    const found = ENDINGS.find(([ending]) => isOwnFile(`${name}${ending}`));
     if (found === undefined) throw new DumpDamaged(`the dump is incomplete: its file ${name} with ${of} is missing`);
-    yield* unpackBlock(
-      buffersOf(createReadStream(join(folder, `${name}${found[0]}`), { highWaterMark: 256 * 1024 })),
-      found[1],
-      of,
-      context,
-    );
+    const [ending, compression] = found;
+    const path = join(folder, `${name}${ending}`);
+    opened.add(`${name}${ending}`);
+    if (endsEarly(path, compression, isCopy))
+      throw new DumpDamaged(`the dump is cut off: its file ${name}${ending} with ${of} has no end`);
+    yield* unpackBlock(buffersOf(createReadStream(path, { highWaterMark: 256 * 1024 })), compression, of, context);
   };
   for (const entry of entries) {
     if (!entry.hasData || entry.file === null) continue;
     if (entry.type !== 'BLOBS') {
-      yield { entry, oid: null, data: open(entry.file, `the data of ${entry.name}`) };
+      yield { entry, oid: null, data: open(entry.file, `the data of ${entry.name}`, entry.copy.length > 0) };
       continue;
     }
     const list = head.version < 16 ? 'blobs.toc' : entry.file;
-    if (!existsSync(join(folder, list))) throw new DumpDamaged(`the dump is incomplete: its file ${list} is missing`);
+    if (!isOwnFile(list)) throw new DumpDamaged(`the dump is incomplete: its file ${list} is missing`);
     for (const { oid, file } of readObjectList(await readFile(join(folder, list), 'utf8')))
       yield { entry, oid, data: open(file, `the large object ${oid}`) };
   }
+}
+
+/** What no decompression would notice: a file without a byte, and plain rows without the line `\.` that ends them. */
+function endsEarly(path: string, compression: BlockCompression | 'gzip', isCopy: boolean): boolean {
+  const { size } = statSync(path);
+  // An empty large object has a header only in gzip.
+  if (size === 0) return isCopy || compression === 'gzip';
+  if (compression !== 'none' || !isCopy) return false;
+  const tail = withFile(openSync(path, 'r'), (file) => readAt(file, Math.max(0, size - 16), 16));
+  return !/(?:^|\n)\\\.\s*$/u.test(tail.toString('latin1'));
 }
 
 /** Source of the format: pg_backup_tar.c. Its data are never compressed. @param content of the whole tar, of which `toc.dat` comes first */

@@ -66,11 +66,15 @@ export class ArchiveBytes {
       if (length === 0) break;
       if (length < 0 || length > LONGEST_TEXT)
         throw new DumpDamaged('the dump is damaged: a block of its data has an impossible length');
-      held.push(this.#takeRead(length) ?? (await this.take(length)));
-      size += length;
-      if (size < wanted) continue;
-      yield held;
-      [held, size] = [[], 0];
+      // In parts, since a damaged length would have the next gigabyte held in memory.
+      for (let left = length; left > 0; left -= wanted) {
+        const count = Math.min(left, wanted);
+        held.push(this.#takeRead(count) ?? (await this.take(count)));
+        size += count;
+        if (size < wanted) continue;
+        yield held;
+        [held, size] = [[], 0];
+      }
     }
     if (size > 0) yield held;
   }

@@ -55,6 +55,12 @@ async function readEntry(bytes: ArchiveBytes, { version, kind, offsetSize }: Arc
   for (let needed = await bytes.takeText(); needed !== null; needed = await bytes.takeText()) continue;
   const place = kind === 'custom' ? await readPlace(bytes, offsetSize) : { file: await text() };
   const file = 'file' in place && place.file !== '' ? place.file : null;
+  const hasData = hasDumper && (kind === 'custom' ? 'hasData' in place && place.hasData : file !== null);
+  // pg_restore would leave the table empty without a word
+  if (type === 'TABLE DATA' && copy.length > 0 && !hasData)
+    throw new DumpDamaged(
+      `the table of contents is damaged: it does not say where the data of ${name ?? 'a table'} are`,
+    );
   return {
     id,
     type,
@@ -65,7 +71,7 @@ async function readEntry(bytes: ArchiveBytes, { version, kind, offsetSize }: Arc
     tablespace,
     accessMethod,
     file,
-    hasData: hasDumper && (kind === 'custom' ? 'hasData' in place && place.hasData : file !== null),
+    hasData,
   };
 }
 

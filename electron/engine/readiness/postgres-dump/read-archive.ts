@@ -165,11 +165,13 @@ async function* readItems(
   const statements = new ArchiveStatements(head, entries);
   const places = new Map(entries.map((entry, place) => [entry, place]));
   const open = new Set(entries.filter(({ hasData }) => hasData));
+  const openObjects = largeObjectsOf(entries);
   const shared = new SharedTables(furtherPasses.length === 0 ? [] : entries);
   let passed = 0;
   for await (const block of blocks) {
     yield* statements.upTo(places.get(block.entry) ?? 0);
     open.delete(block.entry);
+    if (block.oid !== null) openObjects.delete(block.oid);
     passed += 1;
     const isOwn = !shared.has(block) || shared.take(passed);
     if (shared.has(block) && furtherPasses.length > 0)
@@ -179,8 +181,19 @@ async function* readItems(
   }
   const [missing] = [...open].filter(({ type }) => type !== 'BLOBS');
   if (missing !== undefined) throw new DumpDamaged(`the dump is cut off: the data of ${missing.name} are missing`);
+  const [oid] = openObjects;
+  if (oid !== undefined) throw new DumpDamaged(`the dump is cut off: the large object ${oid} is missing`);
   yield* statements.upTo(entries.length);
   yield* statements.last();
+}
+
+/** The large objects whose data must come. Old archives name none, and those of `pg_upgrade` hold no data. */
+function largeObjectsOf(entries: readonly ArchiveEntry[]): Set<number> {
+  if (!entries.some(({ type, hasData }) => type === 'BLOBS' && hasData)) return new Set();
+  const lists = entries.map(({ type, name, sql }) =>
+    type === 'BLOB' ? name : type === 'BLOB METADATA' ? sql.toString() : '',
+  );
+  return new Set(lists.flatMap((list) => list.match(/\d+/gu) ?? []).map(Number));
 }
 
 async function* readTables(blocks: AsyncIterable<ArchiveBlock>): DumpItems {

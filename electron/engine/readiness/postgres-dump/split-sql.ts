@@ -81,7 +81,7 @@ export class SqlSplitter {
     this.#countLines(from);
     this.#bytes = from === this.#bytes.length ? chunk : Buffer.concat([this.#bytes.subarray(from), chunk]);
     this.#at -= from;
-    this.#counted = 0;
+    this.#counted -= from; // a command inside a statement has counted beyond its start
     if (this.#start >= 0) this.#start = 0;
     this.#pieces = [];
     let goesOn = true;
