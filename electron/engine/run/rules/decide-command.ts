@@ -21,6 +21,7 @@ import { drillRefusal } from './template-variables.ts';
 import { type ApprovalProof, type ResolvedCommand, describeState, notAsked } from './resolved-command.ts';
 import { recordNotification, recordFailedContact, recordStepNotification } from './notification-rules.ts';
 import { type CommandDecision, accept, reject } from '../../../contract/run/command-decision.ts';
+import { type RunEventBody, type RunEventOf } from '../../../contract/run/events.ts';
 
 /** Who acts. `role` is the one in which an approval is given. */
 export interface Actor {
@@ -174,9 +175,12 @@ function start(step: StepState, typed: string | undefined): CommandDecision {
 function confirm(step: StepState, command: Extract<ResolvedCommand, { do: 'confirm' }>, by: string): CommandDecision {
   const { path, block } = step.plan;
   if (step.waitingFor === 'attestation')
-    return accept({
-      type: 'step.confirmed',
-      data: { step: path, note: command.note ?? null, checklist: [], evidence: [...command.evidence], by },
+    return acceptConfirmation({
+      step: path,
+      note: command.note ?? null,
+      checklist: [],
+      evidence: [...command.evidence],
+      by,
     });
   if (step.waitingFor !== 'confirmation') return notAsked(step, 'a confirmation');
   const wanted = block.kind === 'manual' ? (block.checklist ?? []).length : 0;
@@ -194,10 +198,26 @@ function confirm(step: StepState, command: Extract<ResolvedCommand, { do: 'confi
     command.evidence.length === 0
   )
     return reject(`Step ${path} asks for a ${block.evidence} as evidence.`);
-  return accept({
-    type: 'step.confirmed',
-    data: { step: path, note: command.note ?? null, checklist: [...checklist], evidence: [...command.evidence], by },
+  return acceptConfirmation({
+    step: path,
+    note: command.note ?? null,
+    checklist: [...checklist],
+    evidence: [...command.evidence],
+    by,
   });
+}
+
+/** An entry of the journal holds 16 KiB, with what stands around its data. */
+const CONFIRMATION_BYTES = 12 * 1024;
+
+/** Some hundred files do not fit into one entry: then each is attached to the step in an entry of its own. */
+function acceptConfirmation(data: RunEventOf<'step.confirmed'>['data']): CommandDecision {
+  if (Buffer.byteLength(JSON.stringify(data)) <= CONFIRMATION_BYTES) return accept({ type: 'step.confirmed', data });
+  const { step, evidence, by } = data;
+  return accept(
+    ...evidence.map(({ name, ...blob }): RunEventBody => ({ type: 'run.attached', data: { step, name, blob, by } })),
+    { type: 'step.confirmed', data: { ...data, evidence: [] } },
+  );
 }
 
 function chooseOption(runState: RunState, step: StepState, option: string, by: string): CommandDecision {
