@@ -1,4 +1,5 @@
 /** Takes a value out of a tool's output, for conditions, texts and later steps. */
+import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../contract/nesting.ts';
 import type { Capture } from '../../contract/step.ts';
 import { containsMask } from '../secrets/create-redactor.ts';
 import type { CapturedText } from '../tool/tool.ts';
@@ -51,6 +52,7 @@ function fromJson(text: string, pointer: string): string | { problem: string } {
   if (document === null) return { problem: `The output is not JSON: ${JSON.stringify(shorten(text))}.` };
   const pointed = resolveJsonPointer(document.value, pointer);
   if (!pointed.found) return { problem: `There is no ${pointer} in the JSON output.` };
+  if (isNestedTooDeeply(pointed.value)) return { problem: `The JSON output is ${NESTED_TOO_DEEPLY}.` };
   return typeof pointed.value === 'string' ? pointed.value : JSON.stringify(pointed.value);
 }
 

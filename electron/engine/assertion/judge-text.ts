@@ -2,6 +2,7 @@
 import semver from 'semver';
 import type { CapturedText } from '../tool/tool.ts';
 import { type JsonAssertion, type NumberRule, type TextRule, quote } from '../../contract/describe-assertion.ts';
+import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../contract/nesting.ts';
 import { resolveJsonPointer } from './json-pointer.ts';
 import { matchPattern } from './match-pattern.ts';
 import { parseStrictNumber } from './strict-number.ts';
@@ -39,6 +40,7 @@ export async function judgeJsonAssertion(assertion: JsonAssertion, output: Captu
   const document = parseJson(output.text);
   if (document === null) return fails(`the output is not JSON: ${quote(removeLastNewline(output.text))}`);
   const pointed = resolveJsonPointer(document.value, assertion.json);
+  if (pointed.found && isNestedTooDeeply(pointed.value)) return fails(`the JSON is ${NESTED_TOO_DEEPLY}`);
   if (assertion.exists === false)
     return pointed.found ? fails(JSON.stringify(pointed.value)) : holds('it is not there');
   if (!pointed.found) return fails('it is not there');
@@ -48,7 +50,7 @@ export async function judgeJsonAssertion(assertion: JsonAssertion, output: Captu
 async function judgeValue(assertion: JsonAssertion, value: unknown): Promise<TestVerdict> {
   const shown = JSON.stringify(value);
   if (assertion.equals !== undefined && value !== assertion.equals) {
-    const sameText = String(value) === String(assertion.equals);
+    const sameText = (typeof value === 'string' ? value : shown) === String(assertion.equals);
     return fails(sameText ? `${shown}, which is a ${kindOf(value)} and not a ${kindOf(assertion.equals)}` : shown);
   }
   if (assertion.min !== undefined || assertion.max !== undefined) {

@@ -2,6 +2,8 @@
 import { basename } from 'node:path';
 import type { ImportNote } from '../../contract/authoring.ts';
 import { EngineError } from '../../contract/errors.ts';
+import { SIZE_LIMITS } from '../../contract/limits.ts';
+import { nullIfTooDeep } from '../../contract/nesting.ts';
 import type { LintFinding } from '../../contract/runbook.ts';
 import { readTextFile } from '../files/read-text-file.ts';
 import { destructiveEffectOfLine } from '../runbook/commands.ts';
@@ -21,6 +23,7 @@ import {
   type Author,
 } from './runbook-text.ts';
 import { wordSet } from './source.ts';
+import { tooDeepToImport } from './too-deep.ts';
 
 export interface ImportedRunbook {
   id: string;
@@ -32,7 +35,6 @@ export interface ImportedRunbook {
   summary: string[];
 }
 
-const LARGEST_FILE = 16 * 1024 * 1024;
 const INTRODUCTION = 'The steps name real systems, so a rehearsal only simulates them. Every budget is a guess.';
 const RUNS_HERE = 'Commands run on this laptop, without the variables of your terminal. Check where the original ran.';
 /** They are about the form of the draft, not about the original's commands. */
@@ -142,7 +144,14 @@ function addLinterRemarks(front: string, drafter: StepDrafter, at: Date): void {
 
 /** @throws EngineError `not-found`; `refused` for a file that is no page, script or job, or that has nothing to do in it */
 export function importRunbook(path: string, author: Author): ImportedRunbook {
-  const [name, original] = [basename(path), readTextFile(path, { largest: LARGEST_FILE }).text];
+  // Pages and scripts go through many parsers of others, each with a depth of its own at which it gives up.
+  const imported = nullIfTooDeep(() => importFile(path, author));
+  if (imported === null) throw tooDeepToImport();
+  return imported;
+}
+
+function importFile(path: string, author: Author): ImportedRunbook {
+  const [name, original] = [basename(path), readTextFile(path, { largest: SIZE_LIMITS.document }).text];
   if (isRunbookText(original))
     throw new EngineError('refused', `The file ${name} is already a runbook.`, {
       hint: 'Add it with "blackstart runbook add".',

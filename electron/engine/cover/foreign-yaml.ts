@@ -1,28 +1,35 @@
 /** YAML of other programs: any shape is accepted, and no message quotes the file, because it may hold secrets. */
 import { parseAllDocuments } from 'yaml';
+import { SIZE_LIMITS } from '../../contract/limits.ts';
+import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../contract/nesting.ts';
 import { isRecord } from '../files/plain-data.ts';
 import { readTextFile } from '../files/read-text-file.ts';
 import { attempt } from '../platform/attempt.ts';
 
-const LARGEST = 16 * 1024 * 1024;
-
 export function tryReadDeploymentFile(path: string): string | null {
-  return attempt(() => readTextFile(path, { largest: LARGEST, pipes: /^\/(?:dev|proc)\//u.test(path) }).text);
+  return attempt(
+    () => readTextFile(path, { largest: SIZE_LIMITS.document, pipes: /^\/(?:dev|proc)\//u.test(path) }).text,
+  );
 }
 
 function valueOf(document: { toJS(options: { maxAliasCount: number }): unknown }): unknown {
   return document.toJS({ maxAliasCount: 5000 });
 }
 
+const TOO_DEEP = { documents: [], fault: `it is ${NESTED_TOO_DEEPLY}` };
+
 export function parseDocuments(text: string): { documents: unknown[]; fault: string | null } {
   const parsed = attempt(() => parseAllDocuments(text, { merge: true, uniqueKeys: false, logLevel: 'silent' }));
-  const [error] = (parsed ?? []).flatMap(({ errors }) => errors);
+  const errors = (parsed ?? []).flatMap((document) => document.errors);
+  // The parser throws only when it runs out of stack.
+  if (parsed === null || errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION')) return TOO_DEEP;
+  const [error] = errors;
   if (error !== undefined) return { documents: [], fault: `line ${error.linePos?.[0].line ?? 1} is not valid YAML` };
-  const documents = attempt(() => parsed?.map(valueOf)) ?? null;
+  const documents = attempt(() => parsed.map(valueOf));
   // An alias inside its own anchor makes a value without an end.
-  return documents === null || attempt(() => JSON.stringify(documents)) === null
-    ? { documents: [], fault: 'its aliases cannot be resolved' }
-    : { documents, fault: null };
+  if (documents === null || attempt(() => JSON.stringify(documents)) === null)
+    return { documents: [], fault: 'its aliases cannot be resolved' };
+  return documents.some((document) => isNestedTooDeeply(document)) ? TOO_DEEP : { documents, fault: null };
 }
 
 export function valueAt(value: unknown, ...path: string[]): unknown {

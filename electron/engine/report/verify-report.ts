@@ -3,6 +3,7 @@
  * those of the people whom it names, and the file around the data is, byte for byte, what that data gives.
  */
 import { EngineError, nullIfRefused } from '../../contract/errors.ts';
+import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../contract/nesting.ts';
 import { Report } from '../../contract/report.ts';
 import type { ReportSignature, ReportVerification, RevisionSignatures } from '../../contract/report-signature.ts';
 import { openNote, parseVerifier, splitNote, type Verifier } from '../note/note.ts';
@@ -45,6 +46,8 @@ export function verifyReport(bytes: Uint8Array, known: LocalKnowledge): ReportVe
   const text = decode(bytes);
   const embedded = readEmbeddedData(text);
   if (embedded === null) return ofOtherFormat(text, known);
+  if (isNestedTooDeeply(embedded.value))
+    return broken(embedded.value, `The file is not a valid report: it is ${NESTED_TOO_DEEPLY}.`);
   const read = Report.safeParse(embedded.value);
   if (!read.success)
     return broken(
@@ -92,7 +95,7 @@ function parsed(text: string): unknown {
 
 function broken(value: unknown, message: string): ReportVerification {
   const identity = isRecord(value) ? value['identity'] : undefined;
-  const run = isRecord(identity) && 'run' in identity ? String(identity['run']) : '';
+  const run = isRecord(identity) && typeof identity['run'] === 'string' ? identity['run'] : '';
   return {
     ok: false,
     run,

@@ -1,11 +1,12 @@
 /** `when`: CEL over params, decisions and captures, type-checked before a run and evaluated in it. */
 import { Environment, EvaluationError } from '@marcbachmann/cel-js';
 import type { FrontMatter } from '../../contract/front-matter.ts';
+import { DEPTH_LIMITS } from '../../contract/limits.ts';
 import type { Runbook } from '../../contract/runbook.ts';
 import { durationSeconds } from '../../contract/scalars.ts';
 import { parseTypedTime } from '../../contract/typed-time.ts';
 import { runWithTimeLimit } from '../assertion/within-limit.ts';
-import { attempt } from '../platform/attempt.ts';
+import { attempt, errorMessage } from '../platform/attempt.ts';
 
 export type ValueType = 'string' | 'int' | 'number' | 'bool' | 'datetime' | 'duration';
 export type ValueTypes = ReadonlyMap<string, ValueType>;
@@ -25,7 +26,13 @@ const CEL_TYPES = {
   datetime: 'google.protobuf.Timestamp',
   duration: 'google.protobuf.Duration',
 } as const;
-const LIMITS = { maxAstNodes: 500, maxDepth: 32, maxListElements: 100, maxMapEntries: 100, maxCallArguments: 16 };
+const LIMITS = {
+  maxAstNodes: 500,
+  maxDepth: DEPTH_LIMITS.written,
+  maxListElements: 100,
+  maxMapEntries: 100,
+  maxCallArguments: 16,
+};
 
 function environment(types: ValueTypes): Environment {
   const made = new Environment({ limits: LIMITS });
@@ -89,7 +96,12 @@ function withoutValue(name: string, unread: ReadonlyMap<string, string>): Evalua
 }
 
 function summary(error: unknown): string {
-  return error instanceof Error ? (error.message.split('\n')[0] ?? error.message) : String(error);
+  const [first = ''] = errorMessage(error).split('\n');
+  const limit = /^Exceeded (max\w+)/u.exec(first)?.[1];
+  if (limit === undefined) return first;
+  return limit === 'maxDepth'
+    ? `The condition is nested more than ${LIMITS.maxDepth} levels deep. Use fewer brackets`
+    : 'The condition has too many parts. Make it shorter';
 }
 
 /** A value for CEL: integers are BigInt there, times are Date, durations are text in seconds read by the caller. */

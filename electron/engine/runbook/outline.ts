@@ -4,6 +4,7 @@ import { fromMarkdown } from 'mdast-util-from-markdown';
 import { frontmatterFromMarkdown } from 'mdast-util-frontmatter';
 import { toString } from 'mdast-util-to-string';
 import { frontmatter } from 'micromark-extension-frontmatter';
+import { nullIfTooDeep } from '../../contract/nesting.ts';
 import { normalizeSpaces } from '../files/plain-characters.ts';
 import { guessBlockType, normalizeFence } from './block-fence.ts';
 
@@ -177,7 +178,8 @@ function sectionOf(node: Heading, lastLine: number): Section {
 /** The heading's text without its markup. */
 function titleOf(node: Heading): string {
   const source = normalizeSpaces(toString(node)).trim();
-  return /[\\`*_[\]<&]/u.test(source) ? toString(fromMarkdown(source)).trim() : source;
+  if (!/[\\`*_[\]<&]/u.test(source)) return source;
+  return nullIfTooDeep(() => toString(fromMarkdown(source)).trim()) ?? source;
 }
 
 /** Indented code has no fence; it yields nothing. */

@@ -9,6 +9,7 @@ import { type Handlers, toHast } from 'mdast-util-to-hast';
 import { gfm } from 'micromark-extension-gfm';
 import { memo } from 'react';
 import { Fragment, jsx, jsxs } from 'react/jsx-runtime';
+import { findDeepMarkdown } from '../../../electron/contract/nesting.ts';
 import { escapeInvisible } from '../escape-invisible.ts';
 import { CONTENT } from './texts.ts';
 
@@ -71,6 +72,8 @@ const handlers: Handlers = {
 
 /** Runbook Markdown as a tree that holds nothing but text and its structure. */
 export function inertTree(markdown: string): Nodes {
+  // The linter refuses such a text, but the record of another laptop may hold one.
+  if (findDeepMarkdown(markdown) !== null) return element('pre', [text(markdown)]);
   const tree = fromMarkdown(markdown, { extensions: [gfm()], mdastExtensions: [gfmFromMarkdown()] });
   return sanitize(toHast(tree, { handlers, allowDangerousHtml: false }), INERT);
 }

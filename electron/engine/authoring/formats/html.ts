@@ -4,7 +4,11 @@ import { fromHtml } from 'hast-util-from-html';
 import { toMdast } from 'hast-util-to-mdast';
 import { h } from 'hastscript';
 import type { ImportNote } from '../../../contract/authoring.ts';
+import { DEPTH_LIMITS } from '../../../contract/limits.ts';
+import { isNestedTooDeeply, NESTED_TOO_DEEPLY, nullIfTooDeep } from '../../../contract/nesting.ts';
+import { isRecord } from '../../files/plain-data.ts';
 import type { Source } from '../source.ts';
+import { tooDeepToImport } from '../too-deep.ts';
 import { readPage } from './markdown.ts';
 
 const MONOSPACE = /font-family:[^;}]*(?:mono|courier|consol|menlo|monaco|source code|fira code)/iu;
@@ -72,11 +76,32 @@ function markCode(parent: Element, isMonospace: (element: Element) => boolean): 
   });
 }
 
+const CONTAINER_TAG = /<(\/?)(?:div|blockquote|[uod]l|table|section|article|aside|nav|main|center|details)\b/giu;
+
+/** The parser looks through all open blocks at each new one: hours for a million. Some are closed without a tag, so only far too many count. */
+function opensFarTooMany(html: string): boolean {
+  let open = 0;
+  for (const [, slash] of html.matchAll(CONTAINER_TAG)) {
+    open = Math.max(0, open + (slash === '' ? 1 : -1));
+    if (open > 10 * DEPTH_LIMITS.foreign) return true;
+  }
+  return false;
+}
+
+function parseHtml(html: string): Nodes {
+  const root = opensFarTooMany(html) ? null : nullIfTooDeep(() => fromHtml(html));
+  const childrenOf = (node: unknown): unknown[] | null =>
+    isRecord(node) && Array.isArray(node['children']) ? node['children'] : null;
+  if (root === null || isNestedTooDeeply(root, childrenOf))
+    throw tooDeepToImport(`Its elements are ${NESTED_TOO_DEEPLY}.`);
+  return root;
+}
+
 export function readHtml(text: string): Source {
   const html = text.replace(/<!\[CDATA\[([^]*?)\]\]>/gu, (_all, raw: string) =>
     raw.replaceAll('&', '&amp;').replaceAll('<', '&lt;'),
   );
-  const all = elementsOf(fromHtml(html));
+  const all = elementsOf(parseHtml(html));
   const named = (name: string): Element[] => all.filter(({ tagName }) => tagName === name);
   for (const child of all.flatMap(({ children }) => children))
     if (child.type === 'text') child.value = child.value.replace(CODE_MARKS, '');

@@ -7,9 +7,11 @@ import { toMarkdown } from 'mdast-util-to-markdown';
 import { toString } from 'mdast-util-to-string';
 import { frontmatter } from 'micromark-extension-frontmatter';
 import { gfm } from 'micromark-extension-gfm';
+import { findDeepMarkdown } from '../../../contract/nesting.ts';
 import { normalizeSpaces } from '../../files/plain-characters.ts';
 import { formatFence, shorten } from '../runbook-text.ts';
 import type { CommandPiece, Source } from '../source.ts';
+import { tooDeepToImport } from '../too-deep.ts';
 import { isInstruction, looksLikeCommands, OTHER_LANGUAGES, SHELL_LANGUAGES } from './recognise-words.ts';
 
 const RUNME = 'Runme notebook';
@@ -156,6 +158,8 @@ export function readPage(root: Root, format: string): Source {
 }
 
 export function readMarkdown(text: string, format = 'Markdown page'): Source {
+  const deep = findDeepMarkdown(text);
+  if (deep !== null) throw tooDeepToImport(deep.message);
   const root = fromMarkdown(text.replace(/^(#{1,6}|\d+\.|[-*])[\u00a0\u202f]/gmu, '$1 '), {
     extensions: [frontmatter(['yaml']), gfm(), { disable: { null: ['emailAutolink'] } }],
     // Without the transform that turns addresses into links, which would cut a password in one apart.

@@ -2,6 +2,7 @@
 import { fromXml } from 'xast-util-from-xml';
 import { parse, stringify } from 'yaml';
 import { EngineError } from '../../../contract/errors.ts';
+import { isStackOverflow } from '../../../contract/nesting.ts';
 import { isRecord } from '../../files/plain-data.ts';
 import { normalizeSpaces } from '../../files/plain-characters.ts';
 import { withoutFence } from '../../files/read-yaml.ts';
@@ -10,6 +11,7 @@ import { findSecrets, isSecretName } from '../find-secrets.ts';
 import { SECRET_NOTE } from '../remove-secrets.ts';
 import { escapeMarkdown, formatFence } from '../runbook-text.ts';
 import { wordSet, type Source } from '../source.ts';
+import { tooDeepToImport } from '../too-deep.ts';
 
 type Fields = Record<string, unknown>;
 type XmlRoot = ReturnType<typeof fromXml>;
@@ -142,6 +144,7 @@ function parseJobs(text: string): unknown {
       ? fieldsOf(fieldsOf(toData(fromXml(text.trim())))['joblist'])['job']
       : parse(normalizeSpaces(withoutFence(text)), { schema: 'failsafe', logLevel: 'error' });
   } catch (cause) {
+    if (isStackOverflow(cause)) throw tooDeepToImport();
     // The further lines of the message quote the file, which may hold a password.
     const [why = ''] = errorMessage(cause).split(/:?\n/u);
     throw new EngineError('refused', `This file cannot be read as a Rundeck job: ${why}.`, {

@@ -11,6 +11,7 @@
 import { createHash } from 'node:crypto';
 import { constants, readFileSync } from 'node:fs';
 import { posix, relative, sep } from 'node:path';
+import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../../contract/nesting.ts';
 import { resolveJsonPointer } from '../../assertion/json-pointer.ts';
 import { type FoundFile, listFiles, readChunks } from '../../files/file-access.ts';
 import { parseJson } from '../../platform/attempt.ts';
@@ -95,6 +96,7 @@ function pointed(folder: string, words: string): string {
       const json = parseJson(content(file));
       if (json === undefined) throw new QueryFailed(`${file.name} is not valid JSON`);
       const found = resolveJsonPointer(json, pointer);
+      if (found.found && isNestedTooDeeply(found.value)) throw new QueryFailed(`${file.name} is ${NESTED_TOO_DEEPLY}`);
       return cell(found.found ? found.value : null);
     })
     .join('\n');
