@@ -1,0 +1,112 @@
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import fc from 'fast-check';
+import { afterAll, describe, expect, it } from 'vitest';
+import { DumpDamaged, type DumpItems } from '../../../electron/engine/readiness/postgres-dump/dump-item.ts';
+import { openArchive } from '../../../electron/engine/readiness/postgres-dump/read-archive.ts';
+import { readSqlDump } from '../../../electron/engine/readiness/postgres-dump/read-sql.ts';
+import { SqlDumpNotes } from '../../../electron/engine/readiness/postgres-dump/sql-dump-notes.ts';
+import { InconclusiveError } from '../../../electron/engine/readiness/probe.ts';
+import { damaged, fuzz, oneDamaged, streamOf } from '../../support/fuzz.ts';
+import { makeBench } from '../../support/probe.ts';
+
+const SAMPLES = fileURLToPath(new URL('../../fixtures/pg-dump', import.meta.url));
+const sample = (...name: string[]): Buffer => readFileSync(join(SAMPLES, ...name));
+const refusals = [DumpDamaged, InconclusiveError];
+
+const bench = makeBench();
+afterAll(() => bench.remove());
+
+async function collect(items: DumpItems): Promise<{ statements: string[]; rows: string }> {
+  const found = { statements: new Array<string>(), rows: '' };
+  for await (const group of items)
+    for (const item of group) {
+      if (item.type === 'rows') found.rows += item.bytes.toString('latin1');
+      else if ('sql' in item) found.statements.push(item.sql.toString('latin1'));
+    }
+  return found;
+}
+
+/** Null when it is no archive, or its table of contents, which has no checksum, says that these are not compressed rows of COPY. */
+async function rowsOf(path: string, bytes: Buffer | null): Promise<string | null> {
+  const archive = await openArchive(path, bytes === null ? null : streamOf(bytes, 700), bench.context());
+  if (archive === null) return null;
+  const { rows } = await collect(archive.items);
+  const isPlain = archive.format === 'custom' && archive.head.compression === 'none';
+  return isPlain || archive.entries.filter(({ copy }) => copy.length > 0).length !== 2 ? null : rows;
+}
+
+describe('a damaged dump of pg_dump', () => {
+  it('in custom format is read to its end only with all its rows', async () => {
+    const rows = await rowsOf('', sample('harbour.dump'));
+    expect(rows).toMatch(/north[^]*a large object/u);
+    await fuzz(damaged(sample('harbour.dump'), ['PGDMP']), { rounds: 150, refusals }, async (bytes) => {
+      expect((await rowsOf('', bytes)) ?? rows).toBe(rows);
+    });
+  });
+
+  it('in tar format is read to its end only with as many bytes of rows', async () => {
+    const rows = await rowsOf('', sample('harbour.tar'));
+    expect(rows).toMatch(/north[^]*a large object/u);
+    await fuzz(damaged(sample('harbour.tar'), ['toc.dat']), { rounds: 100, refusals }, async (bytes) => {
+      expect(((await rowsOf('', bytes)) ?? rows)?.length).toBe(rows?.length);
+    });
+  });
+
+  it('in directory format is read to its end only with all its rows', async () => {
+    const folder = join(bench.folder, 'harbour');
+    cpSync(join(SAMPLES, 'harbour'), folder, { recursive: true });
+    const rows = await rowsOf(folder, null);
+    expect(rows).toMatch(/north[^]*a large object/u);
+    const files = readdirSync(folder)
+      .sort()
+      .map((name): [string, Buffer] => [name, sample('harbour', name)]);
+    await fuzz(oneDamaged(files, ['../', '.', '/']), { rounds: 100, refusals }, async ([name, bytes]) => {
+      writeFileSync(join(folder, name), bytes);
+      try {
+        expect((await rowsOf(folder, null)) ?? rows).toBe(rows);
+      } finally {
+        writeFileSync(join(folder, name), sample('harbour', name));
+      }
+    });
+  });
+
+  async function readSql(bytes: Buffer, size: number) {
+    const notes = new SqlDumpNotes();
+    const found = await collect(readSqlDump(streamOf(bytes, size), notes));
+    return { ...found, cutOff: notes.cutOff, command: notes.command };
+  }
+
+  it('as SQL is read the same in chunks of any size', () => {
+    const words = [
+      "'",
+      '"',
+      "E'",
+      '\\',
+      '$f$',
+      '$$',
+      '/*',
+      '*/',
+      '--',
+      '(',
+      ')',
+      ';',
+      '\n\\.\n',
+      '\n\\connect ',
+      'BEGIN ATOMIC ',
+    ];
+    const inputs = fc.tuple(damaged(sample('harbour.sql'), words), fc.integer({ min: 3, max: 200 }));
+    return fuzz(inputs, { rounds: 150, refusals }, async ([bytes, size]) => {
+      expect(await readSql(bytes, size)).toEqual(await readSql(bytes, bytes.length));
+    });
+  });
+
+  it('as SQL is never whole when it ends early', () => {
+    const whole = sample('harbour.sql');
+    const ends = fc.integer({ min: whole.indexOf('SET '), max: whole.indexOf('dump complete') });
+    return fuzz(ends, { rounds: 100 }, async (end) => {
+      expect((await readSql(whole.subarray(0, end), 500)).cutOff).not.toBeNull();
+    });
+  });
+});

@@ -1,0 +1,105 @@
+import { readFileSync } from 'node:fs';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { EngineError } from '../../../electron/contract/errors.ts';
+import { lintDraft } from '../../../electron/engine/runbook/lint.ts';
+import { fillTemplate, parseTemplate, variablesIn } from '../../../electron/engine/runbook/template.ts';
+import { damaged, fuzz, oneDamaged } from '../../support/fuzz.ts';
+import { parse } from '../runbook/compose.ts';
+
+const RUNBOOK = readFileSync(new URL('../../fixtures/runbooks/every-block.runbook.md', import.meta.url), 'utf8');
+const MARKS = [
+  '```\n',
+  '  ',
+  '- ',
+  ': ',
+  '{',
+  '}',
+  '[',
+  ']',
+  '"',
+  "'",
+  '|',
+  '>',
+  '{{',
+  '}}',
+  '&a ',
+  '*a',
+  '#',
+  '---\n',
+];
+const WORDS = [...MARKS, 'id: a\n', '"": 1\n', '? ', '!!int ', '```yaml step\n', '\n### '];
+const VALUES = [
+  ...[
+    'null',
+    'true',
+    '0',
+    '-1',
+    '1.5',
+    '.nan',
+    '1e400',
+    '""',
+    '" "',
+    '[]',
+    '{}',
+    '[[]]',
+    '[{}]',
+    '[null]',
+    '{ a: null }',
+  ],
+  ...['constructor', 'toString', '"{{"', '"{{a}}"', '"("', '"a/b"', '0s', '99999999999999999999d', '0000-00-00'],
+  ...new Set(RUNBOOK.match(/(?<=^(?:id|kind): ).+/gmu)),
+];
+
+function judge(bytes: Buffer): void {
+  const { runbook, draft, findings } = parse(bytes);
+  const lines = bytes.toString('latin1').split(/\r\n?|\n/u).length;
+  expect(runbook === null).toBe(findings.some(({ severity }) => severity === 'error'));
+  for (const finding of [...findings, ...(draft === null ? [] : lintDraft(draft, new Date('2026-11-01')))]) {
+    const { line, column, message, fix } = finding;
+    expect(line >= 1 && line <= lines && column >= 1, JSON.stringify(finding)).toBe(true);
+    expect(`${message} ${fix}`).not.toMatch(/\bundefined\b|\[object /u);
+  }
+}
+
+describe('a damaged runbook is judged in words, with a place in its file', () => {
+  it('with any bytes changed', () => fuzz(damaged(Buffer.from(RUNBOOK), WORDS), { rounds: 60 }, judge));
+
+  it('with a block that is still YAML, and has a value of another kind', () => {
+    const values = [
+      ...RUNBOOK.matchAll(/(?<=\w: )(?:[\w./-]+|\[[^[\]\n]*\]|\{[^{}\n]*\}|"[^"\n]*")(?=[,\n]| [}\]])/gu),
+    ];
+    const changed = fc
+      .tuple(
+        fc.noBias(fc.constantFrom(...values.map(({ 0: old, index }) => ({ old, index })))),
+        fc.constantFrom(...VALUES),
+      )
+      .map(([{ old, index }, value]) => ({ line: RUNBOOK.slice(0, index).split('\n').length, old, index, value }));
+    return fuzz(changed, { rounds: 80 }, ({ old, index, value }) =>
+      judge(Buffer.from(RUNBOOK.slice(0, index) + value + RUNBOOK.slice(index + old.length))),
+    );
+  });
+});
+
+describe('a damaged template', () => {
+  const samples = ['pg://{{host}}:{{scratch.pg.port}}/{{{{x}}', '--key={{secret_file:key}} {{run_dir}}/{{a}}{{b}}'];
+
+  it('is refused, or its parts spell it again and every name is filled', () =>
+    fuzz(
+      oneDamaged(samples.map((sample) => Buffer.from(sample)).entries(), ['{{', '}}', '{', '}', '.', ':']),
+      { rounds: 500, refusals: [EngineError] },
+      ([, bytes]) => {
+        const text = bytes.toString();
+        const parsed = parseTemplate(text);
+        const values = Object.fromEntries(variablesIn(text).map((name) => [name, `{{${name}}}`]));
+        if (!parsed.ok) expect(text.startsWith('{{', parsed.fault.offset)).toBe(true);
+        else {
+          const parts = parsed.parts.map((part) =>
+            'name' in part ? `{{${part.name}}}` : part.literal.replace('{{', '{{{{'),
+          );
+          expect(parts.join('')).toBe(text);
+        }
+        expect(fillTemplate(text, values, { in: 'argv' })).toBe(text.replaceAll('{{{{', '{{'));
+      },
+    ));
+});

@@ -1,0 +1,123 @@
+import { readFileSync } from 'node:fs';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { z } from 'zod';
+import { hashicorpVault } from '../../../electron/engine/escrow/share/hashicorp-vault.ts';
+import { horcrux } from '../../../electron/engine/escrow/share/horcrux.ts';
+import { isShareFault, type Share, type ShareSchemeReader } from '../../../electron/engine/escrow/share/share.ts';
+import { SLIP39_WORDS } from '../../../electron/engine/escrow/share/slip39-words.ts';
+import { slip39 } from '../../../electron/engine/escrow/share/slip39.ts';
+import { ssss } from '../../../electron/engine/escrow/share/ssss.ts';
+import { fuzz, oneDamaged } from '../../support/fuzz.ts';
+import { horcruxFixture, horcruxParts } from '../../support/shares.ts';
+
+const SECRET = Buffer.from('the key of the harbour');
+// Two of four. Written down, because splitting is random and a fixed seed must damage the same bytes.
+const VAULT = [
+  'sfhnjL98xaIfKp054EYnN/phsE083Bk=',
+  'GbVrSXEqYIMkmT6M/Yw17o0LaoGRFU8=',
+  'c3xRWs0UuLtjBPsMFyZmn4vnmDZlPHE=',
+  'iVjccfjZlxZ/Fx/UNWghzuulIbO8mrw=',
+].map((share) => Buffer.from(share));
+const SSSS = [
+  'quay-1-0db122f4d2da354ac904c1375449442dbadd272b380e',
+  'quay-2-62d3117e05955dff5ef1ea08b7a9b4abe5942e284126',
+  'quay-3-b80d0007b7507a6c2c5d0ce216f61b29d0acd6d691c7',
+  'quay-4-bc17766bab0b8c94711bbc77706855a75b063c2eb368',
+].map((share) => Buffer.from(share));
+const WORDS = ['-', '=', ':', '#', '"', ',', 'Unseal Key 1: ', '-- BODY --\n', 'academic ', 'O', 'l', '00', '65536'];
+
+/** As a ceremony goes: what does not read or does not belong to the set is left out. Null when they give no key. */
+async function rebuild<S extends Share>(
+  scheme: ShareSchemeReader<S>,
+  given: readonly Buffer[],
+  asked: number | null,
+): Promise<Buffer | null> {
+  const read = given.map((bytes) => {
+    const readings = scheme.parse(Buffer.from(bytes));
+    if (!isShareFault(readings)) return readings[0] ?? null;
+    expect(readings.detail).toMatch(/^(?!.*\b(?:undefined|NaN)\b).*\w \w/su);
+    return null;
+  });
+  const faults = scheme.faultsOfSet(read);
+  const shares = read.flatMap((share, at) => (share !== null && faults[at] === null ? [share] : []));
+  if (shares.length === 0) return null;
+  const threshold = scheme.threshold(shares, asked);
+  const quorum = scheme.fit(shares, threshold).state === 'disagree' ? null : scheme.quorum(shares, threshold);
+  if (quorum === null) return null;
+  const secret = await scheme.combine(
+    quorum.flatMap((at) => shares[at] ?? []),
+    { passphrase: Buffer.from('TREZOR') },
+  );
+  return typeof secret === 'string' ? null : secret;
+}
+
+/** The set has shares to spare, or a checksum: one damaged share can always be noticed. */
+async function fuzzSet<S extends Share>(
+  scheme: ShareSchemeReader<S>,
+  { shares, secret, threshold = null }: { shares: Buffer[]; secret: Buffer; threshold?: number | null },
+  rounds: number,
+  changes = oneDamaged(shares.entries(), WORDS),
+): Promise<void> {
+  expect(await rebuild(scheme, shares, threshold)).toEqual(secret);
+  await fuzz(changes, { rounds }, async ([at, bytes]) => {
+    expect((await rebuild(scheme, shares.with(at, bytes), threshold)) ?? secret).toEqual(secret);
+  });
+}
+
+function slip39Vector(number: number): { shares: Buffer[]; secret: Buffer } {
+  const [, shares = [], secret = ''] =
+    z
+      .array(z.tuple([z.string(), z.array(z.string()), z.string(), z.string()]))
+      .parse(JSON.parse(readFileSync(new URL('../../fixtures/escrow/slip39-vectors.json', import.meta.url), 'utf8')))[
+      number - 1
+    ] ?? [];
+  return { shares: shares.map((share) => Buffer.from(share)), secret: Buffer.from(secret, 'hex') };
+}
+
+/** Words with the three of a checksum that holds (RS1024 of SLIP-0039), so that the code behind it is reached. */
+function withChecksum(values: readonly number[]): Buffer {
+  const generator = [
+    0xe0e040, 0x1c1c080, 0x3838100, 0x7070200, 0xe0e0009, 0x1c0c2412, 0x38086c24, 0x3090fc48, 0x21b1f890, 0x3f3f120,
+  ];
+  const name = ((values[1] ?? 0) >> 4) & 1 ? 'shamir_extendable' : 'shamir';
+  const sum = [...Buffer.from(name), ...values, 0, 0, 0].reduce(
+    (check, value) =>
+      generator.reduce(
+        (next, term, bit) => ((check >> (20 + bit)) & 1 ? next ^ term : next),
+        ((check & 0xfffff) << 10) ^ value,
+      ),
+    1,
+  );
+  const all = [...values, ...[20, 10, 0].map((shift) => ((sum ^ 1) >> shift) & 1023)];
+  return Buffer.from(all.map((value) => SLIP39_WORDS[value]).join(' '));
+}
+
+describe('a set with one damaged share gives the right key or none', () => {
+  it('Vault', () => fuzzSet(hashicorpVault, { shares: VAULT, secret: SECRET, threshold: 2 }, 300));
+
+  it('ssss', () => fuzzSet(ssss(true), { shares: SSSS, secret: SECRET, threshold: 2 }, 150));
+
+  it('horcrux', () => fuzzSet(horcrux, { shares: horcruxParts(), secret: horcruxFixture('vault-key.bin') }, 200));
+
+  it('SLIP-39', () => fuzzSet(slip39, slip39Vector(17), 100));
+
+  it('SLIP-39, also when its checksum holds', () => {
+    const vector = slip39Vector(17);
+    const values = vector.shares.map((share) =>
+      share
+        .toString()
+        .split(' ')
+        .slice(0, -3)
+        .map((word) => SLIP39_WORDS.indexOf(word)),
+    );
+    expect(values.map(withChecksum)).toEqual(vector.shares);
+    const changes = fc
+      .tuple(fc.nat(values.length - 1), fc.nat(16), fc.nat(3), fc.array(fc.nat(1023), { maxLength: 3 }))
+      .map(([at, word, dropped, put]): [number, Buffer] => [
+        at,
+        withChecksum((values[at] ?? []).toSpliced(word, dropped === 3 ? put.length : dropped, ...put)),
+      ]);
+    return fuzzSet(slip39, vector, 100, changes);
+  });
+});

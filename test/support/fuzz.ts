@@ -1,0 +1,118 @@
+/**
+ * Damages valid samples and gives them to a parser. Random bytes would fail at its first line; a sample that is nearly whole
+ * reaches the code behind it.
+ */
+import { getHeapStatistics } from 'node:v8';
+import fc from 'fast-check';
+import { expect } from 'vitest';
+import { isLongRun } from './property-seed.ts';
+
+/** The long run has so many times the rounds, as far as a parser gets through them in a minute. */
+const LONG = { factor: 100, milliseconds: 60_000 };
+/** Samples have kilobytes. The numbers below would make a parser that believes them take far more. */
+const MOST_ALLOCATED = 128 * 1024 * 1024;
+
+const NUMBERS = ['00', 'ff', '80', '00000000', 'ffffffff', 'ffffff7f', '7fffffff', '00000080', '00000020', '20000000'];
+const TEXTS = ['\n', '\r\n', ' ', '\0', '-1', '0', '999999999999', '1e400', '__proto__', 'constructor', 'é', '\u202e'];
+
+type Edit =
+  | { kind: 'flip'; at: number; bit: number }
+  | { kind: 'overwrite' | 'insert'; at: number; bytes: Uint8Array }
+  | { kind: 'drop' | 'repeat'; at: number; length: number }
+  | { kind: 'copy'; at: number; from: number; length: number }
+  | { kind: 'cut'; at: number };
+
+function applyEdit(bytes: Buffer, edit: Edit): Buffer {
+  const [before, after] = [bytes.subarray(0, edit.at), bytes.subarray(edit.at)];
+  switch (edit.kind) {
+    case 'flip':
+      return Buffer.concat([before, after.subarray(0, 1).map((byte) => byte ^ (1 << edit.bit)), after.subarray(1)]);
+    case 'overwrite':
+      return Buffer.concat([before, edit.bytes, after.subarray(edit.bytes.length)]);
+    case 'insert':
+      return Buffer.concat([before, edit.bytes, after]);
+    case 'drop':
+      return Buffer.concat([before, after.subarray(edit.length)]);
+    case 'repeat':
+      return Buffer.concat([before, after.subarray(0, edit.length), after]);
+    case 'copy':
+      return Buffer.concat([before, bytes.subarray(edit.from, edit.from + edit.length), after]);
+    case 'cut':
+      return before;
+  }
+}
+
+/** @param words that mean something in the sample's format */
+export function damaged(sample: Buffer, words: readonly string[] = []): fc.Arbitrary<Buffer> {
+  // Without the bias towards small numbers, which would keep most edits at the sample's beginning.
+  const at = fc.noBias(fc.nat(sample.length - 1));
+  const length = fc.integer({ min: 1, max: 60 });
+  const bytes = fc.oneof(
+    fc.constantFrom(...NUMBERS).map((hex) => Buffer.from(hex, 'hex')),
+    fc.constantFrom(...TEXTS, ...words).map((text) => Buffer.from(text)),
+    fc.constantFrom(...(words.length > 0 ? words : TEXTS)).map((text) => Buffer.from(text)),
+    fc.uint8Array({ minLength: 1, maxLength: 4 }),
+  );
+  const edit = fc.oneof<fc.WeightedArbitrary<Edit>[]>(
+    { weight: 4, arbitrary: fc.record({ kind: fc.constant('flip'), at, bit: fc.nat(7) }) },
+    { weight: 4, arbitrary: fc.record({ kind: fc.constant('overwrite'), at, bytes }) },
+    { weight: 3, arbitrary: fc.record({ kind: fc.constant('insert'), at, bytes }) },
+    { weight: 2, arbitrary: fc.record({ kind: fc.constantFrom('drop', 'repeat'), at, length }) },
+    { weight: 1, arbitrary: fc.record({ kind: fc.constant('copy'), at, from: at, length }) },
+    { weight: 1, arbitrary: fc.record({ kind: fc.constant('cut'), at }) },
+  );
+  return fc.oneof(fc.tuple(edit), fc.array(edit, { minLength: 2, maxLength: 4 })).map((edits) =>
+    // A failure prints the edits, not thousands of bytes.
+    Object.defineProperty(edits.reduce(applyEdit, sample).subarray(), fc.toStringMethod, {
+      value: () => fc.stringify(edits),
+    }),
+  );
+}
+
+/** One of several parts, such as the files of a folder, with damage. */
+export function oneDamaged<K>(
+  parts: Iterable<readonly [K, Buffer]>,
+  words?: readonly string[],
+): fc.Arbitrary<[K, Buffer]> {
+  return fc.oneof(...[...parts].map(([key, bytes]) => fc.tuple(fc.constant(key), damaged(bytes, words))));
+}
+
+export function* chunksOf(bytes: Buffer, size: number): Generator<Buffer> {
+  for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);
+}
+
+export async function* streamOf(bytes: Buffer, size: number): AsyncGenerator<Buffer> {
+  yield* chunksOf(bytes, size);
+}
+
+export interface FuzzOptions {
+  /** In the usual run. */
+  rounds: number;
+  /** The parser's own errors. Whatever else is thrown fails the test. */
+  refusals?: readonly (abstract new (...args: never[]) => Error)[];
+}
+
+/** @param parse reads the input, and asserts that what it accepted is sound */
+export async function fuzz<T>(
+  inputs: fc.Arbitrary<T>,
+  { rounds, refusals = [] }: FuzzOptions,
+  parse: (input: T) => unknown,
+): Promise<void> {
+  await fc.assert(
+    fc.asyncProperty(inputs, async (input) => {
+      const before = getHeapStatistics().external_memory;
+      try {
+        await parse(input);
+      } catch (thrown) {
+        if (!(thrown instanceof Error) || !refusals.some((refusal) => thrown instanceof refusal)) throw thrown;
+        expect(thrown.message).toMatch(/\w+ \w+/u);
+        expect(thrown.message).not.toMatch(/\b(?:undefined|NaN)\b|\[object /u);
+      }
+      expect(getHeapStatistics().external_memory - before).toBeLessThan(MOST_ALLOCATED);
+    }),
+    isLongRun
+      ? // With a timeout of its own, a parser that waits for ever is named with its input.
+        { numRuns: rounds * LONG.factor, interruptAfterTimeLimit: LONG.milliseconds, timeout: LONG.milliseconds / 2 }
+      : { numRuns: rounds },
+  );
+}
