@@ -4,6 +4,7 @@ import { userInfo } from 'node:os';
 import { basename } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
 import type { ShareScheme } from '../contract/escrow.ts';
+import { SIZE_LIMITS } from '../contract/limits.ts';
 import { readShareFile } from '../engine/escrow/quorum/ask-quorum.ts';
 import type { ShareInput } from '../engine/escrow/quorum/quorum.ts';
 import { readShareFiles, shareFilesIn } from '../engine/escrow/register/escrow-access.ts';
@@ -12,9 +13,6 @@ import type { SampleTrial } from '../engine/escrow/register/trials.ts';
 import { askHidden } from './prompt.ts';
 import type { Session } from './session.ts';
 import { hintForMissing } from '../engine/files/path-hint.ts';
-
-/** No share and no key is larger. */
-const LARGEST_INPUT = 1024 * 1024;
 
 /** Files, or the files of folders that are named. EngineError `not-found` or `refused` */
 export function readShareInputs({ path }: Session, named: readonly string[], scheme: ShareScheme): ShareInput[] {
@@ -42,18 +40,18 @@ export async function readKeyInput(session: Session, named: string): Promise<Uin
   const state = statSync(path, { throwIfNoEntry: false });
   if (state === undefined)
     throw new EngineError('not-found', `The secret file ${named} does not exist.`, { hint: hintForMissing(path) });
-  if (!state.isFile() || state.size > LARGEST_INPUT)
+  if (!state.isFile() || state.size > SIZE_LIMITS.secret)
     throw new EngineError(
       'refused',
       `${named} cannot be a key file${state.isFile() ? `: it has ${state.size} bytes` : ''}.`,
       { hint: 'Name the file that holds the key.' },
     );
-  return session.read(named);
+  return session.read(named, SIZE_LIMITS.secret);
 }
 
 async function fromStdin({ io, terminal }: Session, question: string): Promise<Uint8Array> {
   if (terminal.interactive) return Buffer.from(await askHidden(io, question), 'utf8');
-  const bytes = Buffer.alloc(LARGEST_INPUT + 1);
+  const bytes = Buffer.alloc(SIZE_LIMITS.secret + 1);
   let length = 0;
   try {
     for (let read = -1; read !== 0 && length < bytes.length; length += read)
@@ -65,7 +63,7 @@ async function fromStdin({ io, terminal }: Session, question: string): Promise<U
         cause,
       });
   }
-  if (length > LARGEST_INPUT)
+  if (length > SIZE_LIMITS.secret)
     throw new EngineError('refused', 'Standard input holds more than 1 MiB. That is too large for a share or a key.', {
       hint: 'Check which file you piped in.',
     });

@@ -1,6 +1,7 @@
 /** Secrets for a command: from a variable, a file, standard input or a hidden question; never from the command line itself. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { EngineError } from '../contract/errors.ts';
+import { SIZE_LIMITS } from '../contract/limits.ts';
 import { askHidden } from './prompt.ts';
 import type { ProcessContext } from './terminal.ts';
 import { hintForReading } from '../engine/files/path-hint.ts';
@@ -11,9 +12,6 @@ export interface SecretInputOptions {
   file?: string | undefined;
   stdin?: boolean | undefined;
 }
-
-/** Keys and passphrases are small; more was named by mistake. */
-const LARGEST = 64 * 1024; // bytes
 
 /**
  * Null when no place was named. The bytes are as they were saved, and the caller overwrites them: a byte-order mark or a final newline is
@@ -84,21 +82,21 @@ function fromFile(path: string, named: string, what: string): Uint8Array {
 }
 
 function readWhole(file: number, what: string): Uint8Array {
-  const held = Buffer.alloc(LARGEST + 1);
+  const held = Buffer.alloc(SIZE_LIMITS.short + 1);
   let size = 0;
-  for (let read = 1; read > 0 && size <= LARGEST; size += read)
+  for (let read = 1; read > 0 && size <= SIZE_LIMITS.short; size += read)
     read = readSync(file, held, size, held.length - size, null);
   return taken(held, size, what);
 }
 
 async function fromStdin({ stdin }: ProcessContext, what: string): Promise<Uint8Array> {
-  const held = Buffer.alloc(LARGEST + 1);
+  const held = Buffer.alloc(SIZE_LIMITS.short + 1);
   let size = 0;
   for await (const chunk of stdin) {
     const bytes = Buffer.isBuffer(chunk) ? chunk : Buffer.from(String(chunk));
     size += bytes.copy(held, Math.min(size, held.length));
     bytes.fill(0);
-    if (size > LARGEST) break;
+    if (size > SIZE_LIMITS.short) break;
   }
   return taken(held, size, what);
 }
@@ -106,8 +104,8 @@ async function fromStdin({ stdin }: ProcessContext, what: string): Promise<Uint8
 function taken(held: Buffer, size: number, what: string): Uint8Array {
   const value = Uint8Array.from(held.subarray(0, size));
   held.fill(0);
-  if (size > LARGEST)
-    throw new EngineError('refused', `${what} has more than ${LARGEST} bytes.`, {
+  if (size > SIZE_LIMITS.short)
+    throw new EngineError('refused', `${what} has more than ${SIZE_LIMITS.short} bytes.`, {
       hint: 'Keys and passphrases are small. Check that you named the right file.',
     });
   if (size === 0)

@@ -1,25 +1,22 @@
 /** One command's session: where its data lies, what it may write, and how it speaks. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
 import { EngineError, describeError } from '../contract/errors.ts';
+import { SIZE_LIMITS } from '../contract/limits.ts';
 import { systemClock } from '../engine/platform/clock.ts';
 import { findDataDir } from '../engine/platform/data-dir.ts';
 import type { DataFolderOptions } from '../engine/data-folder/folder-options.ts';
 import { openDataFolder, type DataFolder } from '../engine/data-folder/open-data-folder.ts';
 import { readDataFolder, type DataFolderReader } from '../engine/data-folder/read-data-folder.ts';
-import { readTextFile } from '../engine/files/read-text-file.ts';
+import { readTextFile, readNamedFile } from '../engine/files/read-text-file.ts';
 import { findInstallation, type Installation } from '../engine/tool/installation.ts';
 import { credentialFilePath } from '../engine/credentials/credential-file-format.ts';
 import { formatOwnCommand } from './own-command.ts';
 import { askNewSecret, askSecret, readNamedSecret, type SecretInputOptions } from './secret-input.ts';
 import { createTerminal, type ProcessContext, type Terminal } from './terminal.ts';
 import { parseTypedPath } from '../engine/files/typed-path.ts';
-import { hintForReading } from '../engine/files/path-hint.ts';
-
-/** What people write by hand is far smaller. */
-const LARGEST_TEXT = 4 * 1024 * 1024;
 
 const Options = z.looseObject({
   json: z.boolean().optional(),
@@ -43,8 +40,8 @@ export interface Session {
   typedPath(typed: string): string;
   /** A command over the same folders, as the caller can type it. */
   command(args: readonly string[]): string;
-  /** The text of a caller's file. EngineError `not-found` when it cannot be read. */
-  read(named: string): Uint8Array;
+  /** The bytes of a caller's file. EngineError `not-found` when it cannot be read, `refused` above `largest` bytes. */
+  read(named: string, largest: number): Uint8Array;
   /** The same as text, whatever way it was saved in. EngineError `refused` when it is no text, with the line. */
   readText(named: string): string;
   /** The data folder to read; takes no lock and writes nothing but the index. */
@@ -128,8 +125,8 @@ export function openSession(io: ProcessContext, given: unknown): Session {
     folderOptions,
     devicePassphrase,
     signing: async () => unlocked(writer(), devicePassphrase, terminal),
-    read: (named) => readInput(path(named), named),
-    readText: (named) => readTextFile(path(named), { largest: LARGEST_TEXT, name: named, pipes: true }).text,
+    read: (named, largest) => readNamedFile(path(named), largest, named),
+    readText: (named) => readTextFile(path(named), { largest: SIZE_LIMITS.text, name: named, pipes: true }).text,
     reader: () => keep(readDataFolder(folderOptions)),
     writer,
     close: async () => {
@@ -160,17 +157,6 @@ async function unlocked(
       `The key of this laptop is locked: ${key.locked}. New entries are recorded now and signed when the key is unlocked.`,
     );
   return folder;
-}
-
-function readInput(path: string, named: string): Uint8Array {
-  try {
-    return readFileSync(path);
-  } catch (cause) {
-    throw new EngineError('not-found', `The file ${named} cannot be read.`, {
-      hint: hintForReading(path, cause),
-      cause,
-    });
-  }
 }
 
 /** The file that stands where this folder, or one above it, would have to be. */

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { EngineError } from '../contract/errors.ts';
 import { type ExitStatus, EXIT } from '../contract/exit-codes.ts';
+import { SIZE_LIMITS } from '../contract/limits.ts';
 import { readDeviceVkey, readTrustedKeys } from '../engine/data-folder/trusted-keys.ts';
 import { type Signer, parseSigningKey, type Verifier, parseVerifier } from '../engine/note/note.ts';
 import type { Session } from './session.ts';
@@ -11,11 +12,13 @@ import { readTextFile } from '../engine/files/read-text-file.ts';
 /** Without a file: the device key, which is made at first use. EngineError `waiting` while it is locked. */
 export async function readSigner(session: Session, keyFile: string | undefined): Promise<Signer> {
   if (keyFile === undefined) return (await session.signing()).deviceKey.signer();
-  return parseSigningKey(Buffer.from(session.read(keyFile)).toString('utf8').trim());
+  return parseSigningKey(Buffer.from(session.read(keyFile, SIZE_LIMITS.secret)).toString('utf8').trim());
 }
 
 export function readVerifierKey({ path }: Session, text: string): string {
-  return existsSync(path(text)) ? readTextFile(path(text), { largest: 64 * 1024, pipes: true }).text.trim() : text;
+  return existsSync(path(text))
+    ? readTextFile(path(text), { largest: SIZE_LIMITS.short, pipes: true }).text.trim()
+    : text;
 }
 
 export function readVerifiers(session: Session, trust: readonly string[]): Verifier[] {

@@ -1,5 +1,6 @@
 /** Runbooks that are being written: from five answers, from a page or script, in the editor. */
 import { z } from 'zod';
+import { SIZE_LIMITS } from './limits.ts';
 import { LintFinding, Runbook } from './runbook.ts';
 
 /** What an import could not carry over as it was. */
@@ -25,7 +26,7 @@ export const CheckedText = z.object({
 });
 export type CheckedText = z.infer<typeof CheckedText>;
 
-const text = z.string().max(1024 * 1024);
+const text = z.string().max(SIZE_LIMITS.runbook);
 const path = z.string();
 
 export const AUTHORING_METHODS = {

@@ -11,6 +11,7 @@ import { toShareSet, verifyKey } from '../../engine/escrow/register/verify.ts';
 import { parseVerifier } from '../../engine/note/note.ts';
 import { readShareInput } from '../escrow-input.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
+import { SIZE_LIMITS } from '../../contract/limits.ts';
 import type { Session } from '../session.ts';
 import { CliCommand } from '../cli-command.ts';
 import { readVerifierKey } from '../signing-keys.ts';
@@ -70,7 +71,7 @@ async function verifyHere(session: Session, { key, share }: ShareOptions): Promi
 /** With the public commitments alone: nothing is recorded. */
 async function verifyAlone(session: Session, { key, share, trust }: ShareOptions, named: string): Promise<ExitStatus> {
   const { file, signers } = readCommitments(
-    session.read(named),
+    session.read(named, SIZE_LIMITS.text),
     trust.map((text) => parseVerifier(readVerifierKey(session, text))),
   );
   if (key !== undefined && key !== file.key)

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import { dirname, delimiter, join } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
+import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { addTrustedKey, keyToWords } from '../../engine/data-folder/trusted-keys.ts';
 import { kitRoot } from '../../engine/files/kit-place.ts';
 import { readTextFile } from '../../engine/files/read-text-file.ts';
@@ -27,8 +28,6 @@ import type { Session } from '../session.ts';
 import { readVerifierKey, readVerifiers } from '../signing-keys.ts';
 import { changeProgram, describeUpdate } from './kit-program.ts';
 import { BY_OPTION, importKitFolder, printImported, TRUST } from './kit-refresh.ts';
-
-const LARGEST_PEOPLE_FILE = 16 * 1024 * 1024;
 
 interface Options {
   trust: string[];
@@ -98,7 +97,7 @@ async function agreeOnSigner(session: Session, folder: string): Promise<void> {
 function enrolPeople({ dataDir, writer, terminal }: Session, kit: string): PeopleImport | null {
   const file = join(kitRoot(dataDir), PEOPLE_FILE);
   if (!existsSync(file)) return null;
-  const people = importPeople(writer().journal, readTextFile(file, { largest: LARGEST_PEOPLE_FILE }).text, kit);
+  const people = importPeople(writer().journal, readTextFile(file, { largest: SIZE_LIMITS.document }).text, kit);
   const say = (names: readonly string[], what: string): void => {
     if (names.length > 0) terminal.line(`${what}: ${names.join(', ')}.`);
   };

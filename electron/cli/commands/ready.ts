@@ -14,6 +14,7 @@ import { createSecretStore } from '../../engine/secrets/secret-store.ts';
 import type { SecretStore } from '../../engine/secrets/secret.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import { askMissingSecrets } from '../ask-missing-secrets.ts';
+import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { printDependency } from '../print-dependency.ts';
 import type { Session } from '../session.ts';
 import type { Colour, Terminal } from '../terminal.ts';
@@ -123,7 +124,8 @@ async function takeSecrets(
     if ('shares' in from) {
       const passphrase = from.passphrase_env === undefined ? undefined : readVariable(io.env, from.passphrase_env);
       await takeQuorum(escrow.access, runbook, name, { files: from.shares.map(path), passphrase }, secrets);
-    } else if ('file' in from) storeSecret(name, spec, read(from.file), `file ${path(from.file)}`, secrets);
+    } else if ('file' in from)
+      storeSecret(name, spec, read(from.file, SIZE_LIMITS.secret), `file ${path(from.file)}`, secrets);
     else storeSecret(name, spec, readVariable(io.env, from.env), `env ${from.env}`, secrets);
   }
 }

@@ -13,6 +13,7 @@ import { verifyBundle } from '../../engine/verify/verify-bundle.ts';
 import { withIndexChecked } from '../../engine/data-folder/check-index.ts';
 import { verifyRecordInChild } from '../../engine/verify/verify-in-child.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
+import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { readPassphrase } from '../passphrase.ts';
 import { recordKeyCommand, unlockDeviceKey, recordProtectKeyCommand } from './record-key.ts';
 import type { Session } from '../session.ts';
@@ -142,7 +143,9 @@ function matchCommand(): CliCommand {
         });
       return printMatch(
         terminal,
-        await reader().record.match(file === undefined ? words.join(' ') : readPrintedCheckpoint(read(file))),
+        await reader().record.match(
+          file === undefined ? words.join(' ') : readPrintedCheckpoint(read(file, SIZE_LIMITS.picture)),
+        ),
       );
     });
 }
@@ -174,7 +177,7 @@ function cosignCommand(): CliCommand {
         options: { output: string; as?: string; passphraseEnv?: string; trust: string[] },
       ) => {
         const { terminal, signing, read, path } = session;
-        const note = readPrintedCheckpoint(read(file));
+        const note = readPrintedCheckpoint(read(file, SIZE_LIMITS.picture));
         const person =
           options.as === undefined
             ? undefined
@@ -199,7 +202,7 @@ function witnessedCommand(): CliCommand {
     .argument('<file>', 'checkpoint file with the signature of the witness')
     .example('blackstart record witnessed witnessed.note')
     .handle(async ({ terminal, writer, read }, file: string) =>
-      printMatch(terminal, await writer().record.keepWitnessed(readPrintedCheckpoint(read(file)))),
+      printMatch(terminal, await writer().record.keepWitnessed(readPrintedCheckpoint(read(file, SIZE_LIMITS.picture)))),
     );
 }
 

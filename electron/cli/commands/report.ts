@@ -6,6 +6,7 @@ import { pluralize, formatUtcDateTime } from '../../contract/wording.ts';
 import { writeReport } from '../../engine/report/write-report.ts';
 import { readOwnOrImported } from '../own-or-imported.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
+import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { readPassphrase } from '../passphrase.ts';
 import type { Terminal } from '../terminal.ts';
 import { ReportFacts } from '../../contract/report-facts.ts';
@@ -211,7 +212,7 @@ function verifyCommand(): CliCommand {
     .repeatableOption('--trust <vkey>', 'a verifier key from another source, or a file with one')
     .example('blackstart report verify report.html')
     .handle((session, file: string, { trust }: { trust: string[] }) => {
-      const bytes = session.read(file);
+      const bytes = session.read(file, SIZE_LIMITS.report);
       const keys = trust.map((given) => readVerifierKey(session, given));
       return printVerification(session.terminal, session.reader().reports.verify(bytes, keys));
     });

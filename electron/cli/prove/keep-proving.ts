@@ -1,6 +1,7 @@
 /** `prove --all`, `--since-when` and `--pick` in the terminal. */
 import { describeError, EngineError, toEnvelope } from '../../contract/errors.ts';
 import { EXIT, exitStatusOf, type ExitStatus } from '../../contract/exit-codes.ts';
+import { SIZE_LIMITS } from '../../contract/limits.ts';
 import type { NightlyResult } from '../../contract/nightly.ts';
 import type { BackupProof } from '../../contract/prove.ts';
 import { formatUtcDateTime, pluralize } from '../../contract/wording.ts';
@@ -207,7 +208,7 @@ export async function provePicked(
 }
 
 function readPicture(session: Session, file: string): string {
-  const bytes = session.read(file);
+  const bytes = session.read(file, SIZE_LIMITS.picture);
   if (isPng(bytes)) return readQrCode(bytes);
   throw new EngineError('refused', `The file ${file} is not a PNG picture.`, {
     hint: 'Save the picture as PNG, or give the text of the code with --pick.',

@@ -1,4 +1,5 @@
 /** Tells a runbook, however broken, from a page or script that has to be imported first. */
+import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { isFile } from '../files/file-access.ts';
 import { readTextFile } from '../files/read-text-file.ts';
 import { attempt } from '../platform/attempt.ts';
@@ -10,5 +11,5 @@ export function isRunbookText(text: string): boolean {
 
 export function needsImport(path: string): boolean {
   if (path.endsWith(RUNBOOK_SUFFIX) || !isFile(path)) return false;
-  return !isRunbookText(attempt(() => readTextFile(path, { largest: 1024 * 1024 }).text) ?? '');
+  return !isRunbookText(attempt(() => readTextFile(path, { largest: SIZE_LIMITS.runbook }).text) ?? '');
 }

@@ -1,21 +1,17 @@
 /** A file that was kept elsewhere as the text of a checkpoint: a note, a line of words, or a picture of its QR code. */
 import decodeQR from 'qr/decode.js';
 import { EngineError } from '../../contract/errors.ts';
+import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { isPng, readPng } from './png.ts';
-
-const LARGEST = 64 * 1024 * 1024;
-const LARGEST_TEXT = 64 * 1024;
 
 /** @throws EngineError `refused` when it is neither, or when no code is found in the picture */
 export function readPrintedCheckpoint(bytes: Uint8Array): string {
-  if (bytes.length > LARGEST)
-    throw new EngineError('refused', 'The file is larger than 64 MiB.', { hint: 'Crop the picture to the QR code.' });
   if (isPng(bytes)) return readQrCode(bytes);
   if (bytes[0] === 0xff && bytes[1] === 0xd8)
     throw new EngineError('refused', 'The command line cannot read JPEG pictures.', {
       hint: 'Save it as PNG, or open it in the window under Record.',
     });
-  if (bytes.length > LARGEST_TEXT)
+  if (bytes.length > SIZE_LIMITS.short)
     throw new EngineError('refused', 'The file is not a checkpoint: it is too long.', {
       hint: 'Use the file that "blackstart record checkpoint" prints, or a picture of its QR code.',
     });

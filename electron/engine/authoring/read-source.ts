@@ -1,5 +1,6 @@
 /** Recognises the format of a file to import, and reads it. */
 import { EngineError } from '../../contract/errors.ts';
+import { COUNT_LIMITS } from '../../contract/limits.ts';
 import { readHtml } from './formats/html.ts';
 import { readMarkdown } from './formats/markdown.ts';
 import { looksLikeCommands } from './formats/recognise-words.ts';
@@ -8,12 +9,11 @@ import { isWikiMarkup, readWiki } from './formats/wiki.ts';
 import { removeSecrets } from './remove-secrets.ts';
 import type { Source } from './source.ts';
 
-const MOST_CHARACTERS = 200_000;
 /** Control characters, and those that are invisible or turn the text around. */
 const HIDDEN = /(?![\n\t])[\p{Cc}\p{Cf}]/gu;
 
 function refuseLong(length: number): void {
-  if (length > MOST_CHARACTERS)
+  if (length > COUNT_LIMITS.importedCharacters)
     throw new EngineError('refused', 'This file is too long for one runbook.', {
       hint: 'Split it, and import each part.',
     });

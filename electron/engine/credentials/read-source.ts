@@ -3,6 +3,7 @@ import { open } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
 import type { SecretSource } from '../../contract/front-matter.ts';
+import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { errorCode, errorMessage } from '../platform/attempt.ts';
 import type { Keychain } from '../secrets/keychain.ts';
 
@@ -16,9 +17,6 @@ export interface SecretSourceContext {
 /** `source` is for the record: "file /media/kit/key". An absent secret has a reason in words. */
 export type SecretSourceResult =
   { kind: 'found'; source: string; bytes: Uint8Array } | { kind: 'absent'; source: string; why: string };
-
-/** Keys and passwords are small; a larger file was named by mistake. */
-const LARGEST = 1024 * 1024;
 
 /**
  * Templates in `file` are filled before. Escrows are asked elsewhere (`escrow-access.ts`).
@@ -41,7 +39,7 @@ async function fromFile(path: string): Promise<SecretSourceResult> {
     try {
       const state = await file.stat();
       if (!state.isFile()) return absent('it is not a file');
-      if (state.size > LARGEST) return absent(`it has ${state.size} bytes, too many for a secret`);
+      if (state.size > SIZE_LIMITS.secret) return absent(`it has ${state.size} bytes, too many for a secret`);
       return { kind: 'found', source, bytes: await file.readFile() };
     } finally {
       await file.close();

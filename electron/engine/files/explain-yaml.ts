@@ -10,9 +10,12 @@ export interface Explanation {
   at: number;
 }
 
+/** Each costs a search through the text, and a large file that is no YAML has an error on every line. */
+const MOST_EXPLAINED = 200;
+
 /** The parser stumbles on after an error: only the first of a line is told, and no bracket that it then never finds. */
 export function explainYaml(document: Document, text: string): Explanation[] {
-  const errors = [...document.errors, ...document.warnings];
+  const errors = [...document.errors, ...document.warnings].slice(0, MOST_EXPLAINED);
   const lineOf = (error: YAMLError): number => text.lastIndexOf('\n', error.pos[0] - 1);
   return errors
     .filter((error, at) => !errors.slice(0, at).some((earlier) => lineOf(earlier) === lineOf(error)))

@@ -1,6 +1,7 @@
-/** Text files that people name: their size is asked before anything is read, and their bytes are kept for digests. */
+/** Files that people name: their size is asked before anything is read, and their bytes are kept for digests. */
 import { closeSync, constants, fstatSync, openSync, readFileSync, readSync, type Stats } from 'node:fs';
 import { EngineError } from '../../contract/errors.ts';
+import { formatSizeLimit } from '../../contract/limits.ts';
 import { errorCode, errorMessage } from '../platform/attempt.ts';
 import { decodeText, type TextEncoding } from './decode-text.ts';
 import { hintForReading } from './path-hint.ts';
@@ -20,6 +21,16 @@ export interface TextFileLimits {
   name?: string;
   /** Whether a pipe will do (`--answers <(…)`, /dev/stdin); one that nobody writes to keeps its reader waiting. */
   pipes?: boolean;
+}
+
+/** For callers that say in their own words why a file cannot be read: this reason they pass on. */
+export class TooLargeError extends EngineError {
+  constructor(name: string, largest: number) {
+    super('refused', `${name} is too large: more than ${formatSizeLimit(largest)}.`, {
+      hint: 'Check that this is the file you mean.',
+      at: { file: name },
+    });
+  }
 }
 
 /**
@@ -47,13 +58,16 @@ export function decodeTextOrThrow(bytes: Uint8Array, name: string | null): Pick<
 }
 
 /** @throws EngineError as `readTextFile`, save what concerns the text */
-export function readBytesWithLimit(path: string, { largest, name = path, pipes = false }: TextFileLimits): Uint8Array {
+export function readBytesWithLimit(
+  path: string,
+  { largest, name = path, pipes = false }: TextFileLimits,
+): Buffer<ArrayBuffer> {
   let file: number | undefined;
   try {
     file = openSync(path, pipes ? constants.O_RDONLY : constants.O_RDONLY | constants.O_NONBLOCK);
     const state = fstatSync(file);
     if (state.isFile() && state.size > 0) {
-      if (state.size > largest) throw tooLarge(name, largest);
+      if (state.size > largest) throw new TooLargeError(name, largest);
       return readFileSync(file);
     }
     refuseOtherKinds(state, name, pipes);
@@ -78,6 +92,22 @@ export function readBytesWithLimit(path: string, { largest, name = path, pipes =
   }
 }
 
+/**
+ * A file that a command is given; a pipe will do.
+ * @throws EngineError `refused` when it is too large, `not-found` when it cannot be read for any other reason
+ */
+export function readNamedFile(path: string, largest: number, name = path): Buffer<ArrayBuffer> {
+  try {
+    return readBytesWithLimit(path, { largest, name, pipes: true });
+  } catch (cause) {
+    if (cause instanceof TooLargeError || !(cause instanceof EngineError)) throw cause;
+    throw new EngineError('not-found', `The file ${name} cannot be read.`, {
+      hint: cause.cause === undefined ? `${cause.message} ${cause.hint ?? ''}` : hintForReading(path, cause.cause),
+      cause,
+    });
+  }
+}
+
 function refuseOtherKinds(state: Stats, name: string, pipes: boolean): void {
   if (state.isDirectory())
     throw new EngineError('refused', `${name} is a folder.`, {
@@ -92,23 +122,15 @@ function refuseOtherKinds(state: Stats, name: string, pipes: boolean): void {
 }
 
 /** What has no size beforehand: pipes, and the files that a system makes up as they are read. */
-function readToLimit(file: number, name: string, largest: number): Uint8Array {
+function readToLimit(file: number, name: string, largest: number): Buffer<ArrayBuffer> {
   const chunks: Buffer[] = [];
   let size = 0;
+  const chunk = Buffer.alloc(64 * 1024);
   for (;;) {
-    const chunk = Buffer.alloc(64 * 1024);
     const count = readSync(file, chunk);
     if (count === 0) return Buffer.concat(chunks);
     size += count;
-    if (size > largest) throw tooLarge(name, largest);
-    chunks.push(chunk.subarray(0, count));
+    if (size > largest) throw new TooLargeError(name, largest);
+    chunks.push(Buffer.from(chunk.subarray(0, count))); // a pipe may give a few bytes at a time
   }
-}
-
-function tooLarge(name: string, largest: number): EngineError {
-  const limit = largest >= 1024 * 1024 ? `${largest / 1024 / 1024} MiB` : `${largest / 1024} KiB`;
-  return new EngineError('refused', `${name} is too large: more than ${limit}.`, {
-    hint: 'Check that this is the file you mean.',
-    at: { file: name },
-  });
 }

@@ -1,17 +1,20 @@
 /** YAML files that people write for one use: answers, contacts, what was said at a hot wash. Every fault names line, field and fix. */
 import type { z } from 'zod';
 import { EngineError } from '../../contract/errors.ts';
+import { SIZE_LIMITS } from '../../contract/limits.ts';
 import type { LintFinding } from '../../contract/runbook.ts';
 import { sortAndDeduplicate } from './lint-finding.ts';
 import { validateBlock } from './validate.ts';
 import { parseBlock } from './yaml-block.ts';
 
-const LARGEST = 256 * 1024;
-
 export type YamlResult<T> = { ok: true; value: T } | { ok: false; faults: LintFinding[] };
 
 /** The text as the schema reads it, or everything that is wrong with it, in the order of the file. An empty text is an empty mapping. */
-export function checkYaml<S extends z.ZodType>(schema: S, text: string, largest = LARGEST): YamlResult<z.output<S>> {
+export function checkYaml<S extends z.ZodType>(
+  schema: S,
+  text: string,
+  largest: number = SIZE_LIMITS.text,
+): YamlResult<z.output<S>> {
   const block = parseBlock(withoutFence(text), { contentLine: 1, indent: 0 }, { kind: 'file', largest });
   const errors = block.findings.filter(({ severity }) => severity === 'error');
   if (errors.length > 0) return { ok: false, faults: sortAndDeduplicate(errors) };

@@ -13,12 +13,16 @@ import {
   isScalar,
   isSeq,
   parseDocument,
+  visit,
+  YAMLParseError,
 } from 'yaml';
+import { DEPTH_LIMITS } from '../../contract/limits.ts';
+import { nullIfTooDeep } from '../../contract/nesting.ts';
 import { describeCharacter, findBadCharacter, mixesScripts } from './characters.ts';
 import { explainYaml, quoted } from './explain-yaml.ts';
 import { type FieldPath, type TextPosition, errorAt, warningAt } from './lint-finding.ts';
 import { findWordProcessorCharacter } from './word-characters.ts';
-import { MAX_YAML_DEPTH, checkBlockLimits, depthFault } from './yaml-limits.ts';
+import { type BlockFault, checkBlockLimits, depthFault } from './yaml-limits.ts';
 
 /** Where a block's text stands in its file. */
 export interface BlockPosition {
@@ -51,7 +55,7 @@ const OPTIONS = {
   version: '1.2',
   schema: 'core',
   merge: false,
-  uniqueKeys: true,
+  uniqueKeys: false, // see `addDuplicateKeys`
   strict: true,
   stringKeys: true,
   prettyErrors: false,
@@ -93,15 +97,16 @@ export function parseBlock(written: string, place: BlockPosition, use: YamlUse =
     const { line, col } = lines.linePos(offset);
     return { line: place.contentLine + Math.max(line, 1) - 1, column: Math.max(col, 1) + place.indent };
   };
-  const fault = checkBlockLimits(text, use.kind === 'file' ? use.largest : undefined);
-  if (fault !== null) {
+  const document =
+    checkBlockLimits(text, use.kind === 'file' ? use.largest : undefined) ?? parseWithinDepth(text, lines);
+  if ('rule' in document) {
+    lines.lineStarts = [];
     text.split('\n').reduce((start, line) => (lines.addNewLine(start), start + line.length + 1), 0);
-    return unreadable([errorAt(spot(fault.offset), fault.rule, fault.message, fault.fix)], {
+    return unreadable([errorAt(spot(document.offset), document.rule, document.message, document.fix)], {
       line: place.contentLine,
       column: 1,
     });
   }
-  const document = parseDocument(text, { ...OPTIONS, lineCounter: lines });
   const asWritten = (node: Scalar): LintFinding[] => [
     ...judgeComment(node, text, use.kind === 'file', spot),
     ...judgeBackslash(node, text, use.kind === 'file', spot),
@@ -113,6 +118,36 @@ export function parseBlock(written: string, place: BlockPosition, use: YamlUse =
     ...(use.kind === 'block' ? nodes : nodes.filter(({ rule }) => !ONLY_IN_BLOCKS.has(rule))),
   ].slice(0, MAX_SHOWN);
   return { ...reader(document, spot), data: dataOf(document, findings), findings };
+}
+
+/** Levels that are made by indentation show only to the parser, which runs out of stack at some hundreds. */
+function parseWithinDepth(text: string, lineCounter: LineCounter): Document | BlockFault {
+  const document = nullIfTooDeep(() => addDuplicateKeys(parseDocument(text, { ...OPTIONS, lineCounter })));
+  const exhausted = document?.errors.find(({ code }) => code === 'RESOURCE_EXHAUSTION');
+  return document === null || exhausted !== undefined ? depthFault(exhausted?.pos[0] ?? 0) : document;
+}
+
+/** The parser's own search compares each key with all before it: minutes for a directory with a group for each person. */
+function addDuplicateKeys(document: Document): Document {
+  visit(document, {
+    Map: (_, { items }) => {
+      const seen = new Set<unknown>();
+      for (const { key } of items) {
+        if (!isScalar(key)) continue;
+        const at = key.range?.[0] ?? 0;
+        if (seen.has(key.value)) {
+          const later = document.errors.findLastIndex(({ pos }) => pos[0] <= at) + 1;
+          document.errors.splice(
+            later,
+            0,
+            new YAMLParseError([at, at + 1], 'DUPLICATE_KEY', 'Map keys must be unique'),
+          );
+        }
+        seen.add(key.value);
+      }
+    },
+  });
+  return document;
 }
 
 /** No-break spaces that stand where YAML wants a space: before a line's first word, and after the colon of a field. Columns stay. */
@@ -199,7 +234,7 @@ function judgeNodes(
     if (isScalar(node))
       findings.push(...judgeScalar(node, use, spot), ...judgeCharacters(node, use, spot), ...judgeWritten(node));
     if (!isMap(node) && !isSeq(node)) return;
-    if (depth >= MAX_YAML_DEPTH) {
+    if (depth >= DEPTH_LIMITS.written) {
       const fault = depthFault(0);
       findings.push(errorAt(spot(node.range?.[0] ?? 0), fault.rule, fault.message, fault.fix));
       return;

@@ -1,10 +1,6 @@
 /** What a YAML text may hold, judged before a parser sees it: by size, nesting and its longest value. */
 import { Lexer } from 'yaml';
-
-/** Lists and mappings inside each other. */
-export const MAX_YAML_DEPTH = 32;
-const BLOCK_BYTES = 32 * 1024;
-const SCALAR_BYTES = 16 * 1024;
+import { DEPTH_LIMITS, SIZE_LIMITS } from '../../contract/limits.ts';
 
 /** What keeps a block from being parsed at all: its offset and the rule that it breaks. */
 export interface BlockFault {
@@ -14,9 +10,11 @@ export interface BlockFault {
   fix: string;
 }
 
-/** Judges the size, the nesting and the longest scalar of a block by its tokens alone, in one pass without recursion. */
-/** @param largest bytes of the whole text */
-export function checkBlockLimits(text: string, largest = BLOCK_BYTES): BlockFault | null {
+/**
+ * Judges the size, the nesting and the longest scalar of a block by its tokens alone, in one pass without recursion.
+ * @param largest bytes of the whole text
+ */
+export function checkBlockLimits(text: string, largest: number = SIZE_LIMITS.block): BlockFault | null {
   const size = Buffer.byteLength(text);
   if (size > largest)
     return {
@@ -29,7 +27,7 @@ export function checkBlockLimits(text: string, largest = BLOCK_BYTES): BlockFaul
   if (compact !== null) return depthFault(compact.index);
   // Most blocks are too small to break either limit, whatever their tokens are.
   const opened = text.match(/[[{]/gu)?.length ?? 0;
-  return opened <= MAX_YAML_DEPTH && size <= SCALAR_BYTES ? null : scanTokens(text);
+  return opened <= DEPTH_LIMITS.written && size <= SIZE_LIMITS.value ? null : scanTokens(text);
 }
 
 function scanTokens(text: string): BlockFault | null {
@@ -38,12 +36,12 @@ function scanTokens(text: string): BlockFault | null {
   for (const token of new Lexer().lex(text)) {
     if (token === '[' || token === '{') open += 1;
     else if (token === ']' || token === '}') open -= 1;
-    if (open > MAX_YAML_DEPTH) return depthFault(offset);
-    if (token.length > SCALAR_BYTES / 3 && Buffer.byteLength(token) > SCALAR_BYTES) {
+    if (open > DEPTH_LIMITS.written) return depthFault(offset);
+    if (token.length > SIZE_LIMITS.value / 3 && Buffer.byteLength(token) > SIZE_LIMITS.value) {
       return {
         rule: 'limit-scalar',
         offset,
-        message: `A value has ${Buffer.byteLength(token)} bytes; a value has at most ${SCALAR_BYTES}.`,
+        message: `A value has ${Buffer.byteLength(token)} bytes; a value has at most ${SIZE_LIMITS.value}.`,
         fix: 'Move it into a separate file.',
       };
     }
@@ -57,7 +55,7 @@ export function depthFault(offset: number): BlockFault {
   return {
     rule: 'limit-depth',
     offset,
-    message: `This YAML is nested more than ${MAX_YAML_DEPTH} levels deep.`,
+    message: `This YAML is nested more than ${DEPTH_LIMITS.written} levels deep.`,
     fix: 'Make it simpler: use fewer levels.',
   };
 }

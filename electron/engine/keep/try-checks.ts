@@ -1,11 +1,11 @@
 /** Puts the chosen checks to the newest copy, found as the runbook will find it. */
-import { readFileSync } from 'node:fs';
 import { EngineError } from '../../contract/errors.ts';
+import { SIZE_LIMITS } from '../../contract/limits.ts';
 import type { KnownSecret, ProposedCheck } from '../../contract/proposed-check.ts';
 import type { BackupProof } from '../../contract/prove.ts';
 import { BackupEvidence } from '../../contract/readiness.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
-import { hintForReading } from '../files/path-hint.ts';
+import { readNamedFile } from '../files/read-text-file.ts';
 import { normalizeSecret } from '../files/typed-secret.ts';
 import type { ProofRequest } from '../prove/proofs.ts';
 import { type BackupProbe, QueryFailed } from '../readiness/probe.ts';
@@ -133,12 +133,5 @@ async function findKey(
 }
 
 function readKey(path: string): Uint8Array {
-  try {
-    return normalizeSecret(readFileSync(path));
-  } catch (cause) {
-    throw new EngineError('not-found', `The file ${path} cannot be read.`, {
-      hint: hintForReading(path, cause),
-      cause,
-    });
-  }
+  return normalizeSecret(readNamedFile(path, SIZE_LIMITS.secret));
 }

@@ -1,6 +1,7 @@
 /** The page's calls that write, import and edit a runbook. */
 import { hash } from 'node:crypto';
 import { userInfo } from 'node:os';
+import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { checkRunbookText, markReviewed } from '../authoring/edit-runbook.ts';
 import { findKnownBackup } from '../authoring/known-backup.ts';
 import { writeNewRunbook } from '../authoring/new-runbook.ts';
@@ -28,7 +29,7 @@ export function authoringHandlers({ added, proofs }: DataFolder, changed: () => 
         const { text, format, notes } = importRunbook(path, author());
         return { text, file: null, imported: { format, notes } };
       }
-      const { text, bytes } = readTextFile(path, { largest: 1024 * 1024 });
+      const { text, bytes } = readTextFile(path, { largest: SIZE_LIMITS.runbook });
       return { text, file: { path, sha256: hash('sha256', bytes) }, imported: null };
     },
     'runbook.check': ({ text, path }) => checkRunbookText(text, path, new Date()),

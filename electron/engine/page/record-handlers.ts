@@ -1,11 +1,12 @@
 /** The page's calls about the record and its reports, over the data folders that it can see and the runs that came from elsewhere. */
-import { readFileSync } from 'node:fs';
 import { EngineError } from '../../contract/errors.ts';
+import { SIZE_LIMITS } from '../../contract/limits.ts';
 import type { RecordMatch } from '../../contract/record.ts';
 import type { ReplicationProgress } from '../../contract/replication.ts';
 import type { Report } from '../../contract/report.ts';
 import { readPrintedCheckpoint } from '../anchor/read-paper.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { readNamedFile } from '../files/read-text-file.ts';
 import type { Clock } from '../platform/clock.ts';
 import { writeReport } from '../report/write-report.ts';
 import type { Handlers } from './serve-page.ts';
@@ -83,7 +84,7 @@ export function recordHandlers(host: RecordHandlerDeps) {
     'report.status': ({ run }) => own(run).reports.status(own(run).runs.view(run)),
     'report.complete': ({ run, ...completion }) => own(run).reports.complete(own(run).runs.view(run), completion),
     'report.sign': async ({ run, ...request }) => own(run).reports.sign(own(run).runs.view(run), request),
-    'report.verify': ({ path }) => real.reports.verify(readInput(path)),
+    'report.verify': ({ path }) => real.reports.verify(readNamedFile(path, SIZE_LIMITS.picture)),
     'report.html': async ({ run }) => ({ html: renderReport(await report(run), 'html') }),
     'report.write': async ({ run, format, path }) => {
       writeReport(path, renderReport(await report(run), format));
@@ -110,17 +111,6 @@ async function matchAny({ folders }: RecordHandlerDeps, text: string): Promise<R
 
 function paperText(text: string | undefined, path: string | undefined): string {
   if (text !== undefined && path === undefined) return text;
-  if (path !== undefined && text === undefined) return readPrintedCheckpoint(readInput(path));
+  if (path !== undefined && text === undefined) return readPrintedCheckpoint(readNamedFile(path, SIZE_LIMITS.picture));
   throw new EngineError('usage', 'Give the words or a file, not both.', { hint: 'Remove one of them.' });
-}
-
-function readInput(path: string): Uint8Array {
-  try {
-    return readFileSync(path);
-  } catch (cause) {
-    throw new EngineError('not-found', `The file ${path} cannot be read.`, {
-      hint: 'Check the path, and that the stick is connected.',
-      cause,
-    });
-  }
 }

@@ -1,9 +1,11 @@
 /** `contacts.yaml` beside a runbook: read strictly, since a misspelled field would be a number that nobody finds. */
+import { hash } from 'node:crypto';
 import { basename } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
+import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { Contacts } from '../../contract/runbook.ts';
 import { readTextFile } from '../files/read-text-file.ts';
-import { checkYaml } from '../files/read-yaml.ts';
+import { checkYaml, type YamlResult } from '../files/read-yaml.ts';
 import { findEmailProblem, findPhoneProblem } from './contact-problems.ts';
 
 export type Contact = Contacts[string][number];
@@ -11,14 +13,25 @@ export type Contact = Contacts[string][number];
 /** Days after which a verification is old where the runbook does not say. */
 export const DEFAULT_VERIFICATION_DAYS = 90;
 
-/** More than any list of people needs. */
-const LARGEST = 1024 * 1024;
+/** A large directory takes seconds to parse, and a run asks for it again with each audience. */
+const parsed = new Map<string, { sha256: string; read: YamlResult<Contacts> }>();
+
+function parseContacts(path: string, name: string): YamlResult<Contacts> {
+  const { bytes, text } = readTextFile(path, { largest: SIZE_LIMITS.contacts, name });
+  const sha256 = hash('sha256', bytes);
+  const known = parsed.get(path);
+  if (known?.sha256 === sha256) return known.read;
+  // The limit counts for the file; as UTF-8, the text of a file in UTF-16 may be longer.
+  const read = checkYaml(Contacts, text, Infinity);
+  parsed.set(path, { sha256, read });
+  return read;
+}
 
 /** The contacts of a file, or why they cannot be used: `contacts.yaml:3: phone must be text … Quote it: "+49 711 2345".` */
 export function readContacts(path: string): Contacts | string {
   const name = basename(path);
   try {
-    const read = checkYaml(Contacts, readTextFile(path, { largest: LARGEST, name }).text, LARGEST);
+    const read = parseContacts(path, name);
     if (read.ok) return read.value;
     const [fault] = read.faults;
     return fault === undefined ? `${name} cannot be read.` : `${name}:${fault.line}: ${fault.message} ${fault.fix}`;

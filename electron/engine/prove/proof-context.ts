@@ -1,12 +1,11 @@
 /** What the readers of backups need, for a backup that no runbook describes: its secrets, the toolbox and a scratch folder. */
-import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { BackupEngine } from '../../contract/check.ts';
-import { EngineError } from '../../contract/errors.ts';
+import { SIZE_LIMITS } from '../../contract/limits.ts';
 import type { BackupSource } from '../../contract/prove.ts';
 import { namesInFolder } from '../files/file-access.ts';
-import { hintForReading } from '../files/path-hint.ts';
+import { readNamedFile } from '../files/read-text-file.ts';
 import { normalizeSecret } from '../files/typed-secret.ts';
 import type { Journal } from '../journal/journal.ts';
 import type { Clock } from '../platform/clock.ts';
@@ -102,7 +101,7 @@ function takeSecrets(secrets: SecretStore, source: BackupSource, access: BackupA
   for (const one of access.secrets?.all() ?? []) secrets.put(one.name, Buffer.from(one.bytes()), one.source);
   const { key_file: keyFile, passphrase_file: file, passphrase_env: variable } = source;
   if (keyFile !== undefined) {
-    const key = readSecretFile(keyFile);
+    const key = readNamedFile(keyFile, SIZE_LIMITS.secret);
     // a binary OpenPGP key may end in the byte of a new line
     secrets.put(
       BACKUP_SECRET,
@@ -110,19 +109,9 @@ function takeSecrets(secrets: SecretStore, source: BackupSource, access: BackupA
       `file ${keyFile}`,
     );
   }
-  const passphrase = access.passphrase ?? (file === undefined ? env[variable ?? ''] : readSecretFile(file));
+  const passphrase =
+    access.passphrase ?? (file === undefined ? env[variable ?? ''] : readNamedFile(file, SIZE_LIMITS.secret));
   if (passphrase === undefined || passphrase.length === 0) return;
   const name = keyFile === undefined ? BACKUP_SECRET : `${BACKUP_SECRET}_passphrase`;
   secrets.put(name, normalizeSecret(Buffer.from(passphrase)), 'passphrase');
-}
-
-function readSecretFile(path: string): Buffer {
-  try {
-    return readFileSync(path);
-  } catch (cause) {
-    throw new EngineError('not-found', `The file ${path} cannot be read.`, {
-      hint: hintForReading(path, cause),
-      cause,
-    });
-  }
 }

@@ -1,10 +1,12 @@
 /** Files of checksums, whichever program wrote them; which of their lines is about a file, and whether the file holds to it. */
 import { getHashes } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { SMALL_FILE_BYTES, digestFile, type HashOptions } from '../files/hash-file.ts';
 import { InconclusiveError, type ProbeContext } from './probe.ts';
+import { readBytesWithLimit, TooLargeError } from '../files/read-text-file.ts';
 import { type ChecksumAlgorithm, type WrittenChecksum, parseChecksums } from './sums-text.ts';
 
 export interface ChecksumEntry extends Omit<WrittenChecksum, 'name'> {
@@ -34,9 +36,10 @@ const SPOKEN: Record<ChecksumAlgorithm, string> = {
 export function readChecksumFile(path: string): ChecksumEntry[] {
   let bytes: Buffer;
   try {
-    bytes = readFileSync(path);
-  } catch {
-    throw new InconclusiveError('sums-unreadable', `The checksum file ${path} cannot be read.`);
+    bytes = readBytesWithLimit(path, { largest: SIZE_LIMITS.checksums });
+  } catch (thrown) {
+    const why = thrown instanceof TooLargeError ? thrown.message : `${path} cannot be read.`;
+    throw new InconclusiveError('sums-unreadable', `The checksum file ${why}`);
   }
   const decoded = decodeText(bytes);
   if (!decoded.ok)

@@ -1,22 +1,13 @@
 /** What is refused before any parser sees it: a runbook is a short text, and an attack on a parser is not. */
+import { COUNT_LIMITS, SIZE_LIMITS } from '../../contract/limits.ts';
+import { findDeepMarkdown } from '../../contract/nesting.ts';
 import type { LintFinding } from '../../contract/runbook.ts';
 import { describeCharacter, findBadCharacter } from '../files/characters.ts';
 import { decodeText } from '../files/decode-text.ts';
 import { errorAt } from '../files/lint-finding.ts';
 import { detectForeignContent } from '../files/foreign-content.ts';
-import { MAX_YAML_DEPTH } from '../files/yaml-limits.ts';
-
-export const RUNBOOK_LIMITS = {
-  fileBytes: 256 * 1024,
-  steps: 500,
-  /** Markdown parsers take quadratic time over one long paragraph in a quote; no document needs more than these. */
-  lines: 20_000,
-  paragraphLines: 2_000,
-} as const;
 
 const FENCE_OF_STEP = /^ {0,3}(?:`{3,}|~{3,})[^\n`]*\bstep\b/gimu;
-/** Block quotes and list items opened on one line, or a list item indented beyond any nesting that is read. */
-const CONTAINERS = /^[ \t]*(?:>[ \t]*|(?:[-+*]|\d{1,9}[.)])[ \t]+){33}|^ {100,}(?:[-+*]|\d{1,9}[.)]) /mu;
 
 export type DecodedRunbook = { text: string } | { finding: LintFinding };
 
@@ -27,12 +18,12 @@ export function decodeRunbook(bytes: Uint8Array): DecodedRunbook {
   const foreign = detectForeignContent(bytes);
   if (foreign !== null)
     return { finding: errorAt(AT_START, 'encoding', `This is ${foreign.what}, not a runbook.`, foreign.fix) };
-  if (bytes.length > RUNBOOK_LIMITS.fileBytes) {
+  if (bytes.length > SIZE_LIMITS.runbook) {
     return {
       finding: errorAt(
         AT_START,
         'limit-file',
-        `The file has ${bytes.length} bytes; a runbook has at most ${RUNBOOK_LIMITS.fileBytes}.`,
+        `The file has ${bytes.length} bytes; a runbook has at most ${SIZE_LIMITS.runbook}.`,
         'Split it into several runbooks and connect them with steps of kind call.',
       ),
     };
@@ -55,44 +46,39 @@ function checkText(text: string): LintFinding | null {
       'Delete the character.',
     );
   const steps = [...text.matchAll(FENCE_OF_STEP)];
-  const excess = steps[RUNBOOK_LIMITS.steps];
+  const excess = steps[COUNT_LIMITS.steps];
   if (excess !== undefined)
     return errorAt(
       positionAt(text, excess.index),
       'limit-steps',
-      `The file has ${steps.length} steps; a runbook has at most ${RUNBOOK_LIMITS.steps}.`,
+      `The file has ${steps.length} steps; a runbook has at most ${COUNT_LIMITS.steps}.`,
       'Split it into several runbooks and connect them with steps of kind call.',
     );
   const long = findLongText(text);
   if (long !== null) return long;
-  const nested = CONTAINERS.exec(text);
+  const nested = findDeepMarkdown(text);
   return nested === null
     ? null
-    : errorAt(
-        positionAt(text, nested.index),
-        'limit-depth',
-        `A line opens more than ${MAX_YAML_DEPTH} lists or quotes.`,
-        'Make it simpler: use fewer levels.',
-      );
+    : errorAt(positionAt(text, nested.offset), 'limit-depth', nested.message, 'Make it simpler: use fewer levels.');
 }
 
 function findLongText(text: string): LintFinding | null {
   const lines = text.split('\n');
-  if (lines.length > RUNBOOK_LIMITS.lines)
+  if (lines.length > COUNT_LIMITS.lines)
     return errorAt(
       AT_START,
       'limit-lines',
-      `The file has ${lines.length} lines; a runbook has at most ${RUNBOOK_LIMITS.lines}.`,
+      `The file has ${lines.length} lines; a runbook has at most ${COUNT_LIMITS.lines}.`,
       'Split it into several runbooks.',
     );
   let length = 0;
   for (const [index, line] of lines.entries()) {
     length = line.trim() === '' ? 0 : length + 1;
-    if (length > RUNBOOK_LIMITS.paragraphLines)
+    if (length > COUNT_LIMITS.paragraphLines)
       return errorAt(
         { line: index + 1, column: 1 },
         'limit-lines',
-        `More than ${RUNBOOK_LIMITS.paragraphLines} lines follow each other without an empty one.`,
+        `More than ${COUNT_LIMITS.paragraphLines} lines follow each other without an empty one.`,
         'Add empty lines between paragraphs, or move the text into a separate file.',
       );
   }

@@ -1,11 +1,11 @@
 /** What is wrong with the form of a page: blocks that were not recognised, no steps, lists without blanks. */
+import { DEPTH_LIMITS } from '../../contract/limits.ts';
 import type { LintFinding } from '../../contract/runbook.ts';
 import { type FieldPath, errorAt } from '../files/lint-finding.ts';
 import type { Outline } from './outline.ts';
 import { isRecord } from '../files/plain-data.ts';
 import { assertionSubjectsIn } from '../files/validate.ts';
 import type { ParsedBlock } from '../files/yaml-block.ts';
-import { MAX_YAML_DEPTH } from '../files/yaml-limits.ts';
 
 export function judgeLost({ word, line, column, inside }: Outline['lost'][number]): LintFinding {
   if (inside !== null)
@@ -38,7 +38,7 @@ export function noSteps({ sections }: Outline): LintFinding {
 export function crowdedAssertions(block: ParsedBlock): LintFinding[] {
   const findings: LintFinding[] = [];
   const search = (value: unknown, path: FieldPath): void => {
-    if (path.length > MAX_YAML_DEPTH) return;
+    if (path.length > DEPTH_LIMITS.written) return;
     if (Array.isArray(value))
       value.forEach((item, index) => {
         search(item, [...path, index]);

@@ -1,9 +1,9 @@
 /** The bytes of a runbook, and what to say when they are no sound one. */
 import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
 import { EngineError } from '../../contract/errors.ts';
+import { SIZE_LIMITS } from '../../contract/limits.ts';
 import type { LintFinding } from '../../contract/runbook.ts';
 import { errorMessage } from '../platform/attempt.ts';
-import { RUNBOOK_LIMITS } from './limits.ts';
 
 /** Why a runbook is refused: its first error, and how many more there are. */
 export function toRunbookError(findings: readonly LintFinding[], path: string): EngineError {
@@ -17,8 +17,8 @@ export function toRunbookError(findings: readonly LintFinding[], path: string): 
   });
 }
 
-/** A runbook is never larger than a quarter of a megabyte; what is far beyond is not even read. */
-const LARGEST_READ = 64 * 1024 * 1024;
+/** Above the limit of a runbook, so that a document or a dump is named as what it is; what is far beyond is not even read. */
+const LARGEST_READ = SIZE_LIMITS.document;
 
 /** @throws EngineError `not-found` when there is no such file, `refused` when it is no regular file or cannot be read */
 export function readRunbookBytes(path: string): Uint8Array {
@@ -35,7 +35,7 @@ export function readRunbookBytes(path: string): Uint8Array {
     if (state.size > LARGEST_READ)
       throw new EngineError(
         'refused',
-        `${path} has ${state.size} bytes; a runbook has at most ${RUNBOOK_LIMITS.fileBytes}.`,
+        `${path} has ${state.size} bytes; a runbook has at most ${SIZE_LIMITS.runbook}.`,
         {
           hint: 'Name a .runbook.md file.',
           at: { file: path },

@@ -1,6 +1,6 @@
 /** Checkpoints and anchors: what was said earlier, or elsewhere, about the record. */
 import { wordlist } from '@scure/bip39/wordlists/english.js';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Problems } from './problems.ts';
 import type { RunKeySpan } from './entry-reader.ts';
@@ -56,8 +56,8 @@ export function readAnchors(paths: readonly string[], problems: Problems): Check
 }
 
 function readStatement(path: string, label: string, source: CheckpointStatement['source']): CheckpointStatement | null {
+  if (statSync(path).size > MAX_BYTES) return null;
   const bytes = readFileSync(path);
-  if (bytes.length > MAX_BYTES) return null;
   const signed = readSignedText(bytes);
   return signed === null ? readWords(bytes.toString('utf8'), label, source) : readCheckpoint(signed, label, source);
 }

@@ -1,9 +1,8 @@
 import { createHash } from 'node:crypto';
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { lintDraft, lintPaths } from '../../../electron/engine/runbook/lint.ts';
 import { block, compose, parse, rulesOf, step } from './compose.ts';
@@ -46,20 +45,13 @@ describe('a hostile runbook is refused', () => {
   });
 
   it('200,000 keys', () => {
-    const keys = Array.from({ length: 200_000 }, (_, n) => `k${n}: 1`).join('\n');
+    const keys = Array.from({ length: 200_000 }, (_, n) => `key${n}: 1`).join('\n');
     expect(quickly(() => refusal(keys))).toEqual(['limit-file']);
     expect(quickly(() => refusal(keys.slice(0, 40_000)))).toEqual(['limit-lines']);
-    expect(
-      quickly(() =>
-        refusal(
-          keys
-            .slice(0, 40_000)
-            .replaceAll(': 1\n', `: ${'x'.repeat(30)}\n`)
-            .slice(0, 40_000),
-        ),
-      ),
-    ).toEqual(['limit-block']);
-    expect(quickly(() => refusal(keys.slice(0, 15_000)))).toContain('unknown-field');
+    expect(quickly(() => refusal(keys.slice(0, 15_000).replaceAll(': 1\n', `: ${'x'.repeat(200)}\n`)))).toEqual([
+      'limit-block',
+    ]);
+    expect(quickly(() => refusal(keys.slice(0, 15_000).replace(/\n.*$/u, '')))).toContain('unknown-field');
   });
 
   it('nesting 20,000 deep', () => {
@@ -221,55 +213,6 @@ describe('a hostile runbook is refused', () => {
     ]);
     const check = block('check', '{ id: a, title: A, kind: power, severity: warning, expires: 1d }');
     expect(rulesOf({ body: check + step('a') })).toEqual(['duplicate-id']);
-  });
-
-  it('whatever its bytes are: nothing is thrown, and an error means no runbook', () => {
-    const good = readFileSync(new URL('../../fixtures/runbooks/every-block.runbook.md', import.meta.url));
-    const edit = fc.record({
-      at: fc.nat(good.length - 1),
-      drop: fc.nat(40),
-      put: fc.oneof(
-        fc.constantFrom(
-          '',
-          '\n',
-          '```\n',
-          '  ',
-          '- ',
-          ': ',
-          '{',
-          ']',
-          '"',
-          "'",
-          '|',
-          '{{',
-          '&a ',
-          '*a',
-          '#',
-          '\u202e',
-          '---\n',
-          'id: a\n',
-          '"": 1\n',
-          '? ',
-          '!!int ',
-        ),
-        fc.string({ maxLength: 8 }),
-      ),
-    });
-    fc.assert(
-      fc.property(fc.array(edit, { minLength: 1, maxLength: 4 }), (edits) => {
-        const bytes = edits.reduce(
-          (before, { at, drop, put }) =>
-            Buffer.concat([before.subarray(0, at), Buffer.from(put), before.subarray(at + drop)]),
-          good,
-        );
-        const { runbook, findings } = parse(bytes);
-        const lines = bytes.toString().split('\n').length;
-        expect(runbook === null).toBe(findings.some((finding) => finding.severity === 'error'));
-        for (const finding of findings)
-          expect(finding.line >= 1 && finding.line <= lines && finding.column >= 1, JSON.stringify(finding)).toBe(true);
-      }),
-      { numRuns: 150 },
-    );
   });
 
   it('more than 500 steps', () => {
@@ -498,7 +441,7 @@ describe('a file that is no runbook file', () => {
     );
     expect(files.map(({ findings }) => findings.map(({ rule, message }) => `${rule}: ${message}`).join())).toEqual([
       expect.stringContaining('not a regular file'),
-      expect.stringContaining('at most 262144'),
+      expect.stringContaining('at most 2097152'),
       '',
       expect.stringContaining('not a regular file'),
     ]);

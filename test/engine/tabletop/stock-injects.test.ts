@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { CheckKindName } from '../../../electron/contract/check.ts';
+import { SIZE_LIMITS } from '../../../electron/contract/limits.ts';
 import { expectationsOf } from '../../../electron/contract/runbook.ts';
 import { parseStockInjects, readStockInjects, STOCK_FILE } from '../../../electron/engine/tabletop/stock-injects.ts';
 import { ROOT } from '../../../electron/setup/places.mjs';
@@ -53,7 +54,7 @@ describe('the stock library', () => {
       '# X\n\n```yaml inject\nid: a\nat: manual\ntitle: A\n```\n\n```yaml inject\nid: a\nat: manual\ntitle: B\n```\n',
       'two injects',
     ],
-    [`# ${'x'.repeat(300_000)}`, 'at most 262144'],
+    [`# ${'x'.repeat(SIZE_LIMITS.runbook)}`, 'at most 2097152'],
   ])('with a mistake is refused with its place', (text, words) => {
     expect(() => parseStockInjects(Buffer.from(text), '/lib/injects.md')).toThrow(new RegExp(words, 'u'));
   });

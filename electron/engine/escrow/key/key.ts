@@ -1,5 +1,6 @@
 /** A key as people hold it whole. Its bytes exist only in the escrow child. */
 import type { KeyFacts } from '../../../contract/escrow.ts';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
 
 export interface OpenedKey {
   /** What its commitment covers: the same for every way to write the key down. */
@@ -19,4 +20,4 @@ export interface KeyInput {
 }
 
 /** No key is larger; an OpenPGP key with photos may come near. */
-export const MAX_KEY_BYTES = 1024 * 1024;
+export const MAX_KEY_BYTES = SIZE_LIMITS.secret;

@@ -6,12 +6,12 @@ import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import { KeyCommitment, ShareCommitment, ShareScheme } from '../../../contract/escrow.ts';
 import { EscrowKeyId } from '../../../contract/escrow-register.ts';
+import { formatSizeLimit, SIZE_LIMITS } from '../../../contract/limits.ts';
 import { canonicalJson } from '../../journal/canonical.ts';
 import { openNote, type Verifier } from '../../note/note.ts';
 import { currentGeneration, type RegisteredKey, type KeyVersion } from './register-state.ts';
 
 const HEADER = 'blackstart/escrow-commitments/v1';
-const LARGEST = 4 * 1024 * 1024;
 
 export const CommitmentsFile = z.object({
   key: EscrowKeyId,
@@ -74,7 +74,7 @@ export interface VerifiedCommitments {
  * @throws EngineError `refused` for what is no such file, or whose signature does not hold
  */
 export function readCommitments(bytes: Uint8Array, trusted: readonly Verifier[] = []): VerifiedCommitments {
-  if (bytes.length > LARGEST) throw refused('it is larger than 4 MiB');
+  if (bytes.length > SIZE_LIMITS.text) throw refused(`it is larger than ${formatSizeLimit(SIZE_LIMITS.text)}`);
   const text = Buffer.from(bytes).toString('utf8');
   const isNote = text.startsWith(`${HEADER}\n`);
   if (trusted.length > 0 && !isNote) throw refused('it is not signed');

@@ -4,10 +4,9 @@ import { dirname, isAbsolute, resolve } from 'node:path';
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import { KnownAnswer } from '../../../contract/known-answer.ts';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { checkYaml, type YamlResult } from '../../files/read-yaml.ts';
 import { toSampleTrial, type SampleTrial } from './trials.ts';
-
-const LARGEST = 64 * 1024;
 
 const Wrapped = z.looseObject({ answer: KnownAnswer });
 
@@ -17,8 +16,8 @@ const Wrapped = z.looseObject({ answer: KnownAnswer });
  */
 export function parseKnownAnswer(text: string, path: string | null): KnownAnswer {
   const read = /^\s*\{?\s*["']?answer["']?\s*:/mu.test(text)
-    ? unwrapped(checkYaml(Wrapped, text, LARGEST))
-    : checkYaml(KnownAnswer, text, LARGEST);
+    ? unwrapped(checkYaml(Wrapped, text, SIZE_LIMITS.short))
+    : checkYaml(KnownAnswer, text, SIZE_LIMITS.short);
   if (read.ok) return read.value;
   const [fault] = read.faults;
   if (fault === undefined) throw new EngineError('internal', 'The known answer was refused without a reason.');

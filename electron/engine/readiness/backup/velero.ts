@@ -8,12 +8,14 @@
  *
  * Source: Velero documentation, "Output file format".
  */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join, posix } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { z } from 'zod';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { Evidence } from '../../../contract/readiness.ts';
 import { listFiles } from '../../files/file-access.ts';
+import { readNamedFile } from '../../files/read-text-file.ts';
 import { parseJson, attempt } from '../../platform/attempt.ts';
 import { type ProbeContext, InconclusiveError } from '../probe.ts';
 import { levelFailed, levelProven } from './ladder.ts';
@@ -227,9 +229,11 @@ function tarballIn(path: string): string {
 
 /** Empty when it is larger than any list of a cluster, as a bomb is. */
 function unpacked(path: string): string {
-  return attempt(() => gunzipSync(readFileSync(path), { maxOutputLength: LIST_BYTES }).toString('utf8')) ?? '';
+  return (
+    attempt(() => gunzipSync(readNamedFile(path, LIST_BYTES), { maxOutputLength: LIST_BYTES }).toString('utf8')) ?? ''
+  );
 }
 
 function recordOf(path: string): Backup | null {
-  return Backup.safeParse(parseJson(readFileSync(join(path, RECORD), 'utf8'))).data ?? null;
+  return Backup.safeParse(parseJson(readNamedFile(join(path, RECORD), SIZE_LIMITS.document).toString())).data ?? null;
 }

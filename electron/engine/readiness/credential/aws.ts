@@ -1,10 +1,11 @@
 /** A profile of the AWS tools: its keys, or how far the login goes that gives them. */
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { decodeText } from '../../files/decode-text.ts';
+import { readNamedFile } from '../../files/read-text-file.ts';
 import { parseJson, attempt } from '../../platform/attempt.ts';
 import { awsKeyOrigin, awsLoginAdvice, credentialProcessName } from '../aws-profile.ts';
 import { findProgramPath } from '../../tool/find-program.ts';
@@ -148,6 +149,6 @@ function judgeSso(profile: string, values: ReadonlyMap<string, string>, advice: 
 }
 
 function readText(path: string): string | null {
-  const decoded = attempt(() => decodeText(readFileSync(path)));
+  const decoded = attempt(() => decodeText(readNamedFile(path, SIZE_LIMITS.text)));
   return decoded?.ok === true ? decoded.text : null;
 }

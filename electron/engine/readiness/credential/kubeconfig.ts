@@ -1,9 +1,10 @@
 /** The credential of one context of a kubeconfig, in the order in which kubectl prefers them. */
-import { readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
+import { readNamedFile } from '../../files/read-text-file.ts';
 import { attempt } from '../../platform/attempt.ts';
 import { findProgramPath } from '../../tool/find-program.ts';
 import { fail, unknown, warn } from '../probe.ts';
@@ -112,7 +113,7 @@ function judgeProvider({ name, config }: NonNullable<User['auth-provider']>, che
 }
 
 function readBeside(file: string, path: string): Buffer | null {
-  return attempt(() => readFileSync(isAbsolute(file) ? file : join(dirname(path), file)));
+  return attempt(() => readNamedFile(isAbsolute(file) ? file : join(dirname(path), file), SIZE_LIMITS.text));
 }
 
 function isSet(value: string | null | undefined): value is string {

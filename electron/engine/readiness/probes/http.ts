@@ -1,10 +1,11 @@
 /** `http`: a server answers as expected. That it cannot be reached is a reason of its own, not a failure of the service. */
-import { readFileSync } from 'node:fs';
 import type { IncomingMessage, RequestOptions } from 'node:http';
 import { z } from 'zod';
 import type { ProbeOf } from '../../../contract/check.ts';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { durationSeconds } from '../../../contract/scalars.ts';
+import { readNamedFile } from '../../files/read-text-file.ts';
 import { errorCode, errorMessage } from '../../platform/attempt.ts';
 import type { CapturedText } from '../../tool/tool.ts';
 import { readCertificates } from '../certificates.ts';
@@ -105,7 +106,7 @@ function material(
 ): Record<string, Buffer> {
   if (path === undefined) return {};
   try {
-    return { [name]: readFileSync(context.resolve(path)) };
+    return { [name]: readNamedFile(context.resolve(path), SIZE_LIMITS.text) };
   } catch {
     throw new InconclusiveError(
       'refused',

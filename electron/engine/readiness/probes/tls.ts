@@ -1,15 +1,17 @@
 /** `tls`: certificate and key belong together, the chain reaches the CA, the names and dates hold. */
 import { createPrivateKey, type KeyObject, type X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { basename } from 'node:path';
 import type { ProbeOf } from '../../../contract/check.ts';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { Evidence } from '../../../contract/readiness.ts';
 import { formatDuration } from '../../../contract/wording.ts';
-import { attempt, errorMessage } from '../../platform/attempt.ts';
+import { readNamedFile } from '../../files/read-text-file.ts';
+import { errorMessage } from '../../platform/attempt.ts';
 import { isSelfIssued, certificatePaths } from '../certificate-paths.ts';
 import { readCertificates, validityFault, validityOf } from '../certificates.ts';
 import { type ProbeContext, type ProbeRunner, InconclusiveError, fail, pass, warn } from '../probe.ts';
+import { readCheckedFile } from '../read-checked-file.ts';
 
 /** Fails with the first thing that does not hold, the most telling first: dates, pair, names, chain. */
 export const probeTls: ProbeRunner<'tls'> = async (probe, context) => {
@@ -70,8 +72,8 @@ function proven(probe: ProbeOf<'tls'>): string {
 /** All certificates of a file in order, or why there is none. */
 async function certificatesAt(path: string | undefined, context: ProbeContext): Promise<X509Certificate[] | string> {
   if (path === undefined) return [];
-  const bytes = attempt(() => readFileSync(context.resolve(path)));
-  if (bytes === null) return `${path} does not exist or cannot be read.`;
+  const bytes = readCheckedFile(context.resolve(path), path);
+  if (typeof bytes === 'string') return bytes;
   try {
     const found = await readCertificates(bytes);
     return found.length === 0 ? `${path} contains no certificate.` : found;
@@ -84,7 +86,7 @@ async function certificatesAt(path: string | undefined, context: ProbeContext): 
 function keyFault(leaf: X509Certificate, path: string): string | null {
   let key: KeyObject;
   try {
-    key = createPrivateKey(readFileSync(path));
+    key = createPrivateKey(readNamedFile(path, SIZE_LIMITS.secret));
   } catch (thrown) {
     const locked = thrown instanceof Error && /passphrase|bad decrypt|interrupted or cancelled/iu.test(thrown.message);
     if (locked)

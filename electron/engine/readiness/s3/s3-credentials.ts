@@ -4,10 +4,11 @@
  * names nothing: the environment, then the keyring and the credential file (`blackstart-s3/BUCKET`, `blackstart-s3/default`), then the
  * profile, which may name a login, a helper program or a role instead. Values go to the S3 client and nowhere else.
  */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { decodeText } from '../../files/decode-text.ts';
 import { isFile } from '../../files/file-access.ts';
+import { readNamedFile } from '../../files/read-text-file.ts';
 import { awsKeyOrigin, awsLoginAdvice } from '../aws-profile.ts';
 import { parseIniSection } from '../ini-section.ts';
 import { type ProbeContext, InconclusiveError } from '../probe.ts';
@@ -211,7 +212,7 @@ function ofSection(
 /** Keys are ASCII, so that a comment in an old encoding does no harm. */
 function readText(path: string): string | null {
   try {
-    const bytes = readFileSync(path);
+    const bytes = readNamedFile(path, SIZE_LIMITS.text);
     const decoded = decodeText(bytes);
     return decoded.ok ? decoded.text : bytes.toString('latin1');
   } catch {

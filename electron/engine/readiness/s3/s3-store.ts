@@ -1,9 +1,10 @@
 /** One bucket of an object store: any endpoint that speaks S3. The one place that knows the S3 client. */
-import { readFileSync } from 'node:fs';
 import type { Agent } from 'node:https';
 import { Readable } from 'node:stream';
 import type * as s3Module from '@aws-sdk/client-s3';
 import type { HeadObjectCommandOutput, S3Client, S3ClientConfig } from '@aws-sdk/client-s3';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
+import { readNamedFile } from '../../files/read-text-file.ts';
 import { type ProbeContext, InconclusiveError } from '../probe.ts';
 import { readTrustedAuthorities } from '../trusted-authorities.ts';
 import { type S3Access, findS3Access } from './s3-credentials.ts';
@@ -384,7 +385,7 @@ async function trustingAgent(env: Readonly<Record<string, string | undefined>>):
 
 function readAuthority(path: string): Buffer {
   try {
-    return readFileSync(path);
+    return readNamedFile(path, SIZE_LIMITS.text);
   } catch {
     throw new InconclusiveError('refused', `The file ${path}, which AWS_CA_BUNDLE names, cannot be read.`);
   }

@@ -1,7 +1,8 @@
 /** From what a person asks to what the rules judge: files become blobs, approvers prove who they are, secrets go to the store. */
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
+import { formatSizeLimit, SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { RunCommand } from '../../../contract/run.ts';
 import type { BlobReference } from '../../../contract/run/events.ts';
 import { type StepState, approvalRequirement } from '../../../contract/run/state.ts';
@@ -18,6 +19,7 @@ import type { ApprovalProof, ResolvedCommand } from '../rules/resolved-command.t
 import { findTypedSecrets } from './run-view.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { firstOutageTime } from '../../../contract/outage-correction.ts';
+import { readNamedFile } from '../../files/read-text-file.ts';
 
 export interface CommandOptions {
   /** Who acts; by default the run's operator. */
@@ -27,8 +29,6 @@ export interface CommandOptions {
   /** Where a secret that is handed over came from; default a person's typing. */
   source?: string;
 }
-
-const ATTACHMENT_BYTES = 512 * 1024 * 1024;
 
 /** @throws EngineError `refused` with the reason when the run does not allow it */
 export async function executeCommand(
@@ -252,12 +252,12 @@ function storeFile(live: LiveRun, path: string): BlobReference {
     throw new EngineError('not-found', `${path} cannot be attached: it is not a regular file.`, {
       hint: 'Choose a file.',
     });
-  if (state.size > ATTACHMENT_BYTES)
+  if (state.size > SIZE_LIMITS.attachment)
     throw new EngineError(
       'refused',
-      `${path} cannot be attached: it is larger than 512 MiB. Keep it elsewhere and note its SHA-256.`,
+      `${path} cannot be attached: it is larger than ${formatSizeLimit(SIZE_LIMITS.attachment)}. Keep it elsewhere and note its SHA-256.`,
     );
-  return live.journal.blobs.put(readFileSync(path));
+  return live.journal.blobs.put(readNamedFile(path, SIZE_LIMITS.attachment));
 }
 
 function storeMasked(live: LiveRun, text: string): BlobReference {

@@ -1,5 +1,4 @@
 /** Works through a run until it ends or cannot go on. Answers come from the answers file, then from the operator, if there is one. */
-import { readFileSync } from 'node:fs';
 import { EngineError } from '../../../contract/errors.ts';
 import type { RunCommand } from '../../../contract/run.ts';
 import type { StepState } from '../../../contract/run/state.ts';
@@ -13,6 +12,8 @@ import { handleSurvivors, findStepSurvivors } from './resume.ts';
 import { listPendingInputs } from './pending-inputs.ts';
 import type { Actor } from '../rules/decide-command.ts';
 import { EXIT, type ExitStatus } from '../../../contract/exit-codes.ts';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
+import { readNamedFile } from '../../files/read-text-file.ts';
 import { resolveIn } from '../steps/programs.ts';
 
 export interface AnsweringOptions {
@@ -298,7 +299,9 @@ class RemainingAnswers {
     if (source === undefined) return null;
     if ('shares' in source) return this.#quorum(step, name, source);
     const value =
-      'env' in source ? this.#options.env[source.env] : readFileSync(resolveIn(this.#options.folder, source.file));
+      'env' in source
+        ? this.#options.env[source.env]
+        : readNamedFile(resolveIn(this.#options.folder, source.file), SIZE_LIMITS.secret);
     return value === undefined
       ? null
       : this.#once(`secret ${step.plan.path} ${name}`, { do: 'secret', step: step.plan.path, value });

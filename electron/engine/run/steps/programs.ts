@@ -1,11 +1,14 @@
 /** The programs of a step, resolved: argv, environment, folder and input, once as they run and once as they are shown. */
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { RunState, StepState } from '../../../contract/run/state.ts';
 import type { StepBlock, StepOf } from '../../../contract/step.ts';
 import { secretNameIn, variablesIn } from '../../runbook/template.ts';
 import { secretForEnvironment } from '../../credentials/secret-file.ts';
+import { decodeText } from '../../files/decode-text.ts';
+import { readBytesWithLimit, TooLargeError } from '../../files/read-text-file.ts';
 import type { SecretStore, SecretHandle } from '../../secrets/secret.ts';
 import type { ToolInput } from '../../tool/tool.ts';
 import { refuseMetaCommands, refuseMetaCommandsInStdin } from '../rules/meta-commands.ts';
@@ -168,8 +171,12 @@ export function createRunDir(dataDir: string, run: string): string {
 /** A text file of the runbook, for templates of messages. */
 export function readTemplateFile(folder: string, path: string): string {
   try {
-    return readFileSync(resolveIn(folder, path), 'utf8');
+    const bytes = readBytesWithLimit(resolveIn(folder, path), { largest: SIZE_LIMITS.message });
+    const decoded = decodeText(bytes);
+    // The linter names an old encoding; on the day, a few wrong letters in a draft are better than no run.
+    return decoded.ok ? decoded.text : bytes.toString('utf8');
   } catch (thrown) {
+    if (thrown instanceof TooLargeError) throw thrown;
     throw new EngineError('not-found', `The template ${resolveIn(folder, path)} cannot be read.`, {
       hint: 'Check the path in the runbook, then try again.',
       cause: thrown,

@@ -10,12 +10,11 @@ import { plainText } from '../../tool/terminal-text.ts';
 import type { StepExecution, RunContext } from './run-context.ts';
 import { failedAssertions } from './evaluate-assertions.ts';
 import { basename } from 'node:path';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { fillWithVariables } from '../rules/template-variables.ts';
 import { resolveIn } from './programs.ts';
 import { type ResultData, emptyResult } from '../rules/common-events.ts';
 
-/** A larger file is noted by its digest in the runbook's own way. */
-const ATTACH_BYTES = 512 * 1024 * 1024;
 /** Tools larger than this are not hashed at every start; the kit pins them. */
 export const HASH_BYTES = 64 * 1024 * 1024;
 /** Texts up to this stand in the event itself; longer ones go to a blob, as an event has 16 KiB. */
@@ -93,7 +92,7 @@ function attachments(context: RunContext, step: StepState): RunEventBody[] {
   return (block.attach ?? []).map((written): RunEventBody => {
     const file = resolveIn(context.runDir, fillWithVariables(written, context.templateVariables(scope), 'path'));
     const state = statSync(file, { throwIfNoEntry: false });
-    if (state === undefined || !state.isFile() || state.size > ATTACH_BYTES)
+    if (state === undefined || !state.isFile() || state.size > SIZE_LIMITS.attachment)
       return {
         type: 'run.fault',
         data: {

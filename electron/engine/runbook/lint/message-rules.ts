@@ -1,5 +1,6 @@
 /** Nobody is told that the service is back before that is proven. */
 import { dirname, resolve } from 'node:path';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { LintFinding, Runbook, Step } from '../../../contract/runbook.ts';
 import { warningAt } from '../../files/lint-finding.ts';
 import { readTextFile } from '../../files/read-text-file.ts';
@@ -7,9 +8,6 @@ import { attempt } from '../../platform/attempt.ts';
 import type { RunbookDraft } from '../draft.ts';
 import { ancestorsOf } from '../rules/order-rules.ts';
 import { waysThrough } from './ways.ts';
-
-/** No message to people is longer. */
-export const LARGEST_MESSAGE = 256 * 1024;
 
 const BACK =
   /\b(?:(?:is|are) (?:back|restored|resolved)|(?:works?|answers?|(?:is|are) (?:up|available|online)) again)\b/iu;
@@ -21,7 +19,7 @@ function saysBack(runbook: Runbook, { block }: Step): boolean {
   const text =
     file === undefined
       ? block.template
-      : attempt(() => readTextFile(resolve(dirname(runbook.path), file), { largest: LARGEST_MESSAGE }).text);
+      : attempt(() => readTextFile(resolve(dirname(runbook.path), file), { largest: SIZE_LIMITS.message }).text);
   return (text ?? '').split(/[.!?;]\s/u).some((sentence) => BACK.test(sentence) && !NOT_YET.test(sentence));
 }
 

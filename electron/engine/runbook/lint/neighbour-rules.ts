@@ -10,10 +10,11 @@ import { runbookPaths, runbooksIn } from '../library.ts';
 import { paramsEscapingRehearsal } from '../rules/step-rules.ts';
 import { checkMessageTemplate } from '../rules/text-rules.ts';
 import { EngineError } from '../../../contract/errors.ts';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { parseRunbook } from '../parse.ts';
 import { readRunbookBytes } from '../read-runbook.ts';
 import { findUnrehearsedSteps } from './rehearsed-calls.ts';
-import { findEarlyMessage, LARGEST_MESSAGE } from './message-rules.ts';
+import { findEarlyMessage } from './message-rules.ts';
 
 /** Runbooks by id, as far as they can be read. */
 export type OtherRunbooks = ReadonlyMap<string, Runbook>;
@@ -199,7 +200,7 @@ function judgeTemplateFiles(draft: RunbookDraft): LintFinding[] {
     if (block.kind !== 'notify' || block.template_file === undefined || block.template_file.includes('{{')) return [];
     const file = resolve(folder, block.template_file);
     if (!isFile(file)) return [missingFile(locate(['template_file']), block.template_file)];
-    return checkMessageTemplate(draft, readTextFile(file, { largest: LARGEST_MESSAGE }).text, locate).map(
+    return checkMessageTemplate(draft, readTextFile(file, { largest: SIZE_LIMITS.message }).text, locate).map(
       (finding) => ({
         ...finding,
         message: `In ${block.template_file}: ${finding.message}`,
