@@ -5,6 +5,7 @@
 import { getHeapStatistics } from 'node:v8';
 import fc from 'fast-check';
 import { expect } from 'vitest';
+import { takeFaultsOfErrors } from './engine-errors.ts';
 import { isLongRun } from './property-seed.ts';
 
 /** The long run has so many times the rounds, as far as a parser gets through them in a minute. */
@@ -108,6 +109,8 @@ export async function fuzz<T>(
         expect(thrown.message).toMatch(/\w+ \w+/u);
         expect(thrown.message).not.toMatch(/\b(?:undefined|NaN)\b|\[object /u);
       }
+      // Messages quote the damaged input, which the rules for our own texts would judge too.
+      takeFaultsOfErrors();
       expect(getHeapStatistics().external_memory - before).toBeLessThan(MOST_ALLOCATED);
     }),
     isLongRun

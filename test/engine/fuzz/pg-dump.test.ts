@@ -62,7 +62,11 @@ describe('a damaged dump of pg_dump', () => {
     const files = readdirSync(folder)
       .sort()
       .map((name): [string, Buffer] => [name, sample('harbour', name)]);
-    await fuzz(oneDamaged(files, ['../', '.', '/']), { rounds: 100, refusals }, async ([name, bytes]) => {
+    // The same file twice is sound gzip, and loses nothing.
+    const changes = oneDamaged(files, ['../', '.', '/']).filter(
+      ([name, bytes]) => bytes.lastIndexOf(sample('harbour', name)) <= 0,
+    );
+    await fuzz(changes, { rounds: 100, refusals }, async ([name, bytes]) => {
       writeFileSync(join(folder, name), bytes);
       try {
         expect((await rowsOf(folder, null)) ?? rows).toBe(rows);
