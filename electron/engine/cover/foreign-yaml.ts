@@ -1,5 +1,5 @@
 /** YAML of other programs: any shape is accepted, and no message quotes the file, because it may hold secrets. */
-import { parseAllDocuments } from 'yaml';
+import { isCollection, isPair, parseAllDocuments } from 'yaml';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../contract/nesting.ts';
 import { isRecord } from '../files/plain-data.ts';
@@ -16,6 +16,10 @@ function valueOf(document: { toJS(options: { maxAliasCount: number }): unknown }
   return document.toJS({ maxAliasCount: 5000 });
 }
 
+function childrenOf(node: unknown): unknown[] | null {
+  return isCollection(node) ? node.items.flatMap((item) => (isPair(item) ? [item.key, item.value] : [item])) : null;
+}
+
 const TOO_DEEP = { documents: [], fault: `it is ${NESTED_TOO_DEEPLY}` };
 
 export function parseDocuments(text: string): { documents: unknown[]; fault: string | null } {
@@ -25,10 +29,12 @@ export function parseDocuments(text: string): { documents: unknown[]; fault: str
   if (parsed === null || errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION')) return TOO_DEEP;
   const [error] = errors;
   if (error !== undefined) return { documents: [], fault: `line ${error.linePos?.[0].line ?? 1} is not valid YAML` };
+  if (parsed.some(({ contents }) => isNestedTooDeeply(contents, childrenOf))) return TOO_DEEP;
   const documents = attempt(() => parsed.map(valueOf));
   // An alias inside its own anchor makes a value without an end.
   if (documents === null || attempt(() => JSON.stringify(documents)) === null)
     return { documents: [], fault: 'its aliases cannot be resolved' };
+  // Aliases can make it deeper than it is written.
   return documents.some((document) => isNestedTooDeeply(document)) ? TOO_DEEP : { documents, fault: null };
 }
 
