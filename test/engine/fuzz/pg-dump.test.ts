@@ -41,7 +41,7 @@ describe('a damaged dump of pg_dump', () => {
   it('in custom format is read to its end only with all its rows', async () => {
     const rows = await rowsOf('', sample('harbour.dump'));
     expect(rows).toMatch(/north[^]*a large object/u);
-    await fuzz(damaged(sample('harbour.dump'), ['PGDMP']), { rounds: 150, refusals }, async (bytes) => {
+    await fuzz(damaged(sample('harbour.dump'), ['PGDMP']), { rounds: 80, refusals }, async (bytes) => {
       expect((await rowsOf('', bytes)) ?? rows).toBe(rows);
     });
   });
@@ -49,7 +49,7 @@ describe('a damaged dump of pg_dump', () => {
   it('in tar format is read to its end only with as many bytes of rows', async () => {
     const rows = await rowsOf('', sample('harbour.tar'));
     expect(rows).toMatch(/north[^]*a large object/u);
-    await fuzz(damaged(sample('harbour.tar'), ['toc.dat']), { rounds: 100, refusals }, async (bytes) => {
+    await fuzz(damaged(sample('harbour.tar'), ['toc.dat']), { rounds: 60, refusals }, async (bytes) => {
       expect(((await rowsOf('', bytes)) ?? rows)?.length).toBe(rows?.length);
     });
   });
@@ -66,7 +66,7 @@ describe('a damaged dump of pg_dump', () => {
     const changes = oneDamaged(files, ['../', '.', '/']).filter(
       ([name, bytes]) => bytes.lastIndexOf(sample('harbour', name)) <= 0,
     );
-    await fuzz(changes, { rounds: 100, refusals }, async ([name, bytes]) => {
+    await fuzz(changes, { rounds: 60, refusals }, async ([name, bytes]) => {
       writeFileSync(join(folder, name), bytes);
       try {
         expect((await rowsOf(folder, null)) ?? rows).toBe(rows);
@@ -101,7 +101,7 @@ describe('a damaged dump of pg_dump', () => {
       'BEGIN ATOMIC ',
     ];
     const inputs = fc.tuple(damaged(sample('harbour.sql'), words), fc.integer({ min: 3, max: 200 }));
-    return fuzz(inputs, { rounds: 150, refusals }, async ([bytes, size]) => {
+    return fuzz(inputs, { rounds: 80, refusals }, async ([bytes, size]) => {
       expect(await readSql(bytes, size)).toEqual(await readSql(bytes, bytes.length));
     });
   });

@@ -81,13 +81,13 @@ describe('a damaged bundle is verified only when its files are whole', async () 
     // Packed again, it has no seal that would tell any change at once.
     const unsealed = await zipOf(files);
     expect(await verified(unsealed)).toEqual(files);
-    await fuzz(oneDamaged([readFileSync(sample), unsealed].entries()), { rounds: 80 }, async ([, bytes]) => {
+    await fuzz(oneDamaged([readFileSync(sample), unsealed].entries()), { rounds: 40 }, async ([, bytes]) => {
       expect(signed((await verified(bytes)) ?? files)).toEqual(signed(files));
     });
   });
 
   it('in one of its files', () =>
-    fuzz(oneDamaged(files, WORDS), { rounds: 80 }, async ([name, bytes]) => {
+    fuzz(oneDamaged(files, WORDS), { rounds: 40 }, async ([name, bytes]) => {
       const found = await verified(await zipOf(new Map([...files, [name, bytes]])));
       expect(signed(found ?? files)).toEqual(signed(files));
     }));

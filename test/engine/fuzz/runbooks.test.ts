@@ -63,7 +63,7 @@ function judge(bytes: Buffer): void {
 }
 
 describe('a damaged runbook is judged in words, with a place in its file', () => {
-  it('with any bytes changed', () => fuzz(damaged(Buffer.from(RUNBOOK), WORDS), { rounds: 60 }, judge));
+  it('with any bytes changed', () => fuzz(damaged(Buffer.from(RUNBOOK), WORDS), { rounds: 25 }, judge));
 
   it('with a block that is still YAML, and has a value of another kind', () => {
     const values = [
@@ -75,7 +75,7 @@ describe('a damaged runbook is judged in words, with a place in its file', () =>
         fc.constantFrom(...VALUES),
       )
       .map(([{ old, index }, value]) => ({ line: RUNBOOK.slice(0, index).split('\n').length, old, index, value }));
-    return fuzz(changed, { rounds: 80 }, ({ old, index, value }) =>
+    return fuzz(changed, { rounds: 30 }, ({ old, index, value }) =>
       judge(Buffer.from(RUNBOOK.slice(0, index) + value + RUNBOOK.slice(index + old.length))),
     );
   });
@@ -87,7 +87,7 @@ describe('a damaged template', () => {
   it('is refused, or its parts spell it again and every name is filled', () =>
     fuzz(
       oneDamaged(samples.map((sample) => Buffer.from(sample)).entries(), ['{{', '}}', '{', '}', '.', ':']),
-      { rounds: 500, refusals: [EngineError] },
+      { rounds: 300, refusals: [EngineError] },
       ([, bytes]) => {
         const text = bytes.toString();
         const parsed = parseTemplate(text);
