@@ -27,9 +27,9 @@ export function parseDocuments(text: string): { documents: unknown[]; fault: str
   const errors = (parsed ?? []).flatMap((document) => document.errors);
   // The parser throws only when it runs out of stack.
   if (parsed === null || errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION')) return TOO_DEEP;
+  if (parsed.some(({ contents }) => isNestedTooDeeply(contents, childrenOf))) return TOO_DEEP;
   const [error] = errors;
   if (error !== undefined) return { documents: [], fault: `line ${error.linePos?.[0].line ?? 1} is not valid YAML` };
-  if (parsed.some(({ contents }) => isNestedTooDeeply(contents, childrenOf))) return TOO_DEEP;
   const documents = attempt(() => parsed.map(valueOf));
   // An alias inside its own anchor makes a value without an end.
   if (documents === null || attempt(() => JSON.stringify(documents)) === null)
