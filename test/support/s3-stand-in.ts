@@ -33,7 +33,8 @@ export interface S3StandIn {
   stop(): Promise<void>;
 }
 
-export async function startS3StandIn(): Promise<S3StandIn> {
+/** @param onAnswered called when a request has had its effect, before its sender can know */
+export async function startS3StandIn(onAnswered: () => void = () => undefined): Promise<S3StandIn> {
   const store: S3StandIn = {
     endpoint: '',
     versions: [],
@@ -50,7 +51,8 @@ export async function startS3StandIn(): Promise<S3StandIn> {
       store.requests.push(`${request.method ?? ''} ${request.url ?? ''}`);
       if (store.refusal !== null) return refuse(response, store.refusal);
       if (request.method === 'PUT' && ++puts === store.cutAt) return void request.socket.destroy();
-      return answer(store, request, response, body);
+      answer(store, request, response, body);
+      return onAnswered();
     });
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -11,6 +11,7 @@ import { BUILD, ROOT } from '../../electron/setup/places.mjs';
 const SOURCES = {
   writer: 'test/support/record/writer.ts',
   control: 'test/support/record/control.ts',
+  keeper: 'test/support/record/keeper.ts',
   'flip-bits': 'test/support/record/flip-bits.ts',
   'run-child': 'test/support/run-child.ts',
   'import-child': 'test/support/import-child.ts',
@@ -19,6 +20,8 @@ const SOURCES = {
   'write-vault': 'test/fixtures/programs/write-vault.ts',
 };
 export type TestProgram = keyof typeof SOURCES;
+/** What they import from the tests. */
+const HELPERS = ['test/support/s3-stand-in.ts'];
 
 const ENGINE = join(BUILD, 'engine');
 /** As deep as the engine's own folder, so that relative paths lead to the same files. */
@@ -41,7 +44,7 @@ async function bundle(): Promise<void> {
 await ensureBuilt(['engine']);
 await withLock('test-programs', async () => {
   const stamp = join(OUT, '.stamp');
-  const changed = Object.values(SOURCES).map((source) => statSync(join(ROOT, source)).mtimeMs);
+  const changed = [...Object.values(SOURCES), ...HELPERS].map((source) => statSync(join(ROOT, source)).mtimeMs);
   const state = [readFileSync(join(ENGINE, '.stamp'), 'utf8'), ...changed].join(' ');
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === state) return;
   await bundle();

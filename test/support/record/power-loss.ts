@@ -3,31 +3,42 @@
  * torn at 512 bytes, each in any order, and each name may be old or new.
  *
  * Stricter than ext4: a file's name survives only a sync of its folder, and names of one folder need not keep their order.
+ * A rename may leave both names, and never neither.
  */
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import type { Random } from './random.ts';
 import type { Operation } from './syscall-trace.ts';
 
 const SECTOR = 512;
 
 type Change = { offset: number; bytes: Buffer } | { size: number };
-interface Inode {
-  isFolder: boolean;
+interface FileNode {
+  kind: 'file';
   durable: Buffer;
   pending: Change[];
 }
-type Naming = { put: string; inode: Inode } | { remove: string };
+interface FolderNode {
+  kind: 'folder';
+  names: Map<string, Inode>;
+  durable: Map<string, Inode>;
+  pending: Naming[];
+}
+type Inode = FileNode | FolderNode | { kind: 'link'; target: string };
+/** `movedTo`: the other half of a rename. */
+type Naming = { put: string; inode: Inode } | { remove: string; movedTo?: Naming };
 
 /** How much of the unsynced survives. */
 const FATES = ['none', 'all', 'each', 'prefix'] as const;
-type Fate = (typeof FATES)[number];
+export type Fate = (typeof FATES)[number];
 
-/** Everything durable, pending and named after the first `count` operations. */
+const newFolder = (): FolderNode => ({ kind: 'folder', names: new Map(), durable: new Map(), pending: [] });
+
+/** Everything durable, pending and named after these operations. */
 class Disk {
-  readonly names = new Map<string, Inode>();
-  readonly durableNames = new Map<string, Inode>();
-  readonly namings = new Map<string, Naming[]>();
+  readonly root = newFolder();
+  readonly folders = [this.root];
+  readonly synced = new Set<Naming>();
 
   constructor(operations: readonly Operation[]) {
     for (const operation of operations) if (operation.kind !== 'said') this.#take(operation);
@@ -37,24 +48,26 @@ class Disk {
     const { path } = operation;
     switch (operation.kind) {
       case 'create':
-        if (!this.names.has(path)) this.#put(path, false);
+        this.#create(path);
         break;
       case 'mkdir':
-        this.#put(path, true);
+        this.#mkdir(path);
+        break;
+      case 'symlink':
+        this.#name(path, { kind: 'link', target: operation.target });
         break;
       case 'write':
-        this.#write(this.#inode(path), operation.offset, operation.bytes);
+        this.#write(this.#file(path), operation.offset, operation.bytes);
         break;
       case 'truncate':
-        if (!this.names.has(path)) this.#put(path, false);
-        this.#inode(path).pending.push({ size: operation.size });
+        this.#create(path);
+        this.#file(path).pending.push({ size: operation.size });
         break;
       case 'sync':
         this.#sync(path);
         break;
       case 'rename':
-        this.#name(operation.to, this.#inode(path));
-        this.#unname(path);
+        this.#unname(path, this.#name(operation.to, this.#find(path) ?? neverMade(path)));
         break;
       case 'unlink':
         this.#unname(path);
@@ -62,59 +75,74 @@ class Disk {
     }
   }
 
-  #write(inode: Inode, offset: number | null, bytes: Buffer): void {
-    inode.pending.push({ offset: offset ?? applyChanges(inode.durable, inode.pending).length, bytes });
+  #write(file: FileNode, offset: number | null, bytes: Buffer): void {
+    file.pending.push({ offset: offset ?? applyChanges(file.durable, file.pending).length, bytes });
   }
 
-  #put(path: string, isFolder: boolean): void {
-    this.#name(path, { isFolder, durable: Buffer.alloc(0), pending: [] });
+  #create(path: string): void {
+    if (this.#find(path) === undefined) this.#name(path, { kind: 'file', durable: Buffer.alloc(0), pending: [] });
   }
 
-  #name(path: string, inode: Inode): void {
-    this.names.set(path, inode);
-    this.#namingsIn(folderOf(path)).push({ put: path, inode });
+  #mkdir(path: string): void {
+    const folder = newFolder();
+    this.folders.push(folder);
+    this.#name(path, folder);
   }
 
-  #unname(path: string): void {
-    this.names.delete(path);
-    this.#namingsIn(folderOf(path)).push({ remove: path });
+  #name(path: string, inode: Inode): Naming {
+    const [folder, naming] = [this.#parent(path), { put: basename(path), inode }];
+    folder.names.set(naming.put, inode);
+    folder.pending.push(naming);
+    return naming;
   }
 
-  #namingsIn(folder: string): Naming[] {
-    const namings = this.namings.get(folder) ?? [];
-    this.namings.set(folder, namings);
-    return namings;
+  #unname(path: string, movedTo?: Naming): void {
+    const folder = this.#parent(path);
+    folder.names.delete(basename(path));
+    folder.pending.push({ remove: basename(path), ...(movedTo === undefined ? {} : { movedTo }) });
   }
 
-  #inode(path: string): Inode {
-    const inode = this.names.get(path);
-    if (inode === undefined) throw new Error(`The trace writes to ${path}, which it never made.`);
-    return inode;
+  #find(path: string): Inode | undefined {
+    return path === '' || path === '.' ? this.root : this.#parent(path).names.get(basename(path));
+  }
+
+  #parent(path: string): FolderNode {
+    const inode = this.#find(dirname(path));
+    return inode?.kind === 'folder' ? inode : neverMade(dirname(path));
+  }
+
+  #file(path: string): FileNode {
+    const inode = this.#find(path);
+    return inode?.kind === 'file' ? inode : neverMade(path);
   }
 
   #sync(path: string): void {
-    const inode = this.names.get(path);
-    if (path === '' || inode?.isFolder === true) {
-      applyNamings(this.durableNames, this.#namingsIn(path));
-      this.namings.set(path, []);
-      return;
+    const inode = this.#find(path); // none: unlinked while open
+    if (inode?.kind === 'file') {
+      inode.durable = applyChanges(inode.durable, inode.pending);
+      inode.pending = [];
     }
-    if (inode === undefined) return; // unlinked while open
-    inode.durable = applyChanges(inode.durable, inode.pending);
-    inode.pending = [];
+    if (inode?.kind === 'folder') {
+      for (const naming of inode.pending) this.synced.add(naming);
+      inode.pending = applyNamings(inode.durable, inode.pending, this.synced);
+    }
   }
 }
 
-function folderOf(path: string): string {
-  const folder = dirname(path);
-  return folder === '.' ? '' : folder;
+function neverMade(path: string): never {
+  throw new Error(`The trace uses ${path}, which it never made.`);
 }
 
-function applyNamings(names: Map<string, Inode>, namings: readonly Naming[]): void {
+/** Applies those that are `onDisk`. @returns the others */
+function applyNamings(names: Map<string, Inode>, namings: readonly Naming[], onDisk: ReadonlySet<Naming>): Naming[] {
+  const others: Naming[] = [];
   for (const naming of namings) {
-    if ('put' in naming) names.set(naming.put, naming.inode);
-    else names.delete(naming.remove);
+    if (!onDisk.has(naming)) others.push(naming);
+    else if ('put' in naming) names.set(naming.put, naming.inode);
+    else if (naming.movedTo === undefined || onDisk.has(naming.movedTo)) names.delete(naming.remove);
+    else others.push(naming);
   }
+  return others;
 }
 
 function applyChanges(content: Buffer, changes: readonly Change[]): Buffer {
@@ -155,26 +183,34 @@ function tearWrite(change: Change, random: Random): Change[] {
   return pieces;
 }
 
-/** Writes into `target` what a power cut after `count` operations could leave. */
-export function writeImage(operations: readonly Operation[], count: number, random: Random, target: string): void {
+/**
+ * Writes into `target` what a power cut after `count` operations could leave.
+ * @param only the fate of everything; by default each file and folder draws its own
+ */
+export function writeImage(
+  operations: readonly Operation[],
+  count: number,
+  random: Random,
+  target: string,
+  only?: Fate,
+): void {
   const disk = new Disk(operations.slice(0, count));
-  const fate = (): Fate => FATES[random.below(FATES.length)] ?? 'none';
-  const names = new Map(disk.durableNames);
-  for (const namings of disk.namings.values())
-    applyNamings(
-      names,
-      survivors(namings, fate(), random, (naming) => (random.chance(0.5) ? [naming] : [])),
-    );
-  mkdirSync(target, { recursive: true });
+  const fate = (): Fate => only ?? FATES[random.below(FATES.length)] ?? 'none';
+  const tearNaming = (naming: Naming): Naming[] => (random.chance(0.5) ? [naming] : []);
+  const onDisk = new Set([
+    ...disk.synced,
+    ...disk.folders.flatMap(({ pending }) => survivors(pending, fate(), random, tearNaming)),
+  ]);
   const contents = new Map<Inode, Buffer>();
-  // Folders before what lies in them: a name whose folder is lost is lost with it.
-  for (const path of [...names.keys()].sort()) {
-    const inode = names.get(path);
-    const folder = folderOf(path);
-    if (inode === undefined || (folder !== '' && names.get(folder)?.isFolder !== true)) continue;
-    if (inode.isFolder) {
-      mkdirSync(join(target, path));
-      continue;
+  // From the root down: a name whose folder is lost is lost with it.
+  const write = (inode: Inode, path: string): void => {
+    if (inode.kind === 'link') return symlinkSync(inode.target, path);
+    if (inode.kind === 'folder') {
+      mkdirSync(path, { recursive: true });
+      const names = new Map(inode.durable);
+      applyNamings(names, inode.pending, onDisk);
+      for (const [name, child] of names) write(child, join(path, name));
+      return;
     }
     const content =
       contents.get(inode) ??
@@ -183,8 +219,9 @@ export function writeImage(operations: readonly Operation[], count: number, rand
         survivors(inode.pending, fate(), random, (change) => tearWrite(change, random)),
       );
     contents.set(inode, content);
-    writeFileSync(join(target, path), content);
-  }
+    writeFileSync(path, content);
+  };
+  write(disk.root, target);
 }
 
 /** The lines that were said before the cut. */

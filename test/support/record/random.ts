@@ -8,8 +8,8 @@ export interface Random {
 }
 
 /** Mulberry32: small, good enough to pick instants, and the same everywhere. */
-export function seededRandom(): Random {
-  const seed = Number(process.env['BLACKSTART_SEED'] ?? Math.floor(Math.random() * 2 ** 32));
+export function seededRandom(defaultSeed = Math.floor(Math.random() * 2 ** 32)): Random {
+  const seed = Number(process.env['BLACKSTART_SEED'] ?? defaultSeed);
   let state = seed;
   const next = (): number => {
     state = (state + 0x6d2b79f5) | 0;

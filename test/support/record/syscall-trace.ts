@@ -1,6 +1,7 @@
 /** What a program did to a folder, as strace saw it (`-f -y -xx`). */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { isAbsolute, join } from 'node:path';
 
 export type Operation =
   | { kind: 'create'; path: string }
@@ -11,32 +12,45 @@ export type Operation =
   | { kind: 'rename'; path: string; to: string }
   | { kind: 'unlink'; path: string }
   | { kind: 'mkdir'; path: string }
+  | { kind: 'symlink'; path: string; target: string }
   | { kind: 'said'; line: string };
 
 const CALLS =
-  'openat,open,creat,write,pwrite64,pwritev,writev,fsync,fdatasync,sync_file_range,ftruncate,fallocate,rename,renameat,renameat2,unlink,unlinkat,mkdir,mkdirat,rmdir,link,linkat,symlink';
+  'openat,open,creat,write,pwrite64,pwritev,writev,fsync,fdatasync,sync_file_range,ftruncate,fallocate,rename,renameat,renameat2,unlink,unlinkat,mkdir,mkdirat,rmdir,link,linkat,symlink,copy_file_range,sendfile';
+/** A copy inside the kernel shows no bytes. Where both calls are refused, Node reads and writes instead. */
+const NO_KERNEL_COPY = ['-e', 'inject=copy_file_range:error=ENOSYS', '-e', 'inject=sendfile:error=EINVAL'];
 
 export const hasStrace = process.platform === 'linux' && spawnSync('strace', ['-V']).status === 0;
 
 /** Runs `node script …` under strace. Paths in the answer are relative to `folder`, which existed before. */
 export function traceNode(folder: string, traceFile: string, script: string, args: readonly string[]): Operation[] {
-  execFileSync(
-    'strace',
-    ['-f', '-y', '-xx', '-s', '16000000', '-e', `trace=${CALLS}`, '-o', traceFile, process.execPath, script, ...args],
-    { stdio: ['ignore', 'pipe', 'inherit'], maxBuffer: 1 << 26 },
-  );
-  const operations: Operation[] = [];
-  for (const line of readFileSync(traceFile, 'latin1').split('\n')) {
-    if (/unfinished \.\.\.|resumed>/u.test(line) && line.includes(toHex(folder)))
-      throw new Error('The trace interleaves threads in the folder; it cannot be ordered.');
-    const operation = parseLine(line, folder);
-    if (operation !== null) operations.push(operation);
-  }
-  return operations;
+  const options = ['-f', '--seccomp-bpf', '-y', '-xx', '-s', '16000000', '-e', `trace=${CALLS}`, ...NO_KERNEL_COPY];
+  execFileSync('strace', [...options, '-o', traceFile, process.execPath, script, ...args], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+    maxBuffer: 1 << 26,
+  });
+  return parseTrace(readFileSync(traceFile, 'latin1').split('\n'), folder);
 }
 
-function toHex(text: string): string {
-  return [...Buffer.from(text)].map((byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('');
+/** strace cuts a call into two lines when another thread makes one meanwhile, such as the pool's wake-up of the main thread. */
+function parseTrace(lines: readonly string[], folder: string): Operation[] {
+  const operations: Operation[] = [];
+  const unfinished = new Map<string, { start: string; before: number }>();
+  for (const line of lines) {
+    const [, start, thread] = /^((\d+) .*) <unfinished \.\.\.>$/u.exec(line) ?? [];
+    if (start !== undefined && thread !== undefined) {
+      unfinished.set(thread, { start, before: operations.length });
+      continue;
+    }
+    const [, resumedBy = '', end = ''] = /^(\d+) +<\.\.\. \w+ resumed>(.*)$/u.exec(line) ?? [];
+    const begun = unfinished.get(resumedBy);
+    const operation = parseLine(begun === undefined ? line : begun.start + end, folder);
+    if (operation === null) continue;
+    if (begun !== undefined && begun.before !== operations.length)
+      throw new Error('The trace interleaves threads in the folder; it cannot be ordered.');
+    operations.push(operation);
+  }
+  return operations;
 }
 
 function fromHex(text: string): Buffer {
@@ -57,9 +71,16 @@ function parseLine(line: string, folder: string): Operation | null {
   const inside = (path: string): string | null =>
     path === folder ? '' : path.startsWith(`${folder}/`) ? path.slice(folder.length + 1) : null;
   const open = opened?.[2] === undefined ? null : inside(fromHex(opened[2]).toString('utf8'));
-  const named = [...args.matchAll(/"((?:\\x[0-9a-f]{2})*)"/gu)].map((match) =>
-    inside(fromHex(match[1] ?? '').toString('utf8')),
+  const texts = [...args.matchAll(/"((?:\\x[0-9a-f]{2})*)"/gu)].map((match) =>
+    fromHex(match[1] ?? '').toString('utf8'),
   );
+  const named = texts.map(inside);
+  const [text = '', link] = [texts[0], named[1]];
+  if (call === 'symlink') return typeof link === 'string' ? { kind: 'symlink', path: link, target: text } : null;
+  if (call === 'unlinkat') {
+    const path = open === null || isAbsolute(text) ? inside(text) : join(open, text);
+    return path === null ? null : { kind: 'unlink', path };
+  }
   return parseCall(call, args, open, named);
 }
 

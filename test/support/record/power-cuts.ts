@@ -1,0 +1,116 @@
+/** Power cuts in the work of `keeper.ts`: the images that a test judges, and controls that show that it can fail. */
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { expect } from 'vitest';
+import { openDataFolder, type DataFolder } from '../../../electron/engine/data-folder/open-data-folder.ts';
+import { errorMessage } from '../../../electron/engine/platform/attempt.ts';
+import { systemClock } from '../../../electron/engine/platform/clock.ts';
+import { testProgram } from '../test-programs.ts';
+import { saidBefore, writeImage, type Fate } from './power-loss.ts';
+import { seededRandom } from './random.ts';
+import { traceNode, type Operation } from './syscall-trace.ts';
+
+const IS_LONG = process.env['BLACKSTART_LONG_TESTS'] === '1';
+const LONG_IMAGES = 2000;
+/** A control ends at its first loss, which comes within a few images. */
+const CONTROL_IMAGES = 500;
+const SEED = 20_260_301;
+
+export interface Image {
+  /** The folder that stands for the disk. */
+  disk: string;
+  /** The lines that the keeper said before the cut. */
+  said: string[];
+  /** How many of them are `ack`. */
+  acknowledged: number;
+}
+
+/** Throws when something is lost or damaged. */
+export type Judge = (image: Image) => Promise<void>;
+
+export interface PowerCuts {
+  /**
+   * Cuts the power right after each line that the keeper said, where nothing survives that was not synced, and at `count`
+   * instants that are spread over its work.
+   * @returns what the judge said of the first image that it refused; null when it refused none
+   */
+  findLoss(count: number, judge: Judge): Promise<string | null>;
+  /** The control: the same work without the syncs of those files and folders. */
+  findLossWithoutSyncs(of: RegExp, judge: Judge): Promise<string | null>;
+}
+
+/** Lets the keeper do its work once, in `root/disk`. */
+export function traceKeeper(root: string, work: string, args: readonly string[]): PowerCuts {
+  const [disk, image] = [join(root, 'disk'), join(root, 'image')];
+  mkdirSync(disk);
+  const operations = traceNode(disk, join(root, 'trace'), testProgram('keeper'), [work, disk, ...args]);
+  // A call that the trace misses would make every image wrong in the same way.
+  writeImage(operations, operations.length, seededRandom(SEED), image, 'all');
+  expect(readFiles(image)).toEqual(readFiles(disk));
+  rmSync(image, { recursive: true });
+  const begin = operations.findIndex((operation) => operation.kind === 'said' && operation.line === 'begin');
+  return {
+    findLoss: (count, judge) => findLoss(operations, IS_LONG ? LONG_IMAGES : count, image, judge),
+    findLossWithoutSyncs(of, judge) {
+      const careless = operations.filter((one, index) => index < begin || one.kind !== 'sync' || !of.test(one.path));
+      return findLoss(careless, CONTROL_IMAGES, image, judge);
+    },
+  };
+}
+
+async function findLoss(
+  operations: readonly Operation[],
+  count: number,
+  disk: string,
+  judge: Judge,
+): Promise<string | null> {
+  const random = seededRandom(SEED);
+  const afterLines = operations.flatMap(({ kind }, index) => (kind === 'said' ? [index + 1] : []));
+  const [begin = 0] = afterLines;
+  const span = operations.length + 1 - begin;
+  const cuts: { cut: number; fate?: Fate }[] = [
+    ...afterLines.map((cut) => ({ cut, fate: 'none' as const })),
+    ...Array.from({ length: count }, (_, index) => ({
+      cut: begin + Math.floor((index * span + random.below(span)) / count),
+    })),
+  ];
+  for (const { cut, fate } of cuts) {
+    writeImage(operations, cut, random, disk, fate);
+    const said = saidBefore(operations, cut);
+    try {
+      await judge({ disk, said, acknowledged: said.filter((line) => line === 'ack').length });
+    } catch (thrown) {
+      const last = operations[cut - 1];
+      const after = last === undefined || last.kind === 'said' ? 'a line' : `${last.kind} ${last.path}`;
+      return `${errorMessage(thrown)} (cut ${cut} of ${operations.length}, after ${after}; seed ${random.seed})`;
+    } finally {
+      rmSync(disk, { recursive: true });
+    }
+  }
+  return null;
+}
+
+/** The content of every file below a folder, by its relative path. */
+export function readFiles(folder: string): Record<string, string> {
+  const paths = readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name));
+  return Object.fromEntries(paths.map((path) => [relative(folder, path), readFileSync(path, 'latin1')]));
+}
+
+/** The next start of Blackstart on an image. */
+export async function afterRestart<T>({ disk }: Image, look: (folder: DataFolder) => T | Promise<T>): Promise<T> {
+  const folder = openDataFolder({
+    dataDir: join(disk, 'data'),
+    runbookDirs: [],
+    clock: systemClock(),
+    nodePath: process.execPath,
+    launcher: 'blackstart',
+    env: { AWS_ACCESS_KEY_ID: 'AKIDOFNOBODY', AWS_SECRET_ACCESS_KEY: 'of-no-value', HOME: '/nonexistent' },
+  });
+  try {
+    return await look(folder);
+  } finally {
+    await folder.close();
+  }
+}
