@@ -3,12 +3,12 @@
  * replaced as a whole, so that after a power cut the old one is there or the new one.
  */
 import type { Stanza } from 'age-encryption';
-import { fstatSync, openSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { fstatSync, openSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { EngineError } from '../../contract/errors.ts';
-import { withDiskErrors, writeFileDurably } from '../files/durable-file.ts';
-import { withFile } from '../files/file-access.ts';
+import { listTemporaryFiles, withDiskErrors, writeFileDurably } from '../files/durable-file.ts';
+import { tryReadText, withFile } from '../files/file-access.ts';
 import { attempt, parseJson } from '../platform/attempt.ts';
 
 /** By `SERVICE/ACCOUNT`. */
@@ -111,10 +111,19 @@ export async function writeCredentialFile(
           hint: 'Remove credentials that you do not need.',
         },
       );
-    withDiskErrors('writing the credential file', () => writeFileDurably(path, sealed, 0o600));
+    withDiskErrors('writing the credential file', () => {
+      removeUnfinishedCopies(dirname(path));
+      writeFileDurably(path, sealed, 0o600);
+    });
   } finally {
     text.fill(0);
   }
+}
+
+/** What a crash left of an earlier write would keep a removed credential, and open with the old passphrase. */
+function removeUnfinishedCopies(folder: string): void {
+  for (const path of listTemporaryFiles(folder))
+    if (tryReadText(path)?.startsWith(MAGIC) === true) rmSync(path, { force: true });
 }
 
 function readSealed(path: string): Uint8Array {

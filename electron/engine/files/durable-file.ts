@@ -3,7 +3,7 @@ import { EngineError } from '../../contract/errors.ts';
 import { fsyncSync, mkdirSync, openSync, renameSync, rmSync, writeSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
-import { withFile } from './file-access.ts';
+import { namesInFolder, withFile } from './file-access.ts';
 import { errorCode } from '../platform/attempt.ts';
 
 const ErrorWithCode = z.object({ code: z.string(), message: z.string() });
@@ -114,6 +114,13 @@ export function writeFileDurably(path: string, bytes: Uint8Array | string, mode 
     throw thrown;
   }
   syncFolder(dirname(path));
+}
+
+/** Temporary files of `writeFileDurably` in a folder: left by a crash, or being written now. */
+export function listTemporaryFiles(folder: string): string[] {
+  return namesInFolder(folder)
+    .filter((name) => /^\.\d+-[0-9a-f-]{36}\.tmp$/u.test(name))
+    .map((name) => join(folder, name));
 }
 
 function writeAll(handle: number, bytes: Uint8Array): void {
