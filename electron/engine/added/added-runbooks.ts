@@ -1,7 +1,7 @@
 /** Adds, updates and removes a person's own runbooks. Nothing is ever written into the folder that they come from. */
 import { randomBytes } from 'node:crypto';
-import { existsSync, rmSync } from 'node:fs';
-import { dirname, join, resolve, sep } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join, resolve, sep } from 'node:path';
 import type { AddedRunbooks, AddPlan, AddRequest } from '../../contract/added-runbooks.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { isFinalRunStatus } from '../../contract/run/final-status.ts';
@@ -13,15 +13,16 @@ import { signNote } from '../note/note.ts';
 import { NOT_SIGNED } from '../runbook/manifest.ts';
 import { entriesOfAddition } from './added-entries.ts';
 import {
+  addedFolder,
   folderOf,
   readAdditions,
   readRecordedFiles,
   RUNBOOKS_ADDED,
   RUNBOOKS_REMOVED,
   type Addition,
-  type RecordedFile,
 } from './added-state.ts';
-import { moveFiles, removeFiles, stageFiles } from './copy-files.ts';
+import { removeFiles, stageFiles } from './copy-files.ts';
+import { finishCopy, newStagingName, recoverCopies } from './finish-copies.ts';
 import { planAddition, type PlanSources } from './plan-addition.ts';
 import { formatSignedList, idsOf } from './survey.ts';
 
@@ -66,23 +67,27 @@ export class AddedRunbookManager {
     const note = request.sign ? signNote(formatSignedList(survey.files), [journal.deviceSigner()]) : null;
     const copy = request.link ? null : (former?.copy ?? randomBytes(6).toString('hex'));
     const blob = (text: string) => ({ ...journal.blobs.put(Buffer.from(text)) });
-    const staging = join(dataDir, 'added', 'staging');
-    const clearStaging = (): void => rmSync(staging, { recursive: true, force: true });
+    const staging = newStagingName();
     this.#isCopying = true;
     try {
-      clearStaging();
-      createPrivateFolder(dirname(staging));
-      if (copy !== null) await stageFiles(place.folder, survey, staging);
+      recoverCopies(journal, dataDir); // an update knows only the files of the version before it
+      createPrivateFolder(addedFolder(dataDir));
+      if (copy !== null) await stageFiles(place.folder, survey, join(addedFolder(dataDir), staging));
       const files = blob(JSON.stringify(survey.files));
       const data = { from: plan.from, file: place.file, copy, by, files, signature: note === null ? null : blob(note) };
-      journal.append({ type: RUNBOOKS_ADDED, run: null, actor: 'engine', data });
-      if (former !== undefined) this.#removeCopy(former, copy === null ? [] : survey.files);
-      if (copy !== null) moveFiles(staging, survey.files, folderOf(data, dataDir));
+      journal.append({
+        type: RUNBOOKS_ADDED,
+        run: null,
+        actor: 'engine',
+        data: copy === null ? data : { ...data, staging },
+      });
+      if (copy !== null) finishCopy(journal, dataDir, staging);
+      else if (former !== undefined) this.#removeCopy(former);
     } catch (thrown) {
+      recoverCopies(journal, dataDir);
       throw toDiskError(thrown, 'copying the runbook');
     } finally {
       this.#isCopying = false;
-      clearStaging();
     }
     return this.#view(this.#find(plan.from));
   }
@@ -94,7 +99,7 @@ export class AddedRunbookManager {
     this.#requireUnused(addition);
     const removed = this.#view(addition);
     this.#deps.journal.append({ type: RUNBOOKS_REMOVED, run: null, actor: 'engine', data: { from, by } });
-    withDiskErrors('removing the runbook', () => this.#removeCopy(addition, []));
+    withDiskErrors('removing the runbook', () => this.#removeCopy(addition));
     return removed;
   }
 
@@ -113,11 +118,9 @@ export class AddedRunbookManager {
     return { from, linked: copy === null, by, at, signature, runbooks: entries.map(({ id, path }) => ({ id, path })) };
   }
 
-  #removeCopy(addition: Addition, kept: readonly RecordedFile[]): void {
+  #removeCopy(addition: Addition): void {
     if (addition.copy === null) return;
-    const paths = new Set(kept.map(({ path }) => path));
-    const gone = readRecordedFiles(this.#deps.journal, addition).filter(({ path }) => !paths.has(path));
-    removeFiles(gone, folderOf(addition, this.#deps.dataDir));
+    removeFiles(readRecordedFiles(this.#deps.journal, addition), folderOf(addition, this.#deps.dataDir));
   }
 
   /** @returns the name for the record */

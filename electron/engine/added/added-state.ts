@@ -18,8 +18,10 @@ const AddedEvent = z.object({
   by: z.string(),
   files: Blob, // `RecordedFile[]`
   signature: Blob.nullable(), // a signed note
+  staging: z.string().optional(), // a folder in DATA/added, where the files wait until they are moved into the copy
 });
-export type Addition = z.infer<typeof AddedEvent> & { at: string };
+/** `replaces`: the list of the files that lay in the same copy before. */
+export type Addition = z.infer<typeof AddedEvent> & { at: string; replaces: z.infer<typeof Blob> | null };
 
 /** `sha256` is null for data. */
 const RecordedFile = z.object({ path: z.string(), size: z.int(), sha256: z.string().nullable() });
@@ -30,17 +32,27 @@ export function readAdditions(journal: Pick<JournalReader, 'events'>): Addition[
   for (const { type, data, wall } of journal.events({ types: [RUNBOOKS_ADDED, RUNBOOKS_REMOVED] })) {
     const from = z.string().parse(data['from']);
     if (type === RUNBOOKS_REMOVED) additions.delete(from);
-    else additions.set(from, { ...AddedEvent.parse(data), at: wall });
+    else {
+      const [added, former] = [AddedEvent.parse(data), additions.get(from)];
+      additions.set(from, { ...added, at: wall, replaces: former?.copy === added.copy ? former.files : null });
+    }
   }
   return [...additions.values()];
 }
 
-export function readRecordedFiles({ blobs }: Pick<JournalReader, 'blobs'>, { files }: Addition): RecordedFile[] {
+export function readRecordedFiles(
+  { blobs }: Pick<JournalReader, 'blobs'>,
+  { files }: Pick<Addition, 'files'>,
+): RecordedFile[] {
   return z.array(RecordedFile).parse(JSON.parse(readBlobText(blobs, files.sha256) ?? '[]'));
+}
+
+export function addedFolder(dataDir: string): string {
+  return join(dataDir, 'added');
 }
 
 /** Where the runbooks are read from. It stays the same through every update, since open runs refer to it. */
 export function folderOf({ from, file, copy }: Pick<Addition, 'from' | 'file' | 'copy'>, dataDir: string): string {
-  if (copy !== null) return join(dataDir, 'added', copy);
+  if (copy !== null) return join(addedFolder(dataDir), copy);
   return file === null ? from : dirname(from);
 }

@@ -7,6 +7,7 @@ import { ActionItems } from '../action-items/action-items.ts';
 import { actionItemWarnings } from '../action-items/warnings.ts';
 import { listAddedEntries } from '../added/added-entries.ts';
 import { AddedRunbookManager } from '../added/added-runbooks.ts';
+import { recoverCopies } from '../added/finish-copies.ts';
 import { createIncidents, type Incidents } from '../incident/create-incidents.ts';
 import { withNodeLauncher } from '../tool/installation.ts';
 import type { Journal } from '../journal/journal.ts';
@@ -59,6 +60,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
   const journal = openJournal({ dataDir, clock });
   recoverImport(journal, dataDir);
   recoverKeyChange(journal, dataDir);
+  recoverCopies(journal, dataDir);
   const device = journal.device.vkey;
   const credentials = createCredentials({
     dataDir,
