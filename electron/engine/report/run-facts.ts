@@ -1,5 +1,6 @@
 /** What a report needs from a run's events beyond the view: who did what, with which tools, and the deviations. */
 import type { Report, ReportMessage } from '../../contract/report.ts';
+import type { ClockReading } from '../../contract/run/clock-reading.ts';
 import { type RunEventOf, readRunEvent, type RunEvent } from '../../contract/run/events.ts';
 import type { TakeoverOrigin } from '../../contract/run/summary.ts';
 import type { JournalEvent } from '../journal/journal.ts';
@@ -27,6 +28,8 @@ export interface RunFacts {
   messages: ReportMessage[];
   tried: NonNullable<Report['communications']['tried']>;
   handovers: (RunEventOf<'run.handed-over'>['data'] & { at: string })[];
+  /** By step: when each of its events was recorded, on all clocks. */
+  readings: Map<string, ClockReading[]>;
   deviations: { at: string; step: string; what: string; who: string }[];
   clock: { at: string; what: string }[];
   attested: { source: string; offset_ms: number } | null;
@@ -53,6 +56,7 @@ function noFacts(): RunFacts {
     messages: [],
     tried: [],
     handovers: [],
+    readings: new Map(),
     deviations: [],
     clock: [],
     attested: null,
@@ -71,8 +75,16 @@ export function readRunFacts(events: readonly JournalEvent[], readText: (sha256:
     const event = readRunEvent(stored);
     if (event === null) noteOther(facts, stored);
     else gather(facts, event, readText);
+    noteReading(facts, stored);
   }
   return facts;
+}
+
+function noteReading({ readings }: RunFacts, { data: { step }, wall, boot, up }: JournalEvent): void {
+  if (typeof step !== 'string') return;
+  const ofStep = readings.get(step) ?? [];
+  ofStep.push({ wall: Date.parse(wall), boot, up });
+  readings.set(step, ofStep);
 }
 
 function noteOther(facts: RunFacts, stored: JournalEvent): void {
@@ -256,6 +268,8 @@ const BY_A_PERSON: Readonly<Partial<Record<RunEvent['type'], string>>> = {
 };
 
 function deviation(facts: RunFacts, event: RunEvent): void {
+  if (event.type === 'run.fault')
+    facts.deviations.push({ at: event.wall, step: '', what: event.data.reason, who: 'Blackstart' });
   if (event.type === 'step.skipped' && event.data.rule === 'person') facts.skippedByPeople.add(event.data.step);
   if (event.type === 'step.skipped' && event.data.rule === 'mode') facts.skippedByMode.add(event.data.step);
   const what = deviationWords(event);
