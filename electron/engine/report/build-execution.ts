@@ -2,7 +2,9 @@
 import type { Report, ReportLine, ReportStep } from '../../contract/report.ts';
 import type { RunView, StepView } from '../../contract/run.ts';
 import { isLineStep, linesOfRun, type LineStatus } from '../../contract/run/lines.ts';
+import { elapsedMs } from '../../contract/run/state.ts';
 import { formatUtcTime } from '../../contract/wording.ts';
+import { CLOCK_TOLERANCE_MS } from '../journal/event.ts';
 import type { RunFacts } from './run-facts.ts';
 
 /** Wall milliseconds at which a step was to begin and end, by step, as the plan stood when the run began. */
@@ -37,7 +39,7 @@ function reportStep(
     state: step.state,
     verdict: stepVerdict(step),
     target_s: step.budget_s,
-    measured_s: secondsBetween(step.started_at, step.finished_at),
+    measured_s: measureSeconds(step, facts),
     planned_start: iso(window?.start),
     planned_end: iso(window?.end),
     started_at: step.started_at,
@@ -105,8 +107,14 @@ function stepVerdict(step: StepView): ReportStep['verdict'] {
   }
 }
 
-function secondsBetween(from: string | null, to: string | null): number | null {
-  return from === null || to === null ? null : (Date.parse(to) - Date.parse(from)) / 1000;
+/** From its start to its end. Where somebody set the clock meanwhile, by the time since boot. */
+function measureSeconds({ id, started_at, finished_at }: StepView, { readings }: RunFacts): number | null {
+  if (started_at === null || finished_at === null) return null;
+  const [start, end] = [Date.parse(started_at), Date.parse(finished_at)];
+  const from = readings.get(id)?.find(({ wall }) => wall === start);
+  const to = readings.get(id)?.findLast(({ wall }) => wall === end);
+  const passed = from === undefined || to === undefined ? end - start : elapsedMs(from, to);
+  return (Math.abs(passed - (end - start)) > CLOCK_TOLERANCE_MS ? passed : end - start) / 1000;
 }
 
 /** Why it was not done as written, and that it missed the window which the runbook sets. */
