@@ -4,6 +4,10 @@ import type { Clock } from '../../electron/engine/platform/clock.ts';
 export interface SteppedClock extends Clock {
   /** Both clocks move on, and whoever slept until then wakes, in order. */
   pass(ms: number): Promise<void>;
+  /** The laptop sleeps: both clocks move on, and timers stand still, as Node's do. */
+  suspend(ms: number): void;
+  /** Somebody sets the wall clock. */
+  jump(ms: number): void;
 }
 
 export function steppedClock(at = Date.parse('2026-12-10T14:00:00.000Z')): SteppedClock {
@@ -26,6 +30,12 @@ export function steppedClock(at = Date.parse('2026-12-10T14:00:00.000Z')): Stepp
         sleepers.add(sleeper);
         signal?.addEventListener('abort', sleeper.wake, { once: true });
       }),
+    suspend(ms) {
+      state.wall += ms;
+      state.up += ms;
+      for (const sleeper of sleepers) sleeper.until += ms;
+    },
+    jump: (ms) => void (state.wall += ms),
     async pass(ms) {
       const end = state.up + ms;
       await settle(); // whoever is about to sleep does so before time passes

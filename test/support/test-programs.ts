@@ -14,6 +14,7 @@ const SOURCES = {
   keeper: 'test/support/record/keeper.ts',
   'flip-bits': 'test/support/record/flip-bits.ts',
   'run-child': 'test/support/run-child.ts',
+  'day-engine': 'test/support/day/day-engine.ts',
   'import-child': 'test/support/import-child.ts',
   'keychain-answers': 'test/fixtures/programs/keychain-answers.ts',
   'protect-key': 'test/fixtures/programs/protect-key.ts',
@@ -21,7 +22,7 @@ const SOURCES = {
 };
 export type TestProgram = keyof typeof SOURCES;
 /** What they import from the tests. */
-const HELPERS = ['test/support/s3-stand-in.ts'];
+const HELPERS = ['test/support/s3-stand-in.ts', 'test/support/stepped-clock.ts', 'test/support/day/messages.ts'];
 
 const ENGINE = join(BUILD, 'engine');
 /** As deep as the engine's own folder, so that relative paths lead to the same files. */

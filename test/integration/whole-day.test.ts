@@ -1,0 +1,137 @@
+/** Eight hours of a recovery with the real engine and real programs; only the waiting is left out. */
+import { hash } from 'node:crypto';
+import { beforeAll, describe, expect, it } from 'vitest';
+import type { Report } from '../../electron/contract/report.ts';
+import { renderReport } from '../../electron/engine/report/render-report.ts';
+import type { Usage } from '../support/day/messages.ts';
+import {
+  JUMPS_MS,
+  liveThroughDay,
+  MINUTE,
+  SLEEP_MS,
+  SYSTEMS,
+  type DayPlan,
+  type DayResult,
+  type Trouble,
+} from '../support/day/recovery-day.ts';
+import { mayMount } from '../support/small-disk.ts';
+
+const IS_LONG = process.env['BLACKSTART_LONG_TESTS'] === '1';
+const TIMEOUT_MS = (IS_LONG ? 120 : 9) * MINUTE;
+const MIB = 2 ** 20;
+const DAY_MINUTES = 8 * 60;
+
+const HOURS: readonly Trouble[] = [
+  'none',
+  'window-closed',
+  'sleep',
+  'full-disk',
+  'clock-back',
+  'window-closed',
+  'clock-forward',
+  'none',
+];
+/** The long day has six rounds an hour, and closes the window in two more of them. */
+const troubles = HOURS.flatMap((trouble): Trouble[] =>
+  IS_LONG ? [trouble, 'none', 'window-closed', 'none', 'window-closed', 'none'] : [trouble],
+);
+const PLAN: DayPlan = {
+  troubles,
+  roundMinutes: DAY_MINUTES / troubles.length,
+  floodBytes: (IS_LONG ? 64 : 4) * MIB,
+  hasLeak: false,
+  giveUpMs: TIMEOUT_MS - MINUTE,
+};
+const FULL_ROUND = troubles.indexOf('full-disk');
+
+/** A day of 24 rounds grows by under 2 MiB: the state of its steps, and code that is compiled. */
+const MOST_GROWTH = 12 * MIB;
+
+/** Against the end of the first round, when everything has been loaded and used once. */
+function findGrowth([first, ...later]: readonly Usage[]): string[] {
+  if (first === undefined) throw new Error('Nothing was measured.');
+  return later.flatMap(({ bytes, openFiles }, index) => [
+    ...(bytes - first.bytes > MOST_GROWTH ? [`round ${index + 1}: ${bytes - first.bytes} more bytes`] : []),
+    // one for each round would be a leak; a few come and go
+    ...(openFiles - first.openFiles > 5 ? [`round ${index + 1}: ${openFiles - first.openFiles} more open files`] : []),
+  ]);
+}
+
+/** Without its fonts, which would fill the message of a failure. */
+const pageOf = (report: Report): string => renderReport(report, 'html').replace(/<style>.*<\/style>/su, '');
+const stored = (bytes: Buffer) => ({ sha256: hash('sha256', bytes), size: bytes.length });
+
+describe.skipIf(!mayMount)('a day with three recoveries, floods, a sleep, a full disk and a clock that jumps', () => {
+  let day: DayResult;
+  beforeAll(async () => {
+    day = await liveThroughDay(PLAN);
+    console.log(`MiB after each round: ${day.usage.map(({ bytes }) => (bytes / MIB).toFixed(1)).join(' ')}`);
+    expect(day.runs.map(({ report }) => report.identity.state)).toEqual(SYSTEMS.map(() => 'succeeded'));
+  }, TIMEOUT_MS);
+
+  it('keeps memory and open files flat', () => {
+    expect(day.usage).toHaveLength(troubles.length);
+    expect(findGrowth(day.usage)).toEqual([]);
+  });
+
+  it('leaves a record that verifies, although the engine is killed at the end', () => {
+    expect(day.record).toMatchObject({ ok: true, problems: [] });
+  });
+
+  it('has every note that was acknowledged, and none that the full disk refused', () => {
+    for (const { report, notes } of day.runs) expect(report.notes.map(({ text }) => text)).toEqual(notes);
+  });
+
+  it('ran each step once, and has every byte of output but the floods that found the disk full', () => {
+    for (const [index, system] of SYSTEMS.entries()) {
+      const flood = stored(Buffer.alloc(PLAN.floodBytes, `${system}\n`));
+      expect(day.runs[index]?.report.execution).toMatchObject(
+        troubles
+          .flatMap((_, round) => [
+            { id: `flood-${round}`, output: round === FULL_ROUND ? { size: 0 } : flood },
+            { id: `line-${round}`, output: stored(Buffer.from(`${system} ${round}\n`)) },
+            { id: `wait-${round}`, output: null },
+          ])
+          .map((step) => ({ ...step, state: 'succeeded', attempts: 1 })),
+      );
+    }
+  });
+
+  it('tells of the full disk: in the window at once, and in the report with the output that is missing', () => {
+    expect(new Set(day.alarms.map((text) => text.split('.')[0]))).toEqual(new Set(['The disk is full']));
+    for (const { report } of day.runs) {
+      const html = pageOf(report);
+      expect(html).toMatch(/The disk refused the record for \d+ s: The disk is full/u);
+      expect(html).toContain(`What step flood-${FULL_ROUND} printed could not be kept: The disk is full`);
+    }
+  });
+
+  it('tells of both jumps of the clock, and does not take the sleep for one', () => {
+    for (const { report } of day.runs) {
+      const passed = DAY_MINUTES * MINUTE + SLEEP_MS;
+      expect(report.integrity.clock).toMatchObject({
+        monotonic_ms: passed,
+        wall_ms: passed + JUMPS_MS['clock-back'] + JUMPS_MS['clock-forward'],
+        events: [{ what: expect.stringContaining('back by 2 h') }, { what: expect.stringContaining('forward by 30') }],
+      });
+      expect(pageOf(report)).toMatch(/set back by 2 h.*set forward by 30 min/su);
+    }
+  });
+
+  it('says how long each step really took: with the sleep, and without the jumps', () => {
+    for (const { report } of day.runs) {
+      const seconds = new Map(report.execution.map(({ id, measured_s }) => [id, measured_s]));
+      const took = (trouble: Trouble) => seconds.get(`flood-${troubles.indexOf(trouble)}`);
+      expect([took('none'), took('clock-back'), took('clock-forward')]).toEqual([120, 120, 120]);
+      expect(took('sleep')).toBe(120 + SLEEP_MS / 1000);
+    }
+  });
+});
+
+describe.skipIf(!mayMount)('control: a day in which somebody keeps what the tools print', () => {
+  it('does not stay flat', { timeout: TIMEOUT_MS }, async () => {
+    const plan: DayPlan = { ...PLAN, troubles: ['none', 'none'], floodBytes: 8 * MIB, hasLeak: true };
+    const { usage } = await liveThroughDay(plan);
+    expect(findGrowth(usage)).toContainEqual(expect.stringContaining('more bytes'));
+  });
+});

@@ -1,0 +1,18 @@
+/** What a test and `day-engine.ts` send each other. Each order is answered with `done`, one after the other. */
+import { z } from 'zod';
+
+export const Order = z.union([
+  z.object({ do: z.enum(['pass', 'suspend', 'jump']), ms: z.int() }),
+  z.object({ do: z.enum(['open-window', 'close-window', 'measure']) }),
+]);
+export type Order = z.infer<typeof Order>;
+
+/** `bytes`: objects and buffers that a full collection leaves. */
+export const Usage = z.object({ bytes: z.int(), openFiles: z.int() });
+export type Usage = z.infer<typeof Usage>;
+
+export const ToEngine = z.union([z.object({ order: Order }), z.object({ frame: z.unknown() })]);
+export const FromEngine = z.union([
+  z.object({ done: Usage.nullable() }),
+  z.object({ window: z.int(), frame: z.unknown() }),
+]);

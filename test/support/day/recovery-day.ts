@@ -1,0 +1,248 @@
+/**
+ * A day with three live recoveries side by side, in rounds. In each round every run has a program that floods its output, one
+ * that prints a line, a wait and a note, and something happens to the laptop. The clock stands unless the day moves it, and
+ * programs end when the day lets them, so the speed of the machine changes nothing.
+ */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { EngineError } from '../../../electron/contract/errors.ts';
+import type { Report } from '../../../electron/contract/report.ts';
+import type { RecordVerification } from '../../../electron/contract/record.ts';
+import type { RunView, StepView } from '../../../electron/contract/run.ts';
+import { readDataFolder, type DataFolderReader } from '../../../electron/engine/data-folder/read-data-folder.ts';
+import { systemClock } from '../../../electron/engine/platform/clock.ts';
+import { verifyRecord } from '../../../electron/engine/verify/verify-record.ts';
+import type { EngineClient } from '../../../renderer/src/engine-client.ts';
+import { wikiRunbook, wikiStep } from '../command-folder.ts';
+import { mountSmallDisk, type SmallDisk } from '../small-disk.ts';
+import { startLaptop, type Laptop } from './laptop.ts';
+import type { Usage } from './messages.ts';
+
+export const SYSTEMS = ['shop', 'mail', 'wiki'];
+export const MINUTE = 60_000;
+export const SLEEP_MS = 40 * MINUTE;
+export const JUMPS_MS = { 'clock-back': -120 * MINUTE, 'clock-forward': 30 * MINUTE };
+const OPERATOR = { operator: 'kim-lee', passphrase: 'four quiet words here' };
+/** A journal may have this much room left in its log when the disk is full. */
+const MOST_NOTES = 2000;
+
+export type Trouble = 'none' | 'window-closed' | 'sleep' | 'full-disk' | keyof typeof JUMPS_MS;
+
+export interface DayPlan {
+  /** One for each round. */
+  troubles: readonly Trouble[];
+  roundMinutes: number;
+  floodBytes: number;
+  hasLeak: boolean;
+  /** Real time. Before the test's own limit, which would leave the engine running and its disk mounted. */
+  giveUpMs: number;
+}
+
+export interface DayResult {
+  /** Of the engine, after each round. */
+  usage: Usage[];
+  /** In the order of `SYSTEMS`. `notes`: those that the engine acknowledged. */
+  runs: { report: Report; notes: string[] }[];
+  /** What windows were told as alarms. */
+  alarms: string[];
+  record: RecordVerification;
+}
+
+/** Reports and record are read after the engine was killed. */
+export async function liveThroughDay(plan: DayPlan): Promise<DayResult> {
+  const folder = mkdtempSync(join(tmpdir(), 'bs-day-'));
+  // A flood is the same in every round and so kept once, but it is written anew each time.
+  const disk = mountSmallDisk(String(2 * SYSTEMS.length * plan.floodBytes + 32 * 2 ** 20));
+  const dataDir = join(disk.path, 'data');
+  mkdirSync(join(folder, 'runbooks'));
+  for (const system of SYSTEMS)
+    writeFileSync(join(folder, 'runbooks', `${system}.runbook.md`), runbookOf(system, plan, folder));
+  const laptop = startLaptop(dataDir, join(folder, 'runbooks'), plan.hasLeak);
+  try {
+    const day = new Day(
+      { plan, laptop, disk, dataDir, folder },
+      await Promise.race([laptop.openWindow(), laptop.crashed]),
+    );
+    const stuck = pause(plan.giveUpMs, null, { ref: false }).then(() => {
+      throw new Error(`The day stands still after ${day.usage.length} rounds.`);
+    });
+    await Promise.race([day.live(), laptop.crashed, stuck]);
+    await laptop.kill();
+    const runs = withReader(dataDir, ({ reports }) =>
+      day.runs.map(({ id, notes }) => ({ report: reports.ofRun(id), notes })),
+    );
+    return { usage: day.usage, runs, alarms: day.alarms, record: await verifyRecord(dataDir) };
+  } finally {
+    await laptop.kill();
+    rmSync(folder, { recursive: true });
+    disk.unmount();
+  }
+}
+
+function runbookOf(system: string, { troubles, roundMinutes, floodBytes }: DayPlan, folder: string): string {
+  const steps = troubles.map((_, round) => {
+    // It also ends when the folder is gone, so that a day that failed leaves no program behind.
+    const gate = `until test -e ${folder}/go-${round} || ! test -d ${folder}; do sleep 0.05; done`;
+    const isLast = round === troubles.length - 1;
+    return [
+      wikiStep(`flood-${round}`, `kind: run\nrun: [sh, -c, '${gate}; yes ${system} | head -c ${floodBytes}']`),
+      wikiStep(`line-${round}`, `kind: run\nrun: [echo, ${system} ${round}]`),
+      wikiStep(`wait-${round}`, `kind: wait\nfor: ${roundMinutes - 2}m\nrestores_service: ${isLast}`),
+    ].join('');
+  });
+  return wikiRunbook(`## Work\n${steps.join('')}`).replace('id: wiki-restore', `id: ${system}`);
+}
+
+function withReader<T>(dataDir: string, read: (folder: DataFolderReader) => T): T {
+  const options = { dataDir, runbookDirs: [], clock: systemClock(), nodePath: process.execPath, launcher: '', env: {} };
+  const folder = readDataFolder(options);
+  try {
+    return read(folder);
+  } finally {
+    folder.close();
+  }
+}
+
+interface DayPlace {
+  plan: DayPlan;
+  laptop: Laptop;
+  disk: SmallDisk;
+  dataDir: string;
+  folder: string;
+}
+
+class Day {
+  readonly runs: { id: string; notes: string[] }[] = [];
+  readonly usage: Usage[] = [];
+  readonly alarms: string[] = [];
+  readonly #place: DayPlace;
+  #window: EngineClient;
+
+  constructor(place: DayPlace, window: EngineClient) {
+    this.#place = place;
+    this.#window = this.#listenTo(window);
+  }
+
+  async live(): Promise<void> {
+    await this.#window.call('people.enroll', { name: 'Kim Lee', roles: ['operator'], passphrase: OPERATOR.passphrase });
+    for (const id of SYSTEMS) {
+      const despite = { acknowledge_unsigned: 'It is ours', proceed_not_ready: 'No time' };
+      const { run } = await this.#window.call('run.start', { id, mode: 'live', params: {}, ...OPERATOR, ...despite });
+      this.runs.push({ id: run, notes: [] });
+    }
+    for (const [round, trouble] of this.#place.plan.troubles.entries()) await this.#liveRound(round, trouble);
+    await this.#until(({ state }) => state === 'succeeded');
+  }
+
+  /** Two minutes of programs, and the wait. */
+  async #liveRound(round: number, trouble: Trouble): Promise<void> {
+    const { laptop, plan } = this.#place;
+    const [flood, line, wait] = [`flood-${round}`, `line-${round}`, `wait-${round}`];
+    await this.#start(flood);
+    // A program's number is recorded a moment after its start, and that moment is the injected clock's too.
+    let passed = 0;
+    await this.#untilStep(
+      flood,
+      ({ pid }) => pid !== null,
+      async () => {
+        await laptop.order({ do: 'pass', ms: 20 });
+        passed += 20;
+      },
+    );
+    await laptop.order({ do: 'pass', ms: MINUTE - passed });
+    await this.#floodThrough(round, trouble);
+    await this.#start(line);
+    await this.#untilStep(wait, ({ state }) => state === 'running');
+    for (const run of this.runs) await this.#note(run, `Round ${round} is done`);
+    this.usage.push(await laptop.measure());
+    await laptop.order({ do: 'pass', ms: (plan.roundMinutes - 2) * MINUTE });
+  }
+
+  /** Takes a minute, besides a sleep. */
+  async #floodThrough(round: number, trouble: Trouble): Promise<void> {
+    const { laptop, folder, dataDir } = this.#place;
+    const letFlood = (): void => writeFileSync(join(folder, `go-${round}`), '');
+    const hasFlooded = (view: RunView): boolean => stepOf(view, `flood-${round}`).state === 'succeeded';
+    if (trouble === 'full-disk') return this.#floodFullDisk(letFlood, hasFlooded);
+    if (trouble === 'sleep') await laptop.order({ do: 'suspend', ms: SLEEP_MS });
+    if (trouble === 'clock-back' || trouble === 'clock-forward')
+      await laptop.order({ do: 'jump', ms: JUMPS_MS[trouble] });
+    if (trouble === 'window-closed') await laptop.order({ do: 'close-window' });
+    await laptop.order({ do: 'pass', ms: MINUTE });
+    letFlood();
+    if (trouble === 'window-closed') {
+      while (!withReader(dataDir, ({ runs }) => this.runs.every(({ id }) => hasFlooded(runs.view(id)))))
+        await pause(200);
+      this.#window = this.#listenTo(await laptop.openWindow());
+    }
+    await this.#until(hasFlooded);
+  }
+
+  async #floodFullDisk(letFlood: () => void, hasFlooded: (view: RunView) => boolean): Promise<void> {
+    const { laptop, disk } = this.#place;
+    disk.fill();
+    letFlood();
+    await this.#until((view) => view.disk_problem !== undefined || hasFlooded(view));
+    for (const run of this.runs) await this.#noteUntilRefused(run);
+    await laptop.order({ do: 'pass', ms: MINUTE / 2 });
+    disk.empty();
+    await laptop.order({ do: 'pass', ms: MINUTE / 2 });
+    await this.#until(hasFlooded);
+  }
+
+  async #noteUntilRefused(run: Day['runs'][number]): Promise<void> {
+    for (let count = 0; count < MOST_NOTES; count += 1) {
+      try {
+        await this.#note(run, `The disk is full, note ${count}`);
+      } catch (thrown) {
+        if (thrown instanceof EngineError && thrown.code === 'disk') return;
+        throw thrown;
+      }
+    }
+    throw new Error('The full disk refused no note.');
+  }
+
+  async #note({ id, notes }: Day['runs'][number], text: string): Promise<void> {
+    await this.#window.call('run.command', { run: id, command: { do: 'note', step: null, text } });
+    notes.push(text);
+  }
+
+  async #start(step: string): Promise<void> {
+    await this.#untilStep(step, ({ state }) => state === 'waiting');
+    await Promise.all(
+      this.runs.map(({ id }) => this.#window.call('run.command', { run: id, command: { do: 'start', step } })),
+    );
+  }
+
+  #untilStep(step: string, holds: (step: StepView) => boolean, meanwhile?: () => Promise<void>): Promise<void> {
+    return this.#until((view) => holds(stepOf(view, step)), meanwhile);
+  }
+
+  /** Of every run. A step that failed would never let it hold. */
+  async #until(holds: (view: RunView) => boolean, meanwhile?: () => Promise<void>): Promise<void> {
+    for (const { id } of this.runs)
+      for (let wait = 10; ; wait = Math.min(2 * wait, 500)) {
+        await meanwhile?.();
+        const view = await this.#window.call('run.view', { run: id });
+        if (holds(view)) break;
+        const failed = view.steps.find(({ state }) => state === 'failed');
+        if (failed !== undefined) throw new Error(`Step ${failed.id} failed: ${failed.reason ?? ''}`);
+        await pause(wait);
+      }
+  }
+
+  #listenTo(window: EngineClient): EngineClient {
+    window.onEvent((event) => {
+      if (event.event === 'notice' && event.level === 'alarm') this.alarms.push(event.text);
+    });
+    return window;
+  }
+}
+
+function stepOf({ steps }: RunView, id: string): StepView {
+  const step = steps.find((one) => one.id === id);
+  if (step === undefined) throw new Error(`The run has no step ${id}.`);
+  return step;
+}
