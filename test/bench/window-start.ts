@@ -107,7 +107,7 @@ try {
   });
   const ratio = median(ours) / median(theirs);
   process.stdout.write(
-    `window usable: ${median(ours).toFixed(0)} ms, hello-world window ${median(theirs).toFixed(0)} ms: ${ratio.toFixed(2)} × (reach ≤ 1.25)\n`,
+    `window usable: ${median(ours).toFixed(0)} ms, hello-world window ${median(theirs).toFixed(0)} ms: ${ratio.toFixed(2)} × (mark ≤ 1.1 ×: ${ratio <= 1.1 ? 'reached' : 'missed'})\n`,
   );
   process.stdout.write(
     `page → engine → page: median ${median(calls).toFixed(2)} ms over ${CALLS} calls (reach < 1 ms)\n`,

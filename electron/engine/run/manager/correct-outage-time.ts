@@ -4,6 +4,7 @@ import type { OutageCorrectionRequest, OutageTimeChange } from '../../../contrac
 import type { RunState } from '../../../contract/run/state.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
 import { parseIncidentTime } from '../../incident/incident-times.ts';
+import type { NewEvent } from '../../journal/journal.ts';
 import { toNoteLine } from '../../note/note.ts';
 import { type People, personId, revokedRefusal } from '../../people/people.ts';
 
@@ -46,4 +47,16 @@ export function judgeOutageCorrection(
     change: { was, now: time, by: person?.name ?? toNoteLine(by), reason: toNoteLine(reason) },
     actor: `person/${personId(by)}`,
   };
+}
+
+/** One for each run, and one for their incident if they have one. */
+export function listCorrectionEvents(
+  { change, actor }: ReturnType<typeof judgeOutageCorrection>,
+  runs: readonly { id: string }[],
+  incident: string | undefined,
+): NewEvent[] {
+  const events = runs.map(({ id }): NewEvent => ({ type: 'run.outage-corrected', run: id, actor, data: change }));
+  if (incident !== undefined)
+    events.push({ type: 'incident.outage-corrected', run: null, actor, data: { ...change, incident } });
+  return events;
 }

@@ -60,7 +60,7 @@ import type { Clock } from '../../platform/clock.ts';
 import type { RunTool } from '../../tool/tool.ts';
 import { isAtWork } from './edited-runbook.ts';
 import type { OutageCorrectionRequest } from '../../../contract/outage-correction.ts';
-import { judgeOutageCorrection } from './correct-outage-time.ts';
+import { judgeOutageCorrection, listCorrectionEvents } from './correct-outage-time.ts';
 import { unreviewedSteps } from '../../runbook/unreviewed.ts';
 
 export interface RunManagerDeps {
@@ -519,15 +519,10 @@ export class RunManager {
     const { journal, people, clock } = this.#deps;
     const named = this.stateOf(request.run);
     const reason = this.live(named.id)?.redactor().text(request.reason) ?? request.reason;
-    const { change, actor } = judgeOutageCorrection(named, { ...request, reason }, people, clock.now());
+    const correction = judgeOutageCorrection(named, { ...request, reason }, people, clock.now());
     const incident = named.created.incident?.id;
     const runs = incident === undefined ? [named] : this.summaries().filter((run) => run.incident?.id === incident);
-    const events = journal.appendAll([
-      ...runs.map(({ id }) => ({ type: 'run.outage-corrected' as const, run: id, actor, data: change })),
-      ...(incident === undefined
-        ? []
-        : [{ type: 'incident.outage-corrected' as const, run: null, actor, data: { ...change, incident } }]),
-    ]);
+    const events = journal.appendAll(listCorrectionEvents(correction, runs, incident));
     for (const event of events) {
       if (event.run === null) continue;
       this.#finishedViews.delete(event.run);
