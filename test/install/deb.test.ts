@@ -69,7 +69,7 @@ describe.runIf(canMakeRoots)('the Debian package', () => {
     it('leaves the data when it is removed', () => {
       root.must('apt-get purge -y blackstart', { asRoot: true });
       expect(['/opt/Blackstart', '/usr/bin/blackstart'].filter((path) => existsSync(root.path(path)))).toEqual([]);
-      expect(existsSync(root.path(`${DATA}/journal.sqlite`))).toBe(true);
+      expect(existsSync(root.path(`${DATA}/first-drill/journal.sqlite`))).toBe(true);
     });
   });
 
