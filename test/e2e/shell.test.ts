@@ -331,7 +331,7 @@ describe('the console of one data folder', () => {
 
   it('ends an engine that stays silent, and starts another', async () => {
     const dataDir = newDataDir();
-    const opened = await open(dataDir, { BLACKSTART_TEST_HOST: 'silent', BLACKSTART_ENGINE_PATIENCE_MS: '1000' });
+    const opened = await open(dataDir, { BLACKSTART_TEST_HOST: 'silent', BLACKSTART_ENGINE_PATIENCE_MS: '3000' });
     await greeted(opened.page);
     expect(lines(dataDir).map((line) => line.replace(/^\d+ /u, ''))).toEqual(['silent', 'ready', 'page open']);
     await opened.close();

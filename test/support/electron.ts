@@ -120,6 +120,8 @@ export async function makeShellApp(): Promise<{ folder: string; env: Record<stri
   await ensureBuilt(['shell']);
   const folder = mkdtempSync(join(tmpdir(), 'blackstart-shell-'));
   mkdirSync(join(folder, 'build'));
+  // by this file the shell knows a checkout
+  cpSync(join(ROOT, 'electron', 'setup', 'blackstart.mjs'), join(folder, 'electron', 'setup', 'blackstart.mjs'));
   cpSync(join(ROOT, 'build', 'shell'), join(folder, 'build', 'shell'), { recursive: true });
   cpSync(SHELL_PAGE, join(folder, 'build', 'renderer'), { recursive: true });
   writeFileSync(
