@@ -163,7 +163,7 @@ describe('a ceremony', { timeout: LONG }, () => {
       bytes: Uint8Array.from(pasted),
     });
     expect(after.shares.find(({ x }) => x === numbers[0])?.result).toBe('unreadable');
-    expect(JSON.stringify([after, sent])).not.toContain('horse');
+    expect(JSON.stringify([after, sent])).not.toContain('staple'); // the other words can occur in a checkpoint
     expect(filesWith(join(folder, 'data'), pasted.toString())).toEqual([]);
     expect((await enter(id, 0)).entered).toBe(0);
     expect((await call('escrow.ceremony.finish', { ceremony: id })).state).toBe('signing');
