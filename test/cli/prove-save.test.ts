@@ -103,8 +103,8 @@ it('asks at a terminal, and proves the key without writing the secret', async ()
   for (const value of ['another value', 'smtp-secret']) {
     await person.at('Save a runbook', '');
     expect(existsSync(cli.path)).toBe(false);
-    await person.at('sets a limit', '1=1,000');
-    await person.at('sets a limit', '');
+    await person.at('write an age as', '1=1,000');
+    await person.at('write an age as', '');
     await person.at('Enter to skip', 'notes.text');
     await person.at('not encrypted', 'app.key');
     await person.at('Enter for any', value);

@@ -69,8 +69,8 @@ describe.each(PAGES.map((path) => [relative(ROOT, path), path]))('%s', (_name, p
     const scripts = Object.keys(Package.parse(JSON.parse(read(join(ROOT, 'package.json')))).scripts);
     const lines = blocks(text, 'sh').flatMap((code) => code.split('\n'));
     const faults = lines.flatMap((line) => {
-      const command = /(?:npm run -s blackstart --|(?:^|[ (])blackstart) ([^#|>)]+)/u.exec(line)?.[1];
-      const script = /^npm (?:run (?:-s )?)?([a-z:]+)/u.exec(line)?.[1];
+      const command = /(?:npm run -s blackstart --|(?:^|[ (])blackstart) ([^\s#][^#|>)]*)/u.exec(line)?.[1];
+      const script = /^npm (?!install )(?:run (?:-s )?)?([a-z:]+)/u.exec(line)?.[1];
       if (script !== undefined && !scripts.includes(script)) return [`there is no npm script ${script}`];
       return command === undefined ? [] : (faultOf(command) ?? []);
     });
