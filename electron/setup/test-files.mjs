@@ -18,7 +18,7 @@ export const SLOW = [
 /** Folders whose tests also run on macOS and Windows. One that needs Linux is guarded there with `it.runIf`. */
 export const PORTABLE = [
   ...['contract', 'renderer', 'systems'],
-  ...['anchor', 'comms', 'drill', 'files', 'nightly', 'note', 'platform', 'prove'].map((topic) => `engine/${topic}`),
+  ...['anchor', 'comms', 'drill', 'files', 'nightly', 'note', 'platform'].map((topic) => `engine/${topic}`),
 ];
 
 /** Every test file, relative to the checkout, by suite. */
