@@ -128,7 +128,7 @@ export function readHtml(text: string): Source {
     notes.push({
       kind: 'left-out',
       line: null,
-      message: 'Only the main part of the page was read: no menus, comments or attachments.',
+      message: 'Only the main part of the page was read: no header, footer, menus, comments or attachments.',
     });
   markCode(
     content,

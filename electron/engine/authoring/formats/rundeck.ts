@@ -1,6 +1,6 @@
 /** Rundeck jobs, exported as YAML, JSON or XML. */
 import { fromXml } from 'xast-util-from-xml';
-import { parse, stringify } from 'yaml';
+import { Lexer, parse, stringify } from 'yaml';
 import { EngineError } from '../../../contract/errors.ts';
 import { isStackOverflow } from '../../../contract/nesting.ts';
 import { isRecord } from '../../files/plain-data.ts';
@@ -41,11 +41,12 @@ function toData(node: XmlRoot | XmlElement): unknown {
   let text = '';
   for (const child of node.children) {
     if (child.type === 'text' || child.type === 'cdata') text += child.value;
-    if (child.type === 'element')
-      fields.set(
-        child.name,
-        fields.has(child.name) ? [...listOf(fields.get(child.name)), toData(child)] : toData(child),
-      );
+    if (child.type !== 'element') continue;
+    const data = toData(child);
+    fields.set(child.name, fields.has(child.name) ? [...listOf(fields.get(child.name)), data] : data);
+    // Text has no room for attributes, so they stand beside it.
+    if (typeof data === 'string')
+      for (const [name, value] of Object.entries(child.attributes)) fields.set(`${child.name}.${name}`, value);
   }
   return fields.size === 0 || text.trim() !== '' ? text : Object.fromEntries(fields);
 }
@@ -81,7 +82,10 @@ function readOption(source: Source, option: Fields): void {
   keepAsText(
     source,
     `the option ${name}`,
-    Object.fromEntries(Object.entries(option).filter(([key]) => !READ_OPTION_FIELDS.has(key))),
+    Object.fromEntries(
+      // a run asks for a secret by its name alone
+      Object.entries(option).filter(([key]) => !READ_OPTION_FIELDS.has(key) || (isSecret && key === 'description')),
+    ),
   );
 }
 
@@ -97,6 +101,7 @@ function whyByHand(code: string | undefined, rest: Fields, { inputs }: Source): 
     )
   )
     return 'Rundeck pastes an option with quotes or blanks into this text.';
+  if (/\\(?:\$\{(?:unquoted)?|@)option\./u.test(code)) return 'Rundeck fills an option in after a backslash here.';
   const literals = code.match(/<<-? *["'\\][^]*|"[^"]*"|'[^']*'/gu) ?? [];
   return literals.some((text) => !text.startsWith('"') && text.search(OPTION) >= 0)
     ? 'Rundeck fills an option into quoted text here.'
@@ -153,6 +158,12 @@ function parseJobs(text: string): unknown {
   }
 }
 
+/** Those inside a script stay with it. */
+function hasComments(text: string): boolean {
+  if (text.trimStart().startsWith('<')) return text.includes('<!--');
+  return [...new Lexer().lex(text)].some((token) => token.startsWith('#') && !token.includes('\n'));
+}
+
 export function readRundeck(text: string): Source {
   const jobs = listOf(parseJobs(text)).filter(isRecord);
   if (!jobs.some((job) => 'sequence' in job))
@@ -171,6 +182,12 @@ export function readRundeck(text: string): Source {
       kind: 'changed',
       line: null,
       message: `The ${jobs.length} jobs now run one after the other, and share options of the same name.`,
+    });
+  if (hasComments(text))
+    source.notes.push({
+      kind: 'left-out',
+      line: null,
+      message: 'The comments of the file were not copied. Read them in the original.',
     });
   for (const job of jobs) readJob(source, job);
   return source;

@@ -4,6 +4,9 @@ import { PROMPT, startsWithProgram } from '../formats/recognise-words.ts';
 /** A shell reads `<name>` as two redirections, so a blank is written with other marks while the commands are parsed. */
 export const BLANK = /‹([^›]+)›/gu;
 
+const CRONTAB_LINE =
+  /^[ \t]*(?:(?:[\d*][\d*,/-]*[ \t]+){3}(?:[\w*,/-]+[ \t]+){2}|@(?:reboot|hourly|daily|weekly|monthly)[ \t]+)\S/mu;
+
 export function markBlanks(text: string): string {
   return text.replace(/(?<!<)<([A-Za-z](?:[\w .-]*\w)?)>/gu, (all, name: string) =>
     text.includes(`</${name.split(' ')[0]}>`) ? all : `‹${name.replaceAll(' ', '·')}›`,
@@ -27,7 +30,12 @@ export function removePrompts(block: string): { text: string; hasOutput: boolean
       : /^(?:[\w[\]() ]*>|\w+=[#>]) /u.test(block)
         ? 'The block shows the prompt of another program.'
         : null;
-    return { text: block, hasOutput: false, doubt };
+    const isCrontab = CRONTAB_LINE.test(block) && !block.includes('<<');
+    return {
+      text: block,
+      hasOutput: false,
+      doubt: isCrontab ? 'It has a line for a crontab, which must not run now.' : doubt,
+    };
   }
   let continues = false;
   const typed = lines.map((line) => {
