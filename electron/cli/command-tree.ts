@@ -17,3 +17,8 @@ export function listCommands(command: Command, path = command.name()): ListedCom
     ...commands.flatMap((one) => listCommands(one, `${path} ${one.name()}`)),
   ];
 }
+
+/** An empty list is no default that a reader needs to know. */
+export function optionDescription(option: Option): string {
+  return new Help().optionDescription(option).replace(' (default: [])', '');
+}

@@ -1,10 +1,10 @@
 /** blackstart(1) in roff, from the same texts as `--help`. */
-import { Help, type Command } from 'commander';
+import type { Command } from 'commander';
 import { EXIT_HELP } from '../contract/exit-codes.ts';
 import { toSentence } from '../contract/wording.ts';
 import { VERSION } from '../engine/platform/version.ts';
 import { CliCommand } from './cli-command.ts';
-import { listCommands, type ListedCommand } from './command-tree.ts';
+import { listCommands, optionDescription, type ListedCommand } from './command-tree.ts';
 
 /** Text that roff takes as it is; a hyphen stays one that can be pasted. */
 function plain(text: string): string {
@@ -22,9 +22,7 @@ const entry = (term: string, text: string): string => `.TP\n\\fB${plain(term)}\\
 const asItStands = (text: string): string => `.PP\n.nf\n${plain(text.trim())}\n.fi`;
 
 function describeOptions({ options }: ListedCommand): string[] {
-  return options.map((option) =>
-    entry(option.flags, new Help().optionDescription(option).replace(' (default: [])', '')),
-  );
+  return options.map((option) => entry(option.flags, optionDescription(option)));
 }
 
 function describeCommand(listed: ListedCommand): string[] {

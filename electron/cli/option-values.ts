@@ -7,6 +7,8 @@ import { capitalize, toSentence } from '../contract/wording.ts';
 import { isFolder } from '../engine/files/file-access.ts';
 import { hintForMissing } from '../engine/files/path-hint.ts';
 
+export const BY_OPTION = ['--by <name>', 'your name, for the record; default: the name of your account'] as const;
+
 /**
  * The day of an option as `2026-12-01`.
  * @throws EngineError `usage` when it is no day, or could be two

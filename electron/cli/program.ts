@@ -1,5 +1,5 @@
 /** The whole command line: options that every command knows, the commands, and the way that errors leave. */
-import { type Command, CommanderError, Help, type Option } from 'commander';
+import { type Command, CommanderError } from 'commander';
 import { toEnvelope } from '../contract/errors.ts';
 import { abortCommand } from './commands/abort.ts';
 import { coverCommand } from './commands/cover.ts';
@@ -32,6 +32,7 @@ import { openSession } from './session.ts';
 import { createTerminal, type ProcessContext } from './terminal.ts';
 import { VERSION } from '../engine/platform/version.ts';
 import { type CommandRunner, CliCommand, descendants } from './cli-command.ts';
+import { optionDescription } from './command-tree.ts';
 import { usageError } from './usage-error.ts';
 
 export function buildProgram(runAction: CommandRunner): Command {
@@ -93,11 +94,6 @@ function finish(command: Command, runner: CommandRunner): void {
     .configureHelp({ showGlobalOptions: true, optionDescription })
     .addHelpText('after', EXIT_HELP)
     .showSuggestionAfterError(true);
-}
-
-/** An empty list is no default that a reader needs to know. */
-function optionDescription(option: Option): string {
-  return new Help().optionDescription(option).replace(' (default: [])', '');
 }
 
 /** Runs one command line to its end. Never throws. */

@@ -16,11 +16,9 @@ import { parseKnownAnswer } from '../../engine/escrow/register/known-answer-file
 import { actorName, parseWholeNumber } from '../escrow-input.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
-import { parseDayOption, parseValue } from '../option-values.ts';
+import { BY_OPTION, parseDayOption, parseValue } from '../option-values.ts';
 import { CliCommand } from '../cli-command.ts';
 import { Id } from '../../contract/scalars.ts';
-
-const BY = ['--by <name>', 'your name, for the record; default: the name of your account'] as const;
 
 export function escrowCustodianCommand(): CliCommand {
   return new CliCommand('custodian')
@@ -56,7 +54,7 @@ function setCustodianCommand(): CliCommand {
     .option('--place <text>', 'where the share is kept')
     .option('--bag <number>', 'number of the tamper-evident bag')
     .option('--seal <number>', 'number of the seal')
-    .option(...BY)
+    .option(...BY_OPTION)
     .example(
       'blackstart escrow custodian set --key ampora-master --share 2 --name "Mei Tanaka" --place "Munich, bank deposit" --bag B-20418',
     )
@@ -94,7 +92,7 @@ function revokeCommand(): CliCommand {
     .description('revoke a custodian who has left; their shares no longer count')
     .argument('<name>', 'name of the custodian')
     .requiredOption('--reason <text>', 'the reason, for the record')
-    .option(...BY)
+    .option(...BY_OPTION)
     .example('blackstart escrow custodian revoke "David Moreau" --reason "left the company"')
     .handle(({ terminal, writer }, name: string, { reason, by }: { reason: string; by?: string }) => {
       const held = revokeCustodian(writer().escrow.host, name, reason, actorName(by));
@@ -113,7 +111,7 @@ export function escrowAwayCommand(): CliCommand {
     .argument('<name>', 'name of the custodian')
     .option('--until <day>', 'last day of the absence')
     .option('--back', 'the custodian is back')
-    .option(...BY)
+    .option(...BY_OPTION)
     .example('blackstart escrow away "Mei Tanaka" --until 2026-12-31')
     .handle(
       (
@@ -148,7 +146,7 @@ export function escrowDestroyedCommand(): CliCommand {
     .requiredOption('--share <x...>', 'numbers of the destroyed shares')
     .requiredOption('--how <text>', 'how they were destroyed, and the evidence')
     .option('--witness <name>', 'name of a witness')
-    .option(...BY)
+    .option(...BY_OPTION)
     .example(
       'blackstart escrow destroyed --key ampora-master --generation 1 --share 1 2 3 --how "shredded, DIN 66399 P-7" --witness "Ruth Adeyemi"',
     )
@@ -171,7 +169,7 @@ export function escrowRetireCommand(): CliCommand {
     .requiredOption('--key <id>', 'id of the key')
     .requiredOption('--key-version <n>', 'version of the key')
     .requiredOption('--reason <text>', 'the reason, for the record')
-    .option(...BY)
+    .option(...BY_OPTION)
     .example('blackstart escrow retire --key ampora-master --key-version 2 --reason "its last backup was deleted"')
     .handle(
       (
@@ -211,7 +209,7 @@ export function escrowSetCommand(): CliCommand {
     .option('--newest <file>', 'the newest backup')
     .option('--remove', 'remove the backup set (its history is kept)')
     .option('--reason <text>', 'reason for removing it')
-    .option(...BY)
+    .option(...BY_OPTION)
     .example(
       'blackstart escrow set --key ampora-master --set daily --known-answer daily.yaml --samples "/media/kit/ampora/*.dump.age"',
     )
@@ -271,7 +269,7 @@ export function escrowObserveCommand(): CliCommand {
     .requiredOption('--key <id>', 'id of the escrowed key')
     .requiredOption('--set <id>', 'id of the backup set')
     .requiredOption('--fingerprint <text>', 'key id, recipient or fingerprint that the backup names')
-    .option(...BY)
+    .option(...BY_OPTION)
     .example('blackstart escrow observe --key ampora-master --set daily --fingerprint sha256:9f86…')
     .handle(
       (
@@ -290,7 +288,7 @@ export function escrowPlaceCommand(): CliCommand {
     .description('set the folder where runs look for share files, such as a USB stick of the custodians')
     .requiredOption('--key <id>', 'id of the key')
     .option('--folder <dir>', 'folder to search; omit to clear the setting')
-    .option(...BY)
+    .option(...BY_OPTION)
     .example('blackstart escrow place --key ampora-master --folder /media/custodians')
     .handle(({ terminal, writer, path }, { key, folder, by }: { key: string; folder?: string; by?: string }) => {
       const place = folder === undefined ? null : path(folder);

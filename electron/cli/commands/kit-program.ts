@@ -20,8 +20,9 @@ import { listAddedServers } from '../../engine/servers/added-servers.ts';
 import { listBuildsIn } from '../../engine/servers/pinned-builds.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
+import { BY_OPTION } from '../option-values.ts';
 import type { Session } from '../session.ts';
-import { BY_OPTION, requireNameForOlder } from './kit-refresh.ts';
+import { requireNameForOlder } from './kit-refresh.ts';
 
 const runningProgram = ({ installation: { root, node } }: Session): Program => ({ version: VERSION, root, node });
 

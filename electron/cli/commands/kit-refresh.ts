@@ -23,10 +23,9 @@ import type { Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { readVerifierKey, readSigner, readVerifiers, printRefusal } from '../signing-keys.ts';
-import { requireFolder } from '../option-values.ts';
+import { BY_OPTION, requireFolder } from '../option-values.ts';
 
 export const TRUST = ['--trust <vkey>', 'a verifier key, or a file with one'] as const;
-export const BY_OPTION = ['--by <name>', 'your name, for the record; default: the name of your account'] as const;
 
 export function kitSignCommand(): CliCommand {
   return new CliCommand('sign')

@@ -22,12 +22,12 @@ import { listAddedServers } from '../../engine/servers/added-servers.ts';
 import { listBuildsIn } from '../../engine/servers/pinned-builds.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
-import { requireFolder } from '../option-values.ts';
+import { BY_OPTION, requireFolder } from '../option-values.ts';
 import { QuestionCancelled, Questions } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
 import { readVerifierKey, readVerifiers } from '../signing-keys.ts';
 import { changeProgram, describeUpdate } from './kit-program.ts';
-import { BY_OPTION, importKitFolder, printImported, TRUST } from './kit-refresh.ts';
+import { importKitFolder, printImported, TRUST } from './kit-refresh.ts';
 
 interface Options {
   trust: string[];

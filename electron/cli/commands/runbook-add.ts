@@ -4,8 +4,7 @@ import type { AddedRunbooks } from '../../contract/added-runbooks.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { pluralize } from '../../contract/wording.ts';
 import { CliCommand } from '../cli-command.ts';
-
-const BY = ['--by <name>', 'your name, for the record; default: the name of your account'] as const;
+import { BY_OPTION } from '../option-values.ts';
 
 interface AddOptions {
   link?: boolean;
@@ -25,7 +24,7 @@ export function runbookAddCommand(): CliCommand {
     .option('--copy', 'keep a copy in the data folder; the default for a new runbook')
     .option('--link', 'use the files where they are')
     .option('--sign', 'you have read it and trust its commands: sign it with the key of this laptop')
-    .option(...BY)
+    .option(...BY_OPTION)
     .example('blackstart runbook add wiki/wiki.runbook.md --sign --by "Kim Lee"')
     .handle(async (session, named: string, { link, copy, sign = false, by = userInfo().username }: AddOptions) => {
       if (link === true && copy === true)
@@ -60,7 +59,7 @@ export function runbookRemoveCommand(): CliCommand {
   return new CliCommand('remove')
     .description('remove a runbook that was added; the original files and the record stay')
     .argument('<id>', 'its id, or the file or folder that was added')
-    .option(...BY)
+    .option(...BY_OPTION)
     .example('blackstart runbook remove wiki-restore')
     .handle((session, wanted: string, { by = userInfo().username }: { by?: string }) => {
       const { added } = session.writer();
