@@ -27,7 +27,7 @@ const SSSS = [
 ].map((share) => Buffer.from(share));
 const WORDS = ['-', '=', ':', '#', '"', ',', 'Unseal Key 1: ', '-- BODY --\n', 'academic ', 'O', 'l', '00', '65536'];
 
-/** As a ceremony goes: what does not read or does not belong to the set is left out. Null when they give no key. */
+/** As a ceremony goes: a share that is unreadable or does not belong to the set is left out. Null when they give no key. */
 async function rebuild<S extends Share>(
   scheme: ShareSchemeReader<S>,
   given: readonly Buffer[],

@@ -53,7 +53,7 @@ export interface DayResult {
 /** Reports and record are read after the engine was killed. */
 export async function liveThroughDay(plan: DayPlan): Promise<DayResult> {
   const folder = mkdtempSync(join(tmpdir(), 'bs-day-'));
-  // A flood is the same in every round and so kept once, but it is written anew each time.
+  // A flood is the same in every round and so kept once, but it is written again each time.
   const disk = mountSmallDisk(String(2 * SYSTEMS.length * plan.floodBytes + 32 * 2 ** 20));
   const dataDir = join(disk.path, 'data');
   mkdirSync(join(folder, 'runbooks'));

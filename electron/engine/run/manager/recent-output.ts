@@ -33,7 +33,7 @@ export class RecentOutput {
 class OutputTail {
   readonly #ring = Buffer.allocUnsafeSlow(RECENT_BYTES);
   readonly #first: number;
-  /** The offset behind the last byte. A byte lies in the ring at its offset, modulo the ring's size. */
+  /** The offset behind the last byte. A byte is stored at its offset, modulo the ring's size. */
   #end: number;
 
   constructor(offset: number) {

@@ -66,7 +66,7 @@ describe('the latest runs', () => {
     );
   });
 
-  it('take in a run when it begins and when it ends', async () => {
+  it('are updated for a run when it begins and when it ends', async () => {
     const lab = openLab();
     const body = step('a', 'kind: run\nrun: [sleep, "0.01"]');
     await lab.drive(body);
