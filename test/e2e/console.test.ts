@@ -6,6 +6,11 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { launchConsole, until, type LaunchedConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { ROOT } from '../../electron/setup/places.mjs';
+import { DRILLS } from '../../renderer/src/screens/drills/texts.ts';
+import { ACTION_ITEMS } from '../../renderer/src/screens/findings/texts.ts';
+import { BOARD } from '../../renderer/src/screens/kit/texts.ts';
+import { PEOPLE } from '../../renderer/src/screens/people/texts.ts';
+import { READINESS } from '../../renderer/src/screens/readiness/texts.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-console-'));
 let opened: LaunchedConsole;
@@ -24,11 +29,17 @@ it('opens on an empty data folder and offers the First drill', async () => {
   expect(opened.complaints).toEqual([]);
 });
 
-it.each(['Readiness', 'Drills', 'Action items', 'People', 'Kit'])('keeps the examples out of %s', async (name) => {
+it.each([
+  ['Readiness', READINESS.noRunbook],
+  ['Drills', DRILLS.nonePlanned.title],
+  ['Action items', ACTION_ITEMS.noneOpen.title],
+  ['People', PEOPLE.enrolled(0)],
+  ['Kit', BOARD.subtitle],
+])('keeps the examples out of %s', async (name, onceLoaded) => {
   const { page } = opened;
   await page.getByRole('navigation', { name: 'Main' }).getByRole('button', { name, exact: true }).click();
-  await page.locator('.rail [aria-current=page]', { hasText: name }).waitFor();
+  await page.locator('main', { hasText: onceLoaded }).waitFor();
   await expectAccessible(page, name);
   await takePictures(opened, join(ROOT, 'screenshots'), `first-start-${name.toLowerCase().replace(' ', '-')}`);
-  expect(await page.locator('main').textContent()).not.toMatch(/akko|ampora|kravn|kredete|veza|loading/iu);
+  expect(await page.locator('main').textContent()).not.toMatch(/akko|ampora|kravn|kredete|veza/iu);
 });
