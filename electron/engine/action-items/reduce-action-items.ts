@@ -74,7 +74,9 @@ export function actionItemKey(runbook: string, id: string): string {
 
 function note(recorded: ActionItemHistory, event: JournalEvent, readText: ReadText): void {
   const { type, data, run, wall } = event;
-  if (type === 'run.created' && run !== null) recorded.runbooks.set(run, Created.parse(data).runbook.id);
+  // A run that cannot be read says so when it is opened. It must not hold up the others.
+  const created = type === 'run.created' ? Created.safeParse(data).data : undefined;
+  if (created !== undefined && run !== null) recorded.runbooks.set(run, created.runbook.id);
   if (type === HOT_WASH_RECORDED && run !== null) {
     const { by, said } = Washed.parse(data);
     recorded.washes.set(run, {

@@ -1,0 +1,29 @@
+/** A record may hold a run that this version cannot read. Everything else goes on working beside it. */
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { openJournal } from '../../electron/engine/journal/open-journal.ts';
+import { systemClock } from '../../electron/engine/platform/clock.ts';
+import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
+
+const cli = commandFolder();
+const runbook = cli.write('wiki.runbook.md', wikiRunbook(wikiStep('greet', 'kind: run\nrun: [echo, hello]')));
+
+beforeAll(() => {
+  const journal = openJournal({ dataDir: cli.data, clock: systemClock() });
+  journal.append({ type: 'run.created', run: 'of-tomorrow', actor: 'engine', data: { mode: 'dream' } });
+  journal.close();
+});
+afterAll(() => cli.remove());
+
+it.each([
+  ['run', runbook, '--mode', 'rehearsal'],
+  ['runs'],
+  ['status', 'last'],
+  ['report', 'last', '--output', join(cli.folder, 'report.html')],
+  ['finding', 'list'],
+  ['record', 'export', 'last', '--output', join(cli.folder, 'bundle')],
+  ['record', 'verify'],
+])('%s %s', async (...words) => {
+  const { status, stderr } = await cli.run(...words);
+  expect(status, stderr).toBe(0);
+});
