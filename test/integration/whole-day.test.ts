@@ -118,6 +118,11 @@ describe.skipIf(!mayMount)('a day with three recoveries, floods, a sleep, a full
     }
   });
 
+  it('takes nothing off the recovery time for a clock that was set back', () => {
+    for (const { report } of day.runs)
+      expect(report.results.rto.achieved_s).toBeGreaterThanOrEqual((DAY_MINUTES * MINUTE + SLEEP_MS) / 1000);
+  });
+
   it('says how long each step really took: with the sleep, and without the jumps', () => {
     for (const { report } of day.runs) {
       const seconds = new Map(report.execution.map(({ id, measured_s }) => [id, measured_s]));

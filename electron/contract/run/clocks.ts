@@ -61,9 +61,10 @@ function realRecovery(run: RunState): number | null {
   if (run.mode !== 'tabletop' && !run.order.some(({ state, simulated }) => state === 'succeeded' && !simulated))
     return null;
   const end = run.restoredAt?.wall ?? (run.finished?.state === 'succeeded' ? run.finished.at.wall : null);
-  return end === null || run.created.outage_at === null
-    ? null
-    : wholeSeconds(Math.max(0, end - Date.parse(run.created.outage_at)));
+  if (end === null || run.created.outage_at === null) return null;
+  // Nobody knows whether the clock was right before it was set or after, so the longer time counts.
+  const hidden = Math.max(0, run.clockSetBack.untilRestored);
+  return wholeSeconds(Math.max(0, end + hidden - Date.parse(run.created.outage_at)));
 }
 
 /** On the exercise clock, where H+0:00 is the outage. What was not walked to its end recovered nothing. */

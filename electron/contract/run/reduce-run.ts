@@ -9,7 +9,7 @@ import { CLEANUP_LINE, holdLines } from './line-pace.ts';
 import type { RunPlan } from './plan.ts';
 import { type ExerciseState, pauseExerciseClock, newExerciseState, exerciseClockAt } from '../tabletop/state.ts';
 import { type RunState, type StepState, toClockReading, addPresentPerson, newStepState, requireStep } from './state.ts';
-import type { ClockReading } from './clock-reading.ts';
+import { type ClockReading, clockSetBackMs } from './clock-reading.ts';
 import {
   applyExerciseEvent,
   type ExerciseEvent,
@@ -56,6 +56,7 @@ export function createRunState(
     teardown: false,
     finished: null,
     restoredAt: null,
+    clockSetBack: { inAll: 0, untilRestored: 0 },
     rpos: new Map(),
     dead: [...new Set([...(plan.snapshot.root.runbook.front.lost ?? []), ...(data.dead ?? [])])],
     scratch: new Map(),
@@ -103,6 +104,8 @@ export function applyEvent(run: RunState, event: RunEvent): void {
   // It is no sign of life: a run that was cut off stays last seen when it was.
   if (event.type === 'run.outage-corrected') return correctOutage(run, { ...event.data, at: event.wall });
   const at = toClockReading(event);
+  run.clockSetBack.inAll += clockSetBackMs(run.last, at);
+  if (run.restoredAt === null && run.finished === null) run.clockSetBack.untilRestored = run.clockSetBack.inAll;
   run.before = run.last;
   run.last = at;
   if (isExerciseEvent(event)) return applyExerciseEvent(run, event, at);

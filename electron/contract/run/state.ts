@@ -126,6 +126,8 @@ export interface RunState {
   teardown: boolean;
   finished: { state: 'succeeded' | 'aborted'; at: ClockReading } | null;
   restoredAt: ClockReading | null;
+  /** Milliseconds by which the wall clock was set back since the run began, less what it was set forward. */
+  clockSetBack: { inAll: number; untilRestored: number };
   /** What was measured, by the scope whose runbook says from what: a recovery is as old as the oldest of its parts. */
   rpos: Map<string, { newestAt: string; achievedMs: number }>;
   dead: readonly string[];

@@ -93,7 +93,8 @@ function viewMember(
 ): IncidentMember {
   const { member, runs, run, back } = one;
   const lacking = member.after.filter((id) => all.find((other) => other.member.runbook.id === id)?.back === null);
-  const achieved_s = back === null ? null : Math.max(0, Math.round((back - outage) / 1000));
+  // The run's own figure is the longer one where the clock was set back meanwhile.
+  const achieved_s = back === null ? null : Math.round(Math.max((back - outage) / 1000, run?.rto.achieved_s ?? 0));
   const { target_s } = member;
   const to = back === null ? (placed?.to ?? null) : null;
   const state = stateOf(one, lacking);

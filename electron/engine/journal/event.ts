@@ -1,4 +1,5 @@
 /** An event as it is stored: built from what a writer says, read back from bytes. */
+import { CLOCK_TOLERANCE_MS } from '../../contract/run/clock-reading.ts';
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import { attempt } from '../platform/attempt.ts';
@@ -88,9 +89,6 @@ export function readEntryLabel(bytes: Buffer): Pick<JournalEvent, 'prev' | 'run'
   const [, prev, run = null, type] = ENTRY_END.exec(end) ?? [];
   return prev === undefined || type === undefined ? parseEntry(bytes) : { prev, run, type };
 }
-
-/** How far the wall clock may drift from the time since boot before it counts as set: milliseconds. */
-export const CLOCK_TOLERANCE_MS = 2000;
 
 /** What the journal must say about its clocks before the next event, or null. Within a boot a jump, across boots a step back. */
 export function clockChangeEvent(last: JournalEvent | null, clock: Clock): NewEvent | null {

@@ -4,7 +4,7 @@ import type { RunView, StepView } from '../../contract/run.ts';
 import { isLineStep, linesOfRun, type LineStatus } from '../../contract/run/lines.ts';
 import { elapsedMs } from '../../contract/run/state.ts';
 import { formatUtcTime } from '../../contract/wording.ts';
-import { CLOCK_TOLERANCE_MS } from '../journal/event.ts';
+import { CLOCK_TOLERANCE_MS } from '../../contract/run/clock-reading.ts';
 import type { RunFacts } from './run-facts.ts';
 
 /** Wall milliseconds at which a step was to begin and end, by step, as the plan stood when the run began. */
