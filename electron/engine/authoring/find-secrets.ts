@@ -34,6 +34,11 @@ const ANYWHERE = [
   /hooks\.slack\.com\/services\/(?<bare>[\w/]+)/dgu,
   /PRIVATE KEY(?: BLOCK)?-----\s+(?<bare>[^]{20,10000}?)\s+-----END/dgu,
 ];
+/** What Vault, MySQL and the AWS command line print, and people paste as an example. */
+const IN_OUTPUT = [
+  /(?:(?:Unseal|Recovery) Key \d+|Access Key \[[^\]\n]*\]|password \(again\)|password is generated for \S+): +(?<bare>\S{6,})/dgiu,
+  new RegExp(String.raw`^[\w.-]{0,60}${SECRET_NAME} {2,}(?<bare>(?=\S*\d)\S{6,})$`, 'dgimu'),
+];
 const IN_CODE = [before(String.raw`^[ \t#-]{0,40}[\w.-]{0,60}${SECRET_NAME}: +`, 'i')];
 const LABEL = String.raw`(?:${SECRET_NAME}|\bpwd?|kennwort)(?: (?:for|of) [^\n:]{1,40}?)?[*\x60]{0,3}(?::| is:?| ist| to| =)\*{0,2} +\*{0,2}`;
 /** After "the password is" an ordinary word follows more often than a password does. */
@@ -51,6 +56,9 @@ const IN_SENTENCES = [
 const NO_SECRET =
   /^(?:\\?[<[]|\{\{|`|@option\.|(?:~|\.{0,2})\/[a-z.][\w./-]*$|https?:|file:|(?:true|false|yes|no|null|none|\W+)$)/u;
 
+/** Code that gets a secret: a call, the environment, a type, a pattern. */
+const PROGRAM_TEXT = /^(?:[a-z_][a-z_.()]*[([]$|process\.env\.|(?:str|string)(?:[,)]|$)|\.[*+])/iu;
+
 export function isSecretName(name: string): boolean {
   return new RegExp(`${SECRET_NAME}$`, 'iu').test(name);
 }
@@ -62,13 +70,14 @@ export interface FoundSecret {
 
 /** In the order of the text, without overlaps. */
 export function findSecrets(text: string): FoundSecret[] {
-  const found = [...ANYWHERE, ...IN_CODE, ...IN_SENTENCES].flatMap((pattern) =>
+  const found = [...ANYWHERE, ...IN_OUTPUT, ...IN_CODE, ...IN_SENTENCES].flatMap((pattern) =>
     [...text.matchAll(pattern)].flatMap(({ indices }) => {
       const { double, single, bare } = indices?.groups ?? {};
       const [start, end] = double ?? single ?? bare ?? [0, 0];
       const value = text.slice(start, end);
       const isVariable = (single === undefined ? /^\\?\$/u : /^"?\$(?:\{\w+\}|[A-Z_]+)"?$/u).test(value);
-      return isVariable || NO_SECRET.test(value) ? [] : [{ start, end }];
+      const isProgramText = bare !== undefined && PROGRAM_TEXT.test(value);
+      return isVariable || isProgramText || NO_SECRET.test(value) ? [] : [{ start, end }];
     }),
   );
   const kept: FoundSecret[] = [];

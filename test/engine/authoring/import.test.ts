@@ -155,6 +155,10 @@ it.each([
   '```yaml\ndb:\n  password: §\n```',
   '## Password: §',
   'Login: admin / §',
+  '```text\nUnseal Key 1: §\n```',
+  '```text\nKey         Value\npassword    §\n```',
+  '```text\nA temporary password is generated for root@localhost: §\n```',
+  '```text\nAWS Secret Access Key [None]: §\n```',
 ])('leaves out the password in %j, and says so', (page) => {
   const result = imported(`${page.replaceAll('§', 'zebra_7quartz')}\n${sh('uptime')}`);
   expect(JSON.stringify(result)).not.toMatch(/zebra|quartz/u);
@@ -173,6 +177,11 @@ it.each([
   'read -p "Password: " PW; echo "x"',
   'psql --password wiki',
   'cd /var/lib/mysql && cp -pr a b',
+  'password = input("Type it")',
+  'token = response.json()["token"]',
+  'const secret = process.env.SECRET;',
+  'def connect(password: str):',
+  'sed -i "s/password=.*/password=$NEW/" app.ini',
 ])('sees no password in %j', (text) => {
   expect(findSecrets(text)).toEqual([]);
 });
