@@ -90,10 +90,11 @@ export function requirePostgres(env: Readonly<Record<string, string>>, major?: n
 }
 
 function notInstalled(major: number | undefined, fit: 'exact' | 'or-newer'): EngineError {
+  const anyVersion = major === undefined ? ' Any version will do that is not older than your backup.' : '';
   return new EngineError(
     'not-found',
     `PostgreSQL${major === undefined ? '' : ` ${major}`} is not installed on this laptop, so nothing can be restored.`,
-    { hint: postgresAdvice(major, fit) },
+    { hint: postgresAdvice(major, fit) + anyVersion },
   );
 }
 
