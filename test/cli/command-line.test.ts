@@ -219,6 +219,12 @@ describe('a run with nobody there', () => {
     expect(runOf(begun)).toMatchObject({ mode: 'live', state: 'succeeded' });
   });
 
+  it('names at once all that a live run lacks', async () => {
+    const { status, stderr } = await start('run', write('good.runbook.md', GOOD), '--mode', 'live');
+    expect(status).toBe(2);
+    expect(stderr).toMatch(/--operator NAME.*--acknowledge-unsigned REASON/su);
+  });
+
   it('needs an enrolled operator when it is live', async () => {
     const result = await start(
       'run',

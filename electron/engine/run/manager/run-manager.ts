@@ -12,7 +12,7 @@ import type { Inject, Runbook } from '../../../contract/runbook.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
 import type { Mode, ReadinessState } from '../../../contract/vocabulary.ts';
 import type { Journal, JournalEvent } from '../../journal/journal.ts';
-import { type People, personId } from '../../people/people.ts';
+import type { People } from '../../people/people.ts';
 import type { EscrowAccess } from '../../credentials/escrow-access.ts';
 import { type Keychain, createSystemKeychain } from '../../secrets/keychain.ts';
 import { type Answers, checkAnswers } from './answers.ts';
@@ -22,13 +22,12 @@ import {
   type FindRunbook,
   type StartPreparation,
   type StartRequest,
-  validateStart,
   authenticateOperator,
   createRunSnapshot,
   prepareStart,
-  findUnderstaffedRoles,
   type StartContext,
 } from './start.ts';
+import { validateStart } from './validate-start.ts';
 import { type TakeOverRequest, type TakeOverSource, prepareTakeOver, recordTakeOver } from './take-over.ts';
 import { EngineError, describeError } from '../../../contract/errors.ts';
 import { summariseRun } from '../../../contract/run/view.ts';
@@ -141,13 +140,7 @@ export class RunManager {
     const state = readiness(found.runbook);
     const faults = this.#deps.faults?.(found.runbook) ?? [];
     const now = clock.now();
-    const named =
-      request.operator === undefined
-        ? null
-        : (people.find(request.operator) ?? people.find(personId(request.operator)));
-    const short_of =
-      request.mode === 'live' ? findUnderstaffedRoles(found.runbook, people.list(), named?.id ?? null) : [];
-    validateStart(request, found, state, now, short_of);
+    const short_of = validateStart(request, found, { readiness: state, people, now });
     const operator = await authenticateOperator(people, request.mode, request.operator, request.passphrase);
     const admitted = this.#admit(request, found.runbook.front.id, operator?.name ?? request.by ?? null);
     const run = createRunId(clock.now());

@@ -3,11 +3,9 @@ import { dirname, resolve } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { ParamQuestion } from '../../../contract/run-methods.ts';
 import type { Person } from '../../../contract/record.ts';
-import { pluralize } from '../../../contract/wording.ts';
 import type { RunbookSnapshot, RunSnapshot } from '../../../contract/run/snapshot.ts';
 import type { Runbook, SignatureState } from '../../../contract/runbook.ts';
 import type { Mode, ReadinessState } from '../../../contract/vocabulary.ts';
-import { parseIncidentTime } from '../../incident/incident-times.ts';
 import { type People, personId } from '../../people/people.ts';
 import { readTemplateFile } from '../steps/programs.ts';
 import { resolveParams } from '../../runbook/params.ts';
@@ -76,10 +74,6 @@ export function findUnderstaffedRoles(
   });
 }
 
-function shortRoleWords({ role, wanted, enrolled }: UnderstaffedRole): string {
-  return `The runbook needs at least ${pluralize(wanted, 'person', 'people')} enrolled as ${role}, and there ${enrolled === 0 ? 'is nobody' : enrolled === 1 ? 'is one' : `are ${enrolled}`}.`;
-}
-
 export interface StartContext {
   findRunbook: FindRunbook;
   readiness(runbook: Runbook): ReadinessState;
@@ -123,46 +117,13 @@ export function runbookFolder(runbook: Runbook): string {
   return dirname(resolve(runbook.path));
 }
 
-/** @throws EngineError `usage` for params, operator or times; `waiting` when a live acknowledgement is missing */
-export function validateStart(
-  request: StartRequest,
-  { runbook, signature }: FoundRunbook,
-  readiness: ReadinessState,
-  now: number,
-  short: readonly UnderstaffedRole[],
-): void {
-  refuseUnreviewed(runbook);
-  parseIncidentTime('--outage-at', request.outage_at, now);
-  parseIncidentTime('--declared-at', request.declared_at, now);
-  if (request.mode !== 'live') return;
-  if (request.operator === undefined)
-    throw new EngineError('usage', 'A live run needs an operator who is enrolled on this laptop.', {
-      hint: 'Add --operator NAME.',
-    });
-  if (signature.state !== 'signed' && (request.acknowledge_unsigned ?? '').trim() === '') {
-    throw new EngineError(
-      'waiting',
-      `No trusted person has signed this runbook (${signature.state}${signature.reason === undefined ? '' : `: ${signature.reason}`}).`,
-      { hint: 'To start anyway, add --acknowledge-unsigned REASON. The record keeps the reason.' },
-    );
-  }
-  const [tooFew] = short;
-  if (tooFew !== undefined && isReadyToRun(readiness) && (request.proceed_not_ready ?? '').trim() === '') {
-    throw new EngineError('waiting', shortRoleWords(tooFew), {
-      hint: 'Enrol more people with "blackstart people enroll". To start anyway, add --proceed-not-ready REASON. The record keeps the reason.',
-    });
-  }
-  if (!isReadyToRun(readiness) && (request.proceed_not_ready ?? '').trim() === '') {
-    throw new EngineError(
-      'waiting',
-      readiness === 'NOT_READY'
-        ? 'A readiness check of this runbook fails.'
-        : 'The readiness checks have not run since this runbook was last edited.',
-      {
-        hint: `Run the checks: blackstart ready ${request.id}. To start anyway, add --proceed-not-ready REASON. The record keeps the reason.`,
-      },
-    );
-  }
+/** @param revoked the person of that name, if there was one */
+export function notEnrolled(named: string, revoked: Person | null): EngineError {
+  return new EngineError(
+    'refused',
+    `${named} is ${revoked === null ? 'not' : 'no longer'} enrolled on this laptop. A live run needs an enrolled operator.`,
+    { hint: 'Enrol them with "blackstart people enroll", or name another operator.' },
+  );
 }
 
 /** @throws EngineError when a live operator is not enrolled, or the passphrase does not open their key */
@@ -175,12 +136,7 @@ export async function authenticateOperator(
   if (named === undefined) return null;
   const known = people.find(named) ?? people.find(personId(named));
   if (known === null || known.revoked_at !== null) {
-    if (mode === 'live')
-      throw new EngineError(
-        'refused',
-        `${named} is ${known === null ? 'not' : 'no longer'} enrolled on this laptop. A live run needs an enrolled operator.`,
-        { hint: 'Enrol them with "blackstart people enroll", or name another operator.' },
-      );
+    if (mode === 'live') throw notEnrolled(named, known);
     return { id: personId(named), name: named, role: 'operator' };
   }
   if (passphrase !== undefined) await people.unlock(known.id, passphrase);
