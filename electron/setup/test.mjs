@@ -153,20 +153,30 @@ async function runJobs(jobs) {
   return sum(await Promise.all([runInTurn(windows), runInTurn(jobs.filter((job) => !windows.includes(job)))]));
 }
 
-/** The work for a word: a stage, or the files of an area, of which each suite runs its own. */
-function jobsFor(word) {
-  if (Object.hasOwn(STAGES, word)) return [[word, STAGES[word]]];
+/** The stages that the words name, then the files of their areas: each suite runs its own, once. */
+function jobsFor(words) {
+  const isStage = (word) => Object.hasOwn(STAGES, word);
+  const filesOfSuite = new Map();
+  for (const [suite, files] of words.filter((word) => !isStage(word)).flatMap(requireArea))
+    filesOfSuite.set(suite, [...new Set([...(filesOfSuite.get(suite) ?? []), ...files])]);
+  return [
+    ...words.filter(isStage).map((word) => [word, STAGES[word]]),
+    ...[...filesOfSuite].map(([suite, files]) => [suite, () => runSuite(suite, files)]),
+  ];
+}
+
+function requireArea(word) {
   const area = filesOfArea(word);
   if (area.length === 0)
     stop(
       `there is neither a stage nor a test called ${word}. Stages: ${Object.keys(STAGES).join(', ')}. ` +
         `Areas are words in the path of a test, such as ${areaNames().join(', ')}`,
     );
-  return area.map(([suite, files]) => [suite, () => runSuite(suite, files)]);
+  return area;
 }
 
 const words = process.argv.slice(2);
-const jobs = (words.length > 0 ? words : USUAL).flatMap(jobsFor);
+const jobs = jobsFor(words.length > 0 ? words : USUAL);
 await ensureInstalled();
 for (const [name] of jobs) ensureSystemPackages(OWN_PACKAGES[name]);
 if (jobs.some(([name]) => name === 'long' || SUITES[name]?.hasWindows)) await ensureElectron();
