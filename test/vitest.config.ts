@@ -14,8 +14,10 @@ export default defineConfig({
     include: testFiles().unit,
     isolate: false,
     setupFiles: ['test/support/each-file.ts'],
-    testTimeout: 120_000,
-    hookTimeout: 180_000,
+    // These limits end a test that hangs. Beside the window tests, a sound one can take ten times as long as alone.
+    expect: { poll: { timeout: 60_000 } },
+    testTimeout: 240_000,
+    hookTimeout: 240_000,
     maxWorkers: 3, // on two cores: half of a file's time its processes work, not it
     // Room for what the tests allocate: without it the garbage collector takes a quarter of a worker's time.
     execArgv: [

@@ -40,7 +40,7 @@ beforeAll(async () => {
     (await here.run('people', 'enroll', 'Jonas Weidmann', '--role', 'operator', '--passphrase-env', 'PASS')).status,
   ).toBe(0);
   await drill();
-}, 240_000);
+});
 afterAll(async () => {
   here.remove();
   keyless.remove();

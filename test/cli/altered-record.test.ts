@@ -33,7 +33,7 @@ beforeAll(async () => {
   expect((await run(data, 'record', 'export', 'last', '-o', bundle)).status).toBe(0);
   execFileSync(PYTHON, ['-m', 'zipfile', '-e', bundle, join(root, 'unpacked')]);
   script = join(root, 'unpacked', 'verify.py');
-}, 60_000);
+});
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 async function judged(

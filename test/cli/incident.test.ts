@@ -118,7 +118,7 @@ describe('blackstart incident', () => {
     expect((await run('incident', 'close', '--by', 'Kim Lee')).stdout).toMatch(/^The quay is under water \(closed\)/u);
     expect((await run('incident', 'list')).stdout).toContain(`${id}  rehearsal  closed  2 of 2 back`);
     expect((await here.run('record', 'verify')).status).toBe(0);
-  }, 60_000);
+  });
 
   it('has a status for each refusal', async () => {
     expect((await run('incident', 'show')).status).toBe(3);
@@ -143,7 +143,7 @@ describe('blackstart incident', () => {
     expect((await run('incident', 'report')).status).toBe(2); // where to?
     expect((await run('incident', 'close', '--by', 'Kim Lee', '--reason', 'A mistake')).status).toBe(0);
     expect((await run('incident', 'close', '--by', 'Kim Lee')).status).toBe(4);
-  }, 60_000);
+  });
 });
 
 describe('blackstart takeover', () => {
@@ -184,5 +184,5 @@ describe('blackstart takeover', () => {
     expect((await there('takeover', bundle, '--reason', 'nobody')).status).toBe(2);
     const own = await here.run('takeover', bundle, '--operator', 'Kim Lee', '--reason', 'on the same laptop', '--json');
     expect([own.status, errorOf(own).message]).toEqual([4, expect.stringContaining('is from this laptop')]);
-  }, 60_000);
+  });
 });

@@ -56,7 +56,7 @@ describe('a kit', () => {
     );
     expect((await kit('sign', 'stick', '--key', 'kit.key', '--number', 'many')).status).toBe(2);
     expect((await kit('sign', 'nowhere', '--key', 'kit.key')).status).toBe(3);
-  }, 60_000);
+  });
 
   it('is checked byte for byte: status 1 and what is wrong when it does not hold', async () => {
     await signed();
@@ -77,7 +77,7 @@ describe('a kit', () => {
     ]);
     rmSync(join(stick.folder, 'MANIFEST'));
     expect((await kit('verify', 'stick', '--trust', vkey)).status).toBe(3);
-  }, 60_000);
+  });
 
   it('brings runbooks that count as signed by its key, programs, contacts and backups, which readiness finds', async () => {
     await signed();
@@ -119,7 +119,7 @@ describe('a kit', () => {
       state: 'altered',
       reason: 'runbooks/wiki/wiki.runbook.md was changed after it was signed.',
     });
-  }, 60_000);
+  });
 
   it('is listed with what it lacks and with what went away, after the import and on the board', async () => {
     await signed();
@@ -157,7 +157,7 @@ describe('a kit', () => {
       state: 'failed',
       found: 'contacts/wiki/contacts.yaml is missing from the kit in place.',
     });
-  }, 90_000);
+  });
 
   it('is refused when it is older, with status 4, unless somebody says why', async () => {
     await signed('--number', '5');
@@ -177,7 +177,7 @@ describe('a kit', () => {
       by: 'Kim Lee',
     });
     expect((await here.run('record', 'verify')).status).toBe(0);
-  }, 90_000);
+  });
 
   it('is not taken from an unknown signer, from no folder, or without a kit in it', async () => {
     await signed();
@@ -187,7 +187,7 @@ describe('a kit', () => {
     expect((await kit('import', 'nowhere', '--trust', vkey)).status).toBe(3);
     expect((await kit('import', '.', '--trust', vkey)).status).toBe(3);
     expect((await kit('import', 'stick', '--trust', 'no key at all')).status).toBe(4);
-  }, 60_000);
+  });
 
   it('of this device needs nobody’s word, and its runbooks are not at hand where other folders are named', async () => {
     expect((await kit('sign', 'stick')).status).toBe(0);
@@ -196,5 +196,5 @@ describe('a kit', () => {
     expect(
       (await here.run('runbook', 'show', 'wiki-restore', '--runbooks', stick.folder, '--json')).json(),
     ).toMatchObject({ signature: { state: 'altered' } });
-  }, 60_000);
+  });
 });

@@ -109,7 +109,7 @@ beforeAll(async () => {
   });
   await listed();
   cpSync(data, made, { recursive: true });
-}, 60_000);
+});
 beforeEach(() => {
   rmSync(data, { recursive: true });
   cpSync(made, data, { recursive: true });

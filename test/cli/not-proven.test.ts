@@ -34,7 +34,7 @@ beforeAll(async () => {
   const params = 'params: { way: { type: enum, values: [disk, tape], default: disk, rehearsal: disk } }\n';
   here.write('wiki.runbook.md', wikiRunbook(body.join(''), params));
   report = await rehearse('wiki-restore');
-}, 60_000);
+});
 afterAll(() => here.remove());
 
 it('names each step that was left out, also in called runbooks, with what would prove it', () => {

@@ -18,4 +18,4 @@ it('takes restic snapshots with dated names for one backup, and saves no runbook
   expect(existsSync(file)).toBe(false);
   expect((await cli.run(...save)).stdout).toContain('1 older copy');
   expect(readFileSync(file, 'utf8')).not.toMatch(/db-2026|stanza|--path/u);
-}, 240_000);
+});

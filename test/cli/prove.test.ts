@@ -179,12 +179,10 @@ INSERT INTO \`order\` VALUES ('2020-01-01', 1500000000), ('2999-01-01', 0);\n-- 
       stdio: 'ignore',
     });
     const own = `bs-*-${child.pid ?? 0}-*`;
-    await expect.poll(() => globSync(`/tmp/${own}/s/.s.*`), { timeout: 30_000 }).not.toEqual([]);
+    await expect.poll(() => globSync(`/tmp/${own}/s/.s.*`)).not.toEqual([]);
     child.kill('SIGKILL');
     await once(child, 'close');
-    await expect
-      .poll(() => globSync([`/tmp/${own}`, join(place.data, 'scratch', own)]), { timeout: 20_000 })
-      .toEqual([]);
+    await expect.poll(() => globSync([`/tmp/${own}`, join(place.data, 'scratch', own)])).toEqual([]);
   });
 
   it('removes what a process left that is gone, when the data folder is next opened', async () => {

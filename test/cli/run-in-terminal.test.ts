@@ -72,7 +72,7 @@ describe('a live recovery in a terminal', () => {
     const { steps, outage_at } = RunAnswer.parse((await run('status', 'last', '--json')).json()).run;
     expect(outage_at).toBe('2020-04-25T14:30:00.000Z');
     expect(steps.map(({ state }) => state)).toEqual(['succeeded', 'succeeded', 'succeeded', 'succeeded']);
-  }, 120_000);
+  });
 
   it('does not ask since when if an answers file carries it', async () => {
     const { folder, data, book, run, write } = place(wikiStep('told', 'kind: manual\nconfirm: The team knows.'));
@@ -86,7 +86,7 @@ describe('a live recovery in a terminal', () => {
     await typist.at('Passphrase of Priya Raman:', ENV.PRIYA);
     await typist.at('No --outage-at was given');
     expect((await typist.end()).status).toBe(0);
-  }, 60_000);
+  });
 });
 
 describe('a runbook with lines in a terminal', () => {
@@ -123,7 +123,7 @@ describe('a runbook with lines in a terminal', () => {
     expect((await typist.end()).status).toBe(5);
     expect((await run('status', 'last')).stdout).toMatch(/1 +Fetch +Done.*\n.*2 +Restore +Needs you[^]*wipe +waiting/u);
     expect((await run('status', 'last', '--steps')).stdout).toMatch(/one +succeeded/u);
-  }, 60_000);
+  });
 });
 
 describe('a run that nobody attends', () => {
@@ -143,5 +143,5 @@ describe('a run that nobody attends', () => {
     const ended = await run('abort', 'last', '--reason', 'only a test', '--by', 'Kim Lee', '--json');
     expect(ended.status, ended.stderr).toBe(0);
     expect(RunAnswer.parse(ended.json()).run.state).toBe('aborted');
-  }, 60_000);
+  });
 });

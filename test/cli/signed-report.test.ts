@@ -38,7 +38,7 @@ beforeAll(async () => {
   expect((await here.run('run', 'wiki.runbook.md', '--mode', 'rehearsal', '--operator', 'jonas-weidmann')).status).toBe(
     0,
   );
-}, 240_000);
+});
 afterAll(() => {
   here.remove();
   second.remove();

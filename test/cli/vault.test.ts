@@ -212,7 +212,7 @@ describe('what the vault keeps', () => {
       summary: expect.stringContaining('the vault is locked'),
     });
     expect(filesWith(here.folder, MARKER)).toEqual([]);
-  }, 240_000);
+  });
 });
 
 describe('the device key on the command line', () => {
@@ -252,7 +252,7 @@ describe('the device key on the command line', () => {
     expect((await run('record', 'protect-key', '--unwrap')).status).toBe(5);
     expect(keyOf(await good('record', 'protect-key', '--unwrap', '--json', ...OPEN_KEY)).guards).toEqual([]);
     expect(filesWith(here.data, DEVICE)).toEqual([]);
-  }, 240_000);
+  });
 
   it('keeps nobody from a recovery while it is locked; what was recorded is signed later, and the report says so', async () => {
     await good('record', 'checkpoint');
@@ -289,5 +289,5 @@ describe('the device key on the command line', () => {
     const open = await good(...begin, ...OPEN_KEY);
     expect(open.stderr).not.toContain('is locked');
     await good('record', 'verify');
-  }, 240_000);
+  });
 });

@@ -69,7 +69,7 @@ it('a file that is dropped on Home shows its error, and is added and signed once
   await submit();
   await added().getByText('Signed', { exact: true }).waitFor();
   await look('added');
-}, 120_000);
+});
 
 it('never signs a text that changed after the person gave their word', async () => {
   await willChoose(file);
@@ -144,4 +144,4 @@ it('an unsigned folder is signed and imported as a kit, without the problems of 
   expect(await dialog().locator('tbody tr:visible').allInnerTexts()).toEqual([expect.stringContaining('*.tar.gz')]);
   await look('kit-plan');
   await enterUntil(page, () => page.getByRole('heading', { name: IMPORT.inPlace(1) }).isVisible());
-}, 120_000);
+});

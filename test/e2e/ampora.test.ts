@@ -56,7 +56,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     page = opened.page;
     await page.getByRole('heading', { name: TEXTS.nothingSetUp }).waitFor();
     await showExamples(page);
-  }, 120_000);
+  });
   afterAll(async () => {
     await opened.close();
     await lab.remove();
@@ -154,7 +154,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     await answerStart(page, { runbook: 'ampora-total-loss', mode: 'rehearsal', outage: lab.outageAt, values });
     await look('start');
     await submitStart(page);
-  }, 60_000);
+  });
 
   it('goes from line to line to its end, with no key beyond what its questions need', async () => {
     const stops = await driveLines(opened, {
@@ -196,7 +196,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     for (const title of ['Build a fresh Kubernetes cluster', 'Start Ampora'])
       expect(shown.get(title), title).toMatch(/Not part of a rehearsal run/u);
     expect([...shown.values()].filter((text) => /\{\{|does not hold/u.test(text))).toEqual([]);
-  }, 60_000);
+  });
 
   /** What the window shows of every step, by its title. */
   async function walkSteps(): Promise<Map<string, string>> {
@@ -228,7 +228,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     ])
       expect(text).toContain(proof);
     expect(text).not.toContain(masterKey);
-  }, 60_000);
+  });
 
   it('says the same on the command line, and the record is whole', async () => {
     const command = (...argv: string[]): Promise<CommandResult> =>
@@ -257,7 +257,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     });
     const verified = await command('record', 'verify', '--json');
     expect(verified.json()).toMatchObject({ ok: true, problems: [] });
-  }, 60_000);
+  });
 
   it('leaves no server, no scratch folder and no secret behind', () => {
     const scratch = join(dataDir, 'scratch');

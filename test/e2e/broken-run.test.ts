@@ -73,7 +73,7 @@ describe('a backup that was damaged', () => {
       await page.evaluate(`document.documentElement.dataset.theme = ${JSON.stringify(theme)}`);
       expect((await new AxeBuilder({ page }).setLegacyMode(true).analyze()).violations.map(({ id }) => id)).toEqual([]);
     }
-  }, 120_000);
+  });
 
   it('goes nowhere by itself, and on only with a reason', async () => {
     await page.keyboard.press('s');
@@ -108,11 +108,11 @@ describe('an engine that is killed', () => {
       .getByText(/The engine (?:stopped|is starting)/u)
       .first()
       .waitFor({ state: 'detached', timeout: 30_000 });
-    await expect.poll(() => primaryLabel(page), { timeout: 20_000 }).toContain(TEXTS.resumeRun);
+    await expect.poll(() => primaryLabel(page)).toContain(TEXTS.resumeRun);
     await page.screenshot({ path: join(pictures, 'interrupted.png') });
     await enterUntil(page, async () => (await primaryLabel(page))?.includes('Approve step') === true);
     await expect.poll(() => stepHeading(page)).toBe(heading);
-  }, 120_000);
+  });
 
   it('ends well all the same', async () => {
     await driveRun(page, { passphrase: 'light the north quay' }, 120_000);

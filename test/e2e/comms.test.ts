@@ -58,13 +58,10 @@ let shownStatus = '';
 /** What the form says of the last thing that was taken along. */
 async function status(words: RegExp): Promise<void> {
   await expect
-    .poll(
-      async () => {
-        shownStatus = (await dialog.getByRole('status').allInnerTexts()).join(' ');
-        return shownStatus;
-      },
-      { timeout: 15_000 },
-    )
+    .poll(async () => {
+      shownStatus = (await dialog.getByRole('status').allInnerTexts()).join(' ');
+      return shownStatus;
+    })
     .toMatch(words);
 }
 
@@ -82,7 +79,7 @@ describe('before the day', () => {
     await press(page, page.getByRole('button', { name: CONTACTS.printCallTree }));
     await page.getByText('call-tree.pdf').waitFor({ timeout: 30_000 });
     expect(readFileSync(join(dataDir, 'call-tree.pdf')).subarray(0, 5).toString('latin1')).toBe('%PDF-');
-  }, 120_000);
+  });
 });
 
 describe('a run', () => {
@@ -112,7 +109,7 @@ describe('a run', () => {
     await dialog.getByText('+44 1632 960303').waitFor();
     await dialog.getByRole('img', { name: 'Call Nkechi Adeyemi' }).waitFor();
     await look('tell-phone');
-  }, 90_000);
+  });
 
   it('goes on to the next living channel where nobody is reached, and takes the words along as a mail and as text', async () => {
     await press(page, dialog.getByRole('button', { name: 'No answer by phone' }));
@@ -136,7 +133,7 @@ describe('a run', () => {
     await page.keyboard.press('Space');
     await enterUntil(page, async () => !(await dialog.isVisible()));
     await expect.poll(() => row('Executive team').innerText()).toMatch(/notified \d\d:\d\d by email/u);
-  }, 120_000);
+  });
 
   it('passes over what the switchboard says is dead, and says so', async () => {
     await more(page, 'Services down…');
@@ -155,7 +152,7 @@ describe('a run', () => {
     await page.keyboard.press('Space');
     await enterUntil(page, async () => !(await dialog.isVisible()));
     await expect.poll(() => row('Executive team').innerText()).toMatch(/notified \d\d:\d\d by sms/u);
-  }, 120_000);
+  });
 
   it('is handed over while a step runs, signed by both', async () => {
     await expect.poll(() => primaryLabel(page)).toMatch(/^Confirm as done/u);
@@ -164,7 +161,7 @@ describe('a run', () => {
     await page.keyboard.press('Space');
     await enterUntil(page, async () => (await stepHeading(page)).includes('Pump the hall dry'));
     await expect.poll(() => row('Regulators').innerText()).not.toContain('not decided yet');
-    await expect.poll(() => primaryLabel(page), { timeout: 20_000 }).toMatch(/^Run step 3/u);
+    await expect.poll(() => primaryLabel(page)).toMatch(/^Run step 3/u);
     await enterUntil(page, async () => !/^Run step 3/u.test((await primaryLabel(page)) ?? ''));
     await page.getByRole('button', { name: 'Stop step…' }).waitFor();
     await page.keyboard.press('w');
@@ -194,7 +191,7 @@ describe('a run', () => {
     await expect.poll(() => aside.locator('li', { hasText: 'Ruth Adeyemi' }).first().innerText()).toContain('operator');
     expect(await page.getByRole('button', { name: 'Stop step…' }).isVisible()).toBe(true);
     await look('handed-over');
-  }, 120_000);
+  });
 
   it('has it all in its report: who was reached by what, what was passed over, what was tried, who led it', async () => {
     await more(page, 'Abort run…');
@@ -202,7 +199,7 @@ describe('a run', () => {
     await abort.waitFor();
     await write(page, abort.getByLabel(ABORT.confirm), 'abort');
     await sendWords(page, abort, abort.getByLabel('Why?'), 'The rehearsal has shown what it should');
-    await expect.poll(() => primaryLabel(page), { timeout: 30_000 }).toMatch(/^Open the report/u);
+    await expect.poll(() => primaryLabel(page)).toMatch(/^Open the report/u);
     await enterUntil(page, async () => !/^Open the report/u.test((await primaryLabel(page)) ?? ''));
     await page.locator('iframe').waitFor();
     const report = page.frameLocator('iframe').locator('body');
@@ -222,7 +219,7 @@ describe('a run', () => {
     await report.getByText('Attempts without an answer').scrollIntoViewIfNeeded();
     await takePictures(opened, pictures, 'report-told');
     expect(opened.complaints).toEqual([]);
-  }, 120_000);
+  });
 });
 
 describe('a tabletop', () => {
@@ -230,7 +227,7 @@ describe('a tabletop', () => {
     await goAnywhere(page, 'Home');
     await startRun(page, { runbook, mode: 'tabletop' });
     expect(await row('Partners and clients').innerText()).toContain('nothing due');
-    await expect.poll(() => primaryLabel(page), { timeout: 20_000 }).toMatch(/^Start the exercise/u);
+    await expect.poll(() => primaryLabel(page)).toMatch(/^Start the exercise/u);
     await enterUntil(page, async () => !/^Start the exercise/u.test((await primaryLabel(page)) ?? ''));
     await page.keyboard.press('p');
     await page.getByText(/^paused, started at/u).waitFor();
@@ -254,5 +251,5 @@ describe('a tabletop', () => {
     await enterUntil(page, async () => !(await dialog.isVisible()));
     await expect.poll(() => row('Executive team').innerText()).toMatch(/notified H\+0:21\S* by phone/u);
     expect(opened.complaints).toEqual([]);
-  }, 120_000);
+  });
 });

@@ -74,7 +74,7 @@ it('writes a runbook from five answers, and edits its original with the errors i
   await page.keyboard.type('!');
   await page.keyboard.press('Control+s');
   await page.getByText('has changed since you opened it').waitFor();
-}, 120_000);
+});
 
 it('imports a page, whose steps are accepted one by one', async () => {
   writeFileSync(
@@ -94,4 +94,4 @@ it('imports a page, whose steps are accepted one by one', async () => {
   await button(EDITOR.saveAndAdd).click();
   await page.getByLabel(ADD.sign).waitFor();
   expect(readFileSync(file, 'utf8').match(/unreviewed|hunter22/gu)).toEqual(['unreviewed']);
-}, 120_000);
+});

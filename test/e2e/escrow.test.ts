@@ -248,7 +248,7 @@ describe('escrow in the window', () => {
       .getByText('away', { exact: true })
       .waitFor();
     await look('escrow-enrolled');
-  }, 120_000);
+  });
 
   it('lets a ceremony begin under dual control alone, and with the network’s state on record', async () => {
     await tabTo(page, page.locator('[data-primary]'));
@@ -284,7 +284,7 @@ describe('escrow in the window', () => {
     await look('ceremony-start');
     await enterTo(/Anders Holm: check the seal/u);
     await look('ceremony-seal');
-  }, 60_000);
+  });
 
   it('refuses a share in any other field: it is neither shown nor kept', async () => {
     const [share = ''] = shares;
@@ -299,7 +299,7 @@ describe('escrow in the window', () => {
     await dialog().getByText(REFUSED_SHARE.cleared(REFUSED_SHARE.ssssShare)).waitFor();
     await enterUntil(page, closed);
     expect(await page.getByLabel(TEXTS.bagNumber).inputValue()).not.toContain(share.slice(0, 16));
-  }, 60_000);
+  });
 
   it('takes a typed share behind dots, says that it matches, and puts it into a new bag', async () => {
     const [share = ''] = shares;
@@ -322,7 +322,7 @@ describe('escrow in the window', () => {
     await look('ceremony-new-bag');
     await sealAgain(1);
     await look('ceremony-between');
-  }, 120_000);
+  });
 
   it('names the share that does not match, and lets it be entered again or left at that', async () => {
     await enterTo(/Mei Tanaka: check the seal/u);
@@ -338,7 +338,7 @@ describe('escrow in the window', () => {
     await enterTo('Share 2 does not match');
     await page.getByRole('button', { name: /^Keep this result/u }).press('Enter');
     await sealAgain(2);
-  }, 60_000);
+  });
 
   it('reads a share from a file, and one from a picture of its QR code', async () => {
     await enterTo(/Olu Bankole: check the seal/u);
@@ -354,7 +354,7 @@ describe('escrow in the window', () => {
     await page.getByText('66 bytes read. The content stays hidden.').waitFor();
     await enterTo('Share 4 is unchanged');
     await sealAgain(4);
-  }, 60_000);
+  });
 
   it('rebuilds the key from the three that match, and passes nobody over without a reason', async () => {
     expect(await primaryLabel(page)).toContain('Rebuild the key from 3 shares');
@@ -363,7 +363,7 @@ describe('escrow in the window', () => {
     await fill(page.getByLabel('Why share 5 was not checked'), 'David Moreau is travelling');
     await look('ceremony-quorum');
     await enterTo(TEXTS.ceremonyRecorded);
-  }, 60_000);
+  });
 
   it('is signed by whoever ran it and by the witness, each with their own passphrase', async () => {
     await tabTo(page, page.getByLabel('Passphrase of Jonas Weidmann, checked on this laptop'));
@@ -377,7 +377,7 @@ describe('escrow in the window', () => {
     await page.keyboard.type(passphrases.RUTH);
     await enterTo(/^Not every check passed. Recorded and signed by Jonas Weidmann and Ruth Adeyemi/u); // share 2
     await look('ceremony-finished');
-  }, 60_000);
+  });
 
   it('has everything in the record that an auditor asks for, and goes back to the register', async () => {
     await page.getByRole('button', { name: /^Read the record/u }).press('Enter');
@@ -395,11 +395,11 @@ describe('escrow in the window', () => {
       .getByText(/^Did not match/u)
       .waitFor();
     await look('escrow-after');
-  }, 60_000);
+  });
 
   it('gives the key to a run’s step by the same ceremony, and never to the page', async () => {
     await startRun(page, { runbook: 'wiki-restore', mode: 'rehearsal' });
-    await expect.poll(() => primaryLabel(page), { timeout: 20_000 }).toContain(START_CEREMONY.submit);
+    await expect.poll(() => primaryLabel(page)).toContain(START_CEREMONY.submit);
     await look('run-secret');
     await enterUntil(page, () => dialog().getByText('Verify Ampora master key, v1').isVisible());
     await dialog().getByLabel(TEXTS.whoRuns).selectOption('jonas-weidmann');
@@ -433,7 +433,7 @@ describe('escrow in the window', () => {
     await heading(/^Recorded and signed by/u).waitFor();
     expect(await primaryLabel(page)).toContain(IN_RUN.deliver);
     await enterUntil(page, closed);
-    await expect.poll(() => primaryLabel(page), { timeout: 20_000 }).toContain(NEXT_ACTION.confirmAsDone);
+    await expect.poll(() => primaryLabel(page)).toContain(NEXT_ACTION.confirmAsDone);
     await look('run-after');
   }, 180_000);
 

@@ -99,7 +99,7 @@ describe('the end of a run', () => {
     await tabTo(page, dialog.locator('[data-primary]'));
     await sends();
     await page.getByText('Debrief recorded by Ruth Adeyemi.').waitFor();
-  }, 90_000);
+  });
 
   it('raises a finding beside the report, which holds both', async () => {
     await press(page, page.getByRole('button', { name: 'Add action item…' }));
@@ -122,7 +122,7 @@ describe('the end of a run', () => {
     await look('report', false);
     await press(page, page.locator('.parts').getByRole('button', { name: 'Action items' }));
     await look('report-findings', false);
-  }, 90_000);
+  });
 });
 
 describe('a finding', () => {
@@ -136,7 +136,7 @@ describe('a finding', () => {
       .getByText('Action item “The key came late” (high) is open, 12 days overdue; owner Jonas Weidmann.')
       .waitFor();
     await look('readiness');
-  }, 60_000);
+  });
 
   it('stands first in the improvement plan, and is not closed untested without a reason', async () => {
     await go('Action items');
@@ -153,7 +153,7 @@ describe('a finding', () => {
     await tabTo(page, dialog.locator('[data-primary]'));
     await page.keyboard.press('Enter');
     expect(await dialog.isVisible()).toBe(true);
-  }, 60_000);
+  });
 
   it('is closed with the run that retested it, and keeps everything that was said', async () => {
     await pick(page, dialog.getByLabel(ITEM_FORM.retestedInRun), 'Bring the wiki back');
@@ -168,7 +168,7 @@ describe('a finding', () => {
     await look('history');
     await page.keyboard.press('Escape');
     await dialog.waitFor({ state: 'detached' });
-  }, 60_000);
+  });
 });
 
 describe('a copy of the record', () => {
@@ -187,7 +187,7 @@ describe('a copy of the record', () => {
     await look('copy-unreachable');
     await page.keyboard.press('Escape');
     await dialog.waitFor({ state: 'detached' });
-  }, 90_000);
+  });
 
   it('is made when it is, read back, and listed with its time, place and last entry', async () => {
     await ask(store.endpoint);
@@ -201,7 +201,7 @@ describe('a copy of the record', () => {
     expect(rows[2]).toContain('Failed');
     expect(store.versions.length).toBeGreaterThan(5);
     await look('record');
-  }, 90_000);
+  });
 
   it('never complained', () => {
     expect(opened.complaints).toEqual([]);

@@ -95,7 +95,7 @@ describe('the First drill in the window', () => {
       .getByText(/^Operator, signed/u)
       .waitFor();
     await picture('signed');
-  }, 120_000);
+  });
 
   it('keeps the run in the record, which is whole', async () => {
     const { page } = opened;

@@ -77,7 +77,7 @@ function judgements(): number {
 async function round(ends: string): Promise<void> {
   const before = judgements();
   await press(page, page.getByRole('button', { name: 'Run this check' }));
-  await expect.poll(judgements, { timeout: 30_000 }).toBe(before + 1);
+  await expect.poll(judgements).toBe(before + 1);
   await row.getByText(ends).waitFor();
 }
 
@@ -92,7 +92,7 @@ it('serves again and again, says that it is in memory, and is forgotten at a key
   await page.keyboard.press('f');
   await forget().waitFor({ state: 'detached' });
   await round('not available');
-}, 90_000);
+});
 
 it('is there on another screen and back, and not after the window was closed', async () => {
   await give();
@@ -105,4 +105,4 @@ it('is there on another screen and back, and not after the window was closed', a
   expect(await forget().isVisible()).toBe(false);
   await round('not available');
   expect(filesWith(dataDir, KEY)).toEqual([]);
-}, 120_000);
+});

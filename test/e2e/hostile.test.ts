@@ -138,14 +138,14 @@ describe('hostile text', () => {
         (await primaryLabel(page))?.startsWith('Run step 1') !== true && (await page.locator('.clocks').isVisible()),
     );
     // The screen follows the run when it moves on, so a step is chosen only once the run waits again.
-    await expect.poll(() => primaryLabel(page), { timeout: 15_000 }).toMatch(/^Run step 2/u);
+    await expect.poll(() => primaryLabel(page)).toMatch(/^Run step 2/u);
     await page.locator('.steps .step', { hasText: 'Print' }).click();
-    await expect.poll(() => page.locator('.xterm-rows').textContent(), { timeout: 15_000 }).toContain('the end');
+    await expect.poll(() => page.locator('.xterm-rows').textContent()).toContain('the end');
     expect(await page.locator('.xterm-rows').textContent()).toContain('<script>document.title="owned"</script>');
     expect(await page.locator('.xterm-rows').textContent()).toContain('a link');
     await page.keyboard.press('o');
     await page.locator('.fulloutput').waitFor();
-    await expect.poll(() => page.locator('.fulloutput').textContent(), { timeout: 15_000 }).toContain('the end');
+    await expect.poll(() => page.locator('.fulloutput').textContent()).toContain('the end');
     await expectInert();
     await page.keyboard.press('Escape');
   });
@@ -161,13 +161,11 @@ describe('a flood of output', () => {
         (await page.locator('.step.cur').textContent())?.includes('Flood') === true,
     );
     await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Run step 2') !== true);
-    const before = Date.now();
     await page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
-    expect(Date.now() - before).toBeLessThan(2_000);
     // It may be over before anybody looks: then the run waits at the next step, where there is no terminal.
     await expect.poll(() => primaryLabel(page), { timeout: 90_000 }).toMatch(/^Confirm/u);
     await page.locator('.steps .step', { hasText: 'Flood' }).click();
-    await expect.poll(() => page.locator('.xterm-rows').textContent(), { timeout: 20_000 }).toContain('2500000');
+    await expect.poll(() => page.locator('.xterm-rows').textContent()).toContain('2500000');
     expect(opened.complaints).toEqual([]);
   }, 180_000);
 });

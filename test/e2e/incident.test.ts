@@ -62,12 +62,12 @@ async function tick(label: RegExp): Promise<void> {
 }
 /** Does the one thing that the run asks for, and is at another step afterwards. */
 async function confirmStep(heading: string): Promise<void> {
-  await expect.poll(() => stepHeading(page), { timeout: 20_000 }).toContain(heading);
+  await expect.poll(() => stepHeading(page)).toContain(heading);
   await enterUntil(page, async () => !(await stepHeading(page)).includes(heading));
 }
 /** The same where it is the last. */
 async function confirmLast(heading: string): Promise<void> {
-  await expect.poll(() => stepHeading(page), { timeout: 20_000 }).toContain(heading);
+  await expect.poll(() => stepHeading(page)).toContain(heading);
   await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Open the report') === true);
 }
 async function backToIncident(): Promise<void> {
@@ -94,7 +94,7 @@ describe('an incident', () => {
     expect(await text(page.getByRole('region', { name: CLOCKS.label }))).toMatch(
       /Since the outage 0:2\d:\d\d.*0 of 3/u,
     );
-  }, 120_000);
+  });
 
   it('has an order: what depends on another waits, and the forecast of the whole says so', async () => {
     await press(page, card('Booking Portal').getByRole('button', { name: MEMBER.orderNamed('Booking Portal') }));
@@ -110,7 +110,7 @@ describe('an incident', () => {
       /1 Ledger.*Booking Portal depends on it\. It can start now.*2 Booking Portal.*It can start when Ledger is back/u,
     );
     await look('ordered');
-  }, 120_000);
+  });
 
   it('starts its runs from the keyboard, each under the incident’s outage, and comes back', async () => {
     await page.keyboard.press('1');
@@ -158,7 +158,7 @@ describe('an incident', () => {
     expect(await primaryLabel(page)).toMatch(/^Back to the incident/u);
     await look('home');
     await enterUntil(page, () => page.locator('.members').isVisible());
-  }, 120_000);
+  });
 
   it('is measured as a whole when the last is back, and says what decided that', async () => {
     await page.keyboard.press('2');
@@ -191,7 +191,7 @@ describe('an incident', () => {
     await page.getByText('Closed by Ruth Adeyemi').waitFor();
     expect(await page.evaluate('document.body.dataset.mode ?? null')).toBeNull();
     await look('closed');
-  }, 120_000);
+  });
 });
 
 describe('the run of a laptop that died', () => {
@@ -218,9 +218,9 @@ describe('the run of a laptop that died', () => {
       );
       const state = (id: string): string | undefined =>
         data.runs.view(live.id).steps.find((step) => step.id === id)?.state;
-      await expect.poll(() => state('quay'), { timeout: 20_000 }).toBe('waiting');
+      await expect.poll(() => state('quay')).toBe('waiting');
       await data.runs.executeCommand(live.id, { do: 'decide', step: 'quay', option: 'north' });
-      await expect.poll(() => state('print'), { timeout: 20_000 }).toBe('running');
+      await expect.poll(() => state('print')).toBe('running');
       const bundle = join(folder, 'ferry.zip');
       await data.record.exportRun(live.id, bundle);
       return { run: live.id, bundle };
@@ -247,7 +247,7 @@ describe('the run of a laptop that died', () => {
     await write(page, dialog.getByLabel(/does not know the key of the other laptop/u), 'Mira handed me the stick');
     await look('takeover-dialog');
     await page.getByRole('button', { name: /^Take over the run/u }).click();
-    await expect.poll(() => stepHeading(page), { timeout: 30_000 }).toContain('Print the sheets');
+    await expect.poll(() => stepHeading(page)).toContain('Print the sheets');
     expect(await text(page.locator('.step-head').first())).toContain('Outcome unknown');
     expect(await text(page.locator('.clocks'))).toMatch(/Elapsed since the outage.* 0:5\d:\d\d/u);
     await page
@@ -262,5 +262,5 @@ describe('the run of a laptop that died', () => {
     await page.getByRole('button', { name: /Open the run that took over/u }).waitFor();
     expect(await page.getByRole('button', { name: /^Take over/u }).count()).toBe(0);
     expect(opened.complaints).toEqual([]);
-  }, 60_000);
+  });
 });

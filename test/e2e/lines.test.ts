@@ -228,4 +228,4 @@ it('leaves a failed step for its fallback with one key, and has room for a long 
   writeFileSync(join(lab.folder, 'wiki'), '');
   await page.getByRole('button', { name: NEXT_ACTION.openReport }).waitFor();
   expect(opened.complaints).toEqual([]);
-}, 120_000);
+});

@@ -76,8 +76,8 @@ async function sendDialog(box: Locator): Promise<void> {
   await enterUntil(page, async () => !(await box.isVisible()));
 }
 async function isAt(heading: string | RegExp, label: string | RegExp): Promise<void> {
-  await expect.poll(() => stepHeading(page), { timeout: 20_000 }).toMatch(heading);
-  await expect.poll(() => primaryLabel(page), { timeout: 20_000 }).toMatch(label);
+  await expect.poll(() => stepHeading(page)).toMatch(heading);
+  await expect.poll(() => primaryLabel(page)).toMatch(label);
 }
 
 async function stateOf(title: string): Promise<string> {
@@ -106,7 +106,7 @@ describe('before the day', () => {
     await dialog.waitFor({ state: 'detached' });
     for (const person of [OPERATOR, ADA, JONAS]) await enrol(page, person);
     await look('people');
-  }, 60_000);
+  });
 
   it('supplies a secret to a check in the window; it is never shown and never kept', async () => {
     await go('Readiness');
@@ -135,7 +135,7 @@ describe('before the day', () => {
       .waitFor();
     await look('readiness-failed');
     await isNowhere(VAULT_KEY);
-  }, 90_000);
+  });
 
   it('overrides a check that failed, with a name and a reason', async () => {
     await selectCheck(page, 'The chart of the gates lies here');
@@ -189,7 +189,7 @@ describe('the start', () => {
     await submitStart(page);
     expect(await page.locator('body').getAttribute('data-mode')).toBe('live');
     await isAt('Agree that the gates may move', /^Approve step 1/u);
-  }, 60_000);
+  });
 });
 
 describe('the run', () => {
@@ -214,7 +214,7 @@ describe('the run', () => {
     await write(page, passphrase, JONAS.passphrase);
     await sendDialog(alert);
     await isAt('Fetch the password of the gates', /^Provide secret/u);
-  }, 60_000);
+  });
 
   it('takes a secret in a masked field and gives it to a tool; it is nowhere afterwards', async () => {
     const field = page.getByLabel('Secret gate_password');
@@ -330,7 +330,7 @@ describe('the run', () => {
     await sendWords(page, dialog, dialog.getByRole('textbox'), 'Needs daylight');
     await isAt('Fill the lock', /^Run step 12/u);
     expect(await stateOf('Paint the gate')).toContain('Left for later');
-  }, 60_000);
+  });
 
   it('asks what happened when the engine was killed under a tool that lives on', async () => {
     await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Run step 12') !== true);
@@ -362,7 +362,7 @@ describe('the run', () => {
     await look('outcome');
     await sendWords(page, dialog, dialog.getByLabel('How do you know?'), 'The gauge at the lock says full');
     await isAt('Measure the lock', /^Run step 13/u);
-  }, 120_000);
+  });
 
   it('takes from another machine what a program printed that this laptop lacks, and judges it', async () => {
     await enterUntil(page, async () => (await primaryLabel(page)) === 'Try again');
@@ -384,7 +384,7 @@ describe('the run', () => {
     await isAt('Paint the gate', /^Do step 11 now/u);
     expect(await stateOf('Measure the lock')).toContain('Done by hand, then measured');
     await look('deferred');
-  }, 60_000);
+  });
 
   it('asks again at its end for what was deferred, and is over', async () => {
     await enterUntil(page, async () => (await primaryLabel(page)) === 'Confirm as done');
@@ -450,7 +450,7 @@ describe('the papers', () => {
     ]);
     for (const secret of [GATE_PASSWORD, VAULT_KEY])
       for (const ending of ['.html', '.json', '.pdf']) expect(readFileSync(saved(ending)).includes(secret)).toBe(false);
-  }, 90_000);
+  });
 
   it('saves an evidence bundle that holds without Blackstart', async () => {
     // The focus has gone back to the menu, where Enter would open it again.
@@ -469,7 +469,7 @@ describe('the papers', () => {
     expect((await blackstart(['record', 'verify-bundle', bundle], place)).status).toBe(0);
     for (const secret of [GATE_PASSWORD, VAULT_KEY, OPERATOR.passphrase, ADA.passphrase, JONAS.passphrase])
       expect(filesWith(dataDir, secret)).toEqual([]);
-  }, 60_000);
+  });
 
   it('prints a checkpoint', async () => {
     await page.evaluate(`window.print = () => { document.documentElement.dataset.printed = 'yes'; }`);

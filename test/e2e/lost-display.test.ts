@@ -54,11 +54,9 @@ it.runIf(process.platform === 'linux')(
     const again = await startScreen();
     const second = await launchConsole({ dataDir, env: { DISPLAY: again.display } });
     // A run that waits for a person is opened at once; one that was interrupted is offered on Home.
-    await expect
-      .poll(() => primaryLabel(second.page), { timeout: 30_000 })
-      .toMatch(/^(?:Back to the open run|Resume the run|Confirm)/u);
+    await expect.poll(() => primaryLabel(second.page)).toMatch(/^(?:Back to the open run|Resume the run|Confirm)/u);
     await enterUntil(second.page, async () => (await primaryLabel(second.page)) !== 'Back to the open run');
-    await expect.poll(() => primaryLabel(second.page), { timeout: 30_000 }).toMatch(/^(?:Resume the run|Confirm)/u);
+    await expect.poll(() => primaryLabel(second.page)).toMatch(/^(?:Resume the run|Confirm)/u);
     expect(await stepHeading(second.page)).toBe(heading);
     await second.close();
     await again.stop();
@@ -115,12 +113,12 @@ describe.runIf(process.platform === 'linux')('npm start, when its display goes a
       /First drill.*: npm run -s blackstart -- resume (\S+) --data-dir (.+)/u.exec(said) ?? [];
     expect(named).toBe(`'${data.replace("'", "'\\''")}'`);
     expect((await command(['resume', run, '--data-dir', data])).status).toBe(5);
-  }, 120_000);
+  });
 
   it('names no run where none was under way', async () => {
     const { status, said } = await loseDisplay(join(folder, 'empty'));
     expect(status).not.toBe(0);
     expect(said).toContain('No run was under way; nothing is lost.');
     expect(said).not.toContain('resume');
-  }, 120_000);
+  });
 });

@@ -69,7 +69,7 @@ it('goes on with a recovery that a terminal left, with the text as it was correc
     await expectAccessible(page, name);
   };
   const dialog = page.getByRole('dialog');
-  await expect.poll(() => primaryLabel(page), { timeout: 20_000 }).toBe('Try again');
+  await expect.poll(() => primaryLabel(page)).toBe('Try again');
   expect(await page.locator('.said').innerText()).toContain('No such file or directory');
   await look('failed');
 
@@ -114,12 +114,12 @@ it('goes on with a recovery that a terminal left, with the text as it was correc
   await enterUntil(page, async () => !(await alert.isVisible()));
 
   await enterUntil(page, async () => (await stepHeading(page)).includes('Step wipe'));
-  await expect.poll(() => primaryLabel(page), { timeout: 20_000 }).toMatch(/^Review and run/u);
+  await expect.poll(() => primaryLabel(page)).toMatch(/^Review and run/u);
   await enterUntil(page, () => alert.isVisible());
   // One Enter, right after the last letter: it is carried out.
   await typeHere(page, 'wipe');
   await page.keyboard.press('Enter');
-  await expect.poll(() => primaryLabel(page), { timeout: 20_000 }).toMatch(/^Open the report/u);
+  await expect.poll(() => primaryLabel(page)).toMatch(/^Open the report/u);
   const left = page.getByText('A service that this recovery started is still running.').locator('..');
   const [, pid = ''] = /process (\d+)/u.exec(await left.innerText()) ?? [];
   onTestFinished(() => {
@@ -128,4 +128,4 @@ it('goes on with a recovery that a terminal left, with the text as it was correc
   expect(await left.innerText()).toContain('/pid)');
   await look('end');
   expect(opened.complaints).toEqual([]);
-}, 120_000);
+});

@@ -103,7 +103,7 @@ describe('the quiet screens', () => {
       /Restored .* in .* a second\..*At this speed, all .* take .*of the RTO of/su,
     );
     await look('readiness-proven');
-  }, 120_000);
+  });
 
   it('marks what is dead, and shows what turns red with it', async () => {
     await go('Outage');
@@ -129,7 +129,7 @@ describe('the quiet screens', () => {
     await typeHere(page, 'Jonas Weidmann');
     await enterUntil(page, async () => !(await page.getByRole('dialog').isVisible()));
     await page.getByRole('heading', { level: 1, name: 'Nothing is marked as down' }).waitFor();
-  }, 60_000);
+  });
 
   it('shows which drills are owed and what was achieved, and begins one at a press', async () => {
     await go('Drills');
@@ -145,7 +145,7 @@ describe('the quiet screens', () => {
     await page.getByRole('button', { name: /^Start (?:rehearsal|tabletop)/u }).waitFor();
     await page.keyboard.press('Escape');
     await page.getByRole('region', { name: 'Planned drills' }).waitFor();
-  }, 60_000);
+  });
 
   it('enrols a person, and says when the passphrases differ', async () => {
     await go('People');
@@ -175,7 +175,7 @@ describe('the quiet screens', () => {
     await look('kit');
     await go('People');
     await page.getByRole('cell', { name: 'Jonas Weidmann', exact: true }).waitFor();
-  }, 60_000);
+  });
 
   it('refreshes the kit from a stick: what it would change, what it lacks, progress and the result; an older one only with a reason', async () => {
     const stick = makeStick(mkdtempSync(join(dataDir, 'stick-')));
@@ -321,7 +321,7 @@ describe('a run', () => {
     await page.keyboard.press('Escape');
     await page.getByRole('alertdialog').waitFor({ state: 'detached' });
     expect(await stepHeading(page)).toContain('Let the harbour master agree');
-  }, 120_000);
+  });
 
   it('does not run two steps while Enter is held', async () => {
     await driveRun(page, { passphrase: 'light the north quay', stopAt: /^Run step 10/u }, 60_000);
@@ -350,18 +350,15 @@ describe('a run', () => {
           }
           return waits;
         },
-        { timeout: 30_000, interval: 1_500 },
+        { interval: 1_500 },
       )
       .toBe(false);
     await expect
-      .poll(
-        async () => {
-          await repeat(20);
-          const label = await primaryLabel(page);
-          return label === 'Try again' ? page.locator('main').innerText() : label; // what failed, in the words of the screen
-        },
-        { timeout: 30_000 },
-      )
+      .poll(async () => {
+        await repeat(20);
+        const label = await primaryLabel(page);
+        return label === 'Try again' ? page.locator('main').innerText() : label; // what failed, in the words of the screen
+      })
       .toMatch(/^Run step 12/u);
     await repeat(300);
     expect(await primaryLabel(page)).toMatch(/^Run step 12/u);
@@ -370,7 +367,7 @@ describe('a run', () => {
   }, 150_000);
 
   it('goes on while its window is closed, and is there when it opens again', async () => {
-    await expect.poll(() => primaryLabel(page), { timeout: 30_000 }).toMatch(/^Run step 13/u);
+    await expect.poll(() => primaryLabel(page)).toMatch(/^Run step 13/u);
     const heading = await stepHeading(page);
     const again = opened.app.waitForEvent('window');
     await opened.app.evaluate(({ BrowserWindow, app }) => {
@@ -391,7 +388,7 @@ describe('a run', () => {
     await opened.app.evaluate(({ BrowserWindow }) => {
       BrowserWindow.getAllWindows()[0]?.webContents.setZoomFactor(2);
     });
-    await expect.poll(() => page.evaluate('innerWidth'), { timeout: 15_000 }).toBe(640);
+    await expect.poll(() => page.evaluate('innerWidth')).toBe(640);
     await page.screenshot({ path: join(pictures, 'run-zoom-200.png') });
     expect(await page.evaluate('document.documentElement.scrollWidth <= innerWidth')).toBe(true);
     for (const part of ['.clocks', '.steps', '.now-step', '.actions', '.side', '.tl-panel'])

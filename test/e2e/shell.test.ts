@@ -265,9 +265,7 @@ describe('the window', () => {
     await opened.app.evaluate(({ BrowserWindow }) =>
       BrowserWindow.getAllWindows()[0]?.webContents.forcefullyCrashRenderer(),
     );
-    await expect
-      .poll(() => lines(dataDir).filter((line) => line.endsWith('page open')).length, { timeout: 20_000 })
-      .toBe(before + 1);
+    await expect.poll(() => lines(dataDir).filter((line) => line.endsWith('page open')).length).toBe(before + 1);
   });
 });
 
@@ -298,7 +296,7 @@ describe('the console of one data folder', () => {
     await greeted(opened.page);
     const { pid } = await about(opened.page);
     opened.app.process().kill('SIGKILL');
-    await expect.poll(() => lines(dataDir).at(-1), { timeout: 10_000 }).toBe(`${pid} end`);
+    await expect.poll(() => lines(dataDir).at(-1)).toBe(`${pid} end`);
   });
 
   it('says in plain words when the engine cannot start, and tries again when asked', async () => {

@@ -72,7 +72,7 @@ async function person(name: string, role: string): Promise<void> {
 const clock = async (): Promise<string> => (await page.locator('.clock.big .v').textContent()) ?? '';
 const wallText = async (): Promise<string> => (await wall.locator('body').innerText()).replace(/\s+/gu, ' ');
 async function act(label: RegExp): Promise<void> {
-  await expect.poll(() => primaryLabel(page), { timeout: 20_000 }).toMatch(label);
+  await expect.poll(() => primaryLabel(page)).toMatch(label);
   await enterUntil(page, async () => !label.test((await primaryLabel(page)) ?? ''));
 }
 async function jumpTo(time: string): Promise<void> {
@@ -104,7 +104,7 @@ describe('a tabletop', () => {
     await page.keyboard.press('Escape');
     await closes();
     await look(page, 'planned');
-  }, 120_000);
+  });
 
   it('opens a second window for the projector, which has no way to say anything', async () => {
     const coming = opened.app.waitForEvent('window');
@@ -120,7 +120,7 @@ describe('a tabletop', () => {
 
   it('begins, and walks: a step is talked through, a contact is none that could be dialled', async () => {
     await act(/^Start the exercise/u);
-    await expect.poll(clock, { timeout: 10_000 }).not.toBe('H+0:00:00');
+    await expect.poll(clock).not.toBe('H+0:00:00');
     await page.keyboard.press('p');
     await page.getByText(/^paused, started at/u).waitFor();
     const held = await clock();
@@ -132,7 +132,7 @@ describe('a tabletop', () => {
     await act(/^Continue: step 1 is simulated/u);
     await act(/^Continue: step 2 is simulated/u);
     expect(await clock()).toBe(held);
-  }, 60_000);
+  });
 
   it('fires an inject early while the clock is held, and the others at their time when it jumps', async () => {
     await page.keyboard.press('1');
@@ -155,7 +155,7 @@ describe('a tabletop', () => {
       expect(await wallText()).not.toContain(secret);
     await look(page, 'inject');
     await look(wall, 'participants');
-  }, 120_000);
+  });
 
   it('is scored by keys, with what was seen and what is to be learnt', async () => {
     const scores = page.locator('.score button[aria-pressed="true"]');
@@ -167,7 +167,7 @@ describe('a tabletop', () => {
     await note('l', 'The paper phone list has two old numbers');
     await page.getByText('The paper phone list has two old numbers').waitFor();
     expect(await wallText()).not.toContain('phone list');
-  }, 60_000);
+  });
 
   it('lets nobody approve who is not to be reached, and goes on when they are', async () => {
     await page.keyboard.press('r');
@@ -203,7 +203,7 @@ describe('a tabletop', () => {
     await jumpTo('H+2:10');
     await act(/^Continue: step 3 is simulated/u);
     await act(/^Continue: step 4 is simulated/u);
-  }, 120_000);
+  });
 
   it('is rated, ended by a typed word, and its report says what it was', async () => {
     await pressUntil(page, 'b', dialog);
@@ -225,7 +225,7 @@ describe('a tabletop', () => {
     expect(await wall.locator('.floor').count()).toBe(0);
     await look(page, 'over');
     await look(wall, 'participants-over');
-    await expect.poll(() => primaryLabel(page), { timeout: 20_000 }).toMatch(/^Open the report/u);
+    await expect.poll(() => primaryLabel(page)).toMatch(/^Open the report/u);
     await enterUntil(page, () => page.locator('iframe').isVisible());
     const report = page.frameLocator('iframe').locator('body');
     const text = await report.innerText();
@@ -242,7 +242,7 @@ describe('a tabletop', () => {
       expect(text).toContain(words);
     expect(text).not.toMatch(/901820|master@harbour/u);
     expect(opened.complaints).toEqual([]);
-  }, 120_000);
+  });
 
   it('stops at one key in a real emergency, and says so on both windows', async () => {
     await startTabletop();
@@ -256,5 +256,5 @@ describe('a tabletop', () => {
     await look(page, 'emergency');
     await look(wall, 'participants-emergency');
     expect(await primaryLabel(page)).toMatch(/^Start recovery/u);
-  }, 120_000);
+  });
 });

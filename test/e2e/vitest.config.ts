@@ -10,7 +10,8 @@ export default defineConfig({
     include: ['test/e2e/**/*.test.ts'],
     globalSetup: ['test/support/screen.ts'],
     isolate: false,
-    testTimeout: 60_000,
+    expect: { poll: { timeout: 30_000 } },
+    testTimeout: 120_000,
     hookTimeout: 180_000,
     setupFiles: ['test/support/each-file.ts', 'test/support/own-screen.ts'],
     // Two windows side by side: each waits for its tools, its engine or its animations half of the time.

@@ -6,6 +6,7 @@ export default defineConfig({
   test: {
     include: ['test/install/**/*.test.ts'],
     globalSetup: ['test/support/screen.ts'],
+    expect: { poll: { timeout: 30_000 } },
     testTimeout: 900_000,
     hookTimeout: 1_800_000,
     maxWorkers: 1,

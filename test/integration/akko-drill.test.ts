@@ -78,7 +78,7 @@ describe.skipIf(missing.length > 0)('drill 1 of AKKO', { timeout: 120_000 }, () 
     createServer(server, ["listen_addresses = ''"]);
     startServer(server);
     fill();
-  }, 60_000);
+  });
   afterEach(() => {
     dropServer(server);
     rmSync(folder, { recursive: true, force: true });

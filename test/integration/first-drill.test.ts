@@ -15,7 +15,6 @@ import { findInstallation } from '../../electron/engine/tool/installation.ts';
 import { drillHost, makeMaterial, RUNBOOK_DIR, type Material } from '../engine/drill/drill-material.ts';
 import { blackstart, ReadyAnswer, RunAnswer, stepOf } from './command-line.ts';
 
-const MINUTES = 60_000;
 const env = {
   PATH: process.env['PATH'] ?? '/usr/bin:/bin',
   HOME: process.env['HOME'] ?? '/',
@@ -48,7 +47,7 @@ beforeAll(async () => {
     );
     expect(enrolled.status, enrolled.stderr).toBe(0);
   }
-}, MINUTES);
+});
 beforeEach(async () => {
   await prepareDrillMaterial(drillHost(material.dataDir, { now: Date.now(), fresh: true }));
   await enroll();
@@ -82,7 +81,7 @@ function flipBit(share: string): void {
   writeFileSync(share, bytes.toString('base64'));
 }
 
-describe('the First drill', { timeout: 2 * MINUTES }, () => {
+describe('the First drill', () => {
   it('is ready, with the backup proven to its key', async () => {
     const answer = await ready();
     expect(failed(answer)).toEqual([]);
@@ -122,7 +121,7 @@ describe('the First drill', { timeout: 2 * MINUTES }, () => {
   });
 });
 
-describe('the First drill turns red', { timeout: 2 * MINUTES }, () => {
+describe('the First drill turns red', () => {
   const backup = () => material.path('backup/lanterns-evening.sqlite.age');
 
   it('when a byte of the backup is flipped, and suspects the damaged backup', async () => {

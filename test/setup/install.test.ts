@@ -88,7 +88,7 @@ describe('an interrupted set-up', () => {
     expect(next.status).toBe(0);
     expect(readFileSync(dependency(), 'utf8')).toContain('lit');
     expect(spawnSync(process.execPath, install, { cwd: project, encoding: 'utf8' }).stderr).toBe('');
-  }, 60_000);
+  });
 
   it('that left half of a package behind is repaired', () => {
     mkdirSync(join(project, 'node_modules', 'lamp'), { recursive: true });
@@ -96,7 +96,7 @@ describe('an interrupted set-up', () => {
     const next = spawnSync(process.execPath, install, { cwd: project, encoding: 'utf8' });
     expect(next.status).toBe(0);
     expect(readFileSync(dependency(), 'utf8')).toContain('lit');
-  }, 60_000);
+  });
 
   it('that cannot be done says so, and is not taken for done', () => {
     rmSync(join(project, 'lamp-1.0.0.tgz'));
@@ -108,7 +108,7 @@ describe('an interrupted set-up', () => {
     expect(failed.status).toBe(1);
     expect(failed.stderr).toContain('Nothing is marked as installed: the next call tries again.');
     expect(existsSync(join(project, 'node_modules', '.blackstart-installed'))).toBe(false);
-  }, 60_000);
+  });
 });
 
 describe("the host's Node", () => {

@@ -6,6 +6,7 @@ export default defineConfig({
   test: {
     include: ['test/shipping/**/*.test.ts'],
     globalSetup: ['test/support/screen.ts'],
+    expect: { poll: { timeout: 30_000 } },
     testTimeout: 180_000,
     hookTimeout: 600_000,
     maxWorkers: 1,

@@ -22,7 +22,7 @@ export async function resize({ app, page }: Looked, width: number, height: numbe
     },
     { width, height },
   );
-  await expect.poll(() => page.evaluate('innerWidth'), { timeout: 15_000 }).toBe(width);
+  await expect.poll(() => page.evaluate('innerWidth')).toBe(width);
 }
 
 /** The same for a window that is not the first: the one that shows this page. */
@@ -39,7 +39,7 @@ export async function resizeWindow(
     },
     { width, height },
   );
-  await expect.poll(() => page.evaluate('innerWidth'), { timeout: 15_000 }).toBe(width);
+  await expect.poll(() => page.evaluate('innerWidth')).toBe(width);
 }
 
 /** With BLACKSTART_PICTURES: `FOLDER/NAME-THEME-WIDTH.png`; the window is left at its smallest size. */

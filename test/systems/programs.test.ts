@@ -31,7 +31,7 @@ describe('on this system', () => {
     };
     const request = toolRequest(node(`console.log(String(${start}.pid))`), { env, signal: stop.signal, onOutput });
     expect(await runTool(request)).toMatchObject({ how: 'killed', survivors: [] });
-    await vi.waitUntil(() => !isLiving(child), { timeout: 10_000 });
+    await vi.waitUntil(() => !isLiving(child), { timeout: 60_000 });
   });
 
   it('a tool on a terminal ends with its exit code', async () => {

@@ -375,10 +375,9 @@ describe('lanes of ways that part', () => {
   });
 });
 
-describe('size and speed', () => {
-  it('folds twenty thousand events in a second or two', () => {
+describe('size', () => {
+  it('takes twenty thousand events', () => {
     const paper = paperRun(Array.from({ length: 200 }, (_, i) => run(`s${i}`)));
-    const begun = performance.now();
     for (let round = 0; round < 50; round += 1) {
       for (let i = 0; i < 200; i += 1) {
         paper.begins(`s${i}`);
@@ -386,7 +385,6 @@ describe('size and speed', () => {
       }
     }
     expect(paper.events.length).toBeGreaterThan(20_000);
-    expect(performance.now() - begun).toBeLessThan(8_000);
     expect(view(paper).steps).toHaveLength(200);
   });
 

@@ -75,7 +75,7 @@ function fault(work: () => unknown): EngineError {
   throw new Error('it should have been refused');
 }
 
-describe('a finding', { timeout: 60_000 }, () => {
+describe('a finding', () => {
   it('is raised of a run, by name, and gets an id from its title', async () => {
     const { findings, run, lab } = await openOffice();
     const made = findings.raise({ ...LATE, run });
@@ -184,7 +184,7 @@ describe('a finding', { timeout: 60_000 }, () => {
   });
 });
 
-describe('the improvement plan', { timeout: 60_000 }, () => {
+describe('the improvement plan', () => {
   it('lists by date, says in words what is overdue, and puts what is closed at the end', async () => {
     const { findings, run, clock, lab } = await openOffice();
     findings.raise({ ...LATE, run });
@@ -253,7 +253,7 @@ describe('the improvement plan', { timeout: 60_000 }, () => {
   });
 });
 
-describe('the report', { timeout: 60_000 }, () => {
+describe('the report', () => {
   it('holds findings as they stood at its revision; what becomes of them later does not make it old', async () => {
     const { findings, run, lab } = await openOffice();
     for (const [name, role] of [
@@ -306,7 +306,7 @@ describe('the report', { timeout: 60_000 }, () => {
   });
 });
 
-describe('a hot wash', { timeout: 60_000 }, () => {
+describe('a hot wash', () => {
   it('is said at the end of a run, by name, and corrected without erasing', async () => {
     const { findings, run } = await openOffice();
     expect(findings.hotWash(run)).toBeNull();

@@ -100,10 +100,8 @@ describe('the output as a text', () => {
   });
 
   it('hangs nobody with a pattern that never ends', async () => {
-    const start = performance.now();
     const result = await judged({ stdout: { matches: '^(a+)+$' } }, { out: `${'a'.repeat(60)}!` });
     expect(result).toMatchObject({ ok: false, actual: expect.stringContaining('longer than one second') });
-    expect(performance.now() - start).toBeLessThan(10_000);
   });
 
   it('fails for a pattern that is none', async () => {

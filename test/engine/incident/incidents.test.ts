@@ -57,7 +57,7 @@ const start = async (id: string, more: Partial<StartRequest> = {}) =>
   data.runs.start({ id, mode: 'rehearsal', params: {}, ...more }, 'auto');
 
 async function until(run: string, holds: () => boolean): Promise<void> {
-  await expect.poll(holds, { timeout: 10_000, interval: 20, message: run }).toBe(true);
+  await expect.poll(holds, { interval: 20, message: run }).toBe(true);
 }
 async function confirm(run: string, id: string): Promise<void> {
   await until(run, () => data.runs.view(run).steps.find((one) => one.id === id)?.state === 'waiting');

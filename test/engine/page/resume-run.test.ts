@@ -50,9 +50,9 @@ it('tries again what failed in the terminal, without another word', async () => 
   expect(await page.view()).toMatchObject({ state: 'failed', resumable: true });
   writeFileSync(crate, 'apples\n');
   expect(await page.send({ do: 'retry', step: 'open' })).not.toHaveProperty('resumable');
-  await vi.waitUntil(async () => (await page.view()).steps[1]?.waiting_for === 'start', { timeout: 10_000 });
+  await vi.waitUntil(async () => (await page.view()).steps[1]?.waiting_for === 'start', { timeout: 60_000 });
   await page.send({ do: 'start', step: 'count' });
-  await vi.waitUntil(async () => (await page.view()).state === 'succeeded', { timeout: 10_000 });
+  await vi.waitUntil(async () => (await page.view()).state === 'succeeded', { timeout: 60_000 });
 });
 
 it('takes a decision that the terminal waited for', async () => {
@@ -67,7 +67,7 @@ it('takes a decision that the terminal waited for', async () => {
   const page = await openPage(lab.dataDir);
   expect(await page.view()).toMatchObject({ state: 'waiting', resumable: true });
   await page.send({ do: 'decide', step: 'road', option: 'north' });
-  await vi.waitUntil(async () => (await page.view()).state === 'succeeded', { timeout: 10_000 });
+  await vi.waitUntil(async () => (await page.view()).state === 'succeeded', { timeout: 60_000 });
 });
 
 it('asks who operates a live one before anything else, and takes no wrong passphrase', async () => {
@@ -89,7 +89,7 @@ it('asks who operates a live one before anything else, and takes no wrong passph
     'resumable',
   );
   await page.send(answer);
-  await vi.waitUntil(async () => (await page.view()).state === 'succeeded', { timeout: 10_000 });
+  await vi.waitUntil(async () => (await page.view()).state === 'succeeded', { timeout: 60_000 });
 });
 
 it('asks what a step did whose terminal was killed, and no longer about a process that has ended since', async () => {
@@ -110,7 +110,7 @@ it('asks what a step did whose terminal was killed, and no longer about a proces
   expect(survivors).toHaveLength(1);
   await expect(page.send({ do: 'retry', step: 'wait' })).rejects.toThrow('still running');
   process.kill(survivors[0]?.pid ?? 0, 'SIGKILL');
-  await vi.waitUntil(async () => (await page.view()).survivors.length === 0, { timeout: 10_000 });
+  await vi.waitUntil(async () => (await page.view()).survivors.length === 0, { timeout: 60_000 });
   await page.send({ do: 'skip', step: 'wait', reason: 'The tide has turned' });
-  await vi.waitUntil(async () => (await page.view()).state === 'succeeded', { timeout: 10_000 });
+  await vi.waitUntil(async () => (await page.view()).state === 'succeeded', { timeout: 60_000 });
 });

@@ -80,7 +80,7 @@ beforeAll(async () => {
   write('a.sql', source.dump(['--routines', '--events', 'kravn']));
   write('a.sql.gz', execFileSync('gzip', ['-c', at('a.sql')]));
   execFileSync('zstd', ['-q', at('a.sql'), '-o', at('a.sql.zst')]);
-}, 60_000);
+});
 afterAll(async () => {
   await source.stop();
   bench.remove();
@@ -387,7 +387,7 @@ describe('a dump of several databases', () => {
     });
     expect(wrong.summary).toContain('has no database veza');
     expect(wrong.outcome).toBe('fail');
-  }, 60_000);
+  });
 
   it('of one database that the dump makes itself needs no name', async () => {
     write('named.sql', source.dump(['--databases', 'kravn']));

@@ -102,7 +102,7 @@ beforeAll(() => {
   backrest('check');
   run('pg_ctl', ['-D', 'data', '-m', 'immediate', 'stop']);
   rmSync(join(home, 'tablespace'), { recursive: true });
-}, 120_000);
+});
 afterAll(() => bench.remove());
 
 const cipher = {

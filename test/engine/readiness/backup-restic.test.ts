@@ -48,7 +48,7 @@ beforeAll(() => {
     at('source', 'canary'),
   );
   restic(PASSWORD, '-q', '-r', at('repo'), 'backup', '--host', 'kravn-1', '--tag', 'nightly', at('source'));
-}, 60_000);
+});
 afterAll(() => {
   bench.remove();
 });

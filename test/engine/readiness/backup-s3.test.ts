@@ -85,7 +85,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
     archive = execFileSync('tar', ['-cz', '-C', at('source'), '.'], { maxBuffer: 2 ** 24 });
     await put('tar/files_1.tar.gz', archive);
     await put('tar/SHA256SUMS', Buffer.from(`${createHash('sha256').update(archive).digest('hex')}  files_1.tar.gz\n`));
-  }, 240_000);
+  });
   afterAll(async () => {
     bench.remove();
     await store.stop();
@@ -166,7 +166,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
       expect(found.summary, engine).toContain('restored, its content is as expected, and the key opens it');
       expect(found, engine).toMatchObject({ outcome: 'pass', evidence: { level: 'key-proven' } });
     }
-  }, 120_000);
+  });
 
   it('of MariaDB climbs as one on this laptop', async () => {
     const source = await startMariaDbSource();
@@ -179,7 +179,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
     expect(
       await probe({ engine: 'mysqldump', at: 's3://kit/mysql/', level: 'key-proven', assert: TWO, key: SECRETS }),
     ).toMatchObject({ outcome: 'pass', evidence: { level: 'key-proven' } });
-  }, 120_000);
+  });
 
   it('of Velero is the newest folder of a schedule, fetched alone', async () => {
     const object = {
@@ -286,7 +286,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
         { credentialsEnv: { ...store.env, AWS_CA_BUNDLE: store.authority } },
       ),
     ).toMatchObject({ outcome: 'pass' });
-  }, 120_000);
+  });
 
   it('of pgBackRest is fetched as far as the level needs it', async () => {
     const account = serverAccount();
@@ -353,7 +353,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
     const listed = await probe({ engine: 'pgbackrest', at: 's3://kit/pgbackrest', stanza: 'ampora', level: 'listed' });
     expect(listed).toMatchObject({ outcome: 'pass', evidence: { level: 'listed' } });
     expect(Number(listed.evidence['fetched_bytes'])).toBeLessThan(Number(found.evidence['fetched_bytes']) / 4);
-  }, 180_000);
+  });
 
   it('whose sums file disagrees, or whose bytes were damaged before they were stored, fails', async () => {
     writeFileSync(at('SHA256SUMS'), `${'0'.repeat(64)}  files_1.tar.gz\n`);
@@ -391,7 +391,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
     expect(
       await probe({}, { credentialsEnv: { ...store.env, AWS_SECRET_ACCESS_KEY: 'another-secret-4711' } }),
     ).toMatchObject({ outcome: 'unknown', evidence: { reason: 'credentials' } });
-  }, 120_000);
+  });
 
   it('that somebody deleted fails, though an older one restores', async () => {
     await put('tar/1.tar.gz', archive, 'versioned');

@@ -193,7 +193,7 @@ describe.skipIf(missingForObjectStore().length > 0)('a hostile object store', ()
       new PutBucketVersioningCommand({ Bucket: 'kit', VersioningConfiguration: { Status: 'Enabled' } }),
     );
     await store.client.send(new PutObjectCommand({ Bucket: 'kit', Key: 'tar/a.tar.gz', Body: read('a.tar.gz') }));
-  }, 120_000);
+  });
   afterAll(async () => {
     await store.stop();
   });

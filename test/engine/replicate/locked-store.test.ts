@@ -81,7 +81,7 @@ describe.skipIf(missing.length > 0)('a record in a locked bucket of a real store
     );
     write(6);
     write(1, 12_000_000);
-  }, 240_000);
+  });
   afterAll(async () => {
     journal.close();
     await store.stop();

@@ -278,7 +278,7 @@ describe('a report that three people signed', { timeout: 120_000 }, () => {
   });
 });
 
-describe('who may sign', { timeout: 60_000 }, () => {
+describe('who may sign', () => {
   const cases = [
     ['the operator as witness', 'jonas-weidmann', 'witness', 'cannot also sign as'],
     ['the operator as compliance officer', 'jonas-weidmann', 'compliance-officer', 'cannot also sign as'],
@@ -355,7 +355,7 @@ describe('who may sign', { timeout: 60_000 }, () => {
   });
 });
 
-describe('what a person adds', { timeout: 60_000 }, () => {
+describe('what a person adds', () => {
   it('makes a new revision after a signature; the old signatures stay with theirs', async () => {
     const office = await openOffice();
     const view = (): ReturnType<typeof office.lab.runs.view> => office.lab.runs.view(office.run);

@@ -31,7 +31,7 @@ beforeAll(async () => {
   const journal = openJournal({ dataDir, clock: systemClock() });
   await enrolAll(createPeople(journal));
   journal.close();
-}, 120_000);
+});
 
 function openStaffed(options: LabOptions = {}): RunLab {
   const folder = mkdtempSync(join(tmpdir(), 'bs-run-'));

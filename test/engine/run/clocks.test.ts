@@ -19,7 +19,7 @@ async function begin(lab: RunLab): Promise<string> {
 }
 async function finish(lab: RunLab, run: string): Promise<void> {
   await lab.runs.executeCommand(run, { do: 'confirm', step: 'call', note: 'called' });
-  await expect.poll(() => lab.runs.view(run).state, { timeout: 20_000 }).toBe('succeeded');
+  await expect.poll(() => lab.runs.view(run).state).toBe('succeeded');
 }
 
 describe('a clock that somebody sets', () => {

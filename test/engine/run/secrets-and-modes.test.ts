@@ -431,7 +431,7 @@ describe('modes', () => {
     );
     expect(done.state, done.why).toBe('succeeded');
     expect([done.step('aside').state, done.step('then').state]).toEqual(['skipped', 'succeeded']);
-  }, 60_000);
+  });
 
   it('a scratch PostgreSQL answers during the rehearsal and is gone afterwards', async () => {
     const lab = openLab();
@@ -445,5 +445,5 @@ describe('modes', () => {
     expect(done.state, done.why).toBe('succeeded');
     const values = z.object({ host: z.string() }).parse(lab.events(done.live.id, 'scratch.started')[0]?.data['values']);
     expect(statSync(values.host, { throwIfNoEntry: false })).toBeUndefined();
-  }, 60_000);
+  });
 });

@@ -46,7 +46,7 @@ it('a dump of MariaDB is restored through a stand-in for a container engine, whi
   expect(readFileSync(join(bench.folder, 'calls'), 'utf8')).toMatch(
     /\npull mariadb:11\.8\n.*\nrun .*--pull=never --network=none --name=(\S+) .*\n(?:exec .*\n)+rm --force --volumes \1\n$/u,
   );
-}, 60_000);
+});
 
 describe.runIf(findMongoDb({ PATH: process.env['PATH'] ?? '' }) !== null)(
   'where MongoDB is installed',

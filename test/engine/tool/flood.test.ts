@@ -85,11 +85,11 @@ describe('a flood of output', () => {
     };
     const stop = new AbortController();
     const running = runTool(toolRequest(['yes'], { output, signal: stop.signal }));
-    await expect.poll(() => gate.open.length, { timeout: 20_000 }).toBeGreaterThan(0);
+    await expect.poll(() => gate.open.length).toBeGreaterThan(0);
     const first = size;
     expect(first).toBeLessThanOrEqual(128 * 1024);
     gate.open.shift()?.();
-    await expect.poll(() => size > first, { timeout: 20_000 }).toBe(true);
+    await expect.poll(() => size > first).toBe(true);
     stop.abort();
     output.ready = async () => {};
     for (const release of gate.open) release();

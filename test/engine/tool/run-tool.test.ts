@@ -108,7 +108,7 @@ describe.each(WAYS)('%s:', (_, options) => {
         toolRequest(['sh', '-c', `(sleep 0.3; echo late; echo later && touch ${mark}) & echo started`]),
       );
       expect(outcome.stdout.text).toBe('started\n');
-      await expect.poll(() => existsSync(mark), { timeout: 20_000 }).toBe(true);
+      await expect.poll(() => existsSync(mark)).toBe(true);
     });
 
     it('keeps only the first bytes in memory, and stores all of them', async () => {

@@ -25,7 +25,7 @@ async function ready(): Promise<{ spawner: Spawner; pid: number }> {
   return { spawner, pid: spawner.pid };
 }
 
-const gone = (pid: number) => expect.poll(() => readProcess(pid), { timeout: 20_000 }).toBeNull();
+const gone = (pid: number) => expect.poll(() => readProcess(pid)).toBeNull();
 
 describe('a program that the spawner started', () => {
   it('is its child, leads a session of its own and has no descriptor more than a child of the engine', async () => {

@@ -208,5 +208,5 @@ describe('verdicts and errors', () => {
     ).toEqual([]);
     expect(filesWith(folder, Buffer.from(secrets[0] ?? []).toString())).toEqual([]);
     rmSync(folder, { recursive: true, force: true });
-  }, 240_000);
+  });
 });

@@ -25,7 +25,7 @@ const bench = makeBench();
 let source: Source;
 beforeAll(async () => {
   source = await startSource(bench, SHOP);
-}, 60_000);
+});
 afterAll(async () => {
   await source.server.stop();
   bench.remove();
@@ -36,7 +36,7 @@ async function prove(at: string): Promise<ProbeResult> {
   return bench.probe({ kind: 'backup', engine: 'postgres-custom', at, level: 'asserted', assert });
 }
 
-describe('a dump that is large enough for several sessions', { timeout: 60_000 }, () => {
+describe('a dump that is large enough for several sessions', () => {
   it.each(['custom', 'directory'])('comes back whole, in its order and encoding: %s', async (format) => {
     source.dump([`--format=${format}`, '-Z0', '--encoding=LATIN1', '-f', join(bench.folder, format)]);
     expect(await prove(format)).toMatchObject({ outcome: 'pass' });

@@ -52,7 +52,7 @@ beforeAll(async () => {
   );
   writeFileSync(at('a.tar'), source.dump(['-Ft']));
   source.dump(['-Fd', '-f', at('folder')]);
-}, 60_000);
+});
 afterAll(async () => {
   await source.server.stop();
   bench.remove();

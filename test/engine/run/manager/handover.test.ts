@@ -55,7 +55,7 @@ async function begin(
 describe('a handover', () => {
   it('makes the other the operator, while a step runs, signed by both over the same words', async () => {
     const { lab, run, send, end } = await begin();
-    await expect.poll(() => lab.runs.view(run).steps[0]?.pid, { timeout: 10_000 }).not.toBeNull();
+    await expect.poll(() => lab.runs.view(run).steps[0]?.pid).not.toBeNull();
     await send(TURN);
     const view = lab.runs.view(run);
     expect(view.operator).toEqual({ id: 'ruth-adeyemi', name: 'Ruth Adeyemi' });

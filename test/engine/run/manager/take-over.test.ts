@@ -65,7 +65,7 @@ function laptop(name: string, front: string | null): DataFolder {
 }
 
 async function until(data: DataFolder, run: string, holds: (view: RunView) => boolean): Promise<RunView> {
-  await expect.poll(() => holds(data.runs.view(run)), { timeout: 20_000, interval: 50 }).toBe(true);
+  await expect.poll(() => holds(data.runs.view(run)), { interval: 50 }).toBe(true);
   return data.runs.view(run);
 }
 const state = (view: RunView, id: string): string | undefined => view.steps.find((one) => one.id === id)?.state;
@@ -149,7 +149,7 @@ describe('a run of a dead laptop', () => {
     expect(done).toMatchObject({ state: 'succeeded', rto: { met: true } });
     expect(done.rto.achieved_s).toBeGreaterThanOrEqual(30 * 60);
     expect(done.steps.find(({ id }) => id === 'last')?.assertions).toMatchObject([{ ok: true, actual: '"41 sea"' }]);
-  }, 60_000);
+  });
 
   it('is told of with both laptops in its report, its record holds, and so does its own bundle, by both verifiers', async () => {
     const first = laptop('first', FRONT);
@@ -193,7 +193,7 @@ describe('a run of a dead laptop', () => {
     const output = report.execution.find(({ id }) => id === 'look')?.output?.sha256 ?? '';
     expect(readdirSync(join(unpacked, 'outputs'))).toContain(output); // of a step that was done on the first laptop
     expect(readFileSync(join(unpacked, 'outputs', output), 'utf8')).toBe('row 41\n');
-  }, 60_000);
+  });
 
   it('can be taken over a second time, on a third laptop', async () => {
     const first = laptop('first', FRONT);
@@ -214,7 +214,7 @@ describe('a run of a dead laptop', () => {
       exit_codes: [0],
       output: { size: 7 },
     });
-  }, 60_000);
+  });
 
   it('is resumed after the second laptop was restarted as well', async () => {
     const first = laptop('first', FRONT);
@@ -232,7 +232,7 @@ describe('a run of a dead laptop', () => {
       'unknown',
       'pending',
     ]);
-  }, 60_000);
+  });
 });
 
 describe('what cannot be taken over', () => {
@@ -257,7 +257,7 @@ describe('what cannot be taken over', () => {
     writeFileSync(join(second.dataDir, 'trust', 'first.vkey'), `${first.journal.device.vkey}\n`);
     const live = await second.imported.takeOver(run, request({ accept_unknown_laptop: undefined }));
     expect(second.runs.view(live.id).taken_over).toMatchObject({ known: true, stranger: null });
-  }, 60_000);
+  });
 
   it('is refused a second time on the same laptop, and when it is over', async () => {
     const first = laptop('first', FRONT);
@@ -279,7 +279,7 @@ describe('what cannot be taken over', () => {
       code: 'refused',
       message: expect.stringContaining('has ended'),
     });
-  }, 60_000);
+  });
 
   it('is refused from a bundle that was changed since, and from none', async () => {
     const { run, bundle } = await dyingRun(laptop('first', FRONT));
@@ -294,7 +294,7 @@ describe('what cannot be taken over', () => {
       code: 'not-found',
     });
     expect(second.runs.ids()).toEqual([]);
-  }, 60_000);
+  });
 
   it('wants the same runbook here, or a word that the one in the bundle will do', async () => {
     const { run, bundle } = await dyingRun(laptop('first', FRONT));
@@ -319,7 +319,7 @@ describe('what cannot be taken over', () => {
       });
       expect((await second.record.verify([])).problems).toEqual([]);
     }
-  }, 60_000);
+  });
 
   it('asks in live mode for somebody who is enrolled here, and asks for approvals again', async () => {
     const body = step(
@@ -364,5 +364,5 @@ describe('what cannot be taken over', () => {
     const taken = await second.imported.takeOver(live.id, request({ pace: 'step' }));
     const view = await until(second, taken.id, (now) => state(now, 'gate') === 'waiting');
     expect(view.steps[0]).toMatchObject({ waiting_for: 'approval', approvals: [] });
-  }, 60_000);
+  });
 });

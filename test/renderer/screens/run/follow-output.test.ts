@@ -179,5 +179,5 @@ describe('the output of a step that ends at once', () => {
     expect(wrong.slice(0, 5)).toEqual([]);
     expect(orders).toBeGreaterThan(1000);
     console.log(`${orders} orders`);
-  }, 120_000);
+  });
 });
