@@ -106,7 +106,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
     case 'step.deferred':
       return finish(run, step, 'deferred', event.data.reason, at);
     case 'step.overridden':
-      run.lookout.push(`Step ${step.plan.number} ${step.plan.title}: overridden because ${event.data.reason}`);
+      run.lookout.push(`Step ${step.plan.number} ${step.plan.title}: overridden, because: ${event.data.reason}`);
       return finish(run, step, 'overridden', event.data.reason, at);
     case 'step.goto':
       step.abandonedByGoto = true;

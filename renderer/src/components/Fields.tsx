@@ -195,7 +195,12 @@ export function usePassphrase() {
     onPresence(false);
     return takeText(source);
   };
-  return { isTyped, take, focus: () => source.current?.focus(), field: { source, onPresence } };
+  const focus = (): void => {
+    source.current?.focus();
+    // An error that is drawn next can take the room where the field was.
+    requestAnimationFrame(() => source.current?.scrollIntoView({ block: 'center' }));
+  };
+  return { isTyped, take, focus, field: { source, onPresence } };
 }
 
 /** Takes the text out of a field and leaves it empty. */

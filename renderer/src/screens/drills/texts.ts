@@ -29,6 +29,7 @@ export const DRILLS = {
     `${rehearsal_emulates === undefined ? 'Start' : 'Rehearse anyway'} the ${overdue_days > 0 ? 'most overdue' : 'next'} drill`,
 };
 
+const NO_BREAK = '\u00a0';
 const DAY_MS = 86_400_000;
 export const DRILL_KINDS: Readonly<Record<DrillKind, { word: string; mode: Mode | null }>> = {
   rehearsal: { word: 'Rehearsal', mode: 'rehearsal' },
@@ -56,10 +57,10 @@ export const CALENDAR = {
   passesWhen: 'Passes when:',
   scope: (scope: string) => `Scope: ${scope}`,
   drill: (kind: string, runbook: string, seconds: number | null) =>
-    `${kind} of “${runbook}”${seconds === null ? '' : `, takes about ${formatDuration(seconds)}`}`,
+    `${kind} of “${runbook}”${seconds === null ? '' : `, takes about ${formatDuration(seconds).replaceAll(' ', NO_BREAK)}`}`,
   columns: ['State', 'Due', 'Drill and purpose', 'Last done', { hidden: 'Action' }],
   never: 'never',
-  realExercise: 'Real exercise',
+  realExercise: 'Live run',
   emulation: describeEmulation,
   startNamed: ({ title, rehearsal_emulates }: ScheduledDrill | TriggeredDrill) =>
     `${rehearsal_emulates === undefined ? 'Start' : 'Rehearse anyway'}: ${title}`,

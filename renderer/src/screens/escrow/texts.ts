@@ -119,7 +119,12 @@ export const CUSTODIANS = {
   away: 'away',
 };
 
-export const SEAL_WORD = { whole: 'whole', broken: 'broken', missing: 'missing', 'not-looked': 'not checked' } as const;
+export const SEAL_WORD = {
+  whole: 'intact',
+  broken: 'broken',
+  missing: 'missing',
+  'not-looked': 'not checked',
+} as const;
 
 /** A key that a key service keeps. */
 export const KEY_SERVICE = {

@@ -42,8 +42,8 @@ export const BOARD = {
   asOf: (at: string) => `As of ${formatUtcDateTime(at)}`,
   checkedBy: 'Checked by',
   seal: 'Seal',
-  words: 'Record check words',
-  wordsAsCode: 'Record check words as a QR code',
+  words: 'Fingerprint of the record',
+  wordsAsCode: 'Fingerprint of the record as a QR code',
 };
 
 export const MISSING = {

@@ -32,6 +32,9 @@ function Under({ step }: { step: StepView }) {
   return waits === null ? null : <span className="under">{waits}</span>;
 }
 
+/** In these states the time of a step says less than what became of it. */
+const SAID_IN_WORDS: readonly StepView['state'][] = ['failed', 'skipped', 'overridden', 'waiting'];
+
 interface StepListProps {
   view: RunView;
   selected: string | null;
@@ -67,7 +70,7 @@ function Row({ step, view, selected: selectedId, onSelect }: StepListProps & { s
       ) : (
         <span className="tm">
           {gate && <span className="over block">{STEP_LIST.noUndo}</span>}
-          {formatStepTime(step)}
+          {SAID_IN_WORDS.includes(step.state) ? state.word : formatStepTime(step)}
         </span>
       )}
       {selected && <Under step={step} />}

@@ -16,7 +16,7 @@ export const RUN = {
   id: (id: ReactNode) => rich`run ${id}`,
   down: (services: string) => `Down: ${services}`,
   checkWordsHint: (words: string) => `These words identify the last signed state of the record: ${words}`,
-  checkWords: (words: string) => `Record check words: ${words}…`,
+  checkWords: (words: string) => `Fingerprint of the record: ${words}…`,
   incident: 'Incident',
   home: 'Home',
 };
@@ -110,7 +110,10 @@ export function reasonLine(step: StepView, reason: string): string {
 }
 
 /** A step that runs for each row of a table. */
-export const ROWS = { eachRow: 'once for each row', state: (isDone: boolean) => (isDone ? 'done' : 'not done') };
+export const ROWS = {
+  eachRow: 'Status (the command runs once for each row)',
+  state: (isDone: boolean) => (isDone ? 'done' : 'not done'),
+};
 
 /** What the program prints. */
 export const OUTPUT = {
@@ -274,7 +277,7 @@ export const SIDE_PANEL = {
 /** The timeline. */
 export const TIMELINE = {
   main: 'Main',
-  lines: 'Lines, UTC',
+  lines: 'Timeline, UTC',
   parallel: (count: number, lane: number) => (count === 2 ? 'Parallel' : `Parallel ${lane}`),
   bar: (step: number, title: string, kind: string, from: string, isOpen: boolean, to: string) =>
     `${step} ${title}: ${kind}, ${from} to ${isOpen ? 'now' : to}`,

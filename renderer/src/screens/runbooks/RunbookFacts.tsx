@@ -199,7 +199,7 @@ export function RunbookFacts({
                 <span className="block t2">{escapeInvisible(check.block.remedy)}</span>
               )}
             </span>
-            <span className="end">{check.block.severity}</span>
+            <span className="end">{FACTS.checkSeverity[check.block.severity]}</span>
           </li>
         ))}
       </SideList>

@@ -140,6 +140,7 @@ export const FACTS = {
   about: 'About this runbook',
   targets: 'Targets',
   noTargets: 'none set',
+  checkSeverity: { blocker: 'must pass', warning: 'warning only' },
   recommended: ', as recommended',
   severity: 'Severity',
   owner: 'Owner',

@@ -24,6 +24,7 @@ export function StartWarnings({
   return (
     <div className="acks">
       <div className="row wrap">
+        <span className="t2">{WARNINGS.runbook}</span>
         <StatusWord state={READINESS_LABELS[readiness]} />
         {report !== null && <span>{escapeInvisible(WARNINGS.checks(report.checks))}</span>}
         <StatusWord state={SIGNATURE_LABELS[signature.state]}>

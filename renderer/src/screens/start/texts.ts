@@ -174,8 +174,9 @@ export const JOIN = {
 
 /** Reasons not to start. */
 export const WARNINGS = {
+  runbook: 'This runbook:',
   checks: (checks: readonly CheckResult[]) => {
-    if (checks.length === 0) return 'The runbook has no checks.';
+    if (checks.length === 0) return 'It has no readiness checks.';
     if (checks.every(({ checked_at }) => checked_at === null)) return 'No check has run yet.';
     const failed = checks.find(({ outcome }) => outcome === 'fail');
     const passed = checks.filter(({ outcome, expired }) => outcome === 'pass' && !expired).length;

@@ -146,7 +146,7 @@ export const SEAL = {
 };
 
 export const SEALS: readonly { value: SealState; label: string; detail: string }[] = [
-  { value: 'whole', label: 'Whole', detail: 'Nobody opened it' },
+  { value: 'whole', label: 'Intact', detail: 'Nobody opened it' },
   { value: 'broken', label: 'Broken', detail: 'Cut, torn or glued back' },
   { value: 'missing', label: 'Missing', detail: 'No seal, or no bag' },
   { value: 'not-looked', label: 'Not checked', detail: 'Nobody could look at it' },
@@ -223,7 +223,7 @@ export const VERDICT = {
   attempts: 'Attempts',
   proven: 'Proven',
   nothing: 'nothing',
-  shareUnchanged: 'The share is unchanged (level L1)',
+  shareUnchanged: 'The share is unchanged; the key itself is not tested',
   opensBackups: (count: number) => `The key opens ${pluralize(count, 'backup', 'backups')} (level L4)`,
   enrolledKey: 'This is the enrolled key (level L3)',
   seal: 'Seal it in a new bag',

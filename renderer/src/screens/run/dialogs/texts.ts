@@ -21,12 +21,13 @@ export const APPROVAL = {
   passphrase: 'Your passphrase, checked on this laptop',
   cannotBeUndone: 'Cannot be undone',
   command: (number: number) => `Command of step ${number}`,
-  leadsTo: (titles: readonly string[]) => `What follows and cannot be undone: ${titles.join('; ')}.`,
+  leadsTo: (steps: readonly string[]) =>
+    `This approval allows ${steps.length === 1 ? 'a step' : `${steps.length} steps`} that cannot be undone: ${steps.join('; ')}.`,
   decidedBefore: 'Decided before',
   willRun: 'This command will run',
   runsNext: 'What runs after the approval',
   moreSteps: (count: number) =>
-    `${pluralize(count, 'more step follows', 'more steps follow')} before the next approval. ${count === 1 ? 'It is' : 'They are'} not marked “cannot be undone”.`,
+    `${pluralize(count, 'more step follows', 'more steps follow')} without another approval. ${count === 1 ? 'It is' : 'They are'} not marked “cannot be undone”.`,
   chooseWhoApproves: 'Choose who approves.',
   needReason: 'Enter a reason for the refusal.',
   enterYourPassphrase: 'Enter your passphrase.',
