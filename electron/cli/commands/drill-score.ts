@@ -90,7 +90,9 @@ function print(terminal: Terminal, { score, injects, objectives, plan, ended }: 
         ? terminal.paint('green', 'passed')
         : terminal.paint('red', 'not passed');
   terminal.line(
-    `${score.points} of ${score.come} points, ${score.pass} pass${score.open > 0 ? `, ${score.open} not judged` : ''}: ${verdict}`,
+    score.come === 0 && score.passed !== null
+      ? 'This tabletop has no score: it had no points to earn, so it cannot count as passed.'
+      : `${score.points} of ${score.come} points, ${score.pass} pass${score.open > 0 ? `, ${score.open} not judged` : ''}: ${verdict}`,
   );
 }
 

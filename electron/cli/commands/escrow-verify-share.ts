@@ -29,7 +29,7 @@ export function escrowVerifyShareCommand(): CliCommand {
     .option('--key <id>', 'id of the key; not needed with --commitments')
     .requiredOption('--share <file...>', 'file with the share; - reads standard input')
     .option('--commitments <file>', 'file from "escrow export"; then no data folder is needed')
-    .repeatableOption('--trust <vkey>', 'with --commitments: a verifier key that must have signed the file')
+    .repeatableOption('--trust <vkey>', 'with --commitments: the public key that must have signed the file')
     .example('blackstart escrow verify-share --key ampora-master --share - < my.share')
     .handle((session, options: ShareOptions) =>
       options.commitments === undefined

@@ -117,7 +117,7 @@ export function kitProgramCommand(): CliCommand {
 
 export function kitUpdateCommand(): CliCommand {
   return new CliCommand('update')
-    .description('try the Blackstart that the imported kit carries, and use it from now on')
+    .description('test the version of Blackstart in the imported kit, then switch to it')
     .option(...BY_OPTION)
     .option('--allow-older <reason>', 'use an older version than the present one; needs --by; the reason is recorded')
     .example('blackstart kit update')

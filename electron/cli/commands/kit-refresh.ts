@@ -25,7 +25,10 @@ import { interruptible } from '../interruptible.ts';
 import { readVerifierKey, readSigner, readVerifiers, printRefusal } from '../signing-keys.ts';
 import { BY_OPTION, requireFolder } from '../option-values.ts';
 
-export const TRUST = ['--trust <vkey>', 'a verifier key, or a file with one'] as const;
+export const TRUST = [
+  '--trust <vkey>',
+  'public key of the signer, or its file, such as keys/device.vkey in their data folder',
+] as const;
 
 export function kitSignCommand(): CliCommand {
   return new CliCommand('sign')

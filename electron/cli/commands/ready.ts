@@ -228,7 +228,11 @@ function printReadiness(
     );
     const full = fullSizeWords(check);
     if (full !== null) terminal.line(`      ${full}`);
-    if ((check.outcome === 'fail' || check.outcome === 'unknown') && check.remedy !== null)
+    if (check.evidence['reason'] === 'not-attested')
+      terminal.line(
+        `      To confirm it, use the window, or add --answers FILE with the line: attestations: { ${check.id}: { by: NAME, note: TEXT } }`,
+      );
+    else if ((check.outcome === 'fail' || check.outcome === 'unknown') && check.remedy !== null)
       terminal.line(`      What to do: ${check.remedy}`);
   }
   for (const { program, steps } of missing)

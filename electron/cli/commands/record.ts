@@ -168,7 +168,10 @@ function cosignCommand(): CliCommand {
     .requiredOption('-o, --output <file>', 'file to write the signed checkpoint to')
     .option('--as <person>', 'id of the enrolled person who signs; default: this laptop signs')
     .option('--passphrase-env <variable>', 'environment variable with their passphrase')
-    .repeatableOption('--trust <vkey>', 'verifier key of the other laptop, or a file with it')
+    .repeatableOption(
+      '--trust <vkey>',
+      'public key of the other laptop, or its file: keys/device.vkey in its data folder',
+    )
     .example('blackstart record cosign checkpoint.note --trust device.vkey -o witnessed.note')
     .handle(
       async (

@@ -169,8 +169,12 @@ function signCommand(): CliCommand {
     .option('--passphrase-env <variable>', 'environment variable with the passphrase')
     .example('blackstart report sign last --as ruth-adeyemi --role witness')
     .handle(async (session, run: string, options: { as: string; role?: string; passphraseEnv?: string }) => {
-      const { reports, runs } = await session.signing();
+      const { reports, runs, people } = await session.signing();
       const view = runs.view(runs.resolveId(run));
+      if (options.role === undefined && people.find(options.as) === null)
+        throw new EngineError('refused', `Nobody is enrolled as "${options.as}".`, {
+          hint: 'To see the ids, run: blackstart people list',
+        });
       const role = options.role ?? onlyRole(reports.status(view), options.as);
       return printStatus(
         session.terminal,
@@ -209,7 +213,10 @@ function verifyCommand(): CliCommand {
       '<file>',
       'an HTML or JSON report, or a signed page; Markdown and CSV are compared with the record on this laptop',
     )
-    .repeatableOption('--trust <vkey>', 'a verifier key from another source, or a file with one')
+    .repeatableOption(
+      '--trust <vkey>',
+      'public key of the signer, or its file, that you got by another way than the report',
+    )
     .example('blackstart report verify report.html')
     .handle((session, file: string, { trust }: { trust: string[] }) => {
       const bytes = session.read(file, SIZE_LIMITS.report);

@@ -137,7 +137,10 @@ function verifyCommand(): CliCommand {
   return new CliCommand('verify')
     .description('check that a folder of runbooks is unchanged since it was signed')
     .argument('<dir>', 'the folder of runbooks')
-    .repeatableOption('--trust <vkey>', 'a verifier key, or a file with one')
+    .repeatableOption(
+      '--trust <vkey>',
+      'public key of the signer, or its file, such as keys/device.vkey in their data folder',
+    )
     .option('--require <n>', 'how many of these keys must have signed', '1')
     .example('blackstart runbook verify runbooks --require 2')
     .handle((session, dir: string, { trust, require }: { trust: string[]; require: string }) => {

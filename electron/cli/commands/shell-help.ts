@@ -22,7 +22,7 @@ export function completionCommand(): CliCommand {
 export function manualCommand(): CliCommand {
   const command = new CliCommand('manual');
   return command
-    .description('print the help of all commands as a manual page')
+    .description('print the help of all commands in the format of man (see the example)')
     .example('blackstart manual | man -l -')
     .handle(({ terminal, io }) => {
       const page = formatManualPage(programOf(command));

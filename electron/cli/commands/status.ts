@@ -7,7 +7,7 @@ export function statusCommand(): CliCommand {
   return new CliCommand('status')
     .description('show the state of a run and its steps')
     .runArgument()
-    .option('--steps', 'list every step, also of a runbook with lines')
+    .option('--steps', 'list every step, not only the phases')
     .example('blackstart status last')
     .handle(async ({ terminal, reader, command: typed }, run: string, options: { steps?: boolean }) => {
       const folder = reader();

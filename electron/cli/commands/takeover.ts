@@ -44,7 +44,8 @@ export function takeoverCommand(): CliCommand {
     .handle(async (session, named: string, options: Options) => {
       const folder = await session.signing();
       const file = session.path(named);
-      const run = existsSync(file) ? (await folder.imported.add(file)).run : named;
+      const isFile = existsSync(file) || /[./\\]/u.test(named); // no id of a run has these signs
+      const run = isFile ? (await folder.imported.add(file)).run : named;
       const { operator, reason, param, incident } = options;
       const isAskedLive = isInteractiveSession(session) && (await folder.imported.view(run)).mode === 'live';
       const who = isAskedLive ? await askResumingOperator(session, folder, operator) : { operator };

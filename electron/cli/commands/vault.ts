@@ -51,6 +51,7 @@ function setCommand(): CliCommand {
         CredentialStore.options,
       )
       .option('--by <name>', 'your name, for the record')
+      .note(STORES_NOTE)
       .note('Write the keys of an object store as KEY_ID:SECRET, or give a credentials file of the AWS tools.')
       .example('blackstart vault set blackstart-s3/default --value-file keys.txt')
       // Otherwise what stands there too much would be repeated in the complaint.
@@ -85,6 +86,9 @@ async function valueOf(session: Session, { valueEnv, valueFile, valueStdin }: Se
     hint: 'Give it with --value-stdin, --value-file or --value-env.',
   });
 }
+
+const STORES_NOTE =
+  'keyring is the keyring of this system, keytar the same through an older library, vault an encrypted file on this laptop.';
 
 const PLACES: Readonly<Record<CredentialStore, string>> = {
   keyring: 'the system’s keyring',
@@ -172,6 +176,7 @@ function useCommand(): CliCommand {
     .description('set the default credential store; existing credentials stay readable')
     .argument('<place>', CredentialStoreSetting.options.join(', '))
     .option('--by <name>', 'your name, for the record')
+    .note(STORES_NOTE)
     .example('blackstart vault use vault')
     .handle(async ({ terminal, writer }, place: string, { by }: { by?: string }) => {
       const setting = parseChoice(CredentialStoreSetting, place, `Unknown credential store "${place}".`);

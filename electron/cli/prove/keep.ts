@@ -44,7 +44,11 @@ export function withKeepOptions(command: CliCommand): CliCommand {
     .option('--name <name>', 'with --save: name of the runbook (default: that of the backup)')
     .option('--into <folder>', 'with --save: folder for the runbook (default: the current one)')
     .option('--min-rows <table=number>', 'with --save: your own limit; 0 for none (repeatable)', appendMinimum)
-    .option('--planted <table.column=value>', 'with --save: a value that every copy must hold', parsePair)
+    .option(
+      '--planted <table.column=value>',
+      'with --save: a value that you know is in the database; a copy without it fails',
+      parsePair,
+    )
     .option('--app-key <table.column=file>', 'with --save: a key that must open the secrets in a column', parsePair)
     .option('--no-rehearse', 'with --save: leave the commands untried, as for a backup that you do not trust');
 }

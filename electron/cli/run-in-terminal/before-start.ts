@@ -1,23 +1,16 @@
 /** What a run needs before it begins, asked of the person at the terminal: values, who runs it, and reasons to go on all the same. */
 import { EngineError, toEnvelope } from '../../contract/errors.ts';
 import { TIME_EXAMPLES } from '../../contract/typed-time.ts';
-import type { ReadinessState } from '../../contract/vocabulary.ts';
 import { formatDuration, formatUtcDateTime } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/data-folder/open-data-folder.ts';
 import { parseIncidentTime } from '../../engine/incident/incident-times.ts';
 import { personId } from '../../engine/people/people.ts';
 import type { StartRequest } from '../../engine/run/manager/start.ts';
+import { WHY_NOT_READY } from '../../engine/run/manager/validate-start.ts';
 import type { Session } from '../session.ts';
 import { chooseFrom } from './choose-from.ts';
 import { askPassphrase } from './passphrase.ts';
 import { QuestionCancelled, Questions } from './questions.ts';
-
-const READINESS_WORDS: Readonly<Record<ReadinessState, string>> = {
-  READY: '',
-  READY_WITH_OVERRIDES: '',
-  NOT_READY: 'A readiness check of this runbook fails.',
-  NEEDS_VERIFICATION: 'The readiness checks have not run since this runbook was last edited.',
-};
 
 /** @throws EngineError `waiting` when the person leaves; nothing has begun then */
 export async function askBeforeStart(
@@ -95,7 +88,7 @@ async function askLive(questions: Questions, folder: DataFolder, request: StartR
     );
     known.proceed_not_ready = await askWhy(
       questions,
-      [READINESS_WORDS[readiness], ...few.map((one) => `Only ${one}.`)].filter((words) => words !== '').join(' '),
+      [WHY_NOT_READY[readiness], ...few.map((one) => `Only ${one}.`)].filter((words) => words !== '').join(' '),
     );
   }
   return known;

@@ -147,7 +147,10 @@ export class CredentialFile implements WritableKeychain {
     try {
       if (await this.#isOpen()) return null;
       const isNew = credentialFileVersion(this.path) === null;
-      return { kind: 'locked', why: isNew ? 'the new vault needs a passphrase' : 'the vault is locked' };
+      return {
+        kind: 'locked',
+        why: isNew ? 'it does not exist yet, so you must choose a passphrase for it' : 'the vault is locked',
+      };
     } catch (thrown) {
       return { kind: 'unavailable', why: describeError(thrown) };
     }

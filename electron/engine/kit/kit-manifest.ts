@@ -15,6 +15,7 @@ import { openNote, splitNote, type Verifier } from '../note/note.ts';
 import { MANIFEST_FILE, requireSafePath, sha256Of, parseFileLines, readManifestNote } from '../runbook/manifest.ts';
 
 const HEADER = 'blackstart/kit/v1';
+const NOT_A_KIT = 'Check the path. If you made this folder yourself, run: blackstart kit sign FOLDER';
 export const MAX_KIT_FILES = 50_000;
 const DATE = /^date (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)$/u;
 
@@ -58,7 +59,7 @@ export function parseKitManifest(text: string): KitManifest {
       header === 'blackstart/runbooks/v1'
         ? 'This folder contains signed runbooks, but it is not a kit.'
         : `The manifest does not begin with "${HEADER}".`,
-      'To sign the folder, run: blackstart kit sign FOLDER',
+      NOT_A_KIT,
     );
   if (
     number === undefined ||
@@ -90,7 +91,7 @@ export function readKitManifestNote(folder: string): string {
   const note = readManifestNote(folder);
   if (note !== null) return note;
   throw new EngineError('not-found', `${folder} is not signed: it has no ${MANIFEST_FILE}.`, {
-    hint: 'To sign the folder, run: blackstart kit sign FOLDER',
+    hint: NOT_A_KIT,
   });
 }
 

@@ -90,7 +90,7 @@ function readWords(text: string): Paper {
       'refused',
       `This is not a checkpoint: a checkpoint has ${WORDS} words after the number of entries, and this has ${given.length}.`,
       {
-        hint: 'Give a checkpoint file, or type the whole line from the paper, for example: 83 wreck romance can forward …',
+        hint: 'Use the file of "blackstart record checkpoint", or the whole line from the paper, for example: 83 wreck romance can forward …',
       },
     );
   const words = given.map((word) => {

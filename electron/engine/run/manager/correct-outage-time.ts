@@ -19,7 +19,7 @@ export function judgeOutageCorrection(
 ): { change: OutageTimeChange; actor: string } {
   if (mode === 'tabletop')
     throw new EngineError('refused', 'A tabletop counts on its exercise clock, not from an outage time.', {
-      hint: 'Set the exercise clock instead.',
+      hint: 'There is nothing to correct. While a tabletop runs, its clock is set in the window.',
     });
   if ([by, reason].some((text) => text.trim() === '' || text.length > LONGEST_TEXT))
     throw new EngineError('usage', 'A correction needs your name and a reason.', {

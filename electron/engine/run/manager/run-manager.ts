@@ -573,6 +573,6 @@ export class RunManager {
 
 function endedError(run: string, { state }: { state: string }): EngineError {
   return new EngineError('refused', `Run ${run} has ended (${state}) and cannot be changed.`, {
-    hint: 'Start a new run.',
+    hint: 'If you meant another run, name it. To see all runs, run: blackstart runs',
   });
 }

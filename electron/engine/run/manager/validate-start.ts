@@ -16,6 +16,14 @@ import {
   type UnderstaffedRole,
 } from './start.ts';
 
+export const WHY_NOT_READY: Readonly<Record<ReadinessState, string>> = {
+  READY: '',
+  READY_WITH_OVERRIDES: '',
+  NOT_READY: 'A readiness check of this runbook fails.',
+  NEEDS_VERIFICATION:
+    'Readiness is not known: a check has not run, has expired or waits for a person, or none must pass.',
+};
+
 /**
  * @returns the roles with too few people, with which a live run starts all the same
  * @throws EngineError with the code of the first obstacle: `usage` for operator or times, `waiting` for a missing reason
@@ -67,13 +75,9 @@ function unsigned({ state, reason }: SignatureState): EngineError | null {
 
 function notReady(readiness: ReadinessState, id: string): EngineError | null {
   if (isReadyToRun(readiness)) return null;
-  return new EngineError(
-    'waiting',
-    readiness === 'NOT_READY'
-      ? 'A readiness check of this runbook fails.'
-      : 'The readiness checks have not run since this runbook was last edited.',
-    { hint: `Run the checks with "blackstart ready ${id}", or add --proceed-not-ready REASON to start without them.` },
-  );
+  return new EngineError('waiting', WHY_NOT_READY[readiness], {
+    hint: `To see each check, run "blackstart ready ${id}". To start all the same, add --proceed-not-ready REASON.`,
+  });
 }
 
 function understaffed(tooFew: UnderstaffedRole | undefined): EngineError | null {
