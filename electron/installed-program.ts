@@ -1,19 +1,17 @@
 /** The command line that belongs to this window, and the newer version that a kit may have brought. */
-import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { app } from 'electron';
 import { programRoot } from './engine-process.ts';
 import { fromResources } from './engine/platform/app-layout.ts';
+import { isCheckout } from './engine/platform/checkout.ts';
 import { commandLineOf, findSuccessor, readProgramChoice } from './engine/platform/chosen-program.ts';
 import { findProgramsDir } from './engine/platform/data-dir.ts';
 
 /** As a person calls it. */
 export function commandLine(): string {
   if (app.isPackaged) return join(process.resourcesPath, fromResources('commandLine', process.platform));
-  return existsSync(join(programRoot(), 'electron', 'setup', 'blackstart.mjs'))
-    ? 'npm run -s blackstart --'
-    : 'blackstart';
+  return isCheckout(programRoot()) ? 'npm run -s blackstart --' : 'blackstart';
 }
 
 /** A click on the installed app does not pass the command line, which would do this. @returns whether this process must end */

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isCheckout } from '../platform/checkout.ts';
 import type { RunTool } from './tool.ts';
 
 export interface Installation {
@@ -33,7 +34,7 @@ export function findInstallation(
 }
 
 export function kindOfInstallation(root: string): Installation['kind'] {
-  if (existsSync(join(root, 'electron', 'setup', 'blackstart.mjs'))) return 'checkout';
+  if (isCheckout(root)) return 'checkout';
   return existsSync(join(root, '..', 'app.asar')) ? 'app' : 'npm';
 }
 
