@@ -49,7 +49,7 @@ export function validateStart(
   const [first] = obstacles;
   if (first !== undefined)
     throw new EngineError(first.code, obstacles.map(({ message }) => message).join(' '), {
-      hint: obstacles.map(({ hint }) => hint).join(' '),
+      hint: obstacles.map(({ hint }) => hint).join('\n  '),
     });
   return tooFew;
 }

@@ -78,6 +78,7 @@ function Sheet({ board }: { board: KitOverview }) {
         <Rows title={BOARD.itself} rows={board.itself} now={now} />
         <Rows title={BOARD.bringsBack} rows={board.brings_back} now={now} />
       </table>
+      {board.itself.length + board.brings_back.length === 0 && <p className="t2">{BOARD.empty}</p>}
       <Pins board={board} />
       <div className="legend">
         {LEGEND.map((state) => (

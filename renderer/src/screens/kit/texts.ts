@@ -41,9 +41,10 @@ export const BOARD = {
   pinned: 'Pinned, byte for byte:',
   asOf: (at: string) => `As of ${formatUtcDateTime(at)}`,
   checkedBy: 'Checked by',
+  empty: 'Nothing is listed yet. Prove a backup or add a runbook: its checks appear here.',
   seal: 'Seal',
-  words: 'Fingerprint of the record',
-  wordsAsCode: 'Fingerprint of the record as a QR code',
+  words: 'Checkpoint of the record',
+  wordsAsCode: 'Checkpoint of the record as a QR code',
 };
 
 export const MISSING = {

@@ -16,7 +16,7 @@ export const RUN = {
   id: (id: ReactNode) => rich`run ${id}`,
   down: (services: string) => `Down: ${services}`,
   checkWordsHint: (words: string) => `These words identify the last signed state of the record: ${words}`,
-  checkWords: (words: string) => `Fingerprint of the record: ${words}…`,
+  checkWords: (words: string) => `Checkpoint of the record: ${words}…`,
   incident: 'Incident',
   home: 'Home',
 };
