@@ -130,7 +130,7 @@ it('takes one Enter a line, and no key beyond what its questions need', async ()
     },
     agree: async () => {
       expect(await panel.innerText()).toMatch(
-        /cannot be undone: Step drop[^]*The south[^]*shop[^]*wiki[^]*rm\s+-rf[^]*echo applied/u,
+        /cannot be undone: 33 Step drop[^]*The south[^]*shop[^]*wiki[^]*rm\s+-rf[^]*echo applied/u,
       );
     },
     probe: async () => {
