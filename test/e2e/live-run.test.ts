@@ -206,6 +206,11 @@ describe('the run', () => {
     const passphrase = alert.getByLabel(APPROVAL.passphrase);
     await write(page, passphrase, JONAS.passphrase);
     await enterUntil(page, () => alert.getByText(`That is not the passphrase of ${ADA.name}`).isVisible());
+    const isInSight = (field: HTMLElement): boolean => {
+      const { x, y, height } = field.getBoundingClientRect();
+      return document.elementFromPoint(x + 10, y + height - 5) === field;
+    };
+    await expect.poll(() => passphrase.evaluate(isInSight)).toBe(true);
     await look('approval-refused');
     await write(page, passphrase, ADA.passphrase);
     await enterUntil(page, () => alert.getByRole('listitem').filter({ hasText: ADA.name }).isVisible());
