@@ -190,7 +190,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
       ["Check the agents' CA", /: OK/u],
       ['Tear the sandbox down', /it is not there/u],
     ] as const) {
-      expect.soft(shown.get(title), title).toMatch(/Done, measured/u);
+      expect.soft(shown.get(title), title).toMatch(/Done by Blackstart/u);
       expect.soft(shown.get(title), title).toMatch(proof);
     }
     for (const title of ['Build a fresh Kubernetes cluster', 'Start Ampora'])

@@ -146,7 +146,8 @@ function partRow(what: string, checks: readonly CheckResult[]): KitRow[] {
   const good = states.filter((state) => state === 'measured' || state === 'said' || state === 'overridden').length;
   const state = worst(states);
   const first = checks[states.indexOf(state)];
-  const passed = `${good} of ${pluralize(checks.length, 'check', 'checks')} passed.`;
+  const notRun = checks.filter((check) => check.checked_at === null && stateOf(check) === 'unknown').length;
+  const passed = `${good} of ${pluralize(checks.length, 'check', 'checks')} passed${notRun > 1 ? `, ${notRun} not run` : ''}.`;
   const found = good === checks.length || first === undefined ? passed : `${passed} ${whyNotPassed(first)}`;
   const isUnchecked = good === 0 && checks.every(({ checked_at }) => checked_at === null);
   return [

@@ -6,7 +6,7 @@ import type { ProofRequest } from '../prove/proofs.ts';
 import { SQL_DIALECTS } from '../prove/sql-dialects.ts';
 import { coversBackup, findOwnBackup, withRunbookSecrets, type OwnBackup, type ProvingHost } from './own-backups.ts';
 
-const LOWERED = 'An older copy needs only 1, not today’s number: ';
+const LOWERED = ' (1 for an older copy)';
 
 /** What the search and the auditor's pick take. `runbook` is its id or path; default the one that checks this backup. */
 export type CopiesRequest = Pick<
@@ -112,5 +112,5 @@ export function withClockAt(assertion: QueryAssertion, engine: BackupEngine, ins
 function lowerMinimum(assertion: QueryAssertion): QueryAssertion {
   const { query, title = query, number } = assertion;
   if ((number?.min ?? 0) <= 1 || !/\bcount\b/iu.test(query)) return assertion;
-  return { ...assertion, title: `${LOWERED}${title}`, number: { ...number, min: 1 } };
+  return { ...assertion, title: `${title}${LOWERED}`, number: { ...number, min: 1 } };
 }

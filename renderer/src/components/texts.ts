@@ -65,7 +65,7 @@ function doneLabel(step: Judged): StatusLabel {
   if (step.by_hand === true) return { word: `Done by hand, ${handMeasure(step)}`, shape: 'confirmed', tone: 'green' };
   return CONFIRMED_KINDS.has(step.kind)
     ? { word: 'Done, confirmed', shape: 'confirmed', tone: 'green' }
-    : { word: 'Done, measured', shape: 'sensed', tone: 'green' };
+    : { word: 'Done by Blackstart', shape: 'sensed', tone: 'green' };
 }
 
 export function stepStatusLabel(

@@ -71,7 +71,7 @@ function card(key: EscrowKeyView, version: KeyVersionView, share: ShareRow, boxe
     ...(boxes === null
       ? []
       : [
-          h('h2', `The share, written by hand, ${boxes * 4} characters in fours`),
+          h('h2', `The share, written by hand, ${boxes * 4} characters, four in each box`),
           h(
             'div',
             { class: 'boxes' },

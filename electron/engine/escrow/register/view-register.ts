@@ -225,7 +225,7 @@ function* generationAlarms(version: KeyVersion, alarm: MakeAlarm): Iterable<Escr
       yield alarm(
         'not-destroyed',
         'warning',
-        `${pluralize(left.length, 'share', 'shares')} of generation ${generation} of version ${version.version} ${left.length === 1 ? 'is' : 'are'} not recorded as destroyed: ${left.map(({ slot }) => slot).join(', ')}`,
+        `${pluralize(left.length, 'share', 'shares')} from before a re-split (version ${version.version}, generation ${generation}) ${left.length === 1 ? 'is' : 'are'} not recorded as destroyed: ${left.map(({ slot }) => slot).join(', ')}`,
       );
   }
 }

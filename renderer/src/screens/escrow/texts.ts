@@ -95,7 +95,7 @@ export const CUSTODIANS = {
   notRecorded: 'not recorded',
   sealedAgain: (bag: string) => `${bag}, sealed again`,
   bag: (bag: string | null, seal: SealState | undefined) =>
-    `${bag === null ? 'no bag' : escapeInvisible(bag)}, ${seal === undefined ? 'not checked yet' : SEAL_WORD[seal]}`,
+    `${bag === null ? 'no bag' : escapeInvisible(bag)}, ${seal === undefined ? 'seal not inspected yet' : SEAL_WORD[seal]}`,
   none: 'none',
   printCustodianCard: 'Print custodian card…',
   assignCustodian: 'Assign a custodian…',
@@ -104,8 +104,8 @@ export const CUSTODIANS = {
   markAway: 'Mark custodian as away…',
   revokeCustodian: 'Revoke custodian…',
   label: (version: number) => `Custodians of version ${version}`,
-  checkWordsHint: (words: string) => `Check words of the key’s commitment: ${words}`,
-  checkWords: (words: string) => `check words: ${words}`,
+  checkWordsHint: (words: string) => `These words identify the key, and do not reveal it: ${words}`,
+  checkWords: (words: string) => `fingerprint, not secret: ${words}`,
   columns: [
     { numeric: 'Share' },
     'Custodian',

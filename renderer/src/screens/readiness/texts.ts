@@ -93,7 +93,7 @@ export function validFor(check: CheckResult, now: number): string {
 export const BACKUP = {
   age: (age: string) => `${age} old`,
   label: (title: string, level: string | null) => `Proof of ${title}: ${level ?? 'nothing proven'}`,
-  hint: 'Only the last three levels prove a usable backup',
+  hint: 'What this check proved. From “Restored” on, the backup is usable',
   failed: 'failed',
   notProven: 'not proven',
   fetched: (duration: string) => `Fetched in ${duration}. `,

@@ -16,7 +16,7 @@ export const RECORD = {
   checkpointKeptElsewhere: 'A checkpoint kept elsewhere',
   importedReadOnly: 'Imported, read-only:',
   imported: (run: string, device: ReactNode, isKnown: boolean) =>
-    rich`run ${run} from ${device}${isKnown ? '.' : '. This laptop does not know that key yet: ask the owner of the other laptop to confirm it.'}`,
+    rich`run ${run} from ${device}${isKnown ? '.' : '. That is the key of a laptop that is not known here: ask its owner whether the key is theirs.'}`,
   runs: (count: number) =>
     count === 0 ? 'No run is recorded yet' : `${pluralize(count, 'run is', 'runs are')} recorded`,
   importEvidenceBundle: 'Import an evidence bundle…',
@@ -49,7 +49,7 @@ export const RUNS = {
   missed: (text: string) => `${text}, missed`,
   evidenceBundleSaved: 'Evidence bundle saved:',
   digest: (sha256: string) => `SHA-256 ${sha256}`,
-  columns: ['Run', 'State', 'Started, UTC', 'Recovery time (RTO)', 'Data loss (RPO)', { hidden: 'Actions' }],
+  columns: ['Run', 'State', 'Down since, UTC', 'Recovery time (RTO)', 'Data loss (RPO)', { hidden: 'Actions' }],
   reportOf: (title: string, id: string) => `Report of ${title}, ${id}`,
   report: 'Report',
   exportOf: (title: string, id: string) => `Export evidence bundle of ${title}, ${id}`,
@@ -327,7 +327,7 @@ export const REPORT = {
   signed: 'Signed',
   notSigned: 'Not signed',
   emptyFields: (count: number) => `${pluralize(count, 'field is', 'fields are')} empty.`,
-  noSigner: 'Nobody else can sign on this laptop. Enrol the missing people on the People screen.',
+  noSigner: 'The people who must still sign are not enrolled on this laptop. Enrol them on the People screen.',
   sign: 'Sign…',
   completeReport: 'Complete the report…',
   afterwards: 'Afterwards',

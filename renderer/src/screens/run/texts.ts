@@ -16,7 +16,7 @@ export const RUN = {
   id: (id: ReactNode) => rich`run ${id}`,
   down: (services: string) => `Down: ${services}`,
   checkWordsHint: (words: string) => `These words identify the last signed state of the record: ${words}`,
-  checkWords: (words: string) => `Checkpoint of the record: ${words}…`,
+  checkWords: (words: string) => `Fingerprint of the record: “${words}”`,
   incident: 'Incident',
   home: 'Home',
 };
@@ -85,7 +85,7 @@ export const STEP = {
   howToContinue: (isInterrupted: boolean) =>
     isInterrupted
       ? 'Blackstart stopped during the run. Resume the run to continue.'
-      : 'It was closed before its end. Your next action continues the run.',
+      : 'This run was interrupted. Your next action continues it.',
 };
 
 export function stateLine(step: StepView): string {

@@ -185,7 +185,7 @@ export const RETIRE = {
 
 /** Record destroyed shares. */
 export const DESTROYED = {
-  title: (version: number) => `Record destroyed shares of v${version}`,
+  title: (version: number) => `Which shares of version ${version} were destroyed?`,
   introduction: 'Old shares can still rebuild the key. Tick the shares that somebody saw being destroyed.',
   share: (x: number) => `share ${x}`,
   method: { label: 'How they were destroyed', placeholder: 'e.g. shredded and burned' },

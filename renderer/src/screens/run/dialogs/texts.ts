@@ -172,8 +172,7 @@ export type ReasonedCommand = keyof typeof REASONS;
 export const GO_TO = {
   title: (number: number) => `Go from step ${number} to a later step`,
   step: 'Step',
-  skipped: (count: number) =>
-    count === 1 ? 'One step before it will not run:' : `${count} steps before it will not run:`,
+  skipped: (count: number) => (count === 1 ? 'This skips one step:' : `This skips ${count} steps:`),
   why: { label: 'Why?', hint: FORM.reasonHint },
   chooseStep: 'Choose a step.',
   submit: 'Go to step',
