@@ -97,7 +97,8 @@ try {
     const small = await measure(MEGABYTES / 5);
     const large = await measure(MEGABYTES);
     sayGrowth('MB', small, large);
-    if (MEGABYTES >= 1000) sayMark('at most 1.1 × pg_restore', large.ratio <= 1.1);
+    if (MEGABYTES >= 1000)
+      sayMark('at most 1.1 × pg_restore', large.ratio <= 1.1, 'a proof also makes a server and counts the rows');
     else say('mark: at most 1.1 × pg_restore at 1 GB: not judged at this size; set BENCH_MB=1000');
   } finally {
     await server.stop();
