@@ -23,8 +23,8 @@ import { slip39Shares, vaultShares } from '../support/shares.ts';
 import { TEXTS } from '../support/texts.ts';
 import { write } from '../support/fill-in.ts';
 import { BACKUP_SET, DESTROYED, RETIRE } from '../../renderer/src/screens/escrow/dialogs/texts.ts';
-import { CEREMONY, VERDICT } from '../../renderer/src/screens/escrow/ceremony/texts.ts';
-import { ESCROW_HEAD, KEY_SERVICE } from '../../renderer/src/screens/escrow/texts.ts';
+import { CEREMONY, VERDICT, RECORD_SIDE } from '../../renderer/src/screens/escrow/ceremony/texts.ts';
+import { ESCROW_HEAD, KEY_SERVICE, SEAL_WORD } from '../../renderer/src/screens/escrow/texts.ts';
 
 const pictures = join(ROOT, 'screenshots', 'escrow-more');
 const BY = 'Jonas Weidmann';
@@ -319,7 +319,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await begin(/level L1/u);
     await enterTo(/Anders Holm: check the seal/u);
     await openBag('B-1', at('seal.png'));
-    await page.getByText('whole, photo kept').waitFor();
+    await page.getByText(RECORD_SIDE.sealState(SEAL_WORD.whole, true)).waitFor();
     await typeHidden(logShares[0]?.toString().trim() ?? '');
     await enterTo(/^Share \d+ is unchanged/u);
     await sealAgain('C-1');

@@ -212,7 +212,7 @@ it('leaves a failed step for its fallback with one key, and has room for a long 
   const { page } = opened;
   await page.getByRole('button', { name: FALLBACK.take(3) }).waitFor();
   await takePictures(opened, PICTURES, 'fallback');
-  expect(await page.locator('.now-step').innerText()).toMatch(/will not run:\s+2 Step attach/u);
+  expect(await page.locator('.now-step').innerText()).toMatch(/skips one step:\s+2 Step attach/u);
   const edges = await page
     .locator('.line-status')
     .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().x));
