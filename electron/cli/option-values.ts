@@ -8,6 +8,10 @@ import { isFolder } from '../engine/files/file-access.ts';
 import { hintForMissing } from '../engine/files/path-hint.ts';
 
 export const BY_OPTION = ['--by <name>', 'your name, for the record; default: the name of your account'] as const;
+export const TRUST_OPTION = [
+  '--trust <vkey>',
+  'public key of the signer, or its file, such as keys/device.vkey in their data folder',
+] as const;
 
 /**
  * The day of an option as `2026-12-01`.

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CLI } from '../../electron/setup/places.mjs';
+import { median, sayMark } from '../support/bench-figures.ts';
 
 const ROUNDS = 21;
 const MARK = 2;
@@ -17,15 +18,13 @@ function timeOf(words: readonly string[]): number {
   return performance.now() - begun;
 }
 
-const median = (times: readonly number[]): number => times.toSorted((a, b) => a - b)[times.length >> 1] ?? Number.NaN;
-
 timeOf(ours('drill', 'first', '--data-dir', folder));
 for (const words of [['--version'], ['status', 'last', '--data-dir', join(folder, 'first-drill')]]) {
   const rounds = Array.from({ length: ROUNDS }, () => ({ own: timeOf(ours(...words)), peer: timeOf(['-e', '0']) }));
   const [own, peer] = [median(rounds.map((one) => one.own)), median(rounds.map((one) => one.peer))];
   console.log(
-    `${words.slice(0, 2).join(' ').padEnd(12)} ${own.toFixed(0)} ms; node -e 0 ${peer.toFixed(0)} ms; ${(own / peer).toFixed(1)} × (mark ${MARK} ×: ${own <= MARK * peer ? 'reached' : 'missed'})`,
+    `${words.slice(0, 2).join(' ').padEnd(12)} ${own.toFixed(0)} ms; node -e 0 ${peer.toFixed(0)} ms; ${(own / peer).toFixed(1)} ×`,
   );
-  if (own > MARK * peer) console.log('why: it loads the whole engine, and checks the run against its schemas');
+  sayMark(`at most ${MARK} ×`, own <= MARK * peer, 'it loads the whole engine, and checks the run against its schemas');
 }
 rmSync(folder, { recursive: true });

@@ -9,6 +9,7 @@ import { performance } from 'node:perf_hooks';
 import { _electron, type Page } from 'playwright';
 import { z } from 'zod';
 import { ensureBuilt } from '../../electron/setup/build.mjs';
+import { median, sayMark } from '../support/bench-figures.ts';
 import { runtimeFor } from '../support/electron.ts';
 import { setup as openScreen } from '../support/screen.ts';
 
@@ -20,9 +21,6 @@ app.disableHardwareAcceleration();
 app.whenReady().then(() => { const w = new BrowserWindow({ width: 1280, height: 800 }); w.loadFile('index.html'); });
 app.on('window-all-closed', () => app.quit());
 `;
-
-const median = (values: readonly number[]): number =>
-  [...values].sort((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
 
 function makeHello(folder: string): void {
   mkdirSync(folder);
@@ -107,9 +105,9 @@ try {
   });
   const ratio = median(ours) / median(theirs);
   process.stdout.write(
-    `window usable: ${median(ours).toFixed(0)} ms, hello-world window ${median(theirs).toFixed(0)} ms: ${ratio.toFixed(2)} × (mark ≤ 1.1 ×: ${ratio <= 1.1 ? 'reached' : 'missed'})\n`,
+    `window usable: ${median(ours).toFixed(0)} ms, hello-world window ${median(theirs).toFixed(0)} ms: ${ratio.toFixed(2)} ×\n`,
   );
-  if (ratio > 1.1) process.stdout.write('why: the engine loads beside Chromium, whose start alone fills two cores\n');
+  sayMark('at most 1.1 ×', ratio <= 1.1, 'the engine loads beside Chromium, whose start alone fills two cores');
   process.stdout.write(
     `page → engine → page: median ${median(calls).toFixed(2)} ms over ${CALLS} calls (reach < 1 ms)\n`,
   );

@@ -23,12 +23,7 @@ import type { Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { readVerifierKey, readSigner, readVerifiers, printRefusal } from '../signing-keys.ts';
-import { BY_OPTION, requireFolder } from '../option-values.ts';
-
-export const TRUST = [
-  '--trust <vkey>',
-  'public key of the signer, or its file, such as keys/device.vkey in their data folder',
-] as const;
+import { BY_OPTION, requireFolder, TRUST_OPTION } from '../option-values.ts';
 
 export function kitSignCommand(): CliCommand {
   return new CliCommand('sign')
@@ -73,7 +68,7 @@ export function kitVerifyCommand(): CliCommand {
   return new CliCommand('verify')
     .description('check that a kit is unchanged since it was signed')
     .argument('<folder>', 'folder of the kit')
-    .repeatableOption(...TRUST)
+    .repeatableOption(...TRUST_OPTION)
     .example('blackstart kit verify /media/stick/kit --trust kit.vkey')
     .handle(async (session, folder: string, { trust }: { trust: string[] }) => {
       const path = requireFolder(session.path(folder));
@@ -119,7 +114,7 @@ export function kitImportCommand(): CliCommand {
   return new CliCommand('import')
     .description('import a signed kit; it replaces the kit on this laptop')
     .argument('<folder>', 'folder of the kit, for example on a USB stick')
-    .repeatableOption(...TRUST)
+    .repeatableOption(...TRUST_OPTION)
     .option(...BY_OPTION)
     .option('--allow-older <reason>', 'import an older kit than the present one; needs --by; the reason is recorded')
     .example('blackstart kit import /media/stick/kit --by "Kim Lee"')

@@ -22,12 +22,12 @@ import { listAddedServers } from '../../engine/servers/added-servers.ts';
 import { listBuildsIn } from '../../engine/servers/pinned-builds.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
-import { BY_OPTION, requireFolder } from '../option-values.ts';
+import { BY_OPTION, requireFolder, TRUST_OPTION } from '../option-values.ts';
 import { QuestionCancelled, Questions } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
 import { readVerifierKey, readVerifiers } from '../signing-keys.ts';
 import { changeProgram, describeUpdate } from './kit-program.ts';
-import { importKitFolder, printImported, TRUST } from './kit-refresh.ts';
+import { importKitFolder, printImported } from './kit-refresh.ts';
 
 interface Options {
   trust: string[];
@@ -41,7 +41,7 @@ export function kitSetupCommand(): CliCommand {
       'set this laptop up from a stick: import the kit, enrol its people, and use its Blackstart if that is newer',
     )
     .argument('<folder>', 'folder of the kit')
-    .repeatableOption(...TRUST)
+    .repeatableOption(...TRUST_OPTION)
     .option(...BY_OPTION)
     .option('--install', 'this laptop has no Blackstart yet; the install script of the kit adds this')
     .example('blackstart kit setup /media/stick/kit')

@@ -7,7 +7,7 @@ import { existingManifestVersion, signRunbooks, verifyRunbooks } from '../../eng
 import { buildRunbookSchema } from '../../engine/runbook/schema.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Terminal } from '../terminal.ts';
-import { parseTimeOption, requireFolder } from '../option-values.ts';
+import { parseTimeOption, requireFolder, TRUST_OPTION } from '../option-values.ts';
 import { CliCommand } from '../cli-command.ts';
 import { readSigner, readVerifiers, printRefusal } from '../signing-keys.ts';
 import { runbookAddCommand, runbookRemoveCommand } from './runbook-add.ts';
@@ -137,10 +137,7 @@ function verifyCommand(): CliCommand {
   return new CliCommand('verify')
     .description('check that a folder of runbooks is unchanged since it was signed')
     .argument('<dir>', 'the folder of runbooks')
-    .repeatableOption(
-      '--trust <vkey>',
-      'public key of the signer, or its file, such as keys/device.vkey in their data folder',
-    )
+    .repeatableOption(...TRUST_OPTION)
     .option('--require <n>', 'how many of these keys must have signed', '1')
     .example('blackstart runbook verify runbooks --require 2')
     .handle((session, dir: string, { trust, require }: { trust: string[]; require: string }) => {

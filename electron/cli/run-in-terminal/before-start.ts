@@ -4,7 +4,6 @@ import { TIME_EXAMPLES } from '../../contract/typed-time.ts';
 import { formatDuration, formatUtcDateTime } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/data-folder/open-data-folder.ts';
 import { parseIncidentTime } from '../../engine/incident/incident-times.ts';
-import { personId } from '../../engine/people/people.ts';
 import type { StartRequest } from '../../engine/run/manager/start.ts';
 import { WHY_NOT_READY } from '../../engine/run/manager/validate-start.ts';
 import type { Session } from '../session.ts';
@@ -137,7 +136,7 @@ async function askOperatorName(questions: Questions, folder: DataFolder): Promis
 
 /** Somebody who is not enrolled is refused here, before anything is asked. */
 async function passphraseOf(questions: Questions, folder: DataFolder, named: string): Promise<string> {
-  const person = folder.people.find(named) ?? folder.people.find(personId(named));
+  const person = folder.people.findNamed(named);
   if (person === null)
     throw new EngineError('refused', `${named} is not enrolled on this laptop.`, {
       hint: '"blackstart people list" shows who is enrolled. Name one of them with --operator.',

@@ -1,7 +1,6 @@
 /** What each kind of waiting step asks a person at the terminal. A `?` shows the other ways on. */
 import type { RunView, StepView } from '../../contract/run.ts';
 import { destructiveEffectOfLine } from '../../engine/runbook/commands.ts';
-import { personId } from '../../engine/people/people.ts';
 import { chooseFrom } from './choose-from.ts';
 import { askPassphrase } from './passphrase.ts';
 import { askApproval } from './approval.ts';
@@ -168,7 +167,7 @@ async function attest(at: TerminalPrompt, view: RunView, step: StepView): Promis
     )
   ).trim();
   if (who === '?') return 'other-ways';
-  const person = who === '' ? null : (folder.people.find(who) ?? folder.people.find(personId(who)));
+  const person = who === '' ? null : folder.people.findNamed(who);
   if (who !== '' && person === null) {
     questions.say(`  ${who} is not enrolled on this laptop.`);
     return 'again';

@@ -1,7 +1,7 @@
 /** An event as it is stored: built from what a writer says, read back from bytes. */
-import { CLOCK_TOLERANCE_MS } from '../../contract/run/clock-reading.ts';
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
+import { CLOCK_TOLERANCE_MS } from '../../contract/run/clock-reading.ts';
 import { attempt } from '../platform/attempt.ts';
 import type { Clock } from '../platform/clock.ts';
 import { canonicalBytes } from './canonical.ts';

@@ -127,6 +127,11 @@ export class People {
     return this.all().get(id) ?? null;
   }
 
+  /** By id or by name, as a person types it. */
+  findNamed(named: string): EnrolledPerson | null {
+    return this.find(named) ?? this.find(personId(named));
+  }
+
   /** EngineError `refused` for a weak passphrase, a name or role that cannot be, or somebody who is enrolled already. */
   async enroll({ name, roles, passphrase }: Enrolment): Promise<Person> {
     const id = personId(name);

@@ -2,9 +2,8 @@
 import type { Report, ReportLine, ReportStep } from '../../contract/report.ts';
 import type { RunView, StepView } from '../../contract/run.ts';
 import { isLineStep, linesOfRun, type LineStatus } from '../../contract/run/lines.ts';
-import { elapsedMs } from '../../contract/run/state.ts';
 import { formatUtcTime } from '../../contract/wording.ts';
-import { CLOCK_TOLERANCE_MS } from '../../contract/run/clock-reading.ts';
+import { clockSetBackMs } from '../../contract/run/clock-reading.ts';
 import type { RunFacts } from './run-facts.ts';
 
 /** Wall milliseconds at which a step was to begin and end, by step, as the plan stood when the run began. */
@@ -113,8 +112,7 @@ function measureSeconds({ id, started_at, finished_at }: StepView, { readings }:
   const [start, end] = [Date.parse(started_at), Date.parse(finished_at)];
   const from = readings.get(id)?.find(({ wall }) => wall === start);
   const to = readings.get(id)?.findLast(({ wall }) => wall === end);
-  const passed = from === undefined || to === undefined ? end - start : elapsedMs(from, to);
-  return (Math.abs(passed - (end - start)) > CLOCK_TOLERANCE_MS ? passed : end - start) / 1000;
+  return (end - start + (from === undefined || to === undefined ? 0 : clockSetBackMs(from, to))) / 1000;
 }
 
 /** Why it was not done as written, and that it missed the window which the runbook sets. */

@@ -2,7 +2,7 @@
 import { EngineError } from '../../../contract/errors.ts';
 import type { RunCommand } from '../../../contract/run.ts';
 import type { HandoverNotes } from '../../../contract/run/events.ts';
-import { personId, signHandover, type People } from '../../people/people.ts';
+import { signHandover, type People } from '../../people/people.ts';
 import type { Signer } from '../../note/note.ts';
 import type { LiveRun } from './live-run.ts';
 import { handoverRefusal } from '../rules/handover-refusal.ts';
@@ -52,7 +52,7 @@ function wordsOf(live: LiveRun, { done, running, worries }: Handover): HandoverN
 }
 
 function whoIs(people: People, named: string): { id: string; name: string } {
-  const person = people.find(named) ?? people.find(personId(named));
+  const person = people.findNamed(named);
   if (person === null)
     throw new EngineError('not-found', `Nobody is enrolled as "${named}".`, {
       hint: 'To see who is enrolled, run: blackstart people list',

@@ -134,7 +134,7 @@ export async function authenticateOperator(
   passphrase: string | undefined,
 ): Promise<{ id: string; name: string; role: string } | null> {
   if (named === undefined) return null;
-  const known = people.find(named) ?? people.find(personId(named));
+  const known = people.findNamed(named);
   if (known === null || known.revoked_at !== null) {
     if (mode === 'live') throw notEnrolled(named, known);
     return { id: personId(named), name: named, role: 'operator' };

@@ -5,7 +5,7 @@ import type { SignatureState } from '../../../contract/runbook.ts';
 import type { ReadinessState } from '../../../contract/vocabulary.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { parseIncidentTime } from '../../incident/incident-times.ts';
-import { type People, personId } from '../../people/people.ts';
+import type { People } from '../../people/people.ts';
 import { refuseUnreviewed } from '../../runbook/unreviewed.ts';
 import {
   findUnderstaffedRoles,
@@ -38,7 +38,7 @@ export function validateStart(
   parseIncidentTime('--declared-at', request.declared_at, now);
   if (request.mode !== 'live') return [];
   const { operator: named } = request;
-  const person = named === undefined ? null : (people.find(named) ?? people.find(personId(named)));
+  const person = named === undefined ? null : people.findNamed(named);
   const tooFew = findUnderstaffedRoles(runbook, people.list(), person?.id ?? null);
   const obstacles = [
     named === undefined ? noOperator(people.list()) : null,
