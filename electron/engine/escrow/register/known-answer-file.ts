@@ -23,7 +23,7 @@ export function parseKnownAnswer(text: string, path: string | null): KnownAnswer
   if (fault === undefined) throw new EngineError('internal', 'The known answer was refused without a reason.');
   const { line, column, message, fix } = fault;
   throw new EngineError('refused', `The known answer cannot be used. Line ${line}: ${message}`, {
-    hint: `For a backup that was encrypted with age, the whole file is { kind: age, file: backup.age }. For other kinds: ${fix}`,
+    hint: `An example of a whole file, for a backup that was encrypted with age, is { kind: age, file: backup.age }. ${fix}`,
     at: { ...(path === null ? {} : { file: path }), line, column },
   });
 }

@@ -21,7 +21,7 @@ export const WHY_NOT_READY: Readonly<Record<ReadinessState, string>> = {
   READY_WITH_OVERRIDES: '',
   NOT_READY: 'A readiness check of this runbook fails.',
   NEEDS_VERIFICATION:
-    'Readiness is not known: a check has not run, has expired or waits for a person, or none must pass.',
+    'Readiness is not known: a check has not run, has expired or waits for a person, or the runbook has no required check.',
 };
 
 /**

@@ -93,7 +93,7 @@ export function validFor(check: CheckResult, now: number): string {
 export const BACKUP = {
   age: (age: string) => `${age} old`,
   label: (title: string, level: string | null) => `Proof of ${title}: ${level ?? 'nothing proven'}`,
-  hint: 'What this check proved. From “Restored” on, the backup is usable',
+  hint: 'Levels of this check. Only the last three prove a usable backup',
   failed: 'failed',
   notProven: 'not proven',
   fetched: (duration: string) => `Fetched in ${duration}. `,

@@ -327,7 +327,8 @@ export const REPORT = {
   signed: 'Signed',
   notSigned: 'Not signed',
   emptyFields: (count: number) => `${pluralize(count, 'field is', 'fields are')} empty.`,
-  noSigner: 'The people who must still sign are not enrolled on this laptop. Enrol them on the People screen.',
+  noSigner:
+    'Nobody on this laptop may give the missing signatures. Enrol people with these roles on the People screen.',
   sign: 'Sign…',
   completeReport: 'Complete the report…',
   afterwards: 'Afterwards',
