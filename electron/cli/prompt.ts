@@ -1,17 +1,16 @@
-/** Asking the person at the terminal. Questions go to stderr, so that stdout stays the answer's. */
-import { createInterface } from 'node:readline/promises';
-import { Writable } from 'node:stream';
+/** Asking the person at the terminal for a secret. Questions go to stderr, so that stdout stays the answer's. */
+import { EngineError } from '../contract/errors.ts';
+import { QuestionCancelled, Questions } from './run-in-terminal/questions.ts';
 import type { ProcessContext } from './terminal.ts';
 
-/** Asks one line without showing what is typed. */
+/** Asks one line without showing what is typed. @throws EngineError `waiting` at Ctrl-C and Ctrl-D */
 export async function askHidden(io: ProcessContext, question: string): Promise<string> {
-  io.stderr.write(question);
-  const silence = new Writable({ write: (_chunk, _encoding, done) => done() });
-  const lines = createInterface({ input: io.stdin, output: silence, terminal: true });
   try {
-    return await lines.question('');
-  } finally {
-    lines.close();
-    io.stderr.write('\n');
+    return await new Questions(io).hidden(question);
+  } catch (thrown) {
+    if (!(thrown instanceof QuestionCancelled)) throw thrown;
+    throw new EngineError('waiting', 'You left the question without an answer.', {
+      hint: 'To answer it, run the command again.',
+    });
   }
 }

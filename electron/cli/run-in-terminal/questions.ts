@@ -66,9 +66,10 @@ export class Questions {
     const { stdin, stderr } = this.#io;
     const rows = wrapWords(question, stderr.columns).split('\n');
     const prompt = rows.pop() ?? '';
-    for (const row of rows) stderr.write(`${row}\n`);
     const output = isHidden ? new Writable({ write: (_chunk, _encoding, done) => done() }) : stderr;
     const lines = createInterface({ input: stdin, output, terminal: true, historySize: 0 });
+    // Only now: until readline has the terminal, the terminal itself shows what is typed.
+    for (const row of rows) stderr.write(`${row}\n`);
     this.#open = { lines, prompt, isHidden };
     return new Promise<string>((resolve, reject) => {
       const leave = (): void => {

@@ -1,0 +1,32 @@
+import { PassThrough } from 'node:stream';
+import { afterAll, expect, it } from 'vitest';
+import { askHidden } from '../../electron/cli/prompt.ts';
+import type { ProcessContext } from '../../electron/cli/terminal.ts';
+import { sitAt } from '../support/at-terminal.ts';
+import { commandFolder } from '../support/command-folder.ts';
+
+const here = commandFolder();
+afterAll(() => here.remove());
+
+it('stops the terminal from showing keys before any word of the question is seen', async () => {
+  const happened: string[] = [];
+  const stdin = Object.assign(new PassThrough(), {
+    setRawMode: (isRaw: boolean) => happened.push(isRaw ? 'keys hidden' : 'keys shown'),
+  });
+  const stderr = { columns: 40, write: (text: string) => happened.push(text) };
+  const question = 'The secret backup_key, for this check only (Enter to skip): ';
+  const answer = askHidden({ stdin, stderr } as unknown as ProcessContext, question);
+  stdin.write('four words\r');
+  expect(await answer).toBe('four words');
+  expect(happened[0]).toBe('keys hidden');
+  expect(happened.join('')).not.toContain('four words');
+});
+
+it('takes Ctrl-C at a passphrase for leaving, not for a fault', async () => {
+  const person = sitAt(['people', 'enroll', 'operator-1', '--role', 'operator', '--data-dir', here.data], {
+    env: { PATH: process.env['PATH'] ?? '' },
+    cwd: here.folder,
+  });
+  await person.at('New passphrase: ', '\u0003');
+  expect(await person.end()).toEqual({ status: 5, shown: expect.stringContaining('run the command again') });
+});
