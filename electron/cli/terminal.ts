@@ -1,6 +1,6 @@
 /** What a command may say, and where: answers on stdout, everything else on stderr. */
 import type { ErrorEnvelope } from '../contract/errors.ts';
-import { withOwnCommands } from './own-command.ts';
+import { withDataFolder, withOwnCommands } from './own-command.ts';
 
 /** The streams and surroundings of one command; tests hand in their own. */
 export interface ProcessContext {
@@ -41,6 +41,7 @@ export function createTerminal(io: ProcessContext, json: boolean): Terminal {
   const colourful = io.stdout.isTTY && io.env['NO_COLOR'] === undefined;
   const paint = (colour: Colour, text: string): string =>
     colourful ? `\u001b[${CODES[colour]}m${text}\u001b[0m` : text;
+  const typeable = (text: string): string => withOwnCommands(withDataFolder(text, io.argv), io);
   return {
     json,
     interactive: io.stdin.isTTY && io.stderr.isTTY,
@@ -48,14 +49,12 @@ export function createTerminal(io: ProcessContext, json: boolean): Terminal {
       if (json) io.stdout.write(`${JSON.stringify(value)}\n`);
     },
     line: (text = '') => {
-      if (!json) io.stdout.write(withOwnCommands(`${text}\n`, io));
+      if (!json) io.stdout.write(typeable(`${text}\n`));
     },
-    progress: (text) => void io.stderr.write(withOwnCommands(`${text}\n`, io)),
+    progress: (text) => void io.stderr.write(typeable(`${text}\n`)),
     paint,
     error: (envelope) =>
-      void io.stderr.write(
-        json ? `${JSON.stringify({ error: envelope })}\n` : withOwnCommands(errorText(envelope), io),
-      ),
+      void io.stderr.write(json ? `${JSON.stringify({ error: envelope })}\n` : typeable(errorText(envelope))),
   };
 }
 

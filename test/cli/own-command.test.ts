@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { formatOwnCommand, withOwnCommands } from '../../electron/cli/own-command.ts';
+import { formatOwnCommand, withDataFolder, withOwnCommands } from '../../electron/cli/own-command.ts';
 import { ROOT } from '../../electron/setup/places.mjs';
 
 it('names our commands in a text as they can be typed in a checkout', () => {
@@ -16,6 +16,18 @@ it('names our commands in a text as they can be typed in a checkout', () => {
     '/opt/blackstart resume last',
   ])
     expect(type(same)).toBe(same);
+});
+
+it('suggests commands for the data folder that was named, and names it once', () => {
+  const hint = 'To see all runs, run: blackstart runs';
+  for (const argv of [
+    ['status', '--data-dir', '/my data'],
+    ['--data-dir=/my data', 'status'],
+  ])
+    expect(withDataFolder(hint, argv)).toBe("To see all runs, run: blackstart --data-dir '/my data' runs");
+  expect(withDataFolder(hint, ['status'])).toBe(hint);
+  for (const same of ['Resume it: blackstart resume last --data-dir /d', 'For help, run: blackstart run --help'])
+    expect(withDataFolder(same, ['--data-dir', '/d'])).toBe(same);
 });
 
 it('calls a package by its name where that is on the PATH, else by its path', () => {
