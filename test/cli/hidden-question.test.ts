@@ -1,5 +1,6 @@
 import { PassThrough } from 'node:stream';
 import { afterAll, expect, it } from 'vitest';
+import { z } from 'zod';
 import { askHidden } from '../../electron/cli/prompt.ts';
 import type { ProcessContext } from '../../electron/cli/terminal.ts';
 import { sitAt } from '../support/at-terminal.ts';
@@ -15,7 +16,7 @@ it('stops the terminal from showing keys before any word of the question is seen
   });
   const stderr = { columns: 40, write: (text: string) => happened.push(text) };
   const question = 'The secret backup_key, for this check only (Enter to skip): ';
-  const answer = askHidden({ stdin, stderr } as unknown as ProcessContext, question);
+  const answer = askHidden(z.custom<ProcessContext>().parse({ stdin, stderr }), question);
   stdin.write('four words\r');
   expect(await answer).toBe('four words');
   expect(happened[0]).toBe('keys hidden');
