@@ -76,7 +76,7 @@ function Answers({ imported, report, record }: ReturnType<typeof useRecordQuesti
   return (
     <>
       {imported !== null && (
-        <Notice tone="green" shape="confirmed">
+        <Notice tone={imported.known ? 'green' : 'amber'} shape={imported.known ? 'confirmed' : 'needs'}>
           <b className="med">{RECORD.importedReadOnly}</b>{' '}
           {RECORD.imported(
             imported.run,
