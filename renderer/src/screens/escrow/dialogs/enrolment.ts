@@ -35,7 +35,7 @@ export function firstEnrolment(of: EscrowKeyView | null): Enrolment {
     threshold: String(before?.threshold ?? 3),
     total: String(before?.total ?? 5),
     witnesses: String(of?.witnesses ?? 1),
-    generated: true,
+    generated: false, // a fast hash of a made-up password could be guessed
     diffusion: true,
     custodians: new Map(),
     by: '',
