@@ -271,7 +271,7 @@ async function typeHidden(secret: string): Promise<void> {
 async function sealAgain(bag: string): Promise<void> {
   await enterTo(/^Seal /u);
   await fill(page.getByLabel(TEXTS.newBagNumber), bag);
-  await enterTo(/is back in bag/u);
+  await enterTo(/is sealed in the new bag/u);
 }
 
 /** From the end of a ceremony back to the register. */
@@ -293,21 +293,16 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await fill(dialog().getByLabel('Display name'), 'Daily dumps');
     await fill(dialog().getByLabel(BACKUP_SET.knownAnswer.label), ANSWER.replace('aes-256-gcm', 'aes-255-gcm'));
     await fill(dialog().getByLabel('Your name'), BY);
-    await tabTo(page, dialog().locator('[data-primary]'));
-    await enterUntil(page, () => dialog().getByText('Line 2: alg', { exact: false }).isVisible());
-    await look('set-refused');
-    await fill(dialog().getByLabel(BACKUP_SET.knownAnswer.label), ANSWER);
-    await tabTo(page, dialog().locator('[data-primary]'));
-    await enterUntil(page, () =>
-      dialog()
-        .getByText('The sample files are missing: give a pattern, or the oldest and the newest file.')
-        .isVisible(),
-    );
+    await dialog().getByText(BACKUP_SET.needSamples).waitFor();
     for (const which of ['old', 'new'] as const) {
       await systemChooses(at(`log-${which}.enc`));
       await press(new RegExp(`^Choose the file: ${which === 'old' ? 'Oldest' : 'Newest'}`, 'u'), dialog());
       await dialog().getByText(`log-${which}.enc,`, { exact: false }).waitFor();
     }
+    await tabTo(page, dialog().locator('[data-primary]'));
+    await enterUntil(page, () => dialog().getByText('Line 2: alg', { exact: false }).isVisible());
+    await look('set-refused');
+    await fill(dialog().getByLabel(BACKUP_SET.knownAnswer.label), ANSWER);
     await dialog().getByText('Backups found now:').waitFor();
     await look('set-defined', false);
     await tabTo(page, dialog().locator('[data-primary]'));
@@ -461,7 +456,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
       .getByText('The key tide-gauge version 1 opens tide-1.age, tide-2.age (L4).', { exact: false })
       .first()
       .waitFor();
-    expect(await sheet.locator('body').innerText()).toMatch(/the whole key, generation 1\s+✓ match/u);
+    expect(await sheet.locator('body').innerText()).toMatch(/the whole key, set 1\s+✓ match/u);
     await look('whole-record', false);
     await page.keyboard.press('Escape');
     await toRegister();

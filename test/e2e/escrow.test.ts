@@ -191,7 +191,7 @@ async function typeShare(text: string): Promise<void> {
 async function sealAgain(number: number): Promise<void> {
   await enterTo(/^Seal share/u);
   await fill(page.getByLabel(TEXTS.newBagNumber), `C-3041${number}`);
-  await enterTo(/is back in bag/u);
+  await enterTo(/is sealed in the new bag/u);
 }
 
 describe('escrow in the window', () => {
@@ -204,7 +204,7 @@ describe('escrow in the window', () => {
       .waitFor();
     await heading('1 escrowed key is not reliable: Harbour log key').waitFor();
     expect(await matrix.getByRole('cell', { name: /^L4 proven/u }).innerText()).toMatch(
-      /opens oldest and newest.*authenticated/su,
+      /opens oldest and newest, \d+ \w+$/u,
     );
     await look('escrow-silent-rotation');
   });
@@ -226,7 +226,7 @@ describe('escrow in the window', () => {
       .getByRole('region', { name: 'Custodians of version 1' })
       .getByText('5 of 5 shares are available', { exact: false })
       .waitFor();
-    await page.getByRole('row', { name: /^3 Noor Haddad share-3\.txt/u }).waitFor();
+    await page.getByRole('row', { name: /^3 Noor Haddad file: share-3\.txt/u }).waitFor();
   });
 
   it('says who holds which share, and what is left while one is away', async () => {
@@ -366,14 +366,14 @@ describe('escrow in the window', () => {
   });
 
   it('is signed by whoever ran it and by the witness, each with their own passphrase', async () => {
-    await tabTo(page, page.getByLabel('Passphrase of Jonas Weidmann, checked on this laptop'));
+    await tabTo(page, page.getByLabel('Blackstart passphrase of Jonas Weidmann'));
     await page.keyboard.type('not the passphrase');
     await enterUntil(page, () => page.getByText('That is not the passphrase of Jonas Weidmann').isVisible());
-    await tabTo(page, page.getByLabel('Passphrase of Jonas Weidmann, checked on this laptop'));
+    await tabTo(page, page.getByLabel('Blackstart passphrase of Jonas Weidmann'));
     await page.keyboard.type(passphrases.JONAS);
     await look('ceremony-sign');
-    await enterUntil(page, () => page.getByLabel('Passphrase of Ruth Adeyemi, checked on this laptop').isVisible());
-    await tabTo(page, page.getByLabel('Passphrase of Ruth Adeyemi, checked on this laptop'));
+    await enterUntil(page, () => page.getByLabel('Blackstart passphrase of Ruth Adeyemi').isVisible());
+    await tabTo(page, page.getByLabel('Blackstart passphrase of Ruth Adeyemi'));
     await page.keyboard.type(passphrases.RUTH);
     await enterTo(/^Not every check passed. Recorded and signed by Jonas Weidmann and Ruth Adeyemi/u); // share 2
     await look('ceremony-finished');

@@ -77,7 +77,7 @@ export async function signAll(
   people: readonly (readonly [name: string, passphrase: string])[],
 ): Promise<void> {
   for (const [name, passphrase] of people) {
-    const field = page.getByLabel(`Passphrase of ${name}, checked on this laptop`);
+    const field = page.getByLabel(`Blackstart passphrase of ${name}`);
     await field.waitFor();
     await tabTo(page, field);
     await page.keyboard.type(passphrase);

@@ -1,6 +1,7 @@
 import type { ErrorEnvelope } from '../../../electron/contract/errors.ts';
 import { escapeInvisible } from '../escape-invisible.ts';
 import { Glyph } from './Glyph.tsx';
+import { CONTROLS } from './texts.ts';
 
 /** What went wrong, where, and what to do; stays until the next try. */
 export function ErrorMessage({ error }: { error: ErrorEnvelope | null }) {
@@ -8,7 +9,9 @@ export function ErrorMessage({ error }: { error: ErrorEnvelope | null }) {
   const at =
     error.at === undefined
       ? null
-      : [error.at.file, error.at.line, error.at.column].filter((part) => part !== undefined).join(':');
+      : error.at.file === undefined
+        ? CONTROLS.place(error.at)
+        : [error.at.file, error.at.line, error.at.column].filter((part) => part !== undefined).join(':');
   return (
     <div className="notice c-red" role="alert">
       <Glyph tone="red" />

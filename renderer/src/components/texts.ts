@@ -9,14 +9,16 @@ import type { GlyphShape, GlyphTone } from './Glyph.tsx';
 export const FORM = {
   needName: 'Enter your name.',
   needReason: 'Enter a reason.',
-  reasonHint: 'This is recorded. Press Ctrl Enter to confirm.',
+  reasonHint: 'This is recorded. In this field, Ctrl Enter confirms.',
   needPassphrase: 'Enter the passphrase.',
-  passphrase: 'Passphrase, checked on this laptop',
+  passphrase: 'Blackstart passphrase',
   choose: { value: '', label: 'Choose' },
 };
 
 /** Buttons, dialogs and menus. */
 export const CONTROLS = {
+  place: ({ line, column }: { line?: number | undefined; column?: number | undefined }) =>
+    line === undefined ? '' : `line ${line}${column === undefined ? '' : `, column ${column}`}`,
   enter: 'Enter',
   command: 'Command',
   more: 'More',

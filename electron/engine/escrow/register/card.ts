@@ -5,6 +5,7 @@
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import type { EscrowKeyView, KeyVersionView, ShareRow } from '../../../contract/escrow-register.ts';
+import { capitalize } from '../../../contract/wording.ts';
 import { isWholeKeyFormat } from './register-state.ts';
 import { htmlPage } from '../../document/html-page.ts';
 
@@ -40,24 +41,18 @@ function card(key: EscrowKeyView, version: KeyVersionView, share: ShareRow, boxe
         h('p', { style: 'margin:0;color:#555' }, 'Custodian card'),
         h('h1', `${key.title}, version ${version.version}`),
       ]),
-      h(
-        'p',
-        { class: 'slot' },
-        version.total === 1
-          ? share.slot
-          : `${share.slot}; ${version.threshold} of ${version.total} ${version.threshold === 1 ? 'makes' : 'make'} the key`,
-      ),
+      h('p', { class: 'slot' }, version.total === 1 ? capitalize(share.slot) : `Label: ${share.slot}`),
     ]),
     facts([
       ['Custodian', custody?.custodian ?? ''],
       ['Role', custody?.role ?? ''],
       ['Deputy', custody?.deputy ?? ''],
       ['Place', custody?.place ?? ''],
-      ['Bag', custody?.bag ?? ''],
-      ['Seal', custody?.seal ?? ''],
-      ['Acknowledged', custody?.acknowledged_on ?? ''],
-      ['Generation', String(share.generation)],
-      ['Format', version.scheme],
+      ['Bag number', custody?.bag ?? ''],
+      ['Seal number', custody?.seal ?? ''],
+      ['Duty accepted on', custody?.acknowledged_on ?? ''],
+      ['Set of shares', `number ${share.generation}`],
+      ['Share format', version.scheme],
       ['Next check by', share.next_due?.slice(0, 10) ?? 'not set'],
     ]),
     h('h2', 'What you hold'),
@@ -66,12 +61,12 @@ function card(key: EscrowKeyView, version: KeyVersionView, share: ShareRow, boxe
       { style: 'margin:0' },
       version.threshold === 1
         ? 'The whole key. Anybody who reads it can open everything.'
-        : `One of ${version.total} parts of a key. It is useless alone; ${version.threshold} of them together make the key. Keep it sealed. Do not copy it, and do not show it to anybody outside of a ceremony.`,
+        : `One of ${version.total} shares of a key. It is useless alone; any ${version.threshold} together rebuild the key. Keep it sealed. Do not copy it, and open it only with a witness.`,
     ),
     ...(boxes === null
       ? []
       : [
-          h('h2', `The share, written by hand, ${boxes * 4} characters, four in each box`),
+          h('h2', `Write the share here by hand, four characters in each box`),
           h(
             'div',
             { class: 'boxes' },
@@ -103,7 +98,7 @@ function check(key: EscrowKeyView, version: KeyVersionView, share: ShareRow): El
           h('code', `blackstart escrow verify --key ${key.key} --secret-file FILE`),
         ]),
         h('li', [
-          'Blackstart then says whether it is the enrolled key. The commitment of the key in words: ',
+          'Blackstart then says whether it is the right key. The hash of this key, spelled as words: ',
           h('span', { class: 'words' }, version.words ?? 'not enrolled'),
         ]),
       ]),
@@ -113,11 +108,11 @@ function check(key: EscrowKeyView, version: KeyVersionView, share: ShareRow): El
     h('h2', 'How to check this share, without the other shares'),
     h('ol', [
       h('li', [
-        'On any laptop with Blackstart and the file with the public commitments: ',
+        'Ask the key’s owner for its commitments FILE (hashes, no secret). On any laptop with Blackstart, run this and type the share: ',
         h('code', 'blackstart escrow verify-share --commitments FILE --share -'),
       ]),
       h('li', [
-        'Blackstart then says whether it is the enrolled share. The commitment of the share in words: ',
+        'Blackstart then says whether it is the right share. The hash of this share, spelled as words: ',
         h('span', { class: 'words' }, share.words ?? 'not enrolled'),
       ]),
     ]),
@@ -127,6 +122,6 @@ function check(key: EscrowKeyView, version: KeyVersionView, share: ShareRow): El
 function facts(rows: readonly (readonly [string, string])[]): Element {
   return h(
     'dl',
-    rows.flatMap(([label, value]) => [h('dt', label), h('dd', value === '' ? '…' : value)]),
+    rows.flatMap(([label, value]) => [h('dt', label), h('dd', value === '' ? 'not recorded' : value)]),
   );
 }

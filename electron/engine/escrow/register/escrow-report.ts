@@ -57,7 +57,7 @@ const WRONG: ReadonlySet<VerifiedShare['result']> = new Set(['no-match', 'supers
 function verdictOf({ ok, result, shares, quorum, proofs }: VerificationRecord): ReportSheet['verdict'] {
   if (ok) return { met: true, answer: 'Verified', sentence: result };
   const bad = shares.filter((share) => WRONG.has(share.result)).map(({ slot, label }) => slot ?? label);
-  const sentence = bad.length === 0 ? result : `${result.replace(/\.$/u, '')}. Not as enrolled: ${bad.join(', ')}.`;
+  const sentence = bad.length === 0 ? result : `${result.replace(/\.$/u, '')}. Failed the check: ${bad.join(', ')}.`;
   const works =
     (quorum?.state === 'match' || quorum?.state === 'self-proven') &&
     proofs.every(({ verdict }) => verdict === 'opens');
@@ -72,11 +72,14 @@ function keyPart(record: VerificationRecord): ReportPart {
       {
         kind: 'pairs',
         rows: [
-          ['Key', `${record.key}, version ${record.version}, generation ${record.generation}`],
+          ['Key', `${record.key}, version ${record.version}, set of shares ${record.generation}`],
           ['Purpose', record.key_purpose],
           ['Algorithm', record.algorithm],
-          ['Commitment', record.commitment === null ? 'none: it cannot be verified offline' : record.commitment],
-          ['In words', record.words ?? '–'],
+          [
+            'Commitment (public hash)',
+            record.commitment === null ? 'none: it cannot be verified offline' : record.commitment,
+          ],
+          ['The hash in words (no secret)', record.words ?? '–'],
           ['Scheme', `${record.scheme}, ${record.threshold} of ${record.total}`],
           ['Backup sets', record.sets.length === 0 ? 'none named' : record.sets.join(', ')],
           ['Proof level', record.level ?? 'none'],
@@ -198,7 +201,7 @@ function shareCells(share: VerifiedShare): ReportCell[] {
   const { slot, result, detail, bag_found, seal, photo, new_bag, new_seal, out_at, in_at, commitment, generation } =
     share;
   return [
-    `${slot ?? 'not known'}${generation === null ? '' : `, generation ${generation}`}`,
+    `${slot ?? 'not known'}${generation === null ? '' : `, set ${generation}`}`,
     result === 'match'
       ? statusMark('good', '✓ match')
       : WRONG.has(result)
@@ -206,15 +209,15 @@ function shareCells(share: VerifiedShare): ReportCell[] {
         : statusMark('quiet', result.replaceAll('-', ' ')),
     detail,
     custodianOf(share),
-    `${bag_found ?? '–'}, ${seal === 'not-looked' ? 'seal not checked' : `seal ${seal}`}${photo === null ? '' : `, photo ${photo.sha256.slice(0, 16)}…`}`,
+    `${bag_found ?? '–'}, ${seal === 'not-looked' ? 'seal not checked' : `seal ${seal === 'whole' ? 'intact' : seal}`}${photo === null ? '' : `, photo ${photo.sha256.slice(0, 16)}…`}`,
     new_bag === null ? '–' : `${new_bag}${new_seal === null ? '' : `, ${new_seal}`}`,
     [out_at, in_at].flatMap((at) => (at === null ? [] : formatUtcDateTime(at))).join(' to ') || '–',
     commitment === null ? '–' : `${commitment.slice(0, 20)}…`,
   ];
 }
 
-function custodianOf({ custody, label }: VerifiedShare): string {
-  if (custody === null) return label;
+function custodianOf({ custody, label, slot }: VerifiedShare): string {
+  if (custody === null) return label === slot ? 'not assigned' : label;
   const { custodian, role, deputy, place, acknowledged_on } = custody;
   return [
     `${custodian}${role === null ? '' : `, ${role}`}`,

@@ -22,10 +22,14 @@ export function parseKnownAnswer(text: string, path: string | null): KnownAnswer
   const [fault] = read.faults;
   if (fault === undefined) throw new EngineError('internal', 'The known answer was refused without a reason.');
   const { line, column, message, fix } = fault;
-  throw new EngineError('refused', `The known answer cannot be used. Line ${line}: ${message}`, {
-    hint: `An example of a whole file, for a backup that was encrypted with age, is { kind: age, file: backup.age }. ${fix}`,
-    at: { ...(path === null ? {} : { file: path }), line, column },
-  });
+  throw new EngineError(
+    'refused',
+    `The known answer, which says how the backups are encrypted, cannot be used. Line ${line}: ${message}`,
+    {
+      hint: `${fix} For a backup that was encrypted with age, { kind: age, file: backup.age } is a whole known answer.`,
+      at: { ...(path === null ? {} : { file: path }), line, column },
+    },
+  );
 }
 
 function unwrapped(read: YamlResult<z.output<typeof Wrapped>>): YamlResult<KnownAnswer> {

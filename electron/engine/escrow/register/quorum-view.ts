@@ -1,5 +1,12 @@
 /** Which shares count, and whether the available people can rebuild the key. Pure. */
-import type { QuorumView, ShareRow, ShareState, EscrowKeyView, EscrowView } from '../../../contract/escrow-register.ts';
+import type {
+  EscrowAlarm,
+  QuorumView,
+  ShareRow,
+  ShareState,
+  EscrowKeyView,
+  EscrowView,
+} from '../../../contract/escrow-register.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { commitmentToWords } from '../quorum/ask-quorum.ts';
 import { isCustodianRevoked, shareDueDate } from './due-verifications.ts';
@@ -101,14 +108,15 @@ export function quorumSentences({ threshold, total, ...shares }: QuorumView): st
   const [verified, reachable] = [shares.verified.length, shares.reachable.length];
   if (total === 1)
     return verified === 1
-      ? 'The key is not split, and it is verified. If it is lost, you cannot recover'
+      ? 'The key is verified, but it is not split into shares. If it is lost, you cannot recover'
       : 'The key is not split, and it is not verified';
   const counts = `${verified} of ${total} shares ${verified === 1 ? 'is' : 'are'} verified, and the key needs ${threshold}.`;
   if (verified < threshold) return `${counts} Verify ${threshold - verified} more`;
   if (reachable < threshold)
     return `${counts} Too many custodians are away: ${pluralize(reachable, 'share is', 'shares are')} available now`;
   if (verified === threshold) return `${counts} If one is lost, you cannot recover`;
-  if (reachable === threshold) return `${counts} Not every custodian can be reached, so no share is spare now`;
+  if (reachable === threshold)
+    return `${counts} Only ${reachable} are available now, because not every custodian can be reached`;
   return `${counts} You can still recover if ${pluralize(verified - threshold, 'share is', 'shares are')} lost`;
 }
 
@@ -119,13 +127,20 @@ export function withQuorumSentences(text: string, keys: readonly EscrowKeyView[]
   return quorum === undefined ? text : text.replace(quorum.words, quorumSentences(quorum));
 }
 
+/** For alarms whose released words name no next step. */
+const NEXT_STEPS: Readonly<Partial<Record<EscrowAlarm['kind'], string>>> = {
+  'share-wrong': '. Verify it again. If it still fails, re-split or replace the key',
+  'never-proven': '. Verify it at level L4',
+  'not-destroyed': '. Destroy the old shares, then record that',
+};
+
 /** The register for the window and the terminal. */
 export function registerForPeople<View extends Pick<EscrowView, 'keys' | 'detail'>>(view: View): View {
   const plain = (text: string): string => withQuorumSentences(text, view.keys);
   const keys = view.keys.map((key) => ({
     ...key,
     why: plain(key.why),
-    alarms: key.alarms.map((alarm) => ({ ...alarm, words: plain(alarm.words) })),
+    alarms: key.alarms.map((alarm) => ({ ...alarm, words: `${plain(alarm.words)}${NEXT_STEPS[alarm.kind] ?? ''}` })),
   }));
   return { ...view, keys, detail: plain(view.detail) };
 }

@@ -99,7 +99,9 @@ export function Custodians({
                 </>
               )}
               {share.away && <span className="tag away">{CUSTODIANS.away}</span>}
-              {share.file !== undefined && <div className="s12 t3 anywhere">{escapeInvisible(share.file)}</div>}
+              {share.file !== undefined && (
+                <div className="s12 t3 anywhere">{CUSTODIANS.file(escapeInvisible(share.file))}</div>
+              )}
             </td>
             <td className="t2">{textOr(share.custody?.place, CUSTODIANS.notRecorded)}</td>
             <td className="t2">

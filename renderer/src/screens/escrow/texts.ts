@@ -26,7 +26,7 @@ export const ESCROW_HEAD = {
   calendar: 'Due dates for a calendar (.ics)…',
   change: 'Change',
   continueCeremony: 'Continue the ceremony',
-  verifyOverdue: 'Verify what is overdue',
+  verifyOverdue: 'Verify what is due',
   verify: (isWholeKey: boolean) => (isWholeKey ? 'Verify the key' : 'Verify shares'),
   enrolKey: 'Enrol a key…',
   enrolAnotherKey: 'Enrol another key…',
@@ -79,7 +79,7 @@ export const COVERAGE = {
   backups: 'Backups',
   noSet: 'no backup set yet',
   notTestable: 'This key cannot be tested on this laptop.',
-  addSetHint: 'Add the backups that this key encrypts. Blackstart then tests the oldest and the newest one.',
+  addSetHint: 'Add the backups that this key encrypts. Then verify at level L4 to test the oldest and the newest one.',
   notTested: 'Not tested',
   levels: 'Levels:',
 };
@@ -93,6 +93,7 @@ export const CUSTODIANS = {
   title: (version: number) => `Custodians of v${version}`,
   explanation: 'A custodian is a person who keeps a key, or one part of it: a share.',
   notRecorded: 'not recorded',
+  file: (name: string) => `file: ${name}`,
   sealedAgain: (bag: string) => `${bag}, sealed again`,
   bag: (bag: string | null, seal: SealState | undefined) =>
     `${bag === null ? 'no bag' : escapeInvisible(bag)}, ${seal === undefined ? 'seal not inspected yet' : SEAL_WORD[seal]}`,
@@ -133,7 +134,7 @@ export const KEY_SERVICE = {
   notTestable: 'This key cannot be entered or tested here.',
   testOnline: (detail: string) => `${detail}. Test it online, with the key service.`,
   wrappingKey: 'Wrapping key',
-  keyVersion: 'Key version',
+  keyVersion: 'Version in the service',
   encryptedKey: 'Encrypted key',
   lastDecrypted: 'Last decrypted',
   decryptedOn: (at: string | null, now: number) =>
@@ -210,7 +211,7 @@ export const PURPOSE_LABELS: Readonly<Record<VerificationPurpose, string>> = {
 };
 
 export const STRENGTH_LABELS: Readonly<Record<ProofStrength, string>> = {
-  authenticated: 'authenticated',
+  authenticated: 'only the right key can do this',
   structural: 'only its structure was checked',
   none: 'this alone proves nothing',
 };
@@ -250,14 +251,14 @@ export function coverageLabel({ level, state, words }: Pick<CoverageCell, 'level
   }
 }
 
-/** `opens oldest and newest, 14 Aug, authenticated`. */
+/** `opens oldest and newest, 14 Aug`, and what makes the proof weak. */
 export function describeCoverage(
-  { words, at, strength }: Pick<CoverageCell, 'words' | 'at' | 'strength'>,
+  { words, at, strength, level }: Pick<CoverageCell, 'words' | 'at' | 'strength' | 'level'>,
   now: number,
 ): string {
-  return [words, at === null ? null : formatShortDay(at, now), strength === null ? null : STRENGTH_LABELS[strength]]
-    .filter((part) => part !== null)
-    .join(', ');
+  const weakness =
+    level === null || strength === null || strength === 'authenticated' ? null : STRENGTH_LABELS[strength];
+  return [words, at === null ? null : formatShortDay(at, now), weakness].filter((part) => part !== null).join(', ');
 }
 
 export function shareStatusLabel(
@@ -289,12 +290,12 @@ export function shareStatusLabel(
 export function describeQuorum({ threshold, total, verified, reachable }: QuorumView): string {
   if (total === 1)
     return verified.length === 1
-      ? 'One person holds the whole key.'
-      : 'One person holds the whole key. It is not verified.';
+      ? 'The key is not split into shares.'
+      : 'The key is not split into shares. It is not verified.';
   const have = `${reachable.length} of ${total} shares are available and verified, ${threshold} are needed`;
   const spare = reachable.length - threshold;
   if (spare < 0) return `${have}: ${pluralize(-spare, 'share is', 'shares are')} missing for a recovery`;
-  if (spare === 0) return `${have}: if one more is lost, recovery is impossible`;
+  if (spare === 0) return `${have}: no share in reserve`;
   return `${have}: ${pluralize(spare, 'share', 'shares')} in reserve`;
 }
 

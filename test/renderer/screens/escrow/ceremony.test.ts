@@ -277,7 +277,7 @@ describe('the words of the register', () => {
 
   it('say how many are available, and what one more loss does', () => {
     expect(describeQuorum(quorum([1, 2, 3]))).toBe(
-      '3 of 5 shares are available and verified, 3 are needed: if one more is lost, recovery is impossible',
+      '3 of 5 shares are available and verified, 3 are needed: no share in reserve',
     );
     expect(describeQuorum(quorum([1, 2]))).toMatch(/1 share is missing for a recovery$/u);
     expect(describeQuorum(quorum([1, 2, 3, 4]))).toMatch(/1 share in reserve$/u);

@@ -19,6 +19,8 @@ interface FrameProps {
   focused?: boolean;
   /** A dialog lies over it. */
   covered?: boolean;
+  /** What Esc does here. */
+  escape?: string;
   children?: ReactNode;
 }
 
@@ -30,6 +32,7 @@ export function CeremonyFrame({
   onEnd,
   focused = false,
   covered = false,
+  escape = CEREMONY.pause,
   children,
 }: FrameProps) {
   return (
@@ -43,7 +46,7 @@ export function CeremonyFrame({
       <footer className="foot2">
         <span className="keys">
           <span>
-            <kbd>Esc</kbd> {CEREMONY.pause}
+            <kbd>Esc</kbd> {escape}
           </span>
         </span>
         {onEnd !== null && (

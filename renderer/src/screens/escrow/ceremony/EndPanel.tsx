@@ -14,7 +14,7 @@ import { CeremonyFrame, BigVerdict } from './CeremonyFrame.tsx';
 import { SignPanel } from './SignPanel.tsx';
 import type { CeremonyPanelProps } from './ceremony-panel-props.ts';
 import { sharesToSeal, unvisitedShares, type CeremonyPosition } from './stages.ts';
-import { END, ceremonyVerdict } from './texts.ts';
+import { CEREMONY, END, ceremonyVerdict } from './texts.ts';
 
 type EndProps = CeremonyPanelProps & { onGo(place: CeremonyPosition): void };
 
@@ -166,6 +166,7 @@ function Finished({ ceremony, history, onDone, deliver }: EndProps) {
       }
       error={done.error}
       onEnd={null}
+      escape={CEREMONY.leave(held)}
       covered={reading}
       actions={
         <>

@@ -88,7 +88,11 @@ export function ShareEntry({
     <CeremonyFrame
       focused={!fileOnly && loaded === null}
       title={entryTitle(what, loaded !== null, fileOnly, share.tries)}
-      lead={ENTRY.lead(who, entryLead(ceremony.scheme, total, fileOnly), ceremony.goal === 'L1')}
+      lead={ENTRY.lead(
+        who,
+        loaded === null ? entryLead(ceremony.scheme, total, fileOnly) : ENTRY.nothingToType,
+        ceremony.goal === 'L1',
+      )}
       error={check.error ?? input.read.error}
       onEnd={onEnd}
       actions={

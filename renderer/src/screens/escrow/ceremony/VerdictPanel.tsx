@@ -31,7 +31,8 @@ export function VerdictPanel({
       : ceremony.proofs.length > 0 && opened === ceremony.proofs.length
         ? VERDICT.opensBackups(opened)
         : VERDICT.enrolledKey;
-  const said = good(share) ? '' : (share.detail ?? '');
+  // The record's words for a plain mismatch leave out the likeliest cause, a slip of the fingers, which `detail` names.
+  const said = good(share) || share.detail?.startsWith('It is not the enrolled') === true ? '' : (share.detail ?? '');
   return (
     <CeremonyFrame
       title={<BigVerdict state={state}>{title}</BigVerdict>}

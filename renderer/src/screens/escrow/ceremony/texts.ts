@@ -19,6 +19,7 @@ export const CEREMONY = {
   network: (isOffline: boolean) => (isOffline ? 'Laptop is offline' : 'Laptop is online'),
   pauseShortcut: 'Pause and clear what you typed',
   pause: 'pause and clear what you typed',
+  leave: (isHeld: boolean) => (isHeld ? 'leave; the shares stay in memory for up to 1 hour' : 'leave'),
   cancelCeremony: 'Cancel ceremony…',
   readFromFile: 'read from a file',
   nothingEnteredYet: 'nothing entered yet',
@@ -35,7 +36,7 @@ export const CEREMONY = {
 
 /** A ceremony that a step of a run needs. */
 export const IN_RUN = {
-  title: (title: string, version: number, step: string) => `${title} v${version}, for step ${step}`,
+  title: (title: string, version: number, step: string) => `${title} v${version}, for the step “${step}”`,
   loading: 'Loading the escrow register.',
   escrow: 'Escrow',
   otherCeremony: 'Another ceremony is in progress',
@@ -165,6 +166,7 @@ export const ENTRY = {
   lead: (who: string, how: string, isL1: boolean) =>
     `${who}. ${how} ${isL1 ? 'This ceremony does not rebuild the key.' : ''}`,
   fileRead: (size: string) => `${size} read. The content stays hidden.`,
+  nothingToType: 'You do not need to type it.',
   removeThisFile: 'Remove this file',
   what: (isWholeKey: boolean) => (isWholeKey ? 'key' : 'share'),
   clearLastGroup: 'Clear the last group',
@@ -202,6 +204,8 @@ export function entryLead(scheme: EscrowFormat, total: number | null, fileOnly: 
   if (scheme === 'horcrux') return 'A Horcrux share is a file. Choose it from the stick. Its content stays hidden.';
   const what =
     total === null ? 'Type it as written on the card' : `Type all ${total} characters, in the order on the card`;
+  if (scheme === 'ssss')
+    return `${what}, with the number and hyphen at the start. Spaces and capital letters do not matter. Only dots appear.`;
   return `${what}. Capital letters matter, spaces do not. Only dots appear.`;
 }
 
@@ -239,7 +243,7 @@ export const NEW_BAG = {
   bagNumber: 'Number of the new bag',
   sealNumber: 'Seal number, if there is one',
   done: (isSkipped: boolean, slot: string, bag: string) =>
-    isSkipped ? `${slot} was skipped` : `${slot} is back in bag ${bag}`,
+    isSkipped ? `${slot} was skipped` : `${slot} is sealed in the new bag ${bag}`,
   mayLeave: (custody: { custodian: string } | null) =>
     `${custody === null ? 'The custodian' : escapeInvisible(custody.custodian)} may leave.`,
   next: (name: string) => `Next: ${name}`,
@@ -286,7 +290,7 @@ export const FINDINGS = {
   'cannot-tell': { word: 'The shares cannot be compared', shape: 'unknown', tone: 'grey' },
   noSample: 'The key was not tested: there is no backup sample on this laptop.',
   sample: (which: string, set: string | null, opens: boolean, strength: string) =>
-    `${which}${set === null ? '' : ` of ${escapeInvisible(set)}`}${opens ? `, ${strength}` : ''}`,
+    `${which}${set === null ? '' : ` backup of the set “${escapeInvisible(set)}”`}${opens ? `, ${strength}` : ''}`,
 } as const;
 
 const QUORUM_VERDICTS: Readonly<Record<NonNullable<CeremonyView['quorum']>['state'], StatusLabel & { title: string }>> =
@@ -363,7 +367,7 @@ export const SIGN = {
   signed: { word: 'Signed', shape: 'confirmed', tone: 'green' },
   signing: { word: 'Signing', shape: 'needs', tone: 'amber' },
   waiting: { word: 'Waiting', shape: 'pending', tone: 'grey' },
-  passphrase: (name: string) => `Passphrase of ${name}, checked on this laptop`,
+  passphrase: (name: string) => `Blackstart passphrase of ${name}`,
   passphraseIsMissing: 'Enter the passphrase.',
 } as const;
 
@@ -373,6 +377,7 @@ export const RECORD_SIDE = {
   custodian: 'custodian',
   operator: 'operator',
   witness: 'witness',
+  otherBag: (bag: string) => `${bag}: not the expected bag`,
   dualControl: 'Dual control: nobody is alone with a share or a key.',
   bag: 'Bag',
   registered: 'Expected number',

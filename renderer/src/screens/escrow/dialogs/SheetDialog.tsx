@@ -4,6 +4,7 @@ import type { ErrorEnvelope } from '../../../../../electron/contract/errors.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { FormDialog } from '../../../components/FormDialog.tsx';
 import { SavedNotice } from '../../../components/StatusLabels.tsx';
+import { CONTROLS } from '../../../components/texts.ts';
 import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
 import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
 import type { VersionDialogProps } from './RegisterDialogs.tsx';
@@ -36,6 +37,7 @@ function Sheet({ title, html, error, name, data, onClose }: SheetProps) {
   return (
     <FormDialog
       wide
+      escape={CONTROLS.escapeCloses}
       title={title}
       onClose={onClose}
       id={`print ${name}`}

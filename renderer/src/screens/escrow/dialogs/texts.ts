@@ -19,8 +19,8 @@ export const ENROL_KEY = {
     hint: 'With at least 1, nobody is alone with a share (dual control).',
   },
   passphrase: 'Passphrase, if there is one',
-  isRandom: 'The key was generated with at least 128 bits of randomness',
-  diffusion: 'Made with the diffusion layer (ssss-split without -D)',
+  isRandom: 'The key is random, 128 bits or more (if you are not sure, do not tick this)',
+  diffusion: 'ssss-split was run without -D (its default)',
   chooseFiles: (hasShares: boolean) => (hasShares ? 'Choose share files…' : 'Choose key file…'),
   chosenFiles: (count: number, files: string) => `${pluralize(count, 'file', 'files')}: ${files}`,
   custodianOf: (file: string) => `Who holds ${file}? (optional)`,
@@ -92,7 +92,7 @@ export const BACKUP_SET = {
   looksSecret: (file: string, looksLike: string) => `${file} looks like ${looksLike}, so it was not loaded.`,
   knownAnswer: {
     label: 'How the backups are encrypted (YAML)',
-    hint: 'The same format as “answer:” in a runbook. Do not enter secrets.',
+    hint: 'For age files, “kind: age” is enough. Other kinds: see “Known answers” in the runbook guide. Do not enter secrets.',
   },
   loadFromFile: 'Load from a file…',
   sample: (which: string) => `${which} backup, if you use no pattern`,
@@ -105,6 +105,7 @@ export const BACKUP_SET = {
   },
   set: 'the set',
   needId: 'Enter the ID of the set.',
+  needSamples: 'Enter a file pattern, or choose the oldest and the newest backup.',
   needAnswer: 'Describe how the backups are encrypted.',
   saveBackupSet: 'Save backup set',
 };
@@ -131,7 +132,7 @@ export const START_CEREMONY = {
   tooFewWitnesses: (what: string) =>
     `There are not enough witnesses. A witness must not run the ceremony or hold ${what}. Enrol more people on the People screen.`,
   onlineDeviation: (why: string) => `${ONLINE_BECAUSE}${why}`,
-  whatItProves: 'What the ceremony must prove',
+  whatItProves: 'In a ceremony, custodians open their sealed bags and enter what is in them. What must it prove?',
   occasion: 'Occasion',
   whoRunsIt: 'Who runs the ceremony',
   choose: (count: number) => (count === 0 ? 'Nobody is enrolled yet' : 'Choose'),
@@ -177,7 +178,7 @@ export const WHOLE_GOALS: typeof GOALS = [
 export const RETIRE = {
   title: (version: number) => `Retire version ${version}`,
   consequence:
-    'Blackstart no longer checks this version. If its shares are lost, the backups that only this version opens are lost too. Check first which backups it opens.',
+    'Blackstart will stop checking this version. If its shares are lost, the backups that only this version opens are lost too. Check first which backups it opens.',
   reason: 'Why is it no longer needed?',
   confirm: (version: number) => `Type “v${version}” to confirm`,
   needVersion: (version: number) => `Type “v${version}” to confirm.`,
@@ -200,7 +201,7 @@ export const SHEET = {
   close: 'Close',
   saveVerificationRecord: 'Save the verification record',
   verificationRecord: 'Verification record',
-  saveAs: 'Save as…',
+  saveAs: 'Save in another format…',
   cards: (isAll: boolean) => (isAll ? 'Custodian cards' : 'Custodian card'),
   preparing: 'The document is being prepared.',
   submit: 'Save as PDF to print',
