@@ -30,7 +30,7 @@ export function firstPage(report: Report): Element[] {
     identity.type === 'escrow verification'
       ? []
       : [
-          heading('What happened, in UTC'),
+          heading('What happened: the steps by number, times in UTC'),
           timelinePicture(report),
           legend(results.clocks, report.timeline.injects.length),
         ];
@@ -90,15 +90,15 @@ function resultBoxes({ results, execution }: Report): Element {
     box(`Recovery time, ${target(results.rto.target_s)}`, span(results.rto.achieved_s), judged(results.rto)),
     box(`Data loss, ${target(results.rpo.target_s)}`, span(results.rpo.achieved_s), judged(results.rpo)),
     box(
-      'Assertions passed',
-      `${held} of ${asserted.length}`,
+      'Results that the steps checked',
+      asserted.length === 0 ? '–' : `${held} of ${asserted.length} correct`,
       failed > 0
-        ? tone('bad', `× ${pluralize(failed, 'step', 'steps')} failed`)
+        ? tone('bad', `× ${pluralize(failed, 'step', 'steps')} failed; see part 7`)
         : asserted.length > 0 && held === asserted.length
           ? tone('good', '✓ All passed')
           : tone(
               asserted.length === 0 ? 'quiet' : 'bad',
-              asserted.length === 0 ? '– none measured' : '× Not all passed',
+              asserted.length === 0 ? '– none checked' : '× Not all passed',
             ),
     ),
   ]);
@@ -153,14 +153,14 @@ function activationBlock({ activation, identity, approval }: Report): Element {
       ? null
       : `${brief(activation.declared_at) ?? ''}${activation.declared_by === null ? '' : `, ${activation.declared_by}`}`;
   return h('section', [
-    heading('Activation'),
+    heading('Start and end'),
     renderPairs([
       ['Outage', full(activation.outage_at)],
       ...(activation.outage_corrections ?? [])
         .slice(0, 1)
         .map(({ was }): [string, string | null] => ['First given as', full(was)]),
       ['Declared', declared],
-      ['Criterion', activation.criterion_met ?? activation.criterion],
+      ['Why declared', activation.criterion_met ?? activation.criterion],
       ['Service restored', brief(activation.restored_at)],
       [
         'Ended',

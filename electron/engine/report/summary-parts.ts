@@ -6,7 +6,7 @@ import { lineCells } from './execution-part.ts';
 
 export function summaryParts({ lines, not_proven, not_taken = [] }: Report): ReportPart[] {
   return [
-    ...(lines === undefined ? [] : [{ id: 'lines', title: 'Line by line', blocks: linesBlocks(lines) }]),
+    ...(lines === undefined ? [] : [{ id: 'lines', title: 'The recovery in short', blocks: linesBlocks(lines) }]),
     ...(not_proven === undefined
       ? []
       : [{ id: 'not-proven', title: 'Not proven', blocks: [...notProven(not_proven), ...notTaken(not_taken)] }]),
@@ -16,7 +16,7 @@ export function summaryParts({ lines, not_proven, not_taken = [] }: Report): Rep
 function linesBlocks(lines: NonNullable<Report['lines']>): ReportBlock[] {
   return [
     { kind: 'table', head: ['', 'What', 'Result', 'Target', 'Measured'], rows: lines.map(lineCells), none: 'None.' },
-    { kind: 'text', quiet: true, text: 'The steps of each line are in part 7.' },
+    { kind: 'text', quiet: true, text: 'A line is one stage of the recovery. Its steps are in part 7.' },
   ];
 }
 

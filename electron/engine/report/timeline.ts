@@ -83,11 +83,12 @@ function lineMarks(report: Report): Mark[] {
   if (activation.outage_at !== null) marks.push({ at: activation.outage_at, label: 'Outage', kind: 'outage' });
   for (const step of execution) {
     if (step.point_of_no_return && step.started_at !== null)
-      marks.push({ at: step.started_at, label: `No return ${step.number}`, kind: 'no-return' });
+      marks.push({ at: step.started_at, label: `Point of no return (step ${step.number})`, kind: 'no-return' });
   }
   for (const { at } of report.handovers ?? []) marks.push({ at, label: 'Handover', kind: 'handover' });
   const back = activation.restored_at ?? activation.finished_at;
-  if (back !== null) marks.push({ at: back, label: 'Back', kind: 'back' });
+  if (back !== null)
+    marks.push({ at: back, label: activation.restored_at === null ? 'Finished' : 'Restored', kind: 'back' });
   const target = targetAt(report);
   const { target_s: wanted, achieved_s: achieved } = results.rto;
   if (target !== null && wanted !== null && (achieved === null || wanted <= achieved * 3))
@@ -146,7 +147,7 @@ function laneNames(lanes: number, messagesTop: number, injected: number): Elemen
     s('text', { x: 0, y: y + 18, class: 'lane' }, label),
   ];
   const rows = Array.from({ length: lanes }, (_, lane) =>
-    name(TOP + lane * LANE, lane === 0 ? 'Main' : `Parallel ${lane}`),
+    name(TOP + lane * LANE, lane === 0 ? 'Steps' : `Parallel ${lane}`),
   ).flat();
   return [...rows, ...name(messagesTop, 'Notified'), ...(injected === messagesTop ? [] : name(injected, 'Injects'))];
 }

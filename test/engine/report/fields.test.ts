@@ -211,7 +211,7 @@ describe('a run of which everything is known has each field', () => {
     const groups = [...new Set(FIELDS.map(([group]) => group))];
     expect(groups).toHaveLength(14);
     expect([...markdown.matchAll(/^## (.+)$/gmu)].map(([, title]) => title)).toEqual([
-      'Line by line',
+      'The recovery in short',
       'Not proven',
       ...groups,
     ]);
