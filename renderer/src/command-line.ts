@@ -69,6 +69,10 @@ function shellWord(argument: string): string {
   return literal === '' || PLAIN.test(literal) ? argument : `'${argument.replaceAll("'", "'\\''")}'`;
 }
 
+export function formatOneLine(argv: readonly string[]): string {
+  return escapeInvisible(argv.map(shellWord).join(' '));
+}
+
 /** The program as it is typed at a prompt on another machine: its environment first, broken between words where it is long. */
 export function formatShellScript(
   commands: readonly (readonly string[])[],

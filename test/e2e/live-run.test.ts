@@ -18,7 +18,7 @@ import { expectAccessible, takePictures } from '../support/look.ts';
 import { filesWith, sealedSample, wholePage } from '../support/secret-traces.ts';
 import { TEXTS } from '../support/texts.ts';
 import { PYTHON } from '../support/python.ts';
-import { APPROVAL, BY_HAND, NO_RETURN } from '../../renderer/src/screens/run/dialogs/texts.ts';
+import { APPROVAL, BY_HAND, NO_RETURN, OUTCOME } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { ACTIONS, CLOCKS } from '../../renderer/src/screens/run/texts.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
 import { WARNINGS } from '../../renderer/src/screens/start/texts.ts';
@@ -358,14 +358,14 @@ describe('the run', () => {
     await openDialog(dialog);
     await dialog.getByText('Still running:').waitFor();
     await look('outcome-alive');
-    await tabTo(page, dialog.getByRole('button', { name: 'End process' }));
+    await tabTo(page, dialog.getByRole('button', { name: OUTCOME.endProcess }));
     await enterUntil(page, async () => !(await dialog.getByText('Still running:').isVisible()));
     await dialog.getByText('its processes have ended').waitFor();
     // The keeper opens the last valve by hand: the console looks for what must hold, whatever a person says.
     writeFileSync(join(runs, dirname(begun), 'full'), 'full\n');
     await choose(page, dialog, 'The step worked');
     await look('outcome');
-    await sendWords(page, dialog, dialog.getByLabel('How do you know?'), 'The gauge at the lock says full');
+    await sendWords(page, dialog, dialog.getByLabel(OUTCOME.reason.label), 'The gauge at the lock says full');
     await isAt('Measure the lock', /^Run step 13/u);
   });
 

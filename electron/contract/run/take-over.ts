@@ -151,9 +151,13 @@ export function unresolvedOutcomeEvents(run: RunState): RunEventBody[] {
       },
     ];
     if (step.effect !== null)
-      return unknown(`It was under way on ${device}: its outcome is unknown, and processes of it may live there`);
+      return unknown(
+        `This step was running on the other laptop (${device}). Its outcome is unknown, and it may still run there`,
+      );
     return step.state === 'succeeded' && step.plan.block.kind !== 'call' && usedScratch(run, step)
-      ? unknown(`It was done in scratch places of ${device}, which are not here: try it again, or say why it is done`)
+      ? unknown(
+          `Its result is in temporary places on the other laptop (${device}). Run it again, or say why it is done`,
+        )
       : [];
   });
 }

@@ -83,7 +83,7 @@ describe('a run that is taken up on another laptop', () => {
     const runState = takenUp(paper);
     expect(runState.order.map(({ state }) => state)).toEqual(['succeeded', 'unknown', 'pending']);
     expect(step(runState, 'b').reason).toBe(
-      'It was under way on device/far: its outcome is unknown, and processes of it may live there',
+      'This step was running on the other laptop (device/far). Its outcome is unknown, and it may still run there',
     );
     expect(runClockMs(runState, 'tool', { wall: BEGUN + 3_600_000, boot: 'here', up: 1 })).toBe(2000); // one second each, none of the hour between
     expect(inheritedStepEvents(paper.runState, TAKEN).map(({ data }) => data)).toEqual(

@@ -127,7 +127,9 @@ export function RunClocksPanel({ view, received }: { view: RunView; received: nu
       <Forecast view={view} />
       <DataLost rpo={view.rpo} isOver={view.finished_at !== null} />
       <div className="clock grow">
-        <span className="label">{CLOCKS.elapsed(clocks.since, view.outage_at === null)}</span>
+        <span className="label">
+          {view.restored_at === null ? CLOCKS.elapsed(clocks.since, view.outage_at === null) : CLOCKS.untilServiceBack}
+        </span>
         <span className="spent">
           <span className="v">{clocks.elapsed_s === null ? '0:00:00' : formatClock(clocks.elapsed_s)}</span>
           <ElapsedBar view={view} clocks={clocks} />

@@ -8,19 +8,13 @@ import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatHourMinute } from '../../wording.ts';
 import { SIDE_PANEL } from './texts.ts';
 
-const SHOWN_WARNINGS = 3;
-
 function Warnings({ view }: { view: RunView }) {
   if (view.lookout.length === 0) return null;
-  const shown = view.pace === undefined ? SHOWN_WARNINGS : view.lookout.length; // with lines, the panel is a dialog
   return (
-    <SideSection
-      title={SIDE_PANEL.warnings}
-      end={view.lookout.length > shown ? SIDE_PANEL.newest(shown, view.lookout.length) : undefined}
-    >
+    <SideSection title={SIDE_PANEL.warnings}>
       <div className="stack">
         {view.lookout
-          .slice(-shown)
+          .slice()
           .reverse()
           .map((line, index) => (
             <div className="notice c-amber" key={index}>

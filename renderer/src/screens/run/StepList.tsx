@@ -33,7 +33,14 @@ function Under({ step }: { step: StepView }) {
 }
 
 /** In these states the time of a step says less than what became of it. */
-const SAID_IN_WORDS: readonly StepView['state'][] = ['failed', 'skipped', 'not_executed', 'overridden', 'waiting'];
+const SAID_IN_WORDS: readonly StepView['state'][] = [
+  'failed',
+  'skipped',
+  'not_executed',
+  'overridden',
+  'waiting',
+  'deferred',
+];
 
 interface StepListProps {
   view: RunView;

@@ -68,7 +68,7 @@ export function Timeline({ view }: { view: RunView }) {
   const kinds = new Set(layout.lanes.flatMap((lane) => lane.bars.map((bar) => bar.kind)));
   return (
     <section className="tl-panel" aria-label={TIMELINE.timeline}>
-      {view.pace === undefined && (
+      {(view.pace === undefined || view.finished_at !== null) && (
         <div className="tl-head legend">
           <b className="s12 semi t1">{TIMELINE.timelineUtc}</b>
           <span className="grow" />

@@ -15,8 +15,9 @@ export const RUN = {
   goToIncident: 'Go to the incident (the run continues)',
   id: (id: ReactNode) => rich`run ${id}`,
   down: (services: string) => `Down: ${services}`,
-  checkWordsHint: (words: string) => `These words identify the last signed state of the record: ${words}`,
-  checkWords: (words: string) => `Fingerprint of the record: “${words}”`,
+  checkWordsHint: (words: string) =>
+    `These words are a checksum of the record. They change as the run goes on, and you need not note them: ${words}`,
+  checkWords: (words: string) => `Checksum of the record so far: “${words}”`,
   incident: 'Incident',
   home: 'Home',
 };
@@ -34,7 +35,7 @@ export const CLOCKS = {
   ended: 'Ended',
   utc: 'UTC',
   howEnded: (isAborted: boolean) => (isAborted ? 'aborted' : 'no step is left'),
-  forecastFinish: 'Forecast finish',
+  forecastFinish: 'Last step ends, forecast',
   forecast: (back: number | null, slack: number | null, isLate: boolean) =>
     `${back === null ? '' : `service back ${formatHourMinute(back)}, `}${slack === null ? 'from planned times and earlier runs' : isLate ? `${formatMinutes(-slack)} past the target` : `${formatMinutes(slack)} before the target`}`,
   allowed: (target: string) => `target: at most ${target}`,
@@ -52,8 +53,9 @@ export const CLOCKS = {
   clocks: 'Clocks',
   elapsed: (since: number | null, fromStart: boolean) =>
     `Elapsed${since === null ? '' : fromStart ? ` since ${formatHourMinute(since)}` : ` since the outage at ${formatHourMinute(since)}`}`,
-  tools: (time: string) => `tools ${time}`,
-  people: (time: string) => `people ${time}`,
+  untilServiceBack: 'Elapsed until the service was back',
+  tools: (time: string) => `programs ${time}`,
+  people: (time: string) => `waiting for people ${time}`,
   thirdParty: (time: string) => `waiting for a third party ${time}`,
 };
 
@@ -81,7 +83,7 @@ export const STEP = {
   leaveField: 'Leave the field, to use shortcuts again',
   fullOutput: 'Full output of the step',
   currentStep: 'Current step',
-  unattended: 'Nobody is working on this run.',
+  unattended: 'This run is not active.',
   howToContinue: (isInterrupted: boolean) =>
     isInterrupted
       ? 'Blackstart stopped during the run. Resume the run to continue.'
@@ -121,9 +123,9 @@ export const OUTPUT = {
   titleWithSize: (size: string) => `Output, ${size}`,
   typeShortcut: 'Type into the program (F6 to leave)',
   process: (pid: number) => `process ${pid}`,
-  lastLine: (ago: string) => `last line ${ago}`,
+  lastLine: (ago: string) => `last output ${ago}`,
   silent: 'no output for too long',
-  typing: (key: ReactNode) => rich`You are typing into the program. Press ${key} to leave.`,
+  typing: (key: ReactNode) => rich`Keys go to the program. ${key} stops that.`,
   type: (key: ReactNode) => rich`Type into the program ${key}`,
   full: (key: ReactNode) => rich`Full output ${key}`,
   label: (number: number) => `Output of step ${number}`,
@@ -213,6 +215,7 @@ export const NEXT_ACTION = {
   backTo: (step: number) => `Back to step ${step}`,
   wait: 'You have nothing to do until this ends.',
   waitWithBudget: 'You have nothing else to do until this ends.',
+  answerProgram: 'Answer the program if it asks.',
   idle: 'You have nothing to do now.',
 };
 
@@ -257,8 +260,7 @@ export const SHORTCUTS = {
 /** The panel at the side. */
 export const SIDE_PANEL = {
   warnings: 'Warnings',
-  newest: (shown: number, total: number) => `newest ${shown} of ${total}`,
-  ifStepFails: (number: number) => `If step ${number} fails`,
+  ifStepFails: (number: number) => `Possible causes if step ${number} fails`,
   people: 'People in this run',
   role: (wasOperator: boolean, role: string, isOperator: boolean) =>
     `${wasOperator ? 'previous operator' : role}${isOperator ? ', operator' : ''}`,
@@ -296,8 +298,8 @@ export const TIMELINE = {
 
 export type TimelineBarKind = 'tool' | 'people' | 'blocked' | 'waiting' | 'failed' | 'plan';
 export const KIND_WORD: Readonly<Record<TimelineBarKind, string>> = {
-  tool: 'tools',
-  people: 'people',
+  tool: 'programs',
+  people: 'waiting for people',
   blocked: 'waiting for a third party',
   waiting: 'waiting for approval',
   failed: 'failed',
@@ -329,7 +331,7 @@ function word(count: number): string {
 
 /** `verdict`: what does not hold, or why it ended. `how`: how the program ended and how many assertions held. */
 export function describeStepResult(
-  step: Pick<StepView, 'kind' | 'assertions' | 'exit_codes' | 'reason' | 'attempts'>,
+  step: Pick<StepView, 'kind' | 'assertions' | 'exit_codes' | 'reason' | 'attempts' | 'missing'>,
 ): {
   verdict: string;
   how: string;
@@ -339,7 +341,7 @@ export function describeStepResult(
     step.kind === 'check'
       ? 'The check ran'
       : step.exit_codes.length === 0
-        ? 'The command did not finish'
+        ? `The command did not ${step.missing.length > 0 ? 'start' : 'finish'}`
         : step.exit_codes.every((code) => code === 0)
           ? 'The command ended normally, exit code 0'
           : `The command ended with exit code ${step.exit_codes.join(', ')}`;

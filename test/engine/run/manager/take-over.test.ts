@@ -139,8 +139,8 @@ describe('a run of a dead laptop', () => {
       ].map(([id, was]) => ({ step: id, state: was, run, device: first.journal.device.name, head: head?.hash })),
     );
     expect(view.steps.map((one) => one.state)).toEqual(['succeeded', 'unknown', 'succeeded', 'unknown', 'pending']);
-    expect(view.steps.find(({ id }) => id === 'slow')?.reason).toContain('its outcome is unknown');
-    expect(view.steps.find(({ id }) => id === 'lay')?.reason).toContain('scratch places');
+    expect(view.steps.find(({ id }) => id === 'slow')?.reason).toContain('Its outcome is unknown');
+    expect(view.steps.find(({ id }) => id === 'lay')?.reason).toContain('temporary places');
 
     await second.runs.executeCommand(live.id, { do: 'retry', step: 'lay', reason: 'its place is another one' });
     await until(second, live.id, (now) => state(now, 'lay') === 'succeeded');

@@ -96,6 +96,7 @@ describe('a verdict', () => {
         exit_codes: [0],
         reason: 'Opened 0 of 3 samples',
         attempts: 1,
+        missing: [],
       }),
     ).toEqual({
       verdict: 'Opened 0 of 3 samples',
@@ -110,6 +111,7 @@ describe('a verdict', () => {
         assertions: [{ ok: false, title: 'All tenants', expected: '1250', actual: '0' }],
         exit_codes: [1],
         attempts: 2,
+        missing: [],
       }),
     ).toEqual({
       verdict: 'All tenants: expected 1250, measured 0',
@@ -118,9 +120,9 @@ describe('a verdict', () => {
   });
 
   it('says that nothing ran where nothing did', () => {
-    expect(describeStepResult({ kind: 'run', assertions: [], exit_codes: [], attempts: 1 }).how).toBe(
-      'The command did not finish.',
-    );
+    const step = { kind: 'run', assertions: [], exit_codes: [], attempts: 1 };
+    expect(describeStepResult({ ...step, missing: [] }).how).toBe('The command did not finish.');
+    expect(describeStepResult({ ...step, missing: ['kubectl'] }).how).toBe('The command did not start.');
   });
 });
 

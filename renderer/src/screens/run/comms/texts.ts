@@ -16,7 +16,7 @@ export const AUDIENCES = {
   channelsDown: (down: string, count: number) => `${down} ${count === 1 ? 'is' : 'are'} down, skipped`,
   noAnswer: (channels: string) => `No answer by ${channels}`,
   notifications: 'Notifications',
-  sent: (count: number) => `${count} sent so far`,
+  sent: (count: number) => `you notified ${count} so far`,
 } as const;
 
 /** `regulator duty is yes`, of `regulator_duty == "yes"`. */
@@ -30,12 +30,12 @@ export const NOTIFY = {
   title: (title: string) => `Notify: ${title}`,
   noFixedTime: 'no fixed time',
   due: (dueIn: string, seconds: number, time: string) => `${dueIn}, ${seconds < 0 ? 'was due' : 'due'} ${time}`,
-  noAnswer: (channel: string) => `No answer by ${channel}`,
+  noAnswer: (channel: string) => `Record: no answer by ${channel}`,
   inTabletop: 'This is an exercise. Do not notify anybody outside the room. Phone numbers are hidden.',
   inRehearsal: 'This is a rehearsal. Say so to everybody whom you notify. Saved messages are marked EXERCISE.',
   unknownValues: (names: string) => `Not known: ${names}. Fill it in where the message says so, or delete it.`,
   subject: 'Subject',
-  message: 'Message (you can edit it)',
+  message: 'Message (edit it, then send it yourself)',
   outdated: 'The run has changed since this message was written.',
   fillInAgain: 'Rewrite the message',
   saveMessage: 'Save the message',

@@ -51,7 +51,7 @@ export function ApprovalScopeList({ view, step }: { view: RunView; step: StepVie
       )}
       {next.length > 0 && (
         <section className="approved">
-          <h2 className="label">{APPROVAL.runsNext}</h2>
+          <h2 className="label">{APPROVAL.runsNext(next.length)}</h2>
           <ol>
             {next.map((one) => (
               <NextStep key={one.id} step={one} />

@@ -18,16 +18,16 @@ export const APPROVAL = {
   noApprover: (notSelf: boolean) =>
     `Nobody enrolled here may approve this step${notSelf ? ', except its operator' : ''}. Enrol somebody on the People screen.`,
   reason: 'Why is it refused?',
-  passphrase: 'Your passphrase, checked on this laptop',
+  passphrase: 'Your Blackstart passphrase',
   cannotBeUndone: 'Cannot be undone',
   command: (number: number) => `Command of step ${number}`,
   leadsTo: (steps: readonly string[]) =>
     `This approval allows ${steps.length === 1 ? 'a step' : `${steps.length} steps`} that cannot be undone: ${steps.join('; ')}.`,
   decidedBefore: 'Decided before',
   willRun: 'This command will run',
-  runsNext: 'What runs after the approval',
+  runsNext: (count: number) => `What runs after the approval: ${pluralize(count, 'step', 'steps')} in this list`,
   moreSteps: (count: number) =>
-    `${pluralize(count, 'more step follows', 'more steps follow')} without another approval. ${count === 1 ? 'It is' : 'They are'} not marked “cannot be undone”.`,
+    `${pluralize(count, 'more step follows', 'more steps follow')} without another approval. The runbook marks no point of no return in ${count === 1 ? 'it' : 'them'}.`,
   chooseWhoApproves: 'Choose who approves.',
   needReason: 'Enter a reason for the refusal.',
   enterYourPassphrase: 'Enter your passphrase.',
@@ -69,7 +69,7 @@ export const BY_HAND = {
     `${count > 0 ? `${missing}. ` : ''}The warnings and the report will show that it was done by hand, with your name.`,
   command: {
     label: 'Run this command on a machine that has the program',
-    hint: 'Copy it with Ctrl A, Ctrl C. Secrets are not shown, only their names.',
+    hint: 'Copy it with Ctrl A, Ctrl C. Replace the name of each secret with its value.',
   },
   outputOfCommand: 'Output of the command',
   outputHint: (count: number) =>
@@ -82,7 +82,7 @@ export const BY_HAND = {
   tooLarge: 'The pasted text is larger than 1 MiB. Attach it as a file.',
   needStatus: 'Enter an exit status from 0 to 255.',
   needReason: 'Enter who did it, and where.',
-  submit: (hasNoOutput: boolean) => (hasNoOutput ? 'Mark as done' : 'Check the output'),
+  submit: (hasNoOutput: boolean) => (hasNoOutput ? 'Mark as done' : 'Check output and mark as done'),
 };
 
 /** A step with an unknown outcome. */
@@ -94,12 +94,12 @@ export const OUTCOME = {
   stillRunning: 'Still running:',
   processes: (names: string) =>
     `${names}. The step cannot run again until all its processes have ended. Blackstart notices when they end.`,
-  endProcess: 'End process',
+  endProcess: 'Kill these processes',
   question: 'What did you find?',
-  reason: { label: 'How do you know?', hint: FORM.reasonHint },
-  needEnded: 'End the running processes first.',
+  reason: { label: 'What did you check?', hint: FORM.reasonHint },
+  needEnded: 'Wait until the processes end, or kill them.',
   chooseAnswer: 'Choose an answer.',
-  needReason: 'Enter how you know.',
+  needReason: 'Enter what you checked.',
 };
 
 export const OUTCOMES = [
@@ -108,7 +108,11 @@ export const OUTCOMES = [
     label: 'The step worked',
     detail: 'It counts as done by hand. Without its output, Blackstart cannot check every expected result.',
   },
-  { value: 'retry', label: 'It did nothing, or can safely run again', detail: 'The step runs again.' },
+  {
+    value: 'retry',
+    label: 'It did nothing, or can safely run again',
+    detail: 'The step runs again. If it stopped halfway, clean up first.',
+  },
   { value: 'skip', label: 'The step is no longer needed', detail: 'The run continues without it.' },
   {
     value: 'override',

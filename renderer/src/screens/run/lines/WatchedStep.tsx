@@ -1,4 +1,5 @@
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
+import { formatOneLine } from '../../../command-line.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
 import type { RunDialog } from '../dialogs/RunDialogs.tsx';
 import { LiveOutput } from '../LiveOutput.tsx';
@@ -15,7 +16,7 @@ export function WatchedStep({
   onDialog(dialog: RunDialog): void;
 }) {
   const title = LINE_PANEL.watched(step.state === 'running', step.number, escapeInvisible(step.title));
-  const command = escapeInvisible(step.commands.map((argv) => argv.join(' ')).join(' | '));
+  const command = `$ ${step.commands.map(formatOneLine).join(' | ')}`;
   return (
     <section className="watched" aria-label={title}>
       <p className="cut s13" title={command}>

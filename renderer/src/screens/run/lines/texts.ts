@@ -26,7 +26,7 @@ export function lineStatusLabel(status: LineStatus): StatusLabel {
 /** The list at the left. */
 export const LINES = {
   lines: 'Lines',
-  from: (time: string) => `from ${time}`,
+  from: (time: string) => `starts about ${time}`,
   // Beside a target in hours, `0:04` reads as four minutes.
   elapsed: (seconds: number) => (seconds < 60 ? formatRoughDuration(seconds) : formatStepClock(seconds)),
   earlier: (count: number) => pluralize(count, 'earlier step', 'earlier steps'),
@@ -62,14 +62,14 @@ export const PROGRESS = {
 export const LINE_PANEL = {
   title: (number: number, title: string) => `Line ${number}: ${title}`,
   introduction: (stops: number) =>
-    `These steps run by themselves. The line stops ${stops === 0 ? '' : 'where it needs you, and '}if a step fails.`,
+    `A line is one stage of the recovery. Its steps run by themselves. Blackstart stops ${stops === 0 ? '' : 'before a step that needs you or cannot be undone, and '}if a step fails.`,
   needsYou: (seconds: number, title: string) =>
     `Needs you ${seconds < 60 ? 'next' : `in about ${formatRoughDuration(seconds)}`}: ${title}`,
   startLine: (number: number) => `Start line ${number}`,
-  nothingAhead: 'No more questions are planned. Stay near: a step can fail.',
-  afterThat: 'After that',
-  found: 'Found so far',
-  inLine: (number: number) => `line ${number}`,
+  nothingAhead: 'No later step needs you. Keep watching: a step can fail.',
+  afterThat: 'After that, times in UTC',
+  found: 'Latest results that passed',
+  inLine: (number: number) => `in line ${number}`,
   thenRuns: (number: number) => `After this, line ${number} continues by itself`,
   watched: (isRunning: boolean, number: number, title: string) =>
     `${isRunning ? 'Running now' : 'Ran last'}: step ${number}, ${title}`,

@@ -53,7 +53,7 @@ export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
   };
   return (
     <section className="ask" ref={place}>
-      <h2 className="s16">{escapeInvisible(asks.confirm)}</h2>
+      <h2 className="s16">{QUESTION.confirmThat(escapeInvisible(asks.confirm))}</h2>
       {asks.checklist.length > 0 && (
         <div className="ticks">
           {asks.checklist.map((item, index) => (

@@ -8,13 +8,14 @@ import { rich } from '../../../rich.ts';
 /** A step that needs approvals. */
 export const APPROVALS = {
   needed: (quorum: number, roles: string, notSelf: boolean) =>
-    `Needs ${quorum === 1 ? 'one approval' : `${quorum} approvals by different people`} from: ${roles}.${notSelf ? ' The operator cannot approve it.' : ''}`,
+    `Needs ${quorum === 1 ? 'one approval' : `${quorum} approvals by different people`}. Role: ${roles}.${notSelf ? ' The operator cannot approve it.' : ''}`,
   given: ({ role, verdict, at, unattended, reason }: StepView['approvals'][number]) =>
     `${escapeInvisible(role)}, ${verdict} at ${formatUtcTime(at)} UTC${unattended ? ', unattended' : ''}${reason === undefined ? '' : `: ${escapeInvisible(reason)}`}`,
 };
 
 /** Steps to sign off, decide, do by hand or notify. */
 export const QUESTION = {
+  confirmThat: (statement: string) => `Confirm when true: ${statement}`,
   needReason: 'Enter how you know.',
   reason: 'How do you know?',
   decide: (label: string) => `Decide: ${label}`,
@@ -23,7 +24,7 @@ export const QUESTION = {
   note: (isRequired: boolean) => (isRequired ? 'Note (required)' : 'Note (optional)'),
   addEvidence: (isPhoto: boolean) => `Add a ${isPhoto ? 'photo' : 'file'}…`,
   notify: (title: string) => `Notify: ${title}`,
-  noAnswer: (channel: string) => `No answer by ${channel}`,
+  noAnswer: (channel: string) => `Record: no answer by ${channel}`,
   preview: (question: string) => `Question in this step: ${question}`,
   needTicks: (open: number, count: number) => `Tick the remaining ${open} of ${count}.`,
   enterNote: 'Enter a note.',
