@@ -1,4 +1,15 @@
 /** How times and amounts are said to people, the same on the page, in reports and in the terminal. */
+import type { ProofLevel } from './vocabulary.ts';
+
+/** The ids stay in runbooks and JSON. */
+export const PROOF_LEVEL_NAMES: Readonly<Record<ProofLevel, string>> = {
+  seen: 'Found',
+  listed: 'Readable',
+  intact: 'Intact',
+  restored: 'Restored',
+  asserted: 'Data checked',
+  'key-proven': 'Key checked',
+};
 
 /** `1 h 24 min`, `12 min 30 s`, `45 s`, `3 d 4 h`: at most two units, for sentences. */
 export function formatDuration(seconds: number): string {

@@ -104,7 +104,7 @@ describe('prove', () => {
       INSERT INTO public.log VALUES (1500000000);`,
       ),
     );
-    expect(proof.summary).toBe('shop is restored. 2 tables with 4 rows came back.');
+    expect(proof.summary).toBe('shop is restored as a test. 2 tables with 4 rows came back.');
     expect(proof.backup.summary).toMatch(/^PostgreSQL 15 dump/u);
     expect(proof.tables.map(({ name, newest }) => [name, newest?.at])).toEqual([
       ['Shop.user', '2020-01-01T00:00:00.000Z'],

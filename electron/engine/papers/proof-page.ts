@@ -5,7 +5,13 @@ import type { BackupProof } from '../../contract/prove.ts';
 import { BackupEvidence } from '../../contract/readiness.ts';
 import type { Runbook } from '../../contract/runbook.ts';
 import { optionalSeconds } from '../../contract/scalars.ts';
-import { formatBytes, formatDuration, formatUtcDateTime, pluralize } from '../../contract/wording.ts';
+import {
+  PROOF_LEVEL_NAMES,
+  formatBytes,
+  formatDuration,
+  formatUtcDateTime,
+  pluralize,
+} from '../../contract/wording.ts';
 import { statusMark, type StatusMark } from '../document/block.ts';
 import { renderPairs } from '../document/render-part.ts';
 import { sheetHeader } from '../document/sheet.ts';
@@ -200,7 +206,7 @@ function backupSection({ id, backup, copy, choice, evidence, level, runbook, che
     ['Picked rows', picked.length === 0 ? undefined : picked.join('\n')],
     [
       'Proof',
-      `${id}; level reached: ${level ?? 'none'}${runbook === null ? '' : `; checks of the runbook ${runbook}`}`,
+      `${id}; level reached: ${level === null ? 'none' : PROOF_LEVEL_NAMES[level].toLowerCase()}${runbook === null ? '' : `; checks of the runbook ${runbook}`}`,
     ],
   ];
   return section('The copy that was tested', [
@@ -220,7 +226,7 @@ function describeChoice({ by, among, draw }: BackupProof['choice']): string {
     case 'search':
       return `By the search for the first broken copy, from ${copies}`;
     case 'auditor':
-      return `By the auditor’s words, from ${copies}. The choice was recorded before the restore.${draw === undefined ? '' : ` Try ${draw.attempt} for this backup on this laptop. Copy ${draw.position} from the oldest: the first 12 hex digits of the words’ SHA-256, modulo ${among}, plus 1.`}`;
+      return `Drawn by lot from ${copies}, with words that the auditor gave before the restore.${draw === undefined ? '' : ` This is draw number ${draw.attempt} for this backup on this laptop. It picked copy ${draw.position}, counted from the oldest. To check that: the first 12 hex digits of the SHA-256 of the words, modulo ${among}, plus 1.`}`;
   }
 }
 

@@ -17,7 +17,7 @@ export const SHOP_PROOF: BackupProof = {
   started_at: '2026-09-22T09:05:00.000Z',
   ended_at: '2026-09-22T09:09:00.000Z',
   outcome: 'pass',
-  summary: 'It is restored.',
+  summary: 'It is restored as a test.',
   level: 'asserted',
   evidence: { restore_ms: 220_000, size: 1_200_000_000, sha256: '4be190c7'.repeat(8) },
   tables: [

@@ -89,7 +89,7 @@ afterAll(async () => {
 describe('a dump of MariaDB', () => {
   it('climbs to key-proven, with the evidence of every rung', async () => {
     const found = await bench.probe({ ...probe, at: 'a.sql.gz', level: 'key-proven', assert: [TENANTS], key: PROOF });
-    expect(found.summary).toBe('a.sql.gz is restored, its content is as expected, and the key opens it.');
+    expect(found.summary).toBe('a.sql.gz is restored as a test, its content is as expected, and the key opens it.');
     expect(found).toMatchObject({
       outcome: 'pass',
       evidence: { level: 'key-proven', key: { strength: 'authenticated', samples: 2, opened: 2 } },
@@ -122,7 +122,7 @@ describe('a dump of MariaDB', () => {
         { query: 'SELECT name FROM tenants WHERE id = 7', stdout: { equals: 'tenant 7 of the lantern keepers ä' } },
       ],
     });
-    expect(found.summary).toContain('restored, and its content is as expected');
+    expect(found.summary).toContain('restored as a test, and its content is as expected');
     expect(existsSync(at('owned'))).toBe(false);
   });
 

@@ -65,7 +65,7 @@ describe('a custom dump', () => {
       assert: [TENANTS],
       key: PROOF,
     });
-    expect(found.summary).toBe('a.dump is restored, its content is as expected, and the key opens it.');
+    expect(found.summary).toBe('a.dump is restored as a test, its content is as expected, and the key opens it.');
     expect(found).toMatchObject({
       outcome: 'pass',
       evidence: {
@@ -351,7 +351,7 @@ describe('a dump of all databases', () => {
       ],
       key: PROOF,
     });
-    expect(found.summary).toBe('all.sql.gz is restored, its content is as expected, and the key opens it.');
+    expect(found.summary).toBe('all.sql.gz is restored as a test, its content is as expected, and the key opens it.');
   });
 
   it('asks which database when there are several', async () => {

@@ -76,7 +76,7 @@ describe('a restic repository', () => {
       full_size: '1GiB',
     });
     expect(found.summary).toMatch(
-      /^The snapshot [0-9a-f]{8} is restored, its content is as expected, and the key opens it\.$/u,
+      /^The snapshot [0-9a-f]{8} is restored as a test, its content is as expected, and the key opens it\.$/u,
     );
     expect(found).toMatchObject({
       outcome: 'pass',

@@ -98,7 +98,9 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
       key: { ...SECRETS, query: 'read canary' },
       full_size: '30GiB',
     });
-    expect(found.summary).toBe('files_1.tar.gz is restored, its content is as expected, and the key opens it.');
+    expect(found.summary).toBe(
+      'files_1.tar.gz is restored as a test, its content is as expected, and the key opens it.',
+    );
     expect(found).toMatchObject({
       outcome: 'pass',
       evidence: {
@@ -163,7 +165,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
         key: SECRETS,
         ...(engine === 'postgres-dumpall' ? { database: 'ampora' } : {}),
       });
-      expect(found.summary, engine).toContain('restored, its content is as expected, and the key opens it');
+      expect(found.summary, engine).toContain('restored as a test, its content is as expected, and the key opens it');
       expect(found, engine).toMatchObject({ outcome: 'pass', evidence: { level: 'key-proven' } });
     }
   });

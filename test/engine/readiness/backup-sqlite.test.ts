@@ -61,7 +61,8 @@ describe('an SQLite backup', () => {
     });
     expect(found).toMatchObject({
       outcome: 'pass',
-      summary: 'backup.db is restored, its content is as expected, and the key opens it (intact could not be proven).',
+      summary:
+        'backup.db is restored as a test, its content is as expected, and the key opens it (intact could not be proven).',
       evidence: { level: 'key-proven', asserted: 2 },
     });
   });

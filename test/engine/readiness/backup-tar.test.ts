@@ -70,7 +70,7 @@ describe('an archive of tar', () => {
       assert: [TENANTS, { query: 'read etc/version', stdout: { equals: '2.4.1' } }],
       key: PROOF,
     });
-    expect(found.summary).toBe(`${name} is restored, its content is as expected, and the key opens it.`);
+    expect(found.summary).toBe(`${name} is restored as a test, its content is as expected, and the key opens it.`);
     expect(found).toMatchObject({
       outcome: 'pass',
       evidence: { level: 'key-proven', files: 42, key: { strength: 'authenticated', opened: 1 } },

@@ -40,9 +40,9 @@ const LEVEL_WORDS: Readonly<Record<ProofLevel, string>> = {
   seen: 'there',
   listed: 'readable as an archive',
   intact: 'intact',
-  restored: 'restored',
-  asserted: 'restored, and its content is as expected',
-  'key-proven': 'restored, its content is as expected, and the key opens it',
+  restored: 'restored as a test',
+  asserted: 'restored as a test, and its content is as expected',
+  'key-proven': 'restored as a test, its content is as expected, and the key opens it',
 };
 
 export class ProofLadder {

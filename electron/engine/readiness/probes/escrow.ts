@@ -57,7 +57,7 @@ function judgeLevel(
   const said = { ...evidence, level: reached };
   const warning = view.alarms.find(({ kind }) => kind !== 'never-proven' || wanted === 'L4');
   return warning === undefined
-    ? pass(`The key ${view.key} has reached ${LEVEL[reached]}. ${quorumSentences(current.quorum)}.`, said)
+    ? pass(`The key ${view.key} has reached escrow level ${LEVEL[reached]}. ${quorumSentences(current.quorum)}.`, said)
     : warn(toSentence(withQuorumSentences(warning.words, [view])), said);
 }
 

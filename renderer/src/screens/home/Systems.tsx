@@ -1,4 +1,5 @@
 import type { SystemRow } from '../../../../electron/contract/home.ts';
+import { PROOF_LEVEL_NAMES } from '../../../../electron/contract/wording.ts';
 import { ScreenLink } from '../../components/Buttons.tsx';
 import { ProofLevelMeter, Meter } from '../../components/Measures.tsx';
 import { StatusWord, Flag } from '../../components/StatusLabels.tsx';
@@ -15,7 +16,7 @@ function Backup({ backup, now }: { backup: SystemRow['backup']; now: number }) {
     <>
       <div className="row">
         <ProofLevelMeter level={backup.level} />
-        <span>{backup.level ?? SYSTEMS.notProven}</span>
+        <span>{backup.level === null ? SYSTEMS.notProven : PROOF_LEVEL_NAMES[backup.level]}</span>
       </div>
       <div className="sub wrap">
         {backup.at === null ? escapeInvisible(backup.summary) : SYSTEMS.checked(backup.at, now)}

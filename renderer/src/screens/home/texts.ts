@@ -62,7 +62,7 @@ export const FIRST_STEPS = {
 
 export const EXAMPLES = {
   summary: (count: number, hidden: boolean) =>
-    `Examples (${pluralize(count, 'system', 'systems')}${hidden ? '' : ', counted in drills and action items'})`,
+    `Examples (${pluralize(count, 'system', 'systems')}${hidden ? '' : ', also shown on other screens'})`,
   introduction: (systems: readonly string[]) => `These come with Blackstart: ${systems.map(named).join(', ')}.`,
   read: 'Read their runbooks',
   drill: 'Try the First drill',
@@ -74,7 +74,7 @@ const RECOVERY_KINDS: Readonly<Record<string, string>> = { live: 'Live recovery'
 
 export const SYSTEMS = {
   label: 'Systems',
-  columns: ['System', 'Would it recover?', 'Newest backup, proof', 'Last recovery, against target', 'Next due'],
+  columns: ['System', 'Would it recover?', 'Newest backup, proof', 'Last recovery and its target', 'Next due'],
   runbooks: (count: number) => pluralize(count, 'runbook', 'runbooks'),
   notProven: 'not proven',
   checked: (at: string, now: number) => `checked ${formatAgo(at, now)}`,
@@ -100,7 +100,7 @@ export const OPEN_WORK = {
   liveIncident: 'incident',
   openIncident: (title: string) => `Open the incident ${title}`,
   incidentClock: (since: number, forecast: number | null) =>
-    `${formatMinutes(since)} since the outage${forecast === null ? '' : `, the last expected after ${formatDuration(forecast)}`}`,
+    `${formatMinutes(since)} since the outage${forecast === null ? '' : `, expected downtime ${formatDuration(forecast)}`}`,
   memberClock: (achieved: number | null, target: number | null) => {
     if (achieved !== null) return formatAgainstTarget(achieved, target);
     return target === null ? 'no target' : `target ${formatDuration(target)}`;

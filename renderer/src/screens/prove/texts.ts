@@ -36,7 +36,7 @@ export const CHOOSE = {
   title: 'Prove a backup',
   detail: 'Blackstart restores it on this laptop and counts what came back. The backup itself is only read.',
   drop: 'Drop a backup here',
-  kinds: 'A dump, a database file, a folder of copies or a repository. Or paste an s3:// address.',
+  kinds: 'A dump, a database file, a folder of backups or a backup repository. Or paste an s3:// address.',
   file: 'Choose a file…',
   folder: 'Choose a folder…',
   address: 'Path or address of the backup',
@@ -121,8 +121,8 @@ export const PICK = {
   ] as const,
   copy: 'Copy to restore',
   option: ({ name, made_at }: DatedCopy) => `${formatMoment(made_at)} UTC, ${escapeInvisible(name)}`,
-  words: 'The auditor’s words',
-  wordsHint: 'They choose the copy and the rows. They are recorded before the restore, and printed on the signed page.',
+  words: 'Any words that the auditor gives',
+  wordsHint: 'The copy and some rows are drawn by lot from these words. The signed page shows them.',
   needWords: 'Enter the auditor’s words.',
   scan: 'Read a QR code…',
 };
@@ -196,7 +196,7 @@ export const RESULT = {
   unknown: 'This does not mean that the backup is broken. Correct the cause above, then prove it again.',
   tested: ({ by, ended_at, choice: { words } }: BackupProof) =>
     escapeInvisible(
-      `Tested by ${by}, ${formatMoment(ended_at)} UTC.${words === undefined ? '' : ` Chosen by the auditor’s words “${words}”.`}`,
+      `Tested by ${by}, ${formatMoment(ended_at)} UTC.${words === undefined ? '' : ` The copy was drawn by lot, from the auditor’s words “${words}”.`}`,
     ),
   removed: 'The scratch data is removed. The backup was not changed.',
   projected: (time: string) => `${time}. A small sample overstates the time.`,

@@ -1,4 +1,4 @@
-import { capitalize, formatBytes, formatDuration } from '../../../../electron/contract/wording.ts';
+import { PROOF_LEVEL_NAMES, formatBytes, formatDuration } from '../../../../electron/contract/wording.ts';
 import type { CSSProperties } from 'react';
 import type { CheckResult, ReadinessReport } from '../../../../electron/contract/readiness.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
@@ -34,7 +34,7 @@ export function LevelList({ levels }: { levels: readonly LadderLevel[] }) {
         const style: CSSProperties & Record<'--n', string> = { '--n': String(index) };
         return (
           <li key={one.level} style={style} className={CLASS[one.state]}>
-            <b>{capitalize(one.level)}</b>
+            <b>{PROOF_LEVEL_NAMES[one.level]}</b>
             <span
               className={`few-lines${one.state === 'failed' ? ' tx c-red' : ''}`}
               title={escapeInvisible(one.detail)}

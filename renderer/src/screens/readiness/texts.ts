@@ -30,7 +30,7 @@ export const READINESS = {
   runbook: 'Runbook',
   forgetShortcut: 'Forget the secrets that are in memory',
   cachedSecrets: (names: ReactNode, isOne: boolean) =>
-    rich`In memory for these checks: ${names}. ${isOne ? 'It is' : 'They are'} never saved, and removed when this window closes.`,
+    rich`In memory for these checks: ${names}. ${isOne ? 'It is' : 'They are'} never saved, and removed when you close Blackstart.`,
   forget: (isOne: boolean) => (isOne ? 'Forget secret' : 'Forget secrets'),
   running: (count: number) => pluralize(count, 'check is running', 'checks are running or waiting'),
   waiting: 'Waiting for the first check to report.',
@@ -71,7 +71,7 @@ export const CHECKS = {
   selectedCheck: 'Selected check',
   severity: (severity: string) => `${severity} if it fails`,
   checked: ({ duration_ms, expires_at }: CheckResult, time: string, now: number) =>
-    `Checked ${time} UTC${duration_ms === null || duration_ms < 1000 ? '' : `, took ${formatDuration(duration_ms / 1000)}`}${expires_at === null ? '' : `, valid until ${formatDayTime(expires_at, now)} UTC`}`,
+    `Checked ${time} UTC${duration_ms === null || duration_ms < 1000 ? '' : `, took ${formatDuration(duration_ms / 1000)}`}${expires_at === null ? '' : `, check again by ${formatDayTime(expires_at, now)} UTC`}`,
   whatToDo: 'What to do',
   signOff: 'Sign off…',
   run: (busy: boolean) => (busy ? 'Checking' : 'Run this check'),
@@ -84,6 +84,7 @@ export function validFor(check: CheckResult, now: number): string {
   if (check.checked_at === null) return 'never checked';
   if (check.outcome === 'fail') return 'failed';
   if (check.outcome === 'unknown') return 'unknown';
+  if (check.outcome === 'overridden') return 'overridden';
   if (check.expires_at === null) return '–';
   const left = Date.parse(check.expires_at) - now;
   return left > 0 && !check.expired ? formatRoughDuration(left / 1000) : `expired ${formatAgo(check.expires_at, now)}`;
@@ -93,7 +94,7 @@ export function validFor(check: CheckResult, now: number): string {
 export const BACKUP = {
   age: (age: string) => `${age} old`,
   label: (title: string, level: string | null) => `Proof of ${title}: ${level ?? 'nothing proven'}`,
-  hint: 'Levels of this check. Only the last three prove a usable backup',
+  hint: 'Only “Restored” or higher proves a backup',
   failed: 'failed',
   notProven: 'not proven',
   fetched: (duration: string) => `Fetched in ${duration}. `,
@@ -128,7 +129,7 @@ export const SIGN_OFF = {
 export const SECRET = {
   dialog: { title: 'Provide a secret for the checks', label: 'Provide secret' },
   introduction:
-    'The secret stays in memory for the checks of this runbook until you press “Forget secret” or this window closes. It is never saved.',
+    'The secret stays in memory for the checks of this runbook until you press “Forget secret” or close Blackstart. It is never saved.',
   whichSecret: 'Which secret',
   secret: 'Secret',
   noSecrets: 'This runbook uses no secrets.',
@@ -182,6 +183,10 @@ const EVIDENCE_LABELS: Readonly<Record<string, string>> = {
   not_after: 'Valid until',
   free: 'Free',
   rows: 'Rows',
+  dated_by: 'Date taken from',
+  made_at: 'Backup made',
+  asked: 'Asked of',
+  by: 'Confirmed by',
 };
 const MOMENT = /^\d{4}-\d\d-\d\dT[\d:.]+Z$/u;
 
@@ -197,6 +202,7 @@ export function formatEvidence(key: string, value: EvidenceValue): string {
     if (key === 'size' || key.endsWith('bytes') || key === 'free') return formatBytes(value);
     return value.toLocaleString('en');
   }
+  if (key === 'reason' && value === 'not-attested') return 'nobody has signed off yet';
   if (typeof value === 'boolean') return value ? 'yes' : 'no';
   if (typeof value === 'string') return MOMENT.test(value) ? formatUtcDateTime(value) : escapeInvisible(value);
   if (value === null) return 'none';

@@ -64,7 +64,7 @@ describe('a dump of a whole application', () => {
     ['postgres-custom', 'folder'],
   ] as const)('restores without its machine: %s, %s', async (engine, name) => {
     const found = await bench.probe({ kind: 'backup', engine, at: name, level: 'asserted', assert: HOLDS });
-    expect(found.summary).toContain('is restored, and its content is as expected');
+    expect(found.summary).toContain('is restored as a test, and its content is as expected');
   });
 
   it('says itself when it was made', async () => {
