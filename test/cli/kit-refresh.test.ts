@@ -67,7 +67,10 @@ describe('a kit', () => {
     const stranger = await kit('verify', 'stick', '--json');
     expect([stranger.status, stranger.json()]).toEqual([
       1,
-      { ok: false, problem: 'No known key signed this; it is signed by kit-maker.' },
+      {
+        ok: false,
+        problem: 'No known key signed this. It is signed as kit-maker, with a key that this laptop does not know.',
+      },
     ]);
     stick.put('toolbox/bell', '#!/bin/sh\necho dang\n');
     const other = await kit('verify', 'stick', '--trust', vkey);
@@ -148,7 +151,7 @@ describe('a kit', () => {
       what: 'Imported kit',
       state: 'unknown',
       found: expect.stringMatching(
-        /^kit 2 of \d{4}-\d\d-\d\d, signed by kit-maker, 2 files; \d+ items are missing, \d+ of them block a recovery$/u,
+        /^kit 2, made on \d{4}-\d\d-\d\d, signed by kit-maker, 2 files; \d+ items are missing, \d+ of them block a recovery$/u,
       ),
     });
     expect((await kit('status')).stdout).toContain('tool gong-of-nobody, for wiki-restore');
@@ -183,7 +186,9 @@ describe('a kit', () => {
     await signed();
     const stranger = await kit('import', 'stick', '--json');
     expect(stranger.status).toBe(4);
-    expect(errorOf(stranger).message).toBe('No known key signed this; it is signed by kit-maker.');
+    expect(errorOf(stranger).message).toBe(
+      'No known key signed this. It is signed as kit-maker, with a key that this laptop does not know.',
+    );
     expect((await kit('import', 'nowhere', '--trust', vkey)).status).toBe(3);
     expect((await kit('import', '.', '--trust', vkey)).status).toBe(3);
     expect((await kit('import', 'stick', '--trust', 'no key at all')).status).toBe(4);

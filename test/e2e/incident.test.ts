@@ -121,7 +121,7 @@ describe('an incident', () => {
     await confirmStep('Count the zones');
     await confirmStep('Start the name service');
     await backToIncident();
-    await expect.poll(() => text(card('Name Service'))).toMatch(/Back, run continues.*2\d min/u);
+    await expect.poll(() => text(card('Name Service'))).toMatch(/Back, steps remain.*2\d min/u);
     await page.keyboard.press('2');
     await submitStart(page);
     await expect.poll(() => stepHeading(page)).toContain('Fetch the dump');

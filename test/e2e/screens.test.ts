@@ -21,6 +21,7 @@ import { makeStick } from '../support/kit-stick.ts';
 import { TEXTS } from '../support/texts.ts';
 import { SERVICES } from '../../renderer/src/screens/outage/texts.ts';
 import { READINESS } from '../../renderer/src/screens/readiness/texts.ts';
+import { FORM } from '../../renderer/src/components/texts.ts';
 import { FAILED_SCREEN } from '../../renderer/src/app/texts.ts';
 import { showExamples } from '../support/start-run.ts';
 
@@ -198,7 +199,7 @@ describe('the quiet screens', () => {
     await enterUntil(page, () => page.getByRole('heading', { name: 'Kit 7 is in place' }).isVisible());
     await look('kit-imported');
     await enterUntil(page, async () => !(await dialog.isVisible()));
-    await page.getByRole('cell', { name: /^kit 7 of .* signed by kit-maker, 5 files/u }).waitFor();
+    await page.getByRole('cell', { name: /^kit 7, made on .* signed by kit-maker, 5 files/u }).waitFor();
     await look('kit-refreshed');
     await go('Runbooks');
     await page.getByRole('button', { name: 'Bring the wiki back', exact: true }).waitFor();
@@ -215,7 +216,7 @@ describe('the quiet screens', () => {
     await look('kit-older');
     await dialog.getByText('A reason for the older kit is missing.').waitFor();
     await page.keyboard.press('Escape');
-    await page.getByRole('cell', { name: /^kit 7 of / }).waitFor();
+    await page.getByRole('cell', { name: /^kit 7, made on / }).waitFor();
     await go('People');
     await page.getByRole('cell', { name: 'Jonas Weidmann', exact: true }).waitFor();
   }, 240_000);
@@ -232,11 +233,11 @@ describe('the quiet screens', () => {
     await tabTo(page, page.getByRole('button', { name: 'Vouch for Mira Holt' }));
     await page.keyboard.press('Enter');
     await dialog.getByLabel('Who vouches').selectOption('jonas-weidmann');
-    await tabTo(page, dialog.getByLabel(/^Passphrase, checked/u));
+    await tabTo(page, dialog.getByLabel(FORM.passphrase));
     await page.keyboard.type('copper lantern harbour tid');
     await look('vouch');
     await enterUntil(page, () => dialog.getByText('That is not the passphrase of Jonas Weidmann').isVisible());
-    await tabTo(page, dialog.getByLabel(/^Passphrase, checked/u));
+    await tabTo(page, dialog.getByLabel(FORM.passphrase));
     await page.keyboard.type('copper lantern harbour tide');
     await enterUntil(page, async () => !(await dialog.isVisible()));
     await page.getByText('Mira Holt has been vouched for').waitFor();

@@ -22,8 +22,10 @@ export function actionItemWarnings(findings: readonly ActionItem[]): string[] {
       : [
           `${pluralize(gaps.length, 'known gap of this runbook is', 'known gaps of this runbook are')} open: ${gaps
             .slice(0, SHOWN)
-            .map(({ title }) => title)
-            .join('; ')}${gaps.length > SHOWN ? '; …' : ''}.`,
+            .map(({ title }) => `“${title}”`)
+            .join(
+              '; ',
+            )}${gaps.length > SHOWN ? `; and ${gaps.length - SHOWN} more, under “Known gaps” in the runbook` : ''}.`,
         ]),
   ];
 }

@@ -108,7 +108,9 @@ function incidentHeadline({ title, mode, total }: IncidentView): { headline: str
       ? 'It has no systems yet.'
       : `${total.recovered} of ${pluralize(total.of, 'system is', 'systems are')} back.`;
   const last =
-    total.forecast_s === null ? '' : ` The last is expected ${formatDuration(total.forecast_s)} after the outage.`;
+    total.forecast_s === null
+      ? ''
+      : ` All are expected back ${formatDuration(total.forecast_s)} after the outage began.`;
   return {
     headline: `${mode === 'live' ? 'An incident is open' : 'An incident is being rehearsed'}: ${title}`,
     detail: `${back}${last}`,
@@ -188,7 +190,8 @@ function why(reports: readonly ReadinessReport[]): string {
   const blocked = reports.flatMap(({ dependencies }) => dependencies).find(blocksRecovery);
   if (blocked !== undefined) return strandedWords(blocked);
   if (failed !== undefined) return toSentence(`${failed.title}: ${failed.summary}`);
-  if (blockers.length === 0) return 'Its runbook has no blocking check, so nothing proves that a recovery would work.';
+  if (blockers.length === 0)
+    return 'Nothing proves that a recovery would work. Add a check with severity “blocker” to its runbook.';
   const never = blockers.filter(({ checked_at }) => checked_at === null);
   if (never.length === blockers.length)
     return `None of its ${pluralize(blockers.length, 'check', 'checks')} has run yet.`;

@@ -80,7 +80,7 @@ function aboutBlocks({ incident: i, laptop, generated_at, generated_with }: Inci
           : `${formatSpan(i.total.forecast_s) ?? ''}, at ${formatReportDateTime(i.total.forecast_at) ?? ''}`,
       ],
       ['Longest target', formatSpan(i.total.target_s) ?? 'none set'],
-      ['Made', `${formatReportDateTime(generated_at) ?? ''} on ${laptop}, Blackstart ${generated_with}`],
+      ['Report created', `${formatReportDateTime(generated_at) ?? ''} on ${laptop}, Blackstart ${generated_with}`],
     ]),
   ];
 }
@@ -88,7 +88,7 @@ function aboutBlocks({ incident: i, laptop, generated_at, generated_with }: Inci
 function systemsTable(members: readonly IncidentMember[]): ReportBlock {
   return {
     kind: 'table',
-    head: ['System', 'Runbook', 'Waits for', 'Begun', 'Back', 'Measured', 'Target', 'Result', 'Run'],
+    head: ['System', 'Runbook', 'Waits for', 'Run started', 'Back', 'Downtime', 'Target', 'Result', 'Run'],
     none: 'None.',
     rows: members.map((m): ReportCell[] => [
       m.system,

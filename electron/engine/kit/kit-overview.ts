@@ -90,7 +90,7 @@ function importedRow(imported: InstalledKit | null): KitRow[] {
   if (imported === null) return [];
   const { sheet, problem, lacks, imported_at } = imported;
   const vital = lacks.filter(({ severity }) => severity === 'blocker').length;
-  const what = `kit ${sheet.number} of ${sheet.made_at.slice(0, 10)}, signed by ${sheet.signers.join(' and ')}, ${pluralize(sheet.files, 'file', 'files')}`;
+  const what = `kit ${sheet.number}, made on ${sheet.made_at.slice(0, 10)}, signed by ${sheet.signers.join(' and ')}, ${pluralize(sheet.files, 'file', 'files')}`;
   const found =
     problem ??
     (lacks.length === 0
@@ -132,7 +132,7 @@ function bundleRow(runbooks: KitOverviewSources['runbooks']): KitRow[] {
     {
       what: 'Runbooks',
       state: altered > 0 ? 'failed' : signed === runbooks.length ? 'measured' : 'unknown',
-      found: `${pluralize(runbooks.length, 'runbook', 'runbooks')}, ${trust}; the oldest review is of ${reviewed ?? 'no day'}`,
+      found: `${pluralize(runbooks.length, 'runbook', 'runbooks')}, ${trust}; oldest review: ${reviewed ?? 'no day'}`,
       verified_at: null,
       good_until: earliest(reviews.filter((time) => time !== null)),
     },

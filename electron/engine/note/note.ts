@@ -302,7 +302,7 @@ function requireSigners(signedBy: readonly NoteSignature[], needed: number, line
   if (keys >= needed) return;
   if (keys === 0)
     refuse(
-      `No known key signed this; it is signed by ${lines.map((line) => line.name).join(', ')}.`,
+      `No known key signed this. It is signed as ${lines.map((line) => line.name).join(', ')}, with a key that this laptop does not know.`,
       'Add the signer to the trusted keys if you trust it.',
     );
   refuse(

@@ -244,7 +244,7 @@ describe('a stick that nobody vouches for', () => {
         other.signLines(9, []);
         stick.put('MANIFEST', readFileSync(join(other.folder, 'MANIFEST')));
       },
-      'No known key signed this; it is signed by stranger',
+      'No known key signed this. It is signed as stranger',
     ],
     [
       'another key under the same name',

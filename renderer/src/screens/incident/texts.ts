@@ -59,7 +59,7 @@ export function memberStatusLabel({ state, run }: IncidentMember): StatusLabel {
       return { word: 'Run ended, not back', shape: 'failed', tone: 'red' };
     case 'recovered':
       return {
-        word: run !== null && !OVER.has(run.state) ? 'Back, run continues' : 'Back',
+        word: run !== null && !OVER.has(run.state) ? 'Back, steps remain' : 'Back',
         shape: 'sensed',
         tone: 'green',
       };
@@ -136,7 +136,7 @@ export function describeTarget(
   late: boolean,
   spent: number | null,
 ): string {
-  const what = spent === null ? '' : achieved_s === null ? 'down so far · ' : 'to recover · ';
+  const what = spent === null ? '' : achieved_s === null ? 'down so far · ' : 'recovery time · ';
   if (target_s === null) return `${what}no target`;
   const target = formatDuration(target_s);
   if (met === true) return `${what}within the target of ${target}`;
@@ -182,7 +182,7 @@ export const OPEN_INCIDENT = {
   noRunbook: 'No system to choose. Add its runbook on the Runbooks screen.',
   whatHappened: { label: 'What happened', placeholder: 'Data centre lost' },
   mode: 'Mode',
-  systems: 'Systems that are down, in the order to recover them',
+  systems: 'Tick the systems that are down, in the order to recover them',
   describeWhatHappened: 'Describe what happened.',
   needOutage: 'Enter when the outage began.',
 };

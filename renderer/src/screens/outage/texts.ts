@@ -4,10 +4,11 @@ import { pluralize } from '../../../../electron/contract/wording.ts';
 
 /** The head of the screen. */
 export const OUTAGE = {
-  introduction: 'Mark the services that are down. Steps and checks that need them then show their alternative.',
+  introduction:
+    'Blackstart does not test these services. Mark those that are down. Steps and checks that need them then show their alternative.',
   toggle: 'Mark the service as down or up',
   saved: (by: string, time: string) =>
-    `Saved by ${by}, ${time} UTC. Steps and checks that need a service that is down show their alternative.`,
+    `Marked by ${by}, ${time} UTC. Steps and checks that need a service that is down show their alternative.`,
   undoChanges: 'Undo changes',
   saveStatus: 'Save status…',
   empty: 'None of your runbooks names a service that it needs.',
@@ -29,7 +30,7 @@ export const SERVICES = {
 
 export const NO_ALTERNATIVE = { word: 'No alternative', shape: 'failed', tone: 'red' } as const;
 export const HAS_ALTERNATIVE = { word: 'Has an alternative', shape: 'needs', tone: 'amber' } as const;
-export const ONLY_WARNING = { word: 'Only a warning', shape: 'unknown', tone: 'grey' } as const;
+export const ONLY_WARNING = { word: 'Does not block a recovery', shape: 'unknown', tone: 'grey' } as const;
 export const DEPENDENT_KINDS = { step: 'Step', check: 'Check', secret: 'Secret', audience: 'Message' } as const;
 
 export const DOWN = { word: 'Down', shape: 'dead', tone: 'red' } as const;
@@ -51,6 +52,6 @@ export function dependentsText({ runbooks }: ServiceDependency): string {
 export const SAVE_STATUS = {
   title: (count: number, services: string) => (count === 0 ? 'Mark every service as up' : `Down: ${services}`),
   consequence:
-    'Checks and steps that need a service that is down show their alternative. In new live recoveries, such steps wait until it is up. Your name and the time are recorded.',
+    'Checks and steps that need a service that is down show their alternative. In live recoveries that start later, steps without one wait until the service is up. Your name and the time are recorded.',
   submit: 'Save status',
 };

@@ -68,7 +68,7 @@ function Book({ book }: { book: ContactBook }) {
             {[...new Set(group.audiences.map(({ title }) => escapeInvisible(title)))].join(', ') ||
               escapeInvisible(group.id)}{' '}
             <span className="s12 t3">
-              {[...new Set(group.audiences.map(CONTACTS.audience))].join('; ') || CONTACTS.unused}
+              {CONTACTS.rules([...new Set(group.audiences.map(CONTACTS.audience))]) || CONTACTS.unused}
             </span>
           </h4>
           <ul className="cards">

@@ -37,6 +37,7 @@ export const CONTACTS = {
   printCallTree: 'Print the call tree…',
   file: (path: string, count: number, maxAgeDays: number) =>
     `${path}, for ${pluralize(count, 'runbook', 'runbooks')}; verify contacts every ${maxAgeDays} days`,
+  rules: (rules: readonly string[]) => `${rules.length > 1 ? 'depends on the runbook: ' : ''}${rules.join('; ')}`,
   audience: ({ cadence, channels }: ContactBook['groups'][number]['audiences'][number]) =>
     `notify ${cadence}, by ${channels.map(({ kind }) => kind).join(', else ')}`,
   unused: 'not used by a runbook',
@@ -50,7 +51,7 @@ export const CONTACTS = {
 export const ENROL = {
   title: 'Enrol a person',
   name: 'Name',
-  roles: 'Roles decide who may approve and sign. In brackets: the system that uses the role',
+  roles: 'Roles decide who may approve steps and sign reports. In brackets: the system that uses the role',
   role: (role: string, systems: readonly string[]) =>
     systems.length === 0 ? role : `${role} (${systems.length > 2 ? `${systems.length} systems` : systems.join(', ')})`,
   otherRoles: 'Other roles, for runbooks that you add later',
@@ -67,7 +68,7 @@ export const ENROL = {
 export const VOUCH = {
   title: (name: string) => `Vouch for ${name}`,
   introduction:
-    'A person who was enrolled after an outage began cannot approve in that recovery. Somebody who was enrolled before the outage can vouch for them.',
+    'A person who was enrolled after an outage began cannot approve in that recovery. To allow it, somebody who was enrolled before the outage confirms who they are (vouches), with their own passphrase.',
   whoVouches: 'Who vouches',
   chooseWhoVouches: 'Choose who vouches.',
 };

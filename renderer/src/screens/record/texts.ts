@@ -10,13 +10,14 @@ import { rich } from '../../rich.ts';
 /** The head of the screen. */
 export const RECORD = {
   title: 'Record',
-  introduction: 'The signed history of every decision, output and result. Anybody can verify it without Blackstart.',
+  introduction:
+    'The signed history of every decision, output and result. Anybody can verify it without Blackstart. A checkpoint is a signed hash of it.',
   chooseBundle: 'Evidence bundle from another laptop',
   reportToVerify: 'Report to verify',
   checkpointKeptElsewhere: 'A checkpoint kept elsewhere',
   importedReadOnly: 'Imported, read-only:',
   imported: (run: string, device: ReactNode, isKnown: boolean) =>
-    rich`run ${run} from ${device}${isKnown ? '.' : '. That is the key of a laptop that is not known here: ask its owner whether the key is theirs.'}`,
+    rich`run ${run} from ${device}${isKnown ? '.' : '. This laptop does not know that laptop’s key. Ask the sender whether it is theirs.'}`,
   runs: (count: number) =>
     count === 0 ? 'No run is recorded yet' : `${pluralize(count, 'run is', 'runs are')} recorded`,
   importEvidenceBundle: 'Import an evidence bundle…',
@@ -31,7 +32,7 @@ export const RECORD = {
 export const VERIFICATION = {
   recordIsIntact: 'The record is intact.',
   verified: (entries: number, checkpoints: number) =>
-    `${pluralize(entries, 'entry was', 'entries were')} verified; ${checkpoints === 0 ? 'there is no checkpoint yet' : pluralize(checkpoints, 'checkpoint matches', 'checkpoints match')}. To find out whether the whole folder was replaced by an older copy, compare it with a checkpoint that you keep elsewhere.`,
+    `${pluralize(entries, 'entry was', 'entries were')} verified; ${checkpoints === 0 ? 'there is no checkpoint yet' : pluralize(checkpoints, 'checkpoint matches', 'checkpoints match')}. To find out whether the whole record was replaced by an older copy, compare it with a checkpoint that you keep elsewhere.`,
   rootHash: (count: number, hash: ReactNode) => rich`Entries: ${count}, root hash ${hash}`,
   damaged: (count: number, entries: number) =>
     `The record was altered or is damaged: ${pluralize(count, 'problem', 'problems')} in ${pluralize(entries, 'entry', 'entries')}.`,
@@ -324,9 +325,10 @@ export const REPORT = {
   backToRun: 'Back to the run',
   backToRecord: 'Back to the record',
   saveEvidenceBundle: 'Save evidence bundle',
-  signed: 'Signed',
+  signed: 'Signatures',
   notSigned: 'Not signed',
-  emptyFields: (count: number) => `${pluralize(count, 'field is', 'fields are')} empty.`,
+  emptyFields: (count: number) =>
+    `The report lacks ${pluralize(count, 'fact', 'facts')} that only a person can add, under “Complete the report”.`,
   noSigner:
     'Nobody on this laptop may give the missing signatures. Enrol people with these roles on the People screen.',
   sign: 'Sign…',

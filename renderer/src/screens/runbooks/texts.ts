@@ -32,8 +32,8 @@ export const RUNBOOKS = {
 
 /** The files and folders that were added. */
 export const ADDED = {
-  title: 'Added to this laptop',
-  columns: ['Added to this laptop', 'How', 'Signature', { hidden: 'Actions' }],
+  title: 'Files and folders that you added',
+  columns: ['Added by you', 'How', 'Signature', { hidden: 'Actions' }],
   how: ({ linked, by }: AddedRunbooks, day: string) => `${linked ? 'Linked' : 'Copied'} by ${by}, ${day}`,
   update: (isSigned: boolean) => (isSigned ? 'Update…' : 'Check and sign…'),
   remove: 'Remove…',
@@ -62,7 +62,7 @@ export const ADD = {
   how: 'How to keep it',
   copy: (hasData: boolean) => ({
     label: 'Copy to this laptop',
-    detail: `Works without the original.${hasData ? ' Newer backups beside the original are not seen.' : ''}`,
+    detail: `Works without the original.${hasData ? ' Backups that arrive later in the original folder are not copied.' : ''}`,
   }),
   link: { label: 'Link to the original', detail: 'Changes show at once. The original must be there in an outage.' },
   sign: 'I have read it and trust its commands. Sign it with this laptop’s key.',
@@ -102,7 +102,7 @@ export const RUNBOOK = {
   whole: 'Open the whole runbook',
   lint: 'Check with linter',
   steps: 'Steps',
-  line: (number: number, total: number) => `line ${number} of ${total}`,
+  line: (number: number, total: number) => `stage ${number} of ${total}`,
   budget: (written: string) => `${durationText(written)} budget`,
 };
 
@@ -122,7 +122,7 @@ export const SUMMARY = {
   material: 'Must pass',
   more: (count: number) => `and ${count} more under “Checks”`,
   lines: 'What you do',
-  columns: ['Line', 'What', 'Steps', { numeric: 'Target' }],
+  columns: ['Stage', 'What', 'Steps', { numeric: 'Target' }],
   noReturn: 'cannot be undone',
   calls: (titles: readonly string[]) => `Also print: ${titles.join('; ')}.`,
   missingCall: (id: string) => `The called runbook ${id} is missing, so this summary is not complete.`,
@@ -149,7 +149,7 @@ export const FACTS = {
   digest: (sha256: string) => `sha256:${sha256.replace(/^sha256:/u, '').slice(0, 12)}`,
   signature: 'Signature',
   steps: 'Steps',
-  stepCount: (count: number, seconds: number) => `${count}, budgets ${formatDuration(seconds)}`,
+  stepCount: (count: number, seconds: number) => `${count}, planned time ${formatDuration(seconds)}`,
   noReturn: 'Points of no return',
   drills: 'Drills',
   checks: 'Checks',
