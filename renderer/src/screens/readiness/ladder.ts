@@ -37,7 +37,9 @@ export function ladderLevels(check: Pick<CheckResult, 'evidence' | 'outcome'>): 
       (trial === undefined && tried.size === 0 && check.outcome === 'fail' && index === reached)
     )
       return { level, state: 'failed', detail: trial?.detail ?? BACKUP.failed };
-    if (index >= reached) return { level, state: 'open', detail: trial?.ok === null ? trial.detail : BACKUP.notProven };
+    // A level that could not be tested is not proven by the ones above it.
+    if (index >= reached || trial?.ok === null)
+      return { level, state: 'open', detail: trial?.ok === null ? trial.detail : BACKUP.notProven };
     return {
       level,
       state: countsAsBackup(level) ? 'counts' : 'proven',
