@@ -103,10 +103,11 @@ describe.each(WAYS)('%s:', (_, options) => {
     });
 
     it('leaves a service alive that goes on printing after the step', async () => {
-      const mark = join(folder, 'mark');
-      const outcome = await createRunTool({ drainMs: 50 })(
-        toolRequest(['sh', '-c', `(sleep 0.3; echo late; echo later && touch ${mark}) & echo started`]),
-      );
+      const own = mkdtempSync(join(folder, 'service-'));
+      const [go, mark] = [join(own, 'go'), join(own, 'mark')];
+      const service = `until test -e ${go}; do sleep 0.02; done; echo late; echo later && touch ${mark}`;
+      const outcome = await createRunTool({ drainMs: 50 })(toolRequest(['sh', '-c', `(${service}) & echo started`]));
+      writeFileSync(go, '');
       expect(outcome.stdout.text).toBe('started\n');
       await expect.poll(() => existsSync(mark)).toBe(true);
     });
