@@ -33,7 +33,7 @@ export function failurePage(error: ErrorEnvelope, dataDir: string, command: stri
       `<h1>This window waits for another Blackstart</h1>
 ${message}
 <p>This window opens by itself as soon as the folder is free. You need not do anything here.</p>
-<p>A recovery that runs in a terminal goes on there. To see how it stands, in a second terminal:</p>
+<p>A recovery that runs in a terminal continues there. To see its status, run this in a second terminal:</p>
 <pre>${escapeHtml(command)} status last</pre>
 <a href="${RETRY_URL}" autofocus>Look again now</a>`,
     );

@@ -186,7 +186,7 @@ describe('replicate on the command line', { timeout: 180_000 }, () => {
       'http://127.0.0.1:9',
       '--json',
     );
-    expect([away.status, errorOf(away).hint]).toEqual([3, expect.stringContaining('when the network is back')]);
+    expect([away.status, errorOf(away).hint]).toEqual([3, expect.stringContaining('then copy again')]);
     store.locks = false;
     expect((await go()).status).toBe(4);
     store.locks = true;

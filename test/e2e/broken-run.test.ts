@@ -100,12 +100,12 @@ describe('an engine that is killed', () => {
     expect(pid).toBeDefined();
     process.kill(pid ?? 0, 'SIGKILL');
     await page
-      .getByText(/The engine (?:stopped|is starting)/u)
+      .getByText(/background process (?:stopped|is starting)/u)
       .first()
       .waitFor();
     await page.screenshot({ path: join(pictures, 'engine-lost.png') });
     await page
-      .getByText(/The engine (?:stopped|is starting)/u)
+      .getByText(/background process (?:stopped|is starting)/u)
       .first()
       .waitFor({ state: 'detached', timeout: 30_000 });
     await expect.poll(() => primaryLabel(page)).toContain(TEXTS.resumeRun);

@@ -105,7 +105,7 @@ describe('a run', () => {
     expect(words).toMatch(
       /^EXERCISE EXERCISE EXERCISE\n\n0 of 4 steps are done\. Back: nothing yet\. RTO 4 h, .* left; data: not measured yet, 15 min allowed\. Now: Declare the disaster\. Forecast: \d\d:\d\d UTC\. Ask Jonas Weidmann or the crane driver ‹crane_driver: not known›\./u,
     );
-    await dialog.getByText('Not known: crane_driver').waitFor();
+    await dialog.getByText('No value for crane_driver').waitFor();
     await dialog.getByText('+44 1632 960303').waitFor();
     await dialog.getByRole('img', { name: 'Call Nkechi Adeyemi' }).waitFor();
     await look('tell-phone');
@@ -141,7 +141,7 @@ describe('a run', () => {
     await tabTo(page, dialog.getByRole('checkbox', { name: /^phone/u }));
     await page.keyboard.press('Space');
     await enterUntil(page, async () => !(await dialog.isVisible()));
-    await expect.poll(() => row('Executive team').innerText()).toContain('phone is down, skipped');
+    await expect.poll(() => row('Executive team').innerText()).toContain('phone is down; use another way');
     await press(page, row('Executive team').getByRole('button'));
     await dialog.getByText('phone is marked as down and skipped').waitFor();
     await tabTo(page, dialog.locator('.radio input:checked'));
@@ -167,10 +167,10 @@ describe('a run', () => {
     await page.keyboard.press('w');
     await dialog.getByRole('heading', { name: HANDOVER.title }).waitFor();
     expect(await dialog.getByLabel(HANDOVER.whatIsDone).inputValue()).toContain(
-      '2 of 4 steps; the last is 2 Is the regulator to be told?',
+      '2 of 4 steps are done. Last: Step 2 “Is the regulator to be told?”',
     );
     expect(await dialog.getByLabel(/^What is running/u).inputValue()).toMatch(
-      /3 Pump the hall dry is running, started at \d\d:\d\d UTC\./u,
+      /Step 3 “Pump the hall dry” is running, started at \d\d:\d\d UTC\./u,
     );
     await write(
       page,

@@ -130,7 +130,7 @@ it('takes one Enter a line, and no key beyond what its questions need', async ()
     },
     agree: async () => {
       expect(await panel.innerText()).toMatch(
-        /cannot be undone: 33 Step drop[^]*The south[^]*shop[^]*wiki[^]*rm\s+-rf[^]*echo applied/u,
+        /cannot be undone: step 33 “Step drop”[^]*The south[^]*shop[^]*wiki[^]*rm\s+-rf[^]*echo applied/u,
       );
     },
     probe: async () => {
@@ -180,7 +180,9 @@ it('takes one Enter a line, and no key beyond what its questions need', async ()
     'probe line: Enter',
   ]);
   await look('end');
-  expect(await page.locator('.line-status').allInnerTexts()).toEqual(Array.from({ length: 7 }, () => 'Done'));
+  expect(await page.locator('.line-status').allInnerTexts()).toEqual(
+    Array.from({ length: 7 }, (_, at) => (at === 2 ? 'Done, confirmed' : 'Done')),
+  );
   expect(existsSync(join(folder, 'old'))).toBe(false);
   expect(opened.complaints).toEqual([]);
 }, 240_000);

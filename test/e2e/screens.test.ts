@@ -20,6 +20,7 @@ import { expectAccessible, resize, takePictures } from '../support/look.ts';
 import { makeStick } from '../support/kit-stick.ts';
 import { TEXTS } from '../support/texts.ts';
 import { SERVICES } from '../../renderer/src/screens/outage/texts.ts';
+import { PEOPLE, VOUCH } from '../../renderer/src/screens/people/texts.ts';
 import { READINESS } from '../../renderer/src/screens/readiness/texts.ts';
 import { FORM } from '../../renderer/src/components/texts.ts';
 import { FAILED_SCREEN } from '../../renderer/src/app/texts.ts';
@@ -230,9 +231,9 @@ describe('the quiet screens', () => {
       await page.keyboard.type('wide amber ferry gate');
     }
     await enterUntil(page, async () => !(await dialog.isVisible()));
-    await tabTo(page, page.getByRole('button', { name: 'Vouch for Mira Holt' }));
+    await tabTo(page, page.getByRole('button', { name: PEOPLE.vouchFor('Mira Holt') }));
     await page.keyboard.press('Enter');
-    await dialog.getByLabel('Who vouches').selectOption('jonas-weidmann');
+    await dialog.getByLabel(VOUCH.whoVouches).selectOption('jonas-weidmann');
     await tabTo(page, dialog.getByLabel(FORM.passphrase));
     await page.keyboard.type('copper lantern harbour tid');
     await look('vouch');
@@ -240,8 +241,8 @@ describe('the quiet screens', () => {
     await tabTo(page, dialog.getByLabel(FORM.passphrase));
     await page.keyboard.type('copper lantern harbour tide');
     await enterUntil(page, async () => !(await dialog.isVisible()));
-    await page.getByText('Mira Holt has been vouched for').waitFor();
-    expect(await page.getByRole('button', { name: 'Vouch for Jonas Weidmann' }).count()).toBe(0);
+    await page.getByText(PEOPLE.vouched('Mira Holt')).waitFor();
+    expect(await page.getByRole('button', { name: PEOPLE.vouchFor('Jonas Weidmann') }).count()).toBe(0);
   });
 
   it('verifies the record and gives a checkpoint in words and as a code that a camera reads', async () => {

@@ -129,8 +129,8 @@ describe('a tabletop', () => {
     );
     expect(await page.content()).not.toMatch(/901820|master@harbour|tel:/u);
     await look(page, 'step');
-    await act(/^Continue: step 1 is simulated/u);
-    await act(/^Continue: step 2 is simulated/u);
+    await act(/^Simulate step 1/u);
+    await act(/^Simulate step 2/u);
     expect(await clock()).toBe(held);
   });
 
@@ -201,8 +201,8 @@ describe('a tabletop', () => {
     await page.keyboard.press('Space');
     await enterUntil(page, async () => !(await dialog.isVisible()));
     await jumpTo('H+2:10');
-    await act(/^Continue: step 3 is simulated/u);
-    await act(/^Continue: step 4 is simulated/u);
+    await act(/^Simulate step 3/u);
+    await act(/^Simulate step 4/u);
   });
 
   it('is rated, ended by a typed word, and its report says what it was', async () => {

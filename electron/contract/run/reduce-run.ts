@@ -273,14 +273,14 @@ function edited(
   at: ClockReading,
 ): void {
   const texts = runbooks
-    .map(({ id, before, now }) => `${id} (${before.slice(0, 12)}, now ${now.slice(0, 12)})`)
+    .map(({ id, before, now }) => `${id} (checksum was ${before.slice(0, 12)}, now ${now.slice(0, 12)})`)
     .join(', ');
   if (snapshot === null) {
     runState.lookout.push(`The runbook was edited after the run began: ${texts}. The run continues with the old text`);
     return;
   }
   runState.lookout.push(
-    `The runbook was edited after the run began: ${texts}. ${by} chose the new text for the steps that had not run${signature === 'signed' ? '' : '; it has no trusted signature'}`,
+    `The runbook was edited after the run began: ${texts}. ${by} chose the new text for the steps that had failed or not run${signature === 'signed' ? '' : '. The new text has no trusted signature'}`,
   );
   if (runState.readPlan !== null) follow(runState, runState.readPlan(snapshot));
   for (const path of dropped) dropRemovedStep(runState, requireStep(runState, path), at);

@@ -303,7 +303,7 @@ function suspectsOf(run: RunState, step: StepState): StepView['suspects'] {
         see: symptom.see,
         cause: symptom.cause,
         fix: symptom.fix,
-        evidence: [...spoken, ...standing(run, symptom.check)],
+        evidence: [...spoken, ...standing(run, symptom.check).filter(({ text }) => text !== spoken[0]?.text)],
       };
     });
 }

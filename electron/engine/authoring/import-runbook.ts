@@ -60,7 +60,7 @@ function summarise(notes: readonly ImportNote[]): string[] {
   for (const { message, line } of notes)
     lines.set(message, new Set([...(lines.get(message) ?? []), ...(line === null ? [] : [line])]));
   return [...lines].map(([message, at]) =>
-    at.size === 0 ? message : `${at.size === 1 ? 'Line' : 'Lines'} ${[...at].join(', ')}: ${message}`,
+    at.size === 0 ? message : `${at.size === 1 ? 'Line' : 'Lines'} ${[...at].join(', ')} of the original: ${message}`,
   );
 }
 
@@ -138,7 +138,8 @@ function addLinterRemarks(front: string, drafter: StepDrafter, at: Date): void {
       step.command ?? '',
       known.map(({ rule }) => rule),
     );
-    if (corrected !== null) step.remarks.push(`Corrected command:\n${formatFence('sh', corrected)}`);
+    if (corrected !== null)
+      step.remarks.push(`Suggested command (not applied; edit the step to use it):\n${formatFence('sh', corrected)}`);
   }
 }
 

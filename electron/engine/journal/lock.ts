@@ -39,7 +39,7 @@ function lockError(dir: string, thrown: unknown): unknown {
     const who = pid === null ? '' : command === '' ? ` (process ${pid})` : ` ("blackstart ${command}", process ${pid})`;
     const hint =
       command === ''
-        ? 'Use the window that is open, or close it first.'
+        ? 'Use the other Blackstart window, or close it first.'
         : 'Wait until it has ended, or stop it with Ctrl C. You can resume a run that you stop.';
     return new EngineError('locked', `Another Blackstart${who} holds the data folder ${dir}.`, {
       hint,

@@ -6,7 +6,7 @@ import type { ProofRequest } from '../prove/proofs.ts';
 import { SQL_DIALECTS } from '../prove/sql-dialects.ts';
 import { coversBackup, findOwnBackup, withRunbookSecrets, type OwnBackup, type ProvingHost } from './own-backups.ts';
 
-const LOWERED = ' (1 for an older copy)';
+const LOWERED = ' (older copy: only 1 is required)';
 
 /** What the search and the auditor's pick take. `runbook` is its id or path; default the one that checks this backup. */
 export type CopiesRequest = Pick<

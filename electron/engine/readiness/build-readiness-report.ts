@@ -123,6 +123,8 @@ function warningsOf(runbook: Runbook, now: number): string[] {
   else if (front.targets?.rto === undefined)
     warnings.push('The runbook has no target for the recovery time (targets.rto).');
   if (!runbook.checks.some(({ block }) => block.severity === 'blocker'))
-    warnings.push('The runbook has no blocking check, so nothing proves that a recovery would work.');
+    warnings.push(
+      'The runbook has no blocking check, so nothing proves that a recovery would work. Add a check with severity “blocker”.',
+    );
   return warnings;
 }

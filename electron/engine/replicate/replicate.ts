@@ -294,7 +294,7 @@ const CODES: Readonly<Record<string, EngineError['code']>> = {
 function faultOf(thrown: unknown, signal: AbortSignal | undefined): EngineError {
   if (thrown instanceof EngineError) return thrown;
   if (signal?.aborted === true)
-    return new EngineError('waiting', 'The copy was stopped. Run the command again to continue where it stopped.');
+    return new EngineError('waiting', 'The copy was stopped. Copy again to continue where it stopped.');
   if (thrown instanceof NoSuchBucket)
     return new EngineError('not-found', 'The bucket does not exist.', {
       hint: 'Check the address and the endpoint, or create the bucket with Object Lock.',
@@ -305,8 +305,8 @@ function faultOf(thrown: unknown, signal: AbortSignal | undefined): EngineError 
     return new EngineError(CODES[thrown.reason] ?? 'refused', thrown.message, {
       cause: thrown,
       hint: away
-        ? 'Run the command again when the network is back. It continues where it stopped.'
-        : 'Correct this, then run the command again.',
+        ? 'Check the endpoint and the network, then copy again. The copy continues where it stopped.'
+        : 'Correct this, then copy again.',
     });
   }
   const disk = toDiskError(thrown, 'reading the record');

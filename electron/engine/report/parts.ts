@@ -150,7 +150,7 @@ function activation({ activation: a, said }: Report): ReportBlock[] {
       ...outageCorrectionRows(a.outage_corrections),
       ['Disaster declared', formatReportDateTime(a.declared_at)],
       ['Declared by', withAttribution(a.declared_by, said['activation.declared_by'])],
-      ['Criterion', a.criterion ?? 'none in the runbook'],
+      ['Criterion for starting', a.criterion ?? 'none in the runbook'],
       ['Criterion met', withAttribution(a.criterion_met, said['activation.criterion_met'])],
       ['Service restored', formatReportDateTime(a.restored_at)],
       ['Ended', withAttribution(formatReportDateTime(a.deactivated_at), said['activation.deactivated_at'])],

@@ -25,7 +25,7 @@ export function people({ people: all, handovers, said }: Report): ReportBlock[] 
   return [
     {
       kind: 'table',
-      head: ['Part', 'Name', 'Role', 'Organisation', 'Present from', 'To'],
+      head: ['Took part as', 'Name', 'Role', 'Organisation', 'Present from', 'To'],
       rows: all.map((person) => [
         person.part,
         person.name,

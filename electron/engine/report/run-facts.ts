@@ -299,7 +299,7 @@ function deviationWords(event: RunEvent): string | null {
   if (event.type === 'run.edited')
     return event.data.snapshot === null
       ? 'The runbook was edited; the old text was used'
-      : 'The runbook was edited; steps that had not run follow the new text';
+      : 'The runbook was edited; steps that had failed or not run follow the new text';
   if (event.type === 'run.resumed') return 'Resumed after an interruption';
   return BY_A_PERSON[event.type] ?? null;
 }

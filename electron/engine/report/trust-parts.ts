@@ -98,7 +98,7 @@ export function integrityPart({ integrity: i }: Report): ReportBlock[] {
       [
         'Verified',
         i.verified === null
-          ? 'not yet when this report was written'
+          ? 'not by this report; verify it with the evidence bundle'
           : i.verified
             ? statusMark('good', '✓ every entry')
             : statusMark('bad', '× no; for details, run: blackstart record verify'),

@@ -69,7 +69,7 @@ export async function startStages(stages: readonly PipelineStage[], options: Sta
   const bytes = options.stdin !== undefined && 'bytes' in options.stdin ? options.stdin.bytes : null;
   const spawner = options.spawner?.() ?? null;
   const pipes = await openPipes(stages.length + 1 + (bytes === null ? 0 : 1), spawner).catch((error: unknown) => {
-    throw new StartFailure(`A pipe could not be made: ${errorMessage(error)}`, []);
+    throw new StartFailure(`Blackstart could not create a pipe on this laptop: ${errorMessage(error)}`, []);
   });
   if (pipes === null) return startOverSockets(stages, options, input?.descriptor ?? null, bytes);
   return startOverPipes(stages, options, spawner, input, bytes, pipes);

@@ -53,12 +53,12 @@ export const NAVIGATION = {
 
 /** Notices above every screen. */
 export const NOTICES = {
-  engineStarting: 'The engine is starting. This screen shows older data. Please wait a moment.',
-  engineStopped: 'The engine stopped.',
+  engineStarting: 'Blackstart’s background process is starting. This screen shows older data. Please wait a moment.',
+  engineStopped: 'Blackstart’s background process stopped.',
   engineRestarts:
     'It is starting again. Everything that you confirmed is saved. Until then, this screen shows older data.',
   unreadMessages: (count: number) =>
-    `${count === 1 ? 'One message' : `${count} messages`} from the engine could not be read and ${count === 1 ? 'was' : 'were'} ignored. Close the window and open it again. The run continues meanwhile.`,
+    `${count === 1 ? 'One message' : `${count} messages`} from the background process could not be read and ${count === 1 ? 'was' : 'were'} ignored. Close the window and open it again. The run continues meanwhile.`,
   hideMessage: 'Hide message',
 };
 

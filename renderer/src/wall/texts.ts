@@ -5,7 +5,7 @@ export const WALL = {
   wrongWindow: 'This page belongs to the participants’ window of an exercise.',
   mode: (isStopped: boolean) => (isStopped ? 'Exercise stopped' : 'Exercise, nothing runs'),
   outdated: 'This screen shows older data. Blackstart is starting again.',
-  day: (day: string) => `A drill, ${day}`,
+  day: (day: string) => `Exercise of ${day}`,
   aboutToBegin: 'The exercise is about to begin',
   clock: (isPaused: boolean) => (isPaused ? 'Since the outage, paused' : 'Since the outage'),
   situation: (isPlanned: boolean) => (isPlanned ? 'Before the exercise' : 'The situation'),

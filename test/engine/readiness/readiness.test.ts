@@ -159,7 +159,7 @@ describe('the state of a runbook', () => {
     const report = await readiness.check(harmless, run());
     expect(report.state).toBe('NEEDS_VERIFICATION');
     expect(report.warnings).toContain(
-      'The runbook has no blocking check, so nothing proves that a recovery would work.',
+      'The runbook has no blocking check, so nothing proves that a recovery would work. Add a check with severity “blocker”.',
     );
   });
 

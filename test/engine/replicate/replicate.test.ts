@@ -143,7 +143,7 @@ describe('a replication', () => {
     store.refusal = '503 SlowDown';
     const away = await fault(go());
     expect(away).toMatchObject({ code: 'not-found' });
-    expect(away.hint).toContain('when the network is back');
+    expect(away.hint).toContain('then copy again');
     const nowhere = await fault(go({ endpoint: 'http://127.0.0.1:9' }));
     expect(nowhere).toMatchObject({ code: 'not-found', message: expect.stringContaining('cannot be reached') });
     store.refusal = null;

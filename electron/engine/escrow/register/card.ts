@@ -9,8 +9,12 @@ import { capitalize } from '../../../contract/wording.ts';
 import { isWholeKeyFormat } from './register-state.ts';
 import { htmlPage } from '../../document/html-page.ts';
 
+/** Room for a pen. */
+const TO_FILL_IN = '_'.repeat(20);
+
 const STYLE = `
 @page { size: A5 landscape; margin: 7mm 8mm }
+@media screen { main { padding-block: 5mm !important; border-bottom: .2mm dashed #888 } }
 * { box-sizing: border-box } body { margin: 0; font: 8.5pt/1.35 'Inter Variable', Inter, sans-serif; color: #111; background: #fff }
 main { width: 190mm; margin: 0 auto; padding: 0 2mm; break-after: page } main:last-child { break-after: auto } h1 { font-size: 13pt; margin: 0 } h2 { font-size: 9.5pt; margin: 2mm 0 .6mm }
 .top { display: flex; justify-content: space-between; border-bottom: .6mm solid #111; padding-bottom: 2mm } .slot { font-size: 13pt; font-weight: 650; text-align: right }
@@ -122,6 +126,6 @@ function check(key: EscrowKeyView, version: KeyVersionView, share: ShareRow): El
 function facts(rows: readonly (readonly [string, string])[]): Element {
   return h(
     'dl',
-    rows.flatMap(([label, value]) => [h('dt', label), h('dd', value === '' ? 'not recorded' : value)]),
+    rows.flatMap(([label, value]) => [h('dt', label), h('dd', value === '' ? TO_FILL_IN : value)]),
   );
 }

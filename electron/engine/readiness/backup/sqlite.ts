@@ -32,10 +32,7 @@ export const sqlite: BackupReader = {
       if (answer.tables === 0) return notListed('the database is empty: it has no table', 'schema');
       return {
         listed: levelProven('schema and page count', `${answer.tables} tables`),
-        intact: levelUnprovable(
-          'the format',
-          'an SQLite file has no checksum, so a changed byte would not be noticed; give `sums` or `sha256`',
-        ),
+        intact: levelUnprovable('the format', 'SQLite has no checksum; give `sums` or `sha256` in the check'),
       };
     });
   },

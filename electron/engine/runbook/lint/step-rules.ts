@@ -90,7 +90,7 @@ function* restoreWithoutVerify(subject: LintSubject): SubjectAdvice {
   if (what !== undefined)
     yield {
       message: `${what} can exit with 0 without restoring the data, and nothing checks the data.`,
-      fix: 'Add verify: count rows, look at the newest one, compare with the parameter.',
+      fix: 'Add "verify:" to this step, and check the row count and the date of the newest row.',
     };
 }
 

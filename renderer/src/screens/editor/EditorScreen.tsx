@@ -85,7 +85,11 @@ function Editor({ source, read, onDiscard }: { source: string; read: OpenedText;
     <Page className="editor-page">
       <PageHead
         title={opened.imported === null ? EDITOR.title : EDITOR.imported(opened.imported.format)}
-        detail={escapeInvisible(EDITOR.state(path ?? source, file?.text === text))}
+        detail={escapeInvisible(
+          path === null && opened.imported !== null
+            ? EDITOR.notSavedImport(source)
+            : EDITOR.state(path ?? source, file?.text === text),
+        )}
       >
         {text !== (file ?? opened).text && (
           <Button look="danger" onPress={onDiscard}>

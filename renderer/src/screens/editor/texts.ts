@@ -20,6 +20,7 @@ export const EDITOR = {
   problem: (isError: boolean, line: number) => `${isError ? 'Error' : 'Warning'} in line ${line}:`,
   outdated: 'The text has errors. Correct them to update this page.',
   state: (path: string, isSaved: boolean) => `${isSaved ? 'Saved' : 'Not saved'}: ${path}`,
+  notSavedImport: (path: string) => `Imported from ${path}. Save asks for a new file name.`,
   save: 'Save',
   discard: 'Discard changes',
   saveAs: 'Save as…',

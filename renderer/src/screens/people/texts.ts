@@ -13,12 +13,12 @@ export const PEOPLE = {
       ? 'Nobody is enrolled yet'
       : `${count} ${count === 1 ? 'person is' : 'people are'} enrolled on this laptop`,
   enrolPerson: 'Enrol a person…',
-  vouched: (name: string) => `${name} has been vouched for. The record shows by whom.`,
+  vouched: (name: string) => `The identity of ${name} is confirmed. The record shows by whom.`,
   columns: ['Name', 'Roles', 'State', 'Since', 'Public key', { hidden: 'Actions' }],
   period: (day: string, revokedAt: string | null, now: number) =>
     `${day}${revokedAt === null ? '' : `, until ${formatShortDay(revokedAt, now)}`}`,
-  vouchFor: (name: string) => `Vouch for ${name}`,
-  vouch: 'Vouch…',
+  vouchFor: (name: string) => `Confirm identity of ${name}`,
+  vouch: 'Confirm identity…',
   revokeNamed: (name: string) => `Revoke ${name}`,
   revoke: 'Revoke…',
 };
@@ -33,7 +33,7 @@ export const CONTACTS = {
   status: (outdated: number) =>
     outdated === 0
       ? 'All contacts were verified recently.'
-      : `${pluralize(outdated, 'contact needs', 'contacts need')} to be verified again.`,
+      : `${pluralize(outdated, 'contact needs', 'contacts need')} a test call or mail. Then set “verified” to that day in the file.`,
   printCallTree: 'Print the call tree…',
   file: (path: string, count: number, maxAgeDays: number) =>
     `${path}, for ${pluralize(count, 'runbook', 'runbooks')}; verify contacts every ${maxAgeDays} days`,
@@ -66,11 +66,11 @@ export const ENROL = {
 
 /** Vouch for a person. */
 export const VOUCH = {
-  title: (name: string) => `Vouch for ${name}`,
+  title: (name: string) => `Confirm the identity of ${name}`,
   introduction:
-    'A person who was enrolled after an outage began cannot approve in that recovery. To allow it, somebody who was enrolled before the outage confirms who they are (vouches), with their own passphrase.',
-  whoVouches: 'Who vouches',
-  chooseWhoVouches: 'Choose who vouches.',
+    'A person who was enrolled after an outage began cannot approve in that recovery. To allow it, somebody who was enrolled before the outage confirms who they are, with their own passphrase.',
+  whoVouches: 'Who confirms it',
+  chooseWhoVouches: 'Choose who confirms it.',
 };
 
 /** Revoke a person. */

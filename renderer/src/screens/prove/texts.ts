@@ -57,7 +57,7 @@ export const LEVEL_QUESTIONS = {
   intact: 'Is the file complete?',
   restored: 'Does it restore?',
   asserted: 'Is the data there?',
-  'key-proven': 'Does your key open it?',
+  'key-proven': 'Does the app’s key decrypt its data?',
 };
 
 export const ACCESS = {
@@ -98,7 +98,7 @@ export const CHOSEN = {
   ],
   unchanged: 'The backup is not changed.',
   name: 'Your name, for the signed page',
-  fullSize: 'Full size, if this is only a sample',
+  fullSize: 'If this is a sample: the full size, such as 300 GB',
   needSize: 'Write the size as 300 GB.',
   others: 'Other backups here',
 };
@@ -157,10 +157,10 @@ export const PROVING = {
 };
 
 export const STOP = {
-  open: 'Stop and remove…',
+  open: 'Stop the restore…',
   title: 'Stop the restore?',
   consequence: 'The scratch data is removed, and this restore proves nothing. The backup is not changed.',
-  submit: 'Stop and remove',
+  submit: 'Stop the restore',
   stopped: { title: 'The restore was stopped', detail: 'The scratch data is removed. The backup was not changed.' },
 };
 
@@ -193,7 +193,8 @@ export const RESULT = {
   copy: ({ copy }: BackupProof) =>
     `${escapeInvisible(copy.name)}, ${formatBytes(copy.size)}, made ${formatMoment(copy.made_at)} UTC`,
   failed: 'Do not rely on this copy. Check the job that writes the backup, and find the last good copy.',
-  unknown: 'This does not mean that the backup is broken. Correct the cause above, then prove it again.',
+  unknown:
+    'This does not mean that the backup is broken. The test did not finish, for the reason above. Prove it again when that is solved.',
   tested: ({ by, ended_at, choice: { words } }: BackupProof) =>
     escapeInvisible(
       `Tested by ${by}, ${formatMoment(ended_at)} UTC.${words === undefined ? '' : ` The copy was drawn by lot, from the auditor’s words “${words}”.`}`,
@@ -205,14 +206,14 @@ export const RESULT = {
   passed: { shape: 'sensed', tone: 'green', word: 'Passed' } as const,
   notPassed: { shape: 'failed', tone: 'red', word: 'Failed' } as const,
   again: 'Prove it again…',
-  page: 'Print the page',
+  page: 'Open the signed page',
   pageFormats: { html: 'Signed HTML' },
   back: 'Back to the proof',
 };
 
 export const KEEP = {
   checks: 'What must be true every time',
-  open: (count: number) => `Keep ${pluralize(count, 'check', 'checks')}…`,
+  open: (count: number) => `Save ${pluralize(count, 'check', 'checks')} as a runbook…`,
   limitOf: (title: string) => `Limit: ${title}`,
   unit: ({ unit, limit }: ProposedCheck) => (unit === 'hour' ? '' : `${unit}${limit === 1 ? '' : 's'}`),
   invalidLimit: ({ unit }: ProposedCheck) =>
@@ -225,8 +226,8 @@ export const KEEP = {
   needName: 'Enter a name.',
   folder: 'Folder for the runbook',
   needFolder: 'Choose a folder.',
-  rehearse: 'Try the commands now. Untick this if you do not trust the backup: they run it with full rights',
-  secret: 'Also check a known secret or a planted row',
+  rehearse: 'Try the commands now. Only for a backup that you trust: code in a dump runs with full rights',
+  secret: 'Also check one stored value that you know, such as a password',
   place: { label: 'Where is it stored?', hint: 'A column, such as settings.smtp_password, or a file of the archive.' },
   needPlace: 'Enter where the value is stored.',
   keyFile: 'Key file of the application, if the value is encrypted',
@@ -258,7 +259,7 @@ export const OLDER = {
   isEmpty: (table: string) => `Since when is ${escapeInvisible(table)} empty?`,
   search: 'Search older copies',
   cost: (copies: number) =>
-    `About ${pluralize(Math.min(copies, Math.ceil(Math.log2(copies)) + 3), 'restore', 'restores')} for ${copies} copies. Each is recorded as passed or failed.`,
+    `About ${pluralize(Math.min(copies, Math.ceil(Math.log2(copies)) + 3), 'restore', 'restores')} for ${copies} copies. A copy that fails this question is recorded as failed.`,
 };
 
 export const STARTER = {
@@ -268,7 +269,7 @@ export const STARTER = {
 
 export const NIGHTLY = {
   title: 'Prove your backups every night',
-  what: 'The timer of this laptop restores and checks the backups of all your runbooks. Leave the laptop on, and close this window for the night.',
+  what: 'The timer of this laptop restores and checks the backups of all your runbooks. Leave the laptop on, and quit Blackstart for the night: it locks the data folder.',
   at: 'Time of day, local',
   mail: { label: 'Mail the result to', hint: 'Optional. It is sent by the sendmail of this laptop.' },
   webhook: 'File with the address of a webhook, optional',

@@ -162,7 +162,7 @@ export function summariseChecks(report: ReadinessReport): string {
     if (count > 0) parts.push(count === 1 ? `one ${one}` : `${count} ${many}`);
   };
   say(fresh.filter((check) => check.outcome === 'fail').length, 'failed', 'failed');
-  say(fresh.filter((check) => check.outcome === 'unknown').length, 'is unknown', 'are unknown');
+  say(fresh.filter((check) => check.outcome === 'unknown').length, 'could not be checked', 'could not be checked');
   say(fresh.filter((check) => check.outcome === 'warn').length, 'has a warning', 'have warnings');
   say(checks.length - counted.length, 'is overridden', 'are overridden');
   say(counted.filter((check) => check.checked_at !== null && check.expired).length, 'has expired', 'have expired');

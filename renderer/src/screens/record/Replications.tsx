@@ -26,6 +26,7 @@ function Row({ replication, running }: { replication: Replication; running: bool
   const now = useNow();
   const { started_at, folder, endpoint, by, entries, signed, objects, created, bytes, locked_until, problems, reason } =
     replication;
+  const isCopied = replication.state !== 'failed';
   return (
     <tr>
       <td className="nw tn">
@@ -37,8 +38,8 @@ function Row({ replication, running }: { replication: Replication; running: bool
         <div className="sub wrap">{endpoint === null ? COPIES.aws : escapeInvisible(endpoint)}</div>
       </td>
       <td className="tn">
-        {entries}
-        {signed < entries && <div className="sub wrap">{COPIES.signedUpTo(signed)}</div>}
+        {isCopied ? entries : '–'}
+        {isCopied && signed < entries && <div className="sub wrap">{COPIES.signedUpTo(signed)}</div>}
       </td>
       <td>
         <StatusWord state={copyLabel(replication, running)} />

@@ -44,7 +44,7 @@ export function RunsTable({ runs }: { runs: readonly RunSummary[] }) {
                     {escapeInvisible(run.title)}
                   </ScreenLink>
                   <div className="t3 s12">
-                    {MODE_LABELS[run.mode]}, <span className="mono">{run.id.slice(0, 13)}</span>
+                    {MODE_LABELS[run.mode]}, <span className="mono">{run.id}</span>
                   </div>
                 </td>
                 <td>

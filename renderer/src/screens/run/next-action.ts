@@ -134,7 +134,7 @@ function actionOnOtherStep(view: RunView, step: StepView): NextAction {
   if (step.state === 'running')
     return {
       kind: 'none',
-      why: step.budget_s === null ? NEXT_ACTION.wait : NEXT_ACTION.waitWithBudget,
+      why: NEXT_ACTION.wait,
     };
   return { kind: 'none', why: NEXT_ACTION.idle };
 }

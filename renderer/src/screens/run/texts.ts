@@ -17,7 +17,7 @@ export const RUN = {
   down: (services: string) => `Down: ${services}`,
   checkWordsHint: (words: string) =>
     `These words are a checksum of the record. They change as the run goes on, and you need not note them: ${words}`,
-  checkWords: (words: string) => `Checksum of the record so far: “${words}”`,
+  checkWords: (words: string) => `Record checksum (no need to note it): “${words}”`,
   incident: 'Incident',
   home: 'Home',
 };
@@ -87,7 +87,7 @@ export const STEP = {
   howToContinue: (isInterrupted: boolean) =>
     isInterrupted
       ? 'Blackstart stopped during the run. Resume the run to continue.'
-      : 'This run was interrupted. Your next action continues it.',
+      : 'It was closed before its end. Choose an action below to resume it.',
 };
 
 export function stateLine(step: StepView): string {
@@ -174,7 +174,7 @@ export const FALLBACK = {
   reason: 'The runbook names this step as the fallback',
 };
 
-export const STANCE = { for: 'for', against: 'against', 'ruled-out': 'ruled out' } as const;
+export const STANCE = { for: 'points to it', against: 'speaks against it', 'ruled-out': 'ruled out' } as const;
 
 /** Services that the recovery left running. */
 export const LEFT_RUNNING = {
@@ -204,7 +204,7 @@ export const NEXT_ACTION = {
   enterWhatHappened: 'Enter what happened…',
   thirdPartyDone: 'Continue: the third party is done',
   doNow: (step: number) => `Do step ${step} now`,
-  simulate: (step: number) => `Continue: step ${step} is simulated`,
+  simulate: (step: number) => `Simulate step ${step}`,
   confirmRun: (step: number) => `Run step ${step}…`,
   run: (step: number) => `Run step ${step}`,
   startLine: (line: number, hasBegun: boolean) => `${hasBegun ? 'Continue' : 'Start'} line ${line}`,
@@ -213,8 +213,7 @@ export const NEXT_ACTION = {
   goTo: (step: number) => `Go to step ${step}`,
   openNotification: 'Open the notification',
   backTo: (step: number) => `Back to step ${step}`,
-  wait: 'You have nothing to do until this ends.',
-  waitWithBudget: 'You have nothing else to do until this ends.',
+  wait: 'Wait until this step ends.',
   answerProgram: 'Answer the program if it asks.',
   idle: 'You have nothing to do now.',
 };
@@ -243,7 +242,7 @@ export const ACTIONS = {
   deferStep: 'Do the step later',
   skip: 'Skip…',
   skipStep: 'Skip the step',
-  waitingForEngine: 'Waiting for the engine.',
+  waitingForEngine: 'Waiting for Blackstart.',
 };
 
 /** The same actions in the list of shortcuts. */
@@ -279,7 +278,7 @@ export const SIDE_PANEL = {
 /** The timeline. */
 export const TIMELINE = {
   main: 'Main',
-  lines: 'Timeline, UTC',
+  lines: 'Lines, UTC',
   parallel: (count: number, lane: number) => (count === 2 ? 'Parallel' : `Parallel ${lane}`),
   bar: (step: number, title: string, kind: string, from: string, isOpen: boolean, to: string) =>
     `${step} ${title}: ${kind}, ${from} to ${isOpen ? 'now' : to}`,

@@ -110,7 +110,7 @@ export const RUNBOOK = {
 export const SUMMARY = {
   title: 'In short',
   when: 'When to use it',
-  declaredBy: (roles: readonly string[]) => `Declared by ${roles.join(' or ')}.`,
+  declaredBy: (roles: readonly string[]) => `Who declares the disaster: ${roles.join(' or ')}.`,
   targets: (rto: string | undefined, rpo: string | undefined) =>
     [rto && `Be back within ${durationText(rto)}.`, rpo && `Lose at most ${durationText(rpo)} of data.`].join(' '),
   needs: 'What you need',

@@ -32,8 +32,9 @@ export const CLOCKS = {
   clocks: 'Clocks',
   exerciseTime: 'Exercise time since the outage (H)',
   score: (open: number) => (open > 0 ? `Score (${pluralize(open, 'answer', 'answers')} not scored yet)` : 'Score'),
-  ofPointsSoFar: (points: number) => `of ${points} points so far`,
-  toPass: (pass: number, possible: number) => `needed to pass: ${pass} of all ${possible}`,
+  ofPointsSoFar: (points: number) => `of ${points} possible so far`,
+  toPass: (pass: number, possible: number) =>
+    possible === 0 ? 'nothing to score' : `${pass} to pass, ${possible} in total`,
   finalScore: 'Final score',
   ofPoints: (points: number) => `of ${points} points`,
   result: (hasPassed: boolean, pass: number) =>
@@ -96,11 +97,12 @@ export function describeInjectEffect({
   const judged = expectations.filter(({ verdict }) => verdict !== null);
   if (state === 'fired' && judged.length > 0)
     return `${judged.filter(({ verdict }) => verdict === 'met').length} of ${expectations.length} met, ${points} of ${possible} points`;
-  const first = affects[0];
+  const ahead = affects.filter(({ over }) => !over);
+  const first = ahead[0];
   const forces =
     first === undefined || outcome === null
       ? ''
-      : `makes “${first.title}”${affects.length > 1 ? ` and ${affects.length - 1} more` : ''} ${outcome === 'fail' ? 'fail' : 'end with an unknown outcome'}`;
+      : `makes “${first.title}”${ahead.length > 1 ? ` and ${ahead.length - 1} more` : ''} ${outcome === 'fail' ? 'fail' : 'end with an unknown outcome'}`;
   return (
     [
       forces,
@@ -156,7 +158,7 @@ export function describeInjectState(inject: InjectView): string {
   const open = inject.affects.filter(({ over }) => !over);
   const titles = (steps: InjectView['affects']) => steps.map(({ title }) => `“${escapeInvisible(title)}”`).join(', ');
   return open.length === 0
-    ? `${fired}; too late to change the outcome of ${titles(inject.affects)}`
+    ? `${fired}; no effect on ${titles(inject.affects)} (already finished)`
     : `${fired}; changes the outcome of ${titles(open)}`;
 }
 
@@ -193,7 +195,7 @@ export const ACTIONS = {
   openReport: 'Open the report',
   startExercise: 'Start the exercise',
   writeDownAnswer: 'Write down the answer',
-  answer: 'Answer…',
+  answer: 'Record answer…',
   fireNextInject: 'Announce next inject',
   toggleClock: (isPaused: boolean) => (isPaused ? 'Continue the clock' : 'Pause the clock'),
   endExercise: 'End exercise…',
@@ -217,7 +219,7 @@ export const SIDE_PANEL = {
   planHasNone: 'The plan has no objectives.',
   rules: 'Rules',
   ends: (at: string | undefined, when: string) =>
-    at === undefined ? `Ends ${when}` : `Ends at ${escapeInvisible(at)}${when === '' ? '' : `: ${when}`}`,
+    at === undefined ? `Ends ${when}` : `Planned end ${escapeInvisible(at)}${when === '' ? '' : `, or when: ${when}`}`,
 };
 
 /** The timeline. */

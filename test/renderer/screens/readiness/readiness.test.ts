@@ -78,7 +78,7 @@ describe('readiness in words', () => {
       check({ checked_at: null }),
     ];
     expect(summariseChecks(report(checks))).toBe(
-      '2 of 8 checks passed, one failed, one is unknown, one is overridden, one has expired, 2 never ran.',
+      '2 of 8 checks passed, one failed, one could not be checked, one is overridden, one has expired, 2 never ran.',
     );
     expect(summariseChecks(report([]))).toContain('no checks');
   });
@@ -137,6 +137,14 @@ describe('readiness in words', () => {
     expect(describeProgress({ runbook: 'a', check: 'x', doing: 'counting', done: 12, unit: 'items' })).toBe(
       'counting, 12',
     );
+  });
+
+  it('does not draw a level that could not be tested as proven, though a higher one is', () => {
+    const rungs = [{ level: 'intact', ok: null, detail: 'no checksum' }];
+    expect(ladderLevels(check({ evidence: { level: 'restored', rungs } })).slice(2, 4)).toMatchObject([
+      { level: 'intact', state: 'open', detail: 'no checksum' },
+      { level: 'restored', state: 'counts' },
+    ]);
   });
 
   it('climbs the ladder by what was proven, and marks the rung that did not hold', () => {

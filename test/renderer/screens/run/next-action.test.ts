@@ -38,7 +38,7 @@ describe('the one primary action of a run', () => {
   it('asks for no id where nothing runs', () => {
     expect(at({ state: 'waiting', waiting_for: 'start', point_of_no_return: true, simulated: true })).toMatchObject({
       kind: 'command',
-      label: 'Continue: step 7 is simulated',
+      label: 'Simulate step 7',
     });
   });
 

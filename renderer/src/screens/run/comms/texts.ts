@@ -4,7 +4,7 @@ import { describeLateness } from '../../../../../electron/contract/run/audiences
 import { formatExerciseTime } from '../../../../../electron/contract/tabletop/plan.ts';
 import type { ExerciseClockView } from '../../../../../electron/contract/tabletop/view.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
-import { formatHourMinute, formatRoughDuration } from '../../../wording.ts';
+import { formatHourMinute, formatMinutes } from '../../../wording.ts';
 import { waitingLabel } from '../waiting-label.ts';
 
 /** Who must be notified, in the panel at the side. */
@@ -13,10 +13,10 @@ export const AUDIENCES = {
   nothingDue: 'nothing due',
   notifyThem: ': notify them',
   onlyIf: (condition: string) => `Only if ${condition}; not decided yet`,
-  channelsDown: (down: string, count: number) => `${down} ${count === 1 ? 'is' : 'are'} down, skipped`,
+  channelsDown: (down: string, count: number) => `${down} ${count === 1 ? 'is' : 'are'} down; use another way`,
   noAnswer: (channels: string) => `No answer by ${channels}`,
   notifications: 'Notifications',
-  sent: (count: number) => `you notified ${count} so far`,
+  sent: (count: number) => `${count} sent by hand`,
 } as const;
 
 /** `regulator duty is yes`, of `regulator_duty == "yes"`. */
@@ -33,9 +33,9 @@ export const NOTIFY = {
   noAnswer: (channel: string) => `Record: no answer by ${channel}`,
   inTabletop: 'This is an exercise. Do not notify anybody outside the room. Phone numbers are hidden.',
   inRehearsal: 'This is a rehearsal. Say so to everybody whom you notify. Saved messages are marked EXERCISE.',
-  unknownValues: (names: string) => `Not known: ${names}. Fill it in where the message says so, or delete it.`,
+  unknownValues: (names: string) => `No value for ${names}. Replace or delete each “not known” in the message.`,
   subject: 'Subject',
-  message: 'Message (edit it, then send it yourself)',
+  message: 'Message (you can edit it; Blackstart sends nothing)',
   outdated: 'The run has changed since this message was written.',
   fillInAgain: 'Rewrite the message',
   saveMessage: 'Save the message',
@@ -87,7 +87,7 @@ export type AudienceTimes = Pick<RunView, 'audiences'> & {
 
 /** `in 4 min`, `due now`, `overdue by 6 minutes`. */
 export function formatDueIn(in_s: number): string {
-  return describeLateness(in_s) ?? (in_s < 60 ? 'within a minute' : `in ${formatRoughDuration(in_s)}`);
+  return describeLateness(in_s) ?? (in_s < 60 ? 'within a minute' : `in ${formatMinutes(in_s)}`);
 }
 
 /** `14:30 UTC`, in a tabletop `H+0:30`. */
@@ -116,7 +116,7 @@ const LEFT: Readonly<Partial<Record<StepView['state'], string>>> = {
 };
 
 function named({ number, title }: StepView): string {
-  return `${number} ${title}`;
+  return `Step ${number} “${title}”`;
 }
 
 export function describeDoneSteps({ steps }: Pick<RunView, 'steps'>): string {
@@ -131,7 +131,7 @@ export function describeDoneSteps({ steps }: Pick<RunView, 'steps'>): string {
   const first =
     done.length === 0
       ? 'No step is done yet.'
-      : `${done.length} of ${steps.length} steps; the last is ${named(done.reduce((last, step) => ((step.finished_at ?? '') >= (last.finished_at ?? '') ? step : last)))}`;
+      : `${done.length} of ${steps.length} steps are done. Last: ${named(done.reduce((last, step) => ((step.finished_at ?? '') >= (last.finished_at ?? '') ? step : last)))}`;
   return [first, ...other].join('\n');
 }
 
@@ -161,5 +161,5 @@ export function describeRunningSteps({
   const next = steps.find(({ id }) => id === current);
   const lines = [...running, ...undecided, ...waiting, ...late];
   if (lines.length > 0) return lines.join('\n');
-  return next === undefined ? 'Nothing is running.' : `Nothing is running. Next is ${named(next)}`;
+  return next === undefined ? 'Nothing is running.' : `Nothing is running. Next: ${named(next)}`;
 }

@@ -29,7 +29,7 @@ function NextStep({ step }: { step: StepView }) {
 /** What was chosen so far, what runs next, and what of it cannot be undone: an approver may see this run for the first time. */
 export function ApprovalScopeList({ view, step }: { view: RunView; step: StepView }) {
   const { chosen, next, more } = approvalScope(view, step);
-  const final = next.filter(cannotBeUndone).map(({ number, title }) => `${number} ${escapeInvisible(title)}`);
+  const final = next.filter(cannotBeUndone).map(({ number, title }) => APPROVAL.step(number, escapeInvisible(title)));
   return (
     <>
       {final.length > 0 && (

@@ -23,6 +23,7 @@ export const APPROVAL = {
   command: (number: number) => `Command of step ${number}`,
   leadsTo: (steps: readonly string[]) =>
     `This approval allows ${steps.length === 1 ? 'a step' : `${steps.length} steps`} that cannot be undone: ${steps.join('; ')}.`,
+  step: (number: number, title: string) => `step ${number} “${title}”`,
   decidedBefore: 'Decided before',
   willRun: 'This command will run',
   runsNext: (count: number) => `What runs after the approval: ${pluralize(count, 'step', 'steps')} in this list`,
@@ -45,7 +46,7 @@ export function enrolledTooLate(
   if (mode !== 'live' || !isLate(person)) return null;
   if (people.every(isLate))
     return 'Everybody on this laptop was enrolled after the outage began. The approval counts, and the report mentions it.';
-  return `${escapeInvisible(person.name)} was enrolled after the outage began. Somebody who was enrolled earlier must vouch for this person first, on the People screen.`;
+  return `${escapeInvisible(person.name)} was enrolled after the outage began. Somebody who was enrolled earlier must confirm this person’s identity first, on the People screen.`;
 }
 
 /** A step that cannot be undone. */
@@ -250,7 +251,7 @@ export const HANDOVER = {
   needStatus: 'Enter what is done and what is running.',
   needConcerns: 'Enter your concerns. If you have none, write "nothing".',
   needPerson: 'Choose who takes over.',
-  needSignature: (name: string) => `${name} must sign.`,
+  needSignature: (name: string) => `${name}: enter your passphrase.`,
   submit: 'Hand over',
   submitTo: (name: string) => `Hand over to ${name}`,
 };
@@ -278,7 +279,7 @@ export const RUNBOOK_VERSIONS = [
   {
     value: 'new',
     label: 'Use the new text',
-    detail: 'It applies to steps that have not run yet. Finished steps stay as they are.',
+    detail: 'It applies to failed steps and to steps that have not run. Finished and running steps do not change.',
   },
 ] as const;
 

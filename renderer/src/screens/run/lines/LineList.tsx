@@ -86,7 +86,11 @@ function LineHead({ line, isOpen, onOpen }: { line: RunLine; isOpen: boolean; on
       <span className="no">{line.number}</span>
       <span className="line-title">{escapeInvisible(line.title)}</span>
       <span className={`line-status ${tone === 'grey' ? 't3' : 'tx'}`}>
-        {status === 'pending' && forecast_start !== null ? LINES.from(formatHourMinute(forecast_start)) : word}
+        {status === 'pending' && forecast_start !== null
+          ? LINES.from(formatHourMinute(forecast_start))
+          : isWordOnly
+            ? LINES.confirmed
+            : word}
       </span>
       <span className="tm">
         {elapsed_s !== null && (

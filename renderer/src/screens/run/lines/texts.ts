@@ -31,6 +31,7 @@ export const LINES = {
   elapsed: (seconds: number) => (seconds < 60 ? formatRoughDuration(seconds) : formatStepClock(seconds)),
   earlier: (count: number) => pluralize(count, 'earlier step', 'earlier steps'),
   later: (count: number) => pluralize(count, 'more step', 'more steps'),
+  confirmed: 'Done, confirmed',
   noUndo: 'cannot be undone',
   stops: 'stops for you',
   simulated: 'simulated',

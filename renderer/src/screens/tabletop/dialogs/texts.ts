@@ -17,7 +17,7 @@ export const PLAN = {
   objectives: 'Objectives, one per line',
   scope: 'Scope',
   rules: 'Rules, one per line',
-  endsAtOptional: 'Ends at (optional)',
+  endsAtOptional: 'Planned end (optional)',
   endsWhen: 'Ends when',
   enterTitle: 'Enter a title.',
   endFormat: 'Write the end like this: H+3:00.',
@@ -127,8 +127,8 @@ export const NOTE_TITLES: Readonly<Record<NoteKind, string>> = {
 export const APPROVE = {
   dialog: { escape: 'decide later', label: 'Record the approval' },
   title: (number: number | string) => `Who approves step ${number}`,
-  needed: (roles: string) => `Needs: ${roles}. Nothing runs, so no passphrase is needed.`,
-  noApprover: 'None of them is available.',
+  needed: (roles: string) => `Role needed: ${roles}. Nothing runs, so no passphrase is needed.`,
+  noApprover: 'Nobody at the table can approve. Press Esc, then add a person with this role, or do the step later.',
   whoApproves: 'Who approves',
   absentPerson: ({ name, reason }: { name: string; reason: string | null }) =>
     escapeInvisible(reason === null ? name : `${name} (${reason})`),

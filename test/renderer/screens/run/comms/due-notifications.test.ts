@@ -72,9 +72,11 @@ describe('what a handover begins with', () => {
       ],
       audiences: [audience('board', -5, { title: 'The board' })],
     });
-    expect(describeDoneSteps(view)).toBe('1 of 4 steps; the last is 1 Open the vault\n3 DNS: skipped, no zone');
+    expect(describeDoneSteps(view)).toBe(
+      '1 of 4 steps are done. Last: Step 1 “Open the vault”\nStep 3 “DNS”: skipped, no zone',
+    );
     expect(describeRunningSteps(view)).toBe(
-      '2 Restore is running, started at 01:14 UTC.\n4 Prove failed: exit code 1.\nThe notification to “The board” is late.',
+      'Step 2 “Restore” is running, started at 01:14 UTC.\nStep 4 “Prove” failed: exit code 1.\nThe notification to “The board” is late.',
     );
   });
 
@@ -94,7 +96,7 @@ describe('what a handover begins with', () => {
     });
     expect([describeDoneSteps(view), describeRunningSteps(view)]).toEqual([
       'No step is done yet.',
-      'Nothing is running. Next is 1 Open the vault',
+      'Nothing is running. Next: Step 1 “Open the vault”',
     ]);
   });
 });
