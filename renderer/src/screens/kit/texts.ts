@@ -53,7 +53,7 @@ export const MISSING = {
   label: (number: number) => `Missing items of kit ${number}`,
   none: (number: number) => `Kit ${number} has everything that runbooks need.`,
   own: (count: number, number: number) =>
-    `Kit ${number} lacks ${pluralize(count, 'item', 'items')} that its systems need. This does not stop an import. Ask its maker for a complete kit`,
+    `Kit ${number} lacks ${pluralize(count, 'item', 'items')} that its systems need. This does not stop an import. Ask its maker for a complete kit.`,
   others: (count: number) =>
     `${pluralize(count, 'item that other systems need is', 'items that other systems need are')} missing`,
   columns: ['State', 'Kind', 'What', 'Needed by'],
@@ -73,9 +73,9 @@ export const IMPORT = {
   replaces: 'Replaces',
   noKit: 'no kit',
   present: (number: number, day: string) => `number ${number}, made on ${day}`,
-  added: 'Will add:',
-  changed: 'Will change:',
-  removed: 'Will remove:',
+  added: 'Will add',
+  changed: 'Will change',
+  removed: 'Will remove',
   changes: 'Changes',
   noChanges: 'none; every file is copied and checked again',
   space: 'Disk space',

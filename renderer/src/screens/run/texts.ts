@@ -55,7 +55,7 @@ export const CLOCKS = {
     `Elapsed${since === null ? '' : fromStart ? ` since ${formatHourMinute(since)}` : ` since the outage at ${formatHourMinute(since)}`}`,
   untilServiceBack: 'Elapsed until the service was back',
   tools: (time: string) => `programs ${time}`,
-  people: (time: string) => `waiting for people ${time}`,
+  people: (time: string) => `people ${time}`,
   thirdParty: (time: string) => `waiting for a third party ${time}`,
 };
 

@@ -26,12 +26,12 @@ export function lineStatusLabel(status: LineStatus): StatusLabel {
 /** The list at the left. */
 export const LINES = {
   lines: 'Lines',
-  from: (time: string) => `starts about ${time}`,
+  from: (time: string) => `starts ~${time}`,
   // Beside a target in hours, `0:04` reads as four minutes.
   elapsed: (seconds: number) => (seconds < 60 ? formatRoughDuration(seconds) : formatStepClock(seconds)),
   earlier: (count: number) => pluralize(count, 'earlier step', 'earlier steps'),
   later: (count: number) => pluralize(count, 'more step', 'more steps'),
-  confirmed: 'Done, confirmed',
+  confirmed: 'Confirmed',
   noUndo: 'cannot be undone',
   stops: 'stops for you',
   simulated: 'simulated',
