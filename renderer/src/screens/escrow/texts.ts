@@ -253,11 +253,10 @@ export function coverageLabel({ level, state, words }: Pick<CoverageCell, 'level
 
 /** `opens oldest and newest, 14 Aug`, and what makes the proof weak. */
 export function describeCoverage(
-  { words, at, strength, level }: Pick<CoverageCell, 'words' | 'at' | 'strength' | 'level'>,
+  { words, at, strength }: Pick<CoverageCell, 'words' | 'at' | 'strength'>,
   now: number,
 ): string {
-  const weakness =
-    level === null || strength === null || strength === 'authenticated' ? null : STRENGTH_LABELS[strength];
+  const weakness = strength === null || strength === 'authenticated' ? null : STRENGTH_LABELS[strength];
   return [words, at === null ? null : formatShortDay(at, now), weakness].filter((part) => part !== null).join(', ');
 }
 
