@@ -38,8 +38,8 @@ export function ladderLevels(check: Pick<CheckResult, 'evidence' | 'outcome'>): 
     )
       return { level, state: 'failed', detail: trial?.detail ?? BACKUP.failed };
     // A level that could not be tested is not proven by the ones above it.
-    if (index >= reached || trial?.ok === null)
-      return { level, state: 'open', detail: trial?.ok === null ? trial.detail : BACKUP.notProven };
+    if (trial?.ok === null) return { level, state: 'open', detail: trial.detail };
+    if (index >= reached) return { level, state: 'open', detail: BACKUP.notProven };
     return {
       level,
       state: countsAsBackup(level) ? 'counts' : 'proven',

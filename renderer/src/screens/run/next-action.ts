@@ -130,11 +130,6 @@ function actionOnOtherStep(view: RunView, step: StepView): NextAction {
     if (current !== undefined)
       return { kind: 'look', id: `look ${current.id}`, label: NEXT_ACTION.backTo(current.number), step: current.id };
   }
-  if (step.state === 'running' && step.tty) return { kind: 'none', why: NEXT_ACTION.answerProgram };
-  if (step.state === 'running')
-    return {
-      kind: 'none',
-      why: NEXT_ACTION.wait,
-    };
+  if (step.state === 'running') return { kind: 'none', why: step.tty ? NEXT_ACTION.answerProgram : NEXT_ACTION.wait };
   return { kind: 'none', why: NEXT_ACTION.idle };
 }

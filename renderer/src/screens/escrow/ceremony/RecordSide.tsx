@@ -37,7 +37,8 @@ function Here({ ceremony, share }: { ceremony: CeremonyView; share: CeremonyShar
 
 function Bag({ share: { custody, bag_found, seal, photo, out_at, new_bag, new_seal } }: { share: CeremonyShare }) {
   const sealState = seal === null ? null : RECORD_SIDE.sealState(SEAL_WORD[seal], photo !== null);
-  const isOther = bag_found !== null && (custody?.bag ?? bag_found) !== bag_found;
+  const expected = custody?.bag ?? null;
+  const isOther = bag_found !== null && expected !== null && bag_found !== expected;
   const found = isOther ? RECORD_SIDE.otherBag(bag_found) : bag_found;
   const opened = out_at === null ? null : RECORD_SIDE.openedAt(formatUtcTime(out_at));
   const newBag = new_bag === null ? null : RECORD_SIDE.newBagNumber(new_bag, new_seal);
@@ -45,7 +46,7 @@ function Bag({ share: { custody, bag_found, seal, photo, out_at, new_bag, new_se
     <SideSection title={RECORD_SIDE.bag}>
       <Pairs
         rows={[
-          [RECORD_SIDE.registered, textOr(custody?.bag, RECORD_SIDE.noNumber)],
+          [RECORD_SIDE.registered, textOr(expected, RECORD_SIDE.noNumber)],
           [RECORD_SIDE.found, textOr(found, RECORD_SIDE.noBag(seal === null))],
           [RECORD_SIDE.seal, textOr(sealState, RECORD_SIDE.askedFirst)],
           [RECORD_SIDE.opened, textOr(opened, RECORD_SIDE.notYet)],

@@ -77,20 +77,17 @@ function LineSteps({ view, line, rows, step, onSelect }: StepsProps & { line: Ru
 
 function LineHead({ line, isOpen, onOpen }: { line: RunLine; isOpen: boolean; onOpen(): void }) {
   const { status, elapsed_s, target_s, forecast_start } = line;
-  const { word, shape, tone } = lineStatusLabel(status);
   const target = target_s === null ? '' : formatDuration(target_s);
   const isWordOnly = status === 'done' && line.steps.every((step) => stepStatusLabel(step).shape === 'confirmed');
+  const label = lineStatusLabel(status);
+  const { word, shape, tone } = isWordOnly ? { ...label, word: LINES.confirmed, shape: 'confirmed' as const } : label;
   return (
     <button type="button" className="line-head" aria-expanded={isOpen} onClick={onOpen}>
-      <Glyph shape={isWordOnly ? 'confirmed' : shape} tone={tone} size={24} />
+      <Glyph shape={shape} tone={tone} size={24} />
       <span className="no">{line.number}</span>
       <span className="line-title">{escapeInvisible(line.title)}</span>
       <span className={`line-status ${tone === 'grey' ? 't3' : 'tx'}`}>
-        {status === 'pending' && forecast_start !== null
-          ? LINES.from(formatHourMinute(forecast_start))
-          : isWordOnly
-            ? LINES.confirmed
-            : word}
+        {status === 'pending' && forecast_start !== null ? LINES.from(formatHourMinute(forecast_start)) : word}
       </span>
       <span className="tm">
         {elapsed_s !== null && (
