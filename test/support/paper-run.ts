@@ -41,6 +41,7 @@ export interface PaperOptions {
   rules?: Partial<StepEvaluator>;
   outageAt?: string;
   measured?: Record<string, number>;
+  phaseBudget?: string;
   audiences?: readonly unknown[];
 }
 
@@ -189,7 +190,9 @@ function runbookOf(blocks: readonly StepBlock[], options: PaperOptions): unknown
       scenario: 's',
       ...options.front,
     },
-    phases: [{ id: 'p', title: 'P', prose: '', line: 1, steps: blocks.map(({ id }) => id) }],
+    phases: [
+      { id: 'p', title: 'P', prose: '', line: 1, budget: options.phaseBudget, steps: blocks.map(({ id }) => id) },
+    ],
     steps,
     checks: [],
     symptoms: [],

@@ -1,7 +1,8 @@
 /** When the run will end: the critical path over what is left, from measured times where there are any, else from budgets. */
 import { durationSeconds } from '../scalars.ts';
+import { isLineStep } from './lines.ts';
 import { stepTimeWindow } from './step-time-window.ts';
-import { restoresService } from './plan.ts';
+import { type PlannedStep, restoresService } from './plan.ts';
 import { type RunState, type StepState, elapsedMs } from './state.ts';
 import type { ClockReading } from './clock-reading.ts';
 import { isSettled } from './final-status.ts';
@@ -14,13 +15,28 @@ export interface Forecast {
   restored: number | null;
 }
 
-/** What a step is expected to take, in milliseconds; a step that says nothing counts for nothing. */
-export function expectedStepMs(run: RunState, { plan }: StepState): number {
-  if (plan.block.kind === 'call') return 0; // its children count
-  if (plan.block.modes?.[run.mode] === 'skip') return 0;
-  const measured = run.plan.snapshot.measured[plan.sha256];
-  if (measured !== undefined) return measured;
-  return plan.block.budget === undefined ? 0 : durationSeconds(plan.block.budget) * 1000;
+/** The milliseconds that earlier runs or its budget give a step; null when there is neither. */
+function ownTimeMs(run: RunState, { block, sha256 }: PlannedStep): number | null {
+  if (block.kind === 'call') return 0; // its children count
+  if (block.modes?.[run.mode] === 'skip') return 0;
+  return (
+    run.plan.snapshot.measured[sha256] ?? (block.budget === undefined ? null : durationSeconds(block.budget) * 1000)
+  );
+}
+
+/** Steps without a time of their own share what the others leave of the budget of their phase. */
+function expectedTimes(run: RunState): (step: PlannedStep) => number {
+  const shares = new Map<string, number>();
+  for (const { id, budget } of run.plan.phases) {
+    if (budget === undefined) continue;
+    const times = run.plan.steps
+      .filter(({ phase, block }) => phase === id && isLineStep(block))
+      .map((step) => ownTimeMs(run, step));
+    const left = times.reduce<number>((rest, time) => rest - (time ?? 0), durationSeconds(budget) * 1000);
+    const untimed = times.filter((time) => time === null).length;
+    if (left > 0 && untimed > 0) shares.set(id, Math.round(left / untimed));
+  }
+  return (step) => ownTimeMs(run, step) ?? (isLineStep(step.block) ? shares.get(step.phase) : undefined) ?? 0;
 }
 
 /** @param ruledOut whether a step that has not begun is known not to be needed, since its branch was not taken */
@@ -30,6 +46,7 @@ export function forecastRun(
   ruledOut: (step: StepState) => boolean = () => false,
 ): Forecast {
   if (run.finished !== null) return { steps: new Map(), finish: null, restored: null };
+  const expectedMs = expectedTimes(run);
   const ends = new Map<string, number>();
   const steps = new Map<string, { start: number; end: number }>();
   let finish = now.wall;
@@ -38,7 +55,7 @@ export function forecastRun(
     const earliest = finish;
     for (const step of run.order) {
       if (isSettled(step) || turnOf(run, step) !== turn) continue;
-      const expected = step.state === 'pending' && ruledOut(step) ? 0 : expectedStepMs(run, step);
+      const expected = step.state === 'pending' && ruledOut(step) ? 0 : expectedMs(step.plan);
       const window = windowOf(run, step, expected, ends, turn === FIRST ? now : { ...now, wall: earliest }, now);
       ends.set(step.plan.path, window.end);
       if (step.plan.parent !== null) ends.set(step.plan.parent, Math.max(window.end, ends.get(step.plan.parent) ?? 0));

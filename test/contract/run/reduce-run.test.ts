@@ -237,6 +237,18 @@ describe('the forecast', () => {
     expect((forecastRun(paper.runState, nowOf(paper)).finish ?? 0) - paper.wall).toBe(31 * 60_000);
   });
 
+  it.each([
+    ['1h', 60],
+    ['5m', 10],
+  ])('gives steps without a time what is left of the budget %s of their phase', (phaseBudget, minutes) => {
+    const paper = paperRun([run('a', { budget: '10m' }), run('b'), run('c'), run('clean', { teardown: true })], {
+      phaseBudget,
+    });
+    const { steps, finish } = forecastRun(paper.runState, nowOf(paper));
+    expect((finish ?? 0) - paper.wall).toBe(minutes * 60_000);
+    expect(steps.get('c')?.end).toBe(finish);
+  });
+
   it('says how much is left to the target', () => {
     const paper = paperRun(lanes, { front: { targets: { rto: '1h' } } });
     expect(view(paper).slack_s).toBe(19 * 60 - (paper.wall - Date.parse('2026-11-21T10:00:00Z')) / 1000);
