@@ -142,12 +142,18 @@ export function useAction<A extends unknown[]>(work: (...args: A) => Promise<voi
   return { run, busy, error, clear };
 }
 
-/** The one call that a form makes, with what the form holds now. */
+/** The one call that a form makes, with what the form holds now. Its error goes when the form changes. */
 export function useCall<M extends MethodName>(
   method: M,
   params: MethodParams<M>,
   onDone: (result: MethodResult<M>) => void,
 ): Action<[]> {
   const { client } = useEngine();
-  return useAction(async () => onDone(await client.call(method, params)));
+  const filledIn = JSON.stringify(params);
+  const [sent, setSent] = useState<string | null>(null);
+  const action = useAction(async () => {
+    setSent(filledIn);
+    onDone(await client.call(method, params));
+  });
+  return sent === filledIn ? action : { ...action, error: null };
 }
