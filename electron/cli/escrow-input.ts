@@ -18,7 +18,12 @@ import { hintForMissing } from '../engine/files/path-hint.ts';
 export function readShareInputs({ path }: Session, named: readonly string[], scheme: ShareScheme): ShareInput[] {
   const files = named.flatMap((name) => {
     const absolute = path(name);
-    return statSync(absolute, { throwIfNoEntry: false })?.isDirectory() === true ? shareFilesIn(absolute) : [absolute];
+    const state = statSync(absolute, { throwIfNoEntry: false });
+    if (state === undefined)
+      throw new EngineError('not-found', `The share file or folder ${name} does not exist.`, {
+        hint: hintForMissing(absolute),
+      });
+    return state.isDirectory() ? shareFilesIn(absolute) : [absolute];
   });
   if (files.length === 0)
     throw new EngineError('not-found', `No share file was found in ${named.join(', ')}.`, {

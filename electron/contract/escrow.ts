@@ -170,3 +170,30 @@ export const KmsKeyRecord = z.object({
   detail: z.string(),
 });
 export type KmsKeyRecord = z.infer<typeof KmsKeyRecord>;
+
+export const ESCROW_FORMAT_LABELS: Readonly<Record<EscrowFormat, string>> = {
+  vault: 'Vault or OpenBao shares',
+  ssss: 'shares made by “ssss-split”',
+  slip39: 'SLIP-39 words',
+  horcrux: 'Horcrux files',
+  age: 'age identity',
+  openpgp: 'OpenPGP key',
+  pkcs12: 'PKCS#12 file',
+  pkcs8: 'private key, PEM or DER',
+  jwk: 'JSON Web Key',
+  raw: 'raw bytes',
+  hex: 'hex text',
+  base64: 'base64 text',
+  passphrase: 'passphrase',
+  'kms-wrapped': 'encrypted by a key service (KMS)',
+};
+
+/** Each completes "It is proven that …". */
+export const ESCROW_LEVEL_MEANINGS: Readonly<Record<EscrowLevel, string>> = {
+  L0: 'the sealed bags are there',
+  L1: 'the shares are unchanged',
+  L2: 'the shares fit together',
+  L3: 'the custodians hold the enrolled key',
+  L4: 'the key opens the backups',
+  L5: 'a recovery works with the key',
+};

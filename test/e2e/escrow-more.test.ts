@@ -22,7 +22,8 @@ import { filesWith, wholePage } from '../support/secret-traces.ts';
 import { slip39Shares, vaultShares } from '../support/shares.ts';
 import { TEXTS } from '../support/texts.ts';
 import { write } from '../support/fill-in.ts';
-import { BACKUP_SET, DESTROYED, RETIRE } from '../../renderer/src/screens/escrow/dialogs/texts.ts';
+import { goalLabel, KEY_OPENS } from '../support/escrow-texts.ts';
+import { BACKUP_SET, DESTROYED, GOALS, WHOLE_GOALS, RETIRE } from '../../renderer/src/screens/escrow/dialogs/texts.ts';
 import { CEREMONY, VERDICT, RECORD_SIDE } from '../../renderer/src/screens/escrow/ceremony/texts.ts';
 import { ESCROW_HEAD, KEY_SERVICE, SEAL_WORD } from '../../renderer/src/screens/escrow/texts.ts';
 
@@ -226,7 +227,7 @@ async function choose(key: string): Promise<void> {
     });
 }
 
-async function begin(goal: RegExp, { signed = false } = {}): Promise<void> {
+async function begin(goal: string, { signed = false } = {}): Promise<void> {
   await tabTo(page, page.locator('[data-primary]'));
   await enterUntil(page, () => dialog().isVisible());
   await dialog()
@@ -304,6 +305,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await look('set-refused');
     await fill(dialog().getByLabel(BACKUP_SET.knownAnswer.label), ANSWER);
     await dialog().getByText('Backups found now:').waitFor();
+    expect(await dialog().getByText('Line 2: alg', { exact: false }).count()).toBe(0);
     await look('set-defined', false);
     await tabTo(page, dialog().locator('[data-primary]'));
     await enterUntil(page, closed);
@@ -311,7 +313,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
   });
 
   it('looks at one share alone, with a photo of its seal on record', async () => {
-    await begin(/level L1/u);
+    await begin(goalLabel(GOALS, 'L1'));
     await enterTo(/Anders Holm: check the seal/u);
     await openBag('B-1', at('seal.png'));
     await page.getByText(RECORD_SIDE.sealState(SEAL_WORD.whole, true)).waitFor();
@@ -332,7 +334,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
   });
 
   it('opens the backups of the set that was named here, with the quorum’s key', async () => {
-    await begin(/level L4/u);
+    await begin(goalLabel(GOALS, 'L4'));
     await enterTo(/check the seal/u);
     for (const [index, name] of ['Anders Holm', 'Mei Tanaka'].entries()) {
       if (index > 0) await enterTo(new RegExp(`${name}: check the seal`, 'u'));
@@ -346,10 +348,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await page.getByText('log-old.enc').waitFor();
     await recordIt(/^Why share/u, /Recorded/u);
     await toRegister();
-    await page
-      .getByRole('cell', { name: /^L4 proven/u })
-      .getByText('opens oldest and newest', { exact: false })
-      .waitFor();
+    await page.getByRole('cell', { name: KEY_OPENS }).getByText('opens oldest and newest', { exact: false }).waitFor();
   });
 
   it('changes the set, and removes it with a reason', async () => {
@@ -360,7 +359,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await tabTo(page, dialog().locator('[data-primary]'));
     await enterUntil(page, closed);
     await page.getByRole('columnheader', { name: /Nightly dumps/u }).waitFor();
-    await page.getByRole('cell', { name: /^L4 proven/u }).waitFor();
+    await page.getByRole('cell', { name: KEY_OPENS }).waitFor();
     await look('register', false);
     await menu('Backup sets', /^Remove Nightly dumps/u);
     await fill(dialog().getByLabel('Reason'), 'The log is no longer backed up');
@@ -395,7 +394,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
 
   it('takes shares in words, and retires the version when it is needed no more', async () => {
     await choose('Beacon key');
-    await begin(/level L3/u);
+    await begin(goalLabel(GOALS, 'L3'));
     await enterTo(/Share 1: check the seal|Group 1, share 1: check the seal/u);
     for (const [index, words] of wordShares.slice(0, 2).entries()) {
       if (index > 0) await enterTo(/check the seal/u);
@@ -426,10 +425,10 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
   it('compares a key that is held whole, tries it on the backups, and keeps nothing of it', async () => {
     await choose('Tide gauge key');
     expect(await primaryLabel(page)).toContain('Verify the key');
-    await begin(/level L4/u, { signed: true });
+    await begin(goalLabel(WHOLE_GOALS, 'L4'), { signed: true });
     expect(
       await dialog()
-        .getByRole('radio', { name: /level L1/u })
+        .getByRole('radio', { name: goalLabel(GOALS, 'L1') })
         .count(),
     ).toBe(0);
     await look('whole-start', false);
@@ -453,7 +452,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await press(/^Read the record/u);
     const sheet = page.frameLocator('iframe.escrow-sheet');
     await sheet
-      .getByText('The key tide-gauge version 1 opens tide-1.age, tide-2.age (L4).', { exact: false })
+      .getByText('The key tide-gauge version 1 opens tide-1.age, tide-2.age.', { exact: false })
       .first()
       .waitFor();
     expect(await sheet.locator('body').innerText()).toMatch(/the whole key, set 1\s+✓ match/u);

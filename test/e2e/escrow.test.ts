@@ -16,7 +16,8 @@ import { ssssShares, vaultShares } from '../support/shares.ts';
 import { TEXTS } from '../support/texts.ts';
 import { write } from '../support/fill-in.ts';
 import { COVERAGE, REFUSED_SHARE } from '../../renderer/src/screens/escrow/texts.ts';
-import { CUSTODY, ENROL_KEY, START_CEREMONY } from '../../renderer/src/screens/escrow/dialogs/texts.ts';
+import { goalLabel, KEY_OPENS } from '../support/escrow-texts.ts';
+import { CUSTODY, ENROL_KEY, GOALS, START_CEREMONY } from '../../renderer/src/screens/escrow/dialogs/texts.ts';
 import { CEREMONY, IN_RUN, VERDICT } from '../../renderer/src/screens/escrow/ceremony/texts.ts';
 import { NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
 import { startRun } from '../support/start-run.ts';
@@ -200,10 +201,10 @@ describe('escrow in the window', () => {
     await page.keyboard.press('Enter');
     const matrix = page.getByRole('region', { name: COVERAGE.title });
     await matrix
-      .getByText('Silent rotation: no escrowed version opens the newest backup of Cross-region copy', { exact: false })
+      .getByText('No enrolled key opens the newest backup of “Cross-region copy”', { exact: false })
       .waitFor();
     await heading('1 escrowed key is not reliable: Harbour log key').waitFor();
-    expect(await matrix.getByRole('cell', { name: /^L4 proven/u }).innerText()).toMatch(
+    expect(await matrix.getByRole('cell', { name: KEY_OPENS }).innerText()).toMatch(
       /opens oldest and newest, \d+ \w+$/u,
     );
     await look('escrow-silent-rotation');
@@ -260,18 +261,18 @@ describe('escrow in the window', () => {
     await tabTo(
       page,
       dialog()
-        .getByRole('radio', { name: /level L1/u })
+        .getByRole('radio', { name: goalLabel(GOALS, 'L1') })
         .or(dialog().getByRole('radio', { checked: true }))
         .first(),
     );
     while (
       !(await dialog()
-        .getByRole('radio', { name: /level L3/u })
+        .getByRole('radio', { name: goalLabel(GOALS, 'L3') })
         .isChecked())
     )
       await page.keyboard.press('ArrowDown');
     await dialog().getByLabel(TEXTS.whoRuns).selectOption('jonas-weidmann');
-    await dialog().getByText('This key needs dual control: choose 1 more witness.').waitFor();
+    await dialog().getByText(START_CEREMONY.needWitnesses(1)).waitFor();
     expect(
       await dialog()
         .getByRole('checkbox', { name: /Jonas Weidmann/u })

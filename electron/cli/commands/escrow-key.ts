@@ -180,6 +180,7 @@ function printEnrolled({ terminal }: Session, summary: EnrolmentResult, words: s
   terminal.line(
     `${terminal.paint('green', 'In escrow')}: ${key} version ${version}, generation ${generation}, ${scheme}${total > 1 ? `, ${threshold} of ${total}` : ''}`,
   );
+  if (words !== null || shares.length > 0) terminal.line('Public fingerprints, as words (they are not secret):');
   if (words !== null) terminal.line(`  key: ${words}`);
   for (const { slot, file, commitment } of shares)
     terminal.line(`  ${slot} (${file}): ${commitmentToWords(commitment.digest)}`);

@@ -20,11 +20,13 @@ interface ProveOptions {
 
 export function escrowProveCommand(): CliCommand {
   return new CliCommand('prove')
-    .description('check that a key opens a sample (level L4; needs no data folder, records nothing)')
+    .description(
+      'check that a key decrypts a backup or another sample (level L4; needs no data folder, records nothing)',
+    )
     .requiredOption('--secret-file <file>', 'file with the key; - reads standard input')
     .requiredOption(
       '--known-answer <file>',
-      'YAML file that describes a sample the key must open (repeatable)',
+      'YAML file that describes the encrypted sample (repeatable)',
       (value: string, all: string[] | undefined) => [...(all ?? []), value],
     )
     .option('--passphrase-env <variable>', 'environment variable with the passphrase of the key file')

@@ -2,6 +2,7 @@
 import { EngineError } from '../../contract/errors.ts';
 import { VerificationPurpose } from '../../contract/escrow-register.ts';
 import type { ShareScheme } from '../../contract/escrow.ts';
+import { capitalize } from '../../contract/wording.ts';
 import type { ShareInput } from '../../engine/escrow/quorum/quorum.ts';
 import { requireDualControl } from '../../engine/escrow/register/require-people.ts';
 import { newEscrowRecordId } from '../../engine/escrow/register/enroll.ts';
@@ -58,7 +59,10 @@ export function escrowVerifyCommand(): CliCommand {
       '--passphrase-env <variable>',
       'environment variable with the passphrase of the SLIP-39 shares or of the key file',
     )
-    .repeatableOption('--known-answer <file>', 'YAML file that describes a sample the key must open')
+    .repeatableOption(
+      '--known-answer <file>',
+      'YAML file that describes an encrypted sample, such as a backup, that the key must decrypt',
+    )
     .option('--set <id>', 'the backup set that the sample belongs to')
     .option('--sample <which>', 'whether the sample is the oldest or the newest backup of that set')
     .option('--backups', 'open the oldest and the newest backup of every registered backup set')
@@ -68,7 +72,7 @@ export function escrowVerifyCommand(): CliCommand {
     .option('--operator-env <variable>', 'environment variable with their passphrase, to sign the record')
     .repeatableOption(
       '--witness <person=variable>',
-      'enrolled witness, with the environment variable that holds their passphrase',
+      'enrolled witness; with =VARIABLE, the passphrase in that environment variable signs the record',
     )
     .repeatableOption('--deviation <text>', 'a deviation, for the record')
     .example('blackstart escrow verify --key ampora-master --shares /media/stick/shares --known-answer answer.yaml')
@@ -176,7 +180,7 @@ async function readKeyMaterial(
 function setScheme(scheme: string): ShareScheme {
   if (scheme === 'vault' || scheme === 'ssss' || scheme === 'slip39' || scheme === 'horcrux') return scheme;
   throw new EngineError('usage', `A key held as ${scheme} has no shares.`, {
-    hint: 'Give the key itself with --secret-file.',
+    hint: 'To verify the key itself, run: blackstart escrow verify --key KEY --secret-file FILE',
   });
 }
 
@@ -258,13 +262,16 @@ function documentOf({ record, sha256 }: VerificationOutcome) {
 
 function printVerified({ terminal }: Session, { record }: VerificationOutcome): void {
   const mark = (isGood: boolean): string => (isGood ? terminal.paint('green', '✓') : terminal.paint('red', '✕'));
-  terminal.line(`${mark(record.ok)} ${record.level ?? '–'} ${record.result}`);
+  terminal.line(
+    `${mark(record.ok)} ${capitalize(record.result)}${record.level === null ? '' : ` (Level ${record.level})`}`,
+  );
   for (const { label, slot, result, detail } of record.shares)
     terminal.line(`  ${mark(result === 'match')} ${label}${slot === null ? '' : `, ${slot}`}: ${detail}`);
   if (record.agreement !== null) terminal.line(`  shares: ${record.agreement.detail}`);
-  if (record.quorum !== null) terminal.line(`  quorum: ${record.quorum.detail}`);
+  if (record.quorum !== null) terminal.line(`  key: ${record.quorum.detail}`);
   for (const { name, verdict, strength, detail } of record.proofs)
     terminal.line(`  ${mark(verdict === 'opens')} ${name} (${strength}): ${detail}`);
   for (const deviation of record.deviations) terminal.line(`  ${terminal.paint('amber', '!')} ${deviation}`);
+  if (record.witnesses.length > 0) terminal.line(`  witnesses: ${record.witnesses.map(({ name }) => name).join(', ')}`);
   terminal.line(`Recorded as ${record.id}.`);
 }

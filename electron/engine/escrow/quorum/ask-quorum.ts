@@ -144,7 +144,7 @@ export function describeKmsKey(
     blob_bytes: blob.length,
     last_unwrapped_at: facts.lastUnwrappedAt,
     offline: 'not-verifiable',
-    detail: 'only the key service can unwrap it: offline, Blackstart can only show that the file is unchanged',
+    detail: 'only the key service can decrypt it',
   });
   if (!record.success)
     throw new EngineError(

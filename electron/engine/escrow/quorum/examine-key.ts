@@ -47,8 +47,8 @@ function judge(opened: OpenedKey, commitment: KeyQuestionMessage['keyCommitment'
   const { facts } = opened;
   if (commitment !== null) {
     return keyMatches(opened.material, commitment)
-      ? { state: 'match', detail: 'it is the committed key', facts }
-      : { state: 'mismatch', detail: 'it is not the committed key', facts };
+      ? { state: 'match', detail: 'it is the enrolled key', facts }
+      : { state: 'mismatch', detail: 'it is not the enrolled key', facts };
   }
   if (opened.authentic)
     return {

@@ -156,8 +156,12 @@ async function rebuild<S extends Share>(
     );
   return (
     (await findQuorum(scheme, selected, passphrase, commitment)) ?? {
-      ...nothing('no quorum of these shares makes the committed key'),
-      key: { state: 'mismatch', detail: 'no quorum of these shares makes the committed key', facts: null },
+      ...nothing('these shares do not rebuild the enrolled key, in any combination'),
+      key: {
+        state: 'mismatch',
+        detail: 'these shares do not rebuild the enrolled key, in any combination',
+        facts: null,
+      },
     }
   );
 }
@@ -185,8 +189,8 @@ async function combined<S extends Share>(
   const unproven = `a key was rebuilt, but no commitment says whether it is the right one${doubt === null ? '' : `; ${doubt}`}`;
   if (commitment === null) return { secret, key: { state: 'unproven', detail: unproven, facts }, used, bad: [] };
   if (matches)
-    return { secret, key: { state: 'match', detail: 'the quorum rebuilds the committed key', facts }, used, bad: [] };
-  const wrong = `the shares do not make the committed key${passphrase === null ? '' : ', or their passphrase is wrong'}${doubt === null ? '' : `; ${doubt}`}`;
+    return { secret, key: { state: 'match', detail: 'the shares rebuild the enrolled key', facts }, used, bad: [] };
+  const wrong = `the shares do not rebuild the enrolled key${passphrase === null ? '' : ', or their passphrase is wrong'}${doubt === null ? '' : `; ${doubt}`}`;
   return { secret, key: { state: 'mismatch', detail: wrong, facts: null }, used, bad: [] };
 }
 
@@ -224,7 +228,7 @@ function agreementOf<S extends Share>(selected: UsableShares<S>, named: readonly
       state: 'disagree',
       bad: [...named],
       certain: true,
-      detail: `the committed key shows that ${named.length === 1 ? '1 share is' : `${named.length} shares are`} bad`,
+      detail: `the enrolled key shows that ${named.length === 1 ? '1 share is' : `${named.length} shares are`} bad`,
     };
   return {
     state: fit.state,
@@ -282,7 +286,7 @@ function sentence(found: Omit<EscrowVerdict, 'ok' | 'level' | 'detail'>, opens: 
   ];
   if (ok)
     return opens
-      ? `${found.key.state === 'match' ? 'it is the committed key, and it' : 'the key'} opens ${found.proofs.length === 1 ? 'the sample' : `all ${found.proofs.length} samples`}`
+      ? `${found.key.state === 'match' ? 'it is the enrolled key, and it' : 'the key'} opens ${found.proofs.length === 1 ? 'the sample' : `all ${found.proofs.length} samples`}`
       : found.key.detail;
   return [...new Set(parts)].join('; ');
 }

@@ -5,7 +5,8 @@
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import type { EscrowKeyView, KeyVersionView, ShareRow } from '../../../contract/escrow-register.ts';
-import { capitalize } from '../../../contract/wording.ts';
+import { ESCROW_FORMAT_LABELS } from '../../../contract/escrow.ts';
+import { capitalize, pluralize } from '../../../contract/wording.ts';
 import { isWholeKeyFormat } from './register-state.ts';
 import { htmlPage } from '../../document/html-page.ts';
 
@@ -45,7 +46,7 @@ function card(key: EscrowKeyView, version: KeyVersionView, share: ShareRow, boxe
         h('p', { style: 'margin:0;color:#555' }, 'Custodian card'),
         h('h1', `${key.title}, version ${version.version}`),
       ]),
-      h('p', { class: 'slot' }, version.total === 1 ? capitalize(share.slot) : `Label: ${share.slot}`),
+      h('p', { class: 'slot' }, capitalize(share.slot)),
     ]),
     facts([
       ['Custodian', custody?.custodian ?? ''],
@@ -55,8 +56,8 @@ function card(key: EscrowKeyView, version: KeyVersionView, share: ShareRow, boxe
       ['Bag number', custody?.bag ?? ''],
       ['Seal number', custody?.seal ?? ''],
       ['Duty accepted on', custody?.acknowledged_on ?? ''],
-      ['Set of shares', `number ${share.generation}`],
-      ['Share format', version.scheme],
+      ['Key was re-split', share.generation === 1 ? 'never' : pluralize(share.generation - 1, 'time', 'times')],
+      ['Format', ESCROW_FORMAT_LABELS[version.scheme]],
       ['Next check by', share.next_due?.slice(0, 10) ?? 'not set'],
     ]),
     h('h2', 'What you hold'),
@@ -65,12 +66,15 @@ function card(key: EscrowKeyView, version: KeyVersionView, share: ShareRow, boxe
       { style: 'margin:0' },
       version.threshold === 1
         ? 'The whole key. Anybody who reads it can open everything.'
-        : `One of ${version.total} shares of a key. It is useless alone; any ${version.threshold} together rebuild the key. Keep it sealed. Do not copy it, and open it only with a witness.`,
+        : `One of ${version.total} shares of a key${share.x > version.total ? ` (${share.x} is a random number that names it)` : ''}. It is useless alone; any ${version.threshold} together rebuild the key. Keep it in a sealed bag, and open that only with a witness.`,
     ),
     ...(boxes === null
       ? []
       : [
-          h('h2', `Write the share here by hand, four characters in each box`),
+          h(
+            'h2',
+            'Write the share here, four characters in each box. Then seal this card in the bag, and keep no other copy',
+          ),
           h(
             'div',
             { class: 'boxes' },
@@ -112,7 +116,7 @@ function check(key: EscrowKeyView, version: KeyVersionView, share: ShareRow): El
     h('h2', 'How to check this share, without the other shares'),
     h('ol', [
       h('li', [
-        'Ask the key’s owner for its commitments FILE (hashes, no secret). On any laptop with Blackstart, run this and type the share: ',
+        'Ask the person who gave you this card for the FILE with the public hashes of the shares. On any laptop with Blackstart, run this and type the share: ',
         h('code', 'blackstart escrow verify-share --commitments FILE --share -'),
       ]),
       h('li', [

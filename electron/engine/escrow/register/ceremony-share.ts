@@ -53,8 +53,8 @@ export function toVerifiedShare(version: KeyVersion, isWhole: boolean, x: number
 /** Of shares that were looked at each by itself. @param name key and version */
 export function describeShareResults(name: string, given: readonly Pick<VerifiedShare, 'result' | 'slot'>[]): string {
   const bad = given.filter(({ result }) => result !== 'match');
-  if (given.length === 0) return `${name}: bags and seals were looked at, no share was opened (L0).`;
+  if (given.length === 0) return `${name}: only bags and seals were checked. No share was entered.`;
   return bad.length === 0
-    ? `${pluralize(given.length, 'share', 'shares')} of ${name} ${given.length === 1 ? 'is' : 'are'} unchanged (L1).`
+    ? `${pluralize(given.length, 'share', 'shares')} of ${name} ${given.length === 1 ? 'is' : 'are'} unchanged.`
     : `${name}: ${bad.map(({ slot }) => slot ?? 'a share').join(', ')} did not match.`;
 }

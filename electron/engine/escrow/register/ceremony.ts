@@ -71,7 +71,7 @@ export class Ceremony {
       throw new EngineError(
         'refused',
         `The key ${request.key} was not split into shares (${generation.enrolled.scheme}), so shares cannot be checked one by one.`,
-        { hint: 'Verify the key itself (L3), or also open backups with it (L4).' },
+        { hint: 'Verify the key itself, or also open backups with it.' },
       );
     this.id = newEscrowRecordId(host.clock.now());
     this.#network = look();
@@ -202,7 +202,7 @@ export class Ceremony {
     this.#journal(x, 'left-out', reason, {});
     Object.assign(step, { state: 'left-out', result: 'not-entered', detail: reason });
     this.#kept.forget(String(x));
-    this.#deviate(`${this.#slot(x)} was left out: ${reason}`);
+    this.#deviate(`${capitalize(this.#slot(x))} was skipped: ${reason}`);
   }
 
   recordDeviation(text: string): void {

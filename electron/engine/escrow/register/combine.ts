@@ -159,8 +159,8 @@ async function matching(host: EscrowRegisterHost, request: CombineRequest, key: 
   if (faulty?.fault != null)
     throw new EngineError(
       'refused',
-      `${request.shares[faulty.index]?.label ?? 'A share'} cannot be used: ${faulty.fault.detail}.`,
-      { hint: 'Nothing was written.' },
+      `The share “${request.shares[faulty.index]?.label ?? ''}” cannot be used: ${faulty.fault.detail}.`,
+      { hint: 'Nothing was written. Correct this share, or leave it out.' },
     );
   const hits = verdicts.map(({ matched }) => (matched === null ? undefined : known[matched]));
   const versionNumber =

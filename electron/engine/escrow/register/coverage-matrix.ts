@@ -132,7 +132,7 @@ function rotationOf(key: RegisteredKey, set: string, title: string): EscrowAlarm
       rotationAlarm(
         set,
         'bad',
-        `Silent rotation: no escrowed version opens the newest backup of ${title}${opensOldest.length > 0 ? `, while version ${opensOldest.join(' and ')} opens the oldest` : ''}. Find out which key it was encrypted with, and enrol that key.`,
+        `No enrolled key opens the newest backup of “${title}”.${opensOldest.length > 0 ? ` Version ${opensOldest.join(' and ')} opens the oldest, so the key may have been replaced.` : ''} Find out which key it was encrypted with, and enrol that key.`,
       ),
     ];
   }
@@ -161,7 +161,7 @@ function fingerprintAlarms(key: RegisteredKey): EscrowAlarm[] {
       rotationAlarm(
         set,
         'bad',
-        `Silent rotation: the newest backup of ${key.sets.get(set)?.title ?? set} was encrypted with the key ${fingerprint}, which is not escrowed. Enrol that key.`,
+        `The newest backup of “${key.sets.get(set)?.title ?? set}” was encrypted with the key ${fingerprint}, which is not enrolled. Enrol that key.`,
       ),
     ];
   });

@@ -1,7 +1,8 @@
 /** The report of one verification: what an auditor asks of a key ceremony, in every format alike. No secret is in it. */
 import { stringify } from 'csv-stringify/sync';
 import type { VerificationRecord, VerificationRow, VerifiedShare } from '../../../contract/escrow-register.ts';
-import { formatUtcDateTime } from '../../../contract/wording.ts';
+import { ESCROW_FORMAT_LABELS, ESCROW_LEVEL_MEANINGS } from '../../../contract/escrow.ts';
+import { formatUtcDateTime, pluralize } from '../../../contract/wording.ts';
 import { statusMark, type ReportCell, type ReportPart } from '../../document/block.ts';
 import { sheetMarkdown } from '../../document/markdown.ts';
 import { sheetHtml, type ReportSheet } from '../../document/sheet.ts';
@@ -72,32 +73,41 @@ function keyPart(record: VerificationRecord): ReportPart {
       {
         kind: 'pairs',
         rows: [
-          ['Key', `${record.key}, version ${record.version}, set of shares ${record.generation}`],
+          [
+            'Key',
+            `${record.key}, version ${record.version}${record.generation > 1 ? `, re-split ${pluralize(record.generation - 1, 'time', 'times')}` : ''}`,
+          ],
           ['Purpose', record.key_purpose],
           ['Algorithm', record.algorithm],
           [
-            'Commitment (public hash)',
+            'Hash of the key (public)',
             record.commitment === null ? 'none: it cannot be verified offline' : record.commitment,
           ],
-          ['The hash in words (no secret)', record.words ?? '–'],
-          ['Scheme', `${record.scheme}, ${record.threshold} of ${record.total}`],
+          ['The same hash in words', record.words ?? '–'],
+          [
+            'Kept as',
+            `${ESCROW_FORMAT_LABELS[record.scheme]}${record.total === 1 ? '' : `; any ${record.threshold} of ${record.total} rebuild the key`}`,
+          ],
           ['Backup sets', record.sets.length === 0 ? 'none named' : record.sets.join(', ')],
-          ['Proof level', record.level ?? 'none'],
+          [
+            'Proven',
+            record.level === null ? 'nothing' : `${ESCROW_LEVEL_MEANINGS[record.level]} (level ${record.level})`,
+          ],
         ],
       },
     ],
   };
 }
 
-function sharesPart({ shares }: VerificationRecord): ReportPart {
+function sharesPart({ shares, generation }: VerificationRecord): ReportPart {
   return {
     id: 'shares',
     title: 'Shares',
     blocks: [
       {
         kind: 'table',
-        head: ['Share', 'Result', 'Detail', 'Custodian', 'Bag, seal', 'New bag', 'Opened, closed', 'Commitment'],
-        rows: shares.map(shareCells),
+        head: ['Share', 'Result', 'Detail', 'Custodian', 'Bag, seal', 'New bag', 'Opened, closed', 'Hash'],
+        rows: shares.map((share) => shareCells(share, generation)),
         none: 'None: the key was not split.',
       },
     ],
@@ -108,13 +118,13 @@ function proofsPart({ agreement, quorum, proofs }: VerificationRecord): ReportPa
   const used = quorum === null || quorum.used.length === 0 ? '' : `, from shares ${quorum.used.join(', ')}`;
   return {
     id: 'quorum-and-backups',
-    title: 'Quorum and backups',
+    title: 'Rebuilt key and backups',
     blocks: [
       {
         kind: 'pairs',
         rows: [
           ['Shares', agreement === null ? 'not compared' : agreement.detail],
-          ['Quorum', quorum === null ? 'the key was not rebuilt' : `${quorum.detail}${used}`],
+          ['Rebuilt key', quorum === null ? 'the key was not rebuilt' : `${quorum.detail}${used}`],
         ],
       },
       {
@@ -197,11 +207,11 @@ function peoplePart(record: VerificationRecord, signatures: Signatures): ReportP
   };
 }
 
-function shareCells(share: VerifiedShare): ReportCell[] {
+function shareCells(share: VerifiedShare, current: number): ReportCell[] {
   const { slot, result, detail, bag_found, seal, photo, new_bag, new_seal, out_at, in_at, commitment, generation } =
     share;
   return [
-    `${slot ?? 'not known'}${generation === null ? '' : `, set ${generation}`}`,
+    `${slot ?? 'not known'}${generation === null || generation === current ? '' : `, from split ${generation}`}`,
     result === 'match'
       ? statusMark('good', '✓ match')
       : WRONG.has(result)

@@ -24,9 +24,9 @@ export function parseKnownAnswer(text: string, path: string | null): KnownAnswer
   const { line, column, message, fix } = fault;
   throw new EngineError(
     'refused',
-    `The known answer, which says how the backups are encrypted, cannot be used. Line ${line}: ${message}`,
+    `The description of how the backups are encrypted is invalid. Line ${line}: ${message}`,
     {
-      hint: `${fix} For a backup that was encrypted with age, { kind: age, file: backup.age } is a whole known answer.`,
+      hint: fix,
       at: { ...(path === null ? {} : { file: path }), line, column },
     },
   );

@@ -116,7 +116,7 @@ export function quorumSentences({ threshold, total, ...shares }: QuorumView): st
     return `${counts} Too many custodians are away: ${pluralize(reachable, 'share is', 'shares are')} available now`;
   if (verified === threshold) return `${counts} If one is lost, you cannot recover`;
   if (reachable === threshold)
-    return `${counts} Only ${reachable} are available now, because not every custodian can be reached`;
+    return `${counts} Only ${reachable} are available now, because a custodian is marked as away. No share is in reserve until they are back`;
   return `${counts} You can still recover if ${pluralize(verified - threshold, 'share is', 'shares are')} lost`;
 }
 
@@ -130,9 +130,15 @@ export function withQuorumSentences(text: string, keys: readonly EscrowKeyView[]
 /** For alarms whose released words name no next step. */
 const NEXT_STEPS: Readonly<Partial<Record<EscrowAlarm['kind'], string>>> = {
   'share-wrong': '. Verify it again. If it still fails, re-split or replace the key',
-  'never-proven': '. Verify it at level L4',
+  'never-proven': '. Verify the key, and choose “The key opens the backups”',
   'not-destroyed': '. Destroy the old shares, then record that',
 };
+
+function plainTask(released: string): string {
+  return released
+    .replace('compare it with its commitment', 'check that it is unchanged')
+    .replace('from a quorum and compare it', 'from its shares');
+}
 
 /** The register for the window and the terminal. */
 export function registerForPeople<View extends Pick<EscrowView, 'keys' | 'detail'>>(view: View): View {
@@ -140,6 +146,7 @@ export function registerForPeople<View extends Pick<EscrowView, 'keys' | 'detail
   const keys = view.keys.map((key) => ({
     ...key,
     why: plain(key.why),
+    due: key.due.map((item) => ({ ...item, what: plainTask(item.what) })),
     alarms: key.alarms.map((alarm) => ({ ...alarm, words: `${plain(alarm.words)}${NEXT_STEPS[alarm.kind] ?? ''}` })),
   }));
   return { ...view, keys, detail: plain(view.detail) };

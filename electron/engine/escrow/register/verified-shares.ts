@@ -88,7 +88,7 @@ export function verifiedShare(
     commitment: owner?.commitment?.digest ?? null,
     result,
     level: result === 'match' ? 'L1' : null,
-    detail: detailOf(result, { fault, x }, hit, { version: version.version, generation: current.generation }),
+    detail: detailOf(result, { fault, x }, hit, version.version),
     custody: owner?.custody ?? null,
     ...BAG_NOT_SEEN,
   };
@@ -112,20 +112,20 @@ function detailOf(
   result: ShareResult,
   { fault, x }: Pick<ShareVerdict, 'fault' | 'x'>,
   hit: KnownCommitment | undefined,
-  { version, generation }: { version: number; generation: number },
+  version: number,
 ): string {
   switch (result) {
     case 'match':
       return 'It is the enrolled share, unchanged.';
     case 'no-match':
-      return `It is not the enrolled share ${x ?? '?'}: it was changed, or it belongs to another key.`;
+      return 'It is not the share that was enrolled. It was entered wrongly, was changed, or belongs to another key.';
     case 'no-commitment':
       return `Share ${x ?? '?'} was not enrolled for version ${version}, so nobody can tell whether it is right.`;
     case 'unreadable':
       return fault?.detail ?? 'It cannot be read.';
     case 'superseded':
       return hit?.version === version
-        ? `It belongs to generation ${hit.generation}, which generation ${generation} replaced: destroy it.`
+        ? 'It is from before the key was re-split: destroy it.'
         : `It belongs to version ${hit?.version ?? '?'} of the key, not to version ${version}.`;
     case 'destroyed':
       return 'The record says that this share was destroyed, but it still exists: find out why.';
@@ -185,19 +185,18 @@ export function resultWords(
     .filter(({ result }) => result !== 'match')
     .map(({ label, slot }) => `${label}${slot === null ? '' : ` (${slot})`}`);
   const named =
-    bad.length === 0 ? '' : ` ${pluralize(bad.length, 'share does', 'shares do')} not hold: ${bad.join(', ')}.`;
+    bad.length === 0 ? '' : ` ${pluralize(bad.length, 'share', 'shares')} failed the check: ${bad.join(', ')}.`;
   if (sharesOnly === true)
     return holds
-      ? `${shares.length === 1 ? `${capitalize(shares[0]?.slot ?? 'The share')} of ${name} is` : `All ${shares.length} shares of ${name} are`} unchanged (L1).`
+      ? `${shares.length === 1 ? `${capitalize(shares[0]?.slot ?? 'The share')} of ${name} is` : `All ${shares.length} shares of ${name} are`} unchanged.`
       : `${name}:${named}`;
   const refused = found.proofs
     .filter(({ verdict }) => verdict !== 'opens')
     .map(({ name: sample, detail }) => `${sample}: ${detail}`);
   if (holds && level === 'L4')
-    return `The key ${name} opens ${[...new Set(found.proofs.map((proof) => proof.name))].join(', ')} (L4).`;
+    return `The key ${name} opens ${[...new Set(found.proofs.map((proof) => proof.name))].join(', ')}.`;
   const whole = found.verdict?.threshold === null;
-  if (holds)
-    return whole ? `It is the key ${name} as it was enrolled (L3).` : `A quorum rebuilds the key ${name} (L3).`;
+  if (holds) return whole ? `It is the key ${name} as it was enrolled.` : `The shares rebuild the key ${name}.`;
   const about =
     found.verdict?.key.state === 'match'
       ? whole

@@ -125,7 +125,10 @@ export function wholeKeyResult(quorum: QuorumResult | null): { result: ShareResu
     case 'self-proven':
       return { result: 'match', detail: 'It is the enrolled key.' };
     case 'mismatch':
-      return { result: 'no-match', detail: 'It is not the enrolled key.' };
+      return {
+        result: 'no-match',
+        detail: 'It is not the key that was enrolled, or it was not entered exactly as written.',
+      };
     case 'unproven':
       return { result: 'no-commitment', detail: `${capitalize(quorum.detail)}.` };
     case 'none':
@@ -170,7 +173,7 @@ export function toShareSet(
   const scheme = ShareSchemes.safeParse(enrolled.scheme);
   if (!scheme.success)
     throw new EngineError('refused', `This key was not split into shares (${enrolled.scheme}).`, {
-      hint: 'Give the key itself with --secret-file.',
+      hint: 'To verify the key itself, run: blackstart escrow verify --key KEY --secret-file FILE',
     });
   const { threshold, diffusion } = enrolled;
   return { scheme: scheme.data, shares, threshold, diffusion: diffusion ?? undefined, passphrase };

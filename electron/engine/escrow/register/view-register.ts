@@ -170,7 +170,11 @@ function* versionAlarms(key: RegisteredKey, view: KeyVersionView): Iterable<Escr
     words,
   });
   if (view.kms !== null) {
-    yield alarm('unverifiable', 'warning', `Version ${view.version} is kept by a key service: ${view.kms.detail}`);
+    yield alarm(
+      'unverifiable',
+      'warning',
+      `Version ${view.version} is kept by a key service, so it cannot be tested offline`,
+    );
     return;
   }
   const { state, words } = view.quorum;
@@ -211,7 +215,7 @@ function* custodianAlarms(view: KeyVersionView, alarm: MakeAlarm): Iterable<Escr
 }
 
 function* generationAlarms(version: KeyVersion, alarm: MakeAlarm): Iterable<EscrowAlarm> {
-  for (const { generation, shares } of version.generations.filter(({ supersededAt }) => supersededAt !== null)) {
+  for (const { shares } of version.generations.filter(({ supersededAt }) => supersededAt !== null)) {
     const all = [...shares.values()];
     const seen = all.filter(({ last }) => last?.result === 'superseded' || last?.result === 'destroyed');
     const left = all.filter(({ destroyed }) => destroyed === null);
@@ -219,13 +223,13 @@ function* generationAlarms(version: KeyVersion, alarm: MakeAlarm): Iterable<Escr
       yield alarm(
         'mixed-generations',
         'warning',
-        `${seen.map(({ slot, custody }) => `${slot}${custody === null ? '' : ` (${custody.custodian})`}`).join(', ')} of the old generation ${generation} still exists: destroy it`,
+        `${seen.map(({ slot, custody }) => `${slot}${custody === null ? '' : ` (${custody.custodian})`}`).join(', ')} is from before a re-split and still exists: destroy it`,
       );
     if (left.length > 0)
       yield alarm(
         'not-destroyed',
         'warning',
-        `${pluralize(left.length, 'share', 'shares')} from before a re-split (version ${version.version}, generation ${generation}) ${left.length === 1 ? 'is' : 'are'} not recorded as destroyed: ${left.map(({ slot }) => slot).join(', ')}`,
+        `${pluralize(left.length, 'share', 'shares')} from before a re-split of version ${version.version} ${left.length === 1 ? 'is' : 'are'} not recorded as destroyed: ${left.map(({ slot }) => slot).join(', ')}`,
       );
   }
 }

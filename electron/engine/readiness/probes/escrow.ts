@@ -1,5 +1,5 @@
 /** `escrow`: the register says that a quorum can be reached, and that the last verification is good and in date. No share is touched. */
-import { EscrowLevel } from '../../../contract/escrow.ts';
+import { ESCROW_LEVEL_MEANINGS, EscrowLevel } from '../../../contract/escrow.ts';
 import type { EscrowKeyView, KeyVersionView } from '../../../contract/escrow-register.ts';
 import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { toSentence, pluralize } from '../../../contract/wording.ts';
@@ -7,14 +7,6 @@ import { withQuorumSentences, quorumSentences } from '../../escrow/register/quor
 import { type ProbeRunner, fail, pass, unknown, warn } from '../probe.ts';
 
 const LADDER = EscrowLevel.options;
-const LEVEL: Readonly<Record<EscrowLevel, string>> = {
-  L0: 'L0 (the shares were seen)',
-  L1: 'L1 (the shares are unchanged)',
-  L2: 'L2 (the shares agree)',
-  L3: 'L3 (the key was rebuilt)',
-  L4: 'L4 (the key opens the backups)',
-  L5: 'L5 (a recovery used the key)',
-};
 
 export const probeEscrow: ProbeRunner<'escrow'> = async (probe, context) => {
   const view = context.escrow?.(probe.key) ?? null;
@@ -50,14 +42,17 @@ function judgeLevel(
   const reached = levelOf(view, current);
   if (reached === null || LADDER.indexOf(reached) < LADDER.indexOf(wanted)) {
     return fail(
-      `The key ${view.key} needs ${LEVEL[wanted]}, but it has ${reached === null ? 'no valid check' : `only reached ${LEVEL[reached]}`}.${wanted === 'L4' || wanted === 'L5' ? ' Open the oldest and the newest backup with it.' : ''}`,
+      `For the key ${view.key}, it is not proven that ${ESCROW_LEVEL_MEANINGS[wanted]} (level ${wanted}). ${reached === null ? 'It has no valid verification' : `It is only proven that ${ESCROW_LEVEL_MEANINGS[reached]}`}.${wanted === 'L4' || wanted === 'L5' ? ' Open the oldest and the newest backup with it.' : ''}`,
       { ...evidence, level: reached },
     );
   }
   const said = { ...evidence, level: reached };
   const warning = view.alarms.find(({ kind }) => kind !== 'never-proven' || wanted === 'L4');
   return warning === undefined
-    ? pass(`The key ${view.key} has reached escrow level ${LEVEL[reached]}. ${quorumSentences(current.quorum)}.`, said)
+    ? pass(
+        `For the key ${view.key}, it is proven that ${ESCROW_LEVEL_MEANINGS[reached]}. ${quorumSentences(current.quorum)}.`,
+        said,
+      )
     : warn(toSentence(withQuorumSentences(warning.words, [view])), said);
 }
 

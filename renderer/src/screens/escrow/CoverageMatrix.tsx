@@ -13,7 +13,7 @@ import { StatusWord } from '../../components/StatusLabels.tsx';
 import { useNow } from '../../use-now.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatHourMinute, formatShortDay } from '../../wording.ts';
-import { COVERAGE, ESCROW_LEVELS, coverageLabel, describeCoverage, spanOf } from './texts.ts';
+import { COVERAGE, coverageLabel, describeCoverage, spanOf } from './texts.ts';
 
 function Cell({ cell }: { cell: CoverageCell }) {
   const now = useNow();
@@ -200,14 +200,6 @@ export function CoverageMatrix({ view, chosen, onChoose, onEnroll, onSet }: Matr
           ))}
         </tbody>
       </table>
-      <div className="levels">
-        <span>{COVERAGE.levels}</span>
-        {ESCROW_LEVELS.map(({ level, words }) => (
-          <span key={level}>
-            <b>{level}</b> {words}
-          </span>
-        ))}
-      </div>
     </section>
   );
 }

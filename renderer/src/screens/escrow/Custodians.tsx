@@ -123,7 +123,9 @@ export function Custodians({
           </tr>
         ))}
       </Table>
-      <p className="body s12 t3">{CUSTODIANS.explanation}</p>
+      <p className="body s12 t3">
+        {CUSTODIANS.explanation} {version.shares.some(({ x }) => x > version.total) && CUSTODIANS.randomNumbers}
+      </p>
     </section>
   );
 }

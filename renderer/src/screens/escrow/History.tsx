@@ -29,11 +29,9 @@ export function DueList({ due }: { due: readonly DueVerification[] }) {
       </header>
       <ul className="body due">
         {due.length === 0 && <li className="t3">{HISTORY.nothingIsDue}</li>}
-        {due.length > 0 && <li className="s12 t3">{HISTORY.terms}</li>}
         {due.slice(0, SHOWN).map((item) => (
           <li key={`${item.version} ${item.level} ${item.x ?? ''} ${item.what}`}>
             <Glyph tone={item.overdue ? 'amber' : 'grey'} />
-            <span className="tag">{item.level}</span>
             <span className="grow">{escapeInvisible(item.what)}</span>
             <span className={`end tn nw${item.overdue ? ' tx c-amber' : ''}`}>{formatEscrowDueDate(item.at, now)}</span>
           </li>
@@ -81,16 +79,10 @@ export function History({
                   {PURPOSE_LABELS[row.purpose]}, v{row.version}
                 </div>
               </td>
-              <td className="nw">
-                <StatusWord
-                  state={
-                    row.ok
-                      ? { word: row.level ?? 'L0', shape: 'sensed', tone: 'green' }
-                      : { word: row.level ?? HISTORY.none, shape: 'failed', tone: 'red' }
-                  }
-                />
+              <td>
+                <StatusWord state={row.ok ? HISTORY.passed : HISTORY.failed} />
+                <div>{escapeInvisible(row.result)}</div>
               </td>
-              <td>{escapeInvisible(row.result)}</td>
               <td className="t2">
                 <Signed row={row} />
               </td>

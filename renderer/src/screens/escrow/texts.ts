@@ -8,7 +8,7 @@ import type {
   ShareRow,
   VerificationPurpose,
 } from '../../../../electron/contract/escrow-register.ts';
-import type { EscrowFormat, EscrowLevel } from '../../../../electron/contract/escrow.ts';
+import type { EscrowLevel } from '../../../../electron/contract/escrow.ts';
 import type { ProofStrength } from '../../../../electron/contract/known-answer.ts';
 import { pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
@@ -18,10 +18,9 @@ import { formatShortDay } from '../../wording.ts';
 /** The head of the screen and its menus. */
 export const ESCROW_HEAD = {
   noKey: 'Enrol a key to find out whether your custodians hold the right one.',
-  status: (key: string, why: string) =>
-    `Selected: ${key}. ${why}${/[.!?]$/u.test(why) ? '' : '.'} Keys are never shown here.`,
+  status: (key: string, why: string) => `Selected: ${key}. ${why}${/[.!?]$/u.test(why) ? '' : '.'}`,
   export: 'Export',
-  publicCommitments: 'Public commitments…',
+  publicCommitments: 'Public hashes, to check shares elsewhere…',
   custodianCards: 'Custodian cards…',
   calendar: 'Due dates for a calendar (.ics)…',
   change: 'Change',
@@ -34,7 +33,7 @@ export const ESCROW_HEAD = {
   resplitKey: 'Re-split key…',
   recordDestroyedShares: 'Record destroyed shares…',
   retire: (version: number) => `Retire v${version}…`,
-  saveTitle: (isCalendar: boolean) => (isCalendar ? 'Save the due dates as a calendar' : 'Save the public commitments'),
+  saveTitle: (isCalendar: boolean) => (isCalendar ? 'Save the due dates as a calendar' : 'Save the public hashes'),
 };
 
 /** Names the keys that the headline counts, because the line below it can be about another key. */
@@ -49,7 +48,7 @@ export const ESCROW = {
   title: 'Escrow',
   loading: 'Loading the escrow register.',
   introduction:
-    'Blackstart never stores your keys. It stores commitments: public hashes that recognise a share or a key. A share is one part of a key, and a custodian is the person who keeps it. Enrol what your custodians hold once. Then you can verify it at any time, offline.',
+    'Blackstart never stores your keys. It stores only public hashes that recognise a share or a key. A share is one part of a key, and a custodian is the person who keeps it. Enrol what your custodians hold once. Then you can verify it at any time, offline.',
   enrolKey: 'Enrol a key',
   addBackupSet: 'Add a backup set',
   ceremonyOpen: 'A ceremony is in progress.',
@@ -79,9 +78,9 @@ export const COVERAGE = {
   backups: 'Backups',
   noSet: 'no backup set yet',
   notTestable: 'This key cannot be tested on this laptop.',
-  addSetHint: 'Add the backups that this key encrypts. Then verify at level L4 to test the oldest and the newest one.',
+  addSetHint:
+    'Add the backups that this key encrypts. A verification can then test the key on the oldest and the newest one.',
   notTested: 'Not tested',
-  levels: 'Levels:',
 };
 
 /** A pattern finds both. */
@@ -92,6 +91,7 @@ export const spanOf = (oldest: string, newest: string): string =>
 export const CUSTODIANS = {
   title: (version: number) => `Custodians of v${version}`,
   explanation: 'A custodian is a person who keeps a key, or one part of it: a share.',
+  randomNumbers: 'The program that split the key gave the shares random numbers.',
   notRecorded: 'not recorded',
   file: (name: string) => `file: ${name}`,
   sealedAgain: (bag: string) => `${bag}, sealed again`,
@@ -106,7 +106,7 @@ export const CUSTODIANS = {
   revokeCustodian: 'Revoke custodian…',
   label: (version: number) => `Custodians of version ${version}`,
   checkWordsHint: (words: string) => `These words identify the key, and do not reveal it: ${words}`,
-  checkWords: (words: string) => `fingerprint, not secret: ${words}`,
+  checkWords: (words: string) => `key’s public fingerprint: ${words}`,
   columns: [
     { numeric: 'Share' },
     'Custodian',
@@ -133,7 +133,7 @@ export const KEY_SERVICE = {
   label: (version: number) => `Version ${version}, kept by a key service`,
   notTestable: 'This key cannot be entered or tested here.',
   testOnline: (detail: string) => `${detail}. Test it online, with the key service.`,
-  wrappingKey: 'Wrapping key',
+  wrappingKey: 'Encrypted with',
   keyVersion: 'Version in the service',
   encryptedKey: 'Encrypted key',
   lastDecrypted: 'Last decrypted',
@@ -145,15 +145,15 @@ export const KEY_SERVICE = {
 export const HISTORY = {
   whatIsDue: 'What is due',
   overdue: (count: number) => `${count} overdue`,
-  terms: 'Commitment: the hash saved at enrolment. Quorum: enough shares to rebuild the key.',
   nothingIsDue: 'Nothing is due.',
   moreLater: (count: number) => `and ${count} more, later`,
   notSigned: 'not signed',
   signer: (name: string, isValid: boolean) => `${name}${isValid ? '' : ' (invalid signature)'}`,
   verifications: 'Verifications',
   count: (count: number) => (count === 0 ? 'none yet' : `${count} on record`),
-  columns: ['When', 'Level', 'Result', 'Signed', { hidden: 'Actions' }],
-  none: 'None',
+  columns: ['When', 'Result', 'Signed', { hidden: 'Actions' }],
+  passed: { word: 'Passed', shape: 'sensed', tone: 'green' } as const,
+  failed: { word: 'Not all passed', shape: 'failed', tone: 'red' } as const,
   openRecord: (at: string) => `Open the record of ${at}`,
   open: 'Open',
 };
@@ -177,32 +177,6 @@ export const REFUSED_SHARE = {
 
 const DAY_MS = 86_400_000;
 
-export const ESCROW_LEVELS: readonly { level: EscrowLevel; words: string }[] = [
-  { level: 'L0', words: 'bag seen' },
-  { level: 'L1', words: 'share unchanged' },
-  { level: 'L2', words: 'shares agree' },
-  { level: 'L3', words: 'shares rebuild the key' },
-  { level: 'L4', words: 'opens a sample of this backup' },
-  { level: 'L5', words: 'full rehearsal' },
-];
-
-export const FORMAT_LABELS: Readonly<Record<EscrowFormat, string>> = {
-  vault: 'Vault or OpenBao shares',
-  ssss: 'shares made by “ssss-split”',
-  slip39: 'SLIP-39 words',
-  horcrux: 'Horcrux files',
-  age: 'age identity',
-  openpgp: 'OpenPGP key',
-  pkcs12: 'PKCS#12 file',
-  pkcs8: 'private key, PEM or DER',
-  jwk: 'JSON Web Key',
-  raw: 'raw bytes',
-  hex: 'hex text',
-  base64: 'base64 text',
-  passphrase: 'passphrase',
-  'kms-wrapped': 'encrypted by a key service (KMS)',
-};
-
 export const PURPOSE_LABELS: Readonly<Record<VerificationPurpose, string>> = {
   routine: 'Routine verification',
   drill: 'Drill',
@@ -223,24 +197,24 @@ export const KEY_LABELS: Readonly<Record<EscrowKeyView['state'], StatusLabel>> =
 };
 
 const REACHED: Readonly<Record<EscrowLevel, string>> = {
-  L0: 'L0 seen',
-  L1: 'L1 unchanged',
-  L2: 'L2 agree',
-  L3: 'L3 rebuilt',
-  L4: 'L4 proven',
-  L5: 'L5 rehearsed',
+  L0: 'Bag checked',
+  L1: 'Shares unchanged',
+  L2: 'Shares agree',
+  L3: 'Key verified',
+  L4: 'The key opens it',
+  L5: 'Used in a recovery',
 };
 
-/** The level stands in the word, so that nobody reads a tick as more than it is. */
+/** The word says what was proven, so that nobody reads a tick as more than it is. */
 export function coverageLabel({ level, state, words }: Pick<CoverageCell, 'level' | 'state' | 'words'>): StatusLabel {
   switch (state) {
     case 'good':
       return { word: level === null ? 'Proven' : REACHED[level], shape: 'sensed', tone: 'green' };
     case 'warning':
-      return { word: level === null ? 'Not proven' : `${level}, partly`, shape: 'needs', tone: 'amber' };
+      return { word: level === null ? 'Not proven' : 'Partly proven', shape: 'needs', tone: 'amber' };
     case 'bad':
       return words.startsWith('overdue')
-        ? { word: `${level ?? 'Proof'}, overdue`, shape: 'stale', tone: 'red' }
+        ? { word: 'Test is overdue', shape: 'stale', tone: 'red' }
         : { word: 'Does not open', shape: 'failed', tone: 'red' };
     case 'none':
       return {
@@ -264,14 +238,15 @@ export function shareStatusLabel(
   { state, last, next_due }: Pick<ShareRow, 'state' | 'last' | 'next_due'>,
   now: number,
 ): StatusLabel {
+  const found = last?.level === 'L0' ? REACHED.L0 : 'Unchanged';
   const when = last === null ? '' : `, ${formatShortDay(last.at, now)}`;
   switch (state) {
     case 'verified':
-      return { word: `${last?.level ?? 'L1'}${when}`, shape: 'sensed', tone: 'green' };
+      return { word: `${found}${when}`, shape: 'sensed', tone: 'green' };
     case 'away':
-      return { word: `Away; ${last?.level ?? 'L1'}${when}`, shape: 'out', tone: 'amber' };
+      return { word: `${found}${when}; custodian away`, shape: 'out', tone: 'amber' };
     case 'overdue':
-      return { word: `${last?.level ?? 'L1'}${when}`, shape: 'stale', tone: 'amber' };
+      return { word: `${found}${when}`, shape: 'stale', tone: 'amber' };
     case 'failed':
       return { word: `Did not match${when}`, shape: 'failed', tone: 'red' };
     case 'never':

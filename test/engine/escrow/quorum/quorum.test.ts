@@ -285,7 +285,7 @@ describe('L3, a quorum', () => {
       level: 'L3',
       used: [1, 2, 3],
       key: { state: 'match' },
-      detail: '1 of 5 shares cannot be used; the quorum rebuilds the committed key',
+      detail: '1 of 5 shares cannot be used; the shares rebuild the enrolled key',
     });
     expect(verdict.shares[0]?.commitment).toBe('mismatch');
   });
@@ -496,7 +496,7 @@ describe('L4, the rebuilt key on samples', () => {
       ok: true,
       level: 'L4',
       key: { state: 'match' },
-      detail: 'it is the committed key, and it opens all 2 samples',
+      detail: 'it is the enrolled key, and it opens all 2 samples',
     });
     expect(verdict.proofs).toMatchObject([
       { id: 'oldest', proof: { verdict: 'opens', strength: 'authenticated' } },

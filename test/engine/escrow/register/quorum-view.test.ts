@@ -6,7 +6,7 @@ const some = (count: number): number[] => Array.from({ length: count }, (_, inde
 
 it.each([
   [5, 5, 'You can still recover if 2 shares are lost'],
-  [4, 3, 'Only 3 are available now, because not every custodian can be reached'],
+  [4, 3, 'Only 3 are available now, because a custodian is marked as away. No share is in reserve until they are back'],
   [3, 3, 'If one is lost, you cannot recover'],
   [4, 1, 'Too many custodians are away: 1 share is available now'],
   [2, 2, 'Verify 1 more'],

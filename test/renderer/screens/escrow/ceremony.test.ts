@@ -291,7 +291,7 @@ describe('the words of the register', () => {
       word: 'Does not open',
       shape: 'failed',
     });
-    expect(coverageLabel({ level: 'L4', state: 'good', words: '' }).word).toBe('L4 proven');
+    expect(coverageLabel({ level: 'L4', state: 'good', words: '' }).tone).toBe('green');
     expect(coverageLabel({ level: null, state: 'none', words: '' }).tone).toBe('grey');
   });
 

@@ -5,6 +5,7 @@ import { StatusWord } from '../../../components/StatusLabels.tsx';
 import { escapeInvisible } from '../../../escape-invisible.ts';
 import { isWholeKeyFormat } from '../key-formats.ts';
 import { Proofs } from './Proofs.tsx';
+import { failedShares } from './stages.ts';
 import { FINDINGS, ceremonyShareLabel, holderName } from './texts.ts';
 
 export function ShareResults({ ceremony }: { ceremony: CeremonyView }) {
@@ -24,11 +25,10 @@ export function ShareResults({ ceremony }: { ceremony: CeremonyView }) {
 export function CeremonyFindings({ ceremony }: { ceremony: CeremonyView }) {
   const { quorum } = ceremony;
   const agreement = ceremony.agreement?.state === 'cannot-tell' ? null : ceremony.agreement;
-  const bad = ceremony.shares.filter(({ result }) => result !== null && result !== 'match' && result !== 'not-entered');
   return (
     <>
       {quorum !== null && quorum.state !== 'match' && <p className="s13 t2">{escapeInvisible(quorum.detail)}</p>}
-      {bad.map((share) => (
+      {failedShares(ceremony).map((share) => (
         <p key={share.x} className="s13 with-state">
           <StatusWord state={ceremonyShareLabel(share)} />{' '}
           <span className="t1">
@@ -38,6 +38,9 @@ export function CeremonyFindings({ ceremony }: { ceremony: CeremonyView }) {
           </span>
         </p>
       ))}
+      {failedShares(ceremony).some(({ result }) => result !== 'no-commitment') && (
+        <p className="s13 med">{FINDINGS.whatToDo(isWholeKeyFormat(ceremony.scheme))}</p>
+      )}
       {agreement !== null && (
         <p className="s13 with-state">
           <StatusWord state={FINDINGS[agreement.state]} />{' '}

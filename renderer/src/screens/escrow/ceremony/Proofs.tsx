@@ -23,7 +23,12 @@ export function Proofs({ ceremony: { proofs, goal, quorum } }: { ceremony: Cerem
           <span className="grow">
             {escapeInvisible(proof.name)}{' '}
             <span className="t3">
-              {FINDINGS.sample(proof.which, proof.set, proof.verdict === 'opens', STRENGTH_LABELS[proof.strength])}
+              {FINDINGS.sample(
+                proof.which,
+                proof.set,
+                proof.verdict === 'opens',
+                proof.strength === 'authenticated' ? null : STRENGTH_LABELS[proof.strength],
+              )}
             </span>
             {proof.verdict !== 'opens' && <span className="s12 t2 block">{escapeInvisible(proof.detail)}</span>}
           </span>

@@ -1,6 +1,7 @@
 /** What goes on record as the ceremony goes on: who is here, the bag, the share, what was out of order. */
 import { SideSection, Pairs, SideList } from '../../../components/SideSection.tsx';
 import type { CeremonyShare, CeremonyView } from '../../../../../electron/contract/escrow-register.ts';
+import { ESCROW_FORMAT_LABELS } from '../../../../../electron/contract/escrow.ts';
 import { formatUtcTime, capitalize } from '../../../../../electron/contract/wording.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { textOr } from '../../../components/StatusLabels.tsx';
@@ -9,7 +10,7 @@ import { useNow } from '../../../use-now.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
 import { formatShortDay } from '../../../wording.ts';
 import { isWholeKeyFormat } from '../key-formats.ts';
-import { FORMAT_LABELS, SEAL_WORD } from '../texts.ts';
+import { SEAL_WORD } from '../texts.ts';
 import { RECORD_SIDE } from './texts.ts';
 
 function Here({ ceremony, share }: { ceremony: CeremonyView; share: CeremonyShare | null }) {
@@ -62,7 +63,7 @@ export function RecordSide({ ceremony, share }: { ceremony: CeremonyView; share:
   const whole = isWholeKeyFormat(ceremony.scheme);
   const last = share?.last == null ? null : RECORD_SIDE.lastResult(formatShortDay(share.last.at, now), share.last.ok);
   const written = ceremony.encodings
-    .filter((encoding) => !FORMAT_LABELS[ceremony.scheme].includes(encoding))
+    .filter((encoding) => !ESCROW_FORMAT_LABELS[ceremony.scheme].includes(encoding))
     .join(' or ');
   return (
     <aside className="side" tabIndex={0} aria-label={RECORD_SIDE.record}>
@@ -78,7 +79,7 @@ export function RecordSide({ ceremony, share }: { ceremony: CeremonyView; share:
               </>
             )}
             <dt>{RECORD_SIDE.format}</dt>
-            <dd>{[FORMAT_LABELS[ceremony.scheme], written].filter((part) => part !== '').join(', ')}</dd>
+            <dd>{[ESCROW_FORMAT_LABELS[ceremony.scheme], written].filter((part) => part !== '').join(', ')}</dd>
             <dt>{RECORD_SIDE.lastCheck}</dt>
             <dd>{textOr(last, RECORD_SIDE.never)}</dd>
             <dt>{RECORD_SIDE.nextDue}</dt>
@@ -104,7 +105,7 @@ export function RecordSide({ ceremony, share }: { ceremony: CeremonyView; share:
           </li>
         ))}
       </SideList>
-      {share !== null && (
+      {share !== null && share.result !== 'match' && (
         <SideSection title={RECORD_SIDE.mismatch(whole)}>
           <p className="t2">{whole ? RECORD_SIDE.keyMismatch : RECORD_SIDE.shareMismatch(ceremony.threshold)}</p>
         </SideSection>

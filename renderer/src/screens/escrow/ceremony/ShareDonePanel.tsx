@@ -27,7 +27,7 @@ export function ShareDonePanel({
     next === null ? '' : `${next.slot}${next.custody === null ? '' : `, ${escapeInvisible(next.custody.custodian)}`}`;
   const enough = canProve(ceremony);
   const left = share.state === 'left-out';
-  const { state } = describeShareResult(
+  const { state, title: result } = describeShareResult(
     share.result ?? 'not-entered',
     capitalize(share.slot),
     isWholeKeyFormat(ceremony.scheme),
@@ -66,7 +66,7 @@ export function ShareDonePanel({
     >
       <p className={`said st c-${state.tone}`}>
         <Glyph shape={state.shape} tone={state.tone} />
-        {state.word}
+        {result}
       </p>
       {ceremony.next !== null && <p>{escapeInvisible(ceremony.next)}</p>}
     </CeremonyFrame>

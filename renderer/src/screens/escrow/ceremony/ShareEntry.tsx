@@ -18,7 +18,7 @@ import { ShareBox } from './ShareBox.tsx';
 import { SkipShare } from './SkipShare.tsx';
 import type { StageProps } from './ceremony-panel-props.ts';
 import { GROUP_LENGTH } from './share-buffer.ts';
-import { ENTRY, entryLead, entryTitle, proofOf } from './texts.ts';
+import { CEREMONY, ENTRY, entryLead, entryTitle, proofOf } from './texts.ts';
 import { useShareInput, type LoadedShare } from './use-share-input.ts';
 
 const ICON = { size: 16, strokeWidth: 1.75, 'aria-hidden': true } as const;
@@ -86,6 +86,7 @@ export function ShareEntry({
     share.custody === null ? capitalize(share.slot) : `${escapeInvisible(share.custody.custodian)}, ${share.slot}`;
   return (
     <CeremonyFrame
+      escape={CEREMONY.pauseTyping}
       focused={!fileOnly && loaded === null}
       title={entryTitle(what, loaded !== null, fileOnly, share.tries)}
       lead={ENTRY.lead(

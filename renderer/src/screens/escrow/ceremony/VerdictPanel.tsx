@@ -31,8 +31,7 @@ export function VerdictPanel({
       : ceremony.proofs.length > 0 && opened === ceremony.proofs.length
         ? VERDICT.opensBackups(opened)
         : VERDICT.enrolledKey;
-  // The record's words for a plain mismatch leave out the likeliest cause, a slip of the fingers, which `detail` names.
-  const said = good(share) || share.detail?.startsWith('It is not the enrolled') === true ? '' : (share.detail ?? '');
+  const cause = good(share) ? '' : escapeInvisible(share.detail ?? '');
   return (
     <CeremonyFrame
       title={<BigVerdict state={state}>{title}</BigVerdict>}
@@ -60,9 +59,9 @@ export function VerdictPanel({
     >
       <p className="said">
         {share.custody !== null && <b className="med">{escapeInvisible(share.custody.custodian)}. </b>}
-        {detail}
+        {detail ?? cause}
       </p>
-      {said !== '' && said !== detail && <p className="s13 t2">{escapeInvisible(said)}</p>}
+      {detail !== null && cause !== '' && <p className="s13 t2">{cause}</p>}
       {whole && <Proofs ceremony={ceremony} />}
       <Facts
         facts={{ [VERDICT.result]: state.word, [VERDICT.proven]: proven, [VERDICT.attempts]: String(share.tries) }}

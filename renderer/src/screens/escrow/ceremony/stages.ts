@@ -60,3 +60,8 @@ export function unvisitedShares({ shares }: Pick<CeremonyView, 'shares'>): Cerem
 export function sharesToSeal({ shares }: Pick<CeremonyView, 'shares'>): CeremonyShare[] {
   return shares.filter(({ state }) => state === 'bag' || state === 'share' || state === 'verdict');
 }
+
+/** Shares that were entered and are not the enrolled ones. */
+export function failedShares({ shares }: CeremonyView): CeremonyShare[] {
+  return shares.filter(({ result }) => result !== null && result !== 'match' && result !== 'not-entered');
+}

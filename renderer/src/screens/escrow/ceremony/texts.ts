@@ -17,8 +17,9 @@ export const CEREMONY = {
   title: 'Ceremony',
   loading: 'Loading the ceremony.',
   network: (isOffline: boolean) => (isOffline ? 'Laptop is offline' : 'Laptop is online'),
-  pauseShortcut: 'Pause and clear what you typed',
-  pause: 'pause and clear what you typed',
+  pauseShortcut: 'Pause the ceremony',
+  pause: 'pause the ceremony',
+  pauseTyping: 'pause, and clear this entry',
   leave: (isHeld: boolean) => (isHeld ? 'leave; the shares stay in memory for up to 1 hour' : 'leave'),
   cancelCeremony: 'Cancel ceremony…',
   readFromFile: 'read from a file',
@@ -59,7 +60,8 @@ export const STAGES = {
 interface ShareVerdictText {
   state: StatusLabel;
   title: string;
-  detail: string;
+  /** Null where the engine's own sentence says it all. */
+  detail: string | null;
 }
 
 /** Big plain words; the engine's own detail stands below. */
@@ -75,7 +77,7 @@ export function describeShareResult(result: ShareResult, name: string, whole = f
       return {
         state: { word: 'No match', shape: 'failed', tone: 'red' },
         title: `${name} does not match`,
-        detail: `This is not the ${whole ? 'key' : 'share'} that was enrolled, or it was not entered exactly as written.`,
+        detail: null,
       };
     case 'superseded':
       return {
@@ -218,7 +220,7 @@ export function entryTitle(what: string, loaded: boolean, fileOnly: boolean, tri
 
 export function proofOf({ scheme, goal }: CeremonyView): string {
   if (!isWholeKeyFormat(scheme)) return VERDICT.shareUnchanged;
-  return goal === 'L4' ? 'This is the enrolled key, and it opens the backups (level L4)' : VERDICT.enrolledKey;
+  return goal === 'L4' ? 'This is the enrolled key, and it opens the backups' : VERDICT.enrolledKey;
 }
 
 /** Stage 3: the result. */
@@ -228,8 +230,8 @@ export const VERDICT = {
   proven: 'Proven',
   nothing: 'nothing',
   shareUnchanged: 'The share is unchanged; the key itself is not tested',
-  opensBackups: (count: number) => `The key opens ${pluralize(count, 'backup', 'backups')} (level L4)`,
-  enrolledKey: 'This is the enrolled key (level L3)',
+  opensBackups: (count: number) => `The key opens ${pluralize(count, 'backup', 'backups')}`,
+  enrolledKey: 'This is the enrolled key',
   seal: 'Seal it in a new bag',
   keepAndSeal: 'Keep this result and seal a new bag',
   enterItAgain: 'Enter it again',
@@ -288,9 +290,13 @@ export const FINDINGS = {
   agree: { word: 'The shares agree', shape: 'sensed', tone: 'green' },
   disagree: { word: 'The shares disagree', shape: 'failed', tone: 'red' },
   'cannot-tell': { word: 'The shares cannot be compared', shape: 'unknown', tone: 'grey' },
+  whatToDo: (isWholeKey: boolean) =>
+    isWholeKey
+      ? 'What to do: find another copy of the key, and verify that one.'
+      : 'What to do: verify each failed share again. If it fails again, re-split the key while enough good shares exist.',
   noSample: 'The key was not tested: there is no backup sample on this laptop.',
-  sample: (which: string, set: string | null, opens: boolean, strength: string) =>
-    `${which}${set === null ? '' : ` backup of the set “${escapeInvisible(set)}”`}${opens ? `, ${strength}` : ''}`,
+  sample: (which: string, set: string | null, opens: boolean, strength: string | null) =>
+    `${which}${set === null ? '' : ` backup of the set “${escapeInvisible(set)}”`}${opens && strength !== null ? `; ${strength}` : ''}`,
 } as const;
 
 const QUORUM_VERDICTS: Readonly<Record<NonNullable<CeremonyView['quorum']>['state'], StatusLabel & { title: string }>> =
@@ -378,7 +384,7 @@ export const RECORD_SIDE = {
   operator: 'operator',
   witness: 'witness',
   otherBag: (bag: string) => `${bag}: not the expected bag`,
-  dualControl: 'Dual control: nobody is alone with a share or a key.',
+  dualControl: 'A witness is present so that nobody is alone with a share or a key.',
   bag: 'Bag',
   registered: 'Expected number',
   noNumber: 'no number',

@@ -1,7 +1,12 @@
 /** A key comes into escrow from what its custodians hold already: only public commitments stay here. */
 import { useRef, useState } from 'react';
 import type { EscrowKeyView, EscrowView } from '../../../../../electron/contract/escrow-register.ts';
-import { KeyFormat, ShareScheme, type EscrowFormat } from '../../../../../electron/contract/escrow.ts';
+import {
+  ESCROW_FORMAT_LABELS,
+  KeyFormat,
+  ShareScheme,
+  type EscrowFormat,
+} from '../../../../../electron/contract/escrow.ts';
 import { CheckField, PassphraseField, SelectField, takeBytes, TextField } from '../../../components/Fields.tsx';
 import { FileButton } from '../../../components/FileButton.tsx';
 import { FormDialog } from '../../../components/FormDialog.tsx';
@@ -10,7 +15,6 @@ import { useForm } from '../../../components/use-form.ts';
 import { useAction, useEngine } from '../../../engine-context.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
 import { FORMATS_WITH_PASSPHRASE, isWholeKeyFormat } from '../key-formats.ts';
-import { FORMAT_LABELS } from '../texts.ts';
 import { enrolKey, firstEnrolment, missingToEnrol, type EnrolmentKind } from './enrolment.ts';
 import { ENROL_KEY, ENROL_TITLES } from './texts.ts';
 
@@ -66,7 +70,7 @@ export function EnrolKeyDialog({
         <SelectField
           label={ENROL_KEY.whatCustodiansHold}
           {...field('scheme')}
-          options={SCHEMES.map((value) => ({ value, label: FORMAT_LABELS[value] }))}
+          options={SCHEMES.map((value) => ({ value, label: ESCROW_FORMAT_LABELS[value] }))}
         />
         {shares && <TextField label={ENROL_KEY.sharesNeeded} {...field('threshold')} />}
         {shares && <TextField label={ENROL_KEY.sharesInTotal} {...field('total')} />}

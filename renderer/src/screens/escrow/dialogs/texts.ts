@@ -7,7 +7,7 @@ export const DATE_PLACEHOLDER = 'YYYY-MM-DD';
 /** Enrol a key. */
 export const ENROL_KEY = {
   introduction: (hasShares: boolean) =>
-    `${hasShares ? 'Blackstart reads the shares once, compares them, and clears them from memory.' : 'Blackstart reads the key once, in a separate process, and clears it from memory.'} It stores only commitments: public hashes that recognise the same shares and key later.`,
+    `${hasShares ? 'Blackstart reads the shares once, compares them, and clears them from memory.' : 'Blackstart reads the key once, in a separate process, and clears it from memory.'} It stores only public hashes that recognise the same shares and key later.`,
   id: { label: 'Key ID, as used in runbooks', placeholder: 'e.g. ampora-master' },
   displayName: { label: 'Display name (optional)', placeholder: 'e.g. Ampora master key' },
   purpose: { label: 'Purpose (optional)', placeholder: 'e.g. encrypts customer data' },
@@ -16,7 +16,7 @@ export const ENROL_KEY = {
   sharesInTotal: 'Shares in total',
   witnesses: {
     label: 'Witnesses needed in a ceremony',
-    hint: 'With at least 1, nobody is alone with a share (dual control).',
+    hint: 'With at least 1, nobody is alone with a share.',
   },
   passphrase: 'Passphrase, if there is one',
   isRandom: 'The key is random, 128 bits or more (if you are not sure, do not tick this)',
@@ -141,7 +141,7 @@ export const START_CEREMONY = {
   needNetwork: 'Blackstart is checking the network.',
   needOperator: 'Choose who runs the ceremony.',
   needWitnesses: (count: number) =>
-    `This key needs dual control: choose ${pluralize(count, 'more witness', 'more witnesses')}.`,
+    `Nobody may be alone with this key: choose ${pluralize(count, 'more witness', 'more witnesses')}.`,
   needReason: 'Enter why you continue while online.',
   submit: 'Start the ceremony',
 };
@@ -150,17 +150,17 @@ export type CeremonyGoal = CeremonyView['goal'];
 export const GOALS: readonly { value: CeremonyGoal; label: string; detail: string }[] = [
   {
     value: 'L1',
-    label: 'Each share is unchanged (level L1)',
+    label: 'Each share is unchanged',
     detail: 'Compares each share with the hash saved at enrolment. The key is not rebuilt.',
   },
   {
     value: 'L3',
-    label: 'The shares rebuild the key (level L3)',
+    label: 'The shares rebuild the key',
     detail: 'Compares the rebuilt key with the hash saved at enrolment.',
   },
   {
     value: 'L4',
-    label: 'The key opens the backups (level L4)',
+    label: 'The key opens the backups',
     detail: 'Tests the key on the oldest and the newest backup of each set.',
   },
 ];
@@ -168,7 +168,7 @@ export const GOALS: readonly { value: CeremonyGoal; label: string; detail: strin
 export const WHOLE_GOALS: typeof GOALS = [
   {
     value: 'L3',
-    label: 'This is the enrolled key (level L3)',
+    label: 'This is the enrolled key',
     detail: 'Compares the key with the hash saved at enrolment.',
   },
   ...GOALS.filter(({ value }) => value === 'L4'),
