@@ -31,6 +31,7 @@ export const RETIRED_TEXTS = [
   [/\brungs?\b/iu, 'proof level'],
   [/\btake(?:n)? (?:in|along)\b/iu, 'import, export, take over'],
   [/\bsplit anew\b/iu, 're-split'],
+  [/\bvouch(?:e[sd])? for\b/iu, 'confirm the identity of, sign, trust'],
 ];
 
 const partsOf = (name) => (name.match(/[A-Z]?[a-z]+|[A-Z]+(?![a-z])/gu) ?? []).map((part) => part.toLowerCase());

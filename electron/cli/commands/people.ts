@@ -59,13 +59,13 @@ function endorseCommand(): CliCommand {
   return new CliCommand('endorse')
     .description('allow a person who was enrolled after the outage began to approve steps')
     .argument('<person>', 'id of the new person, from "people list"')
-    .requiredOption('--by <id>', 'id of the person who vouches for them; enrolled before the outage')
-    .option('--passphrase-env <variable>', 'environment variable with the passphrase of the person who vouches')
+    .requiredOption('--by <id>', 'id of the person who confirms it; enrolled before the outage')
+    .option('--passphrase-env <variable>', 'environment variable with the passphrase of the person who confirms it')
     .example('blackstart people endorse new-colleague --by helena-brandt --passphrase-env PASSPHRASE')
     .handle(async (session, person: string, { by, passphraseEnv }: { by: string; passphraseEnv?: string }) => {
       await session.writer().people.endorse(person, by, await readPassphrase(session, passphraseEnv));
       session.terminal.document({ endorsed: person, by });
-      session.terminal.line(`${by} vouches for ${person}.`);
+      session.terminal.line(`${by} has confirmed the identity of ${person}.`);
     });
 }
 

@@ -185,7 +185,7 @@ export class People {
   async endorse(id: string, by: string, passphrase: string): Promise<void> {
     const person = this.require(id);
     if (id === by)
-      throw new EngineError('refused', 'You cannot vouch for yourself.', {
+      throw new EngineError('refused', 'You cannot confirm your own identity.', {
         hint: 'Ask somebody who was enrolled before the outage.',
       });
     const signer = await this.unlock(by, passphrase);

@@ -24,7 +24,7 @@ export function brokenPathRule(path: readonly X509Certificate[]): string | null 
       const refused = names.find(
         (name) => excludedSubtrees.some(({ base }) => lies(name, base)) || !isPermitted(name, permittedSubtrees),
       );
-      if (refused !== undefined) return `${who} may not vouch for ${spoken(refused)}`;
+      if (refused !== undefined) return `${who} may not issue certificates for ${spoken(refused)}`;
     }
   }
   return null;

@@ -202,7 +202,7 @@ describe('the right to approve', () => {
   it('cannot be given to oneself', async () => {
     await people.enroll(jonas);
     await expect(people.endorse('jonas-weidmann', 'jonas-weidmann', jonas.passphrase)).rejects.toThrow(
-      'vouch for yourself',
+      'your own identity',
     );
   });
 

@@ -193,7 +193,7 @@ async function proveApprover(
       'refused',
       `${person.name} was enrolled after the outage began, so they cannot approve yet.`,
       {
-        hint: `Somebody who was enrolled earlier has to vouch for them, under People or with: blackstart people endorse ${id} --by THEIR-ID`,
+        hint: `Somebody who was enrolled earlier must confirm their identity, under People or with: blackstart people endorse ${id} --by THEIR-ID`,
       },
     );
   }

@@ -14,7 +14,7 @@ import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
 import { formatShortDay } from '../../wording.ts';
 import { ContactBooks } from './ContactBooks.tsx';
-import { VouchDialog, eligibleVouchers } from './VouchDialog.tsx';
+import { EndorseDialog, eligibleEndorsers } from './EndorseDialog.tsx';
 import { parseRoles } from './read-roles.ts';
 import { ENROL, ENROLLED, PEOPLE, REVOKE, REVOKED } from './texts.ts';
 
@@ -22,8 +22,8 @@ export function PeopleScreen() {
   const people = useQuery('people.list', {});
   const [adding, setAdding] = useState(false);
   const [leaving, setLeaving] = useState<Person | null>(null);
-  const [vouching, setVouching] = useState<Person | null>(null);
-  const [vouched, setVouched] = useState<Person | null>(null);
+  const [endorsing, setEndorsing] = useState<Person | null>(null);
+  const [endorsed, setEndorsed] = useState<Person | null>(null);
   const all = people.result?.people ?? [];
   const active = all.filter((person) => person.revoked_at === null);
   return (
@@ -35,22 +35,22 @@ export function PeopleScreen() {
         <PrimaryButton id="enrol" label={PEOPLE.enrolPerson} onPress={() => setAdding(true)} />
       </PageHead>
       <ErrorMessage error={people.error} />
-      {vouched !== null && (
+      {endorsed !== null && (
         <Notice tone="green" shape="confirmed">
-          {PEOPLE.vouched(escapeInvisible(vouched.name))}
+          {PEOPLE.endorsed(escapeInvisible(endorsed.name))}
         </Notice>
       )}
-      {all.length > 0 && <PeopleTable people={all} onRevoke={setLeaving} onVouch={setVouching} />}
+      {all.length > 0 && <PeopleTable people={all} onRevoke={setLeaving} onEndorse={setEndorsing} />}
       <ContactBooks />
       {adding && <EnrolDialog people={people} onClose={() => setAdding(false)} />}
       {leaving !== null && <RevokeDialog person={leaving} people={people} onClose={() => setLeaving(null)} />}
-      {vouching !== null && (
-        <VouchDialog
-          person={vouching}
+      {endorsing !== null && (
+        <EndorseDialog
+          person={endorsing}
           people={all}
           onClose={(done) => {
-            setVouched(done ? vouching : null);
-            setVouching(null);
+            setEndorsed(done ? endorsing : null);
+            setEndorsing(null);
           }}
         />
       )}
@@ -61,11 +61,11 @@ export function PeopleScreen() {
 function PeopleTable({
   people,
   onRevoke,
-  onVouch,
+  onEndorse,
 }: {
   people: readonly Person[];
   onRevoke(person: Person): void;
-  onVouch(person: Person): void;
+  onEndorse(person: Person): void;
 }) {
   const now = useNow();
   return (
@@ -81,9 +81,9 @@ function PeopleTable({
             <td>{PEOPLE.period(formatShortDay(person.enrolled_at, now), person.revoked_at, now)}</td>
             <td className="mono s12 t2 key">{escapeInvisible(person.vkey)}</td>
             <td className="num">
-              {person.revoked_at === null && eligibleVouchers(person, people).length > 0 && (
-                <Button look="quiet" label={PEOPLE.vouchFor(person.name)} onPress={() => onVouch(person)}>
-                  {PEOPLE.vouch}
+              {person.revoked_at === null && eligibleEndorsers(person, people).length > 0 && (
+                <Button look="quiet" label={PEOPLE.endorseNamed(person.name)} onPress={() => onEndorse(person)}>
+                  {PEOPLE.endorse}
                 </Button>
               )}
               {person.revoked_at === null && (
@@ -95,6 +95,7 @@ function PeopleTable({
           </tr>
         ))}
       </Table>
+      {people.length > 1 && <p className="body s12 t3">{PEOPLE.aboutEndorsing}</p>}
     </section>
   );
 }

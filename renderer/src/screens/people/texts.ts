@@ -13,12 +13,13 @@ export const PEOPLE = {
       ? 'Nobody is enrolled yet'
       : `${count} ${count === 1 ? 'person is' : 'people are'} enrolled on this laptop`,
   enrolPerson: 'Enrol a person…',
-  vouched: (name: string) => `The identity of ${name} is confirmed. The record shows by whom.`,
+  aboutEndorsing: '“Confirm identity” is needed only for an approver who is enrolled after an outage began.',
+  endorsed: (name: string) => `The identity of ${name} is confirmed. The record shows by whom.`,
   columns: ['Name', 'Roles', 'State', 'Since', 'Public key', { hidden: 'Actions' }],
   period: (day: string, revokedAt: string | null, now: number) =>
     `${day}${revokedAt === null ? '' : `, until ${formatShortDay(revokedAt, now)}`}`,
-  vouchFor: (name: string) => `Confirm identity of ${name}`,
-  vouch: 'Confirm identity…',
+  endorseNamed: (name: string) => `Confirm identity of ${name}`,
+  endorse: 'Confirm identity…',
   revokeNamed: (name: string) => `Revoke ${name}`,
   revoke: 'Revoke…',
 };
@@ -64,13 +65,13 @@ export const ENROL = {
   submit: (name: string) => (name === '' ? 'Enrol' : `Enrol ${name}`),
 };
 
-/** Vouch for a person. */
-export const VOUCH = {
+/** Confirm the identity of a person. */
+export const ENDORSE = {
   title: (name: string) => `Confirm the identity of ${name}`,
   introduction:
     'A person who was enrolled after an outage began cannot approve in that recovery. To allow it, somebody who was enrolled before the outage confirms who they are, with their own passphrase.',
-  whoVouches: 'Who confirms it',
-  chooseWhoVouches: 'Choose who confirms it.',
+  whoEndorses: 'Who confirms it',
+  chooseWhoEndorses: 'Choose who confirms it.',
 };
 
 /** Revoke a person. */

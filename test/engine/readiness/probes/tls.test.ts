@@ -120,7 +120,7 @@ describe('tls', () => {
     });
     expect(
       (await bench.probe({ kind: 'tls', cert: 'outside.crt', chain: 'narrow.crt', ca: 'ca.crt' })).summary,
-    ).toContain('may not vouch for kravn.example');
+    ).toContain('may not issue certificates for kravn.example');
     execFileSync(
       'openssl',
       [

@@ -6,50 +6,50 @@ import { FormDialog } from '../../components/FormDialog.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
-import { VOUCH } from './texts.ts';
+import { ENDORSE } from './texts.ts';
 
 /** Who was here before. */
-export function eligibleVouchers(person: Person, people: readonly Person[]): Person[] {
+export function eligibleEndorsers(person: Person, people: readonly Person[]): Person[] {
   return people.filter(
     (other) => other.revoked_at === null && Date.parse(other.enrolled_at) < Date.parse(person.enrolled_at),
   );
 }
 
-export function VouchDialog({
+export function EndorseDialog({
   person,
   people,
   onClose,
 }: {
   person: Person;
   people: readonly Person[];
-  onClose(vouched: boolean): void;
+  onClose(endorsed: boolean): void;
 }) {
   const { client } = useEngine();
   const [by, setBy] = useState('');
   const passphrase = usePassphrase();
   const name = escapeInvisible(person.name);
-  const vouch = useAction(async () => {
+  const endorse = useAction(async () => {
     await client.call('people.endorse', { id: person.id, by, passphrase: passphrase.take() });
     onClose(true);
   });
-  const missing = by === '' ? VOUCH.chooseWhoVouches : passphrase.isTyped ? undefined : FORM.needPassphrase;
+  const missing = by === '' ? ENDORSE.chooseWhoEndorses : passphrase.isTyped ? undefined : FORM.needPassphrase;
   return (
     <FormDialog
-      title={VOUCH.title(name)}
+      title={ENDORSE.title(name)}
       onClose={() => onClose(false)}
-      id={`vouch ${person.id} ${by}`}
-      label={VOUCH.title(name)}
+      id={`endorse ${person.id} ${by}`}
+      label={ENDORSE.title(name)}
       missing={missing}
-      submit={vouch}
+      submit={endorse}
     >
-      <p>{VOUCH.introduction}</p>
+      <p>{ENDORSE.introduction}</p>
       <SelectField
-        label={VOUCH.whoVouches}
+        label={ENDORSE.whoEndorses}
         value={by}
         onChange={setBy}
         options={[
           FORM.choose,
-          ...eligibleVouchers(person, people).map((other) => ({
+          ...eligibleEndorsers(person, people).map((other) => ({
             value: other.id,
             label: escapeInvisible(other.name),
           })),
