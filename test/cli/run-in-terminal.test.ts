@@ -112,13 +112,13 @@ describe('a runbook with lines in a terminal', () => {
       env: { PATH: process.env['PATH'] ?? '' },
       cwd: folder,
     });
-    await typist.at('Press Enter to start line 1', '');
+    await typist.at('Press Enter to start stage 1', '');
     await typist.at('│ two pages', ''); // an impatient Enter starts no line
     write('go', '');
-    await typist.at('Press Enter to start line 2', 'l');
+    await typist.at('Press Enter to start stage 2', 'l');
     await typist.at('Press Enter to run this step', '');
     await typist.at('Press Enter to run this step', 'l');
-    await typist.at('Press Enter to continue line 2', '');
+    await typist.at('Press Enter to continue stage 2', '');
     await typist.at('Type yes to start this step', '\u0003');
     expect((await typist.end()).status).toBe(5);
     expect((await run('status', 'last')).stdout).toMatch(/1 +Fetch +Done.*\n.*2 +Restore +Needs you[^]*wipe +waiting/u);

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { ROOT } from '../../electron/setup/places.mjs';
-import { LINE_PANEL, PROGRESS } from '../../renderer/src/screens/run/lines/texts.ts';
+import { LINE_PANEL, LINES, PROGRESS } from '../../renderer/src/screens/run/lines/texts.ts';
 import { FALLBACK, NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
 import { enterUntil, primaryLabel, typeHere } from '../support/drive-console.ts';
 import { driveLines, expectLinesToFit } from '../support/drive-lines.ts';
@@ -87,7 +87,7 @@ it('takes one Enter a line, and no key beyond what its questions need', async ()
   await page.keyboard.press('l');
   await typeHere(page, ENV.INES);
   await enterUntil(page, async () => !(await dialog.isVisible()));
-  await page.getByRole('button', { name: 'Go line by line' }).waitFor();
+  await page.getByRole('button', { name: LINES.switchPace(false) }).waitFor();
   await page.keyboard.press('l');
   await page.getByRole('button', { name: 'Go step by step' }).waitFor();
 
@@ -225,7 +225,6 @@ it('leaves a failed step for its fallback with one key, and has room for a long 
   await enterUntil(page, () => page.locator('.step-progress').isVisible());
   await page.locator('.step-progress').getByText(PROGRESS.rows(1, 2)).waitFor();
   await takePictures(opened, PICTURES, 'rows');
-  await page.locator('.bar .words').waitFor();
   expect(await page.locator('.bar .title').evaluate((one) => one.scrollWidth - one.clientWidth)).toBe(0);
   writeFileSync(join(lab.folder, 'wiki'), '');
   await page.getByRole('button', { name: NEXT_ACTION.openReport }).waitFor();

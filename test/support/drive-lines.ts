@@ -60,7 +60,7 @@ export async function driveLines(opened: Opened, drive: LinesDrive): Promise<Sto
     );
     if (label === NEXT_ACTION.openReport) return stops;
     const [step = '', , waits = ''] = question.split(' ');
-    const stop: Stop = { step, asked: /^(?:Start|Continue) line/u.test(label) ? 'line' : waits, keys: [] };
+    const stop: Stop = { step, asked: /^(?:Start|Continue) stage/u.test(label) ? 'line' : waits, keys: [] };
     const hasMoved = async (): Promise<boolean> => (await readScreen(page)).question !== question;
     await drive.onStop?.(stop);
     const keyboard = new CountingKeyboard(opened, drive, stop);

@@ -9,14 +9,14 @@ export async function askToStart(at: TerminalPrompt, view: RunView, step: StepVi
   const line = linesOfRun(view, Date.now()).find(({ steps }) => steps.includes(step));
   const isWhole = view.pace === 'lines' && line !== undefined;
   questions.say('');
-  questions.say(terminal.paint('bold', isWhole ? `Line ${line.number}: ${line.title}` : stepHeading(view, step)));
+  questions.say(terminal.paint('bold', isWhole ? `Stage ${line.number}: ${line.title}` : stepHeading(view, step)));
   if (isWhole)
     for (const one of openSteps(line))
       questions.say(`    ${one.title}${needsPerson(one) ? terminal.paint('amber', ' (stops for you)') : ''}`);
   else if (step.simulated) questions.say('  Simulated: nothing runs.');
   else showCommands(at, step);
-  const what = isWhole ? `${line.status === 'ready' ? 'start' : 'continue'} line ${line.number}` : 'run this step';
-  const other = view.pace === 'lines' ? 'step by step' : 'line by line';
+  const what = isWhole ? `${line.status === 'ready' ? 'start' : 'continue'} stage ${line.number}` : 'run this step';
+  const other = view.pace === 'lines' ? 'step by step' : 'stage by stage';
   await questions.discardTypedLines();
   const said = (
     await questions.line(`Press Enter to ${what} (l to go ${other}; ? for more options): `, at.signal)
@@ -40,5 +40,5 @@ export function showLinesBefore({ questions, terminal }: TerminalPrompt, view: R
 export function stepHeading(view: RunView, step: StepView): string {
   if (view.pace === undefined) return `Step ${step.number} of ${view.steps.length}: ${step.title}`;
   const line = linesOfRun(view, Date.now()).find(({ steps }) => steps.includes(step));
-  return `${line === undefined ? 'Step' : `Line ${line.number}, step`} ${step.number}: ${step.title}`;
+  return `${line === undefined ? 'Step' : `Stage ${line.number}, step`} ${step.number}: ${step.title}`;
 }

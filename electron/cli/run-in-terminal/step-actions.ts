@@ -51,7 +51,7 @@ export function availableStepActions(view: RunView, step: StepView): StepAction[
     [step.gotos.length > 0, 'g', 'goto', 'continue at another step'],
     [(step.output?.size ?? 0) > 0, 'p', 'output', 'show what it printed'],
     [view.edited?.problem === null, 'e', 'text', 'use the edited runbook for the steps that have not run'],
-    [view.pace !== undefined, 'l', 'pace', view.pace === 'lines' ? 'go step by step' : 'go line by line'],
+    [view.pace !== undefined, 'l', 'pace', view.pace === 'lines' ? 'go step by step' : 'go stage by stage'],
     [true, 'a', 'abort', 'abort the run'],
     [true, 'q', 'leave', 'leave the run; you can resume it later'],
   ];

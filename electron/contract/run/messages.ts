@@ -69,7 +69,7 @@ const WORDS = {
     underWay(runState, step)?.plan.phase ??
     'no phase is running',
   step: ({ runState, step }) => underWay(runState, step)?.plan.title ?? 'no step is running',
-  operator: ({ runState }) => runState.operator?.name ?? 'no operator named',
+  operator: ({ runState }) => runState.operator?.name ?? 'the operator',
   back: (moment) => backWords(moment),
   rpo: ({ runState }) => rpoWords(runState),
   audience: ({ audience }) => audience?.title ?? audience?.id ?? '',

@@ -310,7 +310,10 @@ function handWords(step: StepState): string {
   const open =
     step.unjudged.length === 0 ? '' : `; not checked, because its program did not run: ${step.unjudged.join('; ')}`;
   if (step.pasted !== null) return `${spoken(step)}: run on another machine, checked with the pasted output`;
-  return `${spoken(step)}: done by hand, ${step.assertions === null ? 'not checked by Blackstart' : 'checked where possible'}${open}`;
+  const { assertions } = step;
+  if (assertions === null || ('inline' in assertions && assertions.inline.length === 0))
+    return `${spoken(step)}: done by hand, not checked by Blackstart${open}`;
+  return `${spoken(step)}: done by hand, then ${open === '' ? '' : 'partly '}checked by Blackstart${open}`;
 }
 
 function spoken({ plan: { number, title } }: StepState): string {

@@ -81,7 +81,7 @@ verify:
     const view = lab.runs.view(live.id);
     expect(view.steps[0]?.by_hand).toBe(true);
     expect(view.lookout).toContainEqual(
-      'Step 1 Step breaks: done by hand, checked where possible; not checked, because its program did not run: the output is "lit"',
+      'Step 1 Step breaks: done by hand, then partly checked by Blackstart; not checked, because its program did not run: the output is "lit"',
     );
   });
 

@@ -60,7 +60,7 @@ export function decideCommand(runState: RunState, command: ResolvedCommand, acto
         ? accept({ type: 'run.paced', data: { pace: command.pace, by: actor.name } })
         : reject(
             'This run goes step by step.',
-            'Only a live run or a rehearsal of a runbook with "pace: lines" goes line by line.',
+            'Only a live run or a rehearsal of a runbook with "pace: lines" goes stage by stage.',
           );
     case 'tell':
       return recordNotification(runState, command, actor.name);

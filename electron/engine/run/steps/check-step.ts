@@ -41,7 +41,7 @@ export async function executeCheckStep(context: RunContext, execution: StepExecu
   recordProofOfRun(context.journal, context.id, probe, probed);
   const ok = probed.outcome === 'pass' || probed.outcome === 'warn';
   const results: AssertionResult[] = [
-    { ok, title: 'The check holds', expected: 'it passes', actual: probed.summary.slice(0, 1000) },
+    { ok, title: 'The check passes', expected: 'passed', actual: probed.summary.slice(0, 1000) },
   ];
   if (ok)
     results.push(...(await verifyWithoutOutput(context, step, step.plan.block.verify ?? [], { attempt, signal })));

@@ -18,7 +18,13 @@ function TimeLeft({ view, clocks }: { view: RunView; clocks: RunClocks }) {
   if (achieved !== null) {
     const note = met === null ? CLOCKS.nothingToCompare : CLOCKS.verdict(met, formatDuration((target ?? 0) - achieved));
     return (
-      <Clock className="big" label={CLOCKS.recoveredIn(target)} value={formatClock(achieved)} met={met} note={note} />
+      <Clock
+        className="big"
+        label={CLOCKS.recoveredIn(target)}
+        value={formatClock(clocks.elapsed_s ?? achieved)}
+        met={met}
+        note={note}
+      />
     );
   }
   if (target === null || clocks.left_s === null) {

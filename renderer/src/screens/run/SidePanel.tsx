@@ -113,6 +113,19 @@ function Values({ view }: { view: RunView }) {
   );
 }
 
+function Checksum({ view: { checkpoint_words: words } }: { view: RunView }) {
+  if (words == null) return null;
+  return (
+    <section>
+      <details>
+        <summary className="s12 t3">{SIDE_PANEL.checksum}</summary>
+        <p className="mono">{escapeInvisible(words)}</p>
+        <p className="s12 t3">{SIDE_PANEL.aboutChecksum}</p>
+      </details>
+    </section>
+  );
+}
+
 export function SidePanel({
   view,
   received,
@@ -158,6 +171,7 @@ export function SidePanel({
         ))}
       </SideList>
       <Values view={view} />
+      <Checksum view={view} />
     </aside>
   );
 }

@@ -33,7 +33,7 @@ export function runClocks(view: RunView, received: number, now: number): RunCloc
   const open = new Set(view.spans.filter((span) => span.to === null).map((span) => CLOCK[span.what]));
   const clock = (name: 'tool_s' | 'human_s' | 'blocked_s'): number => view.clocks[name] + (open.has(name) ? passed : 0);
   return {
-    elapsed_s: view.rto.achieved_s ?? elapsed,
+    elapsed_s: view.rto.achieved_s === null ? elapsed : Math.round(view.rto.achieved_s), // as in the report
     since,
     left_s: target === null || elapsed === null ? null : target - elapsed,
     until: target === null || since === null ? null : since + target * 1000,

@@ -15,9 +15,6 @@ export const RUN = {
   goToIncident: 'Go to the incident (the run continues)',
   id: (id: ReactNode) => rich`run ${id}`,
   down: (services: string) => `Down: ${services}`,
-  checkWordsHint: (words: string) =>
-    `These words are a checksum of the record. They change as the run goes on, and you need not note them: ${words}`,
-  checkWords: (words: string) => `Record checksum (no need to note it): “${words}”`,
   incident: 'Incident',
   home: 'Home',
 };
@@ -35,7 +32,7 @@ export const CLOCKS = {
   ended: 'Ended',
   utc: 'UTC',
   howEnded: (isAborted: boolean) => (isAborted ? 'aborted' : 'no step is left'),
-  forecastFinish: 'Last step ends, forecast',
+  forecastFinish: 'Expected end of the run',
   forecast: (back: number | null, slack: number | null, isLate: boolean) =>
     `${back === null ? '' : `service back ${formatHourMinute(back)}, `}${slack === null ? 'from planned times and earlier runs' : isLate ? `${formatMinutes(-slack)} past the target` : `${formatMinutes(slack)} before the target`}`,
   allowed: (target: string) => `target: at most ${target}`,
@@ -47,9 +44,10 @@ export const CLOCKS = {
     isMissed ? `${over} over the target of ${target}` : `within the target of ${target}`,
   barHint: 'Elapsed; dashed: forecast; red: target',
   notify: (audience: string) => `Notify: ${audience}`,
-  dueIn: (seconds: number, time: string) => (seconds >= 0 ? `in ${time}` : seconds > -60 ? 'due now' : `${time} late`),
+  dueIn: (seconds: number, time: string) =>
+    seconds >= 0 ? `within ${time}` : seconds > -60 ? 'due now' : `${time} late`,
   dueAt: (seconds: number, time: string, late: number) =>
-    `${seconds < 0 ? 'was due' : 'at'} ${time}${late > 1 ? `, ${late - 1} more overdue` : ''}`,
+    `${seconds < 0 ? 'was due' : 'by'} ${time}${late > 1 ? `, ${late - 1} more overdue` : ''}`,
   clocks: 'Clocks',
   elapsed: (since: number | null, fromStart: boolean) =>
     `Elapsed${since === null ? '' : fromStart ? ` since ${formatHourMinute(since)}` : ` since the outage at ${formatHourMinute(since)}`}`,
@@ -64,7 +62,7 @@ export const STEP_LIST = {
   ofBudget: (budget: string) => ` of ${budget}`,
   failed: (attempts: number, spent: number | null, budget: string) =>
     `failed · attempt ${attempts}${spent === null ? '' : ` · ${formatStepClock(spent)}${budget}`}`,
-  noUndo: 'no undo',
+  noUndo: 'cannot be undone',
   done: 'Done:',
   phase: (done: number, total: number, time: string) => `${done} of ${total} · ${time}`,
   steps: 'Steps',
@@ -73,7 +71,7 @@ export const STEP_LIST = {
 
 /** The current step. */
 export const STEP = {
-  budget: (budget: string) => `budget ${budget}`,
+  budget: (budget: string) => `planned ${budget}`,
   ofBudget: (budget: string) => `of ${budget}`,
   forecast: (isOnTime: boolean, when: string) => (isOnTime ? `expected to end ${when}` : 'longer than expected'),
   noUndoWhenLive: 'In a live run, this step cannot be undone.',
@@ -87,7 +85,7 @@ export const STEP = {
   howToContinue: (isInterrupted: boolean) =>
     isInterrupted
       ? 'Blackstart stopped during the run. Resume the run to continue.'
-      : 'It was closed before its end. Choose an action below to resume it.',
+      : 'Its window or terminal was closed. Any action below resumes it.',
 };
 
 export function stateLine(step: StepView): string {
@@ -168,8 +166,8 @@ export const FAILURE = {
 
 /** Where the runbook says to continue after a failure. */
 export const FALLBACK = {
-  title: (step: string) => `The runbook has a fallback: ${step}`,
-  take: (number: number) => `Continue at step ${number}`,
+  title: (step: string) => `The runbook has a fallback: “${step}”`,
+  take: (number: number) => `Use the fallback, step ${number}`,
   noWayBack: (number: number) => `After that, you cannot try step ${number} again.`,
   reason: 'The runbook names this step as the fallback',
 };
@@ -207,7 +205,7 @@ export const NEXT_ACTION = {
   simulate: (step: number) => `Simulate step ${step}`,
   confirmRun: (step: number) => `Run step ${step}…`,
   run: (step: number) => `Run step ${step}`,
-  startLine: (line: number, hasBegun: boolean) => `${hasBegun ? 'Continue' : 'Start'} line ${line}`,
+  startLine: (line: number, hasBegun: boolean) => `${hasBegun ? 'Continue' : 'Start'} stage ${line}`,
   checkRunningProcesses: 'Check running processes…',
   tryAgain: 'Try again',
   goTo: (step: number) => `Go to step ${step}`,
@@ -270,6 +268,8 @@ export const SIDE_PANEL = {
   doneThen: 'Done before handover',
   notes: 'Notes',
   values: 'Values of this run',
+  checksum: 'Checksum of the record',
+  aboutChecksum: 'These words change as the run goes on. They are not secret, and the run does not need them.',
   context: 'Context',
   deferred: 'Left for later',
   attachments: 'Attachments',
@@ -278,7 +278,7 @@ export const SIDE_PANEL = {
 /** The timeline. */
 export const TIMELINE = {
   main: 'Main',
-  lines: 'Lines, UTC',
+  lines: 'Stages',
   parallel: (count: number, lane: number) => (count === 2 ? 'Parallel' : `Parallel ${lane}`),
   bar: (step: number, title: string, kind: string, from: string, isOpen: boolean, to: string) =>
     `${step} ${title}: ${kind}, ${from} to ${isOpen ? 'now' : to}`,

@@ -39,7 +39,7 @@ export function waitingLabel(
     case 'attestation':
       return 'needs your sign-off';
     case 'message':
-      return 'notification due';
+      return 'send it, then confirm';
     case 'third-party':
       return 'waiting for a third party';
   }

@@ -16,7 +16,7 @@ export const AUDIENCES = {
   channelsDown: (down: string, count: number) => `${down} ${count === 1 ? 'is' : 'are'} down; use another way`,
   noAnswer: (channels: string) => `No answer by ${channels}`,
   notifications: 'Notifications',
-  sent: (count: number) => `${count} sent by hand`,
+  sent: (count: number) => `${count} sent`,
 } as const;
 
 /** `regulator duty is yes`, of `regulator_duty == "yes"`. */
@@ -29,7 +29,8 @@ export function describeCondition(condition: string): string {
 export const NOTIFY = {
   title: (title: string) => `Notify: ${title}`,
   noFixedTime: 'no fixed time',
-  due: (dueIn: string, seconds: number, time: string) => `${dueIn}, ${seconds < 0 ? 'was due' : 'due'} ${time}`,
+  due: (dueIn: string, seconds: number, time: string) =>
+    `next message ${dueIn} (${seconds < 0 ? 'was due' : 'due'} ${time})`,
   noAnswer: (channel: string) => `Record: no answer by ${channel}`,
   inTabletop: 'This is an exercise. Do not notify anybody outside the room. Phone numbers are hidden.',
   inRehearsal: 'This is a rehearsal. Say so to everybody whom you notify. Saved messages are marked EXERCISE.',
@@ -68,7 +69,8 @@ export const CONTACT = {
   qrCode: (isPhone: boolean, name: string) => `${isPhone ? 'Call' : 'Message to'} ${name}`,
   neverVerified: 'never verified',
   verifiedInFuture: (day: string) => `verified on ${day}, a date in the future`,
-  verifiedLongAgo: (day: string, ageDays: number | null) => `verified on ${day}, ${ageDays} days ago: too old`,
+  verifiedLongAgo: (day: string, ageDays: number | null) =>
+    `verified on ${day}, ${ageDays} days ago: it may be out of date`,
   verified: (day: string) => `verified on ${day}`,
   whoWasContacted: 'Who was contacted',
   others: (count: number) => (count === 0 ? 'Names' : 'Somebody else (optional)'),
@@ -87,7 +89,7 @@ export type AudienceTimes = Pick<RunView, 'audiences'> & {
 
 /** `in 4 min`, `due now`, `overdue by 6 minutes`. */
 export function formatDueIn(in_s: number): string {
-  return describeLateness(in_s) ?? (in_s < 60 ? 'within a minute' : `in ${formatMinutes(in_s)}`);
+  return describeLateness(in_s) ?? (in_s < 60 ? 'in under a minute' : `in ${formatMinutes(in_s)}`);
 }
 
 /** `14:30 UTC`, in a tabletop `H+0:30`. */

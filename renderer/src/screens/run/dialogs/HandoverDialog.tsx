@@ -43,6 +43,7 @@ export function HandoverDialog({ run, view, onClose }: { run: RunSession; view: 
     [running, HANDOVER.needStatus],
     [worries, HANDOVER.needConcerns],
     [next !== null, HANDOVER.needPerson],
+    [outgoing.isTyped || incoming.isTyped, HANDOVER.needBoth],
     [outgoing.isTyped, HANDOVER.needSignature(escapeInvisible(operator?.name ?? ''))],
     [incoming.isTyped, HANDOVER.needSignature(escapeInvisible(next?.name ?? ''))],
   );

@@ -55,6 +55,7 @@ export function OutcomeDialog({ run, view, step, onClose }: StepDialogProps) {
       submit={{ run: send, busy: run.busy, error: run.error }}
     >
       <p>{OUTCOME.introduction(step.reason)}</p>
+      {step.commands.length > 0 && <h2 className="label">{OUTCOME.interruptedCommand}</h2>}
       <StepCommands step={step} />
       {surviving.length > 0 && (
         <Notice tone="amber">

@@ -26,9 +26,9 @@ export const APPROVAL = {
   step: (number: number, title: string) => `step ${number} “${title}”`,
   decidedBefore: 'Decided before',
   willRun: 'This command will run',
-  runsNext: (count: number) => `What runs after the approval: ${pluralize(count, 'step', 'steps')} in this list`,
+  runsNext: (count: number) => `The next ${count === 1 ? 'step' : `${count} steps`} after the approval`,
   moreSteps: (count: number) =>
-    `${pluralize(count, 'more step follows', 'more steps follow')} without another approval. The runbook marks no point of no return in ${count === 1 ? 'it' : 'them'}.`,
+    `This approval also covers the ${count === 1 ? 'step' : `${count} steps`} after that. The runbook does not mark ${count === 1 ? 'it' : 'any of them'} as “cannot be undone”.`,
   chooseWhoApproves: 'Choose who approves.',
   needReason: 'Enter a reason for the refusal.',
   enterYourPassphrase: 'Enter your passphrase.',
@@ -91,7 +91,8 @@ export const OUTCOME = {
   dialog: { escape: 'decide later', label: 'Save the outcome' },
   title: (number: number) => `What happened in step ${number}?`,
   introduction: (reason: string | undefined) =>
-    `${reason === undefined ? 'Blackstart stopped during this step' : escapeInvisible(reason)}. Before you answer, check what the step has changed.`,
+    `${reason === undefined ? 'Blackstart stopped during this step' : escapeInvisible(reason)}. Before you answer, look at the system to see what the step has changed.`,
+  interruptedCommand: 'The command that was interrupted',
   stillRunning: 'Still running:',
   processes: (names: string) =>
     `${names}. The step cannot run again until all its processes have ended. Blackstart notices when they end.`,
@@ -251,6 +252,7 @@ export const HANDOVER = {
   needStatus: 'Enter what is done and what is running.',
   needConcerns: 'Enter your concerns. If you have none, write "nothing".',
   needPerson: 'Choose who takes over.',
+  needBoth: 'Both of you: enter your passphrases.',
   needSignature: (name: string) => `${name}: enter your passphrase.`,
   submit: 'Hand over',
   submitTo: (name: string) => `Hand over to ${name}`,

@@ -1,4 +1,4 @@
-/** The texts of a run with lines. */
+/** The texts of a run with `pace: lines`. People read "stage": a line is also a line of a file or of an output. */
 import { LINE_STATUS_LABELS, type LineStatus } from '../../../../../electron/contract/run/lines.ts';
 import { pluralize } from '../../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../../components/texts.ts';
@@ -25,7 +25,7 @@ export function lineStatusLabel(status: LineStatus): StatusLabel {
 
 /** The list at the left. */
 export const LINES = {
-  lines: 'Lines',
+  lines: 'Stages',
   from: (time: string) => `starts ~${time}`,
   // Beside a target in hours, `0:04` reads as four minutes.
   elapsed: (seconds: number) => (seconds < 60 ? formatRoughDuration(seconds) : formatStepClock(seconds)),
@@ -35,18 +35,18 @@ export const LINES = {
   noUndo: 'cannot be undone',
   stops: 'stops for you',
   simulated: 'simulated',
-  leftOut: 'not part of this run',
+  leftOut: 'skipped in this run',
   notify: (count: number) => `${pluralize(count, 'notification', 'notifications')} to send:`,
   openNotification: 'Open the notification that waits',
   cleanup: 'Cleanup:',
   warnings: (count: number) => `${pluralize(count, 'warning', 'warnings')}:`,
-  lineKeys: 'line',
+  lineKeys: 'stage',
   stepKeys: 'step',
-  nextLine: 'Next line',
-  previousLine: 'Previous line',
+  nextLine: 'Next stage',
+  previousLine: 'Previous stage',
   nextStep: 'Next step',
   previousStep: 'Previous step',
-  switchPace: (isByLines: boolean) => (isByLines ? 'Go step by step' : 'Go line by line'),
+  switchPace: (isByLines: boolean) => (isByLines ? 'Go step by step' : 'Go stage by stage'),
   details: 'Details',
   detailsTitle: 'Warnings, people, notes and values',
 };
@@ -61,17 +61,17 @@ export const PROGRESS = {
 
 /** What stands at the right. */
 export const LINE_PANEL = {
-  title: (number: number, title: string) => `Line ${number}: ${title}`,
+  title: (number: number, title: string) => `Stage ${number}: ${title}`,
   introduction: (stops: number) =>
-    `A line is one stage of the recovery. Its steps run by themselves. Blackstart stops ${stops === 0 ? '' : 'before a step that needs you or cannot be undone, and '}if a step fails.`,
+    `When you start this stage, its steps run by themselves. Blackstart stops ${stops === 0 ? '' : 'before a step that needs you or cannot be undone, and '}if a step fails.`,
   needsYou: (seconds: number, title: string) =>
     `Needs you ${seconds < 60 ? 'next' : `in about ${formatRoughDuration(seconds)}`}: ${title}`,
-  startLine: (number: number) => `Start line ${number}`,
+  startLine: (number: number) => `Start stage ${number}`,
   nothingAhead: 'No later step needs you. Keep watching: a step can fail.',
   afterThat: 'After that, times in UTC',
   found: 'Latest results that passed',
-  inLine: (number: number) => `in line ${number}`,
-  thenRuns: (number: number) => `After this, line ${number} continues by itself`,
+  inLine: (number: number) => `in stage ${number}`,
+  thenRuns: (number: number) => `After this, stage ${number} continues by itself`,
   watched: (isRunning: boolean, number: number, title: string) =>
     `${isRunning ? 'Running now' : 'Ran last'}: step ${number}, ${title}`,
   elsewhere: (hasFailed: boolean, number: number, title: string) =>
@@ -80,6 +80,6 @@ export const LINE_PANEL = {
   ended: (isAborted: boolean) => (isAborted ? 'The run was aborted' : 'The run has ended'),
   linesDone: (done: number, total: number) =>
     done === total
-      ? 'Every line that was needed is done.'
-      : `${done} of ${total} lines at the left ${done === 1 ? 'is' : 'are'} fully done. The report names each step that was skipped, simulated, overridden or not finished.`,
+      ? 'Every stage that was needed is done.'
+      : `${done} of ${total} stages ${done === 1 ? 'is' : 'are'} fully done. The report names each step that was skipped, simulated, overridden or not finished.`,
 };

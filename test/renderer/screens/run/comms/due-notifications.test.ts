@@ -45,7 +45,7 @@ describe('when somebody is due', () => {
   it('is said in words, also when it is late', () => {
     expect([600, 30, -10, -400].map(formatDueIn)).toEqual([
       'in 10 min',
-      'within a minute',
+      'in under a minute',
       'due now',
       'overdue by 6 minutes',
     ]);
