@@ -52,8 +52,8 @@ it('names each step that was left out, also in called runbooks, with what would 
 
 it('shows each line with result and target, and its steps below it', () => {
   const log = renderReport(report, 'md').split('## 7 Execution')[1];
-  expect(log).toMatch(/\| Line 1 \| Restore \| ✓ done \| 10 min \|.*\n\| 1 \| real \|/u);
-  expect(log).toMatch(/\| Line 2 \| Switch \| \\! partly done \| none \|.*\n\| 4 \| skipped \|/u);
+  expect(log).toMatch(/\| Stage 1 \| Restore \| ✓ done \| 10 min \|.*\n\| 1 \| real \|/u);
+  expect(log).toMatch(/\| Stage 2 \| Switch \| \\! partly done \| none \|.*\n\| 4 \| skipped \|/u);
   expect(log).toMatch(/Notifications and cleanup.*\n\| \d+ \| clean \|/u);
 });
 

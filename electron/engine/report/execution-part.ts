@@ -84,7 +84,7 @@ function logTable({ execution, lines = [] }: Report): ReportBlock {
 
 export function lineCells(line: ReportLine): ReportCell[] {
   return [
-    `Line ${line.number}`,
+    `Stage ${line.number}`,
     line.title,
     LINE_STATE[line.state],
     formatSpan(line.target_s) ?? 'none',
@@ -157,7 +157,7 @@ function stepDetail(step: ReportStep): ReportBlock[] {
   const facts: [string, ReportCell][] = [
     [
       'Time',
-      `tools ${formatDuration(step.tool_s)}, people ${formatDuration(step.human_s)}, ${pluralize(step.attempts, 'attempt', 'attempts')}`,
+      `programs ${formatDuration(step.tool_s)}, people ${formatDuration(step.human_s)}, ${pluralize(step.attempts, 'attempt', 'attempts')}`,
     ],
     ...(step.exit_codes.length === 0 ? [] : [['Exit codes', step.exit_codes.join(' ')] satisfies [string, ReportCell]]),
     ...step.tools.map(({ program, version, sha256 }): [string, ReportCell] => [

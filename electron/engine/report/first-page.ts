@@ -127,7 +127,7 @@ function legend(clocks: Report['results']['clocks'], injects: number): Element {
       label,
     ]);
   return h('p', { class: 'legend' }, [
-    swatch('tool', `tools ${formatDuration(clocks.tool_s)}`),
+    swatch('tool', `programs ${formatDuration(clocks.tool_s)}`),
     swatch('human', `people ${formatDuration(clocks.human_s)}`),
     swatch('blocked', `third party ${formatDuration(clocks.blocked_s)}`),
     swatch('approval', 'waited for approval'),
@@ -140,7 +140,7 @@ function full(instant: string | null): string | null {
   return instant === null ? null : formatUtcDateTime(instant);
 }
 
-function activationBlock({ activation, identity, approval }: Report): Element {
+function activationBlock({ activation, identity, approval, results }: Report): Element {
   const day = (activation.outage_at ?? '').slice(0, 10);
   const brief = (instant: string | null): string | null =>
     instant === null
@@ -161,7 +161,10 @@ function activationBlock({ activation, identity, approval }: Report): Element {
         .map(({ was }): [string, string | null] => ['First given as', full(was)]),
       ['Declared', declared],
       ['Why declared', activation.criterion_met ?? activation.criterion],
-      ['Service restored', brief(activation.restored_at)],
+      [
+        'Service restored',
+        brief(activation.restored_at) ?? (results.rto.achieved_s === null ? null : 'counted at the end of the run'),
+      ],
       [
         'Ended',
         activation.deactivated_at === null

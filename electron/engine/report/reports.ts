@@ -36,6 +36,9 @@ const ALWAYS: readonly string[] = ['operator', 'witness', 'compliance-officer'];
 /** Other names under which a role is enrolled. */
 const ALSO: Readonly<Record<string, readonly string[]>> = { 'compliance-officer': ['compliance'] };
 
+/** A runbook that lets one of these sign asks for no further signature. */
+const OTHER_NAMES = Object.values(ALSO).flat();
+
 export class ReportManager {
   readonly #record: ReportRecord & { reader: Journal };
   readonly #people: People;
@@ -228,14 +231,16 @@ export function readReportStatus(
     over: view.finished_at !== null,
     issued: issued === null ? null : { ...toRevisionSignatures(issued), current: issued.current },
     earlier: history.revisions.slice(0, -1).map(toRevisionSignatures),
-    roles: rolesOf(run).map((role) => ({
-      role,
-      title: roleTitle(role),
-      signed: signatures.find((signature) => signature.role === role)?.name ?? null,
-      may: [...people.values()]
-        .filter((person) => signRefusal(run, person, role) === null)
-        .map(({ id, name }) => ({ id, name })),
-    })),
+    roles: rolesOf(run)
+      .filter((role) => !OTHER_NAMES.includes(role) || signatures.some((one) => one.role === role))
+      .map((role) => ({
+        role,
+        title: roleTitle(role),
+        signed: signatures.find((signature) => signature.role === role)?.name ?? null,
+        may: [...people.values()]
+          .filter((person) => signRefusal(run, person, role) === null)
+          .map(({ id, name }) => ({ id, name })),
+      })),
     open: openFields(run),
   };
 }

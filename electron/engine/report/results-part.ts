@@ -36,7 +36,7 @@ export function results({ results: r, said }: Report): ReportBlock[] {
       ['Verdict by', withAttribution(r.verdict_by, said['results.verdict_by'])],
       [
         'Where the time went',
-        `tools ${formatSpan(r.clocks.tool_s) ?? ''}, people ${formatSpan(r.clocks.human_s) ?? ''}, third parties ${formatSpan(r.clocks.blocked_s) ?? ''}`,
+        `programs ${formatSpan(r.clocks.tool_s) ?? ''}, people ${formatSpan(r.clocks.human_s) ?? ''}, third parties ${formatSpan(r.clocks.blocked_s) ?? ''}`,
       ],
     ]),
   ];

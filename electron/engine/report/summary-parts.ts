@@ -16,7 +16,7 @@ export function summaryParts({ lines, not_proven, not_taken = [] }: Report): Rep
 function linesBlocks(lines: NonNullable<Report['lines']>): ReportBlock[] {
   return [
     { kind: 'table', head: ['', 'What', 'Result', 'Target', 'Measured'], rows: lines.map(lineCells), none: 'None.' },
-    { kind: 'text', quiet: true, text: 'A line is one stage of the recovery. Its steps are in part 7.' },
+    { kind: 'text', quiet: true, text: 'The steps of each stage are in part 7.' },
   ];
 }
 

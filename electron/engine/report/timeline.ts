@@ -17,6 +17,8 @@ const TOP = LABEL_ROW * LABEL_ROWS + 10;
 const LANE = 25;
 const LETTER = 8.3; // a label's letters are about so wide at its type size
 
+const NUMBER_WIDTH = 24;
+
 type Axis = (instant: string) => number;
 
 /** Runs shorter than this are labelled to the second. */
@@ -162,7 +164,9 @@ function usedLanes({ timeline }: Report): Map<number, number> {
 function bars(report: Report, axis: Axis, rows: ReadonlyMap<number, number>): Element[] {
   const places = new Map(report.timeline.lanes.map(({ step, lane, number }) => [step, { lane, number }]));
   const labelled = new Set<string>();
-  return report.timeline.spans.flatMap(({ what, step, from, to }) => {
+  const numbers: Element[] = [];
+  const taken: { x: number; y: number }[] = [];
+  const drawn = report.timeline.spans.map(({ what, step, from, to }) => {
     const place = places.get(step) ?? { lane: 0, number: 0 };
     const x = axis(from);
     const width = Math.max(1.5, axis(to ?? report.generated_at) - x);
@@ -176,17 +180,17 @@ function bars(report: Report, axis: Axis, rows: ReadonlyMap<number, number>): El
       class: `bar ${what}`,
       ...(what === 'tool' ? {} : { fill: `url(#${what})` }),
     });
-    if (width < 24 || labelled.has(step)) return [bar];
+    const middle = x + width / 2;
+    const isCovered = taken.some((other) => other.y === y && Math.abs(other.x - middle) < NUMBER_WIDTH);
+    if (width < NUMBER_WIDTH || isCovered || labelled.has(step)) return bar;
     labelled.add(step);
-    return [
-      bar,
-      s(
-        'text',
-        { x: x + width / 2, y: y + 14, class: what === 'tool' ? 'number on-tool' : 'number' },
-        String(place.number),
-      ),
-    ];
+    taken.push({ x: middle, y });
+    numbers.push(
+      s('text', { x: middle, y: y + 14, class: what === 'tool' ? 'number on-tool' : 'number' }, String(place.number)),
+    );
+    return bar;
   });
+  return [...drawn, ...numbers]; // no bar covers a number
 }
 
 function messages(report: Report, axis: Axis, top: number): Element[] {
@@ -243,7 +247,7 @@ function ticks(report: Report, axis: Axis, [first, last]: readonly [number, numb
   const edge = WIDTH - (targetIsFar(report) ? FAR_LABEL : 0);
   return scale
     .ticks(4)
-    .filter((tick) => axis(tick.toISOString()) < edge)
+    .filter((tick) => tick.getMilliseconds() === 0 && axis(tick.toISOString()) < edge)
     .map((tick) =>
       s(
         'text',
