@@ -123,7 +123,7 @@ export async function runCommandLine(io: ProcessContext): Promise<ExitStatus> {
     return status;
   } catch (thrown) {
     if (thrown instanceof CommanderError && thrown.code === 'commander.help' && !json) {
-      io.stderr.write(withOwnCommands(help, io));
+      io.stderr.write(`${withOwnCommands(help, io)}\nName one of the commands above.\n`);
       return EXIT.usage;
     }
     if (thrown instanceof CommanderError && thrown.exitCode === 0) return EXIT.good;

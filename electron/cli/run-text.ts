@@ -116,7 +116,9 @@ export function printResult(terminal: Terminal, run: RunDocument): void {
     terminal.line(`Outage time corrected ${describeOutageCorrection(correction)}`);
   terminal.line(`Recovery time ${measured(rto)}`);
   terminal.line(`Data lost     ${measured(rpo)}`);
-  terminal.line(`Tools ${span(clocks.tool_s)}, people ${span(clocks.human_s)}, blocked ${span(clocks.blocked_s)}`);
+  terminal.line(
+    `Time spent: programs ${span(clocks.tool_s)}, waiting for people ${span(clocks.human_s)}, for third parties ${span(clocks.blocked_s)}`,
+  );
   for (const { step, pids, command, stop } of run.left_running ?? []) {
     terminal.line(`Left running by step ${step}: ${command} (process ${pids.join(', ')})`);
     terminal.line(`  To stop it:\n  ${stop.map(quoteForShell).join(' ')}`);

@@ -57,7 +57,7 @@ export function offerStarter(session: Session, { backup, tables, outcome }: Back
   if (starter === null) return;
   const place = takesBackup(starter, backup) ? ['--backup', backup.pattern] : [];
   session.terminal.line(
-    `Optional: the ready recovery "${starter.title}" also replaces the data of a damaged server. Copy it:`,
+    `Optional: the ready-made runbook "${starter.title}" also replaces the data of a damaged server. Copy it:`,
   );
   session.terminal.line(`  ${session.command(['runbook', 'new', '--from', starter.name, ...place])}`);
 }

@@ -22,6 +22,7 @@ export function usageError({ message }: CommanderError, program: Command, argv: 
     .replace(/^too many arguments.*? got \d+: (.*)\.$/u, (_, given: string) => tooManyArguments(meant, given))
     .replace(/^option '(?:-\S, )?(\S+)[^']*' argument missing$/u, 'The option $1 needs a value.')
     .replace(/^option '(?:-\S, )?(\S+)[^']*' argument '(.*)' is invalid\./u, '$1 cannot be "$2".')
+    .replace(/^command-argument value '(.*)' is invalid for argument '(\S+)'\./u, '<$2> cannot be "$1".')
     .replace('Allowed choices are', 'Use one of:')
     .replace(/ \((Did you mean .*\?)\)$/u, '. $1');
   return new EngineError('usage', toSentence(capitalize(said)), { hint: `For help, run: ${words.join(' ')} --help` });

@@ -46,7 +46,7 @@ describe('a file of 3 GB that is named by mistake', () => {
 
   it('is no anchor', async () => {
     await here.run('run', 'w.runbook.md', '--mode', 'rehearsal');
-    expect(await say('record', 'verify', '--anchor', 'huge')).toMatch(/The anchor huge is neither[^]*status 1$/u);
+    expect(await say('record', 'verify', '--anchor', 'huge')).toMatch(/huge is not a checkpoint[^]*status 1$/u);
   });
 
   it.each(['kind: tls, cert: huge', 'kind: credential, what: aws, path: huge', 'kind: contacts, path: huge'])(

@@ -31,8 +31,11 @@ export function coverCommand(): CliCommand {
   return new CliCommand('cover')
     .description('list what a deployment needs, and which backup or kit item covers it')
     .argument('<path...>', 'Compose files, Kubernetes manifests, crontabs, or folders of them')
-    .option('--cover-file <file>', `where you say what covers what (default: ${COVER_FILE} beside the first path)`)
-    .option('--deployed-at <dir>', 'where the folder of the first path is on the server')
+    .option(
+      '--cover-file <file>',
+      `YAML file that names the backup of each item (default: ${COVER_FILE} beside the first file that you name)`,
+    )
+    .option('--deployed-at <dir>', 'folder of the deployment on the server; relative paths in its files start there')
     .option('--namespace <name>', 'namespace of the Kubernetes objects that name none')
     .option('--restore', 'restore restic, encrypted and remote file backups again, to look inside')
     .example('blackstart cover docker-compose.yml /etc/crontab')

@@ -31,7 +31,12 @@ function listCommand(): CliCommand {
         .findings.filter((one) => (all || !one.closed) && (runbook === undefined || one.runbook === runbook));
       terminal.document({ findings });
       for (const finding of findings) terminal.line(lineOf(terminal, finding));
-      if (findings.length === 0) terminal.line('No action items are open.');
+      if (findings.length === 0)
+        terminal.line(
+          runbook === undefined
+            ? 'No action items are open.'
+            : `No open action item names the runbook "${runbook}". To see the ids of runbooks, run: blackstart runbook list`,
+        );
       return findings.some(({ overdue_days }) => overdue_days > 0) ? EXIT.bad : EXIT.good;
     });
 }

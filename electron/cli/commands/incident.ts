@@ -164,7 +164,7 @@ function printIncident(terminal: Terminal, incident: IncidentView): void {
   else terminal.line(totalLine(total));
   for (const { system, from, to, measured, why } of critical)
     terminal.line(
-      `  ${system}: ${formatUtcTime(from)} to ${formatUtcTime(to)}${measured ? '' : ' by the forecast'}. ${why}`,
+      `  ${system}: recovery ${measured ? 'ran' : 'expected'} from ${formatUtcTime(from)} to ${formatUtcTime(to)} UTC. ${why}`,
     );
 }
 

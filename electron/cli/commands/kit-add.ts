@@ -13,7 +13,7 @@ export function kitAddCommand(): CliCommand {
     .argument('<server>', 'such as postgres@16; with --container, mariadb@11.8 or mongodb@8.0')
     .option(
       '--from <address-or-folder>',
-      'the channel conda-forge, a mirror, or a folder with the packages; default: BLACKSTART_PACKAGES, else an installed micromamba, mamba or conda downloads',
+      'the channel conda-forge, a mirror, or a folder with the packages; default: BLACKSTART_PACKAGES; if that is not set, download with micromamba, mamba or conda',
     )
     .option('--save <folder>', 'also save the packages there, for --from on a laptop without a network')
     .option(

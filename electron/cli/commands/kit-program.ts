@@ -34,7 +34,7 @@ export function changeProgram(
 ): Promise<Program> {
   const { io, terminal, installation, dataDir } = session;
   if (installation.kind === 'checkout')
-    throw new EngineError('refused', 'A checkout does not change its version from a kit.', {
+    throw new EngineError('refused', 'This Blackstart runs from a git checkout, so a kit cannot change its version.', {
       hint: 'Use git here, or install Blackstart from a package.',
     });
   const { programsDir } = findWindowPlace(io.env);

@@ -43,7 +43,7 @@ export function kitSetupCommand(): CliCommand {
     .argument('<folder>', 'folder of the kit')
     .repeatableOption(...TRUST_OPTION)
     .option(...BY_OPTION)
-    .option('--install', 'this laptop has no Blackstart yet; the install script of the kit adds this')
+    .option('--install', 'install Blackstart from the kit too; the kit’s install script sets this option for you')
     .example('blackstart kit setup /media/stick/kit')
     .handle(async (session, named: string, options: Options) => {
       const { terminal } = session;

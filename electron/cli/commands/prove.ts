@@ -53,7 +53,11 @@ export function proveCommand(): CliCommand {
     .argument('[path...]', 'a file, a folder of dated copies, a restic or pgBackRest repository, or an s3:// address')
     .option('--copy <name>', 'prove this file, snapshot or backup set (default: the newest)')
     .option('--full-size <size>', 'size of the production backup, if this is a sample: 300GB', parseSize)
-    .option('--page <file>', 'where to write the signed page (default: pages/ in the data folder)', parsePageFile)
+    .option(
+      '--page <file>',
+      'where to write the result as a signed HTML page (default: pages/ in the data folder)',
+      parsePageFile,
+    )
     .option('--by <name>', 'your name, for the record (default: your account)')
     .option('--list', 'list the proofs that were made on this laptop')
     .example('blackstart prove /mnt/nas/backups')

@@ -193,7 +193,7 @@ const MARK: Readonly<Record<CheckResult['outcome'], readonly [string, Colour]>> 
 const STATE: Readonly<Record<ReadinessState, readonly [string, Colour]>> = {
   READY: ['Ready', 'green'],
   READY_WITH_OVERRIDES: ['Ready with overrides', 'amber'],
-  NEEDS_VERIFICATION: ['Needs verification', 'amber'],
+  NEEDS_VERIFICATION: ['Not proven', 'amber'],
   NOT_READY: ['Not ready', 'red'],
 };
 

@@ -24,7 +24,7 @@ import { readVerifierKey } from '../signing-keys.ts';
 
 export function recordCommand(): CliCommand {
   return new CliCommand('record')
-    .description('verify, sign and export the record of this laptop')
+    .description('verify, sign and export the record: the signed log of all runs and checks on this laptop')
     .addCommand(verifyCommand())
     .addCommand(checkpointCommand())
     .addCommand(matchCommand())
@@ -38,17 +38,17 @@ export function recordCommand(): CliCommand {
 }
 
 /** @returns the exit status that the verification deserves */
-function printVerification(terminal: Terminal, verification: RecordVerification) {
+function printVerification(terminal: Terminal, verification: RecordVerification, what = 'The record') {
   terminal.document(verification);
   const { ok, entries, checkpoints, head, problems } = verification;
   terminal.line(
     ok
-      ? terminal.paint('green', 'The record is valid.')
+      ? terminal.paint('green', `${what} is valid.`)
       : terminal.paint(
           'red',
           problems.every(({ kind }) => kind === 'anchor.unreadable')
             ? 'The record could not be compared with the checkpoint that you gave.'
-            : 'The record is NOT valid.',
+            : `${what} is NOT valid.`,
         ),
   );
   if (head.hash !== '')
@@ -247,7 +247,7 @@ function verifyBundleCommand(): CliCommand {
       const verification = await verifyBundle(path(file), {
         trusted: readTrustedKeys(dataDir, device).map(({ vkey }) => vkey),
       });
-      const status = printVerification(terminal, verification);
+      const status = printVerification(terminal, verification, 'The evidence bundle');
       // What never was a bundle is refused input, not an altered record.
       return verification.problems.some(({ kind }) => kind === 'bundle.other') ? EXIT.refused : status;
     });

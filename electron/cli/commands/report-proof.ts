@@ -4,7 +4,7 @@ import { writePage } from '../prove/write-page.ts';
 
 export function reportProofCommand(): CliCommand {
   return new CliCommand('proof')
-    .description('write the signed page of a backup that was proven earlier')
+    .description('write the result of an earlier "prove" as a signed HTML page')
     .argument('[proof]', 'id from "prove --list", or the first characters of it', 'last')
     .example('blackstart report proof last -o proof.html')
     .handle(async (session, id: string, _options: unknown, command: CliCommand) => {

@@ -10,7 +10,7 @@ import { parseDayOption } from '../option-values.ts';
 
 export function reportYearCommand(): CliCommand {
   return new CliCommand('year')
-    .description('list the tests of a year beside DORA, NIS2, ISO 27001 and SOC 2, with the gaps; as HTML or CSV')
+    .description('compare the tests of a year with what DORA, NIS2, ISO 27001 and SOC 2 require; as HTML or CSV')
     .argument('[year]', 'a calendar year (default: the last twelve months)')
     .option('--from <day>', 'first day of another period')
     .option('--to <day>', 'its last day (default: today)')
@@ -19,7 +19,7 @@ export function reportYearCommand(): CliCommand {
       const { terminal, folderOptions } = session;
       const { output, format } = command.optsWithGlobals<{ output?: string; format: string }>();
       if (!['html', 'csv'].includes(format) || /\.(?:pdf|json|md)$/iu.test(output ?? ''))
-        throw new EngineError('usage', 'The year is written as HTML or CSV.', {
+        throw new EngineError('usage', 'The yearly report exists only as HTML and CSV.', {
           hint: 'Use -o FILE.html, -o FILE.csv or --json.',
         });
       const period = periodOf(named, days, new Date(folderOptions.clock.now()).toISOString().slice(0, 10));

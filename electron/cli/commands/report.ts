@@ -188,7 +188,11 @@ function signCommand(): CliCommand {
     });
 }
 
-function onlyRole({ roles }: ReportStatus, person: string): string {
+function onlyRole({ roles, over }: ReportStatus, person: string): string {
+  if (!over)
+    throw new EngineError('refused', 'The report cannot be signed yet: the run has not ended.', {
+      hint: 'Finish or abort the run first.',
+    });
   const open = roles.filter(({ may }) => may.some(({ id }) => id === person));
   const [only] = open;
   if (open.length === 1 && only !== undefined) return only.role;

@@ -68,6 +68,10 @@ export function runbookRemoveCommand(): CliCommand {
         throw new EngineError('refused', `These runbooks were added together: ${namesOf(owner)}.`, {
           hint: `To remove them all, run: ${session.command(['runbook', 'remove', owner.from])}`,
         });
+      if (owner === undefined && !added.list().some(({ from }) => from === session.path(wanted)))
+        throw new EngineError('not-found', `"${wanted}" is not a runbook, file or folder that you added.`, {
+          hint: 'Only added runbooks can be removed. To hide the examples, run: blackstart examples hide',
+        });
       const removed = added.remove(owner?.from ?? session.path(wanted), by);
       session.terminal.document({ removed });
       session.terminal.line(`Removed ${namesOf(removed)}.`);

@@ -35,11 +35,11 @@ async function askMissing({ terminal, io }: Session, given: NewOptions): Promise
 
 export function runbookNewCommand(): CliCommand {
   const command = new CliCommand('new').description(
-    'write a short runbook from five questions, or copy a ready recovery',
+    'write a short runbook from five questions, or copy a ready-made runbook',
   );
   for (const { name, question } of NEW_RUNBOOK_QUESTIONS) command.option(`--${name} <text>`, `answers "${question}"`);
   return command
-    .option('--from [name]', 'copy a ready recovery, such as wordpress; without a name, list them')
+    .option('--from [name]', 'copy a ready-made runbook, such as wordpress; without a name, list them')
     .option(...OUT_OPTION)
     .example('blackstart runbook new')
     .handle(async (session, options: NewOptions) => {
@@ -55,7 +55,7 @@ export function runbookNewCommand(): CliCommand {
       terminal.line(`Wrote ${path}, a draft.`);
       terminal.line(
         known === null
-          ? 'The backup was not read, so a person confirms it.'
+          ? 'Blackstart could not read the backup, so the runbook asks the operator to check it by hand.'
           : `Its check restores the newest of ${known.at}.`,
       );
       terminal.line(`Rehearse it: ${session.command(['run', path, '--mode', 'rehearsal'])}`);

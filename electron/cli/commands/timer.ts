@@ -46,7 +46,7 @@ export function timerCommand(): CliCommand {
     .choiceOption('--system <name>', 'which timer to use, if not the usual one of this laptop', TimerSystem.options)
     .option('--print', 'show the files and commands, and change nothing');
   return new CliCommand('timer')
-    .description('prove your backups every night, by the timer of this system')
+    .description('prove your backups every night, with systemd, cron, launchd or the Task Scheduler')
     .example('blackstart timer set --mail ops@example.com')
     .addCommand(
       withNightlyOptions(set)

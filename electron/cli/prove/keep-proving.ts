@@ -66,7 +66,7 @@ export function withKeepProvingOptions(command: CliCommand): CliCommand {
     .optionsGroup('Older copies:')
     .option('--since-when', 'search the copies for the first broken one')
     .option('--cross-checks <count>', 'copies to restore after the search, to test its answer (default: 2)', parseCount)
-    .option('--pick <words>', 'any words that an auditor gives; they decide which copy and rows are tested')
+    .option('--pick <words>', 'a random seed, for example from an auditor; it selects the copy and the rows to test')
     .option('--pick-qr <picture>', 'the same with a PNG picture of a QR code')
     .option('--record-rows', 'put the content of the picked rows into the record, for good')
     .option('--runbook <runbook>', 'use the checks of this runbook (default: the one that checks this backup)')

@@ -43,20 +43,37 @@ export function withKeepOptions(command: CliCommand): CliCommand {
     .option('--no-save', 'do not offer to save a runbook')
     .option('--name <name>', 'with --save: name of the runbook (default: that of the backup)')
     .option('--into <folder>', 'with --save: folder for the runbook (default: the current one)')
-    .option('--min-rows <table=number>', 'with --save: your own limit; 0 for none (repeatable)', appendMinimum)
+    .option(
+      '--min-rows <table=number>',
+      'with --save: fail if the table has fewer rows; 0 turns the check off (repeatable)',
+      appendMinimum,
+    )
     .option(
       '--planted <table.column=value>',
       'with --save: a value that you know is in the database; a copy without it fails',
       parsePair,
     )
-    .option('--app-key <table.column=file>', 'with --save: a key that must open the secrets in a column', parsePair)
-    .option('--no-rehearse', 'with --save: leave the commands untried, as for a backup that you do not trust');
+    .option(
+      '--app-key <table.column=file>',
+      'with --save: check that the key in the file decrypts the values of this column',
+      parsePair,
+    )
+    .option('--no-rehearse', 'with --save: do not try the new runbook; use this if you do not trust the backup');
 }
 
 /** Before the restore, which may take long. */
 export function checkKeepOptions({ save, name, into, minRows, planted, appKey, rehearse }: KeepOptions): void {
-  if (save !== true && ((name ?? into ?? minRows ?? planted ?? appKey) !== undefined || rehearse === false))
-    throw new EngineError('usage', 'An option is about the saved runbook, but nothing is saved.', {
+  const given = {
+    name,
+    into,
+    'min-rows': minRows,
+    planted,
+    'app-key': appKey,
+    'no-rehearse': rehearse === false || undefined,
+  };
+  const [option] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
+  if (save !== true && option !== undefined)
+    throw new EngineError('usage', `--${option} works only with --save.`, {
       hint: 'Add --save.',
     });
   if (planted !== undefined && appKey !== undefined)

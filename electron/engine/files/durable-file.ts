@@ -20,6 +20,7 @@ const WORDS_FOR: Readonly<Record<string, [message: string, hint: string]>> = {
 const WRONG_PATH: Readonly<Record<string, string>> = {
   EISDIR: 'A file is needed, but the path names a folder.',
   ENOTDIR: 'A part of the path is a file, not a folder.',
+  EEXIST: 'A file or folder of that name is in the way.',
   ENOENT: 'A file or folder does not exist.',
 };
 

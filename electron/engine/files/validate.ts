@@ -134,7 +134,7 @@ function unknownField(path: FieldPath, block: Judged, wanted: readonly string[] 
       : meant === key
         ? 'Remove it. This field is only allowed in other blocks or in another form of this block.'
         : meant === null
-          ? `Remove it.${siblings.length === 0 || siblings.length > 16 ? '' : ` Possible fields: ${siblings.join(', ')}.`}`
+          ? `Remove it.${siblings.length === 0 || siblings.length > 24 ? '' : ` Possible fields: ${siblings.join(', ')}.`}`
           : `Did you mean ${meant}?`;
   return errorAt(
     block.locate(path, 'key'),

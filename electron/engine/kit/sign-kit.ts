@@ -38,7 +38,8 @@ export async function signKit(folder: string, request: SignKitRequest): Promise<
       `Sign it as number ${present + 1}.`,
     );
   const paths = listKitPaths(folder).sort((a, b) => (isBefore(a, b) ? -1 : 1));
-  if (paths.length === 0) refuseKit(`There are no files to sign in ${folder}.`);
+  if (paths.length === 0)
+    refuseKit(`There are no files to sign in ${folder}.`, 'Put the files of the kit into it, or name another folder.');
   if (paths.length > MAX_KIT_FILES)
     refuseKit(`${folder} contains ${paths.length} files. A kit can have at most ${MAX_KIT_FILES}.`);
   refusePathCollisions(paths);

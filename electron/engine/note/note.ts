@@ -160,8 +160,8 @@ export function parseVerifier(vkey: string): Verifier {
   const bytes = encoded === undefined ? null : decodeBase64(encoded);
   if (name === undefined || keyId === undefined || bytes?.length !== 33)
     refuse(
-      'This is not a verifier key.',
-      'A verifier key is one line: name+keyid+base64. A laptop has its own in keys/device.vkey in its data folder.',
+      'This is not a public key of Blackstart, or a file that holds one.',
+      'Such a key is one line: name+keyid+base64. A laptop has its own in keys/device.vkey in its data folder.',
     );
   requireKeyName(name);
   const type =

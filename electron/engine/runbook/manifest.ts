@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { EngineError, toEnvelope } from '../../contract/errors.ts';
 import type { SignatureState } from '../../contract/runbook.ts';
 import { writeFileDurably } from '../files/durable-file.ts';
-import { withFile } from '../files/file-access.ts';
+import { isFolder, withFile } from '../files/file-access.ts';
 import { type Signer, type Verifier, openNote, signNote, splitNote } from '../note/note.ts';
 import { errorMessage, errorCode } from '../platform/attempt.ts';
 
@@ -68,7 +68,8 @@ export function signRunbooks(
   if (present !== null && version <= present)
     refuse(`Version ${version} is not higher than the present one, ${present}.`, `Sign it as version ${present + 1}.`);
   const lines = [...readTree(dir)].map(([path, bytes]) => `${sha256Of(bytes)} ${bytes.length} ${path}\n`);
-  if (lines.length === 0) refuse(`There are no files to sign in ${dir}.`);
+  if (lines.length === 0)
+    refuse(`There are no files to sign in ${dir}.`, 'Put the runbooks into it, or name another folder.');
   const path = join(dir, MANIFEST_FILE);
   writeFileDurably(path, signNote(`${HEADER}\nversion ${version}\n${lines.join('')}`, signers), 0o644);
   return { path, files: lines.length };
@@ -86,6 +87,8 @@ export function verifyRunbooks(
   verifiers: readonly Verifier[],
   options: VerifyRunbooksOptions = {},
 ): VerifiedRunbooks {
+  if (!isFolder(dir))
+    throw new EngineError('not-found', `${dir} is not a folder.`, { hint: 'Name the folder of the runbooks.' });
   const note = readManifestNote(dir);
   if (note === null)
     throw new EngineError('not-found', `${dir} is not signed: it has no ${MANIFEST_FILE}.`, {

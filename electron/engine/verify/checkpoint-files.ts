@@ -49,7 +49,7 @@ export function readAnchors(paths: readonly string[], problems: Problems): Check
       problems.add(
         'anchor.unreadable',
         null,
-        `The anchor ${basename(path)} is neither a checkpoint nor a line of its size and words.`,
+        `${basename(path)} is not a checkpoint. Give a saved checkpoint file, or a file with the number of entries and the twelve words.`,
       );
     return statement ?? [];
   });
