@@ -7,7 +7,7 @@ export const FIRST_DRILL_ID = 'first-drill';
 
 /** What the calendar says, in the window, the terminal and the calendar file, of a drill that no rehearsal can count as. */
 export function describeEmulation(emulated: string): string {
-  return `A rehearsal does not count: it only emulates ${emulated}. A live run counts: open the runbook and choose “Run…”. If you did this drill without Blackstart, add its result under “history:” in the runbook file.`;
+  return `A rehearsal does not count: it only emulates ${emulated}. Do this drill on the real systems, then add its result under “history:” in the runbook file. A live run counts too, but it carries out the whole runbook on production.`;
 }
 
 /** A drill with a period: when it is due next, and what holding it would prove. */

@@ -8,7 +8,7 @@ export const PROOF_LEVEL_NAMES: Readonly<Record<ProofLevel, string>> = {
   intact: 'Intact',
   restored: 'Restored',
   asserted: 'Data checked',
-  'key-proven': 'Key checked',
+  'key-proven': 'App key checked',
 };
 
 /** `1 h 24 min`, `12 min 30 s`, `45 s`, `3 d 4 h`: at most two units, for sentences. */

@@ -83,14 +83,14 @@ export function formatAgo(instant: string, now: number): string {
   return `${formatRoughDuration((now - Date.parse(instant)) / 1000)} ago`;
 }
 
-/** `20 min of 2 h`, `no target`; `12 s more than 1 h` where rounding would hide that the target was missed. */
+/** `20 min of 2 h`, `no target`; `1 h and 12 s of 1 h` where rounding would hide that the target was missed. */
 export function formatAgainstTarget(measured: number | null, target: number | null): string {
   if (measured === null) return 'not measured';
   const taken = formatDuration(measured);
   if (target === null) return `${taken}, no target`;
   const allowed = formatDuration(target);
   return measured > target && taken === allowed
-    ? `${formatDuration(Math.ceil(measured - target))} more than ${allowed}`
+    ? `${allowed} and ${formatDuration(Math.ceil(measured - target))} of ${allowed}`
     : `${taken} of ${allowed}`;
 }
 

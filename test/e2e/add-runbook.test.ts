@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { SIGNATURE_LABELS } from '../../renderer/src/components/texts.ts';
 import { ROOT } from '../../electron/setup/places.mjs';
 import { BOARD, IMPORT, SIGN } from '../../renderer/src/screens/kit/texts.ts';
 import { ENROL } from '../../renderer/src/screens/people/texts.ts';
@@ -81,7 +82,7 @@ it('never signs a text that changed after the person gave their word', async () 
   await comeBack();
   await dialog().getByText('Changed: wiki.runbook.md.').waitFor();
   await submit();
-  await added().getByText('Unsigned').waitFor();
+  await added().getByText(SIGNATURE_LABELS.unsigned.word).waitFor();
 });
 
 it('on paper it begins with at most half a page', async () => {

@@ -7,6 +7,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { join } from 'node:path';
 import type { Locator, Page } from 'playwright';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { READINESS } from '../../renderer/src/screens/readiness/texts.ts';
 import { RUNBOOK } from '../../renderer/src/screens/runbooks/texts.ts';
 import { z } from 'zod';
 import { Report } from '../../electron/contract/report.ts';
@@ -125,7 +126,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     await goThrough('Readiness');
     await choose(page.getByLabel('Runbook', { exact: true }), 'Rebuild Ampora');
     await page.getByRole('heading', { level: 1, name: 'Ampora' }).waitFor();
-    await tabTo(page, page.getByRole('button', { name: 'Change values…' }));
+    await tabTo(page, page.getByRole('button', { name: READINESS.changeValues }));
     await page.keyboard.press('Enter');
     const dialog = page.getByRole('dialog');
     await dialog.locator('.params').waitFor();
@@ -183,7 +184,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
       ['Check the backup', /is intact/u],
       ['Check the TLS material', /its chain is valid/u],
       ['Restore the files', /completed successfully/u],
-      ['Test the key on that value', /the key opens the sample/u],
+      ['Test the key on that value', /opens sample\.txt/u],
       ['Load the Ingress TLS secret', /secret\/ampora-tls/u],
       ['Render the overlay', /ampora-web/u],
       ['Check /health/ready: all subsystems healthy', /holds/u],
@@ -223,7 +224,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     expect(text).toMatch(/Results that the steps checked\s+(\d+) of \1 correct/u);
     for (const proof of [
       `enough: ${TENANTS}`,
-      'sample.txt (authenticated): the key opens the sample',
+      'opens sample.txt. Only the right key can do this',
       'Not part of a rehearsal run',
     ])
       expect(text).toContain(proof);

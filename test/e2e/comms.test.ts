@@ -72,7 +72,7 @@ describe('before the day', () => {
     const contacts = page.getByRole('region', { name: 'Contacts' });
     await contacts.getByText('vp@harbour.example').waitFor();
     const cards = (await contacts.innerText()).replace(/\s+/gu, ' ');
-    expect(cards).toMatch(/Marta Silva .*verified on 2026-03-01, \d+ days ago: too old/u);
+    expect(cards).toMatch(/Marta Silva .*verified on 2026-03-01, \d+ days ago: it may be out of date/u);
     expect(cards).toMatch(/Jonas Weber .*never verified/u);
     expect(cards).toContain('every 25 s, by phone, else email, else sms');
     await look('contacts');

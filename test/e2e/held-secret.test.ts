@@ -85,8 +85,8 @@ const forget = (): Locator => page.getByRole('button', { name: 'Forget secret' }
 
 it('serves again and again, says that it is in memory, and is forgotten at a key', async () => {
   await give();
-  await round('opens the sample');
-  await round('opens the sample');
+  await round('Only the right key can do this');
+  await round('Only the right key can do this');
   await takePictures(opened, join(ROOT, 'screenshots'), 'readiness-held');
   await expectAccessible(page, 'readiness-held', { iframes: false });
   await page.keyboard.press('f');

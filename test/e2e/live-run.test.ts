@@ -131,7 +131,7 @@ describe('before the day', () => {
     await page.getByRole('button', { name: /Check everything/u }).waitFor({ timeout: 60_000 });
     await page
       .getByRole('row', { name: /The key opens the vault/u })
-      .getByText('opens the sample')
+      .getByText('Only the right key can do this')
       .waitFor();
     await look('readiness-failed');
     await isNowhere(VAULT_KEY);
@@ -298,7 +298,7 @@ describe('the run', () => {
     await sendWords(page, dialog, dialog.getByLabel('Why?'), 'The river gate is enough for tonight');
     await isAt('Move the second gate', /^Run step 9/u);
     expect(await page.getByRole('main').evaluate((main) => main === document.activeElement)).toBe(true);
-    expect(await stateOf('Grease the first gate')).toContain('Not executed');
+    expect(await stateOf('Grease the first gate')).toContain('Not run');
   });
 
   it('overrides what failed, with a reason', async () => {

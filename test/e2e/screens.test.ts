@@ -19,8 +19,9 @@ import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { expectAccessible, resize, takePictures } from '../support/look.ts';
 import { makeStick } from '../support/kit-stick.ts';
 import { TEXTS } from '../support/texts.ts';
+import { IMPORT } from '../../renderer/src/screens/kit/texts.ts';
 import { SERVICES } from '../../renderer/src/screens/outage/texts.ts';
-import { PEOPLE, VOUCH } from '../../renderer/src/screens/people/texts.ts';
+import { PEOPLE, ENDORSE } from '../../renderer/src/screens/people/texts.ts';
 import { READINESS } from '../../renderer/src/screens/readiness/texts.ts';
 import { FORM } from '../../renderer/src/components/texts.ts';
 import { FAILED_SCREEN } from '../../renderer/src/app/texts.ts';
@@ -197,7 +198,7 @@ describe('the quiet screens', () => {
     await tabTo(page, dialog.getByLabel('Who imports it'));
     await page.keyboard.type('Jonas Weidmann');
     await look('kit-plan');
-    await enterUntil(page, () => page.getByRole('heading', { name: 'Kit 7 is in place' }).isVisible());
+    await enterUntil(page, () => page.getByRole('heading', { name: IMPORT.inPlace(7) }).isVisible());
     await look('kit-imported');
     await enterUntil(page, async () => !(await dialog.isVisible()));
     await page.getByRole('cell', { name: /^kit 7, made on .* signed by kit-maker, 5 files/u }).waitFor();
@@ -222,7 +223,7 @@ describe('the quiet screens', () => {
     await page.getByRole('cell', { name: 'Jonas Weidmann', exact: true }).waitFor();
   }, 240_000);
 
-  it('lets somebody vouch for whoever was enrolled later', async () => {
+  it('lets somebody endorse whoever was enrolled later', async () => {
     const dialog = page.getByRole('dialog');
     await enterUntil(page, () => dialog.isVisible());
     await typeHere(page, 'Mira Holt');
@@ -231,18 +232,18 @@ describe('the quiet screens', () => {
       await page.keyboard.type('wide amber ferry gate');
     }
     await enterUntil(page, async () => !(await dialog.isVisible()));
-    await tabTo(page, page.getByRole('button', { name: PEOPLE.vouchFor('Mira Holt') }));
+    await tabTo(page, page.getByRole('button', { name: PEOPLE.endorseNamed('Mira Holt') }));
     await page.keyboard.press('Enter');
-    await dialog.getByLabel(VOUCH.whoVouches).selectOption('jonas-weidmann');
+    await dialog.getByLabel(ENDORSE.whoEndorses).selectOption('jonas-weidmann');
     await tabTo(page, dialog.getByLabel(FORM.passphrase));
     await page.keyboard.type('copper lantern harbour tid');
-    await look('vouch');
+    await look('endorse');
     await enterUntil(page, () => dialog.getByText('That is not the passphrase of Jonas Weidmann').isVisible());
     await tabTo(page, dialog.getByLabel(FORM.passphrase));
     await page.keyboard.type('copper lantern harbour tide');
     await enterUntil(page, async () => !(await dialog.isVisible()));
-    await page.getByText(PEOPLE.vouched('Mira Holt')).waitFor();
-    expect(await page.getByRole('button', { name: PEOPLE.vouchFor('Jonas Weidmann') }).count()).toBe(0);
+    await page.getByText(PEOPLE.endorsed('Mira Holt')).waitFor();
+    expect(await page.getByRole('button', { name: PEOPLE.endorseNamed('Jonas Weidmann') }).count()).toBe(0);
   });
 
   it('verifies the record and gives a checkpoint in words and as a code that a camera reads', async () => {

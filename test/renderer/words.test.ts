@@ -52,8 +52,8 @@ describe('times in words', () => {
     expect(formatAge('2026-09-11T08:00:05Z', NOW)).toBe('1 h 42 min old');
     expect([3_600, 3_600.2, 3_612, 3_660].map((seconds) => formatAgainstTarget(seconds, 3_600))).toEqual([
       '1 h of 1 h',
-      '1 s more than 1 h',
-      '12 s more than 1 h',
+      '1 h and 1 s of 1 h',
+      '1 h and 12 s of 1 h',
       '1 h 1 min of 1 h',
     ]);
     expect([formatAgainstTarget(1_200, 7_200), formatAgainstTarget(null, 60), formatAgainstTarget(90, null)]).toEqual([

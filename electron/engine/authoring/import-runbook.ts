@@ -35,7 +35,8 @@ export interface ImportedRunbook {
   summary: string[];
 }
 
-const INTRODUCTION = 'The steps name real systems, so a rehearsal only simulates them. Every budget is a guess.';
+const INTRODUCTION =
+  'The steps name real systems, so a rehearsal only simulates them. Every planned time (`budget`) is a guess.';
 const RUNS_HERE = 'Commands run on this laptop, without the variables of your terminal. Check where the original ran.';
 /** They are about the form of the draft, not about the original's commands. */
 const OWN_RULES = wordSet('unreviewed shell pace');

@@ -191,7 +191,7 @@ function why(reports: readonly ReadinessReport[]): string {
   if (blocked !== undefined) return strandedWords(blocked);
   if (failed !== undefined) return toSentence(`${failed.title}: ${failed.summary}`);
   if (blockers.length === 0)
-    return 'Nothing proves that a recovery would work. Add a check with severity “blocker” to its runbook.';
+    return 'Nothing proves that a recovery would work. Add a check that must pass (severity: blocker) to its runbook.';
   const never = blockers.filter(({ checked_at }) => checked_at === null);
   if (never.length === blockers.length)
     return `None of its ${pluralize(blockers.length, 'check', 'checks')} has run yet.`;

@@ -6,7 +6,9 @@ import type { ProofRequest } from '../prove/proofs.ts';
 import { SQL_DIALECTS } from '../prove/sql-dialects.ts';
 import { coversBackup, findOwnBackup, withRunbookSecrets, type OwnBackup, type ProvingHost } from './own-backups.ts';
 
-const LOWERED = ' (older copy: only 1 is required)';
+const LOWERED = ' (for the newest copy; this older one needs only 1)';
+/** Recorded proofs have this text or an earlier one. */
+const ANY_LOWERED = / \((?:older copy|for the newest copy)[^)]*\)$/u;
 
 /** What the search and the auditor's pick take. `runbook` is its id or path; default the one that checks this backup. */
 export type CopiesRequest = Pick<
@@ -88,8 +90,8 @@ function findLaterChecks(
   if (made.toISOString().slice(0, 10) > own.runbook.front.reviewed) return [];
   const passed = proofs
     .filter((proof) => Date.parse(proof.copy.made_at) <= made.getTime() && coversBackup(own, proof.backup, proof.copy))
-    .flatMap(({ checks }) => checks.filter(({ ok }) => ok).map(({ title }) => title.replace(LOWERED, '')));
-  return asked.filter(({ query, title = query }) => !passed.includes(title.replace(LOWERED, '')));
+    .flatMap(({ checks }) => checks.filter(({ ok }) => ok).map(({ title }) => title.replace(ANY_LOWERED, '')));
+  return asked.filter(({ query, title = query }) => !passed.includes(title.replace(ANY_LOWERED, '')));
 }
 
 /** Quoted text is matched too, so that it is passed over as a whole. */

@@ -121,10 +121,10 @@ function warningsOf(runbook: Runbook, now: number): string[] {
   if (reviewed.getTime() > now) warnings.push(`The review date of the runbook, ${front.reviewed}, is in the future.`);
   if (front.draft === true) warnings.push('The runbook is a draft. Add targets and people, then remove "draft: true".');
   else if (front.targets?.rto === undefined)
-    warnings.push('The runbook has no target for the recovery time (targets.rto).');
+    warnings.push('The runbook has no target for the recovery time. Add one, such as “targets: { rto: 4h }”.');
   if (!runbook.checks.some(({ block }) => block.severity === 'blocker'))
     warnings.push(
-      'The runbook has no blocking check, so nothing proves that a recovery would work. Add a check with severity “blocker”.',
+      'The runbook has no check that must pass, so nothing proves that a recovery would work. Add one, with “severity: blocker”.',
     );
   return warnings;
 }

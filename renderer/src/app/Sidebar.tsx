@@ -53,7 +53,7 @@ export function Sidebar({
               onClick={() => go({ screen: 'run', run: run.id })}
             >
               <StatusIcon state={RUN_LABELS[run.state]} />
-              <span className="cut">{escapeInvisible(run.title)}</span>
+              <span className="title">{escapeInvisible(run.title)}</span>
             </button>
           ))}
         </>

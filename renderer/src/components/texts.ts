@@ -11,7 +11,7 @@ export const FORM = {
   needReason: 'Enter a reason.',
   reasonHint: 'This is recorded. In this field, Ctrl Enter confirms.',
   needPassphrase: 'Enter the passphrase.',
-  passphrase: 'Blackstart passphrase',
+  passphrase: 'Your Blackstart passphrase',
   choose: { value: '', label: 'Choose' },
 };
 
@@ -97,7 +97,7 @@ export function stepStatusLabel(
     case 'unknown':
       return { word: 'Outcome unknown', shape: 'unknown', tone: 'amber' };
     case 'not_executed':
-      return { word: 'Not executed', shape: 'skipped', tone: 'grey' };
+      return { word: 'Not run', shape: 'skipped', tone: 'grey' };
   }
 }
 
@@ -113,7 +113,7 @@ export const RUN_LABELS: Readonly<Record<RunStatus, StatusLabel>> = {
 export const READINESS_LABELS: Readonly<Record<ReadinessState, StatusLabel>> = {
   READY: { word: 'Ready', shape: 'sensed', tone: 'green' },
   READY_WITH_OVERRIDES: { word: 'Ready with overrides', shape: 'overridden', tone: 'amber' },
-  NEEDS_VERIFICATION: { word: 'Needs verification', shape: 'unknown', tone: 'amber' },
+  NEEDS_VERIFICATION: { word: 'Not proven', shape: 'unknown', tone: 'amber' },
   NOT_READY: { word: 'Not ready', shape: 'failed', tone: 'red' },
 };
 
@@ -137,7 +137,7 @@ export function checkStatusLabel(check: Pick<CheckResult, 'outcome' | 'expired' 
 
 export const SIGNATURE_LABELS: Readonly<Record<SignatureState['state'], StatusLabel>> = {
   signed: { word: 'Signed', shape: 'sensed', tone: 'green' },
-  unsigned: { word: 'Unsigned', shape: 'unknown', tone: 'amber' },
+  unsigned: { word: 'Not signed', shape: 'unknown', tone: 'amber' },
   untrusted: { word: 'Signed by somebody unknown', shape: 'unknown', tone: 'amber' },
   outdated: { word: 'Older than a version seen before', shape: 'stale', tone: 'amber' },
   altered: { word: 'Altered', shape: 'failed', tone: 'red' },

@@ -197,7 +197,7 @@ describe('the improvement plan', () => {
     expect(actionItemWarnings(all)).toEqual([
       'Action item “The key came late” (high) is open, 12 days overdue; owner Priya Raman.',
       'Action item “No date yet” (low) is open, no date; no owner.',
-      '1 known gap of this runbook is open: “Nobody looks on at night”.',
+      '1 known problem of this runbook is not solved yet: “Nobody looks on at night”.',
     ]);
     // a reader sees the same
     expect(

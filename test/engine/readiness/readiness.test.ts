@@ -158,9 +158,7 @@ describe('the state of a runbook', () => {
     );
     const report = await readiness.check(harmless, run());
     expect(report.state).toBe('NEEDS_VERIFICATION');
-    expect(report.warnings).toContain(
-      'The runbook has no blocking check, so nothing proves that a recovery would work. Add a check with severity “blocker”.',
-    );
+    expect(report.warnings).toContain(expect.stringContaining('no check that must pass'));
   });
 
   it('follows the rule of the specification for every mixture', () => {

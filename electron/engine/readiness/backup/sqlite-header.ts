@@ -40,7 +40,7 @@ function missingPages(header: Buffer, size: number): string | null {
   const pages = header.readUInt32BE(24) === header.readUInt32BE(92) ? header.readUInt32BE(28) : 0;
   return size >= pages * pageSize
     ? null
-    : `the database is cut off: it has ${Math.floor(size / pageSize)} of ${pages} pages`;
+    : `the file is cut off: it has ${Math.floor(size / pageSize)} of ${pages} database pages`;
 }
 
 /** Ciphers leave whole pages in which every byte is equally frequent (chi-squared, 255 degrees of freedom; 400 is beyond chance). */

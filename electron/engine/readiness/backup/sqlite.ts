@@ -32,7 +32,7 @@ export const sqlite: BackupReader = {
       if (answer.tables === 0) return notListed('the database is empty: it has no table', 'schema');
       return {
         listed: levelProven('schema and page count', `${answer.tables} tables`),
-        intact: levelUnprovable('the format', 'SQLite has no checksum; give `sums` or `sha256` in the check'),
+        intact: levelUnprovable('the format', 'not tested: no checksum was saved with this backup'),
       };
     });
   },

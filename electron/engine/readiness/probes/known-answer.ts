@@ -64,7 +64,10 @@ function verdict(proof: KeyProof, secret: string, sample: string, about: Evidenc
   };
   switch (proof.verdict) {
     case 'opens':
-      return pass(`The secret ${secret} opens ${sample} (${proof.strength}): ${proof.detail}.`, evidence);
+      return pass(
+        `The secret ${secret} opens ${sample}${proof.strength === 'authenticated' ? '. Only the right key can do this' : `: ${proof.detail}`}.`,
+        evidence,
+      );
     case 'refused':
       return fail(`The secret ${secret} does not open ${sample}: ${proof.detail}.`, evidence);
     case 'cannot-tell':

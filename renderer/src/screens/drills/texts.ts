@@ -60,7 +60,7 @@ export const CALENDAR = {
     `${kind} of “${runbook}”${seconds === null ? '' : `, takes about ${formatDuration(seconds).replaceAll(' ', NO_BREAK)}`}`,
   columns: ['State', 'Due', 'Drill and purpose', 'Last done', { hidden: 'Action' }],
   never: 'never',
-  realExercise: 'Live run',
+  realExercise: 'Real-world test',
   emulation: describeEmulation,
   startNamed: ({ title, rehearsal_emulates }: ScheduledDrill | TriggeredDrill) =>
     `${rehearsal_emulates === undefined ? 'Start' : 'Rehearse anyway'}: ${title}`,

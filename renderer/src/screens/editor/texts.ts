@@ -24,11 +24,11 @@ export const EDITOR = {
   save: 'Save',
   discard: 'Discard changes',
   saveAs: 'Save as…',
-  saveAndAdd: 'Save and use…',
+  saveAndAdd: 'Save and add to Runbooks…',
   correct: 'Correct the errors first',
   chooseFile: (id: string | null) => ({ title: 'Save the runbook', name: `${id ?? 'new'}.runbook.md`, kinds: [] }),
   toReview: (steps: number) =>
-    `${pluralize(steps, 'step', 'steps')} to review. Nothing runs until you have accepted each one.`,
+    `${pluralize(steps, 'step', 'steps')} to review. Nothing runs until you have accepted each one, with the button under it.`,
   secrets: 'Passwords or keys were left out. The notes from the import say where.',
   accept: (number: number) => `Accept step ${number}`,
   change: (number: number) => `Edit step ${number}`,

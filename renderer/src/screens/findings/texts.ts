@@ -22,7 +22,7 @@ export const ACTION_ITEMS = {
   none: 'none',
   plannedRetest: (drill: string) => `planned: ${drill}`,
   severity: (severity: string | null) => `${severity ?? 'no'} severity`,
-  knownGap: 'Known gap of the runbook',
+  knownGap: 'Known problem, listed in the runbook',
   addedByHand: 'Added by hand',
   foundIn: (run: string) => `Found in run ${run}`,
   noOwner: 'no owner',
@@ -30,8 +30,12 @@ export const ACTION_ITEMS = {
   change: 'Change…',
   columns: ['State', 'Due', 'Action item', 'Owner', 'Retest', { hidden: 'Action' }],
   gapCount: (count: number) =>
-    pluralize(count, 'known gap of a runbook without a due date', 'known gaps of runbooks without a due date'),
-  gaps: 'Known gaps of runbooks',
+    pluralize(
+      count,
+      'known problem is listed in a runbook, without a due date (not counted above)',
+      'known problems are listed in runbooks, without a due date (not counted above)',
+    ),
+  gaps: 'Known problems of runbooks',
   addActionItem: 'Add action item…',
   improvementPlan: 'Improvement plan',
   closed: 'Closed',

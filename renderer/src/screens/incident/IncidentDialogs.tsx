@@ -1,5 +1,6 @@
 /** What people say of an incident, each with their name. */
 import { useState } from 'react';
+import { FIRST_DRILL_ID } from '../../../../electron/contract/drill.ts';
 import type { IncidentMember, IncidentMode, IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { CheckField, RadioField, TextArea, TextField, memberOf } from '../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../components/FormDialog.tsx';
@@ -15,7 +16,7 @@ import { CLOSE_INCIDENT, MEMBERS, MODES, OPEN_INCIDENT, REMOVE_MEMBER } from './
 function useRunbooks(without: readonly string[]): { id: string; title: string; system: string }[] {
   const books = useQuery('runbook.list', {});
   return (books.result?.runbooks ?? []).filter(
-    ({ error, hidden, id }) => error === null && hidden !== true && id !== 'first-drill' && !without.includes(id),
+    ({ error, hidden, id }) => error === null && hidden !== true && id !== FIRST_DRILL_ID && !without.includes(id),
   );
 }
 

@@ -58,7 +58,7 @@ export const MISSING = {
     `${pluralize(count, 'item that other systems need is', 'items that other systems need are')} missing`,
   columns: ['State', 'Kind', 'What', 'Needed by'],
   removed: (count: number) =>
-    `${pluralize(count, 'file', 'files')} of the kit that it replaces ${count === 1 ? 'is' : 'are'} not in this kit`,
+    `${pluralize(count, 'file', 'files')} of the previous kit ${count === 1 ? 'is' : 'are'} not in the new one`,
 } as const;
 
 /** Import a kit. */
@@ -99,10 +99,10 @@ export const IMPORT = {
   preparing: 'Checking the list and the space on the disk.',
   progress: (done: number, total: number) => `${formatBytes(done)} of ${formatBytes(total)}`,
   timeLeft: (seconds: number) => `, about ${formatDuration(seconds)} left`,
-  formerStays: 'The kit before stays in place until every byte of this one is checked.',
-  inPlace: (number: number) => `Kit ${number} is in place`,
+  formerStays: 'The previous kit stays in place until every byte of this one is checked.',
+  inPlace: (number: number) => `Kit number ${number} is imported`,
   checked: (sheet: KitSummary) => `${amount(sheet)}, every byte checked.`,
-  recorded: (root: string) => `The record says who imported it, and its digest ${root.slice(0, 12)}…`,
+  recorded: (root: string) => `The record keeps who imported it, and the kit’s checksum (${root.slice(0, 12)}…).`,
   done: 'Done',
 };
 

@@ -28,7 +28,11 @@ export const SERVICES = {
   notNeeded: 'No runbook needs it any more.',
 };
 
-export const NO_ALTERNATIVE = { word: 'No alternative', shape: 'failed', tone: 'red' } as const;
+export const NO_ALTERNATIVE = {
+  word: 'No alternative: it needs the service to be up',
+  shape: 'failed',
+  tone: 'red',
+} as const;
 export const HAS_ALTERNATIVE = { word: 'Has an alternative', shape: 'needs', tone: 'amber' } as const;
 export const ONLY_WARNING = { word: 'Does not block a recovery', shape: 'unknown', tone: 'grey' } as const;
 export const DEPENDENT_KINDS = { step: 'Step', check: 'Check', secret: 'Secret', audience: 'Message' } as const;
@@ -45,13 +49,13 @@ export function outageTitle(view: OutageView | null): string {
 export function dependentsText({ runbooks }: ServiceDependency): string {
   const all = runbooks.flatMap(({ dependents }) => dependents);
   const stuck = all.filter(({ vital, otherwise }) => vital && otherwise === null).length;
-  return `${pluralize(all.length, 'use', 'uses')} in ${pluralize(runbooks.length, 'runbook', 'runbooks')}${stuck === 0 ? '' : `, ${stuck} without an alternative`}`;
+  return `${pluralize(all.length, 'step or check', 'steps and checks')} in ${pluralize(runbooks.length, 'runbook', 'runbooks')}${stuck === 0 ? '' : `, ${stuck} without an alternative`}`;
 }
 
 /** Save the status. */
 export const SAVE_STATUS = {
   title: (count: number, services: string) => (count === 0 ? 'Mark every service as up' : `Down: ${services}`),
   consequence:
-    'Checks and steps that need a service that is down show their alternative. In live recoveries that start later, steps without one wait until the service is up. Your name and the time are recorded.',
+    'Checks and steps that need a service that is down show their alternative. A step that has no alternative waits until the service is up. This applies to live recoveries that start after now. Your name and the time are recorded.',
   submit: 'Save status',
 };

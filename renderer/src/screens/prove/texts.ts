@@ -90,7 +90,7 @@ export const CHOSEN = {
   levels: 'What will be proven',
   plan: 'What will happen',
   steps: (engine: Engine) => [
-    `Restore into a private scratch ${holdsFiles(engine) ? 'folder' : 'database'} on this laptop.`,
+    `Restore into a temporary ${holdsFiles(engine) ? 'folder' : 'database'} on this laptop.`,
     holdsFiles(engine)
       ? 'Count the files, and find the newest.'
       : 'Count tables and rows, and find the newest entries.',
@@ -98,7 +98,7 @@ export const CHOSEN = {
   ],
   unchanged: 'The backup is not changed.',
   name: 'Your name, for the signed page',
-  fullSize: 'If this is a sample: the full size, such as 300 GB',
+  fullSize: 'Is the real backup larger? Its size, to estimate the restore time (such as 300 GB)',
   needSize: 'Write the size as 300 GB.',
   others: 'Other backups here',
 };
@@ -132,7 +132,7 @@ const TASKS = { restore: 'Restoring', keep: 'Trying the runbook of', search: 'Se
 export const PROVING = {
   loading: { title: CHOOSE.title, loading: 'Starting the restore.' },
   title: ({ task, name, state }: ProveActivity) =>
-    state === 'stopping' ? 'Stopping, and removing the scratch data' : `${TASKS[task]} ${named(name)}`,
+    state === 'stopping' ? 'Stopping, and removing the temporary data' : `${TASKS[task]} ${named(name)}`,
   detail: 'You can leave this page; the restore continues. Closing Blackstart stops it.',
   ended: (name: string) => `The restore of ${named(name)} has ended.`,
   showResult: 'Show result',
@@ -159,9 +159,9 @@ export const PROVING = {
 export const STOP = {
   open: 'Stop the restore…',
   title: 'Stop the restore?',
-  consequence: 'The scratch data is removed, and this restore proves nothing. The backup is not changed.',
+  consequence: 'The temporary data is removed, and this restore proves nothing. The backup is not changed.',
   submit: 'Stop the restore',
-  stopped: { title: 'The restore was stopped', detail: 'The scratch data is removed. The backup was not changed.' },
+  stopped: { title: 'The restore was stopped', detail: 'The temporary data is removed. The backup was not changed.' },
 };
 
 export const TABLES = {
@@ -199,7 +199,7 @@ export const RESULT = {
     escapeInvisible(
       `Tested by ${by}, ${formatMoment(ended_at)} UTC.${words === undefined ? '' : ` The copy was drawn by lot, from the auditor’s words “${words}”.`}`,
     ),
-  removed: 'The scratch data is removed. The backup was not changed.',
+  removed: 'The temporary data is removed. The backup was not changed.',
   projected: (time: string) => `${time}. A small sample overstates the time.`,
   pickedRows: 'Show the picked rows (real data, not recorded)',
   checks: 'Checks',
@@ -227,7 +227,7 @@ export const KEEP = {
   folder: 'Folder for the runbook',
   needFolder: 'Choose a folder.',
   rehearse: 'Try the commands now. Only for a backup that you trust: code in a dump runs with full rights',
-  secret: 'Also check one stored value that you know, such as a password',
+  secret: 'Also check that the backup holds a value that you know, such as a stored password',
   place: { label: 'Where is it stored?', hint: 'A column, such as settings.smtp_password, or a file of the archive.' },
   needPlace: 'Enter where the value is stored.',
   keyFile: 'Key file of the application, if the value is encrypted',
@@ -243,7 +243,7 @@ export const KEEP = {
 
 export const KEPT = {
   title: (title: string) => `Runbook: ${escapeInvisible(title)}`,
-  draft: { shape: 'needs', tone: 'amber', word: 'Draft: add targets and people' } as const,
+  draft: { shape: 'needs', tone: 'amber', word: 'Draft: add RTO, RPO and approvers' } as const,
   open: 'Open runbook',
   took: ({ tried, took_ms }: KeptStep) => (!tried ? 'not tried' : took_ms === null ? 'worked' : formatTook(took_ms)),
   worked: 'These commands have just worked on this laptop.',
@@ -259,11 +259,11 @@ export const OLDER = {
   isEmpty: (table: string) => `Since when is ${escapeInvisible(table)} empty?`,
   search: 'Search older copies',
   cost: (copies: number) =>
-    `About ${pluralize(Math.min(copies, Math.ceil(Math.log2(copies)) + 3), 'restore', 'restores')} for ${copies} copies. A copy that fails this question is recorded as failed.`,
+    `About ${pluralize(Math.min(copies, Math.ceil(Math.log2(copies)) + 3), 'restore', 'restores')} for ${copies} copies. Each older copy is recorded as passed or failed.`,
 };
 
 export const STARTER = {
-  title: 'A ready recovery fits',
+  title: 'Blackstart has a runbook for this application',
   save: 'Save it to a folder…',
 };
 

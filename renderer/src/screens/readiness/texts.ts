@@ -19,7 +19,7 @@ export const READINESS = {
   title: 'Readiness',
   expiredShortcut: 'Check only what expired or never ran',
   stopChecking: 'Stop checking',
-  changeValues: 'Change values…',
+  changeValues: 'Runbook values…',
   checkWhatExpired: 'Check what expired',
   checkAll: (seconds: number | null) =>
     seconds === null ? 'Check everything' : `Check everything (about ${formatDuration(seconds)})`,
@@ -69,7 +69,7 @@ export const CHECKS = {
   waiting: 'waiting',
   proveShortcut: 'Prove this backup: restore it here',
   selectedCheck: 'Selected check',
-  severity: (severity: string) => `${severity} if it fails`,
+  severity: (severity: string) => (severity === 'blocker' ? 'a recovery needs this' : 'only a warning if it fails'),
   checked: ({ duration_ms, expires_at }: CheckResult, time: string, now: number) =>
     `Checked ${time} UTC${duration_ms === null || duration_ms < 1000 ? '' : `, took ${formatDuration(duration_ms / 1000)}`}${expires_at === null ? '' : `, check again by ${formatDayTime(expires_at, now)} UTC`}`,
   whatToDo: 'What to do',
@@ -94,9 +94,9 @@ export function validFor(check: CheckResult, now: number): string {
 export const BACKUP = {
   age: (age: string) => `${age} old`,
   label: (title: string, level: string | null) => `Proof of ${title}: ${level ?? 'nothing proven'}`,
-  hint: 'Only “Restored” or higher proves a backup',
+  hint: 'A backup is proven when it reaches “Restored”',
   failed: 'failed',
-  notProven: 'not proven',
+  notProven: 'not tested',
   fetched: (duration: string) => `Fetched in ${duration}. `,
   restored: (fetched: string, size: string, duration: string, rate: string) =>
     `${fetched}Restored ${size} in ${duration}, ${rate} a second.`,
@@ -158,6 +158,11 @@ export function summariseChecks(report: ReadinessReport): string {
   const fresh = counted.filter((check) => !isStale(check));
   const holds = fresh.filter((check) => check.outcome === 'pass').length;
   const parts = [`${holds} of ${pluralize(checks.length, 'check passed', 'checks passed')}`];
+  const required = checks.filter(({ severity }) => severity === 'blocker');
+  const areOthersOptional =
+    holds < checks.length &&
+    required.length > 0 &&
+    required.every((check) => fresh.includes(check) && check.outcome === 'pass');
   const say = (count: number, one: string, many: string): void => {
     if (count > 0) parts.push(count === 1 ? `one ${one}` : `${count} ${many}`);
   };
@@ -167,7 +172,7 @@ export function summariseChecks(report: ReadinessReport): string {
   say(checks.length - counted.length, 'is overridden', 'are overridden');
   say(counted.filter((check) => check.checked_at !== null && check.expired).length, 'has expired', 'have expired');
   say(counted.filter((check) => check.checked_at === null).length, 'never ran', 'never ran');
-  return `${parts.join(', ')}.`;
+  return `${parts.join(', ')}.${areOthersOptional ? ' Every check that a recovery needs has passed.' : ''}`;
 }
 
 type EvidenceValue = Evidence[string];
@@ -183,7 +188,7 @@ const EVIDENCE_LABELS: Readonly<Record<string, string>> = {
   not_after: 'Valid until',
   free: 'Free',
   rows: 'Rows',
-  dated_by: 'Date taken from',
+  dated_by: 'Backup dated by',
   made_at: 'Backup made',
   asked: 'Asked of',
   by: 'Confirmed by',

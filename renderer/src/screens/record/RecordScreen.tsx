@@ -1,5 +1,6 @@
 /** The record: every run, and whether the journal is whole. */
 import { useState } from 'react';
+import { FIRST_DRILL_ID } from '../../../../electron/contract/drill.ts';
 import type { ImportedRun, RecordVerification } from '../../../../electron/contract/record.ts';
 import type { ReportVerification } from '../../../../electron/contract/report-signature.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
@@ -133,6 +134,9 @@ export function RecordScreen() {
           <ErrorMessage key={index} error={error} />
         ))}
         <Answers {...questions} />
+        {questions.record !== null && list.some(({ runbook }) => runbook.id === FIRST_DRILL_ID) && (
+          <p className="s13 t2">{VERIFICATION.withoutFirstDrill}</p>
+        )}
         <KeyProtection />
         <Replications />
         {list.length > 0 && <RunsTable runs={list} />}

@@ -17,7 +17,7 @@ export const RECORD = {
   checkpointKeptElsewhere: 'A checkpoint kept elsewhere',
   importedReadOnly: 'Imported, read-only:',
   imported: (run: string, device: ReactNode, isKnown: boolean) =>
-    rich`run ${run} from ${device}${isKnown ? '.' : '. This laptop does not know that laptop’s key. Ask the sender whether it is theirs.'}`,
+    rich`run ${run} from ${device}${isKnown ? '.' : '. This laptop does not know that laptop. To trust it, get its file keys/device.vkey from the sender, and put it into the folder trust/ of the data folder here.'}`,
   runs: (count: number) =>
     count === 0 ? 'No run is recorded yet' : `${pluralize(count, 'run is', 'runs are')} recorded`,
   importEvidenceBundle: 'Import an evidence bundle…',
@@ -33,6 +33,8 @@ export const VERIFICATION = {
   recordIsIntact: 'The record is intact.',
   verified: (entries: number, checkpoints: number) =>
     `${pluralize(entries, 'entry was', 'entries were')} verified; ${checkpoints === 0 ? 'there is no checkpoint yet' : pluralize(checkpoints, 'checkpoint matches', 'checkpoints match')}. To find out whether the whole record was replaced by an older copy, compare it with a checkpoint that you keep elsewhere.`,
+  withoutFirstDrill:
+    'The First drill keeps a record of its own, which was not verified here. Open its report to verify it.',
   rootHash: (count: number, hash: ReactNode) => rich`Entries: ${count}, root hash ${hash}`,
   damaged: (count: number, entries: number) =>
     `The record was altered or is damaged: ${pluralize(count, 'problem', 'problems')} in ${pluralize(entries, 'entry', 'entries')}.`,
@@ -62,7 +64,7 @@ export const RUNS = {
 /** The runs of other laptops. */
 export const IMPORTED = {
   title: 'From other laptops, read-only',
-  columns: ['Run', 'From', 'Bundle', 'State', 'Recovery time (RTO)', { hidden: 'Actions' }],
+  columns: ['Run', 'From', 'Bundle', 'Run status', 'Recovery time (RTO)', { hidden: 'Actions' }],
   importedAt: (time: string) => `imported ${time}`,
   takeOverNamed: (title: string, run: string, device: string) => `Take over ${title}, ${run}, from ${device}`,
   takeOver: 'Take over…',
@@ -133,14 +135,14 @@ export const COMPARE = {
 export const COPIES = {
   title: 'Copies in a locked bucket',
   aws: 'AWS',
-  signedUpTo: (entry: number) => `signed up to ${entry}`,
+  signedUpTo: (entry: number) => `${entry} of them signed`,
   problems: (first: string, count: number) => `${first}${count > 1 ? ` And ${count - 1} more.` : ''}`,
   objects: (objects: number, created: number, size: string) =>
-    `${pluralize(objects, 'object', 'objects')}, ${created} new, ${size}`,
+    `${pluralize(objects, 'file', 'files')}, ${created} new, ${size}`,
   copyRecord: 'Copy the record…',
   empty:
     'There is no copy yet. In a bucket with Object Lock, nobody can change or delete the copy before the lock ends, not even with the keys of this laptop.',
-  columns: ['When, UTC', 'Where', 'Up to entry', 'State', 'Locked until'],
+  columns: ['When, UTC', 'Where', 'Entries copied', 'State', 'Locked until'],
 };
 
 export function copyLabel({ state }: Replication, running: boolean): StatusLabel {
@@ -183,12 +185,12 @@ export const COPY = {
     rich`Blackstart takes the access keys from the environment, or from the credential ${credential}.`,
   connecting: { doing: 'connecting to the store', done: 0, total: 0 },
   progress: (doing: string, total: number, done: number) =>
-    `${doing}${total === 0 ? '' : `: ${done} of ${pluralize(total, 'object', 'objects')}`}`,
+    `${doing}${total === 0 ? '' : `: ${done} of ${pluralize(total, 'file', 'files')}`}`,
   stopHint: 'If you stop it, the next copy continues from here.',
   copied: (entries: number, objects: number) =>
-    `Up to entry ${entries}: ${pluralize(objects, 'object', 'objects')}, each verified and locked.`,
+    `The bucket holds ${pluralize(entries, 'entry', 'entries')} of the record, in ${pluralize(objects, 'file', 'files')}. Each file is verified and locked against change.`,
   problems: (count: number) => pluralize(count, 'problem was found.', 'problems were found.'),
-  added: (created: number, size: string) => `${created} new, ${size}.`,
+  added: (created: number, size: string) => `Uploaded now: ${pluralize(created, 'file', 'files')}, ${size}.`,
   enterBucket: 'Enter the bucket.',
   lockFormat: 'Write the lock time like this: 90d, 6mo or 7y.',
   escape: (busy: boolean) => (busy ? 'continue in the background' : 'cancel'),
@@ -239,7 +241,7 @@ export const PROTECTIONS = [
   {
     value: 'keyring',
     label: 'Only the keyring of this system',
-    detail: 'If the keyring is lost, the key is lost too, and you need a new data folder.',
+    detail: 'If the keyring is lost, the key is lost too, and you must start a new record. The old one stays readable.',
   },
   {
     value: 'none',

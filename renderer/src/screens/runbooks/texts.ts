@@ -15,6 +15,7 @@ export const RUNBOOKS = {
   detail: (broken: number) =>
     `${broken === 0 ? '' : `${broken} cannot be read. `}Drop a runbook, a wiki page or a script here to add it.`,
   own: 'Your runbooks',
+  aboutUnsigned: 'You can run a runbook that is not signed. A live recovery then asks you for a reason.',
   examples: 'Examples',
   columns: ['System', 'Severity', { numeric: 'Steps' }, 'Signature', { hidden: 'Actions' }],
   readiness: 'Readiness',
@@ -103,7 +104,7 @@ export const RUNBOOK = {
   lint: 'Check with linter',
   steps: 'Steps',
   line: (number: number, total: number) => `stage ${number} of ${total}`,
-  budget: (written: string) => `${durationText(written)} budget`,
+  budget: (written: string) => `planned time ${durationText(written)}`,
 };
 
 /** The half page with which a runbook begins. */
@@ -119,7 +120,7 @@ export const SUMMARY = {
   programs: 'Programs',
   secrets: 'Secrets',
   values: 'Values',
-  material: 'Must pass',
+  material: 'Checks that must pass',
   more: (count: number) => `and ${count} more under “Checks”`,
   lines: 'What you do',
   columns: ['Stage', 'What', 'Steps', { numeric: 'Target' }],
@@ -156,15 +157,15 @@ export const FACTS = {
   symptoms: 'When something looks wrong',
   values: 'Values asked for',
   noDefault: (type: string) => `${type}, no default`,
-  injects: 'Injects for exercises',
+  injects: 'Injects (surprises) for exercises',
   expected: (action: string) => `Expected: ${action}`,
-  gaps: 'Known gaps',
+  gaps: 'Known problems',
   sources: 'Written from',
 };
 
 /** One step. */
 export const STEP = {
-  noReturn: 'No way back after this step.',
+  noReturn: 'This step cannot be undone.',
   forEach: (rows: number) =>
     `Run and check it once for each row, in order (${pluralize(rows, 'row', 'rows')}). Stop at the first that fails.`,
   task: 'Task',
@@ -175,16 +176,16 @@ export const STEP = {
   alarm: 'Alarm',
   silence: (written: string) => `no output for ${durationText(written)}`,
   timeLimit: 'Time limit',
-  needsUp: 'Needs up',
-  whileDown: 'While down',
+  needsUp: 'Needs these services',
+  whileDown: 'If they are down',
   ifItFails: 'If it fails',
-  wayBack: 'Way back',
+  wayBack: 'To undo it',
   inRehearsal: 'In a rehearsal',
-  rehearsal: { simulate: 'nothing runs', skip: 'left out', run: 'runs as it is', replaced: 'another command runs' },
+  rehearsal: { simulate: 'nothing runs', skip: 'skipped', run: 'runs as it is', replaced: 'another command runs' },
   provenBy: 'To prove it',
   checks: (what: string) => `Checks: ${what}`,
   answers: (url: string, status: string) => `${url} answers ${status}`,
-  opens: (secret: string) => `the secret ${secret} opens a known answer`,
+  opens: (secret: string) => `the secret ${secret} decrypts a test sample`,
   evidence: (kind: string) => `a ${kind} is kept as evidence`,
   approvalBy: (approval: Approval) => `Approval by ${approvalText(approval)}`,
   obtain: (secret: string) => `Obtain the secret ${secret}`,

@@ -80,7 +80,7 @@ function Question({ question, set, onType, onSet }: QuestionProps) {
         placeholder={isFilledAtStart(question) ? VALUES.filledAtStart : ''}
         problem={question.value === null && !picks ? null : question.problem}
         suggestions={question.candidates}
-        hint={VALUES.hint(question)}
+        hint={VALUES.hint(question, own !== null && own !== '' && text !== own)}
         onChange={type}
         onBlur={leave}
       />

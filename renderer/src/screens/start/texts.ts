@@ -143,8 +143,8 @@ export const VALUES = {
     `${question.prompt}: ${isFilledAtStart(question) ? 'made at the start' : (question.value ?? '')} (fixed in a ${mode})`,
   label: ({ prompt, required, value, problem }: ParamQuestion) =>
     `${escapeInvisible(prompt)}${required || problem !== null || (value ?? '') !== '' ? '' : ' (optional)'}`,
-  hint: ({ name, type }: ParamQuestion) =>
-    [VALUE_KINDS[type], `called “${name}” in the runbook`].filter(Boolean).join('; '),
+  hint: ({ name, type }: ParamQuestion, isChanged: boolean) =>
+    [isChanged && 'changed by you', VALUE_KINDS[type], `called “${name}” in the runbook`].filter(Boolean).join('; '),
   filledAtStart: 'Filled in when the run starts',
   choose: 'Choose',
   chooseFile: 'Choose…',

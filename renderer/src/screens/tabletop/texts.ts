@@ -219,7 +219,9 @@ export const SIDE_PANEL = {
   planHasNone: 'The plan has no objectives.',
   rules: 'Rules',
   ends: (at: string | undefined, when: string) =>
-    at === undefined ? `Ends ${when}` : `Planned end ${escapeInvisible(at)}${when === '' ? '' : `, or when: ${when}`}`,
+    at === undefined
+      ? `Ends ${when}`
+      : `Planned end ${escapeInvisible(at)}${when === '' ? '' : `. It can end earlier: ${when}`}`,
 };
 
 /** The timeline. */
