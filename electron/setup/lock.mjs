@@ -71,8 +71,8 @@ function breakLock(file) {
   rmdirSync(guard);
 }
 
-/** Runs `work` while holding the named lock; a lock left by a dead process is taken over. */
-export async function withLock(name, work) {
+/** Waits for the named lock; one that a dead process left is taken over. @returns what releases it */
+export async function takeLock(name) {
   mkdirSync(CACHE, { recursive: true });
   const file = join(CACHE, `${name}.lock`);
   let said = false;
@@ -85,12 +85,20 @@ export async function withLock(name, work) {
     }
     await pause(holder?.alive === false ? 0 : POLL_MS);
   }
-  const release = () => rmSync(file, { force: true });
+  const release = () => {
+    process.off('exit', release);
+    rmSync(file, { force: true });
+  };
   process.once('exit', release);
+  return release;
+}
+
+/** Runs `work` while holding the named lock. */
+export async function withLock(name, work) {
+  const release = await takeLock(name);
   try {
     return await work();
   } finally {
-    process.off('exit', release);
     release();
   }
 }

@@ -57,7 +57,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     page = opened.page;
     await page.getByRole('heading', { name: TEXTS.nothingSetUp }).waitFor();
     await showExamples(page);
-  });
+  }, 480_000); // it may have to wait for the lab of the unit test
   afterAll(async () => {
     await opened.close();
     await lab.remove();
@@ -187,7 +187,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
       ['Test the key on that value', /opens sample\.txt/u],
       ['Load the Ingress TLS secret', /secret\/ampora-tls/u],
       ['Render the overlay', /ampora-web/u],
-      ['Check /health/ready: all subsystems healthy', /holds/u],
+      ['Check /health/ready: all subsystems healthy', /health\/ready answers 200/u],
       ["Check the agents' CA", /: OK/u],
       ['Tear the sandbox down', /it is not there/u],
     ] as const) {

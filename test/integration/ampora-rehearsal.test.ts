@@ -33,7 +33,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
     lab = await startAmporaLab();
     const data = dataDir();
     whole = { data, result: await rehearse(data) };
-  }, 4 * MINUTES);
+  }, 8 * MINUTES); // it may have to wait for the lab of the window test
   afterAll(async () => {
     await lab.remove();
   });

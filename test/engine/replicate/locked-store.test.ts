@@ -15,7 +15,7 @@ import {
   PutObjectRetentionCommand,
   type ObjectVersion,
 } from '@aws-sdk/client-s3';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { Replication, ReplicationProgress } from '../../../electron/contract/replication.ts';
 import { systemClock } from '../../../electron/engine/platform/clock.ts';
 import type { Journal } from '../../../electron/engine/journal/journal.ts';
@@ -169,6 +169,12 @@ describe.skipIf(missing.length > 0)('a record in a locked bucket of a real store
           },
         ),
       ).rejects.toThrow('was stopped');
+      // The store still finishes uploads that it had received whole; a copy that begins before that would not see them.
+      let listed = -1;
+      await vi.waitUntil(async () => listed === (listed = (await versions('cut')).length), {
+        interval: 1500,
+        timeout: 60_000,
+      });
     }
     expect((await go('cut')).problems).toEqual([]);
     const names = (await versions('cut')).map(({ Key }) => Key);

@@ -19,6 +19,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { takeLock } from '../../../electron/setup/lock.mjs';
 import { until } from '../daemon.ts';
 import { aimKubectlAt } from '../kubernetes/no-cluster.ts';
 import { asLabAccount, giveToLab } from '../lab-account.ts';
@@ -74,7 +75,9 @@ export function missingForLab(): string[] {
   return [...programs.filter((path) => !existsSync(path)), ...kubectl];
 }
 
+/** One at a time: the runbook fixes the port of a rehearsal, and unit tests run beside window tests. */
 export async function startAmporaLab(): Promise<AmporaLab> {
+  const release = await takeLock('ampora-lab');
   const site = makeTemporarySite();
   const server = serverIn(site.folder, 'primary', SOCKET_PORT, '');
   try {
@@ -85,10 +88,12 @@ export async function startAmporaLab(): Promise<AmporaLab> {
     const { answers } = await makeKit(site, primary);
     const health = await startHealthServer(site, REHEARSAL_PORT);
     aimKubectlAt(health.url, join(site.folder, 'home'));
-    return labOf(site, happened, answers, health);
+    const lab = labOf(site, happened, answers, health);
+    return { ...lab, remove: () => lab.remove().finally(release) };
   } catch (error) {
     stopServer(server);
     rmSync(site.folder, { recursive: true, force: true });
+    release();
     throw error;
   }
 }
