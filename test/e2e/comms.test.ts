@@ -88,7 +88,7 @@ describe('a run', () => {
     await expect.poll(() => stepHeading(page)).toContain('Declare the disaster');
     expect(await row('Partners and clients').innerText()).toMatch(/every 15 min; not notified yet/u);
     expect(await row('Regulators').innerText()).toMatch(
-      /once, within 4 h[\s\S]*Only if regulator duty is yes; not decided yet/u,
+      /once, within 4 h[\s\S]*Only if regulator duty is yes; a later step decides/u,
     );
     const clock = page.locator('.clock.told-next');
     const place = await clock.boundingBox();
@@ -160,7 +160,7 @@ describe('a run', () => {
     await tabTo(page, page.locator('.ask .radio input').first());
     await page.keyboard.press('Space');
     await enterUntil(page, async () => (await stepHeading(page)).includes('Pump the hall dry'));
-    await expect.poll(() => row('Regulators').innerText()).not.toContain('not decided yet');
+    await expect.poll(() => row('Regulators').innerText()).not.toContain('a later step decides');
     await expect.poll(() => primaryLabel(page)).toMatch(/^Run step 3/u);
     await enterUntil(page, async () => !/^Run step 3/u.test((await primaryLabel(page)) ?? ''));
     await page.getByRole('button', { name: 'Stop step…' }).waitFor();

@@ -455,7 +455,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
       .getByText('The key tide-gauge version 1 opens tide-1.age, tide-2.age.', { exact: false })
       .first()
       .waitFor();
-    expect(await sheet.locator('body').innerText()).toMatch(/the whole key, set 1\s+✓ match/u);
+    expect(await sheet.locator('body').innerText()).toMatch(/the whole key\s+✓ match/u);
     await look('whole-record', false);
     await page.keyboard.press('Escape');
     await toRegister();

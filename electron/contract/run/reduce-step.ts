@@ -110,6 +110,9 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       return finish(run, step, 'overridden', event.data.reason, at);
     case 'step.goto':
       step.abandonedByGoto = true;
+      run.lookout.push(
+        `${spoken(step)}: did not succeed. The run continued at step ${requireStep(run, event.data.to).plan.number}, because: ${event.data.reason}`,
+      );
       rest(run, step, step.state === 'unknown' ? 'unknown' : 'failed', at);
       step.finishedAt = at;
       step.reason = `${step.reason ?? 'It failed'}; continued at ${event.data.to}: ${event.data.reason}`;

@@ -90,7 +90,7 @@ function conclude(copies: readonly DatedCopy[], outcomes: Outcomes, checked: Sea
   if (bad !== -1 && outcomes[0] !== 'fail') sentences.push('The newest copy has no result, so it may be good again.');
   if (olderBad.length > 0)
     sentences.push(
-      `The results are not monotonic, so there is no single date. Older than the last good copy, and failed: ${olderBad.map(({ name }) => name).join(', ')}.`,
+      `Good and bad copies alternate, so there is no single date. Older than the last good copy, and failed: ${olderBad.map(({ name }) => name).join(', ')}.`,
     );
   return {
     answer: isProven(outcomes[0]) ? 'not-broken' : bad === -1 ? 'unknown' : 'broken',

@@ -37,5 +37,5 @@ export const ENDED = {
   debrief: 'Stay for a moment: what went well, what did not?',
   stoppedAt: (time: string) => `Stopped at ${time} UTC`,
   emergency: 'Real emergency. This is not an exercise.',
-  allReal: 'The exercise is over. From now on everything is real.',
+  allReal: 'The exercise is over. From now on everything is real. Follow your emergency procedure.',
 };

@@ -158,7 +158,7 @@ describe('the state of a runbook', () => {
     );
     const report = await readiness.check(harmless, run());
     expect(report.state).toBe('NEEDS_VERIFICATION');
-    expect(report.warnings).toContain(expect.stringContaining('no check that must pass'));
+    expect(report.warnings).toContainEqual(expect.stringContaining('no check that must pass'));
   });
 
   it('follows the rule of the specification for every mixture', () => {

@@ -90,8 +90,8 @@ function keyPart(record: VerificationRecord): ReportPart {
           ],
           ['Backup sets', record.sets.length === 0 ? 'none named' : record.sets.join(', ')],
           [
-            'Proven',
-            record.level === null ? 'nothing' : `${ESCROW_LEVEL_MEANINGS[record.level]} (level ${record.level})`,
+            'Proof level (L0 to L5)',
+            record.level === null ? 'nothing' : `${record.level}: ${ESCROW_LEVEL_MEANINGS[record.level]}`,
           ],
         ],
       },

@@ -130,8 +130,8 @@ export function withQuorumSentences(text: string, keys: readonly EscrowKeyView[]
 /** For alarms whose released words name no next step. */
 const NEXT_STEPS: Readonly<Partial<Record<EscrowAlarm['kind'], string>>> = {
   'share-wrong': '. Verify it again. If it still fails, re-split or replace the key',
-  'never-proven': '. Verify the key, and choose “The key opens the backups”',
-  'not-destroyed': '. Destroy the old shares, then record that',
+  'never-proven': '. Verify the key on its backups',
+  'not-destroyed': '. Destroy the old shares, then record their destruction',
 };
 
 function plainTask(released: string): string {

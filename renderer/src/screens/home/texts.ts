@@ -62,7 +62,7 @@ export const FIRST_STEPS = {
 
 export const EXAMPLES = {
   summary: (count: number, hidden: boolean) =>
-    `Examples (${pluralize(count, 'system', 'systems')}${hidden ? '' : '; their drills and known problems are counted too'})`,
+    `Examples (${pluralize(count, 'system', 'systems')}${hidden ? '' : '; the warnings in the menu include them'})`,
   introduction: (systems: readonly string[]) => `These come with Blackstart: ${systems.map(named).join(', ')}.`,
   read: 'Read their runbooks',
   drill: 'Try the First drill',

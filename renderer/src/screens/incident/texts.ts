@@ -168,7 +168,7 @@ export function describePathPart(
   const last = part.measured ? 'It was the last system back.' : 'It is expected to be back last.';
   const role = next === undefined ? last : `${next} depends on it.`;
   const state = members.find(({ runbook }) => runbook === part.runbook)?.state;
-  if (state === 'ready') return `${role} It can start now.`;
+  if (state === 'ready') return `Its recovery can start now. ${role}`;
   if (state === 'ended') return `${role} Its recovery must start again.`;
   if (state === 'blocked') return before === undefined ? role : `${role} It can start when ${before} is back.`;
   const delay = part.idle_s < 60 ? 'right' : formatMinutes(part.idle_s);

@@ -42,8 +42,8 @@ export const BOARD = {
   asOf: (at: string) => `As of ${formatUtcDateTime(at)}`,
   checkedBy: 'Checked by',
   empty: 'Nothing is listed yet. Prove a backup or add a runbook: its checks appear here.',
-  seal: 'Seal',
-  words: 'Checkpoint of the record',
+  seal: 'Seal number, if the laptop is sealed',
+  words: 'Checkpoint: a hash of the record, in words (not secret)',
   wordsAsCode: 'Checkpoint of the record as a QR code',
 };
 
@@ -68,7 +68,7 @@ export const IMPORT = {
   thisKit: 'This kit',
   number: (number: number) => `Number ${number}`,
   made: (day: string, sheet: KitSummary) => `, made on ${day}, ${amount(sheet)}`,
-  signedBy: 'Signed by',
+  signedBy: 'Signed by the trusted key',
   from: 'Comes from',
   replaces: 'Replaces',
   noKit: 'no kit',

@@ -32,15 +32,18 @@ export function OlderCopies({ view }: { view: ProofView }) {
     <Card title={OLDER.title}>
       {search !== null && (search.table ?? '') === table && (
         <div className="body stack s13 anywhere">
+          {table !== '' && <p>{OLDER.goodMeans(table)}</p>}
           <p className="med">{escapeInvisible(search.summary)}</p>
-          {search.checked.map(({ copy, outcome, proof: id }) => (
-            <p key={id} className="row">
-              <ScreenLink className="link grow" to={{ screen: 'proof', id }}>
-                {escapeInvisible(copy.name)}
-              </ScreenLink>
-              <StatusWord state={proofStatus({ outcome, level: 'restored' })} />
-            </p>
-          ))}
+          {search.checked
+            .toSorted((a, b) => Date.parse(b.copy.made_at) - Date.parse(a.copy.made_at))
+            .map(({ copy, outcome, proof: id }) => (
+              <p key={id} className="row">
+                <ScreenLink className="link grow" to={{ screen: 'proof', id }}>
+                  {escapeInvisible(copy.name)}
+                </ScreenLink>
+                <StatusWord state={proofStatus({ outcome, level: 'restored' })} />
+              </p>
+            ))}
         </div>
       )}
       <div className="body stack">

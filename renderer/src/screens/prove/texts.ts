@@ -257,9 +257,10 @@ export const OLDER = {
   question: 'Question',
   fails: 'Since when does it fail?',
   isEmpty: (table: string) => `Since when is ${escapeInvisible(table)} empty?`,
+  goodMeans: (table: string) => `In this search, a copy is good only if the table ${escapeInvisible(table)} has rows.`,
   search: 'Search older copies',
   cost: (copies: number) =>
-    `About ${pluralize(Math.min(copies, Math.ceil(Math.log2(copies)) + 3), 'restore', 'restores')} for ${copies} copies. Each older copy is recorded as passed or failed.`,
+    `About ${pluralize(Math.min(copies, Math.ceil(Math.log2(copies)) + 3), 'restore', 'restores')} for ${copies} copies. Each result is recorded.`,
 };
 
 export const STARTER = {

@@ -32,7 +32,7 @@ export const RECORD = {
 export const VERIFICATION = {
   recordIsIntact: 'The record is intact.',
   verified: (entries: number, checkpoints: number) =>
-    `${pluralize(entries, 'entry was', 'entries were')} verified; ${checkpoints === 0 ? 'there is no checkpoint yet' : pluralize(checkpoints, 'checkpoint matches', 'checkpoints match')}. To find out whether the whole record was replaced by an older copy, compare it with a checkpoint that you keep elsewhere.`,
+    `${pluralize(entries, 'entry was', 'entries were')} verified${checkpoints === 0 ? '. Create a checkpoint and keep it away from this laptop: it will show whether the whole record was replaced by an older copy' : `; ${pluralize(checkpoints, 'checkpoint matches', 'checkpoints match')}. To find out whether the whole record was replaced by an older copy, compare it with a checkpoint that you keep elsewhere`}.`,
   withoutFirstDrill:
     'The First drill keeps a record of its own, which was not verified here. Open its report to verify it.',
   rootHash: (count: number, hash: ReactNode) => rich`Entries: ${count}, root hash ${hash}`,

@@ -123,7 +123,7 @@ export const OUTPUT = {
   process: (pid: number) => `process ${pid}`,
   lastLine: (ago: string) => `last output ${ago}`,
   silent: 'no output for too long',
-  typing: (key: ReactNode) => rich`Keys go to the program. ${key} stops that.`,
+  typing: (key: ReactNode) => rich`You are typing into the program. ${key} leaves it running.`,
   type: (key: ReactNode) => rich`Type into the program ${key}`,
   full: (key: ReactNode) => rich`Full output ${key}`,
   label: (number: number) => `Output of step ${number}`,

@@ -109,7 +109,10 @@ export function RunbooksScreen({ route }: ScreenProps<'runbooks'>) {
     <Page>
       <PageHead
         title={list.result === null ? RUNBOOKS.title : RUNBOOKS.count(rows.length)}
-        detail={RUNBOOKS.detail(rows.filter((row) => row.error !== null).length)}
+        detail={RUNBOOKS.detail(
+          rows.filter((row) => row.error !== null).length,
+          rows.some(({ signature }) => signature.state === 'unsigned'),
+        )}
       >
         <Button letter="N" to={{ screen: 'new-runbook' }}>
           {RUNBOOKS.create}
@@ -123,9 +126,6 @@ export function RunbooksScreen({ route }: ScreenProps<'runbooks'>) {
         <PrimaryButton id="run" label={RUNBOOKS.runAny} onPress={() => start({ runbook: null, mode: 'rehearsal' })} />
       </PageHead>
       <ErrorMessage error={list.error ?? own.error ?? choose.error} />
-      {rows.some(({ signature }) => signature.state === 'unsigned') && (
-        <p className="s13 t2">{RUNBOOKS.aboutUnsigned}</p>
-      )}
       {added.length > 0 && <AddedTable added={added} onUpdate={(from) => setAdding([from])} />}
       <Rows title={RUNBOOKS.own} rows={rows.filter(({ example }) => example !== true)} />
       <Rows title={RUNBOOKS.examples} rows={rows.filter(({ example }) => example === true)} />

@@ -12,10 +12,9 @@ export const RUNBOOKS = {
   draft: 'Draft',
   title: 'Runbooks',
   count: (count: number) => pluralize(count, 'runbook', 'runbooks'),
-  detail: (broken: number) =>
-    `${broken === 0 ? '' : `${broken} cannot be read. `}Drop a runbook, a wiki page or a script here to add it.`,
+  detail: (broken: number, hasUnsigned: boolean) =>
+    `${broken === 0 ? '' : `${broken} cannot be read. `}Drop a runbook, a wiki page or a script here to add it.${hasUnsigned ? ' One that is not signed can run, but a live recovery asks for a reason.' : ''}`,
   own: 'Your runbooks',
-  aboutUnsigned: 'You can run a runbook that is not signed. A live recovery then asks you for a reason.',
   examples: 'Examples',
   columns: ['System', 'Severity', { numeric: 'Steps' }, 'Signature', { hidden: 'Actions' }],
   readiness: 'Readiness',

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import {
+  Custody,
   ShareResult,
   type CeremonyShare,
   type CeremonyView,
@@ -15,6 +16,7 @@ import {
   stagesOf,
   sharesToSeal,
   unvisitedShares,
+  isBagInOrder,
 } from '../../../../renderer/src/screens/escrow/ceremony/stages.ts';
 import { describeShareResult } from '../../../../renderer/src/screens/escrow/ceremony/texts.ts';
 import {
@@ -302,6 +304,21 @@ describe('the words of the register', () => {
     for (const state of ['overdue', 'failed', 'never', 'away', 'revoked', 'uncommitted'] as const)
       expect(shareStatusLabel({ state, last: null, next_due: null }, 0).tone).not.toBe('green');
   });
+});
+
+it('gives a green mark only to the expected bag with an intact seal', () => {
+  const custody = Custody.parse({
+    custodian: 'Ada',
+    role: null,
+    deputy: null,
+    place: null,
+    bag: 'B-1',
+    seal: null,
+    acknowledged_on: null,
+  });
+  expect(isBagInOrder({ custody, bag_found: 'B-1', seal: 'whole' })).toBe(true);
+  expect(isBagInOrder({ custody, bag_found: 'B-2', seal: 'whole' })).toBe(false);
+  expect(isBagInOrder({ custody, bag_found: 'B-1', seal: 'broken' })).toBe(false);
 });
 
 it('finds the escrowed key among the sources of a secret', () => {

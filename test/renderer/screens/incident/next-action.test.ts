@@ -140,7 +140,7 @@ describe('the critical path in words', () => {
     [
       'ready',
       'blocked',
-      'Shop depends on it. It can start now.',
+      'Its recovery can start now. Shop depends on it.',
       'It is expected to be back last. It can start when Ledger is back.',
     ],
     [

@@ -6,7 +6,7 @@ import { evidenceRows } from '../../../../renderer/src/screens/readiness/evidenc
 import { ladderLevels } from '../../../../renderer/src/screens/readiness/ladder.ts';
 import { restoreRate } from '../../../../renderer/src/screens/readiness/restore-rate.ts';
 import { sortedSecretNames } from '../../../../renderer/src/screens/readiness/check-secrets.ts';
-import { describeProgress, summariseChecks } from '../../../../renderer/src/screens/readiness/texts.ts';
+import { BACKUP, describeProgress, summariseChecks } from '../../../../renderer/src/screens/readiness/texts.ts';
 
 const check = (part: Partial<CheckResult>): CheckResult => ({
   id: 'x',
@@ -161,9 +161,9 @@ describe('readiness in words', () => {
       'proven 305 GB',
       'proven 18,204 files',
       'failed breaks off at 41 %',
-      'open not proven',
-      'open not proven',
-      'open not proven',
+      `open ${BACKUP.notProven}`,
+      `open ${BACKUP.notProven}`,
+      `open ${BACKUP.notProven}`,
     ]);
     expect(ladderLevels(check({ evidence: { level: 'key-proven' } })).map(({ state }) => state)).toEqual([
       'proven',

@@ -1,10 +1,10 @@
 /** Where the ceremony stands, custodian by custodian. */
-import type { CeremonyView } from '../../../../../electron/contract/escrow-register.ts';
+import type { CeremonyShare, CeremonyView } from '../../../../../electron/contract/escrow-register.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { StatusIcon } from '../../../components/StatusLabels.tsx';
 import { formatHourMinute } from '../../../wording.ts';
 import { isWholeKeyFormat } from '../key-formats.ts';
-import { isShareDone, stagesOf, type CeremonyPosition, type ShareStage } from './stages.ts';
+import { isBagInOrder, isShareDone, stagesOf, type CeremonyPosition, type ShareStage } from './stages.ts';
 import { CEREMONY, ceremonyShareLabel, ENTRY, holderName } from './texts.ts';
 
 interface TrackProps {
@@ -15,7 +15,17 @@ interface TrackProps {
   onGo(place: CeremonyPosition): void;
 }
 
-function Stages({ stage, typed, ceremony }: { stage: ShareStage; typed: number | null; ceremony: CeremonyView }) {
+function Stages({
+  stage,
+  typed,
+  ceremony,
+  share,
+}: {
+  stage: ShareStage;
+  typed: number | null;
+  ceremony: CeremonyView;
+  share: CeremonyShare;
+}) {
   const stages = stagesOf(isWholeKeyFormat(ceremony.scheme));
   const at = stages.findIndex((one) => one.stage === stage);
   const unit = ENTRY.unit(ceremony.scheme === 'slip39');
@@ -28,7 +38,11 @@ function Stages({ stage, typed, ceremony }: { stage: ShareStage; typed: number |
           className={`step${index < at ? ' done' : index === at ? ' cur c-amber' : ''}`}
           aria-current={index === at ? 'step' : undefined}
         >
-          <StageMark done={index < at} here={index === at} />
+          {one.stage === 'seal' && index < at && !isBagInOrder(share) ? (
+            <StatusIcon state={CEREMONY.bagNotInOrder} />
+          ) : (
+            <StageMark done={index < at} here={index === at} />
+          )}
           <span className="no">{index + 1}</span>
           <span>{one.word}</span>
           <span />
@@ -81,7 +95,9 @@ export function CeremonyProgress({ ceremony, place, stage, typed, onGo }: TrackP
                 {share.in_at !== null ? formatHourMinute(share.in_at) : share.out_at !== null ? CEREMONY.open : ''}
               </span>
             </button>
-            {here && stage !== null && stage !== 'over' && <Stages stage={stage} typed={typed} ceremony={ceremony} />}
+            {here && stage !== null && stage !== 'over' && (
+              <Stages stage={stage} typed={typed} ceremony={ceremony} share={share} />
+            )}
           </div>
         );
       })}

@@ -30,6 +30,16 @@ export function stageOf({ state }: CeremonyShare, wish: 'again' | 'seal' | null)
   }
 }
 
+/** The expected number on an intact seal. */
+export function isBagInOrder({
+  custody,
+  bag_found,
+  seal,
+}: Pick<CeremonyShare, 'custody' | 'bag_found' | 'seal'>): boolean {
+  const expected = custody?.bag ?? null;
+  return seal === 'whole' && (expected === null || bag_found === expected);
+}
+
 export const isShareDone = ({ state }: CeremonyShare): boolean => state === 'sealed' || state === 'left-out';
 
 /** One that somebody has begun with, else the next in line; the end when there is none. */

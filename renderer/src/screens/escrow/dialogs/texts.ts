@@ -20,7 +20,7 @@ export const ENROL_KEY = {
   },
   passphrase: 'Passphrase, if there is one',
   isRandom: 'The key is random, 128 bits or more (if you are not sure, do not tick this)',
-  diffusion: 'ssss-split was run without -D (its default)',
+  diffusion: 'ssss-split was run without -D (if you are not sure, leave this ticked)',
   chooseFiles: (hasShares: boolean) => (hasShares ? 'Choose share files…' : 'Choose key file…'),
   chosenFiles: (count: number, files: string) => `${pluralize(count, 'file', 'files')}: ${files}`,
   custodianOf: (file: string) => `Who holds ${file}? (optional)`,

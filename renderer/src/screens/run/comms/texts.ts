@@ -12,7 +12,7 @@ export const AUDIENCES = {
   notRequired: { shape: 'skipped', tone: 'grey', word: 'not required' },
   nothingDue: 'nothing due',
   notifyThem: ': notify them',
-  onlyIf: (condition: string) => `Only if ${condition}; not decided yet`,
+  onlyIf: (condition: string) => `Only if ${condition}; a later step decides that`,
   channelsDown: (down: string, count: number) => `${down} ${count === 1 ? 'is' : 'are'} down; use another way`,
   noAnswer: (channels: string) => `No answer by ${channels}`,
   notifications: 'Notifications',

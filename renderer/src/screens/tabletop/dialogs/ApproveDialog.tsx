@@ -18,7 +18,7 @@ export function ApproveDialog({ table, step: id, onClose }: TabletopDialogProps 
       onClose={onClose}
       {...APPROVE.dialog}
       id={`approve ${id} ${person}`}
-      missing={person === '' ? APPROVE.chooseWhoApproves : undefined}
+      missing={person === '' ? APPROVE.needApprover(able.length > 0) : undefined}
       submit={submission(table, onClose, { act: 'approve', step: id, person })}
     >
       <p>{APPROVE.needed(roles.map(escapeInvisible).join(', '))}</p>

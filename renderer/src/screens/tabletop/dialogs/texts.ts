@@ -133,7 +133,7 @@ export const APPROVE = {
   absentPerson: ({ name, reason }: { name: string; reason: string | null }) =>
     escapeInvisible(reason === null ? name : `${name} (${reason})`),
   absent: (names: string) => `Not available: ${names}`,
-  chooseWhoApproves: 'Choose who approves.',
+  needApprover: (canChoose: boolean) => (canChoose ? 'Choose who approves.' : 'Add a person with this role first.'),
 };
 
 /** Rate the objectives. */
