@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -21,6 +21,8 @@ const SYMPTOMS = `
 `;
 const SUSPECTS = 'suspects: [tired-operator, hollow-dump, truncated-dump, bit-rot, rotated-key]';
 
+const WRONG_KEY = 'pass:a key from after the rotation';
+
 let bench: Bench;
 let source: Source;
 const at = (name: string): string => join(bench.folder, name);
@@ -39,17 +41,19 @@ beforeAll(async () => {
   write('a.dump', source.dump(['-Fc']));
   write('a.sql', source.dump([]));
   execFileSync('gzip', ['-k', at('a.sql')]);
-  execFileSync('openssl', [
-    'enc',
-    '-aes-256-cbc',
-    '-pbkdf2',
-    '-in',
-    at('a.sql.gz'),
-    '-out',
-    at('a.sql.gz.enc'),
-    '-pass',
-    'pass:the key of that day',
-  ]);
+  const enc = ['enc', '-aes-256-cbc', '-pbkdf2'];
+  // With one salt in 256, a wrong key leaves valid padding, and openssl reports no error.
+  do
+    execFileSync('openssl', [
+      ...enc,
+      '-in',
+      at('a.sql.gz'),
+      '-out',
+      at('a.sql.gz.enc'),
+      '-pass',
+      'pass:the key of that day',
+    ]);
+  while (spawnSync('openssl', [...enc, '-d', '-in', at('a.sql.gz.enc'), '-pass', WRONG_KEY]).status === 0);
   execFileSync('sqlite3', [at('hollow.sqlite'), 'CREATE TABLE lanterns(id int);']);
   execFileSync('tar', ['-czf', at('a.tar.gz'), '-C', bench.folder, 'a.dump', 'a.sql']);
 });
@@ -110,7 +114,7 @@ describe('a failed restore in a run has its cause on top, with the line that say
     [
       'a dump under another key',
       () =>
-        `run: [openssl, enc, -d, -aes-256-cbc, -pbkdf2, -in, ${at('a.sql.gz.enc')}, -out, /dev/null, -pass, "pass:a key from after the rotation"]`,
+        `run: [openssl, enc, -d, -aes-256-cbc, -pbkdf2, -in, ${at('a.sql.gz.enc')}, -out, /dev/null, -pass, "${WRONG_KEY}"]`,
       'rotated-key',
       /bad decrypt/u,
     ],
@@ -190,7 +194,7 @@ describe('what a backup check found', () => {
     const done = await openLab().drive(
       CHECK(write('other.tar.gz', read('a.tar.gz').subarray(0, 30_000))) +
         restore(
-          `run: [openssl, enc, -d, -aes-256-cbc, -pbkdf2, -in, ${at('a.sql.gz.enc')}, -out, /dev/null, -pass, "pass:another"]`,
+          `run: [openssl, enc, -d, -aes-256-cbc, -pbkdf2, -in, ${at('a.sql.gz.enc')}, -out, /dev/null, -pass, "${WRONG_KEY}"]`,
         ),
       passOn,
     );
