@@ -181,7 +181,7 @@ it('takes one Enter a line, and no key beyond what its questions need', async ()
   ]);
   await look('end');
   expect(await page.locator('.line-status').allInnerTexts()).toEqual(
-    Array.from({ length: 7 }, (_, at) => (at === 2 ? 'Confirmed' : 'Done')),
+    Array.from({ length: 7 }, (_, at) => (at === 2 ? LINES.confirmed : 'Done')),
   );
   expect(existsSync(join(folder, 'old'))).toBe(false);
   expect(opened.complaints).toEqual([]);

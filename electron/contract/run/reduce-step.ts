@@ -111,7 +111,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
     case 'step.goto':
       step.abandonedByGoto = true;
       run.lookout.push(
-        `${spoken(step)}: did not succeed. The run continued at step ${requireStep(run, event.data.to).plan.number}, because: ${event.data.reason}`,
+        `${spoken(step)}: did not succeed; continued at step ${requireStep(run, event.data.to).plan.number}, because: ${event.data.reason}`,
       );
       rest(run, step, step.state === 'unknown' ? 'unknown' : 'failed', at);
       step.finishedAt = at;

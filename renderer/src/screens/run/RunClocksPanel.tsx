@@ -6,11 +6,11 @@ import { Clock } from '../../components/Clock.tsx';
 import { LegendKey } from '../../components/Measures.tsx';
 import { useNow } from '../../use-now.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
-import { formatHourMinute, parseMillis, formatRoughDuration, formatMinutes } from '../../wording.ts';
+import { formatHourMinute, parseMillis, formatRoughDuration } from '../../wording.ts';
 import { dueNotifications, DUE_SOON_S } from './comms/due-notifications.ts';
 import { formatDueTime } from './comms/texts.ts';
 import { type RunClocks, runClocks } from './run-clocks.ts';
-import { CLOCKS } from './texts.ts';
+import { CLOCKS, KIND_WORD } from './texts.ts';
 import { recoveryDeadline } from './timeline-layout.ts';
 
 function TimeLeft({ view, clocks }: { view: RunView; clocks: RunClocks }) {
@@ -141,11 +141,9 @@ export function RunClocksPanel({ view, received }: { view: RunView; received: nu
           <ElapsedBar view={view} clocks={clocks} />
         </span>
         <div className="legend">
-          <LegendKey look="p-tool">{CLOCKS.tools(formatMinutes(clocks.tool_s))}</LegendKey>
-          <LegendKey look="p-people">{CLOCKS.people(formatMinutes(clocks.human_s))}</LegendKey>
-          {clocks.blocked_s > 0 && (
-            <LegendKey look="p-blocked">{CLOCKS.thirdParty(formatMinutes(clocks.blocked_s))}</LegendKey>
-          )}
+          <LegendKey look="p-tool">{KIND_WORD.tool}</LegendKey>
+          <LegendKey look="p-people">{KIND_WORD.people}</LegendKey>
+          {clocks.blocked_s > 0 && <LegendKey look="p-blocked">{CLOCKS.thirdParty}</LegendKey>}
         </div>
       </div>
       <NextMessage view={view} received={received} now={now} />

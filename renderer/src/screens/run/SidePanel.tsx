@@ -5,8 +5,10 @@ import { formatBytes } from '../../../../electron/contract/wording.ts';
 import { Audiences } from './comms/Audiences.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { escapeInvisible } from '../../escape-invisible.ts';
-import { formatHourMinute } from '../../wording.ts';
-import { SIDE_PANEL } from './texts.ts';
+import { useNow } from '../../use-now.ts';
+import { formatHourMinute, formatMinutes } from '../../wording.ts';
+import { runClocks } from './run-clocks.ts';
+import { SIDE_PANEL, TIME_SPENT } from './texts.ts';
 
 function Warnings({ view }: { view: RunView }) {
   if (view.lookout.length === 0) return null;
@@ -113,6 +115,25 @@ function Values({ view }: { view: RunView }) {
   );
 }
 
+function TimeSpent({ view, received }: { view: RunView; received: number }) {
+  const { tool_s, human_s, blocked_s } = runClocks(view, received, useNow());
+  return (
+    <section>
+      <details>
+        <summary className="s12 t3">{TIME_SPENT.title}</summary>
+        <Pairs
+          rows={[
+            [TIME_SPENT.programs, formatMinutes(tool_s)],
+            [TIME_SPENT.people, formatMinutes(human_s)],
+            [TIME_SPENT.thirdParties, formatMinutes(blocked_s)],
+          ]}
+        />
+        <p className="s12 t3">{TIME_SPENT.about}</p>
+      </details>
+    </section>
+  );
+}
+
 function Checksum({ view: { checkpoint_words: words } }: { view: RunView }) {
   if (words == null) return null;
   return (
@@ -171,6 +192,7 @@ export function SidePanel({
         ))}
       </SideList>
       <Values view={view} />
+      <TimeSpent view={view} received={received} />
       <Checksum view={view} />
     </aside>
   );

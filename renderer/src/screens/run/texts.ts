@@ -31,7 +31,7 @@ export const CLOCKS = {
   until: (time: string) => `until ${time} UTC`,
   ended: 'Ended',
   utc: 'UTC',
-  howEnded: (isAborted: boolean) => (isAborted ? 'aborted' : 'no step is left'),
+  howEnded: (isAborted: boolean) => (isAborted ? 'aborted' : 'the run reached its end'),
   forecastFinish: 'Expected end of the run',
   forecast: (back: number | null, slack: number | null, isLate: boolean) =>
     `${back === null ? '' : `service back ${formatHourMinute(back)}, `}${slack === null ? 'from planned times and earlier runs' : isLate ? `${formatMinutes(-slack)} past the target` : `${formatMinutes(slack)} before the target`}`,
@@ -52,9 +52,7 @@ export const CLOCKS = {
   elapsed: (since: number | null, fromStart: boolean) =>
     `Elapsed${since === null ? '' : fromStart ? ` since ${formatHourMinute(since)}` : ` since the outage at ${formatHourMinute(since)}`}`,
   untilServiceBack: 'Elapsed until the service was back',
-  tools: (time: string) => `programs ${time}`,
-  people: (time: string) => `people ${time}`,
-  thirdParty: (time: string) => `waiting for a third party ${time}`,
+  thirdParty: 'third party',
 };
 
 /** The list of steps. */
@@ -112,7 +110,7 @@ export function reasonLine(step: StepView, reason: string): string {
 /** A step that runs for each row of a table. */
 export const ROWS = {
   eachRow: 'Status (the command runs once for each row)',
-  state: (isDone: boolean) => (isDone ? 'done' : 'not done'),
+  state: (isDone: boolean) => (isDone ? 'done' : 'not finished'),
 };
 
 /** What the program prints. */
@@ -275,6 +273,14 @@ export const SIDE_PANEL = {
   attachments: 'Attachments',
 };
 
+export const TIME_SPENT = {
+  title: 'Where the time went',
+  programs: 'Programs',
+  people: 'People',
+  thirdParties: 'Third parties',
+  about: 'Counted from the start of the run. Parallel steps can overlap.',
+};
+
 /** The timeline. */
 export const TIMELINE = {
   main: 'Main',
@@ -292,7 +298,7 @@ export const TIMELINE = {
   noUndo: (number: number) => `Step ${number}: no undo`,
   timeline: 'Timeline',
   timelineUtc: 'Timeline, UTC',
-  notified: 'Notified',
+  notified: 'Messages',
 };
 
 export type TimelineBarKind = 'tool' | 'people' | 'blocked' | 'waiting' | 'failed' | 'plan';

@@ -70,11 +70,11 @@ export const BY_HAND = {
     `${count > 0 ? `${missing}. ` : ''}The warnings and the report will show that it was done by hand, with your name.`,
   command: {
     label: 'Run this command on a machine that has the program',
-    hint: 'Copy it with Ctrl A, Ctrl C. Replace the name of each secret with its value.',
+    hint: 'Copy it with Ctrl A, Ctrl C. If it names a secret, put the secret’s value there.',
   },
   outputOfCommand: 'Output of the command',
   outputHint: (count: number) =>
-    `Paste all of it: ${count === 0 ? 'it is kept in the record' : `${pluralize(count, 'expectation is', 'expectations are')} checked against it`}. Without it, Blackstart cannot check every expected result.`,
+    `Paste the whole output. ${count === 0 ? 'It is kept in the record' : 'Blackstart compares it with the result that the runbook expects'}.`,
   exitStatus: {
     label: 'Exit status of the command',
     hint: 'Run echo $? after the command to see it. 0 means success.',

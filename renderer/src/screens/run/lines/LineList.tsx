@@ -93,7 +93,7 @@ function LineHead({ line, isOpen, onOpen }: { line: RunLine; isOpen: boolean; on
         {elapsed_s !== null && (
           <b className={elapsed_s > (target_s ?? Infinity) ? 'over' : undefined}>{LINES.elapsed(elapsed_s)}</b>
         )}
-        <span>{elapsed_s === null || target === '' ? target : STEP_LIST.ofBudget(target)}</span>
+        <span>{target !== '' && (elapsed_s === null ? LINES.target(target) : STEP_LIST.ofBudget(target))}</span>
       </span>
     </button>
   );

@@ -31,7 +31,8 @@ export const LINES = {
   elapsed: (seconds: number) => (seconds < 60 ? formatRoughDuration(seconds) : formatStepClock(seconds)),
   earlier: (count: number) => pluralize(count, 'earlier step', 'earlier steps'),
   later: (count: number) => pluralize(count, 'more step', 'more steps'),
-  confirmed: 'Confirmed',
+  target: (time: string) => `target ${time}`,
+  confirmed: 'Signed off',
   noUndo: 'cannot be undone',
   stops: 'stops for you',
   simulated: 'simulated',
@@ -65,7 +66,7 @@ export const LINE_PANEL = {
   introduction: (stops: number) =>
     `When you start this stage, its steps run by themselves. Blackstart stops ${stops === 0 ? '' : 'before a step that needs you or cannot be undone, and '}if a step fails.`,
   needsYou: (seconds: number, title: string) =>
-    `Needs you ${seconds < 60 ? 'next' : `in about ${formatRoughDuration(seconds)}`}: ${title}`,
+    `The stages stop for you ${seconds < 60 ? 'next' : `in about ${formatRoughDuration(seconds)}`}: ${title}`,
   startLine: (number: number) => `Start stage ${number}`,
   nothingAhead: 'No later step needs you. Keep watching: a step can fail.',
   afterThat: 'After that, times in UTC',
