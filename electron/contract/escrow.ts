@@ -193,7 +193,7 @@ export const ESCROW_LEVEL_MEANINGS: Readonly<Record<EscrowLevel, string>> = {
   L0: 'the sealed bags are there',
   L1: 'the shares are unchanged',
   L2: 'the shares fit together',
-  L3: 'the custodians hold the enrolled key',
+  L3: 'the enrolled key can be recovered',
   L4: 'the key opens the backups',
   L5: 'a recovery works with the key',
 };

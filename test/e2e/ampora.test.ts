@@ -221,7 +221,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     const text = await frame.locator('body').innerText();
     expect(text).toMatch(/faster than the target/u);
     expect(text).toMatch(/Data loss, target 15 min\s+\d+ s\s+✓ Met/u);
-    expect(text).toMatch(/Results that the steps checked\s+(\d+) of \1 correct/u);
+    expect(text).toMatch(/Results that were checked\s+(\d+) of \1 correct/u);
     for (const proof of [
       `enough: ${TENANTS}`,
       'opens sample.txt. Only the right key can do this',

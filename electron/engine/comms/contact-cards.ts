@@ -33,7 +33,8 @@ export function readAudienceContacts(
 ): AudienceContacts {
   const days = maxVerificationDays(runbook);
   const none = (problem: string): AudienceContacts => ({ people: [], max_age_days: days, problem });
-  if (audience.people === undefined) return none('The runbook names no contacts for this audience.');
+  if (audience.people === undefined)
+    return none('The runbook names no contacts for these people. Use your own phone list.');
   const { path, group } = placeOf(audience.people, folder);
   const read = readContacts(path);
   if (typeof read === 'string') return none(read);

@@ -95,7 +95,7 @@ function importedRow(imported: InstalledKit | null): KitRow[] {
     problem ??
     (lacks.length === 0
       ? `${what}; nothing is missing`
-      : `${what}; ${pluralize(lacks.length, 'item is missing', 'items are missing')}${vital === 0 ? '' : `, ${vital} of them ${vital === 1 ? 'blocks' : 'block'} a recovery`}`);
+      : `${what}; ${pluralize(lacks.length, 'item is missing', 'items are missing')}${vital === 0 ? '' : `, ${vital} of them ${vital === 1 ? 'blocks' : 'block'} a recovery`}. To see which, run the readiness checks`);
   return [
     {
       what: 'Imported kit',

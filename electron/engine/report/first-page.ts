@@ -74,8 +74,13 @@ function tone(name: ReportTone, text: string): Element {
   return h('span', { class: name }, text);
 }
 
-function span(seconds: number | null): string {
-  return seconds === null ? '–' : formatDuration(seconds);
+/** With the seconds where rounding would show a missed target as the target itself. */
+function measured({ achieved_s: achieved, target_s: target }: Report['results']['rto']): string {
+  if (achieved === null) return '–';
+  const text = formatDuration(achieved);
+  return target !== null && achieved > target && text === formatDuration(target)
+    ? `${text} and ${formatDuration(Math.ceil(achieved - target))}`
+    : text;
 }
 
 function resultBoxes({ results, execution }: Report): Element {
@@ -87,13 +92,16 @@ function resultBoxes({ results, execution }: Report): Element {
   const target = (seconds: number | null): string =>
     seconds === null ? 'no target' : `target ${formatDuration(seconds)}`;
   return h('div', { class: 'results' }, [
-    box(`Recovery time, ${target(results.rto.target_s)}`, span(results.rto.achieved_s), judged(results.rto)),
-    box(`Data loss, ${target(results.rpo.target_s)}`, span(results.rpo.achieved_s), judged(results.rpo)),
+    box(`Recovery time, ${target(results.rto.target_s)}`, measured(results.rto), judged(results.rto)),
+    box(`Data loss, ${target(results.rpo.target_s)}`, measured(results.rpo), judged(results.rpo)),
     box(
-      'Results that the steps checked',
+      'Results that were checked',
       asserted.length === 0 ? '–' : `${held} of ${asserted.length} correct`,
       failed > 0
-        ? tone('bad', `× ${pluralize(failed, 'step', 'steps')} failed; see part 7`)
+        ? tone(
+            'bad',
+            `× ${held === asserted.length && held > 0 ? 'But ' : ''}${pluralize(failed, 'step', 'steps')} failed; see part 7`,
+          )
         : asserted.length > 0 && held === asserted.length
           ? tone('good', '✓ All passed')
           : tone(
@@ -158,7 +166,7 @@ function activationBlock({ activation, identity, approval, results }: Report): E
       ['Outage', full(activation.outage_at)],
       ...(activation.outage_corrections ?? [])
         .slice(0, 1)
-        .map(({ was }): [string, string | null] => ['First given as', full(was)]),
+        .map(({ was }): [string, string | null] => ['Before correction', full(was)]),
       ['Declared', declared],
       ['Why declared', activation.criterion_met ?? activation.criterion],
       [

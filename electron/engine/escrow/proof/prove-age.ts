@@ -76,7 +76,7 @@ async function openingFault(
   try {
     await decrypter.decryptHeader(file.subarray(0, headerEnd));
   } catch {
-    return 'the identity does not open this file: the file was encrypted for others, or its header was changed';
+    return 'this key does not open the file: it was encrypted for another key, or its header is damaged';
   }
   if (!whole) return null;
   try {

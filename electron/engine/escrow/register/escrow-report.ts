@@ -58,7 +58,10 @@ const WRONG: ReadonlySet<VerifiedShare['result']> = new Set(['no-match', 'supers
 function verdictOf({ ok, result, shares, quorum, proofs }: VerificationRecord): ReportSheet['verdict'] {
   if (ok) return { met: true, answer: 'Verified', sentence: result };
   const bad = shares.filter((share) => WRONG.has(share.result)).map(({ slot, label }) => slot ?? label);
-  const sentence = bad.length === 0 ? result : `${result.replace(/\.$/u, '')}. Failed the check: ${bad.join(', ')}.`;
+  const sentence =
+    bad.length === 0
+      ? result
+      : `${result.replace(/\.$/u, '')}. But this failed the check, and must be verified again: ${bad.join(', ')}.`;
   const works =
     (quorum?.state === 'match' || quorum?.state === 'self-proven') &&
     proofs.every(({ verdict }) => verdict === 'opens');

@@ -108,7 +108,7 @@ export function quorumSentences({ threshold, total, ...shares }: QuorumView): st
   const [verified, reachable] = [shares.verified.length, shares.reachable.length];
   if (total === 1)
     return verified === 1
-      ? 'The key is verified, but it is not split into shares. If it is lost, you cannot recover'
+      ? 'The key is verified, but it is not split into shares. If it is lost, you cannot recover. Keep a second sealed copy elsewhere, or split the key'
       : 'The key is not split, and it is not verified';
   const counts = `${verified} of ${total} shares ${verified === 1 ? 'is' : 'are'} verified, and the key needs ${threshold}.`;
   if (verified < threshold) return `${counts} Verify ${threshold - verified} more`;
@@ -130,7 +130,7 @@ export function withQuorumSentences(text: string, keys: readonly EscrowKeyView[]
 /** For alarms whose released words name no next step. */
 const NEXT_STEPS: Readonly<Partial<Record<EscrowAlarm['kind'], string>>> = {
   'share-wrong': '. Verify it again. If it still fails, re-split or replace the key',
-  'never-proven': '. Verify the key on its backups',
+  'never-proven': '. Add a backup set if there is none, then verify the key on it',
   'not-destroyed': '. Destroy the old shares, then record their destruction',
 };
 

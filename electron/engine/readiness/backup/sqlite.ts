@@ -50,7 +50,7 @@ export const sqlite: BackupReader = {
       return {
         query: (sql) => rowsOf(copy, sql, context),
         stop,
-        detail: 'as a copy, which passed the integrity check',
+        detail: 'as a copy, and SQLite finds no damage in it',
         ...(answer.notes.length === 0 ? {} : { warning: spokenNotes(answer.notes) }),
       };
     } catch (thrown) {

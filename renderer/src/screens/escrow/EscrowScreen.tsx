@@ -4,6 +4,7 @@ import type { ScreenProps } from '../../app/route.ts';
 import { listShortcuts } from '../../shortcuts/list-shortcuts.ts';
 import { useState } from 'react';
 import type { EscrowKeyView, EscrowView } from '../../../../electron/contract/escrow-register.ts';
+import { toSentence } from '../../../../electron/contract/wording.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Page } from '../../app/Page.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
@@ -139,7 +140,7 @@ function Alarms({ view }: { view: EscrowKeyView }) {
       {said.map((alarm) => (
         <li key={`${alarm.kind} ${alarm.words}`} className={`notice c-${alarm.severity === 'bad' ? 'red' : 'amber'}`}>
           <Glyph tone={alarm.severity === 'bad' ? 'red' : 'amber'} />
-          <span className="grow">{escapeInvisible(alarm.words)}</span>
+          <span className="grow">{escapeInvisible(toSentence(alarm.words))}</span>
         </li>
       ))}
     </ul>

@@ -18,7 +18,7 @@ import { formatShortDay } from '../../wording.ts';
 /** The head of the screen and its menus. */
 export const ESCROW_HEAD = {
   noKey: 'Enrol a key to find out whether your custodians hold the right one.',
-  status: (key: string, why: string) => `Selected: ${key}. ${why}${/[.!?]$/u.test(why) ? '' : '.'}`,
+  status: (key: string, why: string) => `About the selected key, ${key}: ${why}${/[.!?]$/u.test(why) ? '' : '.'}`,
   export: 'Export',
   publicCommitments: 'Public hashes, to check shares elsewhere…',
   custodianCards: 'Custodian cards…',
@@ -93,7 +93,7 @@ export const CUSTODIANS = {
   explanation: 'A custodian is a person who keeps a key, or one part of it: a share.',
   randomNumbers: 'The program that split the key gave the shares random numbers.',
   notRecorded: 'not recorded',
-  file: (name: string) => `file: ${name}`,
+  file: (name: string) => `enrolled from the file “${name}”`,
   sealedAgain: (bag: string) => `${bag}, sealed again`,
   bag: (bag: string | null, seal: SealState | undefined) =>
     `${bag === null ? 'no bag' : escapeInvisible(bag)}, ${seal === undefined ? 'seal not inspected yet' : SEAL_WORD[seal]}`,
@@ -132,7 +132,8 @@ export const KEY_SERVICE = {
   title: (version: number) => `v${version} is kept by a key service`,
   label: (version: number) => `Version ${version}, kept by a key service`,
   notTestable: 'This key cannot be entered or tested here.',
-  testOnline: (detail: string) => `${detail}. Test it online, with the key service.`,
+  testOnline: (detail: string) =>
+    `${detail}. Test it online, with the key service. This warning stays: a recovery needs that service.`,
   wrappingKey: 'Encrypted with',
   keyVersion: 'Version in the service',
   encryptedKey: 'Encrypted key',

@@ -147,7 +147,7 @@ export function describeTarget(
 export const CRITICAL_PATH = {
   title: 'Critical path: what delays the full recovery',
   label: 'Critical path',
-  period: (from: string, to: string) => `${from} to ${to} UTC`,
+  period: (from: string, to: string) => `chart from ${from} to ${to} UTC`,
   targetMark: 'Target',
   critical: 'done, on the critical path',
   planned: 'forecast',

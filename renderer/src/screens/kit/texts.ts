@@ -55,7 +55,7 @@ export const MISSING = {
   own: (count: number, number: number) =>
     `Kit ${number} lacks ${pluralize(count, 'item', 'items')} that its systems need. This does not stop an import. Ask its maker for a complete kit.`,
   others: (count: number) =>
-    `${pluralize(count, 'item that other systems need is', 'items that other systems need are')} missing`,
+    `Runbooks of other systems, which this kit does not cover, need ${pluralize(count, 'more item', 'more items')}`,
   columns: ['State', 'Kind', 'What', 'Needed by'],
   removed: (count: number) =>
     `${pluralize(count, 'file', 'files')} of the previous kit ${count === 1 ? 'is' : 'are'} not in the new one`,

@@ -34,7 +34,7 @@ export const CONTACTS = {
   status: (outdated: number) =>
     outdated === 0
       ? 'All contacts were verified recently.'
-      : `${pluralize(outdated, 'contact needs', 'contacts need')} a test call or mail. Then set “verified” to that day in the file.`,
+      : `${pluralize(outdated, 'contact needs', 'contacts need')} a test call or mail. Then write its date after “verified:” in the contacts file named below.`,
   printCallTree: 'Print the call tree…',
   file: (path: string, count: number, maxAgeDays: number) =>
     `${path}, for ${pluralize(count, 'runbook', 'runbooks')}; verify contacts every ${maxAgeDays} days`,

@@ -137,7 +137,7 @@ export const PROVING = {
   ended: (name: string) => `The restore of ${named(name)} has ended.`,
   showResult: 'Show result',
   showProgress: 'Show progress',
-  running: 'running',
+  running: 'running; not proven yet',
   elapsed: 'Time so far',
   left: 'Time left, expected',
   soFar: (seconds: number) => `${formatStepClock(seconds)} so far`,
@@ -194,7 +194,7 @@ export const RESULT = {
     `${escapeInvisible(copy.name)}, ${formatBytes(copy.size)}, made ${formatMoment(copy.made_at)} UTC`,
   failed: 'Do not rely on this copy. Check the job that writes the backup, and find the last good copy.',
   unknown:
-    'This does not mean that the backup is broken. The test did not finish, for the reason above. Prove it again when that is solved.',
+    'This does not mean that the backup is broken. The test did not finish, for the reason above. Prove it again.',
   tested: ({ by, ended_at, choice: { words } }: BackupProof) =>
     escapeInvisible(
       `Tested by ${by}, ${formatMoment(ended_at)} UTC.${words === undefined ? '' : ` The copy was drawn by lot, from the auditor’s words “${words}”.`}`,
@@ -219,14 +219,15 @@ export const KEEP = {
   invalidLimit: ({ unit }: ProposedCheck) =>
     unit === 'hour' ? 'Enter hours or days, such as 36 hours.' : 'Enter a whole number above 0.',
   needLimits: 'Correct the marked limit.',
-  found: (amount: string, holds: boolean) => `${holds ? 'now' : 'fails now:'} ${amount}`,
+  found: (amount: string, holds: boolean) => `${holds ? 'now' : 'would fail now:'} ${amount}`,
   title: 'Save the checks as a runbook',
   what: 'Blackstart writes the checks and the restore commands. Then it restores the backup again to try them.',
   name: 'Name of the system',
   needName: 'Enter a name.',
   folder: 'Folder for the runbook',
   needFolder: 'Choose a folder.',
-  rehearse: 'Try the commands now. Only for a backup that you trust: code in a dump runs with full rights',
+  rehearse:
+    'Try the commands now. Only for a backup that you trust: commands in a dump run on this laptop with your rights',
   secret: 'Also check that the backup holds a value that you know, such as a stored password',
   place: { label: 'Where is it stored?', hint: 'A column, such as settings.smtp_password, or a file of the archive.' },
   needPlace: 'Enter where the value is stored.',
@@ -270,12 +271,12 @@ export const STARTER = {
 
 export const NIGHTLY = {
   title: 'Prove your backups every night',
-  what: 'The timer of this laptop restores and checks the backups of all your runbooks. Leave the laptop on, and quit Blackstart for the night: it locks the data folder.',
+  what: 'The timer of this laptop restores and checks the backups of all your runbooks. Leave the laptop on. Quit Blackstart for the night: the timer cannot run while Blackstart is open.',
   at: 'Time of day, local',
   mail: { label: 'Mail the result to', hint: 'Optional. It is sent by the sendmail of this laptop.' },
   webhook: 'File with the address of a webhook, optional',
   prometheus: 'File for the textfile collector of Prometheus, optional',
-  nobody: 'Nobody is notified of a failure. The result is only shown in Blackstart.',
+  nobody: 'Nobody is notified of a failure, unless you enter a mail address or a webhook.',
   typedPassphrase: 'Nobody can type a passphrase at night. In the runbook, name a file or the keyring as its source.',
   submit: (isSet: boolean) => (isSet ? 'Replace timer' : 'Set timer'),
   remove: 'Remove timer',

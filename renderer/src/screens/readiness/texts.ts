@@ -96,7 +96,7 @@ export const BACKUP = {
   label: (title: string, level: string | null) => `Proof of ${title}: ${level ?? 'nothing proven'}`,
   hint: 'A backup is proven when it reaches “Restored”',
   failed: 'failed',
-  notProven: 'not tested here',
+  notProven: 'not part of this test',
   fetched: (duration: string) => `Fetched in ${duration}. `,
   restored: (fetched: string, size: string, duration: string, rate: string) =>
     `${fetched}Restored ${size} in ${duration}, ${rate} a second.`,
@@ -192,6 +192,9 @@ const EVIDENCE_LABELS: Readonly<Record<string, string>> = {
   made_at: 'Backup made',
   asked: 'Asked of',
   by: 'Confirmed by',
+  samples: 'Samples tested',
+  opened: 'Samples decrypted',
+  strength: 'Kind of proof',
 };
 const MOMENT = /^\d{4}-\d\d-\d\dT[\d:.]+Z$/u;
 
@@ -208,6 +211,7 @@ export function formatEvidence(key: string, value: EvidenceValue): string {
     return value.toLocaleString('en');
   }
   if (key === 'reason' && value === 'not-attested') return 'nobody has signed off yet';
+  if (key === 'strength' && value === 'authenticated') return 'a wrong key always fails';
   if (typeof value === 'boolean') return value ? 'yes' : 'no';
   if (typeof value === 'string') return MOMENT.test(value) ? formatUtcDateTime(value) : escapeInvisible(value);
   if (value === null) return 'none';

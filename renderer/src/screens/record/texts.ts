@@ -289,7 +289,7 @@ export const UNKNOWN = { word: 'Unknown', shape: 'unknown', tone: 'amber' } as c
 export const FILE_STATES: Readonly<Record<CredentialsView['vault']['state'], string>> = {
   none: 'Not created yet.',
   locked: 'Locked.',
-  open: 'Open.',
+  open: 'Unlocked.',
   broken: 'Blackstart cannot use it.',
 };
 

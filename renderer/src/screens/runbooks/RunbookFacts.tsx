@@ -28,7 +28,7 @@ function Targets({ targets }: { targets: MethodResult<'runbook.get'>['runbook'][
 function Classes({ targets }: { targets: MethodResult<'runbook.get'>['runbook']['front']['targets'] }) {
   return (targets?.classes ?? []).map((row) => (
     <Fragment key={row.id}>
-      <dt>{escapeInvisible(row.id)}</dt>
+      <dt>{FACTS.otherTargets(escapeInvisible(row.id))}</dt>
       <dd>
         <Targets targets={{ rto: row.rto, rpo: row.rpo }} />
         <span className="block t3 s12">{escapeInvisible(row.title)}</span>
@@ -161,6 +161,7 @@ export function RunbookFacts({
           <dt>{FACTS.signature}</dt>
           <dd>
             <StatusWord state={SIGNATURE_LABELS[signature.state]} />
+            {signature.state === 'unsigned' && <span className="block t3 s12">{FACTS.aboutUnsigned}</span>}
           </dd>
           <dt>{FACTS.steps}</dt>
           <dd>{FACTS.stepCount(runbook.steps.length, budget)}</dd>

@@ -148,6 +148,8 @@ export const FACTS = {
   version: 'Version',
   digest: (sha256: string) => `sha256:${sha256.replace(/^sha256:/u, '').slice(0, 12)}`,
   signature: 'Signature',
+  aboutUnsigned: 'It can run; a live recovery asks for a reason. Sign your own runbooks on the Runbooks screen.',
+  otherTargets: (name: string) => `Other targets (${name})`,
   steps: 'Steps',
   stepCount: (count: number, seconds: number) => `${count}, planned time ${formatDuration(seconds)}`,
   noReturn: 'Points of no return',

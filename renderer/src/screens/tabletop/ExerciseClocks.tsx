@@ -44,7 +44,15 @@ function Score({ score, ended }: Pick<ExerciseView, 'score' | 'ended'>) {
   const isStopped = ended.why === 'real-emergency';
   const met = isStopped || come === 0 ? null : passed;
   const note = met === null ? CLOCKS.noResult(isStopped) : CLOCKS.result(met, pass);
-  return <Clock label={CLOCKS.finalScore} value={points} unit={CLOCKS.ofPoints(come)} met={met} note={note} />;
+  return (
+    <Clock
+      label={CLOCKS.finalScore}
+      value={come === 0 ? '–' : points}
+      unit={come > 0 && CLOCKS.ofPoints(come)}
+      met={met}
+      note={note}
+    />
+  );
 }
 
 export function ExerciseClocks({ table }: { table: TabletopSession }) {

@@ -38,7 +38,9 @@ function Stages({
           className={`step${index < at ? ' done' : index === at ? ' cur c-amber' : ''}`}
           aria-current={index === at ? 'step' : undefined}
         >
-          {one.stage === 'seal' && index < at && !isBagInOrder(share) ? (
+          {one.stage === 'verdict' && index <= at ? (
+            <StatusIcon state={ceremonyShareLabel(share)} />
+          ) : one.stage === 'seal' && index < at && !isBagInOrder(share) ? (
             <StatusIcon state={CEREMONY.bagNotInOrder} />
           ) : (
             <StageMark done={index < at} here={index === at} />

@@ -27,7 +27,7 @@ export const CEREMONY = {
   typed: (typed: number, total: number, unit: string) => `${typed} of ${total} ${unit}`,
   stepsOfCeremony: 'Steps of the ceremony',
   heading: (isWholeKey: boolean) => (isWholeKey ? 'The key' : 'Custodians'),
-  progress: (done: number, total: number) => `${done} of ${total} done`,
+  progress: (done: number, total: number) => `${done} of ${total} finished`,
   open: 'bag open',
   bagNotInOrder: { word: 'Bag or seal not as expected', shape: 'overridden', tone: 'amber' } as const,
   finish: 'Finish',
@@ -380,11 +380,11 @@ export const SIGN = {
 
 /** The panel at the side. */
 export const RECORD_SIDE = {
-  present: 'Present',
+  present: 'People present',
   custodian: 'custodian',
   operator: 'operator',
   witness: 'witness',
-  otherBag: (bag: string) => `${bag}: another bag. You can continue; it is recorded`,
+  otherBag: (bag: string) => `${bag} is not the expected number. Ask the custodian why. You can continue`,
   dualControl: 'A witness is present so that nobody is alone with a share or a key.',
   bag: 'Bag',
   registered: 'Expected number',
