@@ -299,6 +299,7 @@ describe('the run', () => {
     await isAt('Move the second gate', /^Run step 9/u);
     expect(await page.getByRole('main').evaluate((main) => main === document.activeElement)).toBe(true);
     expect(await stateOf('Grease the first gate')).toContain('Not run');
+    await page.getByText(/Move the first gate: did not succeed; continued at step 9/u).waitFor();
   });
 
   it('overrides what failed, with a reason', async () => {

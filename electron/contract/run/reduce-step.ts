@@ -109,14 +109,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       run.lookout.push(`Step ${step.plan.number} ${step.plan.title}: overridden, because: ${event.data.reason}`);
       return finish(run, step, 'overridden', event.data.reason, at);
     case 'step.goto':
-      step.abandonedByGoto = true;
-      run.lookout.push(
-        `${spoken(step)}: did not succeed; continued at step ${requireStep(run, event.data.to).plan.number}, because: ${event.data.reason}`,
-      );
-      rest(run, step, step.state === 'unknown' ? 'unknown' : 'failed', at);
-      step.finishedAt = at;
-      step.reason = `${step.reason ?? 'It failed'}; continued at ${event.data.to}: ${event.data.reason}`;
-      return jump(run, step, event.data.to, at);
+      return abandon(run, step, event.data, at);
     case 'step.retried':
       return retried(run, step, at);
     case 'step.repeated':
@@ -443,6 +436,23 @@ function unblocked(run: RunState, step: StepState, at: ClockReading): void {
   if (step.state === 'failed' || step.state === 'unknown') open(run, step, 'halted', at);
   else if (step.effect !== null) open(run, step, 'tool', at);
   else if (step.state === 'waiting') rest(run, step, 'pending', at); // it is asked again
+}
+
+/** A step that did not succeed is left as it is, for a later one. */
+function abandon(
+  run: RunState,
+  step: StepState,
+  { to, reason }: { to: string; reason: string },
+  at: ClockReading,
+): void {
+  step.abandonedByGoto = true;
+  run.lookout.push(
+    `${spoken(step)}: did not succeed; continued at step ${requireStep(run, to).plan.number}, because: ${reason}`,
+  );
+  rest(run, step, step.state === 'unknown' ? 'unknown' : 'failed', at);
+  step.finishedAt = at;
+  step.reason = `${step.reason ?? 'It failed'}; continued at ${to}: ${reason}`;
+  jump(run, step, to, at);
 }
 
 /** Goes forward to `target`; what lies between and has not begun is not executed. */

@@ -82,7 +82,7 @@ describe('the report says first whether the target was met', () => {
     ];
     expect(report({ steps }).results.verdict).toContain('3 steps were not done as the runbook says.');
     expect(report({ steps }).not_proven?.map(({ id }) => id)).toEqual(['a', 'b', 'c']);
-    expect(renderReport(report({ steps }), 'html')).toContain('× 2 steps failed');
+    expect(renderReport(report({ steps }), 'html')).toContain('× But 2 steps failed');
   });
 
   it('says of a rehearsal how much of the procedure its time is without, and nothing of the kind of a live recovery', () => {

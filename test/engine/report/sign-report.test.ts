@@ -337,10 +337,13 @@ describe('who may sign', () => {
     expect(office.report().approval.signatures).toMatchObject([{ role: 'operator', name: 'Jonas Weidmann' }]);
   });
 
-  it('the roles that the runbook lets sign, besides the three', async () => {
+  it('the roles that the runbook lets sign, besides the three and their other names', async () => {
     const lab = openLab();
     await lab.people.enroll({ name: 'Dora Base', roles: ['dba'], passphrase: PASS });
-    const { run } = await lab.drive(BOOK, { operator: 'Jonas Weidmann', front: 'roles:\n  dba: { signs: true }' });
+    const { run } = await lab.drive(BOOK, {
+      operator: 'Jonas Weidmann',
+      front: 'roles:\n  dba: { signs: true }\n  compliance: { signs: true }',
+    });
     const office = officeOf(lab, run.id);
     expect(
       office.reports.status(lab.runs.view(run.id)).roles.map(({ role, may }) => [role, may.map(({ id }) => id)]),

@@ -74,7 +74,7 @@ const RECOVERY_KINDS: Readonly<Record<string, string>> = { live: 'Live recovery'
 
 export const SYSTEMS = {
   label: 'Systems',
-  columns: ['System', 'Would it recover?', 'Newest backup, proof', 'Last recovery and its target', 'Next due'],
+  columns: ['System', 'Would it recover?', 'Test of the backup', 'Last recovery and its target', 'Next due'],
   runbooks: (count: number) => pluralize(count, 'runbook', 'runbooks'),
   notProven: 'not proven',
   checked: (at: string, now: number) => `checked ${formatAgo(at, now)}`,

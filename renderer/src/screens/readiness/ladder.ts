@@ -39,7 +39,8 @@ export function ladderLevels(check: Pick<CheckResult, 'evidence' | 'outcome'>): 
       return { level, state: 'failed', detail: trial?.detail ?? BACKUP.failed };
     // A level that could not be tested is not proven by the ones above it.
     if (trial?.ok === null) return { level, state: 'open', detail: trial.detail };
-    if (index >= reached) return { level, state: 'open', detail: BACKUP.notProven };
+    if (index >= reached)
+      return { level, state: 'open', detail: check.outcome === 'pass' ? BACKUP.notAsked : BACKUP.notProven };
     return {
       level,
       state: countsAsBackup(level) ? 'counts' : 'proven',

@@ -96,7 +96,8 @@ export const BACKUP = {
   label: (title: string, level: string | null) => `Proof of ${title}: ${level ?? 'nothing proven'}`,
   hint: 'A backup is proven when it reaches “Restored”',
   failed: 'failed',
-  notProven: 'not part of this test',
+  notProven: 'not tested',
+  notAsked: 'not part of this test',
   fetched: (duration: string) => `Fetched in ${duration}. `,
   restored: (fetched: string, size: string, duration: string, rate: string) =>
     `${fetched}Restored ${size} in ${duration}, ${rate} a second.`,

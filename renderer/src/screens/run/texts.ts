@@ -47,7 +47,7 @@ export const CLOCKS = {
   dueIn: (seconds: number, time: string) =>
     seconds >= 0 ? `within ${time}` : seconds > -60 ? 'due now' : `${time} late`,
   dueAt: (seconds: number, time: string, late: number) =>
-    `${seconds < 0 ? 'was due' : 'by'} ${time}${late > 1 ? `, ${late - 1} more overdue` : ''}`,
+    `${seconds < 0 ? 'was due' : 'by'} ${time}${late > 1 ? `, ${late - 1} more overdue` : ''} · press U`,
   clocks: 'Clocks',
   elapsed: (since: number | null, fromStart: boolean) =>
     `Elapsed${since === null ? '' : fromStart ? ` since ${formatHourMinute(since)}` : ` since the outage at ${formatHourMinute(since)}`}`,
@@ -307,7 +307,7 @@ export const KIND_WORD: Readonly<Record<TimelineBarKind, string>> = {
   people: 'waiting for people',
   blocked: 'waiting for a third party',
   waiting: 'waiting for approval',
-  failed: 'failed',
+  failed: 'waiting after a failure',
   plan: 'forecast',
 };
 

@@ -40,15 +40,15 @@ function Bag({ share: { custody, bag_found, seal, photo, out_at, new_bag, new_se
   const sealState = seal === null ? null : RECORD_SIDE.sealState(SEAL_WORD[seal], photo !== null);
   const expected = custody?.bag ?? null;
   const isOther = bag_found !== null && expected !== null && bag_found !== expected;
-  const found = isOther ? RECORD_SIDE.otherBag(bag_found) : bag_found;
   const opened = out_at === null ? null : RECORD_SIDE.openedAt(formatUtcTime(out_at));
   const newBag = new_bag === null ? null : RECORD_SIDE.newBagNumber(new_bag, new_seal);
   return (
     <SideSection title={RECORD_SIDE.bag}>
+      {isOther && <p className="tx c-amber">{RECORD_SIDE.otherBag}</p>}
       <Pairs
         rows={[
           [RECORD_SIDE.registered, textOr(expected, RECORD_SIDE.noNumber)],
-          [RECORD_SIDE.found, textOr(found, RECORD_SIDE.noBag(seal === null))],
+          [RECORD_SIDE.found, textOr(bag_found, RECORD_SIDE.noBag(seal === null))],
           [RECORD_SIDE.seal, textOr(sealState, RECORD_SIDE.askedFirst)],
           [RECORD_SIDE.opened, textOr(opened, RECORD_SIDE.notYet)],
           [RECORD_SIDE.newBag, textOr(newBag, RECORD_SIDE.askedLast)],

@@ -384,7 +384,7 @@ export const RECORD_SIDE = {
   custodian: 'custodian',
   operator: 'operator',
   witness: 'witness',
-  otherBag: (bag: string) => `${bag} is not the expected number. Ask the custodian why. You can continue`,
+  otherBag: 'This is not the expected bag. Ask the custodian why. You can continue; it is recorded as a deviation.',
   dualControl: 'A witness is present so that nobody is alone with a share or a key.',
   bag: 'Bag',
   registered: 'Expected number',

@@ -79,6 +79,7 @@ function LineHead({ line, isOpen, onOpen }: { line: RunLine; isOpen: boolean; on
   const { status, elapsed_s, target_s, forecast_start } = line;
   const target = target_s === null ? '' : formatDuration(target_s);
   const isWordOnly = status === 'done' && line.steps.every((step) => stepStatusLabel(step).shape === 'confirmed');
+  const leftOut = line.steps.filter(({ state, simulated }) => simulated || state === 'skipped').length;
   const label = lineStatusLabel(status);
   const { word, shape, tone } = isWordOnly ? { ...label, word: LINES.confirmed, shape: 'confirmed' as const } : label;
   return (
@@ -88,6 +89,7 @@ function LineHead({ line, isOpen, onOpen }: { line: RunLine; isOpen: boolean; on
       <span className="line-title">{escapeInvisible(line.title)}</span>
       <span className={`line-status ${tone === 'grey' ? 't3' : 'tx'}`}>
         {status === 'pending' && forecast_start !== null ? LINES.from(formatHourMinute(forecast_start)) : word}
+        {status === 'partial' && leftOut > 0 && <span className="block s12 t3">{LINES.stepsLeftOut(leftOut)}</span>}
       </span>
       <span className="tm">
         {elapsed_s !== null && (

@@ -34,7 +34,7 @@ function PlannedSteps({ steps }: { steps: readonly StepView[] }) {
             <div className="row">
               <span className="t3 tn">{step.number}</span>
               <b className="med grow">{escapeInvisible(step.title)}</b>
-              <span className="s13 tx c-amber nw">{outlookOf(step)}</span>
+              <span className="s13 tx c-amber nw">{step.simulated ? LINE_PANEL.onlyRead : outlookOf(step)}</span>
             </div>
             <Prose text={step.prose} />
             <StepCommands step={step} label={APPROVAL.command(step.number)} />

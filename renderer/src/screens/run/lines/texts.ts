@@ -31,6 +31,7 @@ export const LINES = {
   elapsed: (seconds: number) => (seconds < 60 ? formatRoughDuration(seconds) : formatStepClock(seconds)),
   earlier: (count: number) => pluralize(count, 'earlier step', 'earlier steps'),
   later: (count: number) => pluralize(count, 'more step', 'more steps'),
+  stepsLeftOut: (count: number) => `${count} skipped`,
   target: (time: string) => `target ${time}`,
   confirmed: 'Signed off',
   noUndo: 'cannot be undone',
@@ -67,6 +68,7 @@ export const LINE_PANEL = {
     `When you start this stage, its steps run by themselves. Blackstart stops ${stops === 0 ? '' : 'before a step that needs you or cannot be undone, and '}if a step fails.`,
   needsYou: (seconds: number, title: string) =>
     `The stages stop for you ${seconds < 60 ? 'next' : `in about ${formatRoughDuration(seconds)}`}: ${title}`,
+  onlyRead: 'simulated: do not do it',
   startLine: (number: number) => `Start stage ${number}`,
   nothingAhead: 'No later step needs you. Keep watching: a step can fail.',
   afterThat: 'After that, times in UTC',
