@@ -49,7 +49,7 @@ export function outageTitle(view: OutageView | null): string {
 export function dependentsText({ runbooks }: ServiceDependency): string {
   const all = runbooks.flatMap(({ dependents }) => dependents);
   const stuck = all.filter(({ vital, otherwise }) => vital && otherwise === null).length;
-  return `${pluralize(all.length, 'step or check', 'steps and checks')} in ${pluralize(runbooks.length, 'runbook', 'runbooks')}${stuck === 0 ? '' : `, ${stuck} without an alternative`}`;
+  return `${pluralize(runbooks.length, 'runbook', 'runbooks')}, in ${pluralize(all.length, 'place', 'places')}${stuck === 0 ? '' : `, ${stuck} without an alternative`}`;
 }
 
 /** Save the status. */
