@@ -151,7 +151,7 @@ describe('a kit', () => {
       what: 'Imported kit',
       state: 'unknown',
       found: expect.stringMatching(
-        /^kit 2, made on \d{4}-\d\d-\d\d, signed by kit-maker, 2 files; \d+ items are missing, \d+ of them block a recovery\./u,
+        /^kit 2, made on \d{4}-\d\d-\d\d, signed by kit-maker, 2 files; \d+ items are missing, \d+ of them block a recovery\. To see which, run the readiness checks$/u,
       ),
     });
     expect((await kit('status')).stdout).toContain('tool gong-of-nobody, for wiki-restore');

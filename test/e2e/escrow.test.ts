@@ -227,7 +227,7 @@ describe('escrow in the window', () => {
       .getByRole('region', { name: 'Custodians of version 1' })
       .getByText('5 of 5 shares are available', { exact: false })
       .waitFor();
-    await page.getByRole('row', { name: /^3 Noor Haddad .*share-3\.txt/u }).waitFor();
+    await page.getByRole('row', { name: /^3 Noor Haddad enrolled from the file “share-3\.txt”/u }).waitFor();
   });
 
   it('says who holds which share, and what is left while one is away', async () => {

@@ -192,7 +192,7 @@ describe('a copy of the record', () => {
   it('is made when it is, read back, and listed with its time, place and last entry', async () => {
     await ask(store.endpoint);
     await tabTo(page, dialog.locator('[data-primary]'));
-    await enterUntil(page, () => dialog.getByText(COPY.resultTitle(true)).isVisible());
+    await enterUntil(page, () => dialog.getByText('Each file is verified and locked').isVisible());
     await look('copied');
     await sends();
     const copies = page.getByRole('region', { name: COPIES.title });

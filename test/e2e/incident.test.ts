@@ -107,7 +107,7 @@ describe('an incident', () => {
       .poll(() => text(card('Booking Portal')))
       .toMatch(/Waits for another system.*Waits for Name Service and Ledger\. Earliest start/u);
     expect(await text(page.getByRole('region', { name: 'Critical path' }))).toMatch(
-      /1 Ledger.*can start now\. Booking Portal depends on it.*2 Booking Portal.*It can start when Ledger is back/u,
+      /1 Ledger.*Its recovery can start now\. Booking Portal depends on it.*2 Booking Portal.*It can start when Ledger is back/u,
     );
     await look('ordered');
   });

@@ -19,7 +19,7 @@ import { filesWith, sealedSample, wholePage } from '../support/secret-traces.ts'
 import { TEXTS } from '../support/texts.ts';
 import { PYTHON } from '../support/python.ts';
 import { APPROVAL, BY_HAND, NO_RETURN, OUTCOME } from '../../renderer/src/screens/run/dialogs/texts.ts';
-import { ACTIONS, CLOCKS } from '../../renderer/src/screens/run/texts.ts';
+import { ACTIONS, CLOCKS, SIDE_PANEL } from '../../renderer/src/screens/run/texts.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
 import { WARNINGS } from '../../renderer/src/screens/start/texts.ts';
 
@@ -300,6 +300,8 @@ describe('the run', () => {
     expect(await page.getByRole('main').evaluate((main) => main === document.activeElement)).toBe(true);
     expect(await stateOf('Grease the first gate')).toContain('Not run');
     await page.getByText(/Move the first gate: did not succeed; continued at step 9/u).waitFor();
+    const checksum = page.locator('details', { hasText: SIDE_PANEL.checksum }).locator('.mono');
+    expect(await checksum.textContent()).toMatch(/(?:[a-z]+\s+){11}[a-z]+/u);
   });
 
   it('overrides what failed, with a reason', async () => {

@@ -223,7 +223,7 @@ describe('the quiet screens', () => {
     await page.getByRole('cell', { name: 'Jonas Weidmann', exact: true }).waitFor();
   }, 240_000);
 
-  it('lets somebody endorse whoever was enrolled later', async () => {
+  it('lets a person confirm the identity of one who was enrolled later', async () => {
     const dialog = page.getByRole('dialog');
     await enterUntil(page, () => dialog.isVisible());
     await typeHere(page, 'Mira Holt');

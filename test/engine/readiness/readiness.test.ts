@@ -158,7 +158,9 @@ describe('the state of a runbook', () => {
     );
     const report = await readiness.check(harmless, run());
     expect(report.state).toBe('NEEDS_VERIFICATION');
-    expect(report.warnings).toContainEqual(expect.stringContaining('no check that must pass'));
+    expect(report.warnings).toContain(
+      'The runbook has no check that must pass, so nothing proves that a recovery would work. Add one, with “severity: blocker”.',
+    );
   });
 
   it('follows the rule of the specification for every mixture', () => {

@@ -293,7 +293,7 @@ describe('the words of the register', () => {
       word: 'Does not open',
       shape: 'failed',
     });
-    expect(coverageLabel({ level: 'L4', state: 'good', words: '' }).tone).toBe('green');
+    expect(coverageLabel({ level: 'L4', state: 'good', words: '' }).word).toBe('The key opens it');
     expect(coverageLabel({ level: null, state: 'none', words: '' }).tone).toBe('grey');
   });
 
