@@ -24,6 +24,13 @@ export function formatDuration(seconds: number): string {
   return `${rest} s`;
 }
 
+/** `1 h and 12 s` where rounding would show a missed target as the target itself. */
+export function formatMeasured(seconds: number, target: number | null): string {
+  const text = formatDuration(seconds);
+  const hidesMiss = target !== null && seconds > target && text === formatDuration(target);
+  return hidesMiss ? `${text} and ${formatDuration(Math.ceil(seconds - target))}` : text;
+}
+
 /** `1:24:07`, for clocks that run; a negative time has a leading minus. */
 export function formatClock(seconds: number): string {
   const total = Math.floor(Math.abs(seconds));

@@ -1,5 +1,5 @@
 /** How the page says times: UTC first, the local time small; `contract/wording.ts` holds what other outputs say too. */
-import { formatClock, formatDuration } from '../../electron/contract/wording.ts';
+import { formatClock, formatDuration, formatMeasured } from '../../electron/contract/wording.ts';
 
 export { systemName } from '../../electron/contract/wording.ts';
 
@@ -83,15 +83,11 @@ export function formatAgo(instant: string, now: number): string {
   return `${formatRoughDuration((now - Date.parse(instant)) / 1000)} ago`;
 }
 
-/** `20 min of 2 h`, `no target`; `1 h and 12 s of 1 h` where rounding would hide that the target was missed. */
+/** `20 min of 2 h`, `20 min, no target`. */
 export function formatAgainstTarget(measured: number | null, target: number | null): string {
   if (measured === null) return 'not measured';
-  const taken = formatDuration(measured);
-  if (target === null) return `${taken}, no target`;
-  const allowed = formatDuration(target);
-  return measured > target && taken === allowed
-    ? `${allowed} and ${formatDuration(Math.ceil(measured - target))} of ${allowed}`
-    : `${taken} of ${allowed}`;
+  const taken = formatMeasured(measured, target);
+  return target === null ? `${taken}, no target` : `${taken} of ${formatDuration(target)}`;
 }
 
 /** Seconds since 1970 of a RFC 3339 time, or null. */

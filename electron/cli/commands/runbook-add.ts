@@ -63,16 +63,18 @@ export function runbookRemoveCommand(): CliCommand {
     .example('blackstart runbook remove wiki-restore')
     .handle((session, wanted: string, { by = userInfo().username }: { by?: string }) => {
       const { added } = session.writer();
-      const owner = added.list().find(({ runbooks }) => runbooks.some(({ id }) => id === wanted));
+      const all = added.list();
+      const owner = all.find(({ runbooks }) => runbooks.some(({ id }) => id === wanted));
       if (owner !== undefined && owner.runbooks.length > 1)
         throw new EngineError('refused', `These runbooks were added together: ${namesOf(owner)}.`, {
           hint: `To remove them all, run: ${session.command(['runbook', 'remove', owner.from])}`,
         });
-      if (owner === undefined && !added.list().some(({ from }) => from === session.path(wanted)))
+      const addition = owner ?? all.find(({ from }) => from === session.path(wanted));
+      if (addition === undefined)
         throw new EngineError('not-found', `"${wanted}" is not a runbook, file or folder that you added.`, {
           hint: 'Only added runbooks can be removed. To hide the examples, run: blackstart examples hide',
         });
-      const removed = added.remove(owner?.from ?? session.path(wanted), by);
+      const removed = added.remove(addition.from, by);
       session.terminal.document({ removed });
       session.terminal.line(`Removed ${namesOf(removed)}.`);
     });

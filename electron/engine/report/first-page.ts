@@ -2,7 +2,7 @@
 import type { Element } from 'hast';
 import { h, s } from 'hastscript';
 import type { Report } from '../../contract/report.ts';
-import { pluralize, formatDuration, formatUtcDateTime, formatUtcTime } from '../../contract/wording.ts';
+import { formatDuration, formatMeasured, formatUtcDateTime, formatUtcTime, pluralize } from '../../contract/wording.ts';
 import type { ReportTone } from '../document/block.ts';
 import { REPORT_TYPE_TITLES } from './parts.ts';
 import { qrPicture } from '../document/qr-picture.ts';
@@ -74,13 +74,8 @@ function tone(name: ReportTone, text: string): Element {
   return h('span', { class: name }, text);
 }
 
-/** With the seconds where rounding would show a missed target as the target itself. */
 function measured({ achieved_s: achieved, target_s: target }: Report['results']['rto']): string {
-  if (achieved === null) return '–';
-  const text = formatDuration(achieved);
-  return target !== null && achieved > target && text === formatDuration(target)
-    ? `${text} and ${formatDuration(Math.ceil(achieved - target))}`
-    : text;
+  return achieved === null ? '–' : formatMeasured(achieved, target);
 }
 
 function resultBoxes({ results, execution }: Report): Element {

@@ -10,7 +10,7 @@ import type {
 } from '../../../../electron/contract/escrow-register.ts';
 import type { EscrowLevel } from '../../../../electron/contract/escrow.ts';
 import type { ProofStrength } from '../../../../electron/contract/known-answer.ts';
-import { pluralize } from '../../../../electron/contract/wording.ts';
+import { pluralize, toSentence } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatShortDay } from '../../wording.ts';
@@ -18,7 +18,7 @@ import { formatShortDay } from '../../wording.ts';
 /** The head of the screen and its menus. */
 export const ESCROW_HEAD = {
   noKey: 'Enrol a key to find out whether your custodians hold the right one.',
-  status: (key: string, why: string) => `About the selected key, ${key}: ${why}${/[.!?]$/u.test(why) ? '' : '.'}`,
+  status: (key: string, why: string) => `About the selected key, ${key}: ${toSentence(why)}`,
   export: 'Export',
   publicCommitments: 'Public hashes, to check shares elsewhere…',
   custodianCards: 'Custodian cards…',
@@ -185,8 +185,9 @@ export const PURPOSE_LABELS: Readonly<Record<VerificationPurpose, string>> = {
   transfer: 'Transfer of custody',
 };
 
-export const STRENGTH_LABELS: Readonly<Record<ProofStrength, string>> = {
-  authenticated: 'only the right key can do this',
+/** What makes a proof weak. */
+export const WEAKNESS: Readonly<Record<ProofStrength, string | null>> = {
+  authenticated: null,
   structural: 'only its structure was checked',
   none: 'this alone proves nothing',
 };
@@ -231,7 +232,7 @@ export function describeCoverage(
   { words, at, strength }: Pick<CoverageCell, 'words' | 'at' | 'strength'>,
   now: number,
 ): string {
-  const weakness = strength === null || strength === 'authenticated' ? null : STRENGTH_LABELS[strength];
+  const weakness = strength === null ? null : WEAKNESS[strength];
   return [words, at === null ? null : formatShortDay(at, now), weakness].filter((part) => part !== null).join(', ');
 }
 

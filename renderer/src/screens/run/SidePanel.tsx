@@ -1,4 +1,5 @@
 /** What surrounds the step: warnings, who is here, who was notified, what was noted. */
+import type { ReactNode } from 'react';
 import { SideSection, Pairs, SideList } from '../../components/SideSection.tsx';
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { formatBytes } from '../../../../electron/contract/wording.ts';
@@ -115,35 +116,39 @@ function Values({ view }: { view: RunView }) {
   );
 }
 
-function TimeSpent({ view, received }: { view: RunView; received: number }) {
-  const { tool_s, human_s, blocked_s } = runClocks(view, received, useNow());
+function FoldedSection({ title, about, children }: { title: string; about: string; children: ReactNode }) {
   return (
     <section>
       <details>
-        <summary className="s12 t3">{TIME_SPENT.title}</summary>
-        <Pairs
-          rows={[
-            [TIME_SPENT.programs, formatMinutes(tool_s)],
-            [TIME_SPENT.people, formatMinutes(human_s)],
-            [TIME_SPENT.thirdParties, formatMinutes(blocked_s)],
-          ]}
-        />
-        <p className="s12 t3">{TIME_SPENT.about}</p>
+        <summary className="s12 t3">{title}</summary>
+        {children}
+        <p className="s12 t3">{about}</p>
       </details>
     </section>
+  );
+}
+
+function TimeSpent({ view, received }: { view: RunView; received: number }) {
+  const { tool_s, human_s, blocked_s } = runClocks(view, received, useNow());
+  return (
+    <FoldedSection title={TIME_SPENT.title} about={TIME_SPENT.about}>
+      <Pairs
+        rows={[
+          [TIME_SPENT.programs, formatMinutes(tool_s)],
+          [TIME_SPENT.people, formatMinutes(human_s)],
+          [TIME_SPENT.thirdParties, formatMinutes(blocked_s)],
+        ]}
+      />
+    </FoldedSection>
   );
 }
 
 function Checksum({ view: { checkpoint_words: words } }: { view: RunView }) {
   if (words == null) return null;
   return (
-    <section>
-      <details>
-        <summary className="s12 t3">{SIDE_PANEL.checksum}</summary>
-        <p className="mono">{escapeInvisible(words)}</p>
-        <p className="s12 t3">{SIDE_PANEL.aboutChecksum}</p>
-      </details>
-    </section>
+    <FoldedSection title={SIDE_PANEL.checksum} about={SIDE_PANEL.aboutChecksum}>
+      <p className="mono">{escapeInvisible(words)}</p>
+    </FoldedSection>
   );
 }
 

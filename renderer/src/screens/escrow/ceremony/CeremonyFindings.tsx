@@ -24,11 +24,12 @@ export function ShareResults({ ceremony }: { ceremony: CeremonyView }) {
 
 export function CeremonyFindings({ ceremony }: { ceremony: CeremonyView }) {
   const { quorum } = ceremony;
+  const failed = failedShares(ceremony);
   const agreement = ceremony.agreement?.state === 'cannot-tell' ? null : ceremony.agreement;
   return (
     <>
       {quorum !== null && quorum.state !== 'match' && <p className="s13 t2">{escapeInvisible(quorum.detail)}</p>}
-      {failedShares(ceremony).map((share) => (
+      {failed.map((share) => (
         <p key={share.x} className="s13 with-state">
           <StatusWord state={ceremonyShareLabel(share)} />{' '}
           <span className="t1">
@@ -38,7 +39,7 @@ export function CeremonyFindings({ ceremony }: { ceremony: CeremonyView }) {
           </span>
         </p>
       ))}
-      {failedShares(ceremony).some(({ result }) => result !== 'no-commitment') && (
+      {failed.some(({ result }) => result !== 'no-commitment') && (
         <p className="s13 med">{FINDINGS.whatToDo(isWholeKeyFormat(ceremony.scheme))}</p>
       )}
       {agreement !== null && (

@@ -38,13 +38,7 @@ function Stages({
           className={`step${index < at ? ' done' : index === at ? ' cur c-amber' : ''}`}
           aria-current={index === at ? 'step' : undefined}
         >
-          {one.stage === 'verdict' && index <= at ? (
-            <StatusIcon state={ceremonyShareLabel(share)} />
-          ) : one.stage === 'seal' && index < at && !isBagInOrder(share) ? (
-            <StatusIcon state={CEREMONY.bagNotInOrder} />
-          ) : (
-            <StageMark done={index < at} here={index === at} />
-          )}
+          <ShareStageMark stage={one.stage} share={share} done={index < at} here={index === at} />
           <span className="no">{index + 1}</span>
           <span>{one.word}</span>
           <span />
@@ -138,6 +132,22 @@ function End({ word, done, here, onGo }: { word: string; done: boolean; here: bo
       <span />
     </button>
   );
+}
+
+function ShareStageMark({
+  stage,
+  share,
+  done,
+  here,
+}: {
+  stage: ShareStage;
+  share: CeremonyShare;
+  done: boolean;
+  here: boolean;
+}) {
+  if (stage === 'verdict' && (done || here)) return <StatusIcon state={ceremonyShareLabel(share)} />;
+  if (stage === 'seal' && done && !isBagInOrder(share)) return <StatusIcon state={CEREMONY.bagNotInOrder} />;
+  return <StageMark done={done} here={here} />;
 }
 
 function StageMark({ done, here }: { done: boolean; here: boolean }) {

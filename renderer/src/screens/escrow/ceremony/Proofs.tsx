@@ -3,7 +3,7 @@ import type { CeremonyView } from '../../../../../electron/contract/escrow-regis
 import { Glyph } from '../../../components/Glyph.tsx';
 import { StatusWord } from '../../../components/StatusLabels.tsx';
 import { escapeInvisible } from '../../../escape-invisible.ts';
-import { STRENGTH_LABELS } from '../texts.ts';
+import { WEAKNESS } from '../texts.ts';
 import { FINDINGS, PROOF_LABELS } from './texts.ts';
 
 export function Proofs({ ceremony: { proofs, goal, quorum } }: { ceremony: CeremonyView }) {
@@ -23,12 +23,7 @@ export function Proofs({ ceremony: { proofs, goal, quorum } }: { ceremony: Cerem
           <span className="grow">
             {escapeInvisible(proof.name)}{' '}
             <span className="t3">
-              {FINDINGS.sample(
-                proof.which,
-                proof.set,
-                proof.verdict === 'opens',
-                proof.strength === 'authenticated' ? null : STRENGTH_LABELS[proof.strength],
-              )}
+              {FINDINGS.sample(proof.which, proof.set, proof.verdict === 'opens', WEAKNESS[proof.strength])}
             </span>
             {proof.verdict !== 'opens' && <span className="s12 t2 block">{escapeInvisible(proof.detail)}</span>}
           </span>
