@@ -1,6 +1,6 @@
 /** Answers files that were written for the runbooks of a release: every step that they name is known, and nothing new is asked. */
 import { globSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { checkAnswers } from '../../electron/engine/run/manager/answers.ts';
@@ -8,7 +8,7 @@ import { currentStepPath } from '../../electron/engine/run/manager/former-ids.ts
 import { SHIPPED } from '../support/shipped-runbooks.ts';
 import { plansIn, questionsOf } from './questions.ts';
 
-/** Where a run with old answers now waits for a person, because going on was dangerous or could not work. CHANGELOG.md names them. */
+/** Where a run with answers for f91b718 now waits for a person, because going on was dangerous or could not work. CHANGELOG.md names them. */
 const NEWLY_ASKED: Readonly<Record<string, readonly string[]>> = {
   // promote-aurora lies behind a new option, which no old answer chooses.
   'kredete-database-failover': ['promote-aurora: typed'],
@@ -17,15 +17,18 @@ const NEWLY_ASKED: Readonly<Record<string, readonly string[]>> = {
 };
 
 const plans = plansIn(SHIPPED);
+const Questions = z.record(z.string(), z.record(z.string(), z.string()));
 const released = globSync(join(import.meta.dirname, '*/questions.json')).flatMap((file) =>
-  Object.entries(z.record(z.string(), z.record(z.string(), z.string())).parse(JSON.parse(readFileSync(file, 'utf8')))),
+  Object.entries(Questions.parse(JSON.parse(readFileSync(file, 'utf8')))).map(
+    ([id, steps]) => [basename(dirname(file)), id, steps] as const,
+  ),
 );
 
 it('has the runbooks of a release to compare with', () => {
   expect(released.length).toBeGreaterThanOrEqual(26);
 });
 
-describe.each(released)('old answers for %s', (id, steps) => {
+describe.each(released)('answers of %s for %s', (release, id, steps) => {
   const then = Object.entries(steps).map(([path, words]) => ({ path, words: words.split(' ') }));
   const planOf = () => plans.get(id) ?? expect.fail(`${id} is gone`);
 
@@ -48,6 +51,6 @@ describe.each(released)('old answers for %s', (id, steps) => {
       const asked = questionsOf(plan, step).filter((word) => !word.startsWith('option=') && !given.includes(word));
       return asked.length === 0 ? [] : [`${step.path}: ${asked.join(' ')}`];
     });
-    expect(open).toEqual(NEWLY_ASKED[id] ?? []);
+    expect(open).toEqual(release === 'f91b718' ? (NEWLY_ASKED[id] ?? []) : []);
   });
 });

@@ -144,7 +144,10 @@ describe.each(RELEASES)('release %s', (release) => {
       ['veza-pre-recovery', []],
       ['kredete-database-failover', ['primary_host=primary.example', 'standby_host=standby.example']],
     ] as const) {
-      writeFileSync(join(home, 'table.yaml'), answersFor(shipped.find((one) => one.id === id)));
+      // Since 85f2703 the first is a part of another runbook, and no longer listed by itself.
+      const then = shipped.find((one) => one.id === id);
+      if (then === undefined && id === 'veza-pre-recovery') continue;
+      writeFileSync(join(home, 'table.yaml'), answersFor(then));
       await good(
         'run',
         id,

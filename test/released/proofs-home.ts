@@ -1,0 +1,33 @@
+/** A second home of a release, with proofs. Its runbook and its timer hold absolute paths, so it always lies in the same place. */
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+
+export const PROOFS_HOME = '/tmp/blackstart-released-proofs';
+/** In the kept script of the timer, this stands for the folder that Blackstart is installed in. */
+export const INSTALLED = '‹installed›';
+
+export const PROOFS_ENV = {
+  HOME: PROOFS_HOME,
+  PATH: `${join(PROOFS_HOME, 'bin')}:/usr/bin:/bin`,
+  BLACKSTART_DATA: join(PROOFS_HOME, 'data'),
+} as const;
+
+export const PROOF_VIEWS: Readonly<Record<string, readonly string[]>> = {
+  proofs: ['prove', '--list'],
+  runbook: ['runbook', 'show', 'till-restore'],
+  runs: ['runs'],
+  timer: ['timer', 'status'],
+  record: ['record', 'verify'],
+  page: ['report', 'verify', 'proof.html'],
+  year: ['report', 'verify', 'year.html'],
+};
+
+/** Does what the backup job of the till does each night. */
+export function backUpTill(day: Date): void {
+  const time = day.toISOString();
+  execFileSync('sqlite3', [
+    join(PROOFS_HOME, 'backups', `till-${time.slice(0, 16).replace(':', '')}Z.sqlite`),
+    `CREATE TABLE sales (id INTEGER PRIMARY KEY, what TEXT, at TEXT);
+     INSERT INTO sales (what, at) VALUES ('ticket', '${time}'), ('coffee', '${time}');`,
+  ]);
+}

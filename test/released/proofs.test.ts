@@ -1,0 +1,69 @@
+/** Proofs, a saved runbook, a timer, signed pages and the index of a release still work. `record-proofs.ts` wrote them. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { z } from 'zod';
+import { ROOT } from '../../electron/setup/places.mjs';
+import { callCommand } from '../support/call-command.ts';
+import { backUpTill, INSTALLED, PROOF_VIEWS, PROOFS_ENV, PROOFS_HOME } from './proofs-home.ts';
+import { whatIsGone } from './what-is-gone.ts';
+
+const RELEASES = globSync('*/proofs.json', { cwd: import.meta.dirname }).map((file) => dirname(file));
+const Kept = z.object({ at: z.iso.datetime(), views: z.record(z.string(), z.unknown()) });
+const installed = ROOT.replace(/\/$/u, '');
+const inHome = (name: string): string => join(PROOFS_HOME, name);
+const call = (...argv: string[]) => callCommand({ env: PROOFS_ENV, cwd: PROOFS_HOME }, ...argv);
+
+it('has a release with proofs', () => {
+  expect(RELEASES).toContain('85f2703');
+});
+
+describe.each(RELEASES)('proofs of release %s', (release) => {
+  const folder = join(import.meta.dirname, release);
+  const { at, views } = Kept.parse(JSON.parse(readFileSync(join(folder, 'proofs.json'), 'utf8')));
+
+  beforeAll(() => {
+    rmSync(PROOFS_HOME, { recursive: true, force: true });
+    mkdirSync(PROOFS_HOME, { mode: 0o700 });
+    execFileSync('tar', ['--extract', '--gzip', `--file=${join(folder, 'proofs.tar.gz')}`, '--directory', PROOFS_HOME]);
+    for (const file of ['data/nightly.sh', 'data/timer.json'].map(inHome))
+      writeFileSync(file, readFileSync(file, 'utf8').replaceAll(INSTALLED, installed));
+  });
+  afterAll(() => rmSync(PROOFS_HOME, { recursive: true, force: true }));
+  afterEach(() => {
+    vi.useRealTimers();
+  });
+
+  it.each(Object.entries(PROOF_VIEWS))('its data folder still says all that it said: %s', async (name, argv) => {
+    vi.useFakeTimers({ now: Date.parse(at), toFake: ['Date'] });
+    const { status, stdout, stderr } = await call(...argv, '--json');
+    expect(status, stderr).toBe(0);
+    expect(whatIsGone(views[name], JSON.parse(stdout.replaceAll(installed, INSTALLED)))).toEqual([]);
+  });
+
+  it('a signed page that was altered does not verify', async () => {
+    const page = readFileSync(inHome('proof.html'), 'utf8');
+    writeFileSync(inHome('altered.html'), page.replace('sales', 'wages'));
+    expect((await call('report', 'verify', 'altered.html')).status).toBe(1);
+  });
+
+  it('the script of its timer proves a new copy with the saved runbook', async () => {
+    backUpTill(new Date());
+    rmSync(inHome('night.prom'));
+    const night = spawnSync('sh', [inHome('data/nightly.sh')], { env: PROOFS_ENV });
+    expect(night.status, readFileSync(inHome('data/nightly.log'), 'utf8')).toBe(0);
+    expect(readFileSync(inHome('night.prom'), 'utf8')).toMatch(/^blackstart_prove_success 1$/mu);
+    expect((await call('timer', 'status')).status).toBe(0);
+  });
+
+  it('its saved runbook is rehearsed, and the record verifies afterwards', async () => {
+    expect((await call('run', 'till-restore', '--mode', 'rehearsal', '--by', 'Mara Lind')).status).toBe(0);
+    expect((await call('record', 'verify')).status).toBe(0);
+  });
+
+  it('its timer can be removed', async () => {
+    expect((await call('timer', 'remove')).status).toBe(0);
+    expect(readFileSync(inHome('table'), 'utf8')).toBe('');
+  });
+});
