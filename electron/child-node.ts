@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { app } from 'electron';
-import { appLayout } from './engine/platform/app-layout.ts';
+import { appLayout } from './engine/base/platform/app-layout.ts';
 
 /** @returns the Node that a package carries; in a checkout the one that `npm start` names, else the pinned one; null when there is none */
 export function findNodeForChildren(): string | null {

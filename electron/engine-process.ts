@@ -16,8 +16,8 @@ import {
   type ShellToEngineMessage,
 } from './contract/shell-engine-messages.ts';
 import { canHostEngine } from './electron-compat.ts';
-import { PROGRAM_FOLDER } from './engine/platform/app-layout.ts';
-import { findDataDir } from './engine/platform/data-dir.ts';
+import { PROGRAM_FOLDER } from './engine/base/platform/app-layout.ts';
+import { findDataDir } from './engine/base/platform/data-dir.ts';
 import { withoutInjectingVariables } from './security.ts';
 
 /** How long an engine may take to end by itself before it is killed. Its journal is safe either way. */

@@ -3,10 +3,10 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { app } from 'electron';
 import { programRoot } from './engine-process.ts';
-import { fromResources } from './engine/platform/app-layout.ts';
-import { isCheckout } from './engine/platform/checkout.ts';
-import { commandLineOf, findSuccessor, readProgramChoice } from './engine/platform/chosen-program.ts';
-import { findProgramsDir } from './engine/platform/data-dir.ts';
+import { fromResources } from './engine/base/platform/app-layout.ts';
+import { isCheckout } from './engine/base/platform/checkout.ts';
+import { commandLineOf, findSuccessor, readProgramChoice } from './engine/base/platform/chosen-program.ts';
+import { findProgramsDir } from './engine/base/platform/data-dir.ts';
 
 /** As a person calls it. */
 export function commandLine(): string {

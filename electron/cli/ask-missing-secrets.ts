@@ -1,8 +1,8 @@
 /** Secrets that checks could not get: a person at the terminal is asked for them, anybody else is told how to give them. */
 import type { CheckResult } from '../contract/readiness.ts';
 import type { Runbook } from '../contract/runbook.ts';
-import { storeSecret } from '../engine/credentials/obtain-secret.ts';
-import type { SecretStore } from '../engine/secrets/secret.ts';
+import { storeSecret } from '../engine/record/credentials/obtain-secret.ts';
+import type { SecretStore } from '../engine/base/secrets/secret.ts';
 import { askSecret } from './secret-input.ts';
 import type { Session } from './session.ts';
 

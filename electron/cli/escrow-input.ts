@@ -12,7 +12,7 @@ import { readKnownAnswer } from '../engine/escrow/register/known-answer-file.ts'
 import type { SampleTrial } from '../engine/escrow/register/trials.ts';
 import { askHidden } from './prompt.ts';
 import type { Session } from './session.ts';
-import { hintForMissing } from '../engine/files/path-hint.ts';
+import { hintForMissing } from '../engine/base/files/path-hint.ts';
 
 /** Files, or the files of folders that are named. EngineError `not-found` or `refused` */
 export function readShareInputs({ path }: Session, named: readonly string[], scheme: ShareScheme): ShareInput[] {

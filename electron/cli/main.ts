@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { EXIT, exitStatusOf, type ExitStatus } from '../contract/exit-codes.ts';
-import { choiceFile, findProgramsDir } from '../engine/platform/data-dir.ts';
-import { VERSION } from '../engine/platform/version.ts';
-import { findInstallation } from '../engine/tool/installation.ts';
+import { choiceFile, findProgramsDir } from '../engine/base/platform/data-dir.ts';
+import { VERSION } from '../engine/base/platform/version.ts';
+import { findInstallation } from '../engine/base/tool/installation.ts';
 import type { ProcessContext } from './terminal.ts';
 
 /** The reader of the output may leave (`| head`); a run goes on without a listener, and a full disk under the output is reported. */
@@ -18,8 +18,8 @@ async function handOverToChosenVersion(argv: readonly string[]): Promise<void> {
   const { kind, root } = findInstallation();
   const programsDir = findProgramsDir({ platform: process.platform, env: process.env, home: homedir() });
   if (kind === 'checkout' || !existsSync(choiceFile(programsDir))) return;
-  const { commandLineOf, findSuccessor, readProgramChoice } = await import('../engine/platform/chosen-program.ts');
-  const { replaceProcess } = await import('../engine/tool/replace-process.ts');
+  const { commandLineOf, findSuccessor, readProgramChoice } = await import('../engine/base/platform/chosen-program.ts');
+  const { replaceProcess } = await import('../engine/base/tool/replace-process.ts');
   const successor = findSuccessor(readProgramChoice(programsDir), { version: VERSION, root });
   if (successor !== null)
     replaceProcess(successor.node, [...process.execArgv, commandLineOf(successor), ...argv], process.env);
@@ -27,7 +27,7 @@ async function handOverToChosenVersion(argv: readonly string[]): Promise<void> {
 
 /** The steps of the First drill call these a dozen times, and loading the engine would take longer than their work. */
 async function runAsDrillTool(io: ProcessContext): Promise<ExitStatus> {
-  const { runDrillTool } = await import('../engine/drill/drill-tool.ts');
+  const { runDrillTool } = await import('../engine/console/drill/drill-tool.ts');
   try {
     await runDrillTool(io.argv.slice(2), (text) => void io.stdout.write(text));
     return EXIT.good;

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { EXIT_HELP } from '../contract/exit-codes.ts';
 import { toSentence } from '../contract/wording.ts';
-import { VERSION } from '../engine/platform/version.ts';
+import { VERSION } from '../engine/base/platform/version.ts';
 import { CliCommand } from './cli-command.ts';
 import { listCommands, optionDescription, type ListedCommand } from './command-tree.ts';
 

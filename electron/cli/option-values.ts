@@ -4,8 +4,8 @@ import type { z } from 'zod';
 import { EngineError } from '../contract/errors.ts';
 import { DAY_EXAMPLE, parseTypedDay, parseTypedTime, TIME_EXAMPLES } from '../contract/typed-time.ts';
 import { capitalize, toSentence } from '../contract/wording.ts';
-import { isFolder } from '../engine/files/file-access.ts';
-import { hintForMissing } from '../engine/files/path-hint.ts';
+import { isFolder } from '../engine/base/files/file-access.ts';
+import { hintForMissing } from '../engine/base/files/path-hint.ts';
 
 export const BY_OPTION = ['--by <name>', 'your name, for the record; default: the name of your account'] as const;
 export const TRUST_OPTION = [

@@ -1,7 +1,7 @@
 /** A command of ours as the caller can type it: from a checkout through npm, from a package by its name or path. */
 import { accessSync, constants, existsSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative } from 'node:path';
-import { findInstallation, kindOfInstallation } from '../engine/tool/installation.ts';
+import { findInstallation, kindOfInstallation } from '../engine/base/tool/installation.ts';
 import { quoteWord } from './quote-word.ts';
 
 /** Where a command was called. */

@@ -1,5 +1,5 @@
 import { EngineError } from '../contract/errors.ts';
-import { isFolder } from '../engine/files/file-access.ts';
+import { isFolder } from '../engine/base/files/file-access.ts';
 import type { Session } from './session.ts';
 
 /** The value of `--from`, or of the variable that stands for it: an address or a folder. */

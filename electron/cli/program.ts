@@ -30,7 +30,7 @@ import { EXIT, EXIT_HELP, exitStatusOf, type ExitStatus } from '../contract/exit
 import { withOwnCommands } from './own-command.ts';
 import { openSession } from './session.ts';
 import { createTerminal, type ProcessContext } from './terminal.ts';
-import { VERSION } from '../engine/platform/version.ts';
+import { VERSION } from '../engine/base/platform/version.ts';
 import { type CommandRunner, CliCommand, descendants } from './cli-command.ts';
 import { optionDescription } from './command-tree.ts';
 import { usageError } from './usage-error.ts';

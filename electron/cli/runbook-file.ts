@@ -1,9 +1,9 @@
 /** What the commands that write a runbook share. */
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
-import type { Author } from '../engine/authoring/runbook-text.ts';
-import { saveRunbook } from '../engine/authoring/save-runbook.ts';
-import { RUNBOOK_SUFFIX } from '../engine/runbook/library.ts';
+import type { Author } from '../engine/runbooks/authoring/runbook-text.ts';
+import { saveRunbook } from '../engine/runbooks/authoring/save-runbook.ts';
+import { RUNBOOK_SUFFIX } from '../engine/runbooks/format/library.ts';
 import type { Session } from './session.ts';
 
 export const OUT_OPTION = ['--out <path>', 'the file or folder to write to; default: this folder'] as const;

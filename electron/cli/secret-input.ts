@@ -4,7 +4,7 @@ import { EngineError } from '../contract/errors.ts';
 import { SIZE_LIMITS } from '../contract/limits.ts';
 import { askHidden } from './prompt.ts';
 import type { ProcessContext } from './terminal.ts';
-import { hintForReading } from '../engine/files/path-hint.ts';
+import { hintForReading } from '../engine/base/files/path-hint.ts';
 
 export interface SecretInputOptions {
   /** Name of an environment variable. */

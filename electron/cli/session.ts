@@ -5,18 +5,18 @@ import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
 import { EngineError, describeError } from '../contract/errors.ts';
 import { SIZE_LIMITS } from '../contract/limits.ts';
-import { systemClock } from '../engine/platform/clock.ts';
-import { findDataDir } from '../engine/platform/data-dir.ts';
-import type { DataFolderOptions } from '../engine/data-folder/folder-options.ts';
-import { openDataFolder, type DataFolder } from '../engine/data-folder/open-data-folder.ts';
-import { readDataFolder, type DataFolderReader } from '../engine/data-folder/read-data-folder.ts';
-import { readTextFile, readNamedFile } from '../engine/files/read-text-file.ts';
-import { findInstallation, type Installation } from '../engine/tool/installation.ts';
-import { credentialFilePath } from '../engine/credentials/credential-file-format.ts';
+import { systemClock } from '../engine/base/platform/clock.ts';
+import { findDataDir } from '../engine/base/platform/data-dir.ts';
+import type { DataFolderOptions } from '../engine/console/data-folder/folder-options.ts';
+import { openDataFolder, type DataFolder } from '../engine/console/data-folder/open-data-folder.ts';
+import { readDataFolder, type DataFolderReader } from '../engine/console/data-folder/read-data-folder.ts';
+import { readTextFile, readNamedFile } from '../engine/base/files/read-text-file.ts';
+import { findInstallation, type Installation } from '../engine/base/tool/installation.ts';
+import { credentialFilePath } from '../engine/record/credentials/credential-file-format.ts';
 import { formatOwnCommand } from './own-command.ts';
 import { askNewSecret, askSecret, readNamedSecret, type SecretInputOptions } from './secret-input.ts';
 import { createTerminal, type ProcessContext, type Terminal } from './terminal.ts';
-import { parseTypedPath } from '../engine/files/typed-path.ts';
+import { parseTypedPath } from '../engine/base/files/typed-path.ts';
 
 const Options = z.looseObject({
   json: z.boolean().optional(),

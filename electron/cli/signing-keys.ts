@@ -3,11 +3,11 @@ import { existsSync } from 'node:fs';
 import { EngineError } from '../contract/errors.ts';
 import { type ExitStatus, EXIT } from '../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../contract/limits.ts';
-import { readDeviceVkey, readTrustedKeys } from '../engine/data-folder/trusted-keys.ts';
-import { type Signer, parseSigningKey, type Verifier, parseVerifier } from '../engine/note/note.ts';
+import { readDeviceVkey, readTrustedKeys } from '../engine/console/data-folder/trusted-keys.ts';
+import { type Signer, parseSigningKey, type Verifier, parseVerifier } from '../engine/base/signed-note/note.ts';
 import type { Session } from './session.ts';
 import type { Terminal } from './terminal.ts';
-import { readTextFile } from '../engine/files/read-text-file.ts';
+import { readTextFile } from '../engine/base/files/read-text-file.ts';
 
 /** Without a file: the device key, which is made at first use. EngineError `waiting` while it is locked. */
 export async function readSigner(session: Session, keyFile: string | undefined): Promise<Signer> {

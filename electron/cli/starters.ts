@@ -3,7 +3,13 @@ import { existsSync, statSync } from 'node:fs';
 import { EngineError } from '../contract/errors.ts';
 import { NEW_RUNBOOK_QUESTIONS, type NewRunbookAnswers } from '../contract/new-runbook.ts';
 import type { BackupProof } from '../contract/prove.ts';
-import { listStarters, personaliseStarter, readStarter, starterFor, takesBackup } from '../engine/starters/starters.ts';
+import {
+  listStarters,
+  personaliseStarter,
+  readStarter,
+  starterFor,
+  takesBackup,
+} from '../engine/runbooks/starters/starters.ts';
 import { currentAuthor, saveNewRunbook } from './runbook-file.ts';
 import type { Session } from './session.ts';
 

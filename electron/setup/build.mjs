@@ -16,7 +16,7 @@ const TARGETS = {
   },
   shell: {
     configs: ['vite.main.config.ts', 'vite.preload.config.ts', 'vite.participants.config.ts'],
-    sources: ['electron/contract', 'electron/engine/platform'],
+    sources: ['electron/contract', 'electron/engine/base/platform'],
     flat: 'electron',
   },
   renderer: {

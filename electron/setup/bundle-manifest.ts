@@ -18,7 +18,7 @@ import {
 } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { openNote, signNote, type Signer, type Verifier } from '../engine/note/note.ts';
+import { openNote, signNote, type Signer, type Verifier } from '../engine/base/signed-note/note.ts';
 
 export const BUNDLE_MANIFEST = 'MANIFEST';
 const HEADER = 'blackstart/bundle/v1';

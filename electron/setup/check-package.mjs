@@ -1,6 +1,6 @@
 // `check-package.mjs FOLDER VKEY`: whether an unpacked application is, file by file, the one that was signed. Exit status 1 when it is not.
 import { existsSync, readFileSync } from 'node:fs';
-import { parseVerifier } from '../engine/note/note.ts';
+import { parseVerifier } from '../engine/base/signed-note/note.ts';
 import { checkBundle } from './bundle-manifest.ts';
 
 const [folder, key] = process.argv.slice(2);

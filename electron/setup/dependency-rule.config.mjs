@@ -1,23 +1,23 @@
 // Who may import whom, as dependency-cruiser reads it. Paths count from the checkout's root.
 
-/** The engine's folders from the ground up: each imports only those that stand before it. */
-export const FLOORS = `
-  platform note verify
-  files secrets document
-  tool journal people credentials assertion
-  runbook kit added authoring starters escrow
-  outage incident comms anchor action-items
-  servers program readiness prove tabletop
-  run/rules run/steps run/manager
-  report papers imported replicate
-  data-folder keep nightly drill home cover year page
-`
-  .trim()
-  .split(/\s+/);
+/** The engine's rooms from the ground up, each with its folders. A folder imports only those that stand before it. */
+const ROOMS = {
+  base: 'platform signed-note files secrets document tool assertion',
+  record: 'verify journal people credentials outage witnesses action-items',
+  runbooks: 'format kit own-runbooks authoring starters',
+  escrow: '',
+  proof: 'servers readiness prove',
+  recovery: 'incident comms tabletop run/rules run/steps run/manager',
+  reports: 'run-report signed-pages imported-runs replicate',
+  console: 'installation data-folder runbook-from-proof nightly drill home cover year window',
+};
+export const FLOORS = Object.entries(ROOMS).flatMap(([room, folders]) =>
+  folders === '' ? room : folders.split(' ').map((folder) => `${room}/${folder}`),
+);
 
 const CONTRACT = 'electron/contract/';
 const ENGINE = 'electron/engine/';
-const PLATFORM = `${ENGINE}platform/`;
+const PLATFORM = `${ENGINE}base/platform/`;
 const SHELL = 'electron/[^/]+\\.ts$';
 /** Each part of the house, and what it may import besides itself. */
 const PARTS = {
@@ -32,9 +32,9 @@ const PARTS = {
 /** Packages that only one part may use. */
 const PACKAGES = {
   electron: ['electron', [SHELL, 'electron/setup/']],
-  processes: ['(execa|@lydell/node-pty)', [`${ENGINE}tool/`]],
-  sqlite: ['(@types/)?better-sqlite3', [`${ENGINE}(journal|verify|readiness|drill)/`]],
-  s3: ['(@aws-sdk|@smithy)/[^/]+', [`${ENGINE}(readiness|replicate)/`]],
+  processes: ['(execa|@lydell/node-pty)', [`${ENGINE}base/tool/`]],
+  sqlite: ['(@types/)?better-sqlite3', [`${ENGINE}(record/journal|record/verify|proof|console/drill)/`]],
+  s3: ['(@aws-sdk|@smithy)/[^/]+', [`${ENGINE}(proof|reports/replicate)/`]],
 };
 
 const at = (paths) => `^(${paths.join('|')})`;
@@ -56,22 +56,22 @@ export const config = {
     ...FLOORS.map((folder, floor) =>
       rule(
         `floor-${folder}`,
-        'A folder of the engine imports only folders that stand before it in the list of floors.',
+        'A folder of the engine imports only folders that stand before it in the list of rooms.',
         { path: at([`${ENGINE}${folder}/`]) },
         { path: at([ENGINE]), pathNot: at(FLOORS.slice(0, floor + 1).map((name) => `${ENGINE}${name}/`)) },
       ),
     ),
     rule(
       'floor-missing',
-      'Each folder of the engine has its place in the list of floors.',
+      'Each folder of the engine has its place in the list of rooms.',
       { path: at([ENGINE]), pathNot: at(FLOORS.map((name) => `${ENGINE}${name}/`)) },
       {},
     ),
     rule(
       'verifier-is-independent',
       "The verifier shares no code with the journal's writer.",
-      { path: at([`${ENGINE}verify/`]) },
-      { path: at([ENGINE]), pathNot: at([`${ENGINE}(verify|note)/`]) },
+      { path: at([`${ENGINE}record/verify/`]) },
+      { path: at([ENGINE]), pathNot: at([`${ENGINE}(record/verify|base/signed-note)/`]) },
     ),
     rule(
       'no-node-in-the-page',

@@ -21,7 +21,7 @@ const fontKeeper = {
 };
 
 const bundle = await rolldown({
-  input: join(ROOT, 'electron/engine/report/render-report.ts'),
+  input: join(ROOT, 'electron/engine/reports/run-report/render-report.ts'),
   platform: 'node',
   plugins: [fontKeeper],
 });

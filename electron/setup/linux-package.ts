@@ -16,9 +16,9 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { listFiles } from '../engine/files/file-access.ts';
-import { appLayout } from '../engine/platform/app-layout.ts';
-import { desktopEntry } from '../engine/program/first-install.ts';
+import { listFiles } from '../engine/base/files/file-access.ts';
+import { appLayout } from '../engine/base/platform/app-layout.ts';
+import { desktopEntry } from '../engine/console/installation/first-install.ts';
 import { ROOT } from './places.mjs';
 
 const PLACE = '/opt/Blackstart';

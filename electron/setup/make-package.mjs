@@ -3,9 +3,9 @@ import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } fr
 import { join, posix } from 'node:path';
 import { build, Platform } from 'electron-builder';
 import { parse } from 'yaml';
-import { parseSigningKey, parseVerifier } from '../engine/note/note.ts';
-import { appLayout, PROGRAM_FOLDER } from '../engine/platform/app-layout.ts';
-import { signRunbooks } from '../engine/runbook/manifest.ts';
+import { parseSigningKey, parseVerifier } from '../engine/base/signed-note/note.ts';
+import { appLayout, PROGRAM_FOLDER } from '../engine/base/platform/app-layout.ts';
+import { signRunbooks } from '../engine/runbooks/format/manifest.ts';
 import { checkBundle, signBundle } from './bundle-manifest.ts';
 import { laySystemFiles, makeDeb } from './linux-package.ts';
 import { ROOT } from './places.mjs';

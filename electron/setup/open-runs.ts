@@ -5,11 +5,11 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { systemClock } from '../engine/platform/clock.ts';
-import { findDataDir } from '../engine/platform/data-dir.ts';
-import { firstDrillDataDir } from '../engine/drill/first-drill.ts';
-import { openJournalReader } from '../engine/journal/read-journal.ts';
-import { readRunSummaries } from '../engine/run/manager/read-runs.ts';
+import { systemClock } from '../engine/base/platform/clock.ts';
+import { findDataDir } from '../engine/base/platform/data-dir.ts';
+import { firstDrillDataDir } from '../engine/console/drill/first-drill.ts';
+import { openJournalReader } from '../engine/record/journal/read-journal.ts';
+import { readRunSummaries } from '../engine/recovery/run/manager/read-runs.ts';
 
 interface OpenRun {
   id: string;

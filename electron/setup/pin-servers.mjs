@@ -35,4 +35,7 @@ for (const [platform, subdir] of Object.entries(PLATFORMS)) {
   if (rows.size > 0) table[platform] = [...rows].map(([row, majors]) => `${row} ${majors.join(',')}`).sort();
 }
 if (Object.keys(table).length === 0) stop('nothing could be resolved, so the table stays as it is');
-writeFileSync(join(ROOT, 'electron/engine/servers/postgres-packages.json'), `${JSON.stringify(table, null, 2)}\n`);
+writeFileSync(
+  join(ROOT, 'electron/engine/proof/servers/postgres-packages.json'),
+  `${JSON.stringify(table, null, 2)}\n`,
+);

@@ -2,7 +2,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { VERSION } from '../engine/platform/version.ts';
+import { VERSION } from '../engine/base/platform/version.ts';
 
 const Library = z.object({
   name: z.string(),

@@ -8,17 +8,22 @@ const OWN_FOLDER = ['e2e', 'packaging'];
 /** Programs that tests run, and what only its own stage tests. */
 const LEFT_OUT = ['fixtures', 'shipping', 'install'];
 
+const inEngine = (folders) => folders.split(' ').map((folder) => `engine/${folder}`);
+
 /** Folders whose tests start servers and programs, or check passphrases: nine tenths of the unit tests' time. */
 export const SLOW = [
   ...['cli', 'integration', 'released', 'runbooks', 'setup'],
-  ...['action-items', 'credentials', 'escrow', 'journal', 'kit', 'page', 'people'].map((topic) => `engine/${topic}`),
-  ...['readiness', 'replicate', 'report', 'run', 'secrets', 'tool', 'verify'].map((topic) => `engine/${topic}`),
+  ...inEngine('base/secrets base/tool runbooks/kit escrow proof/readiness recovery/run console/window'),
+  ...inEngine('record/action-items record/credentials record/journal record/people record/verify'),
+  ...inEngine('reports/replicate reports/run-report'),
 ];
 
 /** Folders whose tests also run on macOS and Windows. One that needs Linux is guarded there with `it.runIf`. */
 export const PORTABLE = [
   ...['contract', 'renderer', 'systems'],
-  ...['anchor', 'comms', 'drill', 'files', 'nightly', 'note', 'platform'].map((topic) => `engine/${topic}`),
+  ...inEngine(
+    'base/files base/platform base/signed-note record/witnesses recovery/comms console/drill console/nightly',
+  ),
 ];
 
 /** Every test file, relative to the checkout, by suite. */

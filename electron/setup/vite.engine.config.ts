@@ -3,7 +3,7 @@ import { globSync } from 'node:fs';
 import { basename, dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vite';
-import { prepareRunbooks } from '../engine/runbook/prepare-runbooks.ts';
+import { prepareRunbooks } from '../engine/runbooks/format/prepare-runbooks.ts';
 import { OUTSIDE_BUNDLES } from './outside-bundles.mjs';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
@@ -50,7 +50,7 @@ function placeKeeper(): Plugin {
 
 /** The runbooks that ship, read now: at a start their bytes are only compared. Beside the modules, since Node reads data faster than a program that holds it. */
 function runbookKeeper(): Plugin {
-  const carrier = resolve(ROOT, 'electron/engine/runbook/prepared.ts');
+  const carrier = resolve(ROOT, 'electron/engine/runbooks/format/prepared.ts');
   const fileName = 'prepared-runbooks.json';
   return {
     name: 'blackstart-runbooks',
@@ -86,7 +86,7 @@ export default defineConfig({
       input: {
         blackstart: resolve(ROOT, 'electron/cli/main.ts'),
         'command-line': resolve(ROOT, 'electron/cli/program.ts'),
-        'engine-host': resolve(ROOT, 'electron/engine/page/engine-host.ts'),
+        'engine-host': resolve(ROOT, 'electron/engine/console/window/engine-host.ts'),
         ...programs(),
       },
       output: { format: 'es', entryFileNames: '[name].mjs', chunkFileNames: '[name]-[hash].mjs' },

@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { hashFile } from '../../electron/engine/files/hash-file.ts';
+import { hashFile } from '../../electron/engine/base/files/hash-file.ts';
 
 const ROUNDS = 3;
 const bytes = Math.round(Number(process.argv[2] ?? '2') * 2 ** 30);

@@ -5,8 +5,8 @@
 import { closeSync, fsyncSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemClock } from '../../electron/engine/platform/clock.ts';
-import { openJournal } from '../../electron/engine/journal/open-journal.ts';
+import { systemClock } from '../../electron/engine/base/platform/clock.ts';
+import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
 
 const events = Number(process.argv[2] ?? 2000);
 const dir = mkdtempSync(join(tmpdir(), 'append-bench-'));

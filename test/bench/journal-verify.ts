@@ -6,9 +6,9 @@
 import Database from 'better-sqlite3';
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { systemClock } from '../../electron/engine/platform/clock.ts';
-import { openJournal } from '../../electron/engine/journal/open-journal.ts';
-import { verifyRecord } from '../../electron/engine/verify/verify-record.ts';
+import { systemClock } from '../../electron/engine/base/platform/clock.ts';
+import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
+import { verifyRecord } from '../../electron/engine/record/verify/verify-record.ts';
 import {
   benchSize,
   makeBenchFolder,

@@ -8,8 +8,8 @@ import { RecordVerification } from '../../electron/contract/record.ts';
 import { Report } from '../../electron/contract/report.ts';
 import { RunDocument } from '../../electron/contract/run.ts';
 import { LintReport } from '../../electron/contract/runbook.ts';
-import { systemClock } from '../../electron/engine/platform/clock.ts';
-import { openJournal } from '../../electron/engine/journal/open-journal.ts';
+import { systemClock } from '../../electron/engine/base/platform/clock.ts';
+import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
 import type { CommandResult } from '../integration/command-line.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 

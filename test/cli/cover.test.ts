@@ -4,10 +4,10 @@ import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { Coverage } from '../../electron/contract/cover.ts';
 import { CheckResult } from '../../electron/contract/readiness.ts';
-import { judgeCover } from '../../electron/engine/cover/judge-cover.ts';
-import { listKnownBackups } from '../../electron/engine/cover/known-backups.ts';
-import { readDeployment } from '../../electron/engine/cover/read-deployment.ts';
-import { SHOP_PROOF } from '../engine/papers/shop-proof.ts';
+import { judgeCover } from '../../electron/engine/console/cover/judge-cover.ts';
+import { listKnownBackups } from '../../electron/engine/console/cover/known-backups.ts';
+import { readDeployment } from '../../electron/engine/console/cover/read-deployment.ts';
+import { SHOP_PROOF } from '../engine/reports/signed-pages/shop-proof.ts';
 import { commandFolder } from '../support/command-folder.ts';
 
 const COMPOSE = `name: shop

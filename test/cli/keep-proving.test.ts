@@ -8,10 +8,10 @@ import { text } from 'node:stream/consumers';
 import Database from 'better-sqlite3';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { listFiles } from '../../electron/engine/files/file-access.ts';
-import { openJournal } from '../../electron/engine/journal/open-journal.ts';
-import { postWebhook } from '../../electron/engine/nightly/webhook.ts';
-import { systemClock } from '../../electron/engine/platform/clock.ts';
+import { listFiles } from '../../electron/engine/base/files/file-access.ts';
+import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
+import { postWebhook } from '../../electron/engine/console/nightly/webhook.ts';
+import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 
 const ROW = 'private-page';

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { KitOverview, KitFile, InstalledKit, MissingItem, KitSummary } from '../../electron/contract/kit.ts';
 import { ReadinessReport } from '../../electron/contract/readiness.ts';
-import { formatSigningKey, generateSeed, signerFromSeed } from '../../electron/engine/note/note.ts';
+import { formatSigningKey, generateSeed, signerFromSeed } from '../../electron/engine/base/signed-note/note.ts';
 import { commandFolder, errorOf, type CommandFolder } from '../support/command-folder.ts';
 import type { CommandResult } from '../integration/command-line.ts';
 import { makeStick, type KitStick } from '../support/kit-stick.ts';

@@ -4,17 +4,17 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { RunDocument } from '../../electron/contract/run.ts';
-import { INDEX_EVERY_ENTRIES, type Journal, type JournalReader } from '../../electron/engine/journal/journal.ts';
-import { openJournal } from '../../electron/engine/journal/open-journal.ts';
-import { openJournalReader } from '../../electron/engine/journal/read-journal.ts';
-import { systemClock } from '../../electron/engine/platform/clock.ts';
+import { INDEX_EVERY_ENTRIES, type Journal, type JournalReader } from '../../electron/engine/record/journal/journal.ts';
+import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
+import { openJournalReader } from '../../electron/engine/record/journal/read-journal.ts';
+import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import {
   readRunDocuments,
   readRunSummaries,
   readRunView,
   readRunViews,
-} from '../../electron/engine/run/manager/read-runs.ts';
-import { RunIndex } from '../../electron/engine/run/manager/run-index.ts';
+} from '../../electron/engine/recovery/run/manager/read-runs.ts';
+import { RunIndex } from '../../electron/engine/recovery/run/manager/run-index.ts';
 import { toRunDocument } from '../../electron/contract/run/run-document.ts';
 import { ensureBuilt } from '../../electron/setup/build.mjs';
 import { BUILD } from '../../electron/setup/places.mjs';

@@ -1,7 +1,7 @@
 /** The lines and the gaps of a real rehearsal, as its report says them. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Report } from '../../electron/contract/report.ts';
-import { renderReport } from '../../electron/engine/report/render-report.ts';
+import { renderReport } from '../../electron/engine/reports/run-report/render-report.ts';
 import { RunAnswer } from '../integration/command-line.ts';
 import { countSteps } from '../lab/step-fidelity.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { globSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { findInstallation } from '../../electron/engine/tool/installation.ts';
+import { findInstallation } from '../../electron/engine/base/tool/installation.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { proveIn, rowsOf } from '../support/prove.ts';
 import { filesWith } from '../support/secret-traces.ts';

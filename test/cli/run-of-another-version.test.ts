@@ -1,8 +1,8 @@
 /** A record may hold a run that this version cannot read. Everything else goes on working beside it. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { openJournal } from '../../electron/engine/journal/open-journal.ts';
-import { systemClock } from '../../electron/engine/platform/clock.ts';
+import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
+import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 
 const cli = commandFolder();

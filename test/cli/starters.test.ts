@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { z } from 'zod';
-import { parseRunbook } from '../../electron/engine/runbook/parse.ts';
-import { listStarters, starterFor } from '../../electron/engine/starters/starters.ts';
+import { parseRunbook } from '../../electron/engine/runbooks/format/parse.ts';
+import { listStarters, starterFor } from '../../electron/engine/runbooks/starters/starters.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
 
 let here: CommandFolder;

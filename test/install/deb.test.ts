@@ -2,8 +2,13 @@
 import { cpSync, existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { formatSigningKey, generateSeed, parseVerifier, signerFromSeed } from '../../electron/engine/note/note.ts';
-import { VERSION } from '../../electron/engine/platform/version.ts';
+import {
+  formatSigningKey,
+  generateSeed,
+  parseVerifier,
+  signerFromSeed,
+} from '../../electron/engine/base/signed-note/note.ts';
+import { VERSION } from '../../electron/engine/base/platform/version.ts';
 import { checkBundle } from '../../electron/setup/bundle-manifest.ts';
 import { ensureElectron } from '../../electron/setup/electron-runtime.mjs';
 import { makePackage } from '../../electron/setup/package.mjs';

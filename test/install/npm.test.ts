@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, globSync, mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { VERSION } from '../../electron/engine/platform/version.ts';
+import { VERSION } from '../../electron/engine/base/platform/version.ts';
 import { ensureElectron } from '../../electron/setup/electron-runtime.mjs';
 import { npmCommand } from '../../electron/setup/install.mjs';
 import { ROOT } from '../../electron/setup/places.mjs';

@@ -6,13 +6,13 @@ import { DatabaseSync } from 'node:sqlite';
 import { split } from 'shamir-secret-sharing';
 import { Decrypter, Encrypter, identityToRecipient } from 'age-encryption';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { systemClock } from '../../electron/engine/platform/clock.ts';
-import { openDataFolder } from '../../electron/engine/data-folder/open-data-folder.ts';
-import { enrollDrillKey } from '../../electron/engine/drill/enroll-drill-key.ts';
-import { FIRST_DRILL_PEOPLE, prepareDrillMaterial } from '../../electron/engine/drill/first-drill.ts';
-import { sealValue } from '../../electron/engine/drill/seal-value.ts';
-import { findInstallation } from '../../electron/engine/tool/installation.ts';
-import { drillHost, makeMaterial, RUNBOOK_DIR, type Material } from '../engine/drill/drill-material.ts';
+import { systemClock } from '../../electron/engine/base/platform/clock.ts';
+import { openDataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
+import { enrollDrillKey } from '../../electron/engine/console/drill/enroll-drill-key.ts';
+import { FIRST_DRILL_PEOPLE, prepareDrillMaterial } from '../../electron/engine/console/drill/first-drill.ts';
+import { sealValue } from '../../electron/engine/console/drill/seal-value.ts';
+import { findInstallation } from '../../electron/engine/base/tool/installation.ts';
+import { drillHost, makeMaterial, RUNBOOK_DIR, type Material } from '../engine/console/drill/drill-material.ts';
 import { blackstart, ReadyAnswer, RunAnswer, stepOf } from './command-line.ts';
 
 const env = {

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Report } from '../../electron/contract/report.ts';
-import { renderReport } from '../../electron/engine/report/render-report.ts';
+import { renderReport } from '../../electron/engine/reports/run-report/render-report.ts';
 import type { Usage } from '../support/day/messages.ts';
 import {
   JUMPS_MS,

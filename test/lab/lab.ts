@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { proxyPasswordSecrets } from '../../electron/engine/secrets/proxy-secrets.ts';
-import { createRedactor } from '../../electron/engine/secrets/create-redactor.ts';
+import { proxyPasswordSecrets } from '../../electron/engine/base/secrets/proxy-secrets.ts';
+import { createRedactor } from '../../electron/engine/base/secrets/create-redactor.ts';
 import { labPlace, say } from './place.ts';
 import { allUnits, inOrder } from './registry.ts';
 import { tracesOf } from './traces.ts';

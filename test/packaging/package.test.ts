@@ -17,7 +17,12 @@ import { join } from 'node:path';
 import { getRawHeader } from '@electron/asar';
 import { FuseState, FuseV1Options, getCurrentFuseWire } from '@electron/fuses';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { formatSigningKey, generateSeed, parseVerifier, signerFromSeed } from '../../electron/engine/note/note.ts';
+import {
+  formatSigningKey,
+  generateSeed,
+  parseVerifier,
+  signerFromSeed,
+} from '../../electron/engine/base/signed-note/note.ts';
 import { checkBundle } from '../../electron/setup/bundle-manifest.ts';
 import { makePackage } from '../../electron/setup/package.mjs';
 import { buildUtilityHost } from '../support/electron.ts';

@@ -3,8 +3,8 @@ import { globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { checkAnswers } from '../../electron/engine/run/manager/answers.ts';
-import { currentStepPath } from '../../electron/engine/run/manager/former-ids.ts';
+import { checkAnswers } from '../../electron/engine/recovery/run/manager/answers.ts';
+import { currentStepPath } from '../../electron/engine/recovery/run/manager/former-ids.ts';
 import { SHIPPED } from '../support/shipped-runbooks.ts';
 import { plansIn, questionsOf } from './questions.ts';
 

@@ -7,7 +7,7 @@ import {
   type RunPlan,
 } from '../../electron/contract/run/plan.ts';
 import type { RunbookSnapshot } from '../../electron/contract/run/snapshot.ts';
-import { listRunbooks } from '../../electron/engine/runbook/library.ts';
+import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
 
 /** By the id of each runbook and each part in a folder. */
 export function plansIn(folder: string): Map<string, RunPlan> {

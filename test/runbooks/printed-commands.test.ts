@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
 import { z } from 'zod';
-import { lintDraft } from '../../electron/engine/runbook/lint.ts';
+import { lintDraft } from '../../electron/engine/runbooks/format/lint.ts';
 import { ROOT } from '../../electron/setup/places.mjs';
-import { compose, parse, step } from '../engine/runbook/compose.ts';
+import { compose, parse, step } from '../engine/runbooks/format/compose.ts';
 import { shellWords } from '../support/shell-words.ts';
 
 const Printed = z.array(

@@ -1,7 +1,7 @@
 /** Every shipped runbook is played through at the table, by the engine that runs the real thing: no step is out of reach, no branch leads nowhere. */
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { listRunbooks } from '../../electron/engine/runbook/library.ts';
+import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
 import { ROOT } from '../../electron/setup/places.mjs';
 import { finish, openLab } from '../support/run-lab.ts';
 

@@ -1,7 +1,7 @@
 /** What the lab's one cluster and one password cannot show of Veza's runbooks. */
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { commandLinesOf } from '../../electron/engine/runbook/commands.ts';
+import { commandLinesOf } from '../../electron/engine/runbooks/format/commands.ts';
 import { shippedRunbooks } from '../support/shipped-runbooks.ts';
 
 const blocks = shippedRunbooks()

@@ -17,8 +17,8 @@ beforeEach(() => {
   symlinkSync(MODULES, join(root, 'node_modules'));
   plant('electron/contract/word.ts', 'export type Word = string;\n');
   plant(
-    'electron/engine/journal/write.ts',
-    "import type { Word } from '../../contract/word.ts';\nexport type Row = Word;\n",
+    'electron/engine/record/journal/write.ts',
+    "import type { Word } from '../../../contract/word.ts';\nexport type Row = Word;\n",
   );
   plant(
     'renderer/src/page.tsx',
@@ -26,7 +26,7 @@ beforeEach(() => {
   );
   plant(
     'test/a.test.ts',
-    "import type { Row } from '../electron/engine/journal/write.ts';\nexport const row: Row = '';\n",
+    "import type { Row } from '../electron/engine/record/journal/write.ts';\nexport const row: Row = '';\n",
   );
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
@@ -39,26 +39,26 @@ describe('the dependency rule', () => {
   });
 
   it.each([
-    ['part-contract', 'electron/contract/a.ts', '../engine/journal/write.ts'],
+    ['part-contract', 'electron/contract/a.ts', '../engine/record/journal/write.ts'],
     ['no-node-in-the-page', 'electron/contract/a.ts', 'node:fs'],
-    ['part-engine', 'electron/engine/run/manager/a.ts', '../../../main.ts'],
-    ['part-engine', 'electron/engine/page/a.ts', '../../../test/a.test.ts'],
+    ['part-engine', 'electron/engine/recovery/run/manager/a.ts', '../../../../main.ts'],
+    ['part-engine', 'electron/engine/console/window/a.ts', '../../../../test/a.test.ts'],
     ['part-cli', 'electron/cli/a.ts', '../main.ts'],
     ['part-cli', 'electron/cli/a.ts', '../../renderer/src/page.tsx'],
-    ['part-renderer', 'renderer/src/a.tsx', '../../electron/engine/journal/write.ts'],
+    ['part-renderer', 'renderer/src/a.tsx', '../../electron/engine/record/journal/write.ts'],
     ['no-node-in-the-page', 'renderer/src/a.tsx', 'node:fs'],
-    ['part-shell', 'electron/a.ts', './engine/journal/write.ts'],
-    ['floor-tool', 'electron/engine/tool/a.ts', '../journal/write.ts'],
-    ['floor-run/rules', 'electron/engine/run/rules/a.ts', '../steps/execute.ts'],
-    ['floor-missing', 'electron/engine/a.ts', './journal/write.ts'],
-    ['package-electron', 'electron/engine/page/a.ts', 'electron'],
-    ['package-processes', 'electron/engine/run/steps/a.ts', 'execa'],
-    ['package-processes', 'electron/engine/run/steps/a.ts', '@lydell/node-pty'],
-    ['package-sqlite', 'electron/engine/run/steps/a.ts', 'better-sqlite3'],
-    ['package-s3', 'electron/engine/run/steps/a.ts', '@aws-sdk/client-s3'],
-    ['verifier-is-independent', 'electron/engine/verify/a.ts', '../files/read.ts'],
+    ['part-shell', 'electron/a.ts', './engine/record/journal/write.ts'],
+    ['floor-base/tool', 'electron/engine/base/tool/a.ts', '../../record/journal/write.ts'],
+    ['floor-recovery/run/rules', 'electron/engine/recovery/run/rules/a.ts', '../steps/execute.ts'],
+    ['floor-missing', 'electron/engine/a.ts', './record/journal/write.ts'],
+    ['package-electron', 'electron/engine/console/window/a.ts', 'electron'],
+    ['package-processes', 'electron/engine/recovery/run/steps/a.ts', 'execa'],
+    ['package-processes', 'electron/engine/recovery/run/steps/a.ts', '@lydell/node-pty'],
+    ['package-sqlite', 'electron/engine/recovery/run/steps/a.ts', 'better-sqlite3'],
+    ['package-s3', 'electron/engine/recovery/run/steps/a.ts', '@aws-sdk/client-s3'],
+    ['verifier-is-independent', 'electron/engine/record/verify/a.ts', '../../base/files/read.ts'],
   ])('catches a planted breach of %s (%s → %s)', async (rule, file, place) => {
-    for (const file of ['main', 'engine/run/steps/execute', 'engine/files/read'])
+    for (const file of ['main', 'engine/recovery/run/steps/execute', 'engine/base/files/read'])
       plant(`electron/${file}.ts`, 'export const one = 1;\n');
     plant(file, importOf(place));
     const { read, present, violations } = await checkDependencies(root);
@@ -67,8 +67,8 @@ describe('the dependency rule', () => {
   });
 
   it('catches a circle', async () => {
-    plant('electron/engine/page/a.ts', "import { b } from './b.ts';\nexport const a = (): number => b();\n");
-    plant('electron/engine/page/b.ts', "import { a } from './a.ts';\nexport const b = (): number => a();\n");
+    plant('electron/engine/console/window/a.ts', "import { b } from './b.ts';\nexport const a = (): number => b();\n");
+    plant('electron/engine/console/window/b.ts', "import { a } from './a.ts';\nexport const b = (): number => a();\n");
     const { violations } = await checkDependencies(root);
     expect(violations.map(({ rule }) => rule)).toContain('no-circles');
   });

@@ -8,7 +8,7 @@ import { buildProgram } from '../../electron/cli/program.ts';
 import { CheckBlock } from '../../electron/contract/check.ts';
 import { StepBlock } from '../../electron/contract/step.ts';
 import { ESCROW_EVENTS } from '../../electron/engine/escrow/register/events.ts';
-import { parseAnswers } from '../../electron/engine/run/manager/answers.ts';
+import { parseAnswers } from '../../electron/engine/recovery/run/manager/answers.ts';
 import { FLOORS } from '../../electron/setup/dependency-rule.config.mjs';
 
 const ROOT = resolve(import.meta.dirname, '..', '..');
@@ -113,7 +113,10 @@ it('the specification of escrow names every event of it', () => {
 });
 
 it('the page about the architecture lists the folders of the engine in their order', () => {
-  const table = page('dev/architecture.md').split('| folder | topic |')[1]?.split('\n\n')[0] ?? '';
-  const named = [...table.matchAll(/`([\w/-]+)\/`/gu)].map(([, folder = '']) => folder);
+  const rows = [...page('dev/architecture.md').matchAll(/^\| `(\w+)\/` \|[^|]+\|([^|]*)\|$/gmu)];
+  const named = rows.flatMap(([, room = '', cell = '']) => {
+    const folders = [...cell.matchAll(/`([\w/-]+)\/`/gu)].map(([, folder = '']) => `${room}/${folder}`);
+    return folders.length === 0 ? room : folders;
+  });
   expect(named).toEqual([...FLOORS]);
 });

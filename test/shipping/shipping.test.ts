@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { appLayout } from '../../electron/engine/platform/app-layout.ts';
+import { appLayout } from '../../electron/engine/base/platform/app-layout.ts';
 import { ensureElectron } from '../../electron/setup/electron-runtime.mjs';
 import { makePackage } from '../../electron/setup/package.mjs';
 import { openPackagedWindow, startFirstDrill } from '../support/packaged-window.ts';

@@ -1,13 +1,13 @@
 /** A rehearsal in the real engine, for the measurements in test/bench. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { openJournal } from '../../electron/engine/journal/open-journal.ts';
-import { createPeople } from '../../electron/engine/people/people.ts';
-import { systemClock } from '../../electron/engine/platform/clock.ts';
-import { RunManager } from '../../electron/engine/run/manager/run-manager.ts';
-import { runWithAnswers } from '../../electron/engine/run/manager/run-with-answers.ts';
-import { loadRunbook } from '../../electron/engine/runbook/load-runbook.ts';
-import { createRunTool } from '../../electron/engine/tool/run-tool.ts';
+import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
+import { createPeople } from '../../electron/engine/record/people/people.ts';
+import { systemClock } from '../../electron/engine/base/platform/clock.ts';
+import { RunManager } from '../../electron/engine/recovery/run/manager/run-manager.ts';
+import { runWithAnswers } from '../../electron/engine/recovery/run/manager/run-with-answers.ts';
+import { loadRunbook } from '../../electron/engine/runbooks/format/load-runbook.ts';
+import { createRunTool } from '../../electron/engine/base/tool/run-tool.ts';
 import { secondsOf } from './bench-figures.ts';
 
 /** Seconds from reading the runbook to the durable end of the run, in a new data folder below `folder`. */

@@ -1,7 +1,7 @@
 /** Calls of a page to an engine in this process; each result is read as the page reads it. */
 import { METHODS, type MethodName, type MethodParams, type MethodResult } from '../../electron/contract/methods.ts';
-import type { ConsoleEngine } from '../../electron/engine/page/page-engine.ts';
-import { callHandler } from '../../electron/engine/page/serve-page.ts';
+import type { ConsoleEngine } from '../../electron/engine/console/window/page-engine.ts';
+import { callHandler } from '../../electron/engine/console/window/serve-page.ts';
 
 export async function callEngine<M extends MethodName>(
   engine: Pick<ConsoleEngine, 'handlers'>,

@@ -1,13 +1,13 @@
 /** A run of which everything is known, and one of which nothing is beyond that it happened. */
-import { VERSION } from '../../electron/engine/platform/version.ts';
+import { VERSION } from '../../electron/engine/base/platform/version.ts';
 import type { CheckResult, ReadinessReport } from '../../electron/contract/readiness.ts';
 import type { EscrowedKey, Report } from '../../electron/contract/report.ts';
 import type { ReportFacts } from '../../electron/contract/report-facts.ts';
-import type { JournalEvent } from '../../electron/engine/journal/journal.ts';
-import { generateSigner } from '../../electron/engine/note/note.ts';
-import { withSignatures } from '../../electron/engine/report/read-report.ts';
+import type { JournalEvent } from '../../electron/engine/record/journal/journal.ts';
+import { generateSigner } from '../../electron/engine/base/signed-note/note.ts';
+import { withSignatures } from '../../electron/engine/reports/run-report/read-report.ts';
 import { runView, smallRunbook, stepView } from './run-view.ts';
-import { buildReport, type ReportSources } from '../../electron/engine/report/build-report.ts';
+import { buildReport, type ReportSources } from '../../electron/engine/reports/run-report/build-report.ts';
 
 export const AT = (minute: number, second = 0): string =>
   new Date(Date.UTC(2026, 8, 15, 1, 12 + minute, second)).toISOString();

@@ -1,8 +1,8 @@
 /** Imports a kit, to be killed on the way: `import-child.ts DATA STICK VKEY`. */
-import { systemClock } from '../../electron/engine/platform/clock.ts';
-import { openJournal } from '../../electron/engine/journal/open-journal.ts';
-import { importKit } from '../../electron/engine/kit/import-kit.ts';
-import { parseVerifier } from '../../electron/engine/note/note.ts';
+import { systemClock } from '../../electron/engine/base/platform/clock.ts';
+import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
+import { importKit } from '../../electron/engine/runbooks/kit/import-kit.ts';
+import { parseVerifier } from '../../electron/engine/base/signed-note/note.ts';
 
 const [dataDir = '', folder = '', vkey = ''] = process.argv.slice(2);
 const clock = systemClock();

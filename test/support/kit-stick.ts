@@ -1,9 +1,9 @@
 /** A stick with a kit, and a laptop's data folder to import it into: real files, real signatures. */
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { generateSigner, signNote, type Signer } from '../../electron/engine/note/note.ts';
-import { signKit } from '../../electron/engine/kit/sign-kit.ts';
-import { kitRoot, kitsFolder } from '../../electron/engine/files/kit-place.ts';
+import { generateSigner, signNote, type Signer } from '../../electron/engine/base/signed-note/note.ts';
+import { signKit } from '../../electron/engine/runbooks/kit/sign-kit.ts';
+import { kitRoot, kitsFolder } from '../../electron/engine/base/files/kit-place.ts';
 import { diskFolder } from './record/disk-folder.ts';
 import { wikiRunbook, wikiStep } from './command-folder.ts';
 

@@ -7,9 +7,13 @@ import { planRun } from '../../electron/contract/run/plan.ts';
 import { RunSnapshot } from '../../electron/contract/run/snapshot.ts';
 import { type StepBlock, StepBlock as StepSchema } from '../../electron/contract/step.ts';
 import type { Mode } from '../../electron/contract/vocabulary.ts';
-import { findNextActions, type NextActions, type StepEvaluator } from '../../electron/engine/run/rules/next-actions.ts';
-import { decideCommand, type Actor } from '../../electron/engine/run/rules/decide-command.ts';
-import type { ResolvedCommand } from '../../electron/engine/run/rules/resolved-command.ts';
+import {
+  findNextActions,
+  type NextActions,
+  type StepEvaluator,
+} from '../../electron/engine/recovery/run/rules/next-actions.ts';
+import { decideCommand, type Actor } from '../../electron/engine/recovery/run/rules/decide-command.ts';
+import type { ResolvedCommand } from '../../electron/engine/recovery/run/rules/resolved-command.ts';
 import type { CommandDecision } from '../../electron/contract/run/command-decision.ts';
 
 export const KIM: Actor = { id: 'kim', name: 'Kim' };

@@ -3,13 +3,13 @@
  * `seq type step` on stdout, written before anything else happens.
  */
 import { writeSync } from 'node:fs';
-import { systemClock } from '../../electron/engine/platform/clock.ts';
-import { openJournal } from '../../electron/engine/journal/open-journal.ts';
-import { createPeople } from '../../electron/engine/people/people.ts';
-import { loadRunbook } from '../../electron/engine/runbook/load-runbook.ts';
-import { runWithAnswers } from '../../electron/engine/run/manager/run-with-answers.ts';
-import { RunManager } from '../../electron/engine/run/manager/run-manager.ts';
-import { createRunTool } from '../../electron/engine/tool/run-tool.ts';
+import { systemClock } from '../../electron/engine/base/platform/clock.ts';
+import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
+import { createPeople } from '../../electron/engine/record/people/people.ts';
+import { loadRunbook } from '../../electron/engine/runbooks/format/load-runbook.ts';
+import { runWithAnswers } from '../../electron/engine/recovery/run/manager/run-with-answers.ts';
+import { RunManager } from '../../electron/engine/recovery/run/manager/run-manager.ts';
+import { createRunTool } from '../../electron/engine/base/tool/run-tool.ts';
 
 const [dataDir = '', book = '', what = 'start'] = process.argv.slice(2);
 const clock = systemClock();

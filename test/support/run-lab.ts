@@ -9,17 +9,17 @@ import type { Inject, Runbook } from '../../electron/contract/runbook.ts';
 import type { ObservedFault } from '../../electron/contract/suspect.ts';
 import { toRunDocument } from '../../electron/contract/run/run-document.ts';
 import type { Mode } from '../../electron/contract/vocabulary.ts';
-import { systemClock, type Clock } from '../../electron/engine/platform/clock.ts';
-import type { Journal, JournalEvent } from '../../electron/engine/journal/journal.ts';
-import { openJournal } from '../../electron/engine/journal/open-journal.ts';
-import { createPeople, type People } from '../../electron/engine/people/people.ts';
-import { loadRunbook } from '../../electron/engine/runbook/load-runbook.ts';
-import { createRunTool } from '../../electron/engine/tool/run-tool.ts';
-import { Answers } from '../../electron/engine/run/manager/answers.ts';
-import { runWithAnswers, type RunOutcome } from '../../electron/engine/run/manager/run-with-answers.ts';
-import { RunManager } from '../../electron/engine/run/manager/run-manager.ts';
-import type { LiveRun } from '../../electron/engine/run/manager/live-run.ts';
-import type { StartRequest } from '../../electron/engine/run/manager/start.ts';
+import { systemClock, type Clock } from '../../electron/engine/base/platform/clock.ts';
+import type { Journal, JournalEvent } from '../../electron/engine/record/journal/journal.ts';
+import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
+import { createPeople, type People } from '../../electron/engine/record/people/people.ts';
+import { loadRunbook } from '../../electron/engine/runbooks/format/load-runbook.ts';
+import { createRunTool } from '../../electron/engine/base/tool/run-tool.ts';
+import { Answers } from '../../electron/engine/recovery/run/manager/answers.ts';
+import { runWithAnswers, type RunOutcome } from '../../electron/engine/recovery/run/manager/run-with-answers.ts';
+import { RunManager } from '../../electron/engine/recovery/run/manager/run-manager.ts';
+import type { LiveRun } from '../../electron/engine/recovery/run/manager/live-run.ts';
+import type { StartRequest } from '../../electron/engine/recovery/run/manager/start.ts';
 
 export interface LabOptions {
   /** A folder that exists already, to open it a second time. */

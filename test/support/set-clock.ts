@@ -1,5 +1,5 @@
 /** A clock that tests set by hand; `sleep` ends at once and moves it. */
-import type { Clock } from '../../electron/engine/platform/clock.ts';
+import type { Clock } from '../../electron/engine/base/platform/clock.ts';
 
 export interface SetClock extends Clock {
   /** Both clocks move on. */

@@ -1,7 +1,7 @@
 /** The runbooks that ship, as the engine reads them. */
 import { join } from 'node:path';
 import type { Runbook } from '../../electron/contract/runbook.ts';
-import { listRunbooks } from '../../electron/engine/runbook/library.ts';
+import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
 import { ROOT } from '../../electron/setup/places.mjs';
 
 export const SHIPPED = join(ROOT, 'runbooks');

@@ -1,5 +1,5 @@
 /** A clock that stands until a test moves it; `sleep` ends when its time has come. */
-import type { Clock } from '../../electron/engine/platform/clock.ts';
+import type { Clock } from '../../electron/engine/base/platform/clock.ts';
 
 export interface SteppedClock extends Clock {
   /** Both clocks move on, and whoever slept until then wakes, in order. */

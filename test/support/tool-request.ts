@@ -4,9 +4,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { vi } from 'vitest';
-import { createRedactor } from '../../electron/engine/secrets/create-redactor.ts';
-import { spawnerIn } from '../../electron/engine/tool/spawner.ts';
-import type { OutputSink, ToolRequest } from '../../electron/engine/tool/tool.ts';
+import { createRedactor } from '../../electron/engine/base/secrets/create-redactor.ts';
+import { spawnerIn } from '../../electron/engine/base/tool/spawner.ts';
+import type { OutputSink, ToolRequest } from '../../electron/engine/base/tool/tool.ts';
 
 export interface MemorySink extends OutputSink {
   text(): string;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { isStorableName, pathBelow, toSlashes } from '../../electron/engine/platform/paths.ts';
-import { toolEnvironment } from '../../electron/engine/tool/environment.ts';
+import { isStorableName, pathBelow, toSlashes } from '../../electron/engine/base/platform/paths.ts';
+import { toolEnvironment } from '../../electron/engine/base/tool/environment.ts';
 
 describe('a path', () => {
   it.each([

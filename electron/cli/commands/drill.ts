@@ -1,21 +1,21 @@
 import { join } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import { describeEmulation, FIRST_DRILL_ID } from '../../contract/drill.ts';
-import { drillEnvironment, openFirstDrill } from '../../engine/drill/open-first-drill.ts';
-import { DRILL_TOOLS, runDrillTool } from '../../engine/drill/drill-tool.ts';
-import { createDrillCalendar, listDrillDates } from '../../engine/drill/calendar.ts';
-import { renderDrillCalendar } from '../../engine/drill/calendar-file.ts';
-import { listDueDrills } from '../../engine/drill/due-drills.ts';
-import { writeReport } from '../../engine/report/write-report.ts';
-import { runReadinessChecks } from '../../engine/data-folder/run-readiness-checks.ts';
-import type { DataFolder } from '../../engine/data-folder/open-data-folder.ts';
-import { createSecretStore } from '../../engine/secrets/secret-store.ts';
+import { drillEnvironment, openFirstDrill } from '../../engine/console/drill/open-first-drill.ts';
+import { DRILL_TOOLS, runDrillTool } from '../../engine/console/drill/drill-tool.ts';
+import { createDrillCalendar, listDrillDates } from '../../engine/console/drill/calendar.ts';
+import { renderDrillCalendar } from '../../engine/console/drill/calendar-file.ts';
+import { listDueDrills } from '../../engine/console/drill/due-drills.ts';
+import { writeReport } from '../../engine/reports/run-report/write-report.ts';
+import { runReadinessChecks } from '../../engine/console/data-folder/run-readiness-checks.ts';
+import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import { createSecretStore } from '../../engine/base/secrets/secret-store.ts';
 import { runInTerminal } from '../run-in-terminal.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
 import { drillScoreCommand } from './drill-score.ts';
 import { CliCommand } from '../cli-command.ts';
-import { renderReport } from '../../engine/report/render-report.ts';
+import { renderReport } from '../../engine/reports/run-report/render-report.ts';
 
 export function drillCommand(): CliCommand {
   return new CliCommand('drill')

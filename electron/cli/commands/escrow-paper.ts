@@ -6,7 +6,7 @@ import { inspectNetwork } from '../../engine/escrow/register/network.ts';
 import { renderEscrowDocument } from '../../engine/escrow/register/escrow-documents.ts';
 import { quorumSentences, registerForPeople } from '../../engine/escrow/register/quorum-view.ts';
 import { signVerification } from '../../engine/escrow/register/record-verification.ts';
-import { writeReport } from '../../engine/report/write-report.ts';
+import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import { passphraseFromVariable, parseWholeNumber } from '../escrow-input.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';

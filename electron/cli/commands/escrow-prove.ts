@@ -5,7 +5,7 @@ import { KeyFormat } from '../../contract/escrow.ts';
 import { detectKeyFormat } from '../../engine/escrow/key/recognise-format.ts';
 import { proveKey } from '../../engine/escrow/quorum/ask-quorum.ts';
 import { loadSampleTrial, toSampleProof, type SampleTrial } from '../../engine/escrow/register/trials.ts';
-import { toPlainUtf8, passphraseSpellings, normalizeSecret } from '../../engine/files/typed-secret.ts';
+import { toPlainUtf8, passphraseSpellings, normalizeSecret } from '../../engine/base/files/typed-secret.ts';
 import { readKnownAnswers, passphraseFromVariable, readKeyInput } from '../escrow-input.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';

@@ -8,7 +8,7 @@ import { readCommitments } from '../../engine/escrow/register/commitments-file.t
 import { currentVersion } from '../../engine/escrow/register/register-state.ts';
 import { requireKey } from '../../engine/escrow/register/register.ts';
 import { toShareSet, verifyKey } from '../../engine/escrow/register/verify.ts';
-import { parseVerifier } from '../../engine/note/note.ts';
+import { parseVerifier } from '../../engine/base/signed-note/note.ts';
 import { readShareInput } from '../escrow-input.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';

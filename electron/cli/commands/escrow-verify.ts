@@ -17,7 +17,7 @@ import {
 } from '../../engine/escrow/register/register.ts';
 import { trialsOfSet, type SampleTrial } from '../../engine/escrow/register/trials.ts';
 import { verifyKey, type VerificationOutcome } from '../../engine/escrow/register/verify.ts';
-import { personId } from '../../engine/people/people.ts';
+import { personId } from '../../engine/record/people/people.ts';
 import {
   readKnownAnswers,
   passphraseFromVariable,

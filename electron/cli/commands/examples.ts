@@ -1,4 +1,4 @@
-import { areExamplesHidden, setExamplesHidden } from '../../engine/runbook/examples.ts';
+import { areExamplesHidden, setExamplesHidden } from '../../engine/runbooks/format/examples.ts';
 import { CliCommand } from '../cli-command.ts';
 import type { Session } from '../session.ts';
 

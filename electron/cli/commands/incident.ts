@@ -3,8 +3,8 @@ import { EngineError } from '../../contract/errors.ts';
 import { IncidentReport } from '../../contract/incident.ts';
 import { pluralize, formatDuration, formatUtcDateTime, formatUtcTime } from '../../contract/wording.ts';
 import type { IncidentMember, IncidentMode, IncidentView } from '../../contract/incident-view.ts';
-import { renderIncidentReport } from '../../engine/incident/incident-report.ts';
-import { writeReport } from '../../engine/report/write-report.ts';
+import { renderIncidentReport } from '../../engine/recovery/incident/incident-report.ts';
+import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import type { Colour, Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
 

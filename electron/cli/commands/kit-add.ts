@@ -1,7 +1,7 @@
 import { EngineError } from '../../contract/errors.ts';
 import { formatBytes } from '../../contract/wording.ts';
-import { addImage } from '../../engine/servers/added-images.ts';
-import { mariaDbAdvice, mongoDbAdvice } from '../../engine/servers/install-advice.ts';
+import { addImage } from '../../engine/proof/servers/added-images.ts';
+import { mariaDbAdvice, mongoDbAdvice } from '../../engine/proof/servers/install-advice.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { parseSource } from '../package-source.ts';
@@ -25,7 +25,7 @@ export function kitAddCommand(): CliCommand {
       if (options.container !== undefined || /^(?:maria|mysql|mongo)/iu.test(server))
         return addAsImage(session, server, options.container);
       const { terminal, dataDir, io } = session;
-      const { addPostgres, requirePinnedBuild } = await import('../../engine/servers/add-postgres.ts');
+      const { addPostgres, requirePinnedBuild } = await import('../../engine/proof/servers/add-postgres.ts');
       const build = requirePinnedBuild(parseMajor(server));
       const from = parseSource(session, options.from ?? io.env['BLACKSTART_PACKAGES'] ?? '', 'BLACKSTART_PACKAGES');
       const save = options.save === undefined ? undefined : session.path(options.save);

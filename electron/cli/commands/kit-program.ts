@@ -3,21 +3,26 @@ import { mkdirSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
-import { toDiskError } from '../../engine/files/durable-file.ts';
-import { listEventTypes } from '../../engine/journal/event-types.ts';
-import type { Program } from '../../engine/platform/chosen-program.ts';
-import { VERSION } from '../../engine/platform/version.ts';
+import { toDiskError } from '../../engine/base/files/durable-file.ts';
+import { listEventTypes } from '../../engine/record/journal/event-types.ts';
+import type { Program } from '../../engine/base/platform/chosen-program.ts';
+import { VERSION } from '../../engine/base/platform/version.ts';
 import {
   earlierPrograms,
   rollBackProgram,
   updateProgram,
   type ProgramChange,
-} from '../../engine/program/change-program.ts';
-import { findWindowPlace, findWindowProblem } from '../../engine/program/find-window.ts';
-import { packPeople, packProgram, packRunbooks, type PackedRunbooks } from '../../engine/program/pack-kit.ts';
-import { describeWaitingUpdate } from '../../engine/program/program-rows.ts';
-import { listAddedServers } from '../../engine/servers/added-servers.ts';
-import { listBuildsIn } from '../../engine/servers/pinned-builds.ts';
+} from '../../engine/console/installation/change-program.ts';
+import { findWindowPlace, findWindowProblem } from '../../engine/console/installation/find-window.ts';
+import {
+  packPeople,
+  packProgram,
+  packRunbooks,
+  type PackedRunbooks,
+} from '../../engine/console/installation/pack-kit.ts';
+import { describeWaitingUpdate } from '../../engine/console/installation/program-rows.ts';
+import { listAddedServers } from '../../engine/proof/servers/added-servers.ts';
+import { listBuildsIn } from '../../engine/proof/servers/pinned-builds.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { BY_OPTION } from '../option-values.ts';

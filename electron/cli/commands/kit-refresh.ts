@@ -3,9 +3,9 @@ import { userInfo } from 'node:os';
 import { EngineError } from '../../contract/errors.ts';
 import type { InstalledKit, MissingItem, KitImportProgress } from '../../contract/kit.ts';
 import { pluralize, formatBytes, formatDuration } from '../../contract/wording.ts';
-import { keyToWords } from '../../engine/data-folder/trusted-keys.ts';
-import { readKitFile, requireFilesMatchList } from '../../engine/kit/kit-files.ts';
-import { createProgressReporter } from '../../engine/kit/import-kit.ts';
+import { keyToWords } from '../../engine/console/data-folder/trusted-keys.ts';
+import { readKitFile, requireFilesMatchList } from '../../engine/runbooks/kit/kit-files.ts';
+import { createProgressReporter } from '../../engine/runbooks/kit/import-kit.ts';
 import {
   openKitManifest,
   existingKitNumber,
@@ -13,10 +13,10 @@ import {
   refuseKit,
   summariseKit,
   type SignedKit,
-} from '../../engine/kit/kit-manifest.ts';
-import { signKit } from '../../engine/kit/sign-kit.ts';
-import type { Verifier } from '../../engine/note/note.ts';
-import { describeWaitingUpdate } from '../../engine/program/program-rows.ts';
+} from '../../engine/runbooks/kit/kit-manifest.ts';
+import { signKit } from '../../engine/runbooks/kit/sign-kit.ts';
+import type { Verifier } from '../../engine/base/signed-note/note.ts';
+import { describeWaitingUpdate } from '../../engine/console/installation/program-rows.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
 import type { Terminal } from '../terminal.ts';

@@ -1,9 +1,9 @@
 import { hostname } from 'node:os';
 import type { KitOverview, KitRow, KitRowState } from '../../contract/kit.ts';
-import { buildKitOverview } from '../../engine/kit/kit-overview.ts';
-import { pinTools } from '../../engine/kit/pins.ts';
-import { withToolbox } from '../../engine/readiness/readiness.ts';
-import { toolEnvironment } from '../../engine/tool/environment.ts';
+import { buildKitOverview } from '../../engine/runbooks/kit/kit-overview.ts';
+import { pinTools } from '../../engine/runbooks/kit/pins.ts';
+import { withToolbox } from '../../engine/proof/readiness/readiness.ts';
+import { toolEnvironment } from '../../engine/base/tool/environment.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Colour, Terminal } from '../terminal.ts';
 import { kitAddCommand } from './kit-add.ts';

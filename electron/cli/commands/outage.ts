@@ -1,6 +1,6 @@
 import type { OutageView } from '../../contract/outage.ts';
 import { pluralize } from '../../contract/wording.ts';
-import { saveOutageStatus, createOutageView, readOutageStatus } from '../../engine/outage/outage.ts';
+import { saveOutageStatus, createOutageView, readOutageStatus } from '../../engine/record/outage/outage.ts';
 import { printDependent } from '../print-dependency.ts';
 import type { Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';

@@ -5,8 +5,8 @@ import { EXIT, exitStatusOf, type ExitStatus } from '../../contract/exit-codes.t
 import type { BackupProof, BackupSource } from '../../contract/prove.ts';
 import type { KeptRunbook } from '../../contract/proposed-check.ts';
 import { Size } from '../../contract/scalars.ts';
-import { proveWithKeptChecks } from '../../engine/nightly/prove-copy.ts';
-import { attempt } from '../../engine/platform/attempt.ts';
+import { proveWithKeptChecks } from '../../engine/console/nightly/prove-copy.ts';
+import { attempt } from '../../engine/base/platform/attempt.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import {

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
-import { readDeviceKey, deviceKeyPath } from '../../engine/journal/device-key.ts';
-import { openWrappedKey, type KeyOpenResult } from '../../engine/journal/wrap-device-key.ts';
-import { toActorId } from '../../engine/people/people.ts';
-import { createSystemKeychain } from '../../engine/secrets/keychain.ts';
+import { readDeviceKey, deviceKeyPath } from '../../engine/record/journal/device-key.ts';
+import { openWrappedKey, type KeyOpenResult } from '../../engine/record/journal/wrap-device-key.ts';
+import { toActorId } from '../../engine/record/people/people.ts';
+import { createSystemKeychain } from '../../engine/base/secrets/keychain.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
 import { CliCommand } from '../cli-command.ts';

@@ -1,10 +1,10 @@
 import { EngineError } from '../../contract/errors.ts';
-import { writeReport } from '../../engine/report/write-report.ts';
-import { buildYear, type ReportPeriod } from '../../engine/year/build-year.ts';
-import { readRecordedTests } from '../../engine/year/recorded-tests.ts';
-import { NO_CLAIM } from '../../engine/year/requirements.ts';
-import { yearCsv } from '../../engine/year/year-csv.ts';
-import { signYearPage, summariseYear } from '../../engine/year/year-page.ts';
+import { writeReport } from '../../engine/reports/run-report/write-report.ts';
+import { buildYear, type ReportPeriod } from '../../engine/console/year/build-year.ts';
+import { readRecordedTests } from '../../engine/console/year/recorded-tests.ts';
+import { NO_CLAIM } from '../../engine/console/year/requirements.ts';
+import { yearCsv } from '../../engine/console/year/year-csv.ts';
+import { signYearPage, summariseYear } from '../../engine/console/year/year-page.ts';
 import { CliCommand } from '../cli-command.ts';
 import { parseDayOption } from '../option-values.ts';
 

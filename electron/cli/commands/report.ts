@@ -3,17 +3,17 @@ import { HOT_WASH_PARTS, HOT_WASH_QUESTIONS, type RecordedHotWash, HotWash } fro
 import { EngineError } from '../../contract/errors.ts';
 import type { ReportStatus, ReportVerification } from '../../contract/report-signature.ts';
 import { pluralize, formatUtcDateTime } from '../../contract/wording.ts';
-import { writeReport } from '../../engine/report/write-report.ts';
+import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import { readOwnOrImported } from '../own-or-imported.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { readPassphrase } from '../passphrase.ts';
 import type { Terminal } from '../terminal.ts';
 import { ReportFacts } from '../../contract/report-facts.ts';
-import { parseYamlOrThrow } from '../../engine/files/read-yaml.ts';
+import { parseYamlOrThrow } from '../../engine/base/files/read-yaml.ts';
 import { CliCommand } from '../cli-command.ts';
 import { readVerifierKey } from '../signing-keys.ts';
-import { renderReport, type ReportFormat } from '../../engine/report/render-report.ts';
+import { renderReport, type ReportFormat } from '../../engine/reports/run-report/render-report.ts';
 import { reportProofCommand } from './report-proof.ts';
 import { reportYearCommand } from './report-year.ts';
 

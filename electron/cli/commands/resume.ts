@@ -1,4 +1,4 @@
-import type { DataFolder } from '../../engine/data-folder/open-data-folder.ts';
+import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
 import { runInTerminal, isInteractiveSession, paceAtTerminal } from '../run-in-terminal.ts';
 import { askResumingOperator } from '../run-in-terminal/before-start.ts';
 import { Questions } from '../run-in-terminal/questions.ts';

@@ -1,9 +1,9 @@
 import { Option } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
 import type { Mode } from '../../contract/vocabulary.ts';
-import { resolveParams } from '../../engine/runbook/params.ts';
-import type { DataFolder } from '../../engine/data-folder/open-data-folder.ts';
-import { runbookFolder, type StartRequest } from '../../engine/run/manager/start.ts';
+import { resolveParams } from '../../engine/runbooks/format/params.ts';
+import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import { runbookFolder, type StartRequest } from '../../engine/recovery/run/manager/start.ts';
 import { runInTerminal, isInteractiveSession, paceAtTerminal } from '../run-in-terminal.ts';
 import { askBeforeStart } from '../run-in-terminal/before-start.ts';
 import type { Session } from '../session.ts';

@@ -3,10 +3,10 @@ import { hash } from 'node:crypto';
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import { pluralize } from '../../contract/wording.ts';
-import { checkRunbookText, markReviewed } from '../../engine/authoring/edit-runbook.ts';
-import { saveRunbook } from '../../engine/authoring/save-runbook.ts';
-import { decodeTextOrThrow } from '../../engine/files/read-text-file.ts';
-import { unreviewedSteps } from '../../engine/runbook/unreviewed.ts';
+import { checkRunbookText, markReviewed } from '../../engine/runbooks/authoring/edit-runbook.ts';
+import { saveRunbook } from '../../engine/runbooks/authoring/save-runbook.ts';
+import { decodeTextOrThrow } from '../../engine/base/files/read-text-file.ts';
+import { unreviewedSteps } from '../../engine/runbooks/format/unreviewed.ts';
 import { CliCommand } from '../cli-command.ts';
 import { QuestionCancelled, Questions } from '../run-in-terminal/questions.ts';
 import { currentAuthor, OUT_OPTION, saveNewRunbook } from '../runbook-file.ts';
@@ -20,7 +20,7 @@ export function runbookImportCommand(): CliCommand {
     .handle(async (session, file: string, { out }: { out?: string }) => {
       const { terminal } = session;
       // Its parsers would slow down the start of every other command.
-      const { importRunbook } = await import('../../engine/authoring/import-runbook.ts');
+      const { importRunbook } = await import('../../engine/runbooks/authoring/import-runbook.ts');
       const { id, text, format, steps, notes, summary } = importRunbook(session.path(file), currentAuthor());
       const path = saveNewRunbook(session, { id, text }, out);
       const { findings } = checkRunbookText(text, path, new Date());

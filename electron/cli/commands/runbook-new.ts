@@ -2,14 +2,14 @@
 import { homedir } from 'node:os';
 import { EngineError } from '../../contract/errors.ts';
 import { NEW_RUNBOOK_QUESTIONS, NO_ANSWERS, type NewRunbookAnswers } from '../../contract/new-runbook.ts';
-import { findKnownBackup } from '../../engine/authoring/known-backup.ts';
-import { writeNewRunbook } from '../../engine/authoring/new-runbook.ts';
+import { findKnownBackup } from '../../engine/runbooks/authoring/known-backup.ts';
+import { writeNewRunbook } from '../../engine/runbooks/authoring/new-runbook.ts';
 import { CliCommand } from '../cli-command.ts';
 import { QuestionCancelled, Questions } from '../run-in-terminal/questions.ts';
 import { currentAuthor, OUT_OPTION, saveNewRunbook } from '../runbook-file.ts';
 import type { Session } from '../session.ts';
 import { copyStarter, printStarters } from '../starters.ts';
-import { parseTypedPath } from '../../engine/files/typed-path.ts';
+import { parseTypedPath } from '../../engine/base/files/typed-path.ts';
 
 type NewOptions = Partial<NewRunbookAnswers> & { out?: string; from?: string | true };
 

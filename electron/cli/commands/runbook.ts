@@ -1,10 +1,10 @@
 import { EngineError } from '../../contract/errors.ts';
 import type { LintReport } from '../../contract/runbook.ts';
 import { pluralize } from '../../contract/wording.ts';
-import { entryError } from '../../engine/runbook/library.ts';
-import { lintPaths } from '../../engine/runbook/lint.ts';
-import { existingManifestVersion, signRunbooks, verifyRunbooks } from '../../engine/runbook/manifest.ts';
-import { buildRunbookSchema } from '../../engine/runbook/schema.ts';
+import { entryError } from '../../engine/runbooks/format/library.ts';
+import { lintPaths } from '../../engine/runbooks/format/lint.ts';
+import { existingManifestVersion, signRunbooks, verifyRunbooks } from '../../engine/runbooks/format/manifest.ts';
+import { buildRunbookSchema } from '../../engine/runbooks/format/schema.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Terminal } from '../terminal.ts';
 import { parseTimeOption, requireFolder, TRUST_OPTION } from '../option-values.ts';

@@ -2,8 +2,8 @@ import { EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { TimerSystem } from '../../contract/nightly.ts';
 import { formatUtcDateTime } from '../../contract/wording.ts';
-import { readLastResult, requireChannels } from '../../engine/nightly/deliver-result.ts';
-import type { TimerPlan } from '../../engine/nightly/timer-files.ts';
+import { readLastResult, requireChannels } from '../../engine/console/nightly/deliver-result.ts';
+import type { TimerPlan } from '../../engine/console/nightly/timer-files.ts';
 import {
   detectTimerSystem,
   isTimerActive,
@@ -11,8 +11,8 @@ import {
   readTimer,
   removeTimer,
   setTimer,
-} from '../../engine/nightly/timer.ts';
-import { toolEnvironment } from '../../engine/tool/environment.ts';
+} from '../../engine/console/nightly/timer.ts';
+import { toolEnvironment } from '../../engine/base/tool/environment.ts';
 import { CliCommand } from '../cli-command.ts';
 import { quoteForShell } from '../own-command.ts';
 import {

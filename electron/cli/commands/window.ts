@@ -6,11 +6,11 @@ import {
   findWindowProgram,
   hasDisplay,
   type WindowPlace,
-} from '../../engine/program/find-window.ts';
-import { toolEnvironment } from '../../engine/tool/environment.ts';
-import { findInstallation } from '../../engine/tool/installation.ts';
-import { replaceProcess } from '../../engine/tool/replace-process.ts';
-import { runQuietly } from '../../engine/tool/run-quietly.ts';
+} from '../../engine/console/installation/find-window.ts';
+import { toolEnvironment } from '../../engine/base/tool/environment.ts';
+import { findInstallation } from '../../engine/base/tool/installation.ts';
+import { replaceProcess } from '../../engine/base/tool/replace-process.ts';
+import { runQuietly } from '../../engine/base/tool/run-quietly.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { parseSource } from '../package-source.ts';
@@ -85,7 +85,7 @@ async function requireWindow(session: Session, place: WindowPlace, options: Setu
 
 async function download(session: Session, { programsDir, env }: WindowPlace, options: SetupOptions): Promise<void> {
   const { addElectron, ELECTRON_RELEASES, requirePinnedElectron } =
-    await import('../../engine/program/add-electron.ts');
+    await import('../../engine/console/installation/add-electron.ts');
   const pinned = requirePinnedElectron();
   const from =
     parseSource(session, options.from ?? env['ELECTRON_MIRROR'] ?? '', 'ELECTRON_MIRROR') ?? new URL(ELECTRON_RELEASES);

@@ -7,7 +7,7 @@ import {
   type KnownSecret,
   type ProposedCheck,
 } from '../../contract/proposed-check.ts';
-import { type KeepRequest, placeRunbook } from '../../engine/keep/keep-proof.ts';
+import { type KeepRequest, placeRunbook } from '../../engine/console/runbook-from-proof/keep-proof.ts';
 import { QuestionCancelled, Questions } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
 

@@ -1,7 +1,7 @@
 /** The options that `prove --all` and `timer set` share. */
 import { InvalidArgumentError } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
-import type { ResultChannels } from '../../engine/nightly/deliver-result.ts';
+import type { ResultChannels } from '../../engine/console/nightly/deliver-result.ts';
 import type { CliCommand } from '../cli-command.ts';
 import type { Session } from '../session.ts';
 

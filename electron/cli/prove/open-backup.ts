@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { EngineError } from '../../contract/errors.ts';
 import type { BackupSource, RecognisedBackup } from '../../contract/prove.ts';
 import { toSentence } from '../../contract/wording.ts';
-import { MIN_SECRET_BYTES } from '../../engine/secrets/mask-forms.ts';
+import { MIN_SECRET_BYTES } from '../../engine/base/secrets/mask-forms.ts';
 import type { CliCommand } from '../cli-command.ts';
 import { askSecret, readNamedSecret } from '../secret-input.ts';
 import type { Session } from '../session.ts';

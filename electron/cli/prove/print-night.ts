@@ -1,6 +1,6 @@
 import { isProven, type NightlyItem } from '../../contract/nightly.ts';
-import type { DeliveredResult } from '../../engine/nightly/deliver-result.ts';
-import { nameItem } from '../../engine/nightly/format-result.ts';
+import type { DeliveredResult } from '../../engine/console/nightly/deliver-result.ts';
+import { nameItem } from '../../engine/console/nightly/format-result.ts';
 import type { Colour, Terminal } from '../terminal.ts';
 
 const SIGNS: Readonly<Record<NightlyItem['outcome'], readonly [Colour, string]>> = {

@@ -2,7 +2,7 @@
 import type { BackupProof, ProofProgress } from '../../contract/prove.ts';
 import { BackupEvidence } from '../../contract/readiness.ts';
 import { capitalize, formatBytes, formatDuration, formatUtcDateTime } from '../../contract/wording.ts';
-import { formatAgo } from '../../engine/prove/describe-backup.ts';
+import { formatAgo } from '../../engine/proof/prove/describe-backup.ts';
 import type { Session } from '../session.ts';
 import type { Colour, Terminal } from '../terminal.ts';
 

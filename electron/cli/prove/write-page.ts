@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
 import type { BackupProof } from '../../contract/prove.ts';
-import type { DataFolder } from '../../engine/data-folder/open-data-folder.ts';
-import { createPrivateFolder, withDiskErrors } from '../../engine/files/durable-file.ts';
-import { signProofPage } from '../../engine/papers/proof-page.ts';
-import { writeReport } from '../../engine/report/write-report.ts';
+import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import { createPrivateFolder, withDiskErrors } from '../../engine/base/files/durable-file.ts';
+import { signProofPage } from '../../engine/reports/signed-pages/proof-page.ts';
+import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import type { Session } from '../session.ts';
 
 /** So that `--page backups/*` cannot write over a backup. */

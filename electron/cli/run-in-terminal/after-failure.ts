@@ -1,6 +1,6 @@
 /** A step that failed, was interrupted, or cannot go on: why, in its program's own words, and the ways on. */
 import type { RunView, StepView } from '../../contract/run.ts';
-import { plainText } from '../../engine/tool/terminal-text.ts';
+import { plainText } from '../../engine/base/tool/terminal-text.ts';
 import { askReason, indent, type TerminalPrompt, type PromptResult } from './terminal-prompt.ts';
 import { toSentence } from '../../contract/wording.ts';
 import { askApprover } from './approval.ts';

@@ -2,10 +2,10 @@
 import { EngineError, toEnvelope } from '../../contract/errors.ts';
 import { TIME_EXAMPLES } from '../../contract/typed-time.ts';
 import { formatDuration, formatUtcDateTime } from '../../contract/wording.ts';
-import type { DataFolder } from '../../engine/data-folder/open-data-folder.ts';
-import { parseIncidentTime } from '../../engine/incident/incident-times.ts';
-import type { StartRequest } from '../../engine/run/manager/start.ts';
-import { WHY_NOT_READY } from '../../engine/run/manager/validate-start.ts';
+import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import { parseIncidentTime } from '../../engine/recovery/incident/incident-times.ts';
+import type { StartRequest } from '../../engine/recovery/run/manager/start.ts';
+import { WHY_NOT_READY } from '../../engine/recovery/run/manager/validate-start.ts';
 import type { Session } from '../session.ts';
 import { chooseFrom } from './choose-from.ts';
 import { askPassphrase } from './passphrase.ts';

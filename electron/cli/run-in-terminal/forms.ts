@@ -1,6 +1,6 @@
 /** What each kind of waiting step asks a person at the terminal. A `?` shows the other ways on. */
 import type { RunView, StepView } from '../../contract/run.ts';
-import { destructiveEffectOfLine } from '../../engine/runbook/commands.ts';
+import { destructiveEffectOfLine } from '../../engine/runbooks/format/commands.ts';
 import { chooseFrom } from './choose-from.ts';
 import { askPassphrase } from './passphrase.ts';
 import { askApproval } from './approval.ts';

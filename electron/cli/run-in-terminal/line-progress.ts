@@ -1,6 +1,6 @@
 /** What a person at the terminal sees while a line runs by itself: each command, what it prints, and how it ended. */
 import type { StepProgress } from '../../contract/run/view-step.ts';
-import { plainText } from '../../engine/tool/terminal-text.ts';
+import { plainText } from '../../engine/base/tool/terminal-text.ts';
 import { formatStepLines } from '../run-text.ts';
 import { indent, showCommands, type TerminalPrompt } from './terminal-prompt.ts';
 

@@ -1,7 +1,7 @@
 /** The person at the terminal in a run: asked for what a step needs, with the same ways on as in the window. */
 import { toEnvelope } from '../../contract/errors.ts';
 import type { RunView, StepView } from '../../contract/run.ts';
-import type { LiveRun } from '../../engine/run/manager/live-run.ts';
+import type { LiveRun } from '../../engine/recovery/run/manager/live-run.ts';
 import { askForm } from './forms.ts';
 import { showLinesBefore, stepHeading } from './start-line.ts';
 import { indent, type TerminalPrompt, type PromptResult } from './terminal-prompt.ts';

@@ -1,7 +1,7 @@
 /** What every question of a run at the terminal has available. */
 import type { RunCommand, StepView } from '../../contract/run.ts';
-import type { DataFolder } from '../../engine/data-folder/open-data-folder.ts';
-import type { Actor } from '../../engine/run/rules/decide-command.ts';
+import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import type { Actor } from '../../engine/recovery/run/rules/decide-command.ts';
 import { quoteForShell } from '../own-command.ts';
 import type { Terminal } from '../terminal.ts';
 import type { Questions } from './questions.ts';

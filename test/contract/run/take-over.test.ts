@@ -8,7 +8,7 @@ import {
   inheritedStepEvents,
   unresolvedOutcomeEvents,
 } from '../../../electron/contract/run/take-over.ts';
-import { findNextActions, type NextActions } from '../../../electron/engine/run/rules/next-actions.ts';
+import { findNextActions, type NextActions } from '../../../electron/engine/recovery/run/rules/next-actions.ts';
 import { paperRun, type PaperRun } from '../../support/paper-run.ts';
 
 const run = (id: string, more: Record<string, unknown> = {}): unknown => ({ kind: 'run', id, run: ['x'], ...more });

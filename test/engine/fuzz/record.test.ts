@@ -7,9 +7,9 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { openPromise } from 'yauzl';
 import { ZipFile } from 'yazl';
 import { EngineError } from '../../../electron/contract/errors.ts';
-import { openNote, parseVerifier, signerFromSeed, signNote } from '../../../electron/engine/note/note.ts';
-import { checkSignature, readPublicKey, readSignedText } from '../../../electron/engine/verify/signed-text.ts';
-import { verifyBundle } from '../../../electron/engine/verify/verify-bundle.ts';
+import { openNote, parseVerifier, signerFromSeed, signNote } from '../../../electron/engine/base/signed-note/note.ts';
+import { checkSignature, readPublicKey, readSignedText } from '../../../electron/engine/record/verify/signed-text.ts';
+import { verifyBundle } from '../../../electron/engine/record/verify/verify-bundle.ts';
 import { damaged, fuzz, oneDamaged } from '../../support/fuzz.ts';
 
 const WORDS = ['\n\n', '— ', '+', '=', '"', '{', '[', '\\', '../'];

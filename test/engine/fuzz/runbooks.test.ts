@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EngineError } from '../../../electron/contract/errors.ts';
-import { lintDraft } from '../../../electron/engine/runbook/lint.ts';
-import { fillTemplate, parseTemplate, variablesIn } from '../../../electron/engine/runbook/template.ts';
+import { lintDraft } from '../../../electron/engine/runbooks/format/lint.ts';
+import { fillTemplate, parseTemplate, variablesIn } from '../../../electron/engine/runbooks/format/template.ts';
 import { damaged, fuzz, oneDamaged } from '../../support/fuzz.ts';
-import { parse } from '../runbook/compose.ts';
+import { parse } from '../runbooks/format/compose.ts';
 
 const RUNBOOK = readFileSync(new URL('../../fixtures/runbooks/every-block.runbook.md', import.meta.url), 'utf8');
 const MARKS = [

@@ -1,6 +1,6 @@
 /** A database of Kravn 0.1.91 as SQL: its tables, sealed credentials, and an audit log of two replicas whose chains fork once. */
 import { createHash } from 'node:crypto';
-import { sealValue } from '../../../electron/engine/drill/seal-value.ts';
+import { sealValue } from '../../../electron/engine/console/drill/seal-value.ts';
 
 export type Dialect = 'postgres' | 'mysql' | 'sqlite';
 

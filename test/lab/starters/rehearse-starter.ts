@@ -3,7 +3,7 @@
  * leave that site as it is and stop at a bad backup. A live run must bring the data back and keep what was there.
  */
 import { readFileSync } from 'node:fs';
-import { parseRunbook } from '../../../electron/engine/runbook/parse.ts';
+import { parseRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
 import { blackstart, RunAnswer, type CommandResult } from '../../integration/command-line.ts';
 import { typed, writeAnswers } from '../answers.ts';
 import { asLabAccount } from '../lab-account.ts';

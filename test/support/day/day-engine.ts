@@ -4,9 +4,9 @@
  */
 import { readdirSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
-import { openConsoleEngine } from '../../../electron/engine/page/page-engine.ts';
-import { servePage } from '../../../electron/engine/page/serve-page.ts';
-import { findInstallation } from '../../../electron/engine/tool/installation.ts';
+import { openConsoleEngine } from '../../../electron/engine/console/window/page-engine.ts';
+import { servePage } from '../../../electron/engine/console/window/serve-page.ts';
+import { findInstallation } from '../../../electron/engine/base/tool/installation.ts';
 import { steppedClock } from '../stepped-clock.ts';
 import { ToEngine, type Order, type Usage } from './messages.ts';
 

@@ -11,9 +11,12 @@ import { EngineError } from '../../../electron/contract/errors.ts';
 import type { Report } from '../../../electron/contract/report.ts';
 import type { RecordVerification } from '../../../electron/contract/record.ts';
 import type { RunView, StepView } from '../../../electron/contract/run.ts';
-import { readDataFolder, type DataFolderReader } from '../../../electron/engine/data-folder/read-data-folder.ts';
-import { systemClock } from '../../../electron/engine/platform/clock.ts';
-import { verifyRecord } from '../../../electron/engine/verify/verify-record.ts';
+import {
+  readDataFolder,
+  type DataFolderReader,
+} from '../../../electron/engine/console/data-folder/read-data-folder.ts';
+import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
+import { verifyRecord } from '../../../electron/engine/record/verify/verify-record.ts';
 import type { EngineClient } from '../../../renderer/src/engine-client.ts';
 import { wikiRunbook, wikiStep } from '../command-folder.ts';
 import { mountSmallDisk, type SmallDisk } from '../small-disk.ts';

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { IndexFileName } from '../../../electron/engine/journal/journal.ts';
+import type { IndexFileName } from '../../../electron/engine/record/journal/journal.ts';
 
 /** Changes the JSON of a file and gives it the checksum that fits. */
 export function forgeIndexFile(dataDir: string, name: IndexFileName, change: (json: string) => string): void {

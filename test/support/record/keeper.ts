@@ -4,14 +4,14 @@
  */
 import { cpSync, mkdirSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { openCredentialFile } from '../../../electron/engine/credentials/credential-file.ts';
-import { openDataFolder } from '../../../electron/engine/data-folder/open-data-folder.ts';
-import { addTrustedKey } from '../../../electron/engine/data-folder/trusted-keys.ts';
-import { syncFolder } from '../../../electron/engine/files/durable-file.ts';
-import { parseVerifier } from '../../../electron/engine/note/note.ts';
-import { systemClock } from '../../../electron/engine/platform/clock.ts';
-import { renderReport } from '../../../electron/engine/report/render-report.ts';
-import { writeReport } from '../../../electron/engine/report/write-report.ts';
+import { openCredentialFile } from '../../../electron/engine/record/credentials/credential-file.ts';
+import { openDataFolder } from '../../../electron/engine/console/data-folder/open-data-folder.ts';
+import { addTrustedKey } from '../../../electron/engine/console/data-folder/trusted-keys.ts';
+import { syncFolder } from '../../../electron/engine/base/files/durable-file.ts';
+import { parseVerifier } from '../../../electron/engine/base/signed-note/note.ts';
+import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
+import { renderReport } from '../../../electron/engine/reports/run-report/render-report.ts';
+import { writeReport } from '../../../electron/engine/reports/run-report/write-report.ts';
 import { startS3StandIn } from '../s3-stand-in.ts';
 
 const [, , work = '', disk = '', ...args] = process.argv;

@@ -2,9 +2,9 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { expect } from 'vitest';
-import { openDataFolder, type DataFolder } from '../../../electron/engine/data-folder/open-data-folder.ts';
-import { errorMessage } from '../../../electron/engine/platform/attempt.ts';
-import { systemClock } from '../../../electron/engine/platform/clock.ts';
+import { openDataFolder, type DataFolder } from '../../../electron/engine/console/data-folder/open-data-folder.ts';
+import { errorMessage } from '../../../electron/engine/base/platform/attempt.ts';
+import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import { testProgram } from '../test-programs.ts';
 import { saidBefore, writeImage, type Fate } from './power-loss.ts';
 import { seededRandom } from './random.ts';

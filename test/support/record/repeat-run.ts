@@ -1,7 +1,7 @@
 /** A long history in little time: the events of one real run, written again under other ids by the real writer. */
 import { z } from 'zod';
-import type { Journal, NewEvent } from '../../../electron/engine/journal/journal.ts';
-import { createRunId } from '../../../electron/engine/journal/run-id.ts';
+import type { Journal, NewEvent } from '../../../electron/engine/record/journal/journal.ts';
+import { createRunId } from '../../../electron/engine/record/journal/run-id.ts';
 
 const RUNS_IN_COMMIT = 20;
 const EventType = z.custom<NewEvent['type']>();

@@ -8,9 +8,9 @@
 import { closeSync, fsyncSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../electron/contract/errors.ts';
-import { systemClock } from '../../../electron/engine/platform/clock.ts';
-import type { Journal, JournalEvent, NewEvent } from '../../../electron/engine/journal/journal.ts';
-import { openJournal } from '../../../electron/engine/journal/open-journal.ts';
+import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
+import type { Journal, JournalEvent, NewEvent } from '../../../electron/engine/record/journal/journal.ts';
+import { openJournal } from '../../../electron/engine/record/journal/open-journal.ts';
 
 const [, , dataDir = '', steps = '10', effectKib = '64'] = process.argv;
 const OPEN_ATTEMPTS = 50;

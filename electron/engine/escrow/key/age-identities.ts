@@ -1,7 +1,7 @@
 /** age: identity files, and identity files that age itself sealed with a passphrase (`age -p`). */
 import { armor, Decrypter, identityToRecipient } from 'age-encryption';
-import { nonEmptyLines } from '../../files/characters.ts';
-import { removeFinalNewline } from '../../files/final-newline.ts';
+import { nonEmptyLines } from '../../base/files/characters.ts';
+import { removeFinalNewline } from '../../base/files/final-newline.ts';
 import { readTypedText } from '../share/typed-text.ts';
 import { type KeyInput, type OpenedKey, MAX_KEY_BYTES } from './key.ts';
 

@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createPrivateTemporaryFolder } from '../../tool/temporary-folder.ts';
-import { findProgramPath } from '../../tool/find-program.ts';
+import { createPrivateTemporaryFolder } from '../../base/tool/temporary-folder.ts';
+import { findProgramPath } from '../../base/tool/find-program.ts';
 
 const GPG_MS = 10 * 60_000;
 const OUTPUT_BYTES = 64 * 1024 * 1024;

@@ -1,7 +1,7 @@
 /** What a file is that was given for a key and is none of the kind: a wrong file is named, and never called a damaged key. */
 import { X509Certificate } from 'node:crypto';
 import type { KeyFormat } from '../../../contract/escrow.ts';
-import { attempt } from '../../platform/attempt.ts';
+import { attempt } from '../../base/platform/attempt.ts';
 import { detectKeyFormat } from './recognise-format.ts';
 
 const PRIVATE = /PRIVATE KEY|SECRET-KEY|PuTTY-User-Key-File/u;

@@ -1,6 +1,6 @@
 /** Whole keys by their format. Runs only in the escrow child. */
 import type { KeyFormat } from '../../../contract/escrow.ts';
-import { passphraseSpellings, toPlainUtf8 } from '../../files/typed-secret.ts';
+import { passphraseSpellings, toPlainUtf8 } from '../../base/files/typed-secret.ts';
 import { type KeyInput, type OpenedKey, MAX_KEY_BYTES } from './key.ts';
 import { describeOtherKeyFormat, describePublicFile } from './name-key-file.ts';
 import { openOpenpgp } from './openpgp.ts';

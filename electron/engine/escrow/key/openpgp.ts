@@ -1,7 +1,7 @@
 /** OpenPGP secret keys, read and used by gpg itself. The material is the fingerprints of every part whose secret is there. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeFinalNewline } from '../../files/final-newline.ts';
+import { removeFinalNewline } from '../../base/files/final-newline.ts';
 import { type TemporaryGpgHome, openGpgHome } from './gpg-home.ts';
 import type { KeyInput, OpenedKey } from './key.ts';
 import { PACKET_TAG, readPacketHeader, removeArmor } from './openpgp-packets.ts';

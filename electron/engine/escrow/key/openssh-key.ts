@@ -3,7 +3,7 @@
  * are named: their lock, bcrypt_pbkdf, is OpenSSH's own, and ssh-keygen takes it off.
  */
 import { type JsonWebKey, type KeyObject, createPrivateKey, createPublicKey } from 'node:crypto';
-import { attempt } from '../../platform/attempt.ts';
+import { attempt } from '../../base/platform/attempt.ts';
 
 const ARMOR = /-----BEGIN OPENSSH PRIVATE KEY-----([A-Za-z0-9+/=\s]+)-----END OPENSSH PRIVATE KEY-----/u;
 const MAGIC = 'openssh-key-v1\0';

@@ -3,8 +3,8 @@ import { createPrivateKey, type KeyObject } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { AuthenticatedSafe, PFX, SafeContents, type SafeBag } from 'pkijs';
 import { z } from 'zod';
-import { removeFinalNewline } from '../../files/final-newline.ts';
-import { attempt } from '../../platform/attempt.ts';
+import { removeFinalNewline } from '../../base/files/final-newline.ts';
+import { attempt } from '../../base/platform/attempt.ts';
 import type { KeyInput, OpenedKey } from './key.ts';
 import { openKeyObject } from './private-keys.ts';
 

@@ -18,8 +18,8 @@ import {
   verify,
 } from 'node:crypto';
 import { z } from 'zod';
-import { removeFinalNewline } from '../../files/final-newline.ts';
-import { attempt, parseJson } from '../../platform/attempt.ts';
+import { removeFinalNewline } from '../../base/files/final-newline.ts';
+import { attempt, parseJson } from '../../base/platform/attempt.ts';
 import { fromBase64 } from '../share/share-text.ts';
 import type { KeyInput, OpenedKey } from './key.ts';
 import { isOpensshKey, readOpensshKey } from './openssh-key.ts';

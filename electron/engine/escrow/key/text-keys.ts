@@ -1,5 +1,5 @@
 /** Keys that are bytes or text without a form of their own: nothing about them can be checked but their spelling. */
-import { removeFinalNewline } from '../../files/final-newline.ts';
+import { removeFinalNewline } from '../../base/files/final-newline.ts';
 import { fromBase64, fromHex } from '../share/share-text.ts';
 import { correctHexDigits, readTypedText, removeGrouping, withoutLineMarks } from '../share/typed-text.ts';
 import { type OpenedKey, MAX_KEY_BYTES } from './key.ts';

@@ -1,7 +1,7 @@
 /** age files: the header's MAC decides; a small file is read to its end as well, so that a cut is seen. */
 import { armor, Decrypter } from 'age-encryption';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
-import { attempt } from '../../platform/attempt.ts';
+import { attempt } from '../../base/platform/attempt.ts';
 import { isOpensshKey } from '../key/openssh-key.ts';
 import { decodeStrictly } from './decode.ts';
 import { type SampleVerdict, judgePlaintext, sampleOpened, sampleRefused, sampleUndecided } from './judge-plain.ts';

@@ -8,8 +8,8 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
-import { findProgramPath } from '../../tool/find-program.ts';
-import { createPrivateTemporaryFolder } from '../../tool/temporary-folder.ts';
+import { findProgramPath } from '../../base/tool/find-program.ts';
+import { createPrivateTemporaryFolder } from '../../base/tool/temporary-folder.ts';
 import { type SampleVerdict, sampleOpened, sampleRefused, sampleUndecided } from './judge-plain.ts';
 import type { ProofContext } from './proof-context.ts';
 

@@ -2,7 +2,7 @@
 import { createDecipheriv, createHmac, timingSafeEqual } from 'node:crypto';
 import { addPeriod } from '../../../contract/scalars.ts';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
-import { attempt } from '../../platform/attempt.ts';
+import { attempt } from '../../base/platform/attempt.ts';
 import { type SampleVerdict, judgePlaintext, sampleOpened, sampleRefused } from './judge-plain.ts';
 import type { EncryptedSample } from './sample.ts';
 

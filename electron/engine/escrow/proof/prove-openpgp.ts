@@ -4,7 +4,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeFinalNewline } from '../../files/final-newline.ts';
+import { removeFinalNewline } from '../../base/files/final-newline.ts';
 import { looksLikeSecretKey, openGpgHome } from '../key/gpg-home.ts';
 import { isSealedByRfc9580 } from '../key/openpgp-packets.ts';
 import { type SampleVerdict, sampleOpened, sampleRefused, sampleUndecided } from './judge-plain.ts';

@@ -1,7 +1,7 @@
 /** Whether a private key belongs to a certificate or public key: both give the same public key. */
 import { type JsonWebKey, type KeyObject, createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
 import { z } from 'zod';
-import { attempt } from '../../platform/attempt.ts';
+import { attempt } from '../../base/platform/attempt.ts';
 import { isOpensshKey, readOpensshKey, readOpensshPublicKey } from '../key/openssh-key.ts';
 import { type SampleVerdict, sampleOpened, sampleRefused, sampleUndecided } from './judge-plain.ts';
 import type { EncryptedSample } from './sample.ts';

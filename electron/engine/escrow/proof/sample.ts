@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { fstatSync, openSync } from 'node:fs';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import { readAt, withFile } from '../../files/file-access.ts';
+import { readAt, withFile } from '../../base/files/file-access.ts';
 
 export interface EncryptedSample {
   /** The whole value, or the first `HEAD_BYTES` of a large file. */

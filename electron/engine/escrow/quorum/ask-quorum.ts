@@ -13,11 +13,11 @@ import {
   KmsKeyRecord,
 } from '../../../contract/escrow.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import { withFile } from '../../files/file-access.ts';
+import { withFile } from '../../base/files/file-access.ts';
 import { type KeyChildOptions, callKeyChild } from '../child/call-key-child.ts';
 import { type EscrowRequest, type KeyQuestionMessage, type KeySource, EscrowReply } from './protocol.ts';
 import type { KeyQuestion, KeyReleaseOptions, ShareSet, WholeKey } from './quorum.ts';
-import { withHomebrew } from '../../tool/environment.ts';
+import { withHomebrew } from '../../base/tool/environment.ts';
 
 export { commitmentToWords } from './commitment-to-words.ts';
 export { loadTrial } from './read-trial.ts';

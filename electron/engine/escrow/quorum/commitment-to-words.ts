@@ -1,5 +1,5 @@
 /** A commitment that two people can compare over a phone or on paper. */
-import { bitsToWords } from '../../journal/hash-to-words.ts';
+import { bitsToWords } from '../../record/journal/hash-to-words.ts';
 
 /**
  * The first 80 bits of a commitment as eight words of the BIP-39 English list, filled up with zero bits. For comparing, not for

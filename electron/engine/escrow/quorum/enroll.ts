@@ -1,6 +1,6 @@
 /** Fixes commitments. Runs only in the escrow child; everything that leaves it is public. */
 import type { CommitmentMethod, KeyFormat } from '../../../contract/escrow.ts';
-import { passphraseSpellings } from '../../files/typed-secret.ts';
+import { passphraseSpellings } from '../../base/files/typed-secret.ts';
 import type { KeyInput } from '../key/key.ts';
 import { openKey } from '../key/open-key.ts';
 import type { ShareSchemeReader, Share } from '../share/share.ts';

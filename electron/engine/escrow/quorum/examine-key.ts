@@ -1,6 +1,6 @@
 /** L3 and L4 for a key that is held whole. Runs only in the escrow child. */
 import type { KeyFormat, KeyVerdict } from '../../../contract/escrow.ts';
-import { passphraseSpellings } from '../../files/typed-secret.ts';
+import { passphraseSpellings } from '../../base/files/typed-secret.ts';
 import type { KeyInput, OpenedKey } from '../key/key.ts';
 import { openKey } from '../key/open-key.ts';
 import { keyMatches } from './commitment.ts';

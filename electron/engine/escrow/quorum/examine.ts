@@ -10,7 +10,7 @@ import type {
   ShareVerdict,
   KeyCommitment,
 } from '../../../contract/escrow.ts';
-import { passphraseSpellings } from '../../files/typed-secret.ts';
+import { passphraseSpellings } from '../../base/files/typed-secret.ts';
 import type { ProofContext } from '../proof/proof-context.ts';
 import { proveSamples } from '../proof/prove.ts';
 import { sampleDigest } from '../proof/sample.ts';

@@ -1,8 +1,8 @@
 /** The rebuilt key as a file. Runs only in the escrow child. */
 import { closeSync, constants, fsyncSync, openSync, rmSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { syncFolder } from '../../files/durable-file.ts';
-import { errorCode } from '../../platform/attempt.ts';
+import { syncFolder } from '../../base/files/durable-file.ts';
+import { errorCode } from '../../base/platform/attempt.ts';
 
 /** Never over a file or through a link; mode 0600; synced with its folder. @returns why nothing was written, or null */
 export function writeKeyFile(path: string, key: Uint8Array): string | null {

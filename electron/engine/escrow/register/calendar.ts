@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import ical, { ICalAlarmType, ICalCalendarMethod } from 'ical-generator';
 import type { DueVerification } from '../../../contract/escrow-register.ts';
-import { formatCalendar } from '../../files/calendar-text.ts';
+import { formatCalendar } from '../../base/files/calendar-text.ts';
 
 /** A week's notice. */
 const NOTICE_S = 7 * 86_400;

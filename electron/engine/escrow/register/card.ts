@@ -8,7 +8,7 @@ import type { EscrowKeyView, KeyVersionView, ShareRow } from '../../../contract/
 import { ESCROW_FORMAT_LABELS } from '../../../contract/escrow.ts';
 import { capitalize, pluralize } from '../../../contract/wording.ts';
 import { isWholeKeyFormat } from './register-state.ts';
-import { htmlPage } from '../../document/html-page.ts';
+import { htmlPage } from '../../base/document/html-page.ts';
 
 /** Room for a pen. */
 const TO_FILL_IN = '_'.repeat(20);

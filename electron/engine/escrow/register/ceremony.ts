@@ -12,8 +12,8 @@ import {
   type ShareResult,
 } from '../../../contract/escrow-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import { createSecretStore } from '../../secrets/secret-store.ts';
-import type { SecretStore } from '../../secrets/secret.ts';
+import { createSecretStore } from '../../base/secrets/secret-store.ts';
+import type { SecretStore } from '../../base/secrets/secret.ts';
 import { obtainKey } from '../quorum/ask-quorum.ts';
 import type { ShareInput } from '../quorum/quorum.ts';
 import { slotOf, toVerifiedShare, UNTOUCHED, type ShareStep, describeShareResults } from './ceremony-share.ts';

@@ -7,8 +7,8 @@ import { EngineError } from '../../../contract/errors.ts';
 import { KeyCommitment, ShareCommitment, ShareScheme } from '../../../contract/escrow.ts';
 import { EscrowKeyId } from '../../../contract/escrow-register.ts';
 import { formatSizeLimit, SIZE_LIMITS } from '../../../contract/limits.ts';
-import { canonicalJson } from '../../journal/canonical.ts';
-import { openNote, type Verifier } from '../../note/note.ts';
+import { canonicalJson } from '../../record/journal/canonical.ts';
+import { openNote, type Verifier } from '../../base/signed-note/note.ts';
 import { currentGeneration, type RegisteredKey, type KeyVersion } from './register-state.ts';
 
 const HEADER = 'blackstart/escrow-commitments/v1';

@@ -10,7 +10,7 @@ import type {
 } from '../../../contract/escrow.ts';
 import { EscrowKeyId } from '../../../contract/escrow-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import type { NewEvent } from '../../journal/journal.ts';
+import type { NewEvent } from '../../record/journal/journal.ts';
 import { enrollKey, enrollShares, proveKey, describeKmsKey } from '../quorum/ask-quorum.ts';
 import type { ShareSet, WholeKey } from '../quorum/quorum.ts';
 import { DEFAULT_VERIFICATION_PERIODS, type KeyEnrolledEvent, type VerificationPeriods, inChunks } from './events.ts';

@@ -1,7 +1,7 @@
 /** What a run's report says of the escrowed keys that it touched (group 12 of a report). */
 import type { VerificationRecord, VerifiedShare } from '../../../contract/escrow-register.ts';
 import type { EscrowedKey } from '../../../contract/report.ts';
-import type { JournalReader } from '../../journal/journal.ts';
+import type { JournalReader } from '../../record/journal/journal.ts';
 import { readRegister, readVerificationRecord } from './register.ts';
 
 /** One for each verification that the run's quorums made. */

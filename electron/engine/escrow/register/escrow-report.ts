@@ -3,9 +3,9 @@ import { stringify } from 'csv-stringify/sync';
 import type { VerificationRecord, VerificationRow, VerifiedShare } from '../../../contract/escrow-register.ts';
 import { ESCROW_FORMAT_LABELS, ESCROW_LEVEL_MEANINGS } from '../../../contract/escrow.ts';
 import { formatUtcDateTime, pluralize } from '../../../contract/wording.ts';
-import { statusMark, type ReportCell, type ReportPart } from '../../document/block.ts';
-import { sheetMarkdown } from '../../document/markdown.ts';
-import { sheetHtml, type ReportSheet } from '../../document/sheet.ts';
+import { statusMark, type ReportCell, type ReportPart } from '../../base/document/block.ts';
+import { sheetMarkdown } from '../../base/document/markdown.ts';
+import { sheetHtml, type ReportSheet } from '../../base/document/sheet.ts';
 
 export type VerificationFormat = 'html' | 'md' | 'csv';
 type Signatures = VerificationRow['signatures'];

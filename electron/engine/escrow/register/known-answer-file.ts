@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import { KnownAnswer } from '../../../contract/known-answer.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
-import { checkYaml, type YamlResult } from '../../files/read-yaml.ts';
+import { checkYaml, type YamlResult } from '../../base/files/read-yaml.ts';
 import { toSampleTrial, type SampleTrial } from './trials.ts';
 
 const Wrapped = z.looseObject({ answer: KnownAnswer });

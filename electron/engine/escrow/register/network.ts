@@ -2,7 +2,7 @@
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import type { NetworkStatus } from '../../../contract/escrow-register.ts';
-import { tryReadText } from '../../files/file-access.ts';
+import { tryReadText } from '../../base/files/file-access.ts';
 
 export interface NetworkSources {
   interfaces: () => ReturnType<typeof networkInterfaces>;

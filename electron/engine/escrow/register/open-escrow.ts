@@ -1,5 +1,5 @@
 /** The register of a data folder that may be written: its host for the verbs, and the way to keys for runs and checks. */
-import type { EscrowAccess } from '../../credentials/escrow-access.ts';
+import type { EscrowAccess } from '../../record/credentials/escrow-access.ts';
 import { createEscrowAccess } from './escrow-access.ts';
 import { createRegisterReader, type EscrowRegisterHost } from './register.ts';
 

@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import type { Probe } from '../../../contract/check.ts';
 import { ProofStrength } from '../../../contract/known-answer.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
-import type { Journal } from '../../journal/journal.ts';
+import type { Journal } from '../../record/journal/journal.ts';
 import type { RegisteredKey, SamplePosition } from './register-state.ts';
 import { toEscrowEvent, readRegister } from './register.ts';
 

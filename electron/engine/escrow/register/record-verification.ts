@@ -2,9 +2,9 @@
 import { z } from 'zod';
 import { type NetworkStatus, VerificationRecord } from '../../../contract/escrow-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import { canonicalJson } from '../../journal/canonical.ts';
-import type { NewEvent } from '../../journal/journal.ts';
-import { hashToWords } from '../../journal/hash-to-words.ts';
+import { canonicalJson } from '../../record/journal/canonical.ts';
+import type { NewEvent } from '../../record/journal/journal.ts';
+import { hashToWords } from '../../record/journal/hash-to-words.ts';
 import { commitmentToWords } from '../quorum/ask-quorum.ts';
 import { dueVerifications } from './due-verifications.ts';
 import { inChunks } from './events.ts';

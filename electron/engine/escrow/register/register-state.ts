@@ -3,7 +3,7 @@ import { type EscrowFormat, type EscrowLevel, type ShareCommitment, ShareScheme 
 import type { Custody, SealState, ShareResult } from '../../../contract/escrow-register.ts';
 import type { ProofStrength } from '../../../contract/known-answer.ts';
 import type { z } from 'zod';
-import type { JournalEvent } from '../../journal/journal.ts';
+import type { JournalEvent } from '../../record/journal/journal.ts';
 import {
   ESCROW_EVENTS,
   RUN_FINISHED,

@@ -7,10 +7,10 @@ import {
   VerificationRecord,
 } from '../../../contract/escrow-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import type { Clock } from '../../platform/clock.ts';
-import type { Journal, JournalReader, NewEvent } from '../../journal/journal.ts';
-import { type EnrolledPerson, type People, readPeople } from '../../people/people.ts';
-import type { RunTool } from '../../tool/tool.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import type { Journal, JournalReader, NewEvent } from '../../record/journal/journal.ts';
+import { type EnrolledPerson, type People, readPeople } from '../../record/people/people.ts';
+import type { RunTool } from '../../base/tool/tool.ts';
 import { ESCROW_EVENT_TYPES, ESCROW_EVENTS, type EscrowEventType } from './events.ts';
 import {
   currentVersion,

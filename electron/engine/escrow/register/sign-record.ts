@@ -1,6 +1,6 @@
 /** Signatures under the record of a verification: a signed note that names the record by its digest. */
-import { type Signer, signNote } from '../../note/note.ts';
-import { noteSays } from '../../people/people.ts';
+import { type Signer, signNote } from '../../base/signed-note/note.ts';
+import { noteSays } from '../../record/people/people.ts';
 
 export interface RecordStatement {
   /** Of the verification. */

@@ -5,8 +5,8 @@ import type { SampleProof, SampleFilesView } from '../../../contract/escrow-regi
 import { EngineError } from '../../../contract/errors.ts';
 import type { KeyProof, KnownAnswer } from '../../../contract/known-answer.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
-import { isFile } from '../../files/file-access.ts';
-import { isCompanionFile } from '../../files/is-companion-file.ts';
+import { isFile } from '../../base/files/file-access.ts';
+import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { loadTrial } from '../quorum/ask-quorum.ts';
 import type { KnownAnswerWithSamples } from '../quorum/quorum.ts';
 import type { RegisteredBackupSet } from './events.ts';

@@ -12,7 +12,7 @@ import {
   ShareScheme as ShareSchemes,
 } from '../../../contract/escrow.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import type { NewEvent } from '../../journal/journal.ts';
+import type { NewEvent } from '../../record/journal/journal.ts';
 import { obtainKey, proveKey, verifyShares } from '../quorum/ask-quorum.ts';
 import type { KeyQuestion, ShareInput, ShareSet, WholeKey } from '../quorum/quorum.ts';
 import { newEscrowRecordId } from './enroll.ts';

@@ -4,8 +4,8 @@
  * Its complaints hold nothing of the text. Runs only in the escrow child, whose end frees what is left of the strings.
  */
 import type { ShareFault } from '../../../contract/escrow.ts';
-import { decodeText } from '../../files/decode-text.ts';
-import { normalizeCharacters } from '../../files/plain-characters.ts';
+import { decodeText } from '../../base/files/decode-text.ts';
+import { normalizeCharacters } from '../../base/files/plain-characters.ts';
 import { encryptedFileFault } from './sealed-share.ts';
 import { shareFault } from './share.ts';
 

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { KnownAnswer } from '../../../../electron/contract/known-answer.ts';
-import { systemClock } from '../../../../electron/engine/platform/clock.ts';
+import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { proveKnownAnswer, toSample } from '../../../../electron/engine/escrow/proof/known-answer.ts';
 
 /** Every form in which a key could be found again. */

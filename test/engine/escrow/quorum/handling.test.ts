@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { systemClock } from '../../../../electron/engine/platform/clock.ts';
+import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { encodeFrame } from '../../../../electron/engine/escrow/child/frame.ts';
 import {
   combineToFile,

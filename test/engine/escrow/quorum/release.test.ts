@@ -15,7 +15,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { EnrolledShares } from '../../../../electron/contract/escrow.ts';
 import { combineToFile, enrollShares, obtainKey } from '../../../../electron/engine/escrow/quorum/ask-quorum.ts';
 import type { ShareSet } from '../../../../electron/engine/escrow/quorum/quorum.ts';
-import { createSecretStore } from '../../../../electron/engine/secrets/secret-store.ts';
+import { createSecretStore } from '../../../../electron/engine/base/secrets/secret-store.ts';
 import { anotherContent, ssssShares, vaultShares } from '../../../support/shares.ts';
 
 const SECRET = randomBytes(32);

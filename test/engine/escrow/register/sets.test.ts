@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { EngineError } from '../../../../electron/contract/errors.ts';
 import type { MethodName, MethodParams, MethodResult } from '../../../../electron/contract/methods.ts';
-import { systemClock } from '../../../../electron/engine/platform/clock.ts';
-import { findInstallation } from '../../../../electron/engine/tool/installation.ts';
-import { openConsoleEngine, type ConsoleEngine } from '../../../../electron/engine/page/page-engine.ts';
+import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
+import { findInstallation } from '../../../../electron/engine/base/tool/installation.ts';
+import { openConsoleEngine, type ConsoleEngine } from '../../../../electron/engine/console/window/page-engine.ts';
 import { callEngine } from '../../../support/call-engine.ts';
 import { blackstart } from '../../../integration/command-line.ts';
 

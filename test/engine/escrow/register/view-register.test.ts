@@ -1,7 +1,7 @@
 /** The register's fold over time: what is due, which quorums can be reached, what turns red. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { EscrowKeyView } from '../../../../electron/contract/escrow-register.ts';
-import type { JournalEvent, NewEvent } from '../../../../electron/engine/journal/journal.ts';
+import type { JournalEvent, NewEvent } from '../../../../electron/engine/record/journal/journal.ts';
 import { toEscrowEvent } from '../../../../electron/engine/escrow/register/register.ts';
 import {
   emptyRegisterState,

@@ -1,0 +1,130 @@
+/** Judges a tool's output as a text, as a number, as JSON. */
+import semver from 'semver';
+import type { CapturedText } from '../tool/tool.ts';
+import { type JsonAssertion, type NumberRule, type TextRule, quote } from '../../../contract/describe-assertion.ts';
+import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../../contract/nesting.ts';
+import { resolveJsonPointer } from './json-pointer.ts';
+import { matchPattern } from './match-pattern.ts';
+import { parseStrictNumber } from './strict-number.ts';
+import { fails, holds, type TestVerdict } from './verdict.ts';
+
+const MEBIBYTE = 1024 * 1024;
+
+/** Every part of the test must hold; the first that does not is told. */
+export async function judgeTextTest(test: TextRule, output: CapturedText): Promise<TestVerdict> {
+  if (output.truncated) return outputTooLarge(output);
+  const text = removeLastNewline(output.text);
+  const shown = quote(text);
+  if (test.equals !== undefined && text !== removeLastNewline(test.equals)) return fails(shown);
+  if (test.contains !== undefined && !output.text.includes(test.contains)) return fails(shown);
+  if (test.matches !== undefined) {
+    const verdict = await judgePattern(test.matches, output.text, true);
+    if (!verdict.ok) return verdict;
+  }
+  if (test.not_matches !== undefined) {
+    const verdict = await judgePattern(test.not_matches, output.text, false);
+    if (!verdict.ok) return verdict;
+  }
+  return test.version === undefined ? holds(shown) : judgeVersionRange(test.version, text);
+}
+
+export function judgeNumberTest(test: NumberRule, output: CapturedText): TestVerdict {
+  if (output.truncated) return outputTooLarge(output);
+  const value = parseStrictNumber(output.text);
+  if (value === null) return fails(`${quote(removeLastNewline(output.text))}, which is not one number`);
+  return { ok: inRange(test, value), actual: String(value) };
+}
+
+export async function judgeJsonAssertion(assertion: JsonAssertion, output: CapturedText): Promise<TestVerdict> {
+  if (output.truncated) return outputTooLarge(output);
+  const document = parseJson(output.text);
+  if (document === null) return fails(`the output is not JSON: ${quote(removeLastNewline(output.text))}`);
+  const pointed = resolveJsonPointer(document.value, assertion.json);
+  if (pointed.found && isNestedTooDeeply(pointed.value)) return fails(`the JSON is ${NESTED_TOO_DEEPLY}`);
+  if (assertion.exists === false)
+    return pointed.found ? fails(JSON.stringify(pointed.value)) : holds('it is not there');
+  if (!pointed.found) return fails('it is not there');
+  return judgeValue(assertion, pointed.value);
+}
+
+async function judgeValue(assertion: JsonAssertion, value: unknown): Promise<TestVerdict> {
+  const shown = JSON.stringify(value);
+  if (assertion.equals !== undefined && value !== assertion.equals) {
+    const sameText = (typeof value === 'string' ? value : shown) === String(assertion.equals);
+    return fails(sameText ? `${shown}, which is a ${kindOf(value)} and not a ${kindOf(assertion.equals)}` : shown);
+  }
+  if (assertion.min !== undefined || assertion.max !== undefined) {
+    if (typeof value !== 'number') return fails(`${shown}, which is a ${kindOf(value)} and not a number`);
+    const { min, max } = assertion;
+    if (!inRange({ ...(min === undefined ? {} : { min }), ...(max === undefined ? {} : { max }) }, value))
+      return fails(shown);
+  }
+  if (assertion.matches === undefined) return holds(shown);
+  if (typeof value === 'object') return fails(`${shown}, which is no text`);
+  return judgePattern(assertion.matches, typeof value === 'string' ? value : JSON.stringify(value), true);
+}
+
+async function judgePattern(pattern: string, text: string, wanted: boolean): Promise<TestVerdict> {
+  const result = await matchPattern(pattern, text);
+  switch (result.kind) {
+    case 'match':
+      return {
+        ok: wanted,
+        actual: wanted ? quote(result.groups[0] ?? '') : `it matches: ${quote(result.groups[0] ?? '')}`,
+      };
+    case 'none':
+      return { ok: !wanted, actual: quote(removeLastNewline(text)) };
+    case 'timeout':
+      return fails(`the pattern /${pattern}/ took longer than one second and was given up; make it simpler`);
+    case 'invalid':
+      return fails(`/${pattern}/ could not be used: ${result.message}`);
+  }
+}
+
+/** The first version in the text counts: `pg_restore (PostgreSQL) 15.8 (Debian …)` is 15.8.0. */
+export function judgeVersionRange(range: string, text: string): TestVerdict {
+  if (semver.validRange(range) === null) return fails(`${quote(range)} is not a version range`);
+  const dotted = /\d+\.\d+(?:\.\d+)?/u.exec(text)?.[0];
+  const version = semver.coerce(dotted ?? text);
+  if (version === null) return fails(`no version in ${quote(text)}`);
+  return { ok: semver.satisfies(version, range), actual: version.version };
+}
+
+export function parseJson(text: string): { value: unknown } | null {
+  try {
+    const value: unknown = JSON.parse(text);
+    return { value };
+  } catch {
+    return null;
+  }
+}
+
+/** One, as most tools end their output with it; the others are content. */
+export function removeLastNewline(text: string): string {
+  return text.replace(/\r?\n$/u, '');
+}
+
+export function outputTooLarge(output: CapturedText): TestVerdict {
+  return fails(`too large: more than ${Math.floor(output.text.length / MEBIBYTE)} MiB of output`);
+}
+
+function inRange(test: NumberRule, value: number): boolean {
+  return (
+    (test.equals === undefined || value === test.equals) &&
+    (test.min === undefined || value >= test.min) &&
+    (test.max === undefined || value <= test.max)
+  );
+}
+
+function kindOf(value: unknown): string {
+  if (value === null) return 'null';
+  if (Array.isArray(value)) return 'list';
+  switch (typeof value) {
+    case 'string':
+      return 'text';
+    case 'object':
+      return 'mapping';
+    default:
+      return typeof value;
+  }
+}

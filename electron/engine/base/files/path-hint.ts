@@ -1,0 +1,28 @@
+/** Why a file that a person named cannot be read or written, and what to do about it. */
+import { messageOf } from '../../../contract/errors.ts';
+
+const HINTS: Readonly<Record<string, string>> = {
+  EISDIR: 'This is a folder. Add the name of a file to the path.',
+  ENOTDIR: 'A part of the path is a file, not a folder. Correct the path.',
+  EACCES: 'This account has no permission for it. Check the owner and the permissions.',
+  EROFS: 'The disk is read-only. Choose another disk.',
+  ENOSPC: 'The disk is full. Free some space, or choose another disk.',
+};
+
+function codeOf(cause: unknown): string {
+  return cause instanceof Error && 'code' in cause ? String(cause.code) : '';
+}
+
+export function hintForReading(path: string, cause: unknown): string {
+  if (codeOf(cause) === 'ENOENT') return hintForMissing(path);
+  return HINTS[codeOf(cause)] ?? `Check the file and its disk (${messageOf(cause)}).`;
+}
+
+export function hintForWriting(cause: unknown): string {
+  if (codeOf(cause) === 'ENOENT') return 'Its folder does not exist. Create the folder, or correct the path.';
+  return HINTS[codeOf(cause)] ?? `Choose another place (${messageOf(cause)}).`;
+}
+
+export function hintForMissing(path: string): string {
+  return `Nothing is at ${path}. Check the path, and that its disk is mounted.`;
+}

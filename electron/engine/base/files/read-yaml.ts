@@ -1,0 +1,41 @@
+/** YAML files that people write for one use: answers, contacts, what was said at a hot wash. Every fault names line, field and fix. */
+import type { z } from 'zod';
+import { EngineError } from '../../../contract/errors.ts';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
+import type { LintFinding } from '../../../contract/runbook.ts';
+import { sortAndDeduplicate } from './lint-finding.ts';
+import { validateBlock } from './validate.ts';
+import { parseBlock } from './yaml-block.ts';
+
+export type YamlResult<T> = { ok: true; value: T } | { ok: false; faults: LintFinding[] };
+
+/** The text as the schema reads it, or everything that is wrong with it, in the order of the file. An empty text is an empty mapping. */
+export function checkYaml<S extends z.ZodType>(
+  schema: S,
+  text: string,
+  largest: number = SIZE_LIMITS.text,
+): YamlResult<z.output<S>> {
+  const block = parseBlock(withoutFence(text), { contentLine: 1, indent: 0 }, { kind: 'file', largest });
+  const errors = block.findings.filter(({ severity }) => severity === 'error');
+  if (errors.length > 0) return { ok: false, faults: sortAndDeduplicate(errors) };
+  const checked = validateBlock(schema, { ...block, data: block.data ?? {} });
+  return checked.ok ? { ok: true, value: checked.value } : { ok: false, faults: sortAndDeduplicate(checked.findings) };
+}
+
+/** A file that was copied out of a chat or a wiki with the marks around it; its lines keep their numbers. */
+export function withoutFence(text: string): string {
+  return text.replace(/^(\s*)(`{3,}|~{3,})[^\n`]*(\n[\s\S]*?\n)\2[`~]*\s*$/u, '$1$3');
+}
+
+/** @throws EngineError `refused` with the place of the first fault, and what to write there */
+export function parseYamlOrThrow<S extends z.ZodType>(schema: S, text: string, path: string | null): z.output<S> {
+  const read = checkYaml(schema, text);
+  if (read.ok) return read.value;
+  const [first] = read.faults;
+  if (first === undefined) throw new EngineError('internal', `${path ?? 'The text'} was refused without a reason.`);
+  const more = read.faults.length > 1 ? ` (and ${read.faults.length - 1} more)` : '';
+  throw new EngineError('refused', `${first.message}${more}`, {
+    hint: first.fix,
+    at: { ...(path === null ? {} : { file: path }), line: first.line, column: first.column },
+  });
+}

@@ -1,0 +1,143 @@
+/** What a person meant by a value that its field does not take, spelled as the field takes it: `90 min` is `90m`. */
+import { z } from 'zod';
+import { Day, Duration, Id, Name, Period, Size, Timestamp } from '../../../contract/scalars.ts';
+import { parseTypedDuration } from '../../../contract/typed-duration.ts';
+import { parseTypedDay, parseTypedTime } from '../../../contract/typed-time.ts';
+import { closestWord } from './lint-finding.ts';
+
+/** By the pattern of a field. Several answers where it could be either. */
+const READERS: ReadonlyMap<unknown, (written: string) => string[]> = new Map(
+  (
+    [
+      [Duration, readDuration],
+      [Period, (written) => readMonths(written) ?? readDuration(written)],
+      [Size, readSize],
+      [Day, readDay],
+      [Timestamp, readTimestamp],
+      [Id, (written) => slug(written, '-')],
+      [Name, (written) => slug(written, '_')],
+    ] satisfies [z.ZodType, (written: string) => string[]][]
+  ).map(([schema, read]) => [textPatternOf(schema), read]),
+);
+
+export function textPatternOf(schema: z.ZodType): unknown {
+  return z.toJSONSchema(schema, { io: 'input' }).pattern;
+}
+
+/** @param pattern of the field, as its JSON Schema has it */
+export function suggestTexts(pattern: unknown, written: string): string[] {
+  return (READERS.get(pattern)?.(written) ?? []).filter((one) => new RegExp(String(pattern), 'u').test(one));
+}
+
+/** A number alone has lost its unit. */
+function readDuration(written: string): string[] {
+  if (/^\d{1,6}$/u.test(written)) return ['s', 'm', 'h'].map((unit) => `${written}${unit}`);
+  const read = parseTypedDuration(written.replace(/^(?:~|≈|ca\.?|about|max\.?|<=?) ?/iu, ''));
+  return read === null ? [] : [read];
+}
+
+function readMonths(written: string): string[] | null {
+  const [, count, months] =
+    /^(\d{1,3}) ?(?:(m(?:o|os|onths?|onate?))|y(?:rs?|ears?)?|jahre?)$/iu.exec(written.trim()) ?? [];
+  return count === undefined ? null : [`${count}${months === undefined ? 'y' : 'mo'}`];
+}
+
+function readSize(written: string): string[] {
+  const [, amount, unit = '', binary] = /^(\d+(?:\.\d+)?) ?([kmgt])(i?)b?$/iu.exec(written.trim()) ?? [];
+  const letter = unit.toUpperCase();
+  if (/^\d+$/u.test(written)) return [`${written}B`, `${written}MB`];
+  if (amount === undefined) return /^\d+ ?bytes?$/iu.test(written) ? [`${Number.parseInt(written, 10)}B`] : [];
+  return [`${amount}${binary === '' ? (letter === 'K' ? 'k' : letter) : `${letter}i`}B`];
+}
+
+function readDay(written: string): string[] {
+  const read = parseTypedDay(written, null);
+  return 'day' in read ? [read.day] : [...(read.days ?? [])];
+}
+
+function readTimestamp(written: string): string[] {
+  const read = parseTypedTime(written, null);
+  return 'at' in read ? [new Date(read.at).toISOString().replace('.000Z', 'Z')] : [];
+}
+
+/** `Wiki Restore` as an id: `wiki-restore`. Of letters that only look like Latin ones nobody knows what they were to be. */
+function slug(written: string, between: '-' | '_'): string[] {
+  if (/(?!\p{Script=Latin})\p{L}/u.test(written)) return [];
+  const words = written
+    .normalize('NFKD')
+    .replace(/\p{M}/gu, '')
+    .toLowerCase()
+    .split(/[^a-z0-9]+/u);
+  const joined = words.filter((word) => word !== '').join(between);
+  return [joined.replace(/^[\d_-]+/u, '').slice(0, 64)];
+}
+
+/** A name that people choose, such as a step's. @param pattern as a complaint about it gives it: `/^[a-z]…$/u` */
+export function suggestKey(pattern: string | undefined, written: string): string | null {
+  return suggestTexts(/^\/(.*)\/[a-z]*$/u.exec(pattern ?? '')?.[1], written)[0] ?? null;
+}
+
+/** `1,200 rows` is 1200. */
+export function suggestNumber(written: string): number | null {
+  const digits = /^\D*?(\d{1,3}(?:[ ,.'’_\u00a0\u202f]\d{3})+|\d+)(?:\s\D*|)$/u.exec(written)?.[1];
+  return digits === undefined ? null : Number(digits.replace(/\D/gu, ''));
+}
+
+/** A command line as its words, for a program that no shell starts; where it needs a shell, the words that start one. */
+export function splitCommandLine(line: string): string[] {
+  if (/[|&;<>*~`]|\$[\w({]/u.test(line.replace(/'[^']*'|"[^"$`]*"/gu, ''))) return ['sh', '-c', line];
+  const words = [...line.matchAll(/(?:"[^"]*"|'[^']*'|[^\s"'])+/gu)].map(([word]) => word);
+  return words.map((word) =>
+    word.replace(/"([^"]*)"|'([^']*)'/gu, (_, double?: string, single?: string) => double ?? single ?? ''),
+  );
+}
+
+/** Words that people use for one thing. The first that the field knows is suggested. */
+const SAME: readonly (readonly string[])[] = [
+  ['run', 'command', 'cmd', 'shell', 'exec', 'execute', 'script', 'bash'],
+  ['manual', 'confirm', 'human', 'person', 'task', 'instruction'],
+  ['decide', 'decision', 'choice', 'question', 'enum', 'select', 'list'],
+  ['approve', 'approval', 'gate', 'signoff'],
+  ['wait', 'sleep', 'pause', 'delay'],
+  ['notify', 'notification', 'message', 'inform'],
+  ['call', 'include', 'subrunbook'],
+  ['backup', 'dump', 'snapshot'],
+  ['newest', 'latest', 'last', 'recent'],
+  ['oldest', 'first', 'earliest'],
+  ['string', 'text', 'str'],
+  ['int', 'integer', 'number'],
+  ['bool', 'boolean', 'flag'],
+  ['datetime', 'date', 'time', 'timestamp'],
+  ['directory', 'folder', 'dir'],
+  ['file', 'path', 'filename'],
+  ['host', 'hostname', 'server', 'ip'],
+  ['url', 'link', 'uri'],
+  ['critical', 'urgent', 'blocker', 'highest', 'sev1', 'p1'],
+  ['high', 'major', 'sev2', 'p2'],
+  ['medium', 'moderate', 'normal', 'sev3', 'p3'],
+  ['low', 'minor', 'sev4', 'p4'],
+  ['retry', 'again', 'repeat'],
+  ['abort', 'stop', 'cancel', 'quit'],
+  ['skip', 'ignore'],
+  ['openpgp', 'gpg', 'pgp', 'gnupg'],
+  ['phone', 'tel', 'telephone', 'mobile', 'cell', 'number'],
+  ['email', 'mail', 'e-mail'],
+  ['organisation', 'organization', 'company', 'org'],
+  ['role', 'function', 'position'],
+  ['confirm', 'message', 'instruction', 'text'],
+  ['kind', 'type'],
+  ['budget', 'duration', 'estimate'],
+  ['note', 'comment'],
+  ['by', 'who', 'person'],
+];
+
+/** The one of `candidates` that was most likely meant: the same letters but two, or another word for the same. */
+export function suggestWord(written: string, candidates: readonly string[]): string | null {
+  const word = written.normalize('NFKC').toLowerCase();
+  const same = SAME.filter((words) => words.includes(word)).flatMap((words) =>
+    words.filter((one) => candidates.includes(one)),
+  );
+  const [begin = ''] = word.split(/[^a-z]|sql$/u); // of postgresql, postgres-custom
+  const longer = begin.length < 5 ? undefined : candidates.find((one) => one.startsWith(begin));
+  return closestWord(word, candidates) ?? closestWord(written, candidates) ?? same[0] ?? longer ?? null;
+}

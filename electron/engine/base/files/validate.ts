@@ -1,0 +1,362 @@
+/** Turns what a schema says about a block into findings at the places of the file. */
+import { type LintFinding, BLOCKS } from '../../../contract/runbook.ts';
+import { FrontMatter } from '../../../contract/front-matter.ts';
+import { z } from 'zod';
+import { describeForeignLetter } from './characters.ts';
+import { isRecord, valueAt } from './plain-data.ts';
+import { suggestCorrection, exampleForField, siblingFields } from './example-value.ts';
+import { findFieldMistake } from './field-mistakes.ts';
+import { type FieldPath, errorAt } from './lint-finding.ts';
+import { suggestKey, suggestWord } from './suggest-value.ts';
+import type { ParsedBlock } from './yaml-block.ts';
+
+type Issue = z.core.$ZodIssue;
+
+/** Thousands of unknown keys are an attack or an accident; the first few say it. */
+const MAX_SHOWN = 50;
+
+/** The value, or findings for everything that is wrong with it. */
+export function validateBlock<S extends z.ZodType>(
+  schema: S,
+  block: ParsedBlock,
+): { ok: true; value: z.output<S> } | { ok: false; findings: LintFinding[] } {
+  const result = schema.safeParse(block.data);
+  if (result.success) return { ok: true, value: result.data };
+  const issues = result.error.issues.flatMap((issue) => flatten(issue, []));
+  const judged: Judged = {
+    ...block,
+    example: (path) => exampleForField(schema, path, block.data),
+    correction: (path) => suggestCorrection(schema, path, block.data),
+    siblings: (path) => siblingFields(schema, path, block.data),
+    names: () => [...(OF_RUNBOOK.has(schema) ? runbookNames() : namesIn(schema))],
+  };
+  return { ok: false, findings: withoutEchoes(issues).flatMap((issue) => findingsOf(issue, judged)) };
+}
+
+/** A block with an example of each of its fields. */
+interface Judged extends ParsedBlock {
+  example(path: FieldPath): string | null;
+  /** The field as its author meant it, where that can be told. */
+  correction(path: FieldPath): string | null;
+  /** Every field that may stand where this one stands. */
+  siblings(path: FieldPath): string[];
+  /** Every field name of the whole format. */
+  names(): string[];
+}
+
+const OF_RUNBOOK: ReadonlySet<z.ZodType> = new Set<z.ZodType>([FrontMatter, ...Object.values(BLOCKS)]);
+
+/** What to do about a value: the field as it could be written. */
+function writeLike(path: FieldPath, block: Judged): string {
+  const example = block.correction(path) ?? block.example(path);
+  return example === null ? 'Correct the value.' : `Write it like this: ${example}`;
+}
+
+/** What another issue at the same place says better: a field that is missing because it is misspelt, the largest of all integers as a limit. */
+function withoutEchoes(issues: readonly Issue[]): Issue[] {
+  const fieldsWith = (codes: readonly Issue['code'][]): Set<string> =>
+    new Set(
+      issues.filter((issue) => codes.includes(issue.code) && !isWidest(issue)).map((issue) => issue.path.join('.')),
+    );
+  const [formed, limited] = [fieldsWith(['unrecognized_keys', 'invalid_format']), fieldsWith(['too_big', 'too_small'])];
+  return issues.filter((issue) => {
+    const path = issue.path.join('.');
+    return issue.code === 'custom' ? !formed.has(path) : !isWidest(issue) || !limited.has(path);
+  });
+}
+
+function isWidest(issue: Issue): boolean {
+  return (
+    (issue.code === 'too_big' && issue.maximum === Number.MAX_SAFE_INTEGER) ||
+    (issue.code === 'too_small' && issue.minimum === Number.MIN_SAFE_INTEGER)
+  );
+}
+
+/** Issues inside a union are told for the one alternative that the author most likely meant. */
+function flatten(issue: Issue, prefix: FieldPath): Issue[] {
+  const path = [...prefix, ...pathOf(issue)];
+  if (issue.code === 'invalid_union' && issue.errors.length > 0) {
+    const likely = [...issue.errors].sort((a, b) => penalty(a) - penalty(b))[0] ?? [];
+    const found = likely.flatMap((inner) => flatten(inner, path));
+    if (found.length > 0) return found;
+  }
+  return [{ ...issue, path }];
+}
+
+/** How unlikely an alternative of a union is: one whose own field is missing, or that knows fewer of the keys, was not meant. */
+function penalty(issues: readonly Issue[]): number {
+  return issues.reduce((sum, issue) => {
+    if (issue.path.length === 0 && issue.code === 'invalid_type') return sum + 100;
+    if (issue.path.length === 0 && issue.code === 'invalid_value') return sum + 50;
+    if (issue.code === 'unrecognized_keys') return sum + (issue.path.length === 0 ? 10 * issue.keys.length : 2);
+    if (issue.path.length === 1 && issue.code === 'invalid_type') return sum + 5;
+    return sum + 1;
+  }, 0);
+}
+
+function pathOf(issue: Issue): (string | number)[] {
+  return issue.path.map((part) => (typeof part === 'number' ? part : String(part)));
+}
+
+function findingsOf(issue: Issue, block: Judged): LintFinding[] {
+  const path = pathOf(issue);
+  const name = path.length === 0 ? 'This YAML' : path.join('.');
+  switch (issue.code) {
+    case 'unrecognized_keys':
+      return issue.keys.slice(0, MAX_SHOWN).map((key) => unknownField([...path, key], block));
+    case 'invalid_type':
+      return [wrongType(path, name, issue.expected, block)];
+    case 'invalid_value':
+      return [wrongValue(path, name, issue.values, block)];
+    case 'too_big':
+    case 'too_small':
+      return [errorAt(block.locate(path), 'wrong-form', `${name} ${limitWords(issue)}.`, writeLike(path, block))];
+    case 'invalid_union':
+      return [wrongAlternative(path, name, issue, block)];
+    case 'invalid_key':
+      return [wrongKey(path, issue, block)];
+    default:
+      return [wrongForm(path, name, issue, block)];
+  }
+}
+
+/** @param wanted a field that is missing beside it */
+function unknownField(path: FieldPath, block: Judged, wanted: readonly string[] = []): LintFinding {
+  const key = String(path.at(-1));
+  const slip = findFieldMistake(path, block, (inner) => block.example(inner) !== null);
+  if (slip !== null) return errorAt(block.locate(path, 'key'), 'unknown-field', slip.message, slip.fix);
+  const foreign = describeForeignLetter(key);
+  const siblings = block.siblings(path);
+  const meant = suggestWord(key, wanted) ?? suggestWord(key, siblings) ?? suggestWord(key, block.names());
+  const fix =
+    foreign !== null
+      ? 'Type the name again in ASCII letters.'
+      : meant === key
+        ? 'Remove it. This field is only allowed in other blocks or in another form of this block.'
+        : meant === null
+          ? `Remove it.${siblings.length === 0 || siblings.length > 24 ? '' : ` Possible fields: ${siblings.join(', ')}.`}`
+          : `Did you mean ${meant}?`;
+  return errorAt(
+    block.locate(path, 'key'),
+    'unknown-field',
+    `${key} is not a field here${foreign === null ? '' : `: ${foreign}`}.`,
+    fix,
+  );
+}
+
+/** Also told where the field is there under a name that is not quite its own. */
+function missing(path: FieldPath, name: string, block: Judged): LintFinding {
+  const around = path.slice(0, -1);
+  const parent = valueAt(block.data, around);
+  const known = new Set(block.siblings(path));
+  const strangers = isRecord(parent) ? Object.keys(parent).filter((key) => !known.has(key)) : [];
+  const misspelt = strangers.find((key) => suggestWord(key, [String(path.at(-1))]) !== null || /^[\w-]+:\S/u.test(key));
+  if (misspelt !== undefined) return unknownField([...around, misspelt], block, [String(path.at(-1))]);
+  return errorAt(
+    block.locate(around),
+    'missing-field',
+    `${name} is missing.`,
+    `Add this: ${block.example(path) ?? String(path.at(-1) ?? 'the fields')}`,
+  );
+}
+
+function wrongValue(path: FieldPath, name: string, values: readonly unknown[], block: Judged): LintFinding {
+  const value = valueAt(block.data, path);
+  return value === undefined
+    ? missing(path, name, block)
+    : errorAt(block.locate(path), 'wrong-value', `${name} must be ${oneOf(values)}.`, guess(value, values));
+}
+
+function limitWords(issue: Extract<Issue, { code: 'too_big' | 'too_small' }>): string {
+  const [word, limit] = issue.code === 'too_big' ? ['most', issue.maximum] : ['least', issue.minimum];
+  if (issue.origin === 'array' || issue.origin === 'set')
+    return `must have at ${word} ${limit} ${Number(limit) === 1 ? 'item' : 'items'}`;
+  if (issue.origin === 'string')
+    return `must have at ${word} ${limit} ${Number(limit) === 1 ? 'character' : 'characters'}`;
+  return `must be at ${word} ${limit}`;
+}
+
+function wrongType(path: FieldPath, name: string, expected: string, block: Judged): LintFinding {
+  const value = valueAt(block.data, path);
+  if (value === undefined) return missing(path, name, block);
+  if (value === null && path.length > 0 && (block.sourceOf(path) ?? '') === '') return withoutValue(path, name, block);
+  const unquoted = expected === 'string' ? unquotedText(path, name, value, block) : null;
+  if (unquoted !== null) return unquoted;
+  if (expected === 'boolean' && typeof value === 'string' && OLD_BOOLEANS.has(value.toLowerCase())) {
+    return errorAt(
+      block.locate(path),
+      'wrong-type',
+      `${name} must be true or false; "${value}" is text.`,
+      `Write ${String(OLD_BOOLEANS.get(value.toLowerCase()))}.`,
+    );
+  }
+  const shown =
+    typeof value !== 'number'
+      ? kindOf(value)
+      : Number.isFinite(value)
+        ? `the number ${value}`
+        : 'a number beyond all bounds';
+  return errorAt(
+    block.locate(path),
+    'wrong-type',
+    `${name} must be ${TYPE_WORDS[expected] ?? expected}, not ${shown}.`,
+    writeLike(path, block),
+  );
+}
+
+/** An empty field, whose lines may stand below it without their indentation. */
+function withoutValue(path: FieldPath, name: string, block: Judged): LintFinding {
+  const around = path.slice(0, -1);
+  const parent = valueAt(block.data, around);
+  const keys = isRecord(parent) ? Object.keys(parent) : [];
+  const next = keys[keys.indexOf(String(path.at(-1))) + 1];
+  const isStray = next !== undefined && path.at(-1) !== undefined && !block.siblings(path).includes(next);
+  if (isStray && block.example([...path, next]) !== null) return unknownField([...around, next], block);
+  const example = block.example(path);
+  return errorAt(
+    block.locate(path),
+    'wrong-type',
+    `${name} has no value.`,
+    example === null ? 'Write its value, or remove the line.' : `Write it like this: ${example}, or remove the line.`,
+  );
+}
+
+/** Text that YAML reads as something else, since it stands without quotes. */
+function unquotedText(path: FieldPath, name: string, value: unknown, block: Judged): LintFinding | null {
+  if (value === null || typeof value !== 'object') {
+    const source = block.sourceOf(path) ?? JSON.stringify(value);
+    return errorAt(
+      block.locate(path),
+      'quote-it',
+      `${name} must be text, and ${source} is read as ${kindOf(value)}.`,
+      block.correction(path) === null ? `Quote it: "${source}".` : writeLike(path, block),
+    );
+  }
+  const [[key, rest] = [], ...others] = isRecord(value) ? Object.entries(value) : [];
+  if (key === undefined || others.length > 0 || (typeof rest === 'object' && rest !== null)) return null;
+  return errorAt(
+    block.locate(path),
+    'quote-it',
+    `${name} must be text; the ": " in it makes it a field of its own.`,
+    `Quote it: "${key}: ${rest === null ? '' : typeof rest === 'string' ? rest : JSON.stringify(rest)}".`,
+  );
+}
+
+const TYPE_WORDS: Readonly<Record<string, string>> = {
+  string: 'text',
+  array: 'a list',
+  object: 'made of fields',
+  record: 'made of fields',
+  number: 'a number',
+  int: 'a whole number',
+  boolean: 'true or false',
+};
+
+const OLD_BOOLEANS: ReadonlyMap<string, boolean> = new Map([
+  ['yes', true],
+  ['on', true],
+  ['y', true],
+  ['no', false],
+  ['off', false],
+  ['n', false],
+]);
+
+function kindOf(value: unknown): string {
+  if (value === null) return 'nothing';
+  if (Array.isArray(value)) return 'a list';
+  if (typeof value === 'object') return 'fields';
+  if (typeof value === 'string') return 'text';
+  return typeof value === 'boolean' ? 'true or false' : 'a number';
+}
+
+const SUBJECTS = ['stdout', 'stderr', 'json', 'number', 'file', 'run'] as const;
+
+function wrongAlternative(
+  path: FieldPath,
+  name: string,
+  issue: z.core.$ZodIssueInvalidUnion,
+  block: Judged,
+): LintFinding {
+  const value = valueAt(block.data, path);
+  if (issue.discriminator !== undefined) {
+    const full = path.at(-1) === issue.discriminator ? path : [...path, issue.discriminator];
+    const kind = path === full ? value : isRecord(value) ? value[issue.discriminator] : undefined;
+    const at = block.locate(full);
+    if (kind === undefined) return missing(full, full.join('.'), block);
+    const options = 'options' in issue && Array.isArray(issue.options) ? issue.options : [];
+    return errorAt(
+      at,
+      'wrong-value',
+      `${issue.discriminator} ${JSON.stringify(kind)} does not exist${options.length > 0 ? `; there are ${options.map(String).join(', ')}` : ''}.`,
+      guess(kind, options),
+    );
+  }
+  return errorAt(block.locate(path), 'wrong-form', `${name} has an invalid form.`, writeLike(path, block));
+}
+
+function wrongKey(path: FieldPath, issue: z.core.$ZodIssueInvalidKey, block: Judged): LintFinding {
+  const key = String(path.at(-1));
+  const [why] = issue.issues;
+  const meant = why?.code === 'invalid_format' ? suggestKey(why.pattern, key) : null;
+  return errorAt(
+    block.locate(path, 'key'),
+    'wrong-form',
+    `${key}: ${describeForeignLetter(key) ?? why?.message ?? 'not a name'}.`,
+    meant === null ? 'Choose another name.' : `Write it like this: ${meant}:`,
+  );
+}
+
+function wrongForm(path: FieldPath, name: string, issue: Issue, block: Judged): LintFinding {
+  const value = valueAt(block.data, path);
+  const foreign = issue.code === 'invalid_format' && typeof value === 'string' ? describeForeignLetter(value) : null;
+  const template = typeof value === 'string' && value.includes('{{');
+  const fix = template
+    ? 'Write the value itself: templates do not work here.'
+    : foreign === null || block.correction(path) !== null
+      ? writeLike(path, block)
+      : 'Type it again in ASCII letters.';
+  return errorAt(
+    block.locate(path),
+    template ? 'template-place' : 'wrong-form',
+    `${name}: ${foreign ?? (issue.message === 'Invalid input' ? 'it has an invalid form' : issue.message)}.`,
+    fix,
+  );
+}
+
+/** Two subjects in one assertion match no alternative; saying which field is unknown would mislead. */
+export function assertionSubjectsIn(value: unknown): string[] {
+  return isRecord(value) ? SUBJECTS.filter((subject) => Object.hasOwn(value, subject)) : [];
+}
+
+function oneOf(values: readonly unknown[]): string {
+  const shown = values.map((value) => String(value));
+  return shown.length === 1 ? (shown[0] ?? '') : `one of ${shown.join(', ')}`;
+}
+
+function guess(value: unknown, values: readonly unknown[]): string {
+  const meant = typeof value === 'string' ? suggestWord(value, values.map(String)) : null;
+  if (meant !== null && meant !== value) return `Did you mean ${meant}?`;
+  if (values.length > 1) return 'Choose one of them.';
+  return `Write ${String(values[0])}${meant === value && meant !== null ? ', without quotes' : ''}.`;
+}
+
+let known: ReadonlySet<string> | undefined;
+
+/** Every field name of the runbook format, for "did you mean". */
+function runbookNames(): ReadonlySet<string> {
+  known ??= new Set([FrontMatter, ...Object.values(BLOCKS)].flatMap((schema) => [...namesIn(schema)]));
+  return known;
+}
+
+function namesIn(schema: z.ZodType): ReadonlySet<string> {
+  const names = new Set<string>();
+  collectNames(z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }), names);
+  return names;
+}
+
+function collectNames(schema: unknown, names: Set<string>): void {
+  if (typeof schema !== 'object' || schema === null) return;
+  if (isRecord(schema) && isRecord(schema['properties']))
+    for (const name of Object.keys(schema['properties'])) names.add(name);
+  for (const item of Object.values(schema)) collectNames(item, names);
+}

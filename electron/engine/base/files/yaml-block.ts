@@ -1,0 +1,416 @@
+/** One block of YAML as the format allows it: 1.2 core, one document, no anchors, aliases, merge keys, tags or directives. */
+import type { LintFinding } from '../../../contract/runbook.ts';
+import { FORBIDDEN_KEYS } from '../../../contract/scalars.ts';
+import {
+  type Document,
+  type Node,
+  type Scalar,
+  LineCounter,
+  isAlias,
+  isMap,
+  isNode,
+  isPair,
+  isScalar,
+  isSeq,
+  parseDocument,
+  visit,
+  YAMLParseError,
+} from 'yaml';
+import { DEPTH_LIMITS } from '../../../contract/limits.ts';
+import { nullIfTooDeep } from '../../../contract/nesting.ts';
+import { describeCharacter, findBadCharacter, mixesScripts } from './characters.ts';
+import { explainYaml, quoted } from './explain-yaml.ts';
+import { type FieldPath, type TextPosition, errorAt, warningAt } from './lint-finding.ts';
+import { findWordProcessorCharacter } from './word-characters.ts';
+import { type BlockFault, checkBlockLimits, depthFault } from './yaml-limits.ts';
+
+/** Where a block's text stands in its file. */
+export interface BlockPosition {
+  contentLine: number;
+  indent: number;
+}
+
+/** One broken block can break thousands of rules; the first few say it. */
+const MAX_SHOWN = 100;
+
+export type BlockPart = 'key' | 'value' | 'content';
+
+export interface ParsedBlock {
+  /** Plain data; undefined when the block could not be read at all. */
+  data: unknown;
+  findings: LintFinding[];
+  /** Place of the value at `path`, of its key, or of its first letter after a quote; of the nearest parent when there is none. */
+  locate(path: FieldPath, part?: BlockPart): TextPosition;
+  /** The value at `path` as it is written. */
+  sourceOf(path: FieldPath): string | null;
+}
+
+/** Blocks of runbooks keep to a small part of YAML, and are checked before they are used; a file is read once, so that a warning would not be seen. */
+export type YamlUse = { kind: 'block' } | { kind: 'file'; largest: number };
+
+/** Harmless where nothing is signed or shared: a name that nobody refers to, and `!!str`. */
+const ONLY_IN_BLOCKS: ReadonlySet<string> = new Set(['yaml-anchor', 'yaml-tag']);
+
+const OPTIONS = {
+  version: '1.2',
+  schema: 'core',
+  merge: false,
+  uniqueKeys: false, // see `addDuplicateKeys`
+  strict: true,
+  stringKeys: true,
+  prettyErrors: false,
+  logLevel: 'error',
+  keepSourceTokens: false,
+} as const;
+/** Keys whose lists are command lines; a plain word in them must mean the same in every YAML. */
+const ARGV_KEYS: ReadonlySet<string> = new Set(['run', 'pipe', 'stop', 'version_run', 'env']);
+/** Keys whose values programs read or print: what a word processor makes of quotes and dashes is wrong there. */
+const CODE_KEYS: ReadonlySet<string> = new Set([
+  ...ARGV_KEYS,
+  'stdin',
+  'path',
+  'file',
+  'at',
+  'url',
+  'glob',
+  'cwd',
+  'query',
+  'sums',
+  'endpoint',
+]);
+const PRINTED_KEYS: ReadonlySet<string> = new Set([
+  'verify',
+  'expect',
+  'assert',
+  'stdout',
+  'stderr',
+  'equals',
+  'contains',
+]);
+/** Booleans of YAML 1.1: text here, but not to most other readers. */
+const OLD_BOOLEAN = /^(?:yes|no|on|off)$/iu;
+
+export function parseBlock(written: string, place: BlockPosition, use: YamlUse = { kind: 'block' }): ParsedBlock {
+  const text = straightenSpaces(written);
+  const lines = new LineCounter();
+  const spot = (offset: number): TextPosition => {
+    const { line, col } = lines.linePos(offset);
+    return { line: place.contentLine + Math.max(line, 1) - 1, column: Math.max(col, 1) + place.indent };
+  };
+  const document =
+    checkBlockLimits(text, use.kind === 'file' ? use.largest : undefined) ?? parseWithinDepth(text, lines);
+  if ('rule' in document) {
+    lines.lineStarts = [];
+    text.split('\n').reduce((start, line) => (lines.addNewLine(start), start + line.length + 1), 0);
+    return unreadable([errorAt(spot(document.offset), document.rule, document.message, document.fix)], {
+      line: place.contentLine,
+      column: 1,
+    });
+  }
+  const asWritten = (node: Scalar): LintFinding[] => [
+    ...judgeComment(node, text, use.kind === 'file', spot),
+    ...judgeBackslash(node, text, use.kind === 'file', spot),
+  ];
+  const nodes = judgeNodes(document, spot, asWritten);
+  const findings = [
+    ...explainYaml(document, text).map(({ at, rule, message, fix }) => errorAt(spot(at), rule, message, fix)),
+    ...directives(text, spot),
+    ...(use.kind === 'block' ? nodes : nodes.filter(({ rule }) => !ONLY_IN_BLOCKS.has(rule))),
+  ].slice(0, MAX_SHOWN);
+  return { ...reader(document, spot), data: dataOf(document, findings), findings };
+}
+
+/** Levels that are made by indentation show only to the parser, which runs out of stack at some hundreds. */
+function parseWithinDepth(text: string, lineCounter: LineCounter): Document | BlockFault {
+  const document = nullIfTooDeep(() => addDuplicateKeys(parseDocument(text, { ...OPTIONS, lineCounter })));
+  const exhausted = document?.errors.find(({ code }) => code === 'RESOURCE_EXHAUSTION');
+  return document === null || exhausted !== undefined ? depthFault(exhausted?.pos[0] ?? 0) : document;
+}
+
+/** The parser's own search compares each key with all before it: minutes for a directory with a group for each person. */
+function addDuplicateKeys(document: Document): Document {
+  visit(document, {
+    Map: (_, { items }) => {
+      const seen = new Set<unknown>();
+      for (const { key } of items) {
+        if (!isScalar(key)) continue;
+        const at = key.range?.[0] ?? 0;
+        if (seen.has(key.value)) {
+          const later = document.errors.findLastIndex(({ pos }) => pos[0] <= at) + 1;
+          document.errors.splice(
+            later,
+            0,
+            new YAMLParseError([at, at + 1], 'DUPLICATE_KEY', 'Map keys must be unique'),
+          );
+        }
+        seen.add(key.value);
+      }
+    },
+  });
+  return document;
+}
+
+/** No-break spaces that stand where YAML wants a space: before a line's first word, and after the colon of a field. Columns stay. */
+function straightenSpaces(text: string): string {
+  if (!/[\u00a0\u202f\u2007]/u.test(text)) return text;
+  return text
+    .replace(/^[ \u00a0\u202f\u2007]+/gmu, (spaces) => ' '.repeat(spaces.length))
+    .replace(/(^ *(?:- +)*[\w-]+:|[{,] *[\w-]+:|^ *-)[\u00a0\u202f\u2007]/gmu, '$1 ');
+}
+
+function unreadable(findings: LintFinding[], at: TextPosition): ParsedBlock {
+  return { data: undefined, findings, locate: () => at, sourceOf: () => null };
+}
+
+/** Data of a document with errors is still good for its ids, unless an alias or a forbidden key is what is wrong with it. */
+function dataOf(document: Document, findings: readonly LintFinding[]): unknown {
+  if (findings.some((finding) => finding.severity === 'error')) return undefined;
+  return document.toJS({ maxAliasCount: 0 });
+}
+
+function reader(document: Document, spot: (offset: number) => TextPosition): Pick<ParsedBlock, 'locate' | 'sourceOf'> {
+  return {
+    locate(path, part = 'value') {
+      const node = part === 'key' ? (keyNode(document, path) ?? nodeAt(document, path)) : nodeAt(document, path);
+      const quoted =
+        part === 'content' && isScalar(node) && (node.type === 'QUOTE_DOUBLE' || node.type === 'QUOTE_SINGLE');
+      return spot((node?.range?.[0] ?? 0) + (quoted ? 1 : 0));
+    },
+    sourceOf(path) {
+      const node = document.getIn(path, true);
+      return isScalar(node) ? (node.source ?? null) : null;
+    },
+  };
+}
+
+function nodeAt(document: Document, path: FieldPath): Node | null {
+  for (let length = path.length; length > 0; length -= 1) {
+    const node = document.getIn(path.slice(0, length), true);
+    if (isMap(node) || isSeq(node) || isScalar(node)) return node;
+  }
+  return document.contents;
+}
+
+function keyNode(document: Document, path: FieldPath): Node | null {
+  const key = path.at(-1);
+  const parent = path.length === 1 ? document.contents : document.getIn(path.slice(0, -1), true);
+  if (!isMap(parent)) return null;
+  const pair = parent.items.find((item) => isScalar(item.key) && String(item.key.value) === String(key));
+  return pair !== undefined && isScalar(pair.key) ? pair.key : null;
+}
+
+function directives(text: string, spot: (offset: number) => TextPosition): LintFinding[] {
+  const directive = /^%[A-Z]+/mu.exec(text);
+  if (directive === null || !/^%|\n---/u.test(text)) return [];
+  return [
+    errorAt(
+      spot(directive.index),
+      'yaml-directive',
+      `The YAML directive ${directive[0]} is not allowed.`,
+      'Remove it.',
+    ),
+  ];
+}
+
+/** What a value is for: a command line, another thing that programs read, what a program prints, or a text for people. */
+type Use = 'argv' | 'code' | 'printed' | 'text';
+
+function useOf(key: string, around: Use): Use {
+  if (ARGV_KEYS.has(key)) return 'argv';
+  if (PRINTED_KEYS.has(key)) return 'printed';
+  return key === 'title' ? 'text' : CODE_KEYS.has(key) ? 'code' : around;
+}
+
+/** Walks the nodes; depth counts collections. */
+function judgeNodes(
+  document: Document,
+  spot: (offset: number) => TextPosition,
+  judgeWritten: (node: Scalar) => LintFinding[],
+): LintFinding[] {
+  const findings: LintFinding[] = [];
+  const walk = (node: unknown, depth: number, use: Use): void => {
+    if (!isNode(node)) return;
+    findings.push(...judgeNode(node, spot));
+    if (isScalar(node))
+      findings.push(...judgeScalar(node, use, spot), ...judgeCharacters(node, use, spot), ...judgeWritten(node));
+    if (!isMap(node) && !isSeq(node)) return;
+    if (depth >= DEPTH_LIMITS.written) {
+      const fault = depthFault(0);
+      findings.push(errorAt(spot(node.range?.[0] ?? 0), fault.rule, fault.message, fault.fix));
+      return;
+    }
+    for (const item of node.items) {
+      if (!isPair(item)) walk(item, depth + 1, use);
+      else {
+        if (isScalar(item.key))
+          findings.push(
+            ...judgeNode(item.key, spot),
+            ...judgeKey(item.key, spot),
+            ...judgeCharacters(item.key, 'text', spot),
+          );
+        else walk(item.key, depth + 1, use);
+        walk(item.value, depth + 1, isScalar(item.key) ? useOf(String(item.key.value), use) : use);
+      }
+    }
+  };
+  walk(document.contents, 0, 'text');
+  return findings;
+}
+
+function judgeNode(node: Node, spot: (offset: number) => TextPosition): LintFinding[] {
+  if (isAlias(node))
+    return [
+      errorAt(
+        spot(node.range?.[0] ?? 0),
+        'yaml-alias',
+        `The alias *${node.source} is not allowed.`,
+        `Write the value out. If it is a text, put it in quotes: ${quoted(`*${node.source}`)}`,
+      ),
+    ];
+  if (node.tag === undefined && !('anchor' in node && node.anchor !== undefined)) return [];
+  const at = spot(node.range?.[0] ?? 0);
+  const findings: LintFinding[] = [];
+  if ('anchor' in node && node.anchor !== undefined)
+    findings.push(
+      errorAt(
+        at,
+        'yaml-anchor',
+        `The anchor &${node.anchor} is not allowed.`,
+        'Remove it and write the value out where it is needed.',
+      ),
+    );
+  if (node.tag !== undefined)
+    findings.push(
+      errorAt(
+        at,
+        'yaml-tag',
+        `The tag ${node.tag} is not allowed.`,
+        'Remove the tag; quote the value when it must be text.',
+      ),
+    );
+  return findings;
+}
+
+function judgeKey(node: Scalar, spot: (offset: number) => TextPosition): LintFinding[] {
+  const key = String(node.value);
+  if (key !== '<<' && !FORBIDDEN_KEYS.has(key)) return [];
+  const at = spot(node.range?.[0] ?? 0);
+  if (key === '<<') return [errorAt(at, 'yaml-merge', 'Merge keys are not allowed.', 'Write the fields out.')];
+  return [errorAt(at, 'forbidden-key', `The key ${key} is not allowed.`, 'Remove it.')];
+}
+
+function judgeScalar(node: Scalar, use: Use, spot: (offset: number) => TextPosition): LintFinding[] {
+  const source = node.source ?? '';
+  if (node.type !== 'PLAIN') return [];
+  const at = spot(node.range?.[0] ?? 0);
+  if (use === 'argv' && OLD_BOOLEAN.test(source))
+    return [
+      errorAt(at, 'quote-it', `${source} can be read as true or false instead of text.`, `Quote it: "${source}".`),
+    ];
+  if (typeof node.value !== 'number' || !ODD_NUMBER.test(source)) return [];
+  return [
+    warningAt(
+      at,
+      'number-form',
+      `${source} is read as the number ${node.value}.`,
+      /^[1-9]/u.test(source)
+        ? `Write ${source.replace('.', '')} when the point separates thousands, else ${node.value}.`
+        : `Quote it when it is a text: "${source}". Write ${node.value} when it is the number.`,
+    ),
+  ];
+}
+
+/**
+ * A text ends where " #" begins a comment. `#4711` and `#ops` are meant as text, while comments have a space after the sign; behind
+ * a bare word or an amount a comment is more likely, unless it begins with a digit.
+ */
+function judgeComment(
+  node: Scalar,
+  text: string,
+  refuse: boolean,
+  spot: (offset: number) => TextPosition,
+): LintFinding[] {
+  const isEmpty = node.value === null && (node.source ?? '') === '';
+  if (!isEmpty && (node.type !== 'PLAIN' || typeof node.value !== 'string')) return [];
+  const [start, end] = [node.range?.[0] ?? 0, node.range?.[1] ?? 0];
+  const cut = /^[ \t]*#[^\n]*/u.exec(text.slice(end))?.[0] ?? '';
+  const isBare = !isEmpty && /^[a-z0-9_.:/-]+$/u.test(String(node.value));
+  if (!(isBare ? /^\s+#\d/u : /^\s*#(?:[^\s#]|\s?\d)/u).test(cut)) return [];
+  const whole = `${text.slice(start, end)}${cut}`.trimEnd();
+  return [
+    (refuse || isEmpty ? errorAt : warningAt)(
+      spot(end + cut.indexOf('#')),
+      'cut-by-comment',
+      `"${cut.trim()}" is read as a comment and ignored.`,
+      `Put the whole text in quotes: ${quoted(whole)}. Write a comment as "# " with a space.`,
+    ),
+  ];
+}
+
+/** `"C:\\temp"` with one backslash holds a tab: between double quotes a backslash begins a special character. */
+function judgeBackslash(
+  node: Scalar,
+  text: string,
+  refuse: boolean,
+  spot: (offset: number) => TextPosition,
+): LintFinding[] {
+  if (node.type !== 'QUOTE_DOUBLE') return [];
+  const [start, end] = node.range ?? [0, 0];
+  const written = text.slice(start + 1, end - 1);
+  if (!/(?:^|[\s=])[a-z]:\\(?!\\)/iu.test(written)) return [];
+  return [
+    (refuse ? errorAt : warningAt)(
+      spot(start),
+      'backslash',
+      'In double quotes, a backslash begins a special character, so this path is read wrongly.',
+      `Use single quotes: ${quoted(written)}`,
+    ),
+  ];
+}
+
+/** Leading zeros, hexadecimal and octal numbers, and a point for thousands: they are read as another number than what stands there. */
+const ODD_NUMBER = /^[+-]?(?:0[\dxo]|[1-9]\d{0,2}\.\d{3}$)/iu;
+/** Plain printable ASCII needs no second look. */
+const ORDINARY = /^[\n\t -~]*$/u;
+
+function judgeCharacters(node: Scalar, use: Use, spot: (offset: number) => TextPosition): LintFinding[] {
+  if (typeof node.value !== 'string' || ORDINARY.test(node.value)) return [];
+  const at = spot(node.range?.[0] ?? 0);
+  // Soft hyphens only say where a line may break; in a sentence they mean nothing.
+  if (use === 'text' && /\s/u.test(node.value)) node.value = node.value.replaceAll('\u00ad', '');
+  const bad = findBadCharacter(String(node.value), ['control', 'bidi', 'invisible']);
+  if (bad !== null)
+    return [
+      errorAt(
+        at,
+        bad.kind === 'control' ? 'control-character' : bad.kind === 'bidi' ? 'bidi' : 'invisible-character',
+        `The value contains ${describeCharacter(bad)}.`,
+        'Delete the character.',
+      ),
+    ];
+  const word = use === 'text' ? null : findWordProcessorCharacter(String(node.value), use === 'printed');
+  if (word !== null)
+    return [
+      (word.certain ? errorAt : warningAt)(
+        at,
+        'word-character',
+        `The value holds ${word.what}, as word processors write it; programs know only the plain one.`,
+        `Type it again: ${shortened(word.meant)}`,
+      ),
+    ];
+  return mixesScripts(String(node.value))
+    ? [
+        warningAt(
+          at,
+          'mixed-script',
+          'A word contains letters of another alphabet that look like Latin letters.',
+          'Type the word again.',
+        ),
+      ]
+    : [];
+}
+
+function shortened(text: string): string {
+  const [first = ''] = text.split('\n');
+  return first.length === text.length && text.length <= 100 ? first : `${first.slice(0, 100)}…`;
+}

@@ -1,0 +1,153 @@
+/** Looks into the proven backups and the kit. Nothing of their content is kept. */
+import { createHash, type Hash } from 'node:crypto';
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { KitFile } from '../../../contract/kit.ts';
+import type { BackupProof } from '../../../contract/prove.ts';
+import type { DataFolderOptions } from '../data-folder/folder-options.ts';
+import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
+import { hashFile } from '../../base/files/hash-file.ts';
+import { kitRoot } from '../../base/files/kit-place.ts';
+import { parseKitManifest, readKitManifestNote } from '../../runbooks/kit/kit-manifest.ts';
+import { splitNote } from '../../base/signed-note/note.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import type { RestoredQuestions } from '../../proof/prove/examine-restored.ts';
+import { withProofContext } from '../../proof/prove/proof-context.ts';
+import { listFilesForQuery } from '../../proof/readiness/backup/folder-query.ts';
+import { readTar } from '../../proof/readiness/backup/read-tar.ts';
+import type { ProbeContext } from '../../proof/readiness/probe.ts';
+import { runProbe } from '../../proof/readiness/run-probe.ts';
+import { createRunTool } from '../../base/tool/run-tool.ts';
+import { listAt, textAt } from './foreign-yaml.ts';
+import type { Inventory } from './inventory.ts';
+import {
+  describeBackup,
+  listKnownBackups,
+  listKnownChecks,
+  type KnownBackup,
+  type KnownCheck,
+} from './known-backups.ts';
+import { readLocalContent, type LocalContent, type Members } from './match-files.ts';
+
+export interface CoverEvidence {
+  backups: KnownBackup[];
+  checks: KnownCheck[];
+  kit: KitFile[];
+  /** `path` is that of the backup; the kit has none. */
+  listings: { holder: string; path: string | null; madeMs: number; members: Members }[];
+  images: { holder: string; tags: string[]; digest: string | undefined }[];
+  local: Map<string, LocalContent | null>;
+}
+
+export interface EvidenceHost {
+  folder: DataFolderReader;
+  options: DataFolderOptions;
+  signal: AbortSignal;
+  progress(text: string): void;
+  /** Proves the newest copy of that backup again. Without it, only archives that open without a key are looked into. */
+  restore?: ((earlier: BackupProof, look: RestoredQuestions['whileRestored']) => Promise<BackupProof>) | undefined;
+}
+
+export async function collectEvidence(inventory: Inventory, host: EvidenceHost): Promise<CoverEvidence> {
+  const { folder, options, signal } = host;
+  const checks = listKnownChecks(folder);
+  const backups = listKnownBackups(folder.proofs.list(), checks, options.clock.now());
+  const { imported } = folder.kit();
+  const root = kitRoot(folder.dataDir);
+  if (typeof imported?.problem === 'string') inventory.notes.add(`The kit does not count: ${imported.problem}`);
+  const kit = imported?.problem === null ? [...parseKitManifest(splitNote(readKitManifestNote(root)).text).files] : [];
+  const images = checks
+    .filter(({ kind, isGood }) => kind === 'image' && isGood)
+    .map(({ name, evidence }) => imageOf(`the check ${name}`, evidence));
+  const found: CoverEvidence = { backups, checks, kit, images, listings: [], local: new Map() };
+  const archives = backups.filter(
+    ({ fault, engine }) => fault === null && ['tar', 'restic', 'velero'].includes(engine),
+  );
+  if (archives.length + kit.length === 0) return found;
+
+  for (const { path } of inventory.assets.values())
+    if (path !== undefined && !found.local.has(path)) found.local.set(path, await readLocalContent(path));
+  const sizes = new Set([...found.local.values()].flatMap((one) => one?.samples.map(({ size }) => size) ?? []));
+  const deps = { ...options, runTool: createRunTool({ node: options.nodePath }), keychain: folder.credentials };
+  await withProofContext(deps, { at: root }, { signal }, async (context) => {
+    for (const backup of archives) {
+      if (backup.proof === undefined && archives.some(({ path, proof }) => path === backup.path && proof !== undefined))
+        continue;
+      host.progress(`Looking into the backup ${backup.name} …`);
+      const members = (await listArchive(backup, sizes, context)) ?? (await listByRestoring(backup, sizes, host));
+      if (members !== null)
+        found.listings.push({
+          holder: describeBackup(backup),
+          path: backup.path,
+          madeMs: Date.parse(backup.madeAt),
+          members,
+        });
+      else inventory.notes.add(describeUnlisted(backup));
+    }
+    for (const { path } of kit.filter((file) => file.kind === 'image' && !file.path.includes('/blobs/'))) {
+      const { outcome, evidence } = await runProbe(
+        { kind: 'image', format: 'docker-archive', at: join(root, path.replace(/\/oci-layout$/u, '')) },
+        context,
+      );
+      if (outcome === 'pass') images.push(imageOf(`the kit’s ${path}`, evidence));
+    }
+  });
+  if (imported !== null)
+    found.listings.push({
+      holder: 'the kit',
+      path: null,
+      madeMs: Infinity,
+      members: new Map(kit.map((file) => [`kit/${file.path}`, file])),
+    });
+  return found;
+}
+
+function describeUnlisted({ name, fault, proof }: KnownBackup): string {
+  if (fault !== null) return `The backup ${name} ${fault}.`;
+  return `The files in the backup ${name} are not known: it is encrypted, remote, or has changed since its proof. ${proof === undefined ? 'Run "prove" on it, then add' : 'Add'} --restore to look inside.`;
+}
+
+function imageOf(holder: string, evidence: unknown): CoverEvidence['images'][number] {
+  return {
+    holder,
+    tags: listAt(evidence, 'tags').flatMap((tag) => textAt(tag) ?? []),
+    digest: textAt(evidence, 'manifest'),
+  };
+}
+
+async function listArchive(
+  { path, provenAt }: KnownBackup,
+  sizes: ReadonlySet<number>,
+  context: ProbeContext,
+): Promise<Members | null> {
+  const state = attempt(() => statSync(path));
+  if (state === null || !state.isFile() || state.ctimeMs > Date.parse(provenAt)) return null;
+  const digests = new Map<string, Hash>();
+  const reading = await readTar(path, context, (name, size) => {
+    digests.delete(name);
+    if (!sizes.has(size)) return null;
+    const digest = createHash('sha256');
+    digests.set(name, digest);
+    return (chunk) => void digest.update(chunk);
+  }).catch(() => null);
+  if (reading?.ended !== true) return null;
+  return new Map(
+    [...reading.files].map(([name, size]) => [name, { size, sha256: digests.get(name)?.digest('hex') ?? '' }]),
+  );
+}
+
+/** Brings `backup` up to date with the new proof. */
+async function listByRestoring(
+  backup: KnownBackup,
+  sizes: ReadonlySet<number>,
+  { restore, options }: EvidenceHost,
+): Promise<Members | null> {
+  if (restore === undefined || backup.proof === undefined) return null;
+  const members = new Map<string, { size: number; sha256: string }>();
+  const proof = await restore(backup.proof, async (_query, _tables, restored) => {
+    for (const { name, path, size } of restored === undefined ? [] : listFilesForQuery(restored))
+      members.set(name, sizes.has(size) ? await hashFile(path) : { size, sha256: '' });
+  });
+  Object.assign(backup, listKnownBackups([proof], [], options.clock.now())[0]);
+  return backup.fault === null ? members : null;
+}

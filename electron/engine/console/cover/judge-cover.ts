@@ -1,0 +1,193 @@
+/** What covers each item. A name that is merely similar never does. Pure. */
+import { resolve } from 'node:path';
+import { CoverKind, type Coverage, type CoverFile, type CoverItem } from '../../../contract/cover.ts';
+import { capitalize } from '../../../contract/wording.ts';
+import type { CoverEvidence } from './collect-evidence.ts';
+import { isWithin, type Inventory, type ListedAsset } from './inventory.ts';
+import { describeBackup, type KnownBackup } from './known-backups.ts';
+import { matchFiles } from './match-files.ts';
+import { familyOf } from './recognise.ts';
+
+type Verdict = Pick<CoverItem, 'state' | 'reason'>;
+
+const covered = (reason: string): Verdict => ({ state: 'covered', reason: capitalize(reason) });
+const unproven = (reason: string): Verdict => ({ state: 'unproven', reason: capitalize(reason) });
+const declared = (what: string): Verdict => ({ state: 'declared', reason: `You say that it is in ${what}.` });
+
+/** What `date` prints: so `shop-*.sql` is not `shop-staging-20260101.sql`. */
+const DATE = String.raw`(?:[\d_:.+TZh-]|(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[a-z]*)+`;
+
+export function judgeCover(inventory: Inventory, evidence: CoverEvidence, said: CoverFile): Coverage {
+  const assets = [...inventory.assets.values()];
+  const judge = (asset: ListedAsset): Verdict => {
+    const found = byContent(asset, inventory, evidence) ?? byJobs(asset, inventory, evidence);
+    if (found?.state === 'covered') return found;
+    const statement = said[asset.id] ?? Object.entries(said).find(([pattern]) => matches(asset.id, pattern, '.*'))?.[1];
+    if (statement !== undefined) return byStatement(asset, statement, inventory, evidence);
+    const holder = assets.find(
+      ({ id, kind, path }) =>
+        id === asset.dataOf ||
+        (asset.kind === 'secret' &&
+          (kind === 'file' || kind === 'env-file') &&
+          path !== undefined &&
+          path === asset.path),
+    );
+    if (holder !== undefined)
+      return {
+        state: judge(holder).state,
+        reason: asset.dataOf === undefined ? `Its value is in ${holder.id}.` : `It holds the files of ${holder.id}.`,
+      };
+    return found ?? { state: 'missing', reason: [asset.hint, suggestBackup(asset, evidence)].join(' ').trim() };
+  };
+  const items = assets
+    .map((asset) => ({ id: asset.id, kind: asset.kind, used_by: asset.usedBy, ...judge(asset) }))
+    .sort((a, b) => CoverKind.options.indexOf(a.kind) - CoverKind.options.indexOf(b.kind));
+  const unused = Object.keys(said).filter((pattern) => !assets.some(({ id }) => matches(id, pattern, '.*')));
+  return {
+    ok: inventory.unread.size === 0 && items.every(({ state }) => state !== 'missing' && state !== 'unproven'),
+    items,
+    unread: [...inventory.unread],
+    notes: [
+      ...new Set([
+        ...inventory.notes,
+        ...evidence.backups.flatMap(({ name, fault }) => (fault === null ? [] : `The backup ${name} ${fault}.`)),
+      ]),
+      ...unused.map((pattern) => `The cover file names ${pattern}, and no item has that id.`),
+    ],
+  };
+}
+
+function matches(text: string, pattern: string, wildcard: string): boolean {
+  const pieces = pattern.split(/\*+/u).map((piece) => piece.replace(/[\\^$.+?()[\]{}|]/gu, String.raw`\$&`));
+  return new RegExp(`^${pieces.join(wildcard)}$`, 'u').test(text);
+}
+
+function byContent(
+  { kind, name, path, veleroMember }: ListedAsset,
+  inventory: Inventory,
+  { images, listings, local }: CoverEvidence,
+): Verdict | null {
+  if (kind === 'image') {
+    const [, pinned] = name.split('@sha256:');
+    // An OCI layout may name only the tag, such as "latest", which is no name of an image.
+    const image = images.find(({ tags, digest }) =>
+      pinned === undefined
+        ? tags.some((tag) => tag.includes(':') && fullImageName(tag) === fullImageName(name))
+        : digest?.replace('sha256:', '') === pinned,
+    );
+    return image === undefined ? null : covered(`${image.holder} has this image.`);
+  }
+  const verdicts = listings.flatMap(({ holder, members, madeMs }) => {
+    if (veleroMember !== undefined && members.has(veleroMember)) return covered(`${holder} has this object.`);
+    const match =
+      path === undefined ? null : matchFiles(members, madeMs, inventory.pathOnServer(path), local.get(path) ?? null);
+    return match === null ? [] : (match.isWhole ? covered : unproven)(`${holder} ${match.words}.`);
+  });
+  return best(verdicts);
+}
+
+function best(verdicts: readonly Verdict[]): Verdict | null {
+  return verdicts.find(({ state }) => state === 'covered') ?? verdicts[0] ?? null;
+}
+
+function fullImageName(name: string): string {
+  const short = name.replace(/^(?:(?:index\.)?docker\.io\/)?(?:library\/)?/u, '');
+  return /:[^/]+$/u.test(short) ? short : `${short}:latest`;
+}
+
+/** A dump does not say which server it is from. The job that wrote it does. */
+function byJobs(asset: ListedAsset, inventory: Inventory, { backups, listings }: CoverEvidence): Verdict | null {
+  const verdicts = inventory.jobs.flatMap(({ where, source, target }) => {
+    if (
+      'database' in source
+        ? source.database !== asset.id
+        : asset.path === undefined || !isWithin(inventory.pathOnServer(asset.path), source.path)
+    )
+      return [];
+    if ('database' in source && source.isPartial) return unproven(`${where} dumps only a part of it.`);
+    const [backup] = backups
+      .filter(
+        ({ path }) =>
+          target !== null &&
+          [path, path.replace(/\.(?:gz|zst|xz|bz2|age|gpg)$/u, '')].some((one) => matches(one, target, DATE)),
+      )
+      .sort((a, b) => Date.parse(b.provenAt) - Date.parse(a.provenAt));
+    const job = `${where} copies it${target === null ? '' : ` to ${target}`}`;
+    if (backup === undefined) return unproven(`${job}, but no such copy was proven here.`);
+    if (backup.fault !== null) return unproven(`${job}, but that backup ${backup.fault}.`);
+    if ('path' in source)
+      return unproven(
+        `${job}, but ${listings.some(({ path }) => path === backup.path) ? 'it was not found in that backup' : 'the files in that backup are not known'}.`,
+      );
+    return familyOf(backup.engine) === asset.database?.family
+      ? covered(`${where} dumps it into ${describeBackup(backup)}, which was restored.`)
+      : unproven(`${job}, but no database was restored from it.`);
+  });
+  return best(verdicts);
+}
+
+function byStatement(
+  asset: ListedAsset,
+  { backup, check, kit, elsewhere, ignore }: CoverFile[string],
+  inventory: Inventory,
+  evidence: CoverEvidence,
+): Verdict {
+  if (ignore !== undefined) return { state: 'ignored', reason: ignore };
+  if (elsewhere !== undefined) return declared(`"${elsewhere}", which Blackstart cannot check`);
+  if (kit !== undefined)
+    return evidence.kit.some(({ path }) => isWithin(path, kit))
+      ? declared(`the kit’s ${kit}`)
+      : unproven(`the kit has no ${kit}.`);
+  const name = backup ?? check ?? '';
+  const named = evidence.backups.filter(
+    ({ aliases }) => aliases.includes(name) || aliases.includes(resolve(inventory.base, name)),
+  );
+  const fitting = named.filter((one) => canHold(one, asset));
+  const [one] = fitting.length > 0 ? fitting : named;
+  if (one === undefined) {
+    if (backup !== undefined)
+      return unproven(
+        `no backup with the name ${name} was proven here. To see the names, run: blackstart prove --list`,
+      );
+    const found = evidence.checks.find((known) => known.name === name);
+    if (found === undefined) return unproven(`there is no check ${name}. Write it as RUNBOOK/CHECK.`);
+    return found.isGood
+      ? declared(`what the check ${name} tests, which passes`)
+      : unproven(`the check ${name} has not passed, or its result has expired.`);
+  }
+  if (fitting.some(({ path }) => path !== one.path))
+    return unproven(
+      `several backups have the name ${name}. Write one of: ${fitting.map(({ proof, path }) => proof?.backup.pattern ?? path).join(', ')}`,
+    );
+  if (one.fault !== null) return unproven(`the backup ${name} ${one.fault}.`);
+  if (fitting.length === 0)
+    return unproven(
+      `the backup ${name} (${one.engine}) did not restore ${asset.database === undefined ? 'any files' : 'a database of this kind'}.`,
+    );
+  const listings = evidence.listings.filter(({ path }) => path === one.path);
+  const isComparable = listings.length > 0 && (evidence.local.get(asset.path ?? '')?.samples.length ?? 0) > 0;
+  if (isComparable)
+    return (
+      byContent(asset, inventory, { ...evidence, listings }) ??
+      unproven(`you name the backup ${name}, but this content was not found in it.`)
+    );
+  return declared(`${describeBackup(one)}, which passed its test`);
+}
+
+function canHold({ engine }: KnownBackup, { kind, database }: ListedAsset): boolean {
+  const family = familyOf(engine);
+  if (database === undefined) return family === null || kind === 'volume' || family === 'SQLite';
+  // Kinds that Blackstart cannot restore, such as Redis, are backed up as files.
+  return database.family === '' || family === familyOf(database.family.toLowerCase());
+}
+
+function suggestBackup({ id, database }: ListedAsset, { backups }: CoverEvidence): string {
+  const names = backups
+    .filter(
+      ({ engine, fault, proof }) => proof !== undefined && fault === null && familyOf(engine) === database?.family,
+    )
+    .map(({ name }) => name);
+  return names.length === 0
+    ? ''
+    : `If the backup ${names.join(' or ')} is of this database, say so: "${id}": { backup: ${names[0] ?? ''} }`;
+}

@@ -1,0 +1,129 @@
+/** The backups and checks that this laptop has results for. Those of the examples cover nothing. */
+import { matchesGlob } from 'node:path';
+import type { BackupProof } from '../../../contract/prove.ts';
+import type { CheckResult } from '../../../contract/readiness.ts';
+import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
+import { isRestoredLevel } from '../../proof/readiness/backup/ladder.ts';
+import { isExample } from '../../runbooks/format/examples.ts';
+import { textAt } from './foreign-yaml.ts';
+
+/** A monthly backup is the rarest that still covers a running system. */
+const OLDEST_DAYS = 35;
+
+export interface KnownBackup {
+  name: string;
+  /** Each way in which a person may name it. */
+  aliases: string[];
+  engine: string;
+  /** Of the copy, or of its repository. */
+  path: string;
+  madeAt: string;
+  provenAt: string;
+  /** Why it does not count; completes "The backup NAME …". */
+  fault: string | null;
+  proof?: BackupProof;
+}
+
+export type KnownCheck = CheckResult & { name: string; engine: string | null; isGood: boolean };
+
+export function listKnownChecks(folder: DataFolderReader): KnownCheck[] {
+  const runbooks = folder.library.list().flatMap((entry) => (isExample(entry) ? [] : (entry.runbook ?? [])));
+  return runbooks.flatMap((runbook) =>
+    folder.readiness(runbook).checks.map((check) => ({
+      ...check,
+      name: `${runbook.front.id}/${check.id}`,
+      engine:
+        textAt(
+          runbook.checks.find(({ block }) => block.id === check.id),
+          'block',
+          'engine',
+        ) ?? null,
+      isGood: (check.outcome === 'pass' || check.outcome === 'warn') && !check.expired,
+    })),
+  );
+}
+
+export function listKnownBackups(
+  proofs: readonly BackupProof[],
+  checks: readonly KnownCheck[],
+  now: number,
+): KnownBackup[] {
+  const latest = new Map<string, BackupProof>();
+  for (const proof of proofs) {
+    const key = `${proof.backup.pattern}\n${proof.backup.source.stanza ?? ''}`;
+    const before = latest.get(key);
+    // An older copy that restores does not make up for a newest one that does not.
+    if (
+      before === undefined ||
+      proof.choice.by === 'newest' ||
+      Date.parse(proof.copy.made_at) >= Date.parse(before.copy.made_at)
+    )
+      latest.set(key, proof);
+  }
+  const all = [...[...latest.values()].map(ofProof), ...checks.filter(({ kind }) => kind === 'backup').map(ofCheck)];
+  return all.map((backup) => {
+    const days = Math.floor((now - Date.parse(backup.madeAt)) / 86_400_000);
+    const later = all.find(
+      (other) =>
+        other.fault === FAILED &&
+        other.provenAt > backup.provenAt &&
+        (isCopyOf(other, backup) || isCopyOf(backup, other)),
+    );
+    return {
+      ...backup,
+      fault:
+        backup.fault ??
+        later?.fault ??
+        (days > OLDEST_DAYS ? `has no proven copy that is younger than ${days} days` : null),
+    };
+  });
+}
+
+const FAILED = 'failed its last test';
+
+/** A proof and a runbook's check can be about the same backup, each with another night's copy. */
+function isCopyOf(copy: KnownBackup, { path, proof }: KnownBackup): boolean {
+  return (
+    copy.path === path ||
+    (copy.proof === undefined && proof !== undefined && matchesGlob(copy.path, proof.backup.pattern))
+  );
+}
+
+function faultOf(outcome: string, level: unknown, engine: string | null): string | null {
+  if (outcome === 'fail') return FAILED;
+  // The objects of Velero are read and compared, but applied to no cluster.
+  return (outcome === 'pass' || outcome === 'warn') && (isRestoredLevel(level) || engine === 'velero')
+    ? null
+    : 'was not restored here';
+}
+
+function ofProof(proof: BackupProof): KnownBackup {
+  const { backup, copy, outcome, level, ended_at } = proof;
+  const path = copy.at ?? backup.pattern;
+  return {
+    name: backup.name,
+    aliases: [backup.name, backup.pattern, backup.source.at, path],
+    engine: backup.engine ?? '',
+    path,
+    madeAt: copy.made_at,
+    provenAt: ended_at,
+    fault: faultOf(outcome, level, backup.engine),
+    proof,
+  };
+}
+
+function ofCheck({ name, engine, evidence, checked_at, outcome, expired }: KnownCheck): KnownBackup {
+  return {
+    name,
+    aliases: [name],
+    engine: engine ?? '',
+    path: textAt(evidence, 'path') ?? '',
+    madeAt: textAt(evidence, 'made_at') ?? checked_at ?? '',
+    provenAt: checked_at ?? '',
+    fault: faultOf(outcome, evidence['level'], engine) ?? (expired ? 'has an expired result' : null),
+  };
+}
+
+export function describeBackup({ name, madeAt }: KnownBackup): string {
+  return `the backup ${name} (copy of ${madeAt.slice(0, 10)})`;
+}

@@ -1,0 +1,88 @@
+/** Whether a backup has a file or a folder: by its content where it can be read here, else by its whole path. */
+import { statSync } from 'node:fs';
+import { relative, sep } from 'node:path';
+import { pluralize } from '../../../contract/wording.ts';
+import { listFiles } from '../../base/files/file-access.ts';
+import { hashFile } from '../../base/files/hash-file.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+
+/** By path, without a leading slash. Only those that could be a wanted file have a digest. */
+export type Members = ReadonlyMap<string, { size: number; sha256?: string }>;
+
+export interface LocalContent {
+  isFolder: boolean;
+  /** `tail`: the path below the folder, with a leading slash; empty for a single file. */
+  files: { tail: string; mtimeMs: number }[];
+  /** By these a folder is found in a backup that has it under another path. */
+  samples: { tail: string; size: number; sha256: string }[];
+}
+
+export interface FileMatch {
+  isWhole: boolean;
+  /** Completes "The backup …". */
+  words: string;
+}
+
+const SAMPLES = 5;
+
+/** Null when it is not on this machine, or cannot be read. */
+export async function readLocalContent(path: string): Promise<LocalContent | null> {
+  const state = attempt(() => statSync(path));
+  if (state === null || path === sep || !(state.isFile() || state.isDirectory())) return null;
+  const isFolder = state.isDirectory();
+  const found = isFolder ? attempt(() => listFiles(path)) : [{ path, size: state.size, mtimeMs: state.mtimeMs }];
+  if (found === null) return null;
+  const files = found.map((file) => ({
+    ...file,
+    tail: isFolder ? `/${relative(path, file.path).split(sep).join('/')}` : '',
+  }));
+  const samples: LocalContent['samples'] = [];
+  // The oldest are the least likely to have changed since the backup.
+  for (const file of files
+    .filter(({ size }) => size > 0)
+    .sort((a, b) => a.mtimeMs - b.mtimeMs)
+    .slice(0, SAMPLES)) {
+    const digest = await hashFile(file.path).catch(() => null);
+    if (digest !== null) samples.push({ tail: file.tail, ...digest });
+  }
+  return { isFolder, files, samples };
+}
+
+export function matchFiles(
+  members: Members,
+  madeMs: number,
+  serverPath: string,
+  local: LocalContent | null,
+): FileMatch | null {
+  const { isFolder = false, files = [], samples = [] } = local ?? {};
+  const places = new Set<string>();
+  let below = 0;
+  for (const [name, { size, sha256 }] of members) {
+    const path = `/${name}`;
+    if (serverPath !== '' && size > 0 && `${path}/`.startsWith(`${serverPath}/`)) below += 1;
+    for (const sample of samples)
+      if (sample.sha256 === sha256 && path.endsWith(sample.tail))
+        places.add(path.slice(0, path.length - sample.tail.length));
+  }
+  if (samples.length === 0)
+    return below === 0
+      ? null
+      : {
+          isWhole: true,
+          words: `has ${pluralize(below, 'file', 'files')} at ${serverPath}; the content was not compared`,
+        };
+  if (!isFolder) {
+    const [place] = places;
+    if (place !== undefined) return { isWhole: true, words: `has the same bytes, as ${place.slice(1)}` };
+    return below === 0 ? null : { isWhole: false, words: 'has another version of this file' };
+  }
+  const [absent] = (below > 0 ? [serverPath] : [...places])
+    .map((place) => files.filter(({ tail }) => !members.has(`${place}${tail}`.slice(1))))
+    .sort((a, b) => a.length - b.length);
+  if (absent === undefined) return null;
+  const older = absent.filter(({ mtimeMs }) => mtimeMs <= madeMs).length;
+  const held = `${files.length - absent.length} of its ${pluralize(files.length, 'file', 'files')}`;
+  // One stock file that two folders share does not make them the same folder.
+  if (older > 0 || absent.length * 2 >= files.length) return { isWhole: false, words: `has only ${held}` };
+  return { isWhole: true, words: `has ${held}${absent.length === 0 ? '' : '; the others are newer'}` };
+}

@@ -1,0 +1,106 @@
+/** Finds the files of a deployment, tells their kinds by content, and lists what they name. */
+import { existsSync, readdirSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import { isFile, isFolder } from '../../base/files/file-access.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { groupBy } from '../../proof/prove/group-by.ts';
+import { entriesAt, listAt, parseDocuments, textAt, tryReadDeploymentFile, valueAt } from './foreign-yaml.ts';
+import { Inventory } from './inventory.ts';
+import { readCompose, type ComposePart } from './read-compose.ts';
+import { isCrontab, readCrontab } from './read-crontab.ts';
+import { readKubernetes, type KubernetesObject } from './read-kubernetes.ts';
+
+export interface DeploymentOptions {
+  /** Where the folder of the first file is on the server. */
+  deployedAt?: string | undefined;
+  namespace?: string | undefined;
+}
+
+interface SortedFiles {
+  compose: ComposePart[];
+  objects: KubernetesObject[];
+  crontabs: { file: string; text: string }[];
+}
+
+const KINDS = 'a Compose file, a Kubernetes manifest or a crontab';
+
+/** @throws EngineError `not-found` for a path that is not there, `refused` when nothing can be read */
+export function readDeployment(paths: readonly string[], { deployedAt, namespace }: DeploymentOptions): Inventory {
+  const absent = paths.find((path) => !existsSync(path));
+  if (absent !== undefined)
+    throw new EngineError('not-found', `${absent} does not exist.`, { hint: `Give ${KINDS}, or a folder of them.` });
+  const first = paths.find((path) => isFile(path) || isFolder(path)) ?? process.cwd();
+  const inventory = new Inventory(isFolder(first) ? first : dirname(first), deployedAt);
+  const sorted: SortedFiles = { compose: [], objects: [], crontabs: [] };
+  for (const file of new Set(
+    paths.flatMap((path) => (isFolder(path) ? filesIn(path, inventory) : withOverride(path))),
+  )) {
+    const fault = sortFile(file, sorted, paths.includes(file));
+    if (fault !== null) inventory.unread.add(`${inventory.nameOf(file)}: ${fault}.`);
+  }
+  for (const [folder, files] of groupBy(sorted.compose, ({ file }) => dirname(file)))
+    readCompose(
+      inventory,
+      folder,
+      files,
+      folder === inventory.base ? '' : `${inventory.nameOf(folder).replace(/^\.\//u, '')}/`,
+    );
+  readKubernetes(inventory, sorted.objects, namespace);
+  // Last, because their jobs refer to the containers of the others.
+  for (const { file, text } of sorted.crontabs) readCrontab(inventory, file, text);
+  if (inventory.assets.size === 0)
+    throw new EngineError('refused', [...inventory.unread][0] ?? 'Nothing to back up was found there.', {
+      hint: `Give ${KINDS}, or a folder of them.`,
+    });
+  return inventory;
+}
+
+function withOverride(file: string): string[] {
+  return [
+    file,
+    ...['yml', 'yaml'].map((end) => file.replace(/(?<=compose)\.ya?ml$/u, `.override.${end}`)).filter(isFile),
+  ];
+}
+
+/** Shorter names first: compose.yaml comes before the files that override it. */
+function filesIn(folder: string, inventory: Inventory): string[] {
+  const entries = attempt(() => readdirSync(folder, { withFileTypes: true }));
+  if (entries === null) inventory.unread.add(`${inventory.nameOf(folder)}: the folder cannot be read.`);
+  return (entries ?? [])
+    .filter(({ name }) => !name.startsWith('.') && name !== 'node_modules')
+    .sort((a, b) => a.name.length - b.name.length)
+    .flatMap((entry) => {
+      const path = join(folder, entry.name);
+      if (entry.isDirectory()) return filesIn(path, inventory);
+      return /\.(?:ya?ml|json|cron)$|crontab|^cron(?:\.d)?\//u.test(`${basename(folder)}/${entry.name}`) && isFile(path)
+        ? [path]
+        : [];
+    });
+}
+
+/** @returns why it was not read; null also for a file in a folder that is about something else */
+function sortFile(file: string, sorted: SortedFiles, isNamed: boolean): string | null {
+  const text = tryReadDeploymentFile(file);
+  if (text === null) return 'it cannot be read as text';
+  const isKustomization = /^kustomization\.ya?ml$/u.test(basename(file));
+  if (!isKustomization && !/^(?:services|include):|\bapiVersion"?:|"services":/mu.test(text)) {
+    if (isCrontab(text)) sorted.crontabs.push({ file, text });
+    else if (isNamed || /compose.*\.ya?ml$/u.test(basename(file)))
+      return 'it has no services, Kubernetes objects or cron jobs';
+    return null;
+  }
+  const { documents, fault } = parseDocuments(text);
+  if (/^\s*(?:- )?(?:name|image): "?\{\{/mu.test(text) || (fault !== null && text.includes('{{')))
+    return 'it is a template. Give the rendered file, such as the output of "helm template"';
+  const compose = documents.filter(
+    (value) =>
+      entriesAt(value, 'services').length > 0 || (valueAt(value, 'include') !== undefined && /\.ya?ml$/u.test(file)),
+  );
+  const objects = documents
+    .flatMap((value) => (textAt(value, 'kind')?.endsWith('List') === true ? listAt(value, 'items') : [value]))
+    .filter((value) => isKustomization || textAt(value, 'kind') !== undefined);
+  sorted.compose.push(...compose.map((value) => ({ file, value })));
+  sorted.objects.push(...objects.map((value) => ({ file, value })));
+  return fault ?? (isNamed && compose.length + objects.length === 0 ? `it is not ${KINDS}` : null);
+}

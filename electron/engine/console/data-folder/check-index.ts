@@ -1,0 +1,22 @@
+/** The verifier knows no index, but everything else reads the record through it. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { RecordVerification } from '../../../contract/record.ts';
+import type { JournalReader } from '../../record/journal/journal.ts';
+
+const FALSE_INDEX = {
+  seq: null,
+  kind: 'index.other',
+  message:
+    'The journal is intact, but its index was changed and may hide entries. Close Blackstart, keep a copy of the data folder as evidence, then delete the folder index in it.',
+};
+
+/** @param openJournal is called only for an intact record that has an index */
+export function withIndexChecked(
+  found: RecordVerification,
+  dataDir: string,
+  openJournal: () => JournalReader,
+): RecordVerification {
+  const isFalse = found.ok && existsSync(join(dataDir, 'index')) && openJournal().index?.hasFalseFile() === true;
+  return isFalse ? { ...found, ok: false, problems: [FALSE_INDEX] } : found;
+}

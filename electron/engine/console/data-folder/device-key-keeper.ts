@@ -1,0 +1,38 @@
+/** The key that signs this laptop's record: what guards it, and how it is unlocked. */
+import { join } from 'node:path';
+import type { DeviceKeyView } from '../../../contract/credentials.ts';
+import { toDeviceKeyView } from '../../record/journal/describe-device-key.ts';
+import { readDeviceKey } from '../../record/journal/device-key.ts';
+import type { Journal } from '../../record/journal/journal.ts';
+import { protectDeviceKey, type ProtectKeyRequest } from '../../record/journal/protect-device-key.ts';
+import { openWrappedKey } from '../../record/journal/wrap-device-key.ts';
+import type { Signer } from '../../base/signed-note/note.ts';
+import type { Credentials } from '../../record/credentials/credentials.ts';
+
+export interface DeviceKeyKeeper {
+  view(): DeviceKeyView;
+  /** EngineError `waiting` while the key is locked. */
+  signer(): Signer;
+  /** Tries its guards; what stays locked is reported, and holds nothing up. @param passphrase stays the caller's */
+  unlock(passphrase?: Uint8Array): Promise<DeviceKeyView>;
+  /** EngineError as `protectDeviceKey`. */
+  protect(wish: Pick<ProtectKeyRequest, 'actor' | 'byKeyring' | 'byPassphrase' | 'current'>): Promise<DeviceKeyView>;
+}
+
+export function keepDeviceKey(dataDir: string, journal: Journal, { keyring }: Credentials): DeviceKeyKeeper {
+  const view = (): DeviceKeyView => toDeviceKeyView(journal.device);
+  return {
+    view,
+    signer: () => journal.deviceSigner(),
+    unlock: async (passphrase) => {
+      const { wrapped } = readDeviceKey(join(dataDir, 'keys'));
+      if (wrapped !== null && journal.device.locked !== null)
+        journal.unlockDeviceKey(await openWrappedKey(wrapped, { keyring, passphrase }));
+      return view();
+    },
+    protect: async (wish) => {
+      await protectDeviceKey({ ...wish, dataDir, journal, keyring });
+      return view();
+    },
+  };
+}

@@ -1,0 +1,24 @@
+/** How a data folder is opened, to read or to write. */
+import type { CheckProgress, ReadinessReport } from '../../../contract/readiness.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import type { CredentialsOptions } from '../../record/credentials/credentials.ts';
+
+export interface DataFolderOptions {
+  dataDir: string;
+  runbookDirs: readonly string[];
+  clock: Clock;
+  nodePath: string;
+  /** `{{blackstart}}`. */
+  launcher: string;
+  env: Readonly<Record<string, string | undefined>>;
+  /** Whether the runbooks of an imported kit, and added ones, are available too; default true. */
+  withKit?: boolean;
+  /** Folder that the caller's relative paths start from. */
+  base?: string;
+  onProgress?: (progress: CheckProgress) => void;
+  onReadiness?: (report: ReadinessReport) => void;
+  inhibitSleep?: (run: string) => () => void;
+  /** See `CredentialsOptions`. */
+  askVaultPassphrase?: CredentialsOptions['askVaultPassphrase'];
+  keyrings?: CredentialsOptions['libraries'];
+}

@@ -1,0 +1,70 @@
+/** Runs that came from other laptops, as evidence bundles: to read, and to take over. */
+import type { ImportedRun, RecordVerification } from '../../../contract/record.ts';
+import type { Report } from '../../../contract/report.ts';
+import type { RunView } from '../../../contract/run.ts';
+import {
+  openImportedRun,
+  importBundle,
+  readImportedReport,
+  listImportedRuns,
+  type ImportContext,
+  type ImportedRunEntry,
+} from '../../reports/imported-runs/imported-bundles.ts';
+import type { Journal } from '../../record/journal/journal.ts';
+import type { RunManager } from '../../recovery/run/manager/run-manager.ts';
+import type { TakeOverRequest } from '../../recovery/run/manager/take-over.ts';
+import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
+import { readTrustedKeys } from './trusted-keys.ts';
+import type { ReportRecord } from '../../reports/run-report/read-report.ts';
+
+export interface ImportedRuns {
+  /** Each is verified now. */
+  list(): Promise<ImportedRunEntry[]>;
+  view(run: string): Promise<RunView>;
+  verification(run: string): Promise<RecordVerification>;
+  report(run: string, revision?: number): Promise<Report>;
+}
+
+export interface WritableImportedRuns extends ImportedRuns {
+  /** @param file an evidence bundle */
+  add(file: string): Promise<ImportedRun>;
+  /** Continues an imported run here. EngineError as `Runs.takeOver`; `not-found` for none, `bad` when its bundle was changed. */
+  takeOver(run: string, request: TakeOverRequest): Promise<LiveRun>;
+}
+
+export function readImportedRuns(record: ReportRecord): ImportedRuns {
+  const { reader } = record;
+  const place = importPlace(record);
+  return {
+    list: async () => listImportedRuns(reader, place),
+    view: async (run) => (await openImportedRun(reader, place, run)).view,
+    verification: async (run) => (await openImportedRun(reader, place, run)).opened.verification,
+    report: async (run, revision) => readImportedReport(reader, place, run, revision),
+  };
+}
+
+export function openImportedRuns(journal: Journal, record: ReportRecord, runs: RunManager): WritableImportedRuns {
+  const place = importPlace(record);
+  return {
+    ...readImportedRuns(record),
+    add: async (file) => importBundle(journal, place, file),
+    takeOver: async (run, request) => {
+      const { opened, sha256 } = await openImportedRun(journal, place, run);
+      const { signer, head } = opened.verification;
+      const source = {
+        run: opened.run,
+        device: signer?.name ?? '',
+        vkey: signer?.vkey ?? '',
+        known: signer?.known ?? false,
+        bundle: sha256,
+        head,
+        reader: opened.reader,
+      };
+      return runs.takeOver(source, request);
+    },
+  };
+}
+
+function importPlace({ dataDir, clock, device }: ReportRecord): ImportContext {
+  return { dataDir, clock, trusted: () => readTrustedKeys(dataDir, device).map(({ vkey }) => vkey) };
+}

@@ -1,0 +1,66 @@
+/** What the kit board and an import of a kit need to know of a data folder. */
+import type { ReadinessReport } from '../../../contract/readiness.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { JournalReader } from '../../record/journal/journal.ts';
+import { hashToWords } from '../../record/journal/hash-to-words.ts';
+import type { KitOverviewSources } from '../../runbooks/kit/kit-overview.ts';
+import type { InstalledKitSources } from '../../runbooks/kit/kits.ts';
+import { readPinnedTools } from '../../runbooks/kit/pins.ts';
+import { findWindowPlace } from '../installation/find-window.ts';
+import { listProgramRows } from '../installation/program-rows.ts';
+import { readProofs } from '../../proof/prove/read-proofs.ts';
+import { listNeededServers } from '../../proof/readiness/needed-servers.ts';
+import { withToolbox } from '../../proof/readiness/readiness.ts';
+import type { LibraryEntry } from '../../runbooks/format/library.ts';
+import { toolEnvironment } from '../../base/tool/environment.ts';
+import type { DataFolderOptions } from './folder-options.ts';
+import { readTrustedKeys } from './trusted-keys.ts';
+
+export function collectKitFacts(
+  entries: readonly LibraryEntry[],
+  readiness: (runbook: Runbook) => ReadinessReport,
+  journal: Pick<JournalReader, 'events' | 'head' | 'blobs'>,
+  now: number,
+  { imported, place }: { imported: KitOverviewSources['imported']; place: Pick<DataFolderOptions, 'dataDir' | 'env'> },
+): Omit<KitOverviewSources, 'laptop'> {
+  const { size, hash } = journal.head;
+  const runbooks = entries.flatMap(({ runbook, signature }) =>
+    runbook === null ? [] : [{ runbook, signature, report: readiness(runbook) }],
+  );
+  // of each backup, the newest copy that named its server
+  const proofs = readProofs(journal)
+    .filter(({ evidence }) => 'dumped_from' in evidence)
+    .toSorted((a, b) => Date.parse(a.copy.made_at) - Date.parse(b.copy.made_at));
+  const backups = [
+    ...new Map(proofs.map(({ backup, evidence }) => [backup.pattern, { name: backup.name, evidence }])).values(),
+    ...runbooks.flatMap(({ runbook, report }) =>
+      report.checks.map(({ evidence }) => ({ name: runbook.front.system, evidence })),
+    ),
+  ];
+  const { dataDir, env } = place;
+  return {
+    now,
+    runbooks,
+    software: [
+      ...listProgramRows(journal, dataDir, findWindowPlace(env)),
+      ...listNeededServers(backups, { dataDir, env: withToolbox(toolEnvironment(env, []), dataDir) }),
+    ],
+    pins: [...readPinnedTools(journal).values()],
+    imported,
+    words: size === 0 ? null : hashToWords(hash),
+  };
+}
+
+export function kitPlaceFacts(
+  { dataDir, env, launcher }: DataFolderOptions,
+  journal: InstalledKitSources['journal'],
+  device: string | null,
+): InstalledKitSources {
+  return {
+    journal,
+    dataDir,
+    verifiers: readTrustedKeys(dataDir, device),
+    env: withToolbox(toolEnvironment(env, []), dataDir),
+    launcher,
+  };
+}

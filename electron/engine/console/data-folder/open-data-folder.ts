@@ -1,0 +1,165 @@
+/** A data folder opened to write: one process at a time. Each domain has its own object, over one journal. */
+import { createRunTool } from '../../base/tool/run-tool.ts';
+import { toolEnvironment } from '../../base/tool/environment.ts';
+import { openEscrowRegister, type EscrowRegister } from '../../escrow/register/open-escrow.ts';
+import { viewEscrowKey } from '../../escrow/register/register.ts';
+import { ActionItems } from '../../record/action-items/action-items.ts';
+import { actionItemWarnings } from '../../record/action-items/warnings.ts';
+import { listAddedEntries } from '../../runbooks/own-runbooks/added-entries.ts';
+import { AddedRunbookManager } from '../../runbooks/own-runbooks/added-runbooks.ts';
+import { recoverCopies } from '../../runbooks/own-runbooks/finish-copies.ts';
+import { createIncidents, type Incidents } from '../../recovery/incident/create-incidents.ts';
+import { withNodeLauncher } from '../../base/tool/installation.ts';
+import type { Journal } from '../../record/journal/journal.ts';
+import { openJournal } from '../../record/journal/open-journal.ts';
+import { recoverKeyChange } from '../../record/journal/protect-device-key.ts';
+import { kitRoot } from '../../base/files/kit-place.ts';
+import { createKitManager, type KitManager } from '../../runbooks/kit/kits.ts';
+import { recoverImport } from '../../runbooks/kit/recover-import.ts';
+import { createPeople, type People } from '../../record/people/people.ts';
+import { BackupProofs } from '../../proof/prove/proofs.ts';
+import { backupFaultsOf } from '../../proof/readiness/known-faults.ts';
+import { createReadinessChecks, withToolbox, type ReadinessChecks } from '../../proof/readiness/readiness.ts';
+import { RunManager } from '../../recovery/run/manager/run-manager.ts';
+import { createCredentials, type Credentials } from '../../record/credentials/credentials.ts';
+import { readStockInjects } from '../../recovery/tabletop/stock-injects.ts';
+import { keepDeviceKey, type DeviceKeyKeeper } from './device-key-keeper.ts';
+import type { DataFolderOptions } from './folder-options.ts';
+import { openImportedRuns, type WritableImportedRuns } from './imported-runs.ts';
+import { kitPlaceFacts } from './kit-facts.ts';
+import { createReportReader, type ReportReader } from './read-reports.ts';
+import { createRecordKeeper, type RecordKeeper } from './record-keeper.ts';
+import { acceptNewestVersion, libraryOptions, openLibrary, type RunbookLibrary } from './runbook-library.ts';
+import { ReportManager } from '../../reports/run-report/reports.ts';
+
+export interface DataFolder {
+  readonly dataDir: string;
+  readonly env: DataFolderOptions['env'];
+  readonly journal: Journal;
+  readonly library: RunbookLibrary;
+  readonly added: AddedRunbookManager;
+  readonly people: People;
+  readonly credentials: Credentials;
+  readonly deviceKey: DeviceKeyKeeper;
+  readonly escrow: EscrowRegister;
+  readonly readiness: ReadinessChecks;
+  readonly proofs: BackupProofs;
+  readonly kits: KitManager;
+  readonly runs: RunManager;
+  readonly incidents: Incidents;
+  readonly reports: ReportManager & ReportReader;
+  readonly actionItems: ActionItems;
+  readonly record: RecordKeeper;
+  readonly imported: WritableImportedRuns;
+  close(): Promise<void>;
+}
+
+/** @throws EngineError `locked`, `refused`, `bad` or `disk`, as `openJournal` does */
+export function openDataFolder(options: DataFolderOptions): DataFolder {
+  const { dataDir, clock, nodePath, env } = options;
+  const journal = openJournal({ dataDir, clock });
+  recoverImport(journal, dataDir);
+  recoverKeyChange(journal, dataDir);
+  recoverCopies(journal, dataDir);
+  const device = journal.device.vkey;
+  const credentials = createCredentials({
+    dataDir,
+    journal,
+    env,
+    askVaultPassphrase: options.askVaultPassphrase,
+    libraries: options.keyrings,
+  });
+  const library = openLibrary(options, journal, device);
+  const ownRunbooks = library.list().filter(({ path }) => !path.startsWith(kitRoot(dataDir)));
+  acceptNewestVersion(journal, options.runbookDirs, ownRunbooks);
+
+  const people = createPeople(journal);
+  const runTool = withNodeLauncher(createRunTool({ node: nodePath }), { launcher: options.launcher, node: nodePath });
+  const tools = toolEnvironment(env, []);
+  const escrow = openEscrowRegister({ journal, people, clock, runTool, nodePath, env: withToolbox(tools, dataDir) });
+  const findings = new ActionItems({
+    journal,
+    people,
+    clock,
+    runbooks: () => library.runbooks(),
+    run: (name) => runs.view(name),
+  });
+  const readiness = createReadinessChecks({
+    clock,
+    runTool,
+    journal,
+    dataDir,
+    nodePath,
+    env: tools,
+    processEnv: env,
+    keychain: credentials,
+    warnings: (runbook) => actionItemWarnings(findings.forRunbook(runbook)),
+    escrow: (key) => viewEscrowKey(journal, key, clock.now()),
+    ...(options.onProgress === undefined ? {} : { onProgress: options.onProgress }),
+    ...(options.onReadiness === undefined ? {} : { onChanged: options.onReadiness }),
+  });
+  const runs = new RunManager({
+    clock,
+    runTool,
+    journal,
+    dataDir,
+    people,
+    nodePath,
+    blackstart: options.launcher,
+    processEnv: env,
+    keychain: credentials,
+    escrow: escrow.access,
+    findRunbook: (wanted) => library.find(wanted),
+    readiness: (runbook) => readiness.view(runbook).state,
+    stock: () => readStockInjects(options.runbookDirs),
+    faults: (runbook) => backupFaultsOf(readiness.view(runbook)),
+    ...(options.inhibitSleep === undefined ? {} : { inhibitSleep: options.inhibitSleep }),
+  });
+  const trust = libraryOptions(dataDir, journal, device);
+  const addedSources = { ...trust, journal, dataDir, clock };
+  const kits = createKitManager({
+    ...kitPlaceFacts(options, journal, device),
+    journal,
+    clock,
+    runbookDirs: options.runbookDirs,
+    library: () => ({ ...trust, added: listAddedEntries(addedSources) }),
+    runbooks: () => library.inUse.runbooks(),
+  });
+  const incidents = createIncidents({
+    journal,
+    clock,
+    find: (runbook) => library.find(runbook).runbook,
+    expected: (runbook, mode) => runs.expectedRecoveryMs(runbook, mode),
+    runs: () => runs.incidentViews(),
+  });
+  const source = { reader: journal, dataDir, clock, device };
+  const reportReader = createReportReader(source, (run) => runs.view(run));
+  return {
+    dataDir,
+    journal,
+    library,
+    added: new AddedRunbookManager({ ...addedSources, available: () => library.list(), runs: () => runs.summaries() }),
+    people,
+    credentials,
+    deviceKey: keepDeviceKey(dataDir, journal, credentials),
+    escrow,
+    readiness,
+    proofs: new BackupProofs({ clock, runTool, journal, dataDir, nodePath, env, keychain: credentials }),
+    kits,
+    env: options.env,
+    runs,
+    incidents,
+    reports: Object.assign(new ReportManager(source, people), reportReader),
+    actionItems: findings,
+    record: createRecordKeeper(options, { journal, people, runs, reports: reportReader, credentials }),
+    imported: openImportedRuns(journal, source, runs),
+    close: async () => {
+      try {
+        await runs.close();
+      } finally {
+        credentials.close();
+        journal.close();
+      }
+    },
+  };
+}

@@ -1,0 +1,169 @@
+/** A data folder opened to read: any number of processes, also while another one writes. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ImprovementPlan } from '../../../contract/after-action.ts';
+import type { DeviceKeyView } from '../../../contract/credentials.ts';
+import type { EscrowView, VerificationRecord } from '../../../contract/escrow-register.ts';
+import type { ReadinessReport } from '../../../contract/readiness.ts';
+import type { Person } from '../../../contract/record.ts';
+import type { RunDocument, RunView } from '../../../contract/run.ts';
+import type { RunSummary } from '../../../contract/run/summary.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { EscrowRegisterState } from '../../escrow/register/register-state.ts';
+import { readRegister, readVerificationRecord, viewEscrowRegister } from '../../escrow/register/register.ts';
+import {
+  createImprovementPlan,
+  listRunbookActionItems,
+  readActionItems,
+} from '../../record/action-items/action-items.ts';
+import { actionItemWarnings } from '../../record/action-items/warnings.ts';
+import { createIncidentReader, type IncidentReader } from '../../recovery/incident/create-incidents.ts';
+import type { JournalReader } from '../../record/journal/journal.ts';
+import { inspectDeviceKey } from '../../record/journal/inspect-device-key.ts';
+import { openJournalReader } from '../../record/journal/read-journal.ts';
+import type { KitOverviewSources } from '../../runbooks/kit/kit-overview.ts';
+import { viewInstalledKit } from '../../runbooks/kit/kits.ts';
+import type { OutageStatus } from '../../record/outage/outage-status.ts';
+import { readOutageStatus } from '../../record/outage/outage.ts';
+import { withoutKeys, readPeople } from '../../record/people/people.ts';
+import { findProof, readProofs } from '../../proof/prove/read-proofs.ts';
+import type { BackupProofs } from '../../proof/prove/proofs.ts';
+import { buildReadinessReport } from '../../proof/readiness/build-readiness-report.ts';
+import { reduceReadinessEvents, READINESS_EVENTS } from '../../proof/readiness/recorded-checks.ts';
+import {
+  readIncidentRunViews,
+  readRunDocuments,
+  readRunSummaries,
+  readRunView,
+  readRunViews,
+} from '../../recovery/run/manager/read-runs.ts';
+import { createCredentials, type Credentials } from '../../record/credentials/credentials.ts';
+import type { DataFolderOptions } from './folder-options.ts';
+import { readImportedRuns, type ImportedRuns } from './imported-runs.ts';
+import { collectKitFacts, kitPlaceFacts } from './kit-facts.ts';
+import { createReportReader, type ReportReader } from './read-reports.ts';
+import { createRecordReader, type RecordReader } from './record-keeper.ts';
+import { openLibrary, type RunbookLibrary } from './runbook-library.ts';
+import { readDeviceVkey } from './trusted-keys.ts';
+
+export interface DataFolderReader {
+  readonly dataDir: string;
+  readonly journal: JournalReader;
+  readonly library: RunbookLibrary;
+  readonly runs: {
+    /** Replays every run; `summaries` and `documents` do not. */
+    views(): RunView[];
+    summaries(): RunSummary[];
+    view(name: string): RunView;
+    documents(): RunDocument[];
+  };
+  readonly proofs: Pick<BackupProofs, 'list' | 'get'>;
+  people(): Person[];
+  outage(): OutageStatus;
+  escrow(): {
+    registerState: EscrowRegisterState;
+    view: Omit<EscrowView, 'ceremony'>;
+    record(id: string): VerificationRecord;
+  };
+  kit(): Omit<KitOverviewSources, 'laptop'>;
+  readiness(runbook: Runbook): ReadinessReport;
+  improvementPlan(): ImprovementPlan;
+  /** Null before the first start. `locked` is the answer of its guards now. */
+  deviceKey(passphrase: () => Promise<Uint8Array | null>): Promise<DeviceKeyView | null>;
+  readonly credentials: Pick<Credentials, 'list' | 'view' | 'read'>;
+  readonly reports: ReportReader;
+  readonly record: RecordReader;
+  readonly imported: ImportedRuns;
+  readonly incidents: IncidentReader;
+  close(): void;
+}
+
+/** Takes no lock. A folder without a journal yet reads as empty. */
+export function readDataFolder(options: DataFolderOptions): DataFolderReader {
+  const { dataDir, clock } = options;
+  const reader = existsSync(join(dataDir, 'journal.sqlite')) ? openJournalReader(dataDir) : EMPTY_JOURNAL;
+  const device = readDeviceVkey(dataDir);
+  const credentials = createCredentials({
+    dataDir,
+    journal: { events: (filter) => reader.events(filter) },
+    env: options.env,
+    askVaultPassphrase: options.askVaultPassphrase,
+    libraries: options.keyrings,
+  });
+  const view = (name: string): RunView => readRunView(reader, name, clock, dataDir);
+  const library = openLibrary(options, reader, device);
+  const source = { reader, dataDir, clock, device };
+  return {
+    dataDir,
+    journal: reader,
+    library,
+    runs: {
+      view,
+      views: () => readRunViews(reader, clock, dataDir),
+      summaries: () => readRunSummaries(reader, clock, dataDir),
+      documents: () => readRunDocuments(reader, clock, dataDir),
+    },
+    proofs: { list: () => readProofs(reader), get: (id) => findProof(readProofs(reader), id) },
+    people: () => withoutKeys(readPeople(reader)),
+    outage: () => readOutageStatus(reader),
+    escrow: () => {
+      const registerState = readRegister(reader);
+      return {
+        registerState,
+        view: viewEscrowRegister(registerState, reader, clock.now()),
+        record: (id) => readVerificationRecord(registerState, reader, id),
+      };
+    },
+    kit: () => {
+      const entries = library.inUse.list();
+      const runbooks = entries.flatMap(({ runbook }) => runbook ?? []);
+      const inPlace = viewInstalledKit(kitPlaceFacts(options, reader, device), runbooks);
+      return collectKitFacts(entries, readinessJudge(reader, clock.now()), reader, clock.now(), {
+        imported: inPlace,
+        place: options,
+      });
+    },
+    readiness: (runbook) => readinessJudge(reader, clock.now())(runbook),
+    improvementPlan: () => createImprovementPlan(readActionItems(reader), library.inUse.runbooks(), clock.now()),
+    credentials,
+    deviceKey: async (passphrase) => inspectDeviceKey(join(dataDir, 'keys'), credentials.keyring, passphrase),
+    reports: createReportReader(source, view),
+    record: createRecordReader(options, reader),
+    imported: readImportedRuns(source),
+    incidents: createIncidentReader({
+      journal: reader,
+      clock,
+      runs: () => readIncidentRunViews(reader, clock, dataDir),
+    }),
+    close: () => {
+      credentials.close();
+      reader.close();
+    },
+  };
+}
+
+/** Replays the journal once, for all the runbooks that are asked about. */
+function readinessJudge(reader: JournalReader, now: number): (runbook: Runbook) => ReadinessReport {
+  const recorded = reduceReadinessEvents(reader.events({ types: READINESS_EVENTS }));
+  const { dead } = readOutageStatus(reader);
+  const findings = readActionItems(reader);
+  return (runbook) =>
+    buildReadinessReport(
+      runbook,
+      recorded,
+      now,
+      dead,
+      actionItemWarnings(listRunbookActionItems(findings, runbook, now)),
+    );
+}
+
+const EMPTY_JOURNAL: JournalReader = {
+  events: () => [].values(),
+  blobs: { read: missingBlob, size: missingBlob, path: missingBlob },
+  head: { size: 0, hash: '' },
+  close: () => undefined,
+};
+
+function missingBlob(): never {
+  throw new Error('an empty journal names no blob');
+}

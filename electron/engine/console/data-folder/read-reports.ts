@@ -1,0 +1,50 @@
+/** Reports of this folder's runs, by the name of the run, and what a report from a file is held against. */
+import type { Report } from '../../../contract/report.ts';
+import type { ReportStatus, ReportVerification } from '../../../contract/report-signature.ts';
+import type { RunView } from '../../../contract/run.ts';
+import { readPeople } from '../../record/people/people.ts';
+import { readReportHistory, type ReportRevision } from '../../reports/run-report/report-history.ts';
+import { readTrustedKeys } from './trusted-keys.ts';
+import { readReport, type ReportRecord } from '../../reports/run-report/read-report.ts';
+import { readReportStatus } from '../../reports/run-report/reports.ts';
+import { verifyReport, type LocalKnowledge } from '../../reports/run-report/verify-report.ts';
+
+export interface ReportReader {
+  /** @param revision a number: that one, as it was frozen; default the newest, or a draft when something was recorded since */
+  ofRun(run: string, revision?: number): Report;
+  /** Who has signed, who may, and what nobody has said. */
+  statusOfRun(run: string): ReportStatus;
+  /** @param trust verifier keys that somebody vouches for. EngineError `refused` when the file is no report */
+  verify(bytes: Uint8Array, trust?: readonly string[]): ReportVerification;
+}
+
+export function createReportReader(record: ReportRecord, view: (run: string) => RunView): ReportReader {
+  return {
+    ofRun: (run, revision) => readReport(record, view(run), revision),
+    statusOfRun: (run) => readReportStatus(record, view(run), readPeople(record.reader)),
+    verify: (bytes, trust = []) => verifyReport(bytes, knownHere(record, trust, view)),
+  };
+}
+
+function knownHere(record: ReportRecord, trust: readonly string[], view: (run: string) => RunView): LocalKnowledge {
+  const { reader, dataDir, device } = record;
+  const people = new Map<string, string[]>();
+  for (const { data } of reader.events({ types: ['person.enrolled'] })) {
+    const { id, vkey } = data;
+    if (typeof id === 'string' && typeof vkey === 'string') people.set(id, [...(people.get(id) ?? []), vkey]);
+  }
+  const issued = [...reader.events({ types: ['report.issued'] })];
+  const revisionsOf = (run: string): readonly ReportRevision[] =>
+    readReportHistory(
+      issued.filter((event) => event.run === run),
+      () => null,
+    ).revisions;
+  return {
+    people,
+    trusted: [...readTrustedKeys(dataDir, device).map(({ vkey }) => vkey), ...trust],
+    issued: (run, revision) => revisionsOf(run).find(({ number }) => number === revision)?.sha256 ?? null,
+    *reports() {
+      for (const run of new Set(issued.flatMap((event) => event.run ?? []))) yield readReport(record, view(run));
+    },
+  };
+}

@@ -1,0 +1,90 @@
+/** The record as a whole: verified, compared with papers, witnessed by others, exported and copied. */
+import { resolve } from 'node:path';
+import type { CosignedCheckpoint, RecordMatch, RecordVerification } from '../../../contract/record.ts';
+import type { Replication, ReplicationRequest } from '../../../contract/replication.ts';
+import { cosignCheckpoint, recordWitnessedCheckpoint } from '../../record/witnesses/cosign.ts';
+import { exportBundle } from '../../record/journal/export-bundle.ts';
+import type { Journal, JournalReader } from '../../record/journal/journal.ts';
+import { cosignerVkey, parseVerifier } from '../../base/signed-note/note.ts';
+import { readPeople, type People } from '../../record/people/people.ts';
+import { replicate, type ReplicateOptions } from '../../reports/replicate/replicate.ts';
+import { readReplications } from '../../reports/replicate/replications.ts';
+import type { RunManager } from '../../recovery/run/manager/run-manager.ts';
+import type { Credentials } from '../../record/credentials/credentials.ts';
+import { matchRecordInChild, verifyRecordInChild } from '../../record/verify/verify-in-child.ts';
+import { withIndexChecked } from './check-index.ts';
+import type { DataFolderOptions } from './folder-options.ts';
+import type { ReportReader } from './read-reports.ts';
+import { readTrustedKeys } from './trusted-keys.ts';
+import { renderReport } from '../../reports/run-report/render-report.ts';
+
+export interface RecordReader {
+  verify(anchors: readonly string[]): Promise<RecordVerification>;
+  /** A checkpoint from elsewhere, as words or as a note, compared with this record. EngineError `refused` when it is neither. */
+  match(text: string): Promise<RecordMatch>;
+  /** Copies of this record, newest first. */
+  replications(): Replication[];
+}
+
+export interface RecordKeeper extends RecordReader {
+  /** Writes the evidence bundle of a run. */
+  exportRun(run: string, file: string): Promise<{ path: string; sha256: string }>;
+  /** Signs another record's checkpoint, as this laptop or as one of its people. */
+  cosign(
+    note: string,
+    options: { trust?: readonly string[]; person?: { id: string; passphrase: string } | undefined },
+  ): Promise<CosignedCheckpoint>;
+  /** Keeps a checkpoint of this record that a known witness has signed. */
+  keepWitnessed(note: string): Promise<RecordMatch>;
+  /** Copies the record into a bucket with Object Lock; EngineError as `replicate`. */
+  replicate(request: ReplicationRequest, watch?: ReplicateOptions): Promise<Replication>;
+}
+
+export function createRecordReader({ dataDir, nodePath }: DataFolderOptions, reader: JournalReader): RecordReader {
+  return {
+    verify: async (anchors) =>
+      withIndexChecked(await verifyRecordInChild(dataDir, { anchors: [...anchors] }, nodePath), dataDir, () => reader),
+    match: async (text) => {
+      const people = [...readPeople(reader).values()].map(({ vkey }) => parseVerifier(vkey));
+      const cosigners = people.map(({ name, publicKey }) => cosignerVkey(name, Buffer.from(publicKey, 'hex')));
+      return matchRecordInChild(dataDir, text, cosigners, nodePath);
+    },
+    replications: () => readReplications(reader),
+  };
+}
+
+interface RecordSources {
+  journal: Journal;
+  people: People;
+  runs: RunManager;
+  reports: ReportReader;
+  credentials: Credentials;
+}
+
+export function createRecordKeeper(
+  options: DataFolderOptions,
+  { journal, people, runs, reports, credentials }: RecordSources,
+): RecordKeeper {
+  const { dataDir, clock, env } = options;
+  const reader = createRecordReader(options, journal);
+  return {
+    ...reader,
+    exportRun: async (run, file) => {
+      const report = reports.ofRun(run);
+      const papers = (['html', 'json'] as const).map((format) => ({
+        name: `report.${format}`,
+        bytes: Buffer.from(renderReport(report, format)),
+      }));
+      return exportBundle(journal, { run: runs.resolveId(run), file, reports: papers });
+    },
+    cosign: async (note, { trust = [], person }) => {
+      const trusted = [...readTrustedKeys(dataDir, null), ...trust.map((vkey) => parseVerifier(vkey))];
+      return cosignCheckpoint({ journal, people, clock }, { note, person, trusted });
+    },
+    keepWitnessed: async (note) => recordWitnessedCheckpoint(journal, note, await reader.match(note)),
+    replicate: async (request, watch) => {
+      const fromCaller = (path: string): string => resolve(options.base ?? process.cwd(), path);
+      return replicate({ journal, dataDir, clock, keychain: credentials, env, resolve: fromCaller }, request, watch);
+    },
+  };
+}

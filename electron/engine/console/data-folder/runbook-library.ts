@@ -1,0 +1,95 @@
+/** The runbooks that are available here, judged against the keys that this laptop trusts. */
+import type { Runbook } from '../../../contract/runbook.ts';
+import { listAddedEntries } from '../../runbooks/own-runbooks/added-entries.ts';
+import type { Journal, JournalReader } from '../../record/journal/journal.ts';
+import { readKitState } from '../../runbooks/kit/kit-state.ts';
+import { judgeKitRunbooks } from '../../runbooks/kit/judge-kit.ts';
+import {
+  findRunbook,
+  listRunbooks,
+  runbooksIn,
+  type LibraryEntry,
+  type LibraryOptions,
+} from '../../runbooks/format/library.ts';
+import type { DataFolderOptions } from './folder-options.ts';
+import { readTrustedKeys } from './trusted-keys.ts';
+import { withoutHiddenExamples } from '../../runbooks/format/examples.ts';
+
+export interface RunbookLibrary {
+  list(): LibraryEntry[];
+  /** Those of the list that can be read. */
+  runbooks(): Runbook[];
+  /** The same two without the examples, where those are hidden: what this laptop has to keep ready. */
+  readonly inUse: Pick<RunbookLibrary, 'list' | 'runbooks'>;
+  /** By id or path. EngineError `not-found`, or `refused` with the first error of a broken one. */
+  find(idOrPath: string): LibraryEntry & { runbook: Runbook };
+  /** At any depth; those that are missing or broken are left out. */
+  calledBy(runbook: Runbook): Runbook[];
+}
+
+export function openLibrary(
+  folder: DataFolderOptions,
+  journal: Pick<JournalReader, 'events' | 'blobs'>,
+  device: string | null,
+): RunbookLibrary {
+  const { dataDir, runbookDirs, base, withKit = true } = folder;
+  const fixed = libraryOptions(dataDir, journal, device);
+  const options = (): LibraryOptions => ({
+    ...fixed,
+    added: withKit ? listAddedEntries({ ...fixed, journal, dataDir }) : [],
+    kit: withKit ? judgeKitRunbooks(dataDir, readKitState(journal), fixed.verifiers ?? []) : null,
+  });
+  const list = (): LibraryEntry[] => listRunbooks(runbookDirs, options());
+  const listInUse = (): LibraryEntry[] => withoutHiddenExamples(dataDir, list());
+  return {
+    list,
+    inUse: { list: listInUse, runbooks: () => listInUse().flatMap(({ runbook }) => runbook ?? []) },
+    runbooks: () => list().flatMap(({ runbook }) => runbook ?? []),
+    calledBy: (runbook) => findCalled(runbook, list()),
+    find: (wanted) => findRunbook(wanted, runbookDirs, { ...options(), ...(base === undefined ? {} : { base }) }),
+  };
+}
+
+function findCalled(runbook: Runbook, entries: readonly LibraryEntry[]): Runbook[] {
+  const known = entries.flatMap(runbooksIn);
+  const found = new Set([runbook]); // grows while it is read
+  for (const { steps } of found)
+    for (const one of known)
+      if (steps.some(({ block }) => block.kind === 'call' && block.runbook === one.front.id)) found.add(one);
+  return [...found].slice(1);
+}
+
+export function libraryOptions(
+  dataDir: string,
+  journal: Pick<JournalReader, 'events'>,
+  device: string | null,
+): LibraryOptions {
+  return { verifiers: readTrustedKeys(dataDir, device), verify: { minimumVersion: acceptedVersion(journal) } };
+}
+
+const ACCEPTED = 'runbooks.accepted';
+
+/** The highest version of signed runbooks that was ever accepted here; 0 when none was. */
+function acceptedVersion(journal: Pick<JournalReader, 'events'>): number {
+  const versions = [...journal.events({ types: [ACCEPTED] })].map(({ data }) => data['version']);
+  return Math.max(0, ...versions.filter((version) => typeof version === 'number'));
+}
+
+/** Records the newest signed version, so that an older set, validly signed, is refused from now on. */
+export function acceptNewestVersion(
+  journal: Journal,
+  folders: readonly string[],
+  entries: readonly LibraryEntry[],
+): void {
+  const [newest] = entries
+    .map(({ signature }) => signature)
+    .filter(({ state }) => state === 'signed')
+    .sort((a, b) => (b.version ?? 0) - (a.version ?? 0));
+  if (newest?.version === undefined || newest.version <= acceptedVersion(journal)) return;
+  journal.append({
+    type: ACCEPTED,
+    run: null,
+    actor: 'device',
+    data: { version: newest.version, signers: newest.signers, folders: [...folders] },
+  });
+}

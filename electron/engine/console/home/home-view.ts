@@ -1,0 +1,274 @@
+/** What Home says: one row a system, the worst first, and one sentence for all. Pure; the engine gathers the facts. */
+import { isKnownGap, type ActionItem } from '../../../contract/after-action.ts';
+import type { UnavailableDependency } from '../../../contract/outage.ts';
+import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { optionalSeconds } from '../../../contract/scalars.ts';
+import { systemName, pluralize, formatDuration, toSentence } from '../../../contract/wording.ts';
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
+import { ProofLevel, type ReadinessState } from '../../../contract/vocabulary.ts';
+import type { IncidentView } from '../../../contract/incident-view.ts';
+import { isRehearsed, mostUrgentWork, type HomeView, type SystemRow } from '../../../contract/home.ts';
+import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summary.ts';
+import { withParts } from '../../../contract/runbook-parts.ts';
+import type { DueDrill } from '../drill/due-drills.ts';
+import { blocksRecovery } from '../../record/outage/dependencies.ts';
+import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
+
+export interface HomeFacts {
+  /** Without the examples, where those are hidden. */
+  runbooks: readonly Runbook[];
+  examples: { hidden: boolean; runbooks: readonly Runbook[] };
+  /** By runbook id. */
+  readiness: ReadonlyMap<string, ReadinessReport>;
+  /** Newest first. Of those that are over, only the last of each runbook, mode and result need be there. */
+  runs: readonly RunSummary[];
+  drills: readonly DueDrill[];
+  kit: HomeView['kit'];
+  /** Names of those who are enrolled now. */
+  people: readonly string[];
+  hasProvenBackup: boolean;
+  dead: readonly string[];
+  /** Those that are open, newest first. */
+  incidents?: readonly IncidentView[];
+  /** The most urgent first. */
+  findings: readonly ActionItem[];
+}
+
+const WORST_FIRST: readonly ReadinessState[] = ['NOT_READY', 'NEEDS_VERIFICATION', 'READY_WITH_OVERRIDES', 'READY'];
+
+export function createHomeView(facts: HomeFacts): HomeView {
+  const { examples } = facts;
+  const exampleIds = new Set(examples.runbooks.map(({ front }) => front.id));
+  const systems = systemRows({ ...facts, runbooks: facts.runbooks.filter(({ front }) => !exampleIds.has(front.id)) });
+  const isFresh = facts.runs.length === 0 && facts.people.length === 0 && !facts.hasProvenBackup;
+  const open = liveFirst(facts.runs.filter(({ state }) => state !== 'succeeded' && state !== 'aborted'));
+  const incidents = liveFirst(facts.incidents ?? []);
+  const urgent = mostUrgentWork(incidents[0], open[0]);
+  return {
+    ...(urgent !== null && 'incident' in urgent ? incidentHeadline(urgent.incident) : headline(systems, open, isFresh)),
+    setup: {
+      first_drill_at: lastMeasured([FIRST_DRILL_ID], facts.runs)?.finished_at ?? null,
+      people: [...facts.people],
+      has_proven_backup: facts.hasProvenBackup,
+    },
+    systems,
+    examples: {
+      hidden: examples.hidden,
+      names: systemsOf(examples.runbooks),
+      systems: examples.hidden ? [] : systemRows({ ...facts, runbooks: examples.runbooks }),
+    },
+    dead: [...facts.dead],
+    kit: facts.kit,
+    drills: facts.drills.map(({ title, runbook, kind, at, overdueDays }) => ({
+      title,
+      runbook,
+      kind,
+      at,
+      overdue_days: overdueDays,
+    })),
+    findings: facts.findings
+      .filter((item) => !item.closed && !isKnownGap(item))
+      .map(({ id, title, runbook, due, severity, status, overdue_days }) => ({
+        id,
+        title,
+        runbook,
+        due,
+        severity: severity ?? 'medium',
+        status,
+        overdue_days,
+      })),
+    open_runs: open,
+    incidents,
+  };
+}
+
+function systemsOf(runbooks: readonly Runbook[]): string[] {
+  return [...new Set(runbooks.map(({ front }) => front.system))];
+}
+
+function systemRows(facts: HomeFacts): SystemRow[] {
+  return systemsOf(facts.runbooks)
+    .map((system) => systemRow(system, facts))
+    .sort((a, b) => rank(a.state) - rank(b.state) || compareCodeUnits(a.system.toLowerCase(), b.system.toLowerCase()));
+}
+
+/** A drill never stands before a live recovery; otherwise the order stays. */
+function liveFirst<T extends { mode: string }>(things: readonly T[]): T[] {
+  return [...things.filter(({ mode }) => mode === 'live'), ...things.filter(({ mode }) => mode !== 'live')];
+}
+
+function rank(state: ReadinessState): number {
+  return WORST_FIRST.indexOf(state);
+}
+
+function incidentHeadline({ title, mode, total }: IncidentView): { headline: string; detail: string } {
+  const back =
+    total.of === 0
+      ? 'It has no systems yet.'
+      : `${total.recovered} of ${pluralize(total.of, 'system is', 'systems are')} back.`;
+  const last =
+    total.forecast_s === null
+      ? ''
+      : ` All are expected back ${formatDuration(total.forecast_s)} after the outage began.`;
+  return {
+    headline: `${mode === 'live' ? 'An incident is open' : 'An incident is being rehearsed'}: ${title}`,
+    detail: `${back}${last}`,
+  };
+}
+
+function headline(
+  systems: readonly SystemRow[],
+  open: readonly RunSummary[],
+  isFresh: boolean,
+): { headline: string; detail: string } {
+  const live = open.filter(({ mode }) => mode === 'live')[0];
+  if (live !== undefined)
+    return {
+      headline: `A live recovery is running: ${live.title}`,
+      detail: 'Open it to continue. No recorded work is lost.',
+    };
+  const unready = systems.filter(({ state }) => state === 'NOT_READY' || state === 'NEEDS_VERIFICATION');
+  const first = unready[0];
+  if (systems.length === 0)
+    return isFresh
+      ? {
+          headline: 'No backup is proven yet',
+          detail: 'Blackstart restores one on this laptop and counts what came back. The backup itself is only read.',
+        }
+      : {
+          headline: 'None of your systems is here yet',
+          detail: 'Add a runbook to see whether its system would recover.',
+        };
+  const untried = systems.find((system) => !isRehearsed(system));
+  if (first === undefined && untried !== undefined)
+    return {
+      headline: `${systemName(untried.system)} is not rehearsed yet`,
+      detail: 'No check blocks a recovery. A rehearsal shows whether it works, and how long it takes.',
+    };
+  if (first === undefined)
+    return {
+      headline: `${pluralize(systems.length, 'system is', 'systems are')} ready to be recovered`,
+      detail: 'Every blocking check has passed.',
+    };
+  if (systems.length === 1) return { headline: `${systemName(first.system)} is not ready yet`, detail: first.why };
+  const need = unready.length === 1 ? 'needs' : 'need';
+  return {
+    headline: `${unready.length} of ${pluralize(systems.length, 'system', 'systems')} ${need} you before ${unready.length === 1 ? 'it is' : 'they are'} ready`,
+    detail: `${systemName(first.system)} first: ${first.why}`,
+  };
+}
+
+function systemRow(system: string, facts: HomeFacts): SystemRow {
+  const runbooks = facts.runbooks.filter(({ front }) => front.system === system);
+  const reports = runbooks
+    .flatMap(({ front }) => facts.readiness.get(front.id) ?? [])
+    .sort((a, b) => rank(a.state) - rank(b.state));
+  const ids = runbooks.map(({ front }) => front.id);
+  return {
+    system,
+    runbooks: ids,
+    state: reports[0]?.state ?? 'NEEDS_VERIFICATION',
+    why: why(reports),
+    checked: reports.some(({ checks }) => checks.some(({ checked_at }) => checked_at !== null)),
+    backup: newestBackup(reports),
+    key: keyLevel(reports),
+    last_drill: lastDrill(withParts(runbooks), facts.runs),
+    next_due: nextDue(
+      withParts(runbooks).map(({ front }) => front.id),
+      facts.drills,
+    ),
+  };
+}
+
+/** One sentence over all runbooks of a system: the worst first. */
+function why(reports: readonly ReadinessReport[]): string {
+  const checks = reports.flatMap((report) => report.checks);
+  const blockers = checks.filter(({ severity }) => severity === 'blocker');
+  const failed = blockers.find(({ outcome, expired }) => outcome === 'fail' && !expired);
+  if (reports.length === 0) return 'Its runbook has errors.';
+  const blocked = reports.flatMap(({ dependencies }) => dependencies).find(blocksRecovery);
+  if (blocked !== undefined) return strandedWords(blocked);
+  if (failed !== undefined) return toSentence(`${failed.title}: ${failed.summary}`);
+  if (blockers.length === 0)
+    return 'Nothing proves that a recovery would work. Add a check that must pass (severity: blocker) to its runbook.';
+  const never = blockers.filter(({ checked_at }) => checked_at === null);
+  if (never.length === blockers.length)
+    return `None of its ${pluralize(blockers.length, 'check', 'checks')} has run yet.`;
+  const unproven = blockers.filter(({ outcome, expired }) => outcome === 'unknown' || expired);
+  if (unproven.length > 0)
+    return `${pluralize(unproven.length, 'check has', 'checks have')} to run, “${unproven[0]?.title ?? ''}” first.`;
+  const overridden = checks.find(({ outcome }) => outcome === 'overridden');
+  if (overridden !== undefined)
+    return `“${overridden.title}” was overridden by ${overridden.override?.by ?? 'somebody'}.`;
+  return `All ${checks.length} checks have passed.`;
+}
+
+function strandedWords({ on, because, dependents }: UnavailableDependency): string {
+  const stuck = dependents.filter(({ vital, otherwise }) => vital && otherwise === null);
+  return `${on} ${because === 'marked' ? 'is marked as down' : 'is down in this scenario'}, and “${stuck[0]?.title ?? ''}”${stuck.length > 1 ? ` and ${pluralize(stuck.length - 1, 'other', 'others')} need` : ' needs'} it.`;
+}
+
+function level(check: CheckResult): ProofLevel | null {
+  return ProofLevel.options.find((level) => level === check.evidence['level']) ?? null;
+}
+
+function newestBackup(reports: readonly ReadinessReport[]): SystemRow['backup'] {
+  const check = reports
+    .flatMap(({ checks }) => checks)
+    .find(({ kind, checked_at }) => kind === 'backup' && checked_at !== null);
+  return check === undefined ? null : { level: level(check), at: check.checked_at, summary: check.summary };
+}
+
+/** L4 is "opens a sample of this backup", L3 "is the committed key"; until then nothing is said. */
+function keyLevel(reports: readonly ReadinessReport[]): SystemRow['key'] {
+  const held = reports.flatMap(({ checks }) => checks).filter(({ outcome, expired }) => outcome === 'pass' && !expired);
+  const proven = held.find(
+    (check) => check.kind === 'known-answer' || (check.kind === 'backup' && level(check) === 'key-proven'),
+  );
+  return proven === undefined ? null : { level: 'L4', at: proven.checked_at };
+}
+
+function lastMeasured(ids: readonly string[], runs: readonly RunSummary[]): RunSummary | undefined {
+  return runs.find((run) => ids.includes(run.runbook.id) && isMeasuredRecovery(run));
+}
+
+function lastDrill(runbooks: readonly Runbook[], runs: readonly RunSummary[]): SystemRow['last_drill'] {
+  const ids = runbooks.map(({ front }) => front.id);
+  const run = lastMeasured(ids, runs);
+  if (run !== undefined) {
+    return {
+      run: run.id,
+      title: run.title,
+      kind: run.mode,
+      at: run.finished_at ?? run.declared_at ?? '',
+      rto_s: run.rto.achieved_s,
+      rto_target_s: run.rto.target_s,
+      rpo_s: run.rpo.achieved_s,
+      rpo_target_s: run.rpo.target_s,
+      status: run.rto.met === false || run.rpo.met === false || run.left_behind !== undefined ? 'missed' : 'met',
+    };
+  }
+  const past = runbooks
+    .flatMap(({ front }) => (front.history ?? []).map((row) => ({ row, targets: front.targets })))
+    .sort((a, b) => compareCodeUnits(b.row.date, a.row.date))[0];
+  if (past === undefined) return null;
+  return {
+    run: null,
+    title: past.row.test,
+    kind: 'history',
+    at: `${past.row.date}T00:00:00.000Z`,
+    rto_s: optionalSeconds(past.row.rto),
+    rto_target_s: optionalSeconds(past.targets?.rto),
+    rpo_s: optionalSeconds(past.row.rpo),
+    rpo_target_s: optionalSeconds(past.targets?.rpo),
+    status: past.row.status,
+  };
+}
+
+function nextDue(ids: readonly string[], drills: readonly DueDrill[]): SystemRow['next_due'] {
+  const next = drills.filter(({ runbook }) => ids.includes(runbook)).sort((a, b) => compareCodeUnits(a.at, b.at))[0];
+  return next === undefined
+    ? null
+    : { title: next.title, at: next.at, overdue_days: next.overdueDays, runbook: next.runbook };
+}

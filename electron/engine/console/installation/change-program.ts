@@ -1,0 +1,102 @@
+/** Takes over the version of Blackstart that the imported kit carries, or goes back to the one before. */
+import { join } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
+import { hashFile } from '../../base/files/hash-file.ts';
+import { kitRoot } from '../../base/files/kit-place.ts';
+import type { Journal } from '../../record/journal/journal.ts';
+import { refuseKit } from '../../runbooks/kit/kit-manifest.ts';
+import {
+  compareVersions,
+  isOnDisk,
+  readProgramChoice,
+  type Program,
+  type ProgramChoice,
+} from '../../base/platform/chosen-program.ts';
+import { choiceFile } from '../../base/platform/data-dir.ts';
+import { putInPlace } from '../../proof/servers/put-in-place.ts';
+import { findImportedProgram, THIS_SYSTEM } from './find-kit-program.ts';
+import { programIn, unpackProgramArchive } from './program-archive.ts';
+import { requireKnownEvents, tryProgram, type Trial } from './try-program.ts';
+
+export interface ProgramChange extends Trial {
+  journal: Journal;
+  dataDir: string;
+  programsDir: string;
+  /** Null on a laptop that has none yet: what runs is a temporary copy from the stick. */
+  running: Program | null;
+  by: string;
+}
+
+/** The versions to go back to, the most recent last. One that was installed over a choice has none. */
+export function earlierPrograms(programsDir: string, running: Program | null): Program[] {
+  const choice = readProgramChoice(programsDir);
+  return choice !== null && choice.current.version === running?.version ? choice.earlier : [];
+}
+
+/**
+ * @param olderBecause the reason for a version that is older than the running one
+ * @returns the program that is in use afterwards
+ * @throws EngineError `not-found`, `refused`, `bad` when its trial fails, `disk`; then the running one stays in use
+ */
+export async function updateProgram(change: ProgramChange, olderBecause?: string): Promise<Program> {
+  const { journal, dataDir, programsDir, running, signal, progress } = change;
+  const offered = findImportedProgram(journal, dataDir);
+  if (offered === null)
+    throw new EngineError('not-found', `No imported kit carries Blackstart for this system (${THIS_SYSTEM}).`, {
+      hint: 'On a laptop of the same system with the new version, run: blackstart kit pack FOLDER',
+    });
+  const { version, path, sha256 } = offered;
+  if (version === running?.version) return running;
+  const isOlder = running !== null && compareVersions(version, running.version) < 0;
+  if (isOlder && (olderBecause ?? '').trim() === '')
+    refuseKit(
+      `The kit carries Blackstart ${version}, which is older than ${running.version}.`,
+      'To use it anyway, add --allow-older REASON --by NAME.',
+    );
+  const file = join(kitRoot(dataDir), path);
+  if ((await hashFile(file, { signal })).sha256 !== sha256)
+    refuseKit(`${path} was changed after it was signed.`, 'Import the kit again from an unchanged copy.');
+  const folder = join(programsDir, `${version}-${sha256.slice(0, 12)}`);
+  progress(`Unpacking Blackstart ${version}`);
+  await putInPlace(folder, async (into) => {
+    await unpackProgramArchive(file, into, signal);
+    if (isOlder) await requireKnownEvents(programIn(into, version), journal, change);
+    await tryProgram(programIn(into, version), change);
+  });
+  const current = programIn(folder, version);
+  const earlier = running === null ? [] : [...earlierPrograms(programsDir, running), running];
+  choose(change, { current, earlier }, { sha256, reason: isOlder ? (olderBecause ?? '').trim() : null });
+  return current;
+}
+
+/** @throws EngineError `not-found` without an earlier version, `refused` when that cannot read the record, `bad`, `disk` */
+export async function rollBackProgram(change: ProgramChange, reason: string): Promise<Program> {
+  const earlier = earlierPrograms(change.programsDir, change.running);
+  const current = earlier.pop();
+  if (current === undefined || !isOnDisk(current))
+    throw new EngineError('not-found', 'This laptop has no earlier version of Blackstart to go back to.', {
+      hint: 'Import a kit that carries it, then run: blackstart kit update --allow-older REASON --by NAME',
+    });
+  await requireKnownEvents(current, change.journal, change);
+  await tryProgram(current, change);
+  choose(change, { current, earlier }, { sha256: null, reason });
+  return current;
+}
+
+function choose(
+  { journal, programsDir, running, by }: ProgramChange,
+  choice: Omit<ProgramChoice, 'newest'>,
+  about: { sha256: string | null; reason: string | null },
+): void {
+  const to = choice.current.version;
+  const versions = [to, running?.version ?? to, readProgramChoice(programsDir)?.newest ?? to];
+  const newest = versions.toSorted(compareVersions).at(-1) ?? to;
+  const data = { from: running?.version ?? null, to, by, ...about };
+  journal.append({ type: 'program.changing', run: null, actor: 'engine', data });
+  withDiskErrors('choosing the version', () => {
+    createPrivateFolder(programsDir);
+    writeFileDurably(choiceFile(programsDir), `${JSON.stringify({ ...choice, newest }, null, 2)}\n`);
+  });
+  journal.append({ type: 'program.changed', run: null, actor: 'engine', data: { to } });
+}

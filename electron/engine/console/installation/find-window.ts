@@ -1,0 +1,70 @@
+/** The program that shows the window of an installation, and what keeps it from starting. Starts nothing. */
+import { existsSync, statSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { tryReadText } from '../../base/files/file-access.ts';
+import { electronExecutable, fromResources } from '../../base/platform/app-layout.ts';
+import { findProgramsDir } from '../../base/platform/data-dir.ts';
+import { findInstallation, type Installation } from '../../base/tool/installation.ts';
+import builds from './electron-builds.json' with { type: 'json' };
+
+type Environment = Readonly<Record<string, string | undefined>>;
+const SET_USER_ID = 0o4000;
+
+export interface WindowPlace {
+  installation: Installation;
+  programsDir: string;
+  env: Environment;
+}
+
+/** Of the program that runs, and the account that started it. */
+export function findWindowPlace(env: Environment): WindowPlace {
+  const programsDir = findProgramsDir({ platform: process.platform, env: { ...env }, home: homedir() });
+  return { installation: findInstallation(), programsDir, env };
+}
+
+export const electronFolder = (programsDir: string): string => join(programsDir, `electron-${builds.version}`);
+
+export function hasDisplay(env: Environment, platform: NodeJS.Platform = process.platform): boolean {
+  if (platform === 'darwin' || platform === 'win32') return env['SSH_CONNECTION'] === undefined;
+  return Boolean(env['DISPLAY']) || Boolean(env['WAYLAND_DISPLAY']);
+}
+
+/** The Electron of an installation from npm: the one that its own variable names, that came in a kit, or that was added. */
+export function findElectronFolder({ installation, programsDir, env }: WindowPlace): string | null {
+  const folders = [
+    env['ELECTRON_OVERRIDE_DIST_PATH'],
+    join(installation.root, '..', 'electron'),
+    electronFolder(programsDir),
+  ];
+  return folders.find((folder) => folder && existsSync(join(folder, electronExecutable(process.platform)))) ?? null;
+}
+
+/** Null while Electron is missing. */
+export function findWindowProgram(place: WindowPlace): string | null {
+  const { kind, root } = place.installation;
+  if (kind === 'app') return join(root, '..', fromResources('window', process.platform));
+  const folder = findElectronFolder(place);
+  return folder === null ? null : join(folder, electronExecutable(process.platform));
+}
+
+/** Null when nothing is known against it. A checkout gets its window from `npm start`. */
+export function findWindowProblem(place: WindowPlace): string | null {
+  if (place.installation.kind === 'checkout') return null;
+  const program = findWindowProgram(place);
+  if (program === null) return 'This laptop has no window yet. While there is a network, run: blackstart setup';
+  const helper = join(dirname(program), 'chrome-sandbox');
+  return canUseSandbox(helper)
+    ? null
+    : `The window cannot start, because this system restricts its sandbox. To allow it, run: sudo chown root "${helper}" && sudo chmod 4755 "${helper}"`;
+}
+
+/** Chromium needs user namespaces, which Ubuntu restricts, or else a helper that belongs to root. */
+function canUseSandbox(helper: string): boolean {
+  const setting = (name: string): string | undefined => tryReadText(`/proc/sys/kernel/${name}`)?.trim();
+  const isRestricted =
+    setting('apparmor_restrict_unprivileged_userns') === '1' || setting('unprivileged_userns_clone') === '0';
+  if (!isRestricted || process.getuid?.() === 0) return true;
+  const state = statSync(helper, { throwIfNoEntry: false });
+  return state?.uid === 0 && (state.mode & SET_USER_ID) !== 0;
+}

@@ -1,0 +1,23 @@
+/** For the kit board: what is wrong with the window, and a newer version that waits in the kit. */
+import type { KitRow } from '../../../contract/kit.ts';
+import type { JournalReader } from '../../record/journal/journal.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { compareVersions } from '../../base/platform/chosen-program.ts';
+import { VERSION } from '../../base/platform/version.ts';
+import { findImportedProgram } from './find-kit-program.ts';
+import { findWindowProblem, type WindowPlace } from './find-window.ts';
+
+/** Null when the imported kit has none that is newer; its own row tells of an altered kit. */
+export function describeWaitingUpdate(journal: Pick<JournalReader, 'events'>, dataDir: string): string | null {
+  const version = attempt(() => findImportedProgram(journal, dataDir))?.version;
+  return version === undefined || compareVersions(version, VERSION) <= 0
+    ? null
+    : `The kit carries Blackstart ${version}, and this is ${VERSION}. To try it and use it, run: blackstart kit update`;
+}
+
+export function listProgramRows(journal: Pick<JournalReader, 'events'>, dataDir: string, place: WindowPlace): KitRow[] {
+  const found = { Window: findWindowProblem(place), Blackstart: describeWaitingUpdate(journal, dataDir) };
+  return Object.entries(found).flatMap(([what, text]): KitRow[] =>
+    text === null ? [] : [{ what, state: 'unknown', found: text, verified_at: null, good_until: null }],
+  );
+}

@@ -1,0 +1,63 @@
+/** Another version is tried before it gets the record. It runs with a home of its own, so that it hands over to no other. */
+import { join } from 'node:path';
+import { tmpdir } from 'node:os';
+import { z } from 'zod';
+import { EngineError } from '../../../contract/errors.ts';
+import { listEventTypes } from '../../record/journal/event-types.ts';
+import type { JournalReader } from '../../record/journal/journal.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
+import { commandLineOf, type Program } from '../../base/platform/chosen-program.ts';
+import { toolEnvironment } from '../../base/tool/environment.ts';
+import { runQuietly } from '../../base/tool/run-quietly.ts';
+import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
+
+const TRIAL_MS = 10 * 60_000;
+const ProgramAnswer = z.object({ event_types: z.array(z.string()) });
+
+export interface Trial {
+  env: Readonly<Record<string, string | undefined>>;
+  signal: AbortSignal;
+  progress(doing: string): void;
+}
+
+/** @throws EngineError `bad` when it fails */
+function ask(program: Program, words: readonly string[], { env, signal }: Trial): Promise<string> {
+  return removeAfter(createTemporaryFolder(tmpdir()), async (home) => {
+    const { stdout, problem } = await runQuietly([program.node, '--no-warnings', commandLineOf(program), ...words], {
+      cwd: home,
+      env: { ...toolEnvironment(env, []), HOME: home, USERPROFILE: home, LOCALAPPDATA: join(home, 'local') },
+      marker: 'kit/update',
+      timeoutMs: TRIAL_MS,
+      signal,
+    });
+    return problem === null ? stdout : failTrial(program, `"${words.join(' ')}" failed (${problem})`);
+  });
+}
+
+function failTrial({ version }: Program, why: string): never {
+  throw new EngineError('bad', `Blackstart ${version} does not work on this laptop: ${why}.`, {
+    hint: 'Nothing was changed. Go on with the present version, and tell the person who made the kit.',
+  });
+}
+
+/** @throws EngineError `bad` */
+export async function tryProgram(program: Program, trial: Trial): Promise<void> {
+  const said = await ask(program, ['--version'], trial);
+  if (said !== program.version) failTrial(program, `it says that it is version "${said.slice(0, 40)}"`);
+  trial.progress('Running its First drill, apart from your data');
+  await ask(program, ['drill', 'first'], trial);
+}
+
+/** An older version would pass over such events, and show runs and keys as they are not. @throws EngineError `refused` */
+export async function requireKnownEvents(program: Program, journal: JournalReader, trial: Trial): Promise<void> {
+  const answer = ProgramAnswer.safeParse(parseJson(await ask(program, ['kit', 'program', '--json'], trial)));
+  if (!answer.success) failTrial(program, 'it does not say which records it can read');
+  const types = listEventTypes().filter((type) => !answer.data.event_types.includes(type));
+  const [first] = types.length === 0 ? [] : journal.events({ types });
+  if (first === undefined) return;
+  throw new EngineError(
+    'refused',
+    `Blackstart ${program.version} does not know all events of the record, such as "${first.type}" of ${first.wall.slice(0, 10)} (entry ${first.seq}).`,
+    { hint: 'It would show an incomplete history. Keep the present version, or get a newer one.' },
+  );
+}

@@ -1,0 +1,138 @@
+/** The auditor's words choose the copy and the rows, by a rule that `sha256sum` and a shell can repeat. */
+import { hash } from 'node:crypto';
+import { z } from 'zod';
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import { CopyChoice, type BackupProof, type CountedTable, type RecognisedBackup } from '../../../contract/prove.ts';
+import type { RestoredQuery } from '../../proof/prove/count-tables.ts';
+import { PROOF_STARTED } from '../../proof/prove/read-proofs.ts';
+import { InconclusiveError, QueryFailed } from '../../proof/readiness/probe.ts';
+import { findOwnBackup, withRunbookSecrets, type ProvingHost } from './own-backups.ts';
+import { proveCopy, type CopiesRequest } from './prove-copy.ts';
+
+const ROWS = 3;
+const LONGEST_WORDS = 200;
+const LONGEST_ROW = 500;
+
+export interface PickRequest extends CopiesRequest {
+  words: string;
+  /** Puts the content of the rows into the record and on the signed page. */
+  recordRows?: boolean | undefined;
+}
+
+export interface PickedRow {
+  title: string;
+  text: string;
+}
+
+export interface AuditorPick {
+  proof: BackupProof;
+  /** Production data, to be shown only. */
+  rows: PickedRow[];
+  /** `outcome` is null for a try that did not end. */
+  earlier: { at: string; words: string; copy: string; outcome: BackupProof['outcome'] | null }[];
+}
+
+/** From 1 to `count`. Twelve digits fit the arithmetic of a shell and of a spreadsheet. */
+export function drawNumber(text: string, count: number): number {
+  return (Number.parseInt(hash('sha256', text).slice(0, 12), 16) % count) + 1;
+}
+
+/** What cannot be seen on the page must not change the choice. */
+export function normalizeWords(given: string): string {
+  const words = given
+    .replace(/\p{Default_Ignorable_Code_Point}/gu, '')
+    .normalize('NFC')
+    .replace(/[\s\p{Cc}]+/gu, ' ')
+    .trim();
+  if (words !== '' && words.length <= LONGEST_WORDS) return words;
+  throw new EngineError('usage', `The auditor’s words are ${words === '' ? 'empty' : 'too long'}.`, {
+    hint: `Give between 1 and ${LONGEST_WORDS} characters.`,
+  });
+}
+
+export async function proveAuditorPick(host: ProvingHost, request: PickRequest): Promise<AuditorPick> {
+  const { backup, recordRows = false } = request;
+  const words = normalizeWords(request.words);
+  const among = backup.copies.length;
+  const position = drawNumber(words, among);
+  const copy = backup.copies[among - position];
+  if (copy === undefined)
+    throw new EngineError('refused', 'No copy of this backup can be listed.', { hint: 'Give the key that opens it.' });
+  const own = findOwnBackup(host, backup, request.runbook);
+  const earlier = listEarlierPicks(host, backup);
+  const list = backup.copies.map(({ name }) => `${name}\n`).reverse();
+  const { sha256, size } = host.folder.journal.blobs.put(Buffer.from(list.join('')));
+  const choice: CopyChoice = {
+    by: 'auditor',
+    words,
+    among,
+    draw: { position, attempt: earlier.length + 1, list: { sha256, size } },
+  };
+  const rows: PickedRow[] = [];
+  const whileRestored = async (
+    query: RestoredQuery,
+    tables: readonly CountedTable[],
+  ): Promise<BackupProof['checks']> => {
+    rows.push(...(await pickRows(words, query, tables)));
+    return rows.map(({ title, text }) => ({
+      title,
+      ok: true,
+      found: recordRows ? text : 'read, not recorded',
+      is_sample: true,
+    }));
+  };
+  const proof = await withRunbookSecrets(host, own?.runbook, (secrets) =>
+    proveCopy(host, own, { ...request, copy, choice, secrets, whileRestored }, 'lowered'),
+  );
+  return { proof, rows, earlier };
+}
+
+const Started = z.object({ id: z.string(), name: z.string(), at: z.string(), copy: z.string(), choice: CopyChoice });
+
+/** By their starts, so that stopping a try does not hide it; by names too, so that moving the folder does not. */
+function listEarlierPicks({ folder }: ProvingHost, backup: RecognisedBackup): AuditorPick['earlier'] {
+  const outcomes = new Map(folder.proofs.list().map(({ id, outcome }) => [id, outcome]));
+  return [...folder.journal.events({ types: [PROOF_STARTED] })].flatMap(({ data, wall }) => {
+    const started = Started.safeParse(data).data;
+    if (started?.choice.by !== 'auditor') return [];
+    const { id, name, at, copy, choice } = started;
+    const isSame = at === backup.pattern || name === backup.name || backup.copies.some((one) => one.name === copy);
+    return isSame ? [{ at: wall, words: choice.words ?? '', copy, outcome: outcomes.get(id) ?? null }] : [];
+  });
+}
+
+async function pickRows(words: string, query: RestoredQuery, tables: readonly CountedTable[]): Promise<PickedRow[]> {
+  const filled = tables.filter(({ rows }) => rows > 0).sort((a, b) => compareCodeUnits(a.name, b.name));
+  const picked = new Map<string, PickedRow>();
+  for (let turn = 1; turn <= ROWS; turn += 1) {
+    const table = filled[drawNumber(`${words}/table/${turn}`, filled.length) - 1];
+    if (table === undefined) break;
+    const number = drawNumber(`${words}/row/${turn}`, table.rows);
+    const row = await readRow(query, table, number);
+    if (row === null) continue;
+    const title = `${table.name}, number ${number} of ${table.rows}`;
+    const line = row.replaceAll('\t', ' | ').replace(/[\p{Cc}\p{Cf}]/gu, ' ');
+    picked.set(title, { title, text: line.length > LONGEST_ROW ? `${line.slice(0, LONGEST_ROW)}…` : line });
+  }
+  return [...picked.values()];
+}
+
+/** @returns null where this kind of backup has no way to read one */
+async function readRow(query: RestoredQuery, table: CountedTable, number: number): Promise<string | null> {
+  const files = /^count (.*\*)$/su.exec(table.query)?.[1];
+  if (files !== undefined) return `${(await query(`files ${files}`)).split('\n')[number - 1] ?? ''} bytes`;
+  const from = /^SELECT count\(\*\) (FROM .+)$/su.exec(table.query)?.[1];
+  if (from === undefined) return null;
+  // A table may have one column, or one that cannot be sorted.
+  for (const order of ['ORDER BY 1, 2', 'ORDER BY 1', ''])
+    try {
+      return await query(`SELECT * ${from} ${order} LIMIT 1 OFFSET ${number - 1}`);
+    } catch (thrown) {
+      if (!(thrown instanceof QueryFailed)) throw thrown;
+    }
+  throw new InconclusiveError(
+    'row-not-read',
+    `The backup restores, but row ${number} of ${table.name} could not be read.`,
+  );
+}

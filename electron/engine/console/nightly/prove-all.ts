@@ -1,0 +1,220 @@
+/** The night: the newest copy of each of a person's own backups, and now and then an older one. */
+import { randomInt } from 'node:crypto';
+import { hostname } from 'node:os';
+import { describeError } from '../../../contract/errors.ts';
+import { isProven, type NightlyItem, type NightlyResult } from '../../../contract/nightly.ts';
+import { BackupFault, type ProbeResult } from '../../../contract/readiness.ts';
+import { pluralize } from '../../../contract/wording.ts';
+import { runReadinessChecks } from '../data-folder/run-readiness-checks.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import { unknown, warn } from '../../proof/readiness/probe.ts';
+import { createSecretStore } from '../../base/secrets/secret-store.ts';
+import {
+  backupsOf,
+  coversBackup,
+  listOwnEntries,
+  withRunbookSecrets,
+  type OwnBackup,
+  type ProvingHost,
+} from './own-backups.ts';
+import { proveCopy } from './prove-copy.ts';
+
+const DAY_MS = 86_400_000;
+const OLDER_EVERY_DAYS = 7;
+/** More than a weekly job leaves between two copies. */
+const STALE_DAYS = 8;
+
+export interface NightRequest {
+  by: string;
+  /** Days; 0 is never. */
+  olderEvery?: number | undefined;
+  /** `RUNBOOK` or `RUNBOOK/CHECK`. */
+  skip?: readonly string[];
+  signal: AbortSignal;
+  onBackup?: (backup: OwnBackup) => void;
+}
+
+/** One at a time, so that the disk needs room for one restore only. What cannot be tried is `unknown`. */
+export async function proveAll(host: ProvingHost, request: NightRequest): Promise<NightlyResult> {
+  const { skip = [] } = request;
+  const items: NightlyItem[] = [];
+  const known: OwnBackup[] = [];
+  const skipped: string[] = [];
+  for (const { path, runbook, error, signature } of listOwnEntries(host)) {
+    if (runbook === null) items.push(toItem(path, null, unknown('runbook-invalid', describeError(error))));
+    for (const own of backupsOf(host, runbook)) {
+      known.push(own);
+      const [id, check] = [own.runbook.front.id, own.check.id];
+      if (skip.includes(id) || skip.includes(`${id}/${check}`)) skipped.push(`${id}/${check} (skipped with --skip)`);
+      else if (signature.state !== 'altered') items.push(...(await proveBackup(host, own, request)));
+      else
+        items.push(
+          toItem(
+            id,
+            check,
+            unknown(
+              'runbook-changed',
+              `${signature.reason ?? ''} Review the change, then sign it with: blackstart runbook add PATH --sign`,
+            ),
+          ),
+        );
+    }
+  }
+  const loose = host.folder.proofs
+    .list()
+    .filter(({ backup, copy }) => !known.some((own) => coversBackup(own, backup, copy)))
+    .map(({ backup }) => `${backup.pattern} (no runbook checks it)`);
+  return { ...summarize(host.clock, items), not_included: [...skipped, ...new Set(loose)] };
+}
+
+/** For a night that could not begin or go on: it has to reach a person too. */
+export function nightWithoutProof(clock: Clock, why: string): NightlyResult {
+  const ended = new Date(clock.now()).toISOString();
+  return {
+    outcome: 'unknown',
+    summary: `Nothing was proven. ${why}`,
+    host: hostname(),
+    ended_at: ended,
+    backups: [],
+    not_included: [],
+  };
+}
+
+function summarize(clock: Clock, backups: NightlyItem[]): NightlyResult {
+  const empty = nightWithoutProof(
+    clock,
+    'No runbook of your own has a backup to prove. To make one, run: blackstart prove PATH --save',
+  );
+  const worst = (['fail', 'unknown', 'warn', 'pass'] as const).find((one) =>
+    backups.some(({ outcome }) => outcome === one),
+  );
+  if (worst === undefined) return empty;
+  const count = (copy: NightlyItem['copy'], one: string, many: string): string[] => {
+    const all = backups.filter((item) => item.copy === copy);
+    const good = all.filter(({ outcome }) => isProven(outcome));
+    return all.length === 0 ? [] : [`${good.length} of ${pluralize(all.length, one, many)}`];
+  };
+  const counts = [...count('newest', 'backup', 'backups'), ...count('older', 'older copy', 'older copies')];
+  return { ...empty, outcome: worst, summary: `${counts.join(' and ')} proven.`, backups };
+}
+
+async function proveBackup(host: ProvingHost, own: OwnBackup, request: NightRequest): Promise<NightlyItem[]> {
+  request.onBackup?.(own);
+  const items: NightlyItem[] = [];
+  for (const [copy, prove] of [
+    ['newest', proveNewest],
+    ['older', proveOlder],
+  ] as const) {
+    const start = host.clock.uptime();
+    const result = request.signal.aborted
+      ? unknown('cancelled', 'The proof was cancelled.')
+      : await prove(host, own, request).catch((thrown: unknown) => unknown('not-started', describeError(thrown)));
+    if (result === null) break;
+    items.push({
+      ...toItem(own.runbook.front.id, own.check.id, result),
+      copy,
+      duration_ms: host.clock.uptime() - start,
+    });
+    if (!isProven(result.outcome)) break;
+  }
+  return items;
+}
+
+/** As a check of the runbook, so that its readiness shows the result. */
+async function proveNewest(
+  { folder, env, launcher }: ProvingHost,
+  { runbook, check }: OwnBackup,
+  { signal }: NightRequest,
+): Promise<ProbeResult> {
+  const secrets = createSecretStore();
+  const request = {
+    runbook,
+    params: {},
+    only: [check.id],
+    prove: true,
+    hidesData: true,
+    secrets,
+    actor: 'engine',
+    env,
+    launcher,
+    signal,
+  };
+  const { checks } = await runReadinessChecks(folder, request).finally(() => secrets.forgetAll());
+  const result = checks.find(({ id }) => id === check.id);
+  if (result === undefined || result.outcome === 'overridden') return unknown('fault', 'The check gave no result.');
+  const advice = result.evidence['reason'] === 'secret-missing' ? howToStoreSecret({ runbook, check }) : '';
+  return warnOfWeakCheck({ ...result, summary: `${result.summary}${advice}`, outcome: result.outcome }, check);
+}
+
+function howToStoreSecret({ runbook, check }: OwnBackup): string {
+  const sources = runbook.front.secrets?.[(check.cipher ?? check.key)?.secret ?? '']?.sources ?? [];
+  const [entry] = sources.flatMap((source) =>
+    typeof source === 'object' && 'keychain' in source ? [source.keychain] : [],
+  );
+  return entry === undefined ? '' : ` Nobody can be asked at night, so store it once: blackstart vault set ${entry}`;
+}
+
+/** A check without queries passes an empty database, and one without an age limit passes a job that has stopped. */
+function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check']): ProbeResult {
+  const days = Math.floor((Number(result.evidence['age_s'] ?? 0) * 1000) / DAY_MS);
+  const warnings: string[] = [];
+  const unopened = Number(result.evidence['databases_not_restored'] ?? 0);
+  if (unopened > 0)
+    warnings.push(
+      `No database was restored: ${pluralize(unopened, 'database file was', 'database files were')} only unpacked. Unpack the backup and prove the database too.`,
+    );
+  if ((check.assert ?? check.key) === undefined)
+    warnings.push('Its content was not checked: add `assert` to the check.');
+  if ((check.max_age ?? check.rpo) === undefined && days >= STALE_DAYS)
+    warnings.push(`It is ${days} days old: look at the backup job, or add \`max_age\` to the check.`);
+  if (!isProven(result.outcome) || warnings.length === 0) return result;
+  return warn([result.summary, ...warnings].join(' '), result.evidence);
+}
+
+/** @returns null when none is due, or there is none */
+async function proveOlder(host: ProvingHost, own: OwnBackup, request: NightRequest): Promise<ProbeResult | null> {
+  const { by, signal, olderEvery = OLDER_EVERY_DAYS } = request;
+  if (olderEvery === 0) return null;
+  // Half a day less: last week's proof ended a little later in the night than this one begins.
+  const since = host.clock.now() - (olderEvery - 0.5) * DAY_MS;
+  const last = host.folder.proofs
+    .list()
+    .findLast(({ choice, backup, copy }) => choice.by === 'chance' && coversBackup(own, backup, copy));
+  if (last !== undefined && isProven(last.outcome) && Date.parse(last.ended_at) > since) return null;
+  return withRunbookSecrets(host, own.runbook, async (secrets) => {
+    const { at, endpoint, credentials, database, stanza, cipher } = own.check;
+    const access = { secrets, signal, passphrase: cipher && secrets.get(cipher.secret)?.bytes() };
+    const backup = await host.folder.proofs.recognise({ at, endpoint, credentials, database, stanza }, access);
+    if (backup.copies.length === 0) return unknown('not-started', backup.summary);
+    const among = backup.copies.length - 1;
+    const copy = among === 0 ? undefined : backup.copies[1 + randomInt(among)];
+    if (copy === undefined) return null;
+    return proveCopy(host, own, { ...access, backup, copy, by, choice: { by: 'chance', among } }, 'lowered');
+  });
+}
+
+function toItem(runbook: string, check: string | null, result: ProbeResult): NightlyItem {
+  const {
+    outcome,
+    summary,
+    evidence: { made_at: madeAt },
+  } = result;
+  return {
+    runbook,
+    check,
+    copy: 'newest',
+    outcome,
+    summary,
+    brief: describeBriefly(result),
+    made_at: typeof madeAt === 'string' ? madeAt : null,
+    duration_ms: null,
+  };
+}
+
+function describeBriefly({ outcome, evidence }: ProbeResult): string {
+  const { fault, reason, databases_not_restored: unopened } = evidence;
+  if (outcome === 'warn' && unopened !== undefined) return 'proven, with a warning (no database was restored)';
+  if (isProven(outcome)) return outcome === 'pass' ? 'proven' : 'proven, with a warning';
+  const cause = outcome === 'fail' ? BackupFault.safeParse(fault).data : reason;
+  return `${outcome === 'fail' ? 'FAILED' : 'NOT proven'}${typeof cause === 'string' ? ` (${cause.replaceAll('-', ' ')})` : ''}`;
+}

@@ -1,0 +1,118 @@
+/** A runbook's check is written for the newest copy. Here it is put to any copy, as on the day when that was made. */
+import type { QueryAssertion } from '../../../contract/assertion.ts';
+import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupProof, DatedCopy } from '../../../contract/prove.ts';
+import type { ProofRequest } from '../../proof/prove/proofs.ts';
+import { SQL_DIALECTS } from '../../proof/prove/sql-dialects.ts';
+import { coversBackup, findOwnBackup, withRunbookSecrets, type OwnBackup, type ProvingHost } from './own-backups.ts';
+
+const LOWERED = ' (for the newest copy; this older one needs only 1)';
+/** Recorded proofs have this text or an earlier one. */
+const ANY_LOWERED = / \((?:older copy|for the newest copy)[^)]*\)$/u;
+
+/** What the search and the auditor's pick take. `runbook` is its id or path; default the one that checks this backup. */
+export type CopiesRequest = Pick<
+  ProofRequest,
+  'backup' | 'passphrase' | 'by' | 'fullSize' | 'onProgress' | 'signal'
+> & {
+  runbook?: string | undefined;
+};
+
+/** With the checks of its runbook, if it has one: a second try must not pass by asking less. */
+export async function proveWithKeptChecks(
+  host: ProvingHost,
+  request: CopiesRequest,
+  name: string | undefined,
+): Promise<BackupProof> {
+  const { copies } = request.backup;
+  const own = findOwnBackup(host, request.backup, undefined);
+  const copy = copies.find((one) => name === undefined || one.name === name);
+  if (own === null || copy === undefined) return host.folder.proofs.prove({ ...request, copy: name });
+  const { max_age, rpo, sha256 } = own.check;
+  const isNewest = name === undefined && !isSingledOut(own, request.backup);
+  const check = isNewest ? { max_age, rpo, sha256 } : {};
+  const choice = { by: isNewest ? 'newest' : 'person', among: copies.length } as const;
+  return withRunbookSecrets(host, own.runbook, (secrets) =>
+    proveCopy(host, own, { ...request, copy, choice, check, secrets }, 'lowered'),
+  );
+}
+
+/** One file of the runbook's series was named, so nothing says that it is the newest. */
+function isSingledOut({ check }: OwnBackup, { source, copies }: CopiesRequest['backup']): boolean {
+  return copies.length === 1 && copies[0]?.at === source.at && check.at !== source.at;
+}
+
+/** @param minimums `lowered`: an older copy may have fewer rows than today's checks ask for, but not none */
+export function proveCopy(
+  { folder }: ProvingHost,
+  own: OwnBackup | null,
+  request: ProofRequest & { copy: DatedCopy },
+  minimums: 'same' | 'lowered',
+): Promise<BackupProof> {
+  if (own === null) return folder.proofs.prove(request);
+  const { backup, copy, secrets } = request;
+  const { engine, assert = [], key, cipher, sums, restore, database, full_size: fullSize } = own.check;
+  const isNewest = copy === backup.copies[0] && !isSingledOut(own, backup);
+  const dated = assert.map((one) => withClockAt(one, engine, copy.made_at));
+  const isLowered = minimums === 'lowered' && !isNewest;
+  const asked = isLowered ? dated.map(lowerMinimum) : dated;
+  const hasSecret = cipher !== undefined && secrets?.get(cipher.secret) != null;
+  return folder.proofs.prove({
+    ...request,
+    backup: {
+      ...backup,
+      engine: backup.engine ?? engine,
+      source: { ...backup.source, database: backup.source.database ?? database },
+    },
+    runbook: own.runbook.front.id,
+    assert: asked,
+    laterChecks: isLowered ? findLaterChecks(asked, own, copy, folder.proofs.list()) : [],
+    key,
+    fullSize: request.fullSize ?? fullSize,
+    // Without the age of the copy, its digest and a point in time: they describe the newest.
+    check: {
+      ...request.check,
+      sums,
+      cipher: hasSecret ? cipher : undefined,
+      restore: restore && { config: restore.config },
+    },
+  });
+}
+
+/** A review moves the runbook's date, so a check that this copy or an older one has passed does not count as later. */
+function findLaterChecks(
+  asked: readonly QueryAssertion[],
+  own: OwnBackup,
+  copy: DatedCopy,
+  proofs: readonly BackupProof[],
+): QueryAssertion[] {
+  const made = new Date(copy.made_at);
+  if (made.toISOString().slice(0, 10) > own.runbook.front.reviewed) return [];
+  const passed = proofs
+    .filter((proof) => Date.parse(proof.copy.made_at) <= made.getTime() && coversBackup(own, proof.backup, proof.copy))
+    .flatMap(({ checks }) => checks.filter(({ ok }) => ok).map(({ title }) => title.replace(ANY_LOWERED, '')));
+  return asked.filter(({ query, title = query }) => !passed.includes(title.replace(ANY_LOWERED, '')));
+}
+
+/** Quoted text is matched too, so that it is passed over as a whole. */
+const CLOCK =
+  /'(?:[^']|'')*'|"[^"]*"|\b(?:(?:now|sysdate|curdate)\(\d?\)|(?:current_timestamp|localtimestamp|utc_timestamp|current_date)\b(?:\(\d?\))?)/giu;
+const SECONDS_NOW = /\b(unix_timestamp|unixepoch)\(\)/giu;
+
+export function withClockAt(assertion: QueryAssertion, engine: BackupEngine, instant: string): QueryAssertion {
+  // `max_age` counts from the copy by itself.
+  if (SQL_DIALECTS[engine] === undefined || assertion.max_age !== undefined) return assertion;
+  const time = new Date(instant).toISOString().slice(0, 19).replace('T', ' ');
+  const literal = (type: string, text: string): string => (engine === 'sqlite' ? `'${text}'` : `(${type} '${text}')`);
+  const query = assertion.query.replace(SECONDS_NOW, '$1(now())').replace(CLOCK, (found) => {
+    if (/^['"]/u.test(found)) return engine === 'sqlite' && found.toLowerCase() === "'now'" ? `'${time}'` : found;
+    return /^(?:curdate|current_date)/iu.test(found) ? literal('DATE', time.slice(0, 10)) : literal('TIMESTAMP', time);
+  });
+  return { ...assertion, query };
+}
+
+function lowerMinimum(assertion: QueryAssertion): QueryAssertion {
+  const { query, title = query, number } = assertion;
+  if ((number?.min ?? 0) <= 1 || !/\bcount\b/iu.test(query)) return assertion;
+  return { ...assertion, title: `${title}${LOWERED}`, number: { ...number, min: 1 } };
+}

@@ -1,0 +1,126 @@
+/** Since when is it broken? A search by halves, in which a copy with an unknown result is neither good nor bad. */
+import { isProven, type CopySearch, type SearchedCopy } from '../../../contract/nightly.ts';
+import type { BackupProof, DatedCopy } from '../../../contract/prove.ts';
+import { formatUtcDateTime, pluralize } from '../../../contract/wording.ts';
+
+/** After so many, the cause is on this laptop, and more restores will not help. */
+const MOST_UNKNOWN = 8;
+const CROSS_CHECKS = 2;
+const REPLAYED =
+  'Each pgBackRest copy was recovered to the end of the archive, so the checks saw the latest data. This shows which copies restore, not when data was lost. To see earlier data, set a time as `restore.target` in the check of a runbook.';
+
+export interface SearchRequest {
+  /** Newest first. */
+  copies: readonly DatedCopy[];
+  engine?: BackupProof['backup']['engine'];
+  prove(copy: DatedCopy): Promise<Pick<BackupProof, 'id' | 'outcome' | 'summary'>>;
+  /** Halving alone never contradicts itself. So many more copies are restored to test its answer. */
+  crossChecks?: number | undefined;
+  onChecked?: (checked: SearchedCopy) => void;
+  signal?: AbortSignal | undefined;
+}
+
+/** By position; 0 is the newest. */
+type Outcomes = readonly (SearchedCopy['outcome'] | undefined)[];
+
+export async function searchCopies(request: SearchRequest): Promise<CopySearch> {
+  const { copies, crossChecks = CROSS_CHECKS, signal } = request;
+  const outcomes = copies.map((): Outcomes[number] => undefined);
+  const checked: SearchedCopy[] = [];
+  while (signal?.aborted !== true) {
+    const half = nextHalf(outcomes);
+    const left = crossChecks - checked.filter(({ is_cross_check }) => is_cross_check).length;
+    const position = half ?? (crossChecks === 0 ? undefined : nextCrossCheck(outcomes, left)) ?? -1;
+    const copy = copies[position];
+    if (copy === undefined) break;
+    const { id, outcome, summary } = await request.prove(copy);
+    const result = { copy, outcome, summary, proof: id, is_cross_check: half === undefined };
+    outcomes[position] = outcome;
+    checked.push(result);
+    request.onChecked?.(result);
+  }
+  const found = conclude(copies, outcomes, checked);
+  return request.engine === 'pgbackrest' ? { ...found, summary: `${found.summary} ${REPLAYED}` } : found;
+}
+
+/** The newest good copy, and the oldest bad one after it. One that was not found lies just outside of the list. */
+function findBoundary(outcomes: Outcomes): { good: number; bad: number } {
+  const found = outcomes.findIndex(isProven);
+  const good = found === -1 ? outcomes.length : found;
+  return { good, bad: outcomes.slice(0, good).lastIndexOf('fail') };
+}
+
+function nextHalf(outcomes: Outcomes): number | undefined {
+  if (outcomes.filter((outcome) => outcome === 'unknown').length >= MOST_UNKNOWN) return undefined;
+  const { good, bad } = findBoundary(outcomes);
+  return middleOfLongestGap(outcomes, bad + 1, good);
+}
+
+function nextCrossCheck(outcomes: Outcomes, left: number): number | undefined {
+  if (outcomes[0] === undefined) return 0;
+  const { good, bad } = findBoundary(outcomes);
+  // Old copies can fail because there was less data then. Before "no good copy", look where one is likeliest.
+  if (good === outcomes.length && bad !== -1)
+    for (let position = 1; position < good; position *= 2) if (outcomes[position] === undefined) return position;
+  if (left <= 0) return undefined;
+  // A good copy among the bad ones changes which one to restore, so that side comes first.
+  return middleOfLongestGap(outcomes, 0, good) ?? middleOfLongestGap(outcomes, good, outcomes.length);
+}
+
+function findGaps(outcomes: Outcomes, from: number, until: number): { start: number; count: number }[] {
+  const gaps: { start: number; count: number }[] = [];
+  for (let position = from; position < until; position += 1) {
+    if (outcomes[position] !== undefined) continue;
+    const last = gaps.at(-1);
+    if (last !== undefined && last.start + last.count === position) last.count += 1;
+    else gaps.push({ start: position, count: 1 });
+  }
+  return gaps;
+}
+
+function middleOfLongestGap(outcomes: Outcomes, from: number, until: number): number | undefined {
+  const [longest] = findGaps(outcomes, from, until).sort((a, b) => b.count - a.count);
+  return longest === undefined ? undefined : longest.start + Math.floor((longest.count - 1) / 2);
+}
+
+function conclude(copies: readonly DatedCopy[], outcomes: Outcomes, checked: SearchedCopy[]): CopySearch {
+  const { good, bad } = findBoundary(outcomes);
+  const olderBad = copies.filter((_, position) => position > good && outcomes[position] === 'fail');
+  const sentences = [describeBoundary(copies[good], copies[bad], good - bad - 1)];
+  if (bad !== -1 && outcomes[0] !== 'fail') sentences.push('The newest copy has no result, so it may be good again.');
+  if (olderBad.length > 0)
+    sentences.push(
+      `Good and bad copies alternate, so there is no single date. Older than the last good copy, and failed: ${olderBad.map(({ name }) => name).join(', ')}.`,
+    );
+  return {
+    answer: isProven(outcomes[0]) ? 'not-broken' : bad === -1 ? 'unknown' : 'broken',
+    summary: sentences.join(' '),
+    last_good: copies[good] ?? null,
+    first_bad: copies[bad] ?? null,
+    is_monotonic: olderBad.length === 0,
+    checked,
+    not_checked: findGaps(outcomes, 0, outcomes.length)
+      .map(({ start, count }) => ({
+        from: copies[start + count - 1]?.name ?? '',
+        to: copies[start]?.name ?? '',
+        count,
+      }))
+      .reverse(),
+  };
+}
+
+/** @param open how many copies between the two have no result */
+function describeBoundary(good: DatedCopy | undefined, bad: DatedCopy | undefined, open: number): string {
+  const named = ({ name, made_at }: DatedCopy): string => `${name} (${formatUtcDateTime(made_at)})`;
+  if (good === undefined)
+    return bad === undefined
+      ? 'No copy could be judged.'
+      : `No good copy was found. The oldest copy that failed is ${named(bad)}.`;
+  if (bad === undefined)
+    return open === 0
+      ? `It is not broken now: the newest copy, ${named(good)}, is good.`
+      : `It is unknown whether it is broken: ${named(good)} is good, but ${pluralize(open, 'newer copy has', 'newer copies have')} no result.`;
+  return open === 0
+    ? `Broken since ${named(bad)}. The last good copy is ${named(good)}.`
+    : `Broken since ${named(bad)} at the latest. The last copy known to be good is ${named(good)}; ${pluralize(open, 'copy between them has', 'copies between them have')} no result.`;
+}

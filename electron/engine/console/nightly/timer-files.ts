@@ -1,0 +1,186 @@
+/** What each system needs to run a command every night. Nothing here touches the machine. */
+import { posix, win32 } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import type { TimerSystem } from '../../../contract/nightly.ts';
+
+export interface TimerPlace {
+  /** One for each data folder. */
+  name: string;
+  home: string;
+  configDir: string;
+  dataDir: string;
+  uid: number;
+}
+
+export interface TimerJob {
+  /** `HH:MM`, local time. */
+  at: string;
+  argv: readonly string[];
+  /** Timers begin with a PATH that lacks most database programs. */
+  path: string;
+}
+
+type Argv = readonly string[];
+
+export interface TimerPlan {
+  files: { path: string; text: string; encoding: 'utf8' | 'utf16le' }[];
+  cronLine: string | null;
+  enable: Argv[];
+  disable: Argv[];
+  /** Succeeds while the timer is set; for cron it prints the table. */
+  query: Argv;
+  /** When it does not run. */
+  note: string;
+}
+
+const TITLE = 'Blackstart: prove all backups';
+const LOG_FILE = 'nightly.log';
+
+/** @throws EngineError `usage` for a wrong time, `refused` for a value that no timer can hold */
+export function planTimer(system: TimerSystem, place: TimerPlace, job: TimerJob): TimerPlan {
+  const [, hour, minute] = /^([01]?\d|2[0-3]):([0-5]\d)$/u.exec(job.at) ?? [];
+  if (hour === undefined || minute === undefined)
+    throw new EngineError('usage', `"${job.at}" is not a time of day.`, { hint: 'Write it like this: 03:30' });
+  if ([...job.argv, job.path, place.dataDir].some((word) => /\p{Cc}/u.test(word)))
+    throw new EngineError('refused', 'A path or value for the timer contains a line break or a control character.', {
+      hint: 'Use one without it.',
+    });
+  return PLANNERS[system](place, job, { hour: hour.padStart(2, '0'), minute });
+}
+
+type Planner = (place: TimerPlace, job: TimerJob, time: { hour: string; minute: string }) => TimerPlan;
+
+const planSystemd: Planner = ({ name, configDir }, { argv, path }, { hour, minute }) => {
+  const quote = (word: string): string => `"${word.replace(/["\\]/gu, '\\$&').replaceAll('%', '%%')}"`;
+  const unit = (kind: string, body: string): TimerPlan['files'][number] => ({
+    path: posix.join(configDir, 'systemd', 'user', `${name}.${kind}`),
+    text: `[Unit]\nDescription=${TITLE}\n\n${body}\n`,
+    encoding: 'utf8',
+  });
+  // Through env, because systemd refuses quotes in the path of the program itself.
+  const command = [`PATH=${path}`, ...argv].map((word) => quote(word).replaceAll('$', () => '$$')).join(' ');
+  const control = (...words: string[]): Argv => ['systemctl', '--user', ...words, `${name}.timer`];
+  return {
+    files: [
+      unit('service', `[Service]\nType=oneshot\nNice=10\nExecStart=/usr/bin/env ${command}`),
+      unit(
+        'timer',
+        `[Timer]\nOnCalendar=*-*-* ${hour}:${minute}:00\nPersistent=true\n\n[Install]\nWantedBy=timers.target`,
+      ),
+    ],
+    cronLine: null,
+    enable: [['systemctl', '--user', 'daemon-reload'], control('enable'), control('restart')],
+    disable: [control('disable', '--now')],
+    query: control('is-active'),
+    note: 'A missed night runs when you are logged in again. To let it run while you are logged out, run: loginctl enable-linger',
+  };
+};
+
+/** Debian's cron refuses a longer command. */
+const LONGEST_CRON_LINE = 990;
+
+const planCron: Planner = ({ name, dataDir }, { argv, path }, { hour, minute }) => {
+  const quote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
+  const script = posix.join(dataDir, 'nightly.sh');
+  // Outside of the quotes, `\%` is right whether or not this cron removes the backslash.
+  const cronLine = `${Number(minute)} ${Number(hour)} * * * /bin/sh ${quote(script).replaceAll('%', "'\\%'")} # ${name}`;
+  if (cronLine.length > LONGEST_CRON_LINE)
+    throw new EngineError('refused', 'The path of the data folder is too long for cron.', {
+      hint: 'Use a shorter one.',
+    });
+  const log = quote(posix.join(dataDir, LOG_FILE));
+  const text = `# ${TITLE}. What is printed after a bad night, cron mails to this account.
+umask 077
+PATH=${quote(path)} ${argv.map(quote).join(' ')} >${log} 2>&1 && exit
+status=$?
+echo "Not all backups are proven, or a notification failed (exit status $status). See" ${log}
+exit $status
+`;
+  return {
+    files: [{ path: script, text, encoding: 'utf8' }],
+    cronLine,
+    enable: [],
+    disable: [],
+    query: ['crontab', '-l'],
+    note: 'If the laptop is off or asleep at that time, cron skips the night.',
+  };
+};
+
+const escapeXml = (text: string): string => text.replace(/[&<>]/gu, (sign) => `&#${sign.charCodeAt(0)};`);
+
+const planLaunchd: Planner = ({ name, home, dataDir, uid }, { argv, path }, { hour, minute }) => {
+  const file = posix.join(home, 'Library', 'LaunchAgents', `${name}.plist`);
+  const string = (text: string): string => `<string>${escapeXml(text)}</string>`;
+  const log = string(posix.join(dataDir, LOG_FILE));
+  const text = `<?xml version="1.0" encoding="UTF-8"?>
+<plist version="1.0">
+<dict>
+  <key>Label</key>${string(name)}
+  <key>ProgramArguments</key><array>${argv.map(string).join('')}</array>
+  <key>EnvironmentVariables</key><dict><key>PATH</key>${string(path)}</dict>
+  <key>StartCalendarInterval</key>
+  <dict><key>Hour</key><integer>${Number(hour)}</integer><key>Minute</key><integer>${Number(minute)}</integer></dict>
+  <key>StandardOutPath</key>${log}
+  <key>StandardErrorPath</key>${log}
+</dict>
+</plist>
+`;
+  return {
+    files: [{ path: file, text, encoding: 'utf8' }],
+    cronLine: null,
+    enable: [['launchctl', 'bootstrap', `gui/${uid}`, file]],
+    disable: [['launchctl', 'bootout', `gui/${uid}/${name}`]],
+    query: ['launchctl', 'print', `gui/${uid}/${name}`],
+    note: 'It runs while you are logged in. If the laptop is asleep at that time, it runs when the laptop wakes.',
+  };
+};
+
+const planTaskScheduler: Planner = ({ name, dataDir }, { argv }, { hour, minute }) => {
+  if (/%\w+%/u.test(argv.join(' ')))
+    throw new EngineError('refused', 'Task Scheduler would replace a name between percent signs in a path.', {
+      hint: 'Use a path without them.',
+    });
+  const quote = (word: string): string => `"${word.replace(/(\\*)"/gu, '$1$1\\"').replace(/\\+$/u, '$&$&')}"`;
+  const [program = '', ...rest] = argv.map(quote).map(escapeXml);
+  const file = win32.join(dataDir, 'nightly-task.xml');
+  const text = `\uFEFF<?xml version="1.0" encoding="UTF-16"?>
+<Task version="1.2" xmlns="http://schemas.microsoft.com/windows/2004/02/mit/task">
+  <RegistrationInfo><Description>${TITLE}</Description></RegistrationInfo>
+  <Triggers>
+    <CalendarTrigger>
+      <StartBoundary>2020-01-01T${hour}:${minute}:00</StartBoundary>
+      <ScheduleByDay><DaysInterval>1</DaysInterval></ScheduleByDay>
+    </CalendarTrigger>
+  </Triggers>
+  <Settings>
+    <DisallowStartIfOnBatteries>false</DisallowStartIfOnBatteries>
+    <StopIfGoingOnBatteries>false</StopIfGoingOnBatteries>
+    <StartWhenAvailable>true</StartWhenAvailable>
+  </Settings>
+  <Actions><Exec><Command>${program}</Command><Arguments>${rest.join(' ')}</Arguments></Exec></Actions>
+</Task>
+`;
+  return {
+    files: [{ path: file, text, encoding: 'utf16le' }],
+    cronLine: null,
+    enable: [['schtasks', '/Create', '/F', '/TN', name, '/XML', file]],
+    disable: [['schtasks', '/Delete', '/F', '/TN', name]],
+    query: ['schtasks', '/Query', '/TN', name],
+    note: 'It runs while you are logged in. A missed night runs as soon as possible.',
+  };
+};
+
+const PLANNERS: Readonly<Record<TimerSystem, Planner>> = {
+  systemd: planSystemd,
+  cron: planCron,
+  launchd: planLaunchd,
+  'task-scheduler': planTaskScheduler,
+};
+
+/** The table with `line` in place of this timer's own, or without one. Every other line stays as it is. */
+export function replaceCronLine(table: string, name: string, line: string | null): string {
+  const lines = table === '' ? [] : table.replace(/\n$/u, '').split('\n');
+  return [...lines.filter((one) => !one.endsWith(` # ${name}`)), ...(line === null ? [] : [line])]
+    .map((one) => `${one}\n`)
+    .join('');
+}

@@ -1,0 +1,126 @@
+/** Sets, shows and removes the timer of this account. Its state is a file, so all of it works while the window is open. */
+import { createHash } from 'node:crypto';
+import { readFileSync, rmSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { z } from 'zod';
+import { EngineError } from '../../../contract/errors.ts';
+import { TimerSystem } from '../../../contract/nightly.ts';
+import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { lastErrorLine } from '../../proof/readiness/run-program.ts';
+import { runSystemProgram, type SystemHost } from './run-system-program.ts';
+import { planTimer, replaceCronLine, type TimerJob, type TimerPlace, type TimerPlan } from './timer-files.ts';
+
+export type TimerHost = SystemHost & { dataDir: string };
+
+const Timer = z.object({
+  system: TimerSystem,
+  job: z.object({ at: z.string(), argv: z.array(z.string()).readonly(), path: z.string() }),
+});
+export type Timer = z.infer<typeof Timer>;
+
+const statePath = ({ dataDir }: TimerHost): string => join(dataDir, 'timer.json');
+
+function placeOf({ env, dataDir }: TimerHost): TimerPlace {
+  const home = env['HOME'] || homedir();
+  return {
+    name: `blackstart-prove-${createHash('sha256').update(dataDir).digest('hex').slice(0, 8)}`,
+    home,
+    configDir: env['XDG_CONFIG_HOME'] || join(home, '.config'),
+    dataDir,
+    uid: process.getuid?.() ?? 0,
+  };
+}
+
+export function previewTimer(host: TimerHost, { system, job }: { system: TimerSystem; job: TimerJob }): TimerPlan {
+  return planTimer(system, placeOf(host), job);
+}
+
+export async function detectTimerSystem(host: SystemHost): Promise<TimerSystem> {
+  if (process.platform === 'win32') return 'task-scheduler';
+  if (process.platform === 'darwin') return 'launchd';
+  return (await runSystemProgram(host, ['systemctl', '--user', 'list-timers'])).ok ? 'systemd' : 'cron';
+}
+
+export function readTimer(host: TimerHost): Timer | null {
+  return attempt(() => Timer.parse(JSON.parse(readFileSync(statePath(host), 'utf8'))));
+}
+
+/** Asks the system: somebody may have removed the timer there. */
+export async function isTimerActive(host: TimerHost, timer: Timer): Promise<boolean> {
+  const { query, cronLine } = previewTimer(host, timer);
+  const { ok, stdout } = await runSystemProgram(host, query);
+  return ok && (cronLine === null || stdout.text.split('\n').includes(cronLine));
+}
+
+/** Replaces the timer of this data folder. If the system refuses the new one, the old one is set again. */
+export async function setTimer(host: TimerHost, timer: Timer): Promise<TimerPlan> {
+  const plan = previewTimer(host, timer);
+  if ((timer.system === 'task-scheduler') !== (process.platform === 'win32'))
+    throw new EngineError('refused', `This laptop has no ${timer.system}.`, { hint: 'Leave out --system.' });
+  const before = await removeTimer(host);
+  try {
+    await install(host, timer);
+  } catch (thrown) {
+    for (const argv of plan.disable) await runSystemProgram(host, argv);
+    removeFiles(host, plan);
+    if (before !== null) await install(host, before);
+    throw thrown;
+  }
+  return plan;
+}
+
+/** @returns the timer that was set, or null */
+export async function removeTimer(host: TimerHost): Promise<Timer | null> {
+  const timer = readTimer(host);
+  if (timer === null) return null;
+  const plan = previewTimer(host, timer);
+  if (plan.cronLine !== null) await editCrontab(host, null);
+  // One that is already gone from the system cannot be disabled, and that is no failure.
+  const run = (await isTimerActive(host, timer)) ? runOrRefuse : runSystemProgram;
+  for (const argv of plan.disable) await run(host, argv);
+  removeFiles(host, plan);
+  return timer;
+}
+
+async function install(host: TimerHost, timer: Timer): Promise<void> {
+  const plan = previewTimer(host, timer);
+  withDiskErrors('saving the timer', () => {
+    createPrivateFolder(host.dataDir);
+    writeFileDurably(statePath(host), JSON.stringify(timer));
+    for (const { path, text, encoding } of plan.files) {
+      createPrivateFolder(dirname(path));
+      writeFileDurably(path, Buffer.from(text, encoding), 0o644);
+    }
+  });
+  if (plan.cronLine !== null) await editCrontab(host, plan.cronLine);
+  for (const argv of plan.enable) await runOrRefuse(host, argv);
+}
+
+function removeFiles(host: TimerHost, { files }: TimerPlan): void {
+  withDiskErrors('removing the timer', () => {
+    for (const path of [...files.map((file) => file.path), statePath(host)]) rmSync(path, { force: true });
+  });
+}
+
+async function editCrontab(host: TimerHost, line: string | null): Promise<void> {
+  const listed = await runSystemProgram(host, ['crontab', '-l']);
+  // A table that cannot be read is not an empty one: writing it would delete the person's backup jobs.
+  if (!listed.ok && !/no crontab for|can't open .*No such file/iu.test(listed.stderr.text))
+    throw refusal('crontab', listed.how === 'not-started' ? 'it is not installed' : lastErrorLine(listed));
+  if (listed.stdout.text.includes('\uFFFD')) throw refusal('crontab', 'its table is not UTF-8');
+  const table = replaceCronLine(listed.stdout.text, placeOf(host).name, line);
+  await runOrRefuse(host, ['crontab', '-'], Buffer.from(table));
+}
+
+async function runOrRefuse(host: SystemHost, argv: readonly string[], input?: Uint8Array): Promise<void> {
+  const outcome = await runSystemProgram(host, argv, input);
+  if (!outcome.ok) throw refusal(argv[0] ?? '', lastErrorLine(outcome));
+}
+
+function refusal(program: string, why: string): EngineError {
+  return new EngineError('refused', `The timer was not changed, because ${program} failed (${why}).`, {
+    hint: 'Correct that, or choose another timer with --system. To see what to set up by hand, run: blackstart timer set --print',
+  });
+}

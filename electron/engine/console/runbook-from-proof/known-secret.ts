@@ -1,0 +1,87 @@
+/** A planted row, or a stored secret and the way in which the application's key opens it. */
+import { hash } from 'node:crypto';
+import type { z } from 'zod';
+import type { QueryAssertion } from '../../../contract/assertion.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import { KnownAnswer } from '../../../contract/known-answer.ts';
+import type { BackupProof } from '../../../contract/prove.ts';
+import type { KeyChildOptions } from '../../escrow/child/call-key-child.ts';
+import { proveKnownAnswer, toSample } from '../../escrow/proof/known-answer.ts';
+
+export const APP_SECRET = 'app_key';
+const MOST_VALUES = 20;
+
+const isFiles = ({ backup }: BackupProof): boolean => backup.engine === 'tar' || backup.engine === 'restic';
+
+function findColumn({ backup, tables }: BackupProof, place: string): { from: string; column: string } {
+  const [table] = tables
+    .filter(({ name }) => place.startsWith(`${name}.`))
+    .toSorted((a, b) => b.name.length - a.name.length);
+  const from = /^SELECT count\(\*\) FROM (.+)$/su.exec(table?.query ?? '')?.[1];
+  if (table === undefined || from === undefined)
+    throw new EngineError('usage', `"${place}" is not a column of an SQL table in this backup.`, {
+      hint: 'Write TABLE.COLUMN, with a table that the proof has counted.',
+    });
+  const quote = backup.engine === 'mysqldump' ? '`' : '"';
+  return { from, column: `${quote}${place.slice(table.name.length + 1).replaceAll(quote, quote + quote)}${quote}` };
+}
+
+export function plantedRowAssertion(proof: BackupProof, place: string, value: string): QueryAssertion {
+  const title = `The planted value is in ${place}`;
+  if (isFiles(proof)) return { title, query: `read ${place}`, stdout: { contains: value } };
+  const { from, column } = findColumn(proof, place);
+  const text = value.replace(proof.backup.engine === 'mysqldump' ? /['\\]/gu : /'/gu, '$&$&');
+  return { title, query: `SELECT count(*) FROM ${from} t WHERE t.${column} = '${text}'`, number: { min: 1 } };
+}
+
+export function storedSecretQuery(proof: BackupProof, place: string): string {
+  if (isFiles(proof)) return `read ${place}`;
+  const { from, column } = findColumn(proof, place);
+  return `SELECT t.${column} FROM ${from} t WHERE length(t.${column}) > 0 LIMIT ${MOST_VALUES}`;
+}
+
+function likelyCiphers(stored: string, key: Uint8Array): z.input<typeof KnownAnswer>[] {
+  if (stored.startsWith('gAAAA')) return [{ kind: 'fernet' }];
+  if (stored.startsWith('U2FsdGVkX1')) {
+    const openssl = { kind: 'openssl-enc', encoding: 'base64' } as const;
+    return [{ ...openssl, kdf: 'bytes-to-key', digest: 'md5' }, openssl, { ...openssl, kdf: 'bytes-to-key' }];
+  }
+  const prefix = /^(?:0x(?=[\dA-F]+$)|(?:[a-z]{1,8}\d?:){1,2})/u.exec(stored)?.[0];
+  const body = stored.slice(prefix?.length);
+  const encoding = /^(?:\\x)?[\da-f]+$/iu.test(body) ? 'hex' : /[-_]/u.test(body) ? 'base64url' : 'base64';
+  const written = key.length === 64 ? 'hex' : key.length === 44 ? 'base64' : 'raw';
+  return (['aes-256-gcm', 'chacha20-poly1305'] as const).flatMap((alg) =>
+    ['nonce:12,ct,tag:16', 'nonce:12,tag:16,ct'].flatMap((layout) =>
+      ([{ encoding: written }, { kdf: 'sha256' }] as const).map((derived) => ({
+        kind: 'aead' as const,
+        alg,
+        encoding,
+        prefix,
+        layout,
+        key: derived,
+      })),
+    ),
+  );
+}
+
+/** No digest of `value` is in the answer: a password could be guessed from it. @throws EngineError `bad` when the key does not open it */
+export async function detectCipher(
+  { stored, key, value, now }: { stored: string; key: Uint8Array; value: string | undefined; now: number },
+  options: KeyChildOptions,
+): Promise<KnownAnswer> {
+  const values = stored.split('\n').slice(0, MOST_VALUES);
+  const samples = values.map((one) => toSample(Buffer.from(one)));
+  const tryOn = (answer: unknown) =>
+    proveKnownAnswer({ answer: KnownAnswer.parse(answer), secret: key, samples, now }, options);
+  for (const answer of likelyCiphers(values[0] ?? '', key)) {
+    if ((await tryOn(answer)).verdict !== 'opens') continue;
+    if (value === undefined || (await tryOn({ ...answer, plain_sha256: hash('sha256', value) })).opened > 0)
+      return KnownAnswer.parse(answer);
+    throw new EngineError('bad', 'Nothing was saved: the key opens the stored secret, but it has another value.', {
+      hint: `Check the value, or leave it out. The first ${MOST_VALUES} rows are compared.`,
+    });
+  }
+  throw new EngineError('bad', 'Nothing was saved: the key does not open the stored secrets.', {
+    hint: 'Check the key file and the column. AES-256-GCM, ChaCha20-Poly1305, Fernet and openssl enc (24 characters or more) are recognised. For another format, save without the key and add "key" to the check in the runbook.',
+  });
+}

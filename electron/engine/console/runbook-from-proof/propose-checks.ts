@@ -1,0 +1,122 @@
+/** Checks from the numbers of one proof, with room for ordinary change: one that fails on a quiet weekend is soon ignored. */
+import type { QueryAssertion } from '../../../contract/assertion.ts';
+import type { BackupEngine } from '../../../contract/check.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import { describeCheck, type ProposedCheck } from '../../../contract/proposed-check.ts';
+import type { BackupProof, CountedTable } from '../../../contract/prove.ts';
+import { SQL_DIALECTS } from '../../proof/prove/sql-dialects.ts';
+
+const HOUR_MS = 3_600_000;
+const MOST_COUNTED = 3;
+const MOST_NOT_EMPTY = 4;
+const MOST_UNTICKED = 3;
+/** Tables that are emptied in ordinary use, or that are full in a database without data. */
+const SAYS_LITTLE = /(?<![a-z])(?:sessions?|caches?|te?mp|queues?|jobs?|locks?|tokens?|logs?|migrations?)$/iu;
+const UNITS: Partial<Record<BackupEngine, ProposedCheck['unit']>> = {
+  tar: 'file',
+  restic: 'file',
+  mongodump: 'document',
+};
+
+export function proposeChecks(proof: BackupProof): ProposedCheck[] {
+  const { engine } = proof.backup;
+  if (engine === null || proof.tables.length === 0) return [];
+  const tables = proof.tables.toSorted((a, b) => b.rows - a.rows);
+  const filled = tables.filter(({ rows }) => rows > 0);
+  const telling = filled.filter(({ name }) => !SAYS_LITTLE.test(name));
+  const main = telling.length > 0 ? telling : filled;
+  const rows = ({ name, rows: found }: CountedTable, limit: number, ticked = true): ProposedCheck => ({
+    id: `rows:${name}`,
+    kind: 'rows',
+    table: name,
+    unit: UNITS[engine] ?? 'row',
+    limit,
+    found,
+    ticked,
+  });
+  const count = tables.length;
+  const all: ProposedCheck = {
+    id: 'tables',
+    kind: 'tables',
+    table: null,
+    unit: 'table',
+    limit: count,
+    found: count,
+    ticked: true,
+  };
+  return [
+    ...main.slice(0, MOST_COUNTED).map((table) => rows(table, lowerLimit(table.rows))),
+    // Files may rest for months in a healthy backup.
+    ...proposeEntryAge(main, Date.parse(proof.copy.made_at)).map((check) =>
+      UNITS[engine] === 'file' ? { ...check, ticked: false } : check,
+    ),
+    ...(SQL_DIALECTS[engine] === undefined ? [] : [all]),
+    ...main.slice(MOST_COUNTED, MOST_COUNTED + MOST_NOT_EMPTY).map((table) => rows(table, 1)),
+    proposeCopyAge(proof),
+    ...tables
+      .filter((table) => !main.includes(table))
+      .slice(0, MOST_UNTICKED)
+      .map((table) => rows(table, 1, false)),
+  ];
+}
+
+/** A tenth less, cut to two digits: 1,342 gives 1,200. */
+function lowerLimit(rows: number): number {
+  const less = Math.max(1, Math.floor(rows * 0.9));
+  return less - (less % 10 ** Math.max(0, String(less).length - 2));
+}
+
+function proposeEntryAge(tables: readonly CountedTable[], madeMs: number): ProposedCheck[] {
+  return tables
+    .flatMap(({ name, newest }): ProposedCheck[] => {
+      if (newest === null) return [];
+      const found = Math.max(0, (madeMs - Date.parse(newest.at)) / HOUR_MS);
+      const days = [1, 3, 7, 30].find((one) => one * 24 >= found * 4) ?? Math.ceil(found / 12);
+      return [
+        {
+          id: `entry-age:${name}`,
+          kind: 'entry-age',
+          table: name,
+          unit: 'hour',
+          limit: days * 24,
+          found,
+          ticked: found <= 7 * 24,
+        },
+      ];
+    })
+    .toSorted((a, b) => a.limit - b.limit)
+    .slice(0, 1);
+}
+
+/** For a nightly or a weekly job. An older copy is no measure of what is good, so the check is then only offered. */
+function proposeCopyAge({ copy, ended_at }: BackupProof): ProposedCheck {
+  const found = Math.max(0, (Date.parse(ended_at) - Date.parse(copy.made_at)) / HOUR_MS);
+  const limit = (found <= 36 ? 2 : 8) * 24;
+  return { id: 'copy-age', kind: 'copy-age', table: null, unit: 'hour', limit, found, ticked: found < limit };
+}
+
+export function formatHours(hours: number): string {
+  return hours % 24 === 0 ? `${hours / 24}d` : `${hours}h`;
+}
+
+/** Queries come from the proof, never from the caller. The age of the copy is no query. */
+export function toAssertions({ backup, tables }: BackupProof, checks: readonly ProposedCheck[]): QueryAssertion[] {
+  return checks.flatMap((check) => {
+    if (check.kind === 'copy-age') return [];
+    const table = tables.find(({ name }) => name === check.table);
+    const dialect = backup.engine === null ? undefined : SQL_DIALECTS[backup.engine];
+    const query = { rows: table?.query, 'entry-age': table?.newest?.query, tables: dialect?.tableCount }[check.kind];
+    const title = describeCheck(check);
+    if (query === undefined)
+      throw new EngineError('usage', `The check "${title}" does not fit this backup.`, {
+        hint: 'Name a table that the proof has counted.',
+      });
+    return [
+      {
+        title,
+        query,
+        ...(check.kind === 'entry-age' ? { max_age: formatHours(check.limit) } : { number: { min: check.limit } }),
+      },
+    ];
+  });
+}

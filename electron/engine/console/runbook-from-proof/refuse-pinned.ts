@@ -1,0 +1,35 @@
+/** restic selects snapshots only by an exact path, host or tag. With a date in it, a runbook would stay on one snapshot. */
+import { EngineError } from '../../../contract/errors.ts';
+import type { BackupProof } from '../../../contract/prove.ts';
+import { isDated } from '../../proof/readiness/backup/series.ts';
+import type { BackupProbe } from '../../proof/readiness/probe.ts';
+
+export function refusePinnedSnapshot(
+  { backup, evidence }: BackupProof,
+  { assert = [], key }: Pick<BackupProbe, 'assert' | 'key'>,
+): void {
+  if (backup.engine !== 'restic') return;
+  const { stanza } = backup.source;
+  const hasDatedPath = [evidence['paths']].flat().some((path) => typeof path === 'string' && isDated(path));
+  if (
+    stanza !== undefined &&
+    stanza !== evidence['host'] &&
+    (isDated(stanza) || (hasDatedPath && stanza.includes('*')))
+  )
+    throw new EngineError(
+      'refused',
+      `Nothing was saved: the name ${stanza} changes with the date, so a runbook could not restore the newest snapshot.`,
+      {
+        hint: 'Give --stanza a host or a fixed tag (restic backup --tag) that only these snapshots have, or back up under a name without a date.',
+      },
+    );
+  const dated = [...assert, ...(key === undefined ? [] : [key])].find(({ query }) => isDated(query));
+  if (hasDatedPath && dated !== undefined)
+    throw new EngineError(
+      'refused',
+      `Nothing was saved: the check "${dated.query}" has a date in its path, so it fits only this snapshot.`,
+      {
+        hint: 'Leave out this check, or back up under a name without a date.',
+      },
+    );
+}

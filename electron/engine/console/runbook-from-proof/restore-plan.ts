@@ -1,0 +1,65 @@
+/** The restore of one backup as parts of a runbook. Texts in a plan are templates, so names from outside are escaped. */
+import type { QueryAssertion } from '../../../contract/assertion.ts';
+import type { FrontMatter } from '../../../contract/front-matter.ts';
+import type { BackupProof } from '../../../contract/prove.ts';
+import type { StepOf } from '../../../contract/step.ts';
+import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
+import type { DumpLayout } from './dump-layout.ts';
+
+export interface RestoreFacts {
+  proof: BackupProof;
+  layout: DumpLayout;
+  system: string;
+  /** Folder of the runbook. */
+  into: string;
+  /** The kept counts of rows that hold now. */
+  counts: readonly QueryAssertion[];
+  hasPassphrase: boolean;
+}
+
+export type PlannedStep = { title: string; prose?: string } & (
+  Omit<StepOf<'run'>, 'kind'> | Omit<StepOf<'manual'>, 'kind'>
+);
+
+export interface RestorePlan extends Pick<FrontMatter, 'params' | 'scratch' | 'env_pass'> {
+  steps: PlannedStep[];
+  /** Why no rehearsal can run by itself. */
+  cannotRehearse?: string;
+}
+
+/** With the way to the plain content of the newest copy. */
+export interface BackupInput extends RestorePlan {
+  file: string;
+  /** Programs that print the content, when `file` cannot be read as it is. */
+  stages: string[][];
+}
+
+/** Gives the content to programs that read their standard input. */
+export function feed(
+  { file, stages }: BackupInput,
+  first: string[],
+  ...rest: string[][]
+): Pick<StepOf<'run'>, 'run' | 'pipe' | 'stdin'> {
+  if (stages.length > 0) return { pipe: [...stages, first, ...rest] };
+  return { ...(rest.length === 0 ? { run: first } : { pipe: [first, ...rest] }), stdin: { file } };
+}
+
+const MOST_COUNTS = 3;
+
+/** @param ask the client's command, to which the query is added */
+export function countStep({ counts, proof }: RestoreFacts, ask: readonly string[]): PlannedStep {
+  const largest: QueryAssertion = { query: proof.tables[0]?.query ?? '' };
+  const [first = largest, ...rest] = counts.slice(0, MOST_COUNTS);
+  const run = ({ query }: QueryAssertion): string[] => [...ask, escapeTemplate(query)];
+  const title = (one: QueryAssertion): string => escapeTemplate(one.title ?? 'Rows came back');
+  const expect = ({ number = { min: 1 } }: QueryAssertion) => ({ number });
+  return {
+    title: 'Count and compare',
+    id: 'count',
+    run: run(first),
+    verify: [
+      { title: title(first), ...expect(first) },
+      ...rest.map((one) => ({ title: title(one), run: run(one), expect: expect(one) })),
+    ],
+  };
+}

@@ -1,0 +1,137 @@
+/** Puts the chosen checks to the newest copy, found as the runbook will find it. */
+import { EngineError } from '../../../contract/errors.ts';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
+import type { KnownSecret, ProposedCheck } from '../../../contract/proposed-check.ts';
+import type { BackupProof } from '../../../contract/prove.ts';
+import { BackupEvidence } from '../../../contract/readiness.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { readNamedFile } from '../../base/files/read-text-file.ts';
+import { normalizeSecret } from '../../base/files/typed-secret.ts';
+import type { ProofRequest } from '../../proof/prove/proofs.ts';
+import { type BackupProbe, QueryFailed } from '../../proof/readiness/probe.ts';
+import { createSecretStore } from '../../base/secrets/secret-store.ts';
+import { findInstallation } from '../../base/tool/installation.ts';
+import { type DumpLayout, readDumpLayout } from './dump-layout.ts';
+import { APP_SECRET, detectCipher, plantedRowAssertion, storedSecretQuery } from './known-secret.ts';
+import { formatHours, toAssertions } from './propose-checks.ts';
+
+export interface ChecksRequest extends Pick<ProofRequest, 'passphrase' | 'signal' | 'onProgress'> {
+  proof: BackupProof;
+  /** Those that are not ticked are left out. */
+  checks: readonly ProposedCheck[];
+  knownSecret?: KnownSecret | undefined;
+}
+
+interface TriedChecks {
+  proof: BackupProof;
+  layout: DumpLayout;
+  questions: Pick<BackupProbe, 'assert' | 'key' | 'max_age'>;
+}
+
+/** A check that fails is a result. @throws EngineError `bad` when the copy does not restore, or the known secret is not found */
+export async function tryChecks(
+  { proofs }: DataFolder,
+  request: ChecksRequest,
+  about: { by: string; runbook: string },
+): Promise<TriedChecks> {
+  const { proof: first, knownSecret, passphrase, signal, onProgress } = request;
+  const ticked = request.checks.filter((check) => check.ticked);
+  const planted = plantedRow(first, knownSecret);
+  const assert = [...toAssertions(first, ticked), ...planted];
+  const [max_age] = ticked.filter(({ kind }) => kind === 'copy-age').map(({ limit }) => formatHours(limit));
+  const { source, pattern, engine } = first.backup;
+  // a given name would hide whether the dump creates its database by itself
+  const database =
+    engine === 'postgres-plain' && first.evidence['databases'] === undefined ? undefined : source.database;
+  const backup = await proofs.recognise({ ...source, database, at: pattern }, { passphrase, signal });
+  const secrets = createSecretStore();
+  const { size, full_size: full } = BackupEvidence.parse(first.evidence);
+  const common = {
+    backup,
+    fullSize: full === size ? undefined : full,
+    by: about.by,
+    passphrase,
+    signal,
+    onProgress,
+    secrets,
+  };
+  try {
+    const key = await findKey(proofs, common, first, knownSecret);
+    const layouts: DumpLayout[] = [];
+    const proof = await proofs.prove({
+      ...common,
+      ...about,
+      assert,
+      key,
+      check: { max_age },
+      whileRestored: async (query) => void layouts.push(await readDumpLayout(backup, query)),
+    });
+    const [layout] = layouts;
+    if (layout === undefined || proof.outcome === 'unknown') throw notRestored(proof);
+    if (proof.checks.some(({ title, ok }) => !ok && title === planted[0]?.title))
+      throw new EngineError('bad', `Nothing was saved: the planted value is not in ${knownSecret?.place ?? ''}.`, {
+        hint: 'Check the place and the value. A row that you plant today is only in the next backup.',
+      });
+    // the runbook finds its copies by the pattern that was asked here
+    return {
+      proof: { ...proof, backup: { ...proof.backup, pattern } },
+      layout,
+      questions: { max_age, assert: assert.length === 0 ? undefined : assert, key },
+    };
+  } finally {
+    secrets.forgetAll();
+  }
+}
+
+function notRestored({ summary }: BackupProof): EngineError {
+  return new EngineError('bad', `Nothing was saved. ${summary}`, { hint: 'Prove the newest copy again, then save.' });
+}
+
+function plantedRow(proof: BackupProof, secret: KnownSecret | undefined): NonNullable<BackupProbe['assert']> {
+  if (secret === undefined || secret.key_file !== undefined) return [];
+  if (secret.value !== undefined) return [plantedRowAssertion(proof, secret.place, secret.value)];
+  throw new EngineError('usage', `Nothing says what ${secret.place} must hold.`, {
+    hint: 'Give the planted value, or the file of the key that opens it.',
+  });
+}
+
+/** Costs a restore of its own: how a value is encrypted shows only on the value. Puts the key among the request's secrets. */
+async function findKey(
+  proofs: DataFolder['proofs'],
+  request: ProofRequest,
+  first: BackupProof,
+  secret: KnownSecret | undefined,
+): Promise<BackupProbe['key']> {
+  if (secret?.key_file === undefined) return undefined;
+  const query = storedSecretQuery(first, secret.place);
+  const key = readKey(secret.key_file);
+  try {
+    const answers: string[] = [];
+    const orNothing = (thrown: unknown): string => {
+      if (thrown instanceof QueryFailed) return '';
+      throw thrown;
+    };
+    const proof = await proofs.prove({
+      ...request,
+      whileRestored: async (ask) => void answers.push(await ask(query).catch(orNothing)),
+    });
+    const [stored] = answers;
+    if (stored === undefined) throw notRestored(proof);
+    if (stored === '')
+      throw new EngineError('bad', `Nothing was saved: the backup has no value in ${secret.place}.`, {
+        hint: 'Check the name of the column or file.',
+      });
+    const answer = await detectCipher(
+      { stored, key, value: secret.value, now: Date.parse(proof.ended_at) },
+      { nodePath: findInstallation().node },
+    );
+    request.secrets?.put(APP_SECRET, Buffer.from(key), `file ${secret.key_file}`);
+    return { secret: APP_SECRET, query, answer };
+  } finally {
+    key.fill(0);
+  }
+}
+
+function readKey(path: string): Uint8Array {
+  return normalizeSecret(readNamedFile(path, SIZE_LIMITS.secret));
+}

@@ -1,0 +1,43 @@
+/** What a page may ask about the key of this laptop and the credentials that it keeps. Bytes that were typed are overwritten here. */
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { toActorId } from '../../record/people/people.ts';
+import type { Handlers } from './serve-page.ts';
+
+/** @param changed called when the state of the device key is another */
+export function credentialHandlers(folder: Pick<DataFolder, 'credentials' | 'deviceKey'>, changed: () => void) {
+  const { credentials } = folder;
+  const device = async <T>(typed: readonly (Uint8Array | undefined)[], work: Promise<T>): Promise<T> => {
+    try {
+      return await work;
+    } finally {
+      for (const bytes of typed) bytes?.fill(0);
+      changed();
+    }
+  };
+  return {
+    'device.view': () => folder.deviceKey.view(),
+    'device.unlock': async ({ passphrase }) => device([passphrase], folder.deviceKey.unlock(passphrase)),
+    'device.protect': async ({ keyring, passphrase, current, by }) =>
+      device(
+        [passphrase, current],
+        folder.deviceKey.protect({ actor: toActorId(by), byKeyring: keyring, byPassphrase: passphrase, current }),
+      ),
+    'credentials.view': async () => credentials.view(),
+    'credentials.unlock': async ({ passphrase }) => {
+      await credentials.vault.unlock(passphrase);
+      return credentials.view();
+    },
+    'credentials.set': async ({ name, value, place, by }) => {
+      await credentials.set(name, value, toActorId(by), place);
+      return credentials.view();
+    },
+    'credentials.remove': async ({ name, by }) => {
+      await credentials.remove(name, toActorId(by));
+      return credentials.view();
+    },
+    'credentials.use': async ({ setting, by }) => {
+      credentials.use(setting, toActorId(by));
+      return credentials.view();
+    },
+  } satisfies Partial<Handlers>;
+}

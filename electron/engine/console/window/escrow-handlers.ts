@@ -1,0 +1,230 @@
+/** The window's side of the register: its methods, and the one ceremony that may be under way. */
+import type { CeremonyView, EscrowView } from '../../../contract/escrow-register.ts';
+import { KeyFormat, ShareScheme, type EscrowFormat } from '../../../contract/escrow.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import type { METHODS } from '../../../contract/methods.ts';
+import { Ceremony } from '../../escrow/register/ceremony.ts';
+import {
+  defineBackupSet,
+  setCustodianAway,
+  recordSharesDestroyed,
+  removeBackupSet,
+  retireKeyVersion,
+  revokeCustodian,
+  setCustody,
+} from '../../escrow/register/custodians.ts';
+import { enrollFromShares, enrollWholeKey } from '../../escrow/register/enroll.ts';
+import { parseKnownAnswer } from '../../escrow/register/known-answer-file.ts';
+import { inspectNetwork } from '../../escrow/register/network.ts';
+import { renderCustodianCards, renderEscrowDocument, renderReportOf } from '../../escrow/register/escrow-documents.ts';
+import { registerForPeople } from '../../escrow/register/quorum-view.ts';
+import { readVerificationRecord, viewEscrowRegister, type EscrowRegisterHost } from '../../escrow/register/register.ts';
+import { viewSampleFiles } from '../../escrow/register/trials.ts';
+import { writeFileDurably } from '../../base/files/durable-file.ts';
+import type { Handlers } from './serve-page.ts';
+
+export type KeyTarget = { run: string; step: string } | { runbook: string; secret: string };
+
+/** Where a key that a ceremony released goes. */
+export interface KeyReceiver {
+  /** Name of the secret that a run's step waits for. */
+  findSecretName(run: string, step: string): string;
+  receiveKey(to: KeyTarget, key: Uint8Array, source: string): Promise<void>;
+}
+
+type EscrowMethod = Extract<keyof typeof METHODS, `escrow.${string}`>;
+
+export class EscrowHandlers {
+  readonly handlers: Pick<Handlers, EscrowMethod>;
+  readonly #host: EscrowRegisterHost;
+  readonly #receiver: KeyReceiver;
+  readonly #changed: (view: EscrowView) => void;
+  #ceremony: Ceremony | null = null;
+
+  /** @param changed is called after every change, with the view that pages get */
+  constructor(host: EscrowRegisterHost, receiver: KeyReceiver, changed: (view: EscrowView) => void) {
+    this.#host = host;
+    this.#receiver = receiver;
+    this.#changed = changed;
+    this.handlers = {
+      ...this.#createRegisterHandlers(),
+      ...this.#createCeremonyHandlers(),
+      ...this.#createPaperHandlers(),
+    };
+  }
+
+  view(): EscrowView {
+    return {
+      ...registerForPeople(viewEscrowRegister(this.#host.registerState(), this.#host.journal, this.#host.clock.now())),
+      ceremony: this.#ceremony?.view() ?? null,
+    };
+  }
+
+  close(): void {
+    this.#ceremony?.abort('Blackstart was closed');
+    this.#ceremony = null;
+  }
+
+  #publishView(): EscrowView {
+    const view = this.view();
+    this.#changed(view);
+    return view;
+  }
+
+  #createRegisterHandlers() {
+    const host = this.#host;
+    const after =
+      <P>(act: (params: P) => void) =>
+      (params: P): EscrowView => {
+        act(params);
+        return this.#publishView();
+      };
+    return {
+      'escrow.view': () => this.view(),
+      'escrow.record': ({ id }) => readVerificationRecord(host.registerState(), host.journal, id),
+      'escrow.network': () => inspectNetwork(host.clock.now()),
+      'escrow.enroll': async ({
+        scheme,
+        threshold,
+        total,
+        shares,
+        no_diffusion,
+        generated,
+        passphrase,
+        custodians,
+        ...said
+      }) => {
+        const split = ShareScheme.safeParse(scheme);
+        const unlocked = passphrase === undefined ? {} : { passphrase };
+        try {
+          const enrolled = split.success
+            ? await enrollFromShares(host, said, {
+                set: { scheme: split.data, shares, threshold, diffusion: no_diffusion !== true, ...unlocked },
+                total,
+                method: generated === true ? 'sha256' : null,
+              })
+            : await enrollWholeKey(host, said, { ...wholeKeyOf(scheme, shares), ...unlocked });
+          const { key, version } = enrolled;
+          for (const [label, custodian] of custodians ?? [])
+            for (const { x } of split.success ? enrolled.shares.filter(({ file }) => file === label) : [{ x: 1 }])
+              setCustody(host, { key, version, x }, { custodian }, said.by);
+        } finally {
+          for (const { bytes } of shares) bytes.fill(0);
+          passphrase?.fill(0);
+        }
+        return this.#publishView();
+      },
+      'escrow.custody': after(
+        ({ key, version, x, custody, by }) => void setCustody(host, { key, version, x }, custody, by),
+      ),
+      'escrow.away': after(({ custodian, ...word }) => setCustodianAway(host, custodian, word)),
+      'escrow.revoke': after(({ custodian, reason, by }) => void revokeCustodian(host, custodian, reason, by)),
+      'escrow.destroyed': after(({ how, by, witness, ...which }) =>
+        recordSharesDestroyed(host, which, { how, by, witness }),
+      ),
+      'escrow.set': after(
+        ({ key, set, title, answer: text, file, by, ...samples }) =>
+          void defineBackupSet(
+            host,
+            key,
+            { id: set, title: title ?? set, answer: parseKnownAnswer(text, file ?? null), ...samples },
+            by,
+          ),
+      ),
+      'escrow.set-remove': after(({ key, set, reason, by }) => removeBackupSet(host, key, set, reason, by)),
+      'escrow.samples': (set) => viewSampleFiles(set),
+      'escrow.retire': after(({ key, version, reason, by }) => retireKeyVersion(host, key, version, reason, by)),
+    } satisfies Partial<Handlers>;
+  }
+
+  #createCeremonyHandlers() {
+    const act =
+      <P extends { ceremony: string }>(act: (ceremony: Ceremony, params: P) => void | Promise<void>) =>
+      async (params: P): Promise<CeremonyView> => {
+        const ceremony = this.#current(params.ceremony);
+        try {
+          await act(ceremony, params);
+        } finally {
+          this.#publishView();
+        }
+        return ceremony.view();
+      };
+    return {
+      'escrow.ceremony.start': (request) => this.#start(request),
+      'escrow.ceremony.bag': act((ceremony, { x, bag, seal, photo }) => ceremony.recordBag(x, { bag, seal, photo })),
+      'escrow.ceremony.share': act((ceremony, { x, bytes, passphrase }) => ceremony.enterShare(x, bytes, passphrase)),
+      'escrow.ceremony.new-bag': act((ceremony, { x, bag, seal }) => ceremony.recordNewBag(x, bag, seal)),
+      'escrow.ceremony.leave-out': act((ceremony, { x, reason }) => ceremony.skipShare(x, reason)),
+      'escrow.ceremony.deviation': act((ceremony, { text }) => ceremony.recordDeviation(text)),
+      'escrow.ceremony.prove': act((ceremony) => ceremony.proveKey()),
+      'escrow.ceremony.finish': act((ceremony) => ceremony.finish()),
+      'escrow.ceremony.sign': act((ceremony, { person, passphrase, role }) => ceremony.sign(person, passphrase, role)),
+      'escrow.ceremony.deliver': act(async (ceremony, { to }) => this.#release(ceremony, to)),
+      'escrow.ceremony.abort': ({ ceremony, reason }) => {
+        this.#current(ceremony).abort(reason);
+        this.#ceremony = null;
+        return this.#publishView();
+      },
+    } satisfies Partial<Handlers>;
+  }
+
+  #start(request: ConstructorParameters<typeof Ceremony>[1]): CeremonyView {
+    if (this.#ceremony !== null && !this.#ceremony.isOver)
+      throw new EngineError('refused', 'Another ceremony is already open.', {
+        hint: 'Finish it, or end it with a reason.',
+      });
+    this.#ceremony?.abort('another ceremony began');
+    this.#ceremony = new Ceremony(this.#host, request);
+    this.#publishView();
+    return this.#ceremony.view();
+  }
+
+  #current(id: string): Ceremony {
+    if (this.#ceremony?.id !== id)
+      throw new EngineError('not-found', `The ceremony ${id} is not open.`, { hint: 'Start a new ceremony.' });
+    return this.#ceremony;
+  }
+
+  async #release(ceremony: Ceremony, to: KeyTarget): Promise<void> {
+    const [secret, what, run] =
+      'run' in to
+        ? [this.#receiver.findSecretName(to.run, to.step), `run ${to.run}, step ${to.step}`, to.run]
+        : [to.secret, `checks of ${to.runbook}`, null];
+    const { key, source } = await ceremony.releaseKey(secret, what, run);
+    try {
+      await this.#receiver.receiveKey(to, key, source);
+    } finally {
+      key.fill(0);
+    }
+  }
+
+  #createPaperHandlers() {
+    const host = this.#host;
+    return {
+      'escrow.card': (which) => ({ html: renderCustodianCards(host, which) }),
+      'escrow.report': ({ id }) => ({ html: renderReportOf(host, id, 'html') }),
+      'escrow.write': ({ what, path, key, id, ...which }) => {
+        writeFileDurably(path, renderEscrowDocument(host, what, { ...which, key, id }), 0o644);
+        return { path };
+      },
+    } satisfies Partial<Handlers>;
+  }
+}
+
+/** EngineError `refused` for a format that has no bytes to read here, `usage` for several files */
+function wholeKeyOf(
+  scheme: EscrowFormat,
+  files: readonly { bytes: Uint8Array }[],
+): { format: KeyFormat; bytes: Uint8Array } {
+  const format = KeyFormat.safeParse(scheme);
+  if (!format.success || format.data === 'kms-wrapped')
+    throw new EngineError('refused', `A key held as ${scheme} can only be enrolled on the command line.`, {
+      hint: 'For help, run: blackstart escrow enroll --help',
+    });
+  const [file] = files;
+  if (file === undefined || files.length > 1)
+    throw new EngineError('usage', `A key held as ${scheme} is one file; ${files.length} were given.`, {
+      hint: 'Choose the file of the key.',
+    });
+  return { format: format.data, bytes: file.bytes };
+}

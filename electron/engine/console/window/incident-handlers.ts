@@ -1,0 +1,52 @@
+/** The page's calls about incidents, and the one by which a run of another laptop is taken over. They live in the laptop's own record. */
+import { EngineError } from '../../../contract/errors.ts';
+import { IncidentReport } from '../../../contract/incident.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
+import { renderIncidentReport } from '../../recovery/incident/incident-report.ts';
+import { writeReport } from '../../reports/run-report/write-report.ts';
+import type { Handlers } from './serve-page.ts';
+
+/** @param changed called after each word about an incident */
+export function incidentHandlers(
+  { incidents, imported }: Pick<DataFolder, 'incidents' | 'imported'>,
+  changed: () => void,
+) {
+  const said = <T>(view: T): T => {
+    changed();
+    return view;
+  };
+  return {
+    'incident.list': () => ({ incidents: incidents.list() }),
+    'incident.view': ({ id }) => incidents.show(id),
+    'incident.open': (opening) => {
+      refuseDrill(opening.runbooks);
+      return said(incidents.open(opening));
+    },
+    'incident.add': ({ id, ...what }) => {
+      refuseDrill(what.runbooks);
+      return said(incidents.add(id, what));
+    },
+    'incident.remove': ({ id, ...what }) => said(incidents.remove(id, what)),
+    'incident.close': ({ id, ...what }) => said(incidents.close(id, what)),
+    'incident.report': ({ id }) => ({ html: renderIncidentReport(incidents.report(id)) }),
+    'incident.write': ({ id, format, path }) => {
+      const report = incidents.report(id);
+      writeReport(
+        path,
+        format === 'html' ? renderIncidentReport(report) : `${JSON.stringify(IncidentReport.parse(report), null, 2)}\n`,
+      );
+      return { path };
+    },
+    'run.takeover': async ({ run, ...request }) => ({
+      run: (await imported.takeOver(run, { ...request, pace: 'step' })).id,
+    }),
+  } satisfies Partial<Handlers>;
+}
+
+function refuseDrill(runbooks: readonly string[]): void {
+  if (runbooks.includes(FIRST_DRILL_ID))
+    throw new EngineError('refused', 'The First drill has its own data folder, so it cannot be part of an incident.', {
+      hint: 'Use the runbooks of your own systems.',
+    });
+}

@@ -1,0 +1,93 @@
+/** The page's calls about the break-glass kit: its board, a look at one that is offered, its import. */
+import { hostname } from 'node:os';
+import { EngineError } from '../../../contract/errors.ts';
+import type { KitOverview, InstalledKit } from '../../../contract/kit.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import { collectKitFacts } from '../data-folder/kit-facts.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { buildKitOverview } from '../../runbooks/kit/kit-overview.ts';
+import type { EventPublisher, Handlers } from './serve-page.ts';
+import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
+
+type Request = Pick<Parameters<DataFolder['kits']['import']>[0], 'folder' | 'by' | 'older' | 'trust'>;
+
+/** One import at a time. */
+class KitImport {
+  readonly #folders: RealAndDrillFolders;
+  readonly #say: EventPublisher;
+  #now: { stop: AbortController; done: Promise<InstalledKit> } | null = null;
+
+  constructor(folders: RealAndDrillFolders, say: EventPublisher) {
+    this.#folders = folders;
+    this.#say = say;
+  }
+
+  /** Steps under way may read from the kit in place, so it is not taken away under them. */
+  async import(request: Request): Promise<InstalledKit> {
+    const live = this.#folders.liveRuns().map(({ id }) => id);
+    if (live.length > 0)
+      throw new EngineError('refused', `The kit cannot change while a run is open (${live.join(', ')}).`, {
+        hint: 'Finish the run first, then import the kit.',
+      });
+    if (this.#now !== null)
+      throw new EngineError('refused', 'Another kit import is running.', {
+        hint: 'Wait until it has finished, or stop it first.',
+      });
+    const stop = new AbortController();
+    const done = this.#folders.real.kits.import({
+      ...request,
+      signal: stop.signal,
+      onProgress: (progress) => this.#say.emit({ event: 'kit.progress', progress }),
+    });
+    this.#now = { stop, done };
+    try {
+      return await done;
+    } finally {
+      this.#now = null;
+      this.#say.emit({ event: 'runbooks.changed' });
+      this.#say.emit({ event: 'home.changed' });
+    }
+  }
+
+  stop(): void {
+    this.#now?.stop.abort();
+  }
+
+  async ended(): Promise<void> {
+    await this.#now?.done.catch(() => undefined);
+  }
+}
+
+function board(folders: RealAndDrillFolders, clock: Clock): KitOverview {
+  const { library, journal, kits } = folders.real;
+  const facts = collectKitFacts(
+    library.inUse.list(),
+    (runbook) => folders.ofRunbook(runbook.front.id).readiness.view(runbook),
+    journal,
+    clock.now(),
+    { imported: kits.inPlace(), place: folders.real },
+  );
+  return buildKitOverview({ ...facts, laptop: hostname() });
+}
+
+/** @returns the answers, and what ends an import that is under way */
+export function kitHandlers(folders: RealAndDrillFolders, clock: Clock, say: EventPublisher) {
+  const importing = new KitImport(folders, say);
+  return {
+    importing,
+    handlers: {
+      'kit.view': () => board(folders, clock),
+      'kit.look': async ({ folder, trust }) => folders.real.kits.plan(folder, trust === undefined ? [] : [trust]),
+      'kit.import': async ({ folder, by, trust, older }) =>
+        importing.import({ folder, by, older, trust: trust === undefined ? [] : [trust] }),
+      'kit.sign': async ({ folder, by }) => {
+        await folders.real.kits.sign(folder, by);
+        return {};
+      },
+      'kit.cancel': () => {
+        importing.stop();
+        return {};
+      },
+    } satisfies Partial<Handlers>,
+  };
+}

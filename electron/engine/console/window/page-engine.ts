@@ -1,0 +1,361 @@
+/**
+ * The engine as the window sees it: every method of the contract over the real data folder and, beside it, the First
+ * drill's own. Which of the two a call means follows from its runbook or run.
+ */
+import { statfs } from 'node:fs/promises';
+import { hostname } from 'node:os';
+import { EngineError, describeError } from '../../../contract/errors.ts';
+import type { EngineEvent } from '../../../contract/methods.ts';
+import type { OutageView } from '../../../contract/outage.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { ParticipantsView } from '../../../contract/tabletop/view.ts';
+import { viewParticipants } from '../../../contract/tabletop/view-exercise.ts';
+import { formatBytes } from '../../../contract/wording.ts';
+import type { Greeting, HomeView } from '../../../contract/home.ts';
+import type { DataFolderOptions } from '../data-folder/folder-options.ts';
+import { createDrillCalendar } from '../drill/calendar.ts';
+import { listDueDrills } from '../drill/due-drills.ts';
+import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
+import { EscrowHandlers, type KeyTarget } from './escrow-handlers.ts';
+import { decodeTextOrThrow } from '../../base/files/read-text-file.ts';
+import { createHomeView } from '../home/home-view.ts';
+import { saveOutageStatus, createOutageView, readOutageStatus } from '../../record/outage/outage.ts';
+import { hasProvenBackup } from '../../proof/prove/read-proofs.ts';
+import { createSecretCache } from '../../proof/readiness/secret-cache.ts';
+import { lintPaths } from '../../runbooks/format/lint.ts';
+import { entryError, type LibraryEntry } from '../../runbooks/format/library.ts';
+import { VERSION } from '../../base/platform/version.ts';
+import { addedRunbookHandlers } from './added-runbook-handlers.ts';
+import { authoringHandlers } from './authoring-handlers.ts';
+import { commsHandlers } from './comms-handlers.ts';
+import { actionItemHandlers, createCombinedPlan } from './action-item-handlers.ts';
+import { credentialHandlers } from './credential-handlers.ts';
+import { incidentHandlers } from './incident-handlers.ts';
+import { kitHandlers } from './kit-handlers.ts';
+import { proveHandlers } from './prove-handlers.ts';
+import { timerHandlers } from './timer-handlers.ts';
+import { readinessHandlers } from './readiness-handlers.ts';
+import { recordHandlers } from './record-handlers.ts';
+import { peopleHandlers, runHandlers } from './run-handlers.ts';
+import { createPageRunView } from './resume-run.ts';
+import { RunPublisher } from './run-publisher.ts';
+import type { Handlers, PageEngine, EventPublisher } from './serve-page.ts';
+import { RealAndDrillFolders } from './real-and-drill-folders.ts';
+import { watchSurvivors } from './watch-survivors.ts';
+import {
+  areExamplesHidden,
+  isExample,
+  setExamplesHidden,
+  withoutHiddenExamples,
+} from '../../runbooks/format/examples.ts';
+
+/** @throws EngineError as `openDataFolder` does */
+export function openConsoleEngine(options: DataFolderOptions): ConsoleEngine {
+  return new ConsoleEngine(options);
+}
+
+export class ConsoleEngine implements PageEngine {
+  readonly handlers: Handlers;
+  readonly #options: DataFolderOptions;
+  readonly #folders: RealAndDrillFolders;
+  readonly #listeners = new Set<(event: EngineEvent) => void>();
+  readonly #publisher: EventPublisher = {
+    emit: (event) => this.#listeners.forEach((listener) => listener(event)),
+    emitWithHomeChange: (event) => {
+      this.#publisher.emit(event);
+      this.#publisher.emit({ event: 'home.changed' });
+    },
+  };
+  readonly #runPublisher: RunPublisher;
+  readonly #stopSurvivorWatch: () => void;
+  readonly #secrets = createSecretCache();
+  readonly #escrow: EscrowHandlers;
+  readonly #kit: ReturnType<typeof kitHandlers>;
+  readonly #prove: ReturnType<typeof proveHandlers>;
+  readonly #closing = new AbortController();
+  #replicating: Promise<unknown> | null = null;
+
+  constructor(options: DataFolderOptions) {
+    this.#options = {
+      ...options,
+      onProgress: (progress) => this.#publisher.emit({ event: 'readiness.progress', progress }),
+      onReadiness: (report) => this.#publisher.emitWithHomeChange({ event: 'readiness.changed', report }),
+    };
+    this.#runPublisher = new RunPublisher({
+      view: (run) => createPageRunView(this.#folders.ofRun(run).runs, run),
+      activeRunIds: () => (this.#listeners.size === 0 ? [] : this.#folders.liveRuns().map(({ id }) => id)),
+      publisher: this.#publisher,
+    });
+    this.#folders = new RealAndDrillFolders(this.#options, (folder) => this.#runPublisher.watch(folder));
+    this.#escrow = new EscrowHandlers(
+      this.#folders.real.escrow.host,
+      {
+        findSecretName: (run, step) =>
+          this.#folders.ofRun(run).runs.live(run)?.runState.steps.get(step)?.waitingDetail ?? step,
+        receiveKey: async (to, key, source) => this.#takeKey(to, key, source),
+      },
+      (view) => this.#publisher.emitWithHomeChange({ event: 'escrow.changed', view }),
+    );
+    this.#stopSurvivorWatch = watchSurvivors(() => this.#folders.liveRuns());
+    this.#kit = kitHandlers(this.#folders, this.#options.clock, this.#publisher);
+    this.#prove = proveHandlers({ ...this.#options, folder: this.#folders.real }, this.#publisher);
+    this.handlers = this.#createHandlers();
+    void this.#unlockAtStart();
+  }
+
+  async greeting(): Promise<Greeting> {
+    return { event: 'greeting', home: await this.#home() };
+  }
+
+  subscribe(listener: (event: EngineEvent) => void): () => void {
+    this.#listeners.add(listener);
+    return () => {
+      this.#listeners.delete(listener);
+      if (this.#listeners.size > 0) return;
+      // nobody is left who gave them
+      this.#secrets.forgetAll();
+      this.#prove.forget();
+    };
+  }
+
+  /** What the participants of an exercise may know; null when there is no such exercise. */
+  participants(run: string): ParticipantsView | null {
+    const view = this.#folders.findRun(run)?.runs.view(run);
+    if (view?.exercise === undefined) return null;
+    return viewParticipants(view, view.exercise);
+  }
+
+  async close(): Promise<void> {
+    this.#kit.importing.stop();
+    this.#closing.abort();
+    this.#runPublisher.close();
+    this.#stopSurvivorWatch();
+    this.#secrets.forgetAll();
+    this.#escrow.close();
+    this.#prove.forget();
+    await this.#prove.worker.stop();
+    await this.#kit.importing.ended();
+    await this.#replicating?.catch(() => undefined);
+    await this.#folders.close();
+  }
+
+  #createHandlers(): Handlers {
+    const folders = this.#folders;
+    const { real } = folders;
+    const { clock, runbookDirs } = this.#options;
+    const changedHome = (): void => this.#publisher.emit({ event: 'home.changed' });
+    return {
+      ...this.#createReadHandlers(),
+      ...this.#kit.handlers,
+      ...authoringHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
+      ...this.#prove.handlers,
+      ...timerHandlers(this.#options),
+      ...addedRunbookHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
+      ...runHandlers(folders, runbookDirs),
+      ...peopleHandlers(folders, changedHome),
+      ...this.#escrow.handlers,
+      ...readinessHandlers({ folders, secrets: this.#secrets, options: this.#options, publisher: this.#publisher }),
+      ...recordHandlers({
+        real,
+        clock,
+        folders: () => folders.all(),
+        folderOfRun: (run) => folders.findRun(run),
+        closing: this.#closing.signal,
+        onReplication: (progress) => this.#publisher.emit({ event: 'replication.progress', progress }),
+        underWay: (work) => {
+          this.#replicating = work;
+        },
+      }),
+      ...commsHandlers({ clock, library: real.library.inUse, runsOf: (run) => folders.ofRun(run).runs }),
+      ...credentialHandlers(real, changedHome),
+      ...incidentHandlers(real, changedHome),
+      ...actionItemHandlers(folders, (id) => this.#publishActionItems(id)),
+    };
+  }
+
+  #publishActionItems(id: string): void {
+    const folders = this.#folders;
+    const runbook = folders.listRunbooks().find(({ front }) => front.id === id);
+    if (runbook !== undefined) this.#publishReadiness(runbook);
+    this.#publisher.emit({ event: 'home.changed' });
+  }
+
+  #publishReadiness(runbook: Runbook): void {
+    this.#publisher.emit({
+      event: 'readiness.changed',
+      report: this.#folders.ofRunbook(runbook.front.id).readiness.view(runbook),
+    });
+  }
+
+  #outage(): OutageView {
+    const { library, journal } = this.#folders.real;
+    return createOutageView(library.inUse.runbooks(), readOutageStatus(journal));
+  }
+
+  #createReadHandlers() {
+    const { real } = this.#folders;
+    return {
+      'app.info': () => this.#info(),
+      'app.echo': ({ text }) => ({ text }),
+      'drill.calendar': () =>
+        createDrillCalendar(real.library.inUse.runbooks(), this.#folders.listRunSummaries(), this.#options.clock.now()),
+      'examples.set': ({ hidden }) => {
+        setExamplesHidden(real.dataDir, hidden);
+        this.#publisher.emit({ event: 'home.changed' });
+        return {};
+      },
+      'home.view': async () => this.#home(),
+      'runbook.list': () => {
+        const hidesExamples = areExamplesHidden(real.dataDir);
+        return { runbooks: real.library.list().map((entry) => runbookRow(entry, hidesExamples)) };
+      },
+      'runbook.get': ({ id }) => {
+        const { runbook, signature, bytes } = this.#folders.findRunbook(id);
+        return {
+          runbook,
+          signature,
+          text: decodeTextOrThrow(bytes, null).text,
+          called: real.library.calledBy(runbook),
+        };
+      },
+      'runbook.lint': ({ id }) =>
+        lintPaths([this.#folders.findRunbook(id).path], { at: new Date(this.#options.clock.now()) }),
+      'outage.view': () => this.#outage(),
+      'outage.mark': ({ dead, by }) => {
+        const runbooks = this.#folders.listRunbooks();
+        saveOutageStatus(real.journal, runbooks, dead, by);
+        for (const runbook of runbooks) this.#publishReadiness(runbook);
+        this.#publisher.emit({ event: 'home.changed' });
+        return this.#outage();
+      },
+      'drill.prepare': async () => {
+        const { folder, made } = await this.#folders.openDrill();
+        return { runbook: FIRST_DRILL_ID, made, data_dir: folder.dataDir };
+      },
+    } satisfies Partial<Handlers>;
+  }
+
+  #info() {
+    const { runs, journal } = this.#folders.real;
+    return {
+      version: VERSION,
+      data_dir: this.#options.dataDir,
+      node: process.versions.node,
+      platform: process.platform,
+      laptop: hostname(),
+      first_start: runs.ids().length === 0,
+      device_key: journal.device.protection,
+    };
+  }
+
+  /** A key that a ceremony released goes into a memory handle of a run or of checks. */
+  async #takeKey(to: KeyTarget, key: Uint8Array, source: string): Promise<void> {
+    if ('run' in to) {
+      await this.#folders
+        .ofRun(to.run)
+        .runs.executeCommand(to.run, { do: 'secret', step: to.step, value: Uint8Array.from(key) }, { source });
+      return;
+    }
+    const spec = this.#folders.findRunbook(to.runbook).runbook.front.secrets?.[to.secret];
+    if (spec === undefined)
+      throw new EngineError('not-found', `The runbook ${to.runbook} has no secret ${to.secret}.`, {
+        hint: 'Choose a secret of this runbook.',
+      });
+    this.#secrets.keep(to.runbook, to.secret, spec, key, source);
+  }
+
+  /** By the keyring, which may answer late or never; nothing waits for it. */
+  async #unlockAtStart(): Promise<void> {
+    const { real } = this.#folders;
+    if (real.journal.device.locked === null) return;
+    try {
+      const { locked } = await real.deviceKey.unlock();
+      if (locked !== null)
+        this.#publisher.emit({
+          event: 'notice',
+          level: 'attention',
+          text: `The key of this laptop is locked: ${locked}. Runs continue, but are not signed. Unlock the key on the Record screen.`,
+        });
+    } catch (thrown) {
+      if (!this.#closing.signal.aborted)
+        this.#publisher.emit({ event: 'notice', level: 'attention', text: describeError(thrown) });
+    }
+    this.#publisher.emit({ event: 'home.changed' });
+  }
+
+  async #home(): Promise<HomeView> {
+    const folders = this.#folders;
+    const { journal, people, incidents, library, dataDir } = folders.real;
+    const all = library.list();
+    const entries = withoutHiddenExamples(dataDir, all);
+    const runbooks = entries.flatMap(({ runbook }) => runbook ?? []);
+    const runs = folders.listLatestRunSummaries();
+    return createHomeView({
+      runbooks,
+      runs,
+      drills: listDueDrills(runbooks, runs, this.#options.clock.now()),
+      findings: createCombinedPlan(folders, runbooks).findings,
+      kit: await this.#kitLines(entries),
+      examples: {
+        hidden: areExamplesHidden(dataDir),
+        runbooks: all.filter(isExample).flatMap(({ runbook }) => runbook ?? []),
+      },
+      people: people.list().flatMap(({ name, revoked_at }) => (revoked_at === null ? [name] : [])),
+      hasProvenBackup: hasProvenBackup(journal),
+      dead: readOutageStatus(journal).dead,
+      incidents: incidents.list().filter(({ state }) => state === 'open'),
+      readiness: new Map(
+        runbooks.map((runbook) => [runbook.front.id, folders.ofRunbook(runbook.front.id).readiness.view(runbook)]),
+      ),
+    });
+  }
+
+  async #kitLines(entries: readonly LibraryEntry[]): Promise<HomeView['kit']> {
+    const { bavail, bsize } = await statfs(this.#options.dataDir);
+    const { people: roster, journal } = this.#folders.real;
+    const signed = entries.filter(({ signature }) => signature.state === 'signed').length;
+    const people = roster.list().filter(({ revoked_at }) => revoked_at === null).length;
+    const { guards, locked } = journal.device;
+    return [
+      {
+        title: 'Runbooks signed',
+        value: `${signed} of ${entries.length}`,
+        state: signed > 0 && signed === entries.length ? 'good' : 'due',
+      },
+      { title: 'People enrolled', value: String(people), state: people >= 2 ? 'good' : 'due' },
+      { title: 'Disk free', value: formatBytes(bavail * bsize), state: bavail * bsize > 10e9 ? 'good' : 'due' },
+      {
+        title: 'Signing key',
+        value:
+          locked !== null
+            ? 'locked'
+            : guards.length === 0
+              ? 'not protected by a passphrase'
+              : `protected by ${guards.join(' or ')}`,
+        state: locked === null && guards.length > 0 ? 'good' : 'due',
+      },
+    ];
+  }
+}
+
+function runbookRow(entry: LibraryEntry, hidesExamples: boolean) {
+  const { runbook, path, sha256, signature } = entry;
+  const name = path.split(/[/\\]/u).at(-1) ?? path;
+  return {
+    id: entry.id ?? name,
+    title: runbook?.front.title ?? name,
+    system: runbook?.front.system ?? '',
+    sha256,
+    severity: runbook?.front.severity ?? '',
+    scenario: runbook?.front.scenario ?? '',
+    ...(runbook?.front.draft === true ? { draft: true } : {}),
+    example: isExample(entry),
+    parts: (runbook?.parts ?? []).map(({ id, title }) => ({ id, title })),
+    hidden: hidesExamples && isExample(entry),
+    path,
+    rto: runbook?.front.targets?.rto ?? null,
+    steps: runbook?.steps.length ?? 0,
+    signature,
+    error: entryError(entry),
+  };
+}

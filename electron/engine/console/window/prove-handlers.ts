@@ -1,0 +1,168 @@
+/** The page's calls that prove a backup, and that keep, search and print what a proof found. */
+import { homedir, userInfo } from 'node:os';
+import { join } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import type { CopySearch } from '../../../contract/nightly.ts';
+import type { KeptRunbook } from '../../../contract/proposed-check.ts';
+import type { ProofView } from '../../../contract/prove-methods.ts';
+import type { BackupProof } from '../../../contract/prove.ts';
+import { saveRunbook } from '../../runbooks/authoring/save-runbook.ts';
+import { namesInFolder } from '../../base/files/file-access.ts';
+import { canKeep, keepProof, placeRunbook } from '../runbook-from-proof/keep-proof.ts';
+import { proposeChecks } from '../runbook-from-proof/propose-checks.ts';
+import { normalizeWords, proveAuditorPick } from '../nightly/auditor-pick.ts';
+import type { ProvingHost } from '../nightly/own-backups.ts';
+import { proveWithKeptChecks } from '../nightly/prove-copy.ts';
+import { searchCopies } from '../nightly/search-copies.ts';
+import { findSinceWhen } from '../nightly/since-when.ts';
+import { signProofPage } from '../../reports/signed-pages/proof-page.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { writeReport } from '../../reports/run-report/write-report.ts';
+import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
+import { personaliseStarter, readStarter, starterFor, takesBackup } from '../../runbooks/starters/starters.ts';
+import { BackupOpener, resolveTypedPath } from './backup-opener.ts';
+import { ProveWorker, type ProveTask } from './prove-worker.ts';
+import type { EventPublisher, Handlers } from './serve-page.ts';
+
+function isRunbook(path: string): boolean {
+  if (/\.(?:md|markdown|html?|sh|ya?ml)$/iu.test(path)) return true;
+  return [path, join(path, 'runbooks')].flatMap(namesInFolder).some((name) => name.endsWith(RUNBOOK_SUFFIX));
+}
+
+function fittingStarter({ backup, tables }: BackupProof): ProofView['starter'] {
+  return starterFor({ engine: backup.engine, tableNames: tables.map(({ name }) => name) });
+}
+
+/** @param table asks only whether this one has rows; null asks the checks of the runbook */
+async function searchOlderCopies(
+  host: ProvingHost,
+  task: ProveTask,
+  { by, tables }: BackupProof,
+  table: string | null,
+): Promise<CopySearch> {
+  let restores = 0;
+  const onChecked = (): void => task.onStage(`Restore ${(restores += 1)} of the search`);
+  onChecked();
+  if (table === null) return findSinceWhen(host, { ...task, by, onChecked });
+  const query = tables.find(({ name }) => name === table)?.query;
+  if (query === undefined)
+    throw new EngineError('not-found', `The backup has no table ${table}.`, {
+      hint: 'Choose a table that was counted.',
+    });
+  const { copies } = task.backup;
+  const assert = [{ title: `${table} is not empty`, query, number: { min: 1 } }];
+  return searchCopies({
+    copies,
+    onChecked,
+    signal: task.signal,
+    prove: (copy) =>
+      host.folder.proofs.prove({ ...task, by, copy, assert, choice: { by: 'search', among: copies.length } }),
+  });
+}
+
+export function proveHandlers(host: ProvingHost, publisher: EventPublisher) {
+  const { folder, clock } = host;
+  const { proofs, library } = folder;
+  const opener = new BackupOpener(proofs);
+  const worker = new ProveWorker(opener, clock, publisher);
+  const kept = new Map<string, KeptRunbook>();
+  const searches = new Map<string, ProofView['search']>();
+  const pickedRows = new Map<string, ProofView['picked_rows']>();
+  const about = ({ id, backup }: BackupProof) => ({
+    proof: id,
+    name: backup.name,
+    source: { ...backup.source, at: backup.pattern },
+  });
+  const handlers = {
+    'prove.is-runbook': ({ path }) => isRunbook(path),
+    'prove.recognise': async ({ source, passphrase }) => ({
+      backup: await opener.recognise(source, passphrase),
+      by: attempt(() => userInfo().username) ?? '',
+    }),
+    'prove.start': ({ source, name, by, copy, words: typed, full_size: fullSize }) => {
+      const words = typed && normalizeWords(typed);
+      worker.start({ task: 'restore', name, source, proof: null }, async (task) => {
+        if (words !== undefined) {
+          const { proof, rows } = await proveAuditorPick(host, { ...task, by, words, fullSize });
+          pickedRows.set(proof.id, rows);
+          return proof.id;
+        }
+        task.onStage(copy ?? task.backup.copies[0]?.name ?? name);
+        return (await proveWithKeptChecks(host, { ...task, by, fullSize }, copy)).id;
+      });
+      return {};
+    },
+    'prove.keep': ({ id, checks, secret, name, into: typed, rehearse }) => {
+      const [proof, into] = [proofs.get(id), resolveTypedPath(typed)];
+      const knownSecret = secret && { ...secret, key_file: secret.key_file && resolveTypedPath(secret.key_file) };
+      placeRunbook(folder, name, into); // a name that is taken is refused while the form is still open
+      worker.start({ task: 'keep', ...about(proof) }, async (task) => {
+        const runbook = await keepProof(folder, { ...task, proof, checks, knownSecret, name, into, rehearse });
+        kept.set(runbook.proof.id, runbook);
+        publisher.emit({ event: 'runbooks.changed' });
+        return runbook.proof.id;
+      });
+      return {};
+    },
+    'prove.search': ({ id, table }) => {
+      const proof = proofs.get(id);
+      worker.start({ task: 'search', ...about(proof) }, async (task) => {
+        searches.set(id, { ...(await searchOlderCopies(host, task, proof, table)), table });
+        return id;
+      });
+      return {};
+    },
+    'prove.activity': () => ({ activity: worker.activity }),
+    'prove.stop': () => {
+      void worker.stop();
+      return {};
+    },
+    'prove.dismiss': () => {
+      worker.dismiss();
+      return {};
+    },
+    'prove.list': () => ({
+      proofs: proofs
+        .list()
+        .map(({ id, copy, ended_at, outcome, level, summary }) => ({ id, copy, ended_at, outcome, level, summary }))
+        .reverse(),
+    }),
+    'prove.get': ({ id }) => {
+      const proof = proofs.get(id);
+      const runbook = library.runbooks().some(({ front }) => front.id === proof.runbook) ? proof.runbook : null;
+      return {
+        proof,
+        runbook,
+        proposed: canKeep(proof) ? proposeChecks(proof) : [],
+        folder: join(homedir(), 'runbooks'),
+        kept: runbook === null ? null : (kept.get(id) ?? null),
+        search: searches.get(id) ?? null,
+        picked_rows: pickedRows.get(id) ?? [],
+        starter: fittingStarter(proof),
+      };
+    },
+    'prove.page': ({ id }) => {
+      const proof = proofs.get(id);
+      return { copy: proof.copy.name, html: signProofPage(folder, proof) };
+    },
+    'prove.write': ({ id, path }) => {
+      writeReport(path, signProofPage(folder, proofs.get(id)));
+      return { path };
+    },
+    'prove.starter': ({ id, name, into }) => {
+      const [{ by, backup }, starter] = [proofs.get(id), readStarter(name)];
+      const backups = takesBackup(starter, backup) ? backup.pattern : null;
+      const text = personaliseStarter(starter, { owner: by, now: new Date(clock.now()) }, backups);
+      // The runbook that is kept of the same proof may have the starter's own id and file name.
+      const ownId = `${starter.name}-recovery`;
+      const path = join(into, `${ownId}${RUNBOOK_SUFFIX}`);
+      saveRunbook(path, text.replace(/^id: .*/mu, `id: ${ownId}`), null);
+      return { path };
+    },
+  } satisfies Partial<Handlers>;
+  const forget = (): void => {
+    opener.forget();
+    pickedRows.clear();
+  };
+  return { handlers, worker, forget };
+}

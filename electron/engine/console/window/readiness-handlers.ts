@@ -1,0 +1,90 @@
+/** The page's calls about readiness: checks, what a person says in their place, and the secrets that are held for them. */
+import { EngineError, describeError } from '../../../contract/errors.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { runReadinessChecks, type CheckRequest } from '../data-folder/run-readiness-checks.ts';
+import type { DataFolderOptions } from '../data-folder/folder-options.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import type { People } from '../../record/people/people.ts';
+import type { SecretCache } from '../../proof/readiness/secret-cache.ts';
+import type { EventPublisher, Handlers } from './serve-page.ts';
+import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
+
+export interface ReadinessHandlerDeps {
+  folders: RealAndDrillFolders;
+  secrets: SecretCache;
+  options: Pick<DataFolderOptions, 'env' | 'launcher'>;
+  publisher: EventPublisher;
+}
+
+export function readinessHandlers(host: ReadinessHandlerDeps) {
+  const { folders, secrets } = host;
+  const runbookOf = (id: string): Runbook => folders.findRunbook(id).runbook;
+  const use = async (id: string): Promise<DataFolder['readiness']> => (await folders.openForWrite(id)).readiness;
+  return {
+    'readiness.view': ({ id }) => folders.ofRunbook(id).readiness.view(runbookOf(id)),
+    'readiness.start': async ({ id, only, prove, params }) => {
+      const folder = await folders.openForWrite(id);
+      const runbook = runbookOf(id);
+      void check(host, folder, runbook, { only, prove, params: params ?? {} });
+      return { started: only ?? runbook.checks.map((one) => one.id) };
+    },
+    'readiness.cancel': ({ id }) => {
+      folders.ofRunbook(id).readiness.cancel(id);
+      return {};
+    },
+    'readiness.override': async ({ id, check: of, by, reason }) =>
+      (await use(id)).override(runbookOf(id), of, { by, actor: `person/${by}`, reason }),
+    'readiness.attest': async ({ id, check: of, by, note }) =>
+      (await use(id)).attest(runbookOf(id), of, {
+        by,
+        actor: `person/${by}`,
+        note,
+        ...rolesOf(folders.real.people, by),
+      }),
+    'readiness.secret': ({ id, secret, value }) => {
+      const spec = runbookOf(id).front.secrets?.[secret];
+      if (spec === undefined)
+        throw new EngineError('not-found', `The runbook ${id} has no secret ${secret}.`, {
+          hint: 'Choose a secret of this runbook.',
+        });
+      secrets.keep(id, secret, spec, typeof value === 'string' ? Buffer.from(value, 'utf8') : value, 'prompt');
+      return { held: secrets.names(id) };
+    },
+    'readiness.secrets': ({ id }) => ({ held: secrets.names(id) }),
+    'readiness.forget': ({ id, secret }) => {
+      secrets.forget(id, secret);
+      return { held: secrets.names(id) };
+    },
+  } satisfies Partial<Handlers>;
+}
+
+/** Results come as events; what goes wrong around the checks is reported as a notice. */
+async function check(
+  { secrets, options: { env, launcher }, publisher }: ReadinessHandlerDeps,
+  folder: DataFolder,
+  runbook: Runbook,
+  wanted: Pick<CheckRequest, 'only' | 'prove' | 'params'>,
+): Promise<void> {
+  const held = secrets.storeForCheck(runbook.front.id);
+  try {
+    const report = await runReadinessChecks(folder, {
+      ...wanted,
+      runbook,
+      secrets: held,
+      actor: 'engine',
+      env,
+      launcher,
+    });
+    publisher.emitWithHomeChange({ event: 'readiness.changed', report });
+  } catch (thrown) {
+    publisher.emit({ event: 'notice', level: 'attention', text: describeError(thrown) });
+  } finally {
+    held.forgetAll();
+  }
+}
+
+/** Of somebody who is enrolled under that name; of others nothing is known. */
+function rolesOf(people: People, name: string): { roles?: string[] } {
+  const person = people.list().find((one) => one.name === name.trim() && one.revoked_at === null);
+  return person === undefined ? {} : { roles: person.roles };
+}

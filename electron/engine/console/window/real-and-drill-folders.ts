@@ -1,0 +1,128 @@
+/** The two data folders behind a page: the laptop's own and, from its first use on, the First drill's. Which one is meant follows from a runbook or a run. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
+import type { RunSummary } from '../../../contract/run/summary.ts';
+import type { DataFolderOptions } from '../data-folder/folder-options.ts';
+import { openDataFolder, type DataFolder } from '../data-folder/open-data-folder.ts';
+import { firstDrillDataDir } from '../drill/first-drill.ts';
+import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
+import { openFirstDrill, type OpenedDrill } from '../drill/open-first-drill.ts';
+import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
+import type { LibraryEntry } from '../../runbooks/format/library.ts';
+
+export class RealAndDrillFolders {
+  readonly real: DataFolder;
+  readonly #options: DataFolderOptions;
+  readonly #opened: (folder: DataFolder) => void;
+  #drill: DataFolder | null = null;
+  #openingDrill: Promise<OpenedDrill> | null = null;
+
+  /**
+   * @param opened called with each folder as it is opened
+   * @throws EngineError as `openDataFolder` does
+   */
+  constructor(options: DataFolderOptions, opened: (folder: DataFolder) => void) {
+    this.#options = options;
+    this.#opened = opened;
+    this.real = openDataFolder(options);
+    opened(this.real);
+  }
+
+  all(): DataFolder[] {
+    const dataDir = firstDrillDataDir(this.#options.dataDir);
+    if (this.#drill === null && this.#openingDrill === null && existsSync(join(dataDir, 'journal.sqlite')))
+      this.#openFreeDrill(dataDir);
+    return this.#drill === null ? [this.real] : [this.real, this.#drill];
+  }
+
+  /** The First drill's folder, its material made; opened once, however many ask for it at the same time. */
+  async openDrill(): Promise<OpenedDrill> {
+    const opened = this.all()[1];
+    if (opened !== undefined && existsSync(join(opened.dataDir, 'lanterns'))) return { folder: opened, made: false };
+    this.#openingDrill ??= this.#makeDrill().finally(() => {
+      this.#openingDrill = null;
+    });
+    return this.#openingDrill;
+  }
+
+  /** To read: the laptop's own stands in for a drill that was never opened. */
+  ofRunbook(id: string): DataFolder {
+    return id === FIRST_DRILL_ID ? (this.all()[1] ?? this.real) : this.real;
+  }
+
+  /** To write: the First drill's is made where it is not there yet. */
+  async openForWrite(id: string): Promise<DataFolder> {
+    return id === FIRST_DRILL_ID ? (await this.openDrill()).folder : this.real;
+  }
+
+  findRun(run: string): DataFolder | null {
+    return this.all().find(({ runs }) => runs.has(run)) ?? null;
+  }
+
+  /** @throws EngineError `not-found` */
+  ofRun(run: string): DataFolder {
+    const found = this.findRun(run);
+    if (found === null)
+      throw new EngineError('not-found', `There is no run ${run}.`, { hint: 'To see all runs, run: blackstart runs' });
+    return found;
+  }
+
+  /** @throws EngineError `not-found`, `refused` */
+  findRunbook(id: string): LibraryEntry & { runbook: Runbook } {
+    return this.real.library.find(id);
+  }
+
+  listRunbooks(): Runbook[] {
+    return this.real.library.runbooks();
+  }
+
+  /** Newest first. */
+  listRunSummaries(): RunSummary[] {
+    return this.all()
+      .flatMap(({ runs }) => runs.summaries())
+      .sort((a, b) => compareCodeUnits(b.id, a.id));
+  }
+
+  /** Newest first; see `RunManager.latestSummaries`. */
+  listLatestRunSummaries(): RunSummary[] {
+    return this.all()
+      .flatMap(({ runs }) => runs.latestSummaries())
+      .sort((a, b) => compareCodeUnits(b.id, a.id));
+  }
+
+  /** Runs that this process owns. */
+  liveRuns(): LiveRun[] {
+    return this.all().flatMap(({ runs }) => runs.liveRuns());
+  }
+
+  async close(): Promise<void> {
+    await this.#openingDrill?.catch(() => undefined);
+    await this.#drill?.close();
+    await this.real.close();
+  }
+
+  /** While a terminal works on the drill, its folder is left out; everything else goes on. */
+  #openFreeDrill(dataDir: string): void {
+    try {
+      this.#adopt(openDataFolder({ ...this.#options, dataDir }));
+    } catch (thrown) {
+      if (!(thrown instanceof EngineError) || thrown.code !== 'locked') throw thrown;
+    }
+  }
+
+  #adopt(folder: DataFolder): DataFolder {
+    this.#drill = folder;
+    this.#opened(folder);
+    return folder;
+  }
+
+  async #makeDrill(): Promise<OpenedDrill> {
+    await this.#drill?.close();
+    this.#drill = null;
+    const { folder, made } = await openFirstDrill(this.#options);
+    return { folder: this.#adopt(folder), made };
+  }
+}

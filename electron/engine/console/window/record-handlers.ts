@@ -1,0 +1,116 @@
+/** The page's calls about the record and its reports, over the data folders that it can see and the runs that came from elsewhere. */
+import { EngineError } from '../../../contract/errors.ts';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
+import type { RecordMatch } from '../../../contract/record.ts';
+import type { ReplicationProgress } from '../../../contract/replication.ts';
+import type { Report } from '../../../contract/report.ts';
+import { readPrintedCheckpoint } from '../../record/witnesses/read-paper.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { readNamedFile } from '../../base/files/read-text-file.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import { writeReport } from '../../reports/run-report/write-report.ts';
+import type { Handlers } from './serve-page.ts';
+import { renderReport } from '../../reports/run-report/render-report.ts';
+
+export interface RecordHandlerDeps {
+  real: DataFolder;
+  clock: Clock;
+  /** Null for a run of none of them: it may have come from another laptop. */
+  folderOfRun(run: string): DataFolder | null;
+  /** The laptop's own first, then the First drill's. */
+  folders(): readonly DataFolder[];
+  /** While the record is copied elsewhere. */
+  onReplication(progress: ReplicationProgress): void;
+  /** Aborts when the console closes, which then waits for what is under way. */
+  closing: AbortSignal;
+  underWay(work: Promise<unknown>): void;
+}
+
+/** One replication at a time; it is the laptop's own record that is copied, never the First drill's. */
+function replicationHandlers({ real, onReplication, closing, underWay }: RecordHandlerDeps) {
+  let stop: AbortController | null = null;
+  return {
+    'record.replications': () => ({ replications: real.record.replications(), running: stop !== null }),
+    'record.replicate': async (request) => {
+      if (stop !== null)
+        throw new EngineError('refused', 'The record is already being copied.', {
+          hint: 'Wait until it has finished, or stop it first.',
+        });
+      stop = new AbortController();
+      try {
+        const work = real.record.replicate(request, {
+          signal: AbortSignal.any([stop.signal, closing]),
+          onProgress: onReplication,
+        });
+        underWay(work);
+        return await work;
+      } finally {
+        stop = null;
+      }
+    },
+    'record.replicate.stop': () => {
+      stop?.abort();
+      return {};
+    },
+  } satisfies Partial<Handlers>;
+}
+
+export function recordHandlers(host: RecordHandlerDeps) {
+  const { real, clock, folderOfRun } = host;
+  const own = (run: string): DataFolder => {
+    const folder = folderOfRun(run);
+    if (folder === null)
+      throw new EngineError('not-found', `Run ${run} is not from this laptop.`, {
+        hint: 'Complete and sign the report on the laptop that carried out the run.',
+      });
+    return folder;
+  };
+  const report = async (run: string): Promise<Report> =>
+    folderOfRun(run)?.reports.ofRun(run) ?? real.imported.report(run);
+  return {
+    'record.verify': async ({ anchors, run }) => {
+      const folder = run === undefined ? real : folderOfRun(run);
+      return folder === null ? real.imported.verification(run ?? '') : folder.record.verify(anchors ?? []);
+    },
+    'record.checkpoint': () => ({
+      ...real.journal.checkpoint('asked for in the window'),
+      at: new Date(clock.now()).toISOString(),
+    }),
+    'record.export': async ({ run, path }) => own(run).record.exportRun(run, path),
+    'record.match': async ({ text, path }) => matchAny(host, paperText(text, path)),
+    ...replicationHandlers(host),
+    'record.import': async ({ path }) => real.imported.add(path),
+    'record.imported': async () => ({ runs: (await real.imported.list()).map(({ imported }) => imported) }),
+    'report.status': ({ run }) => own(run).reports.status(own(run).runs.view(run)),
+    'report.complete': ({ run, ...completion }) => own(run).reports.complete(own(run).runs.view(run), completion),
+    'report.sign': async ({ run, ...request }) => own(run).reports.sign(own(run).runs.view(run), request),
+    'report.verify': ({ path }) => real.reports.verify(readNamedFile(path, SIZE_LIMITS.picture)),
+    'report.html': async ({ run }) => ({ html: renderReport(await report(run), 'html') }),
+    'report.write': async ({ run, format, path }) => {
+      writeReport(path, renderReport(await report(run), format));
+      return { path };
+    },
+  } satisfies Partial<Handlers>;
+}
+
+/** The First drill keeps a record of its own: a paper may be from either. */
+async function matchAny({ folders }: RecordHandlerDeps, text: string): Promise<RecordMatch> {
+  const matches: RecordMatch[] = [];
+  for (const folder of folders()) {
+    const match = await folder.record.match(text);
+    if (match.answer === 'matches') return match;
+    matches.push(match);
+  }
+  const [best] = [...matches.filter(({ answer }) => answer !== 'other-record'), ...matches];
+  if (best === undefined)
+    throw new EngineError('not-found', 'There is no record here.', {
+      hint: 'The record begins with the first run or check.',
+    });
+  return best;
+}
+
+function paperText(text: string | undefined, path: string | undefined): string {
+  if (text !== undefined && path === undefined) return text;
+  if (path !== undefined && text === undefined) return readPrintedCheckpoint(readNamedFile(path, SIZE_LIMITS.picture));
+  throw new EngineError('usage', 'Give the words or a file, not both.', { hint: 'Remove one of them.' });
+}

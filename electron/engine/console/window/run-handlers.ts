@@ -1,0 +1,51 @@
+/** The page's calls about runs and the people who operate them. */
+import { readStockInjects } from '../../recovery/tabletop/stock-injects.ts';
+import { resumeBeforeCommand, createPageRunView } from './resume-run.ts';
+import type { Handlers } from './serve-page.ts';
+import { systemsByRole } from '../../record/people/known-roles.ts';
+import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
+
+export function runHandlers(folders: RealAndDrillFolders, runbookDirs: readonly string[]) {
+  return {
+    'run.prepare': async (request) => (await folders.openForWrite(request.id)).runs.prepare(request),
+    'run.start': async (request) => ({
+      run: (await (await folders.openForWrite(request.id)).runs.start(request, 'step')).id,
+    }),
+    'run.correct-outage': (request) => folders.ofRun(request.run).runs.correctOutageTime(request),
+    'run.list': () => ({ runs: folders.listRunSummaries() }),
+    'run.view': ({ run }) => createPageRunView(folders.ofRun(run).runs, run),
+    'run.resume': async ({ run, operator, passphrase, runbook }) => {
+      const { runs } = folders.ofRun(run);
+      await runs.resume(run, { operator, passphrase, pace: 'step', runbook });
+      return createPageRunView(runs, run);
+    },
+    'run.command': async ({ run, command }) => {
+      const { runs } = folders.ofRun(run);
+      await resumeBeforeCommand(runs, run);
+      return runs.executeCommand(run, command);
+    },
+    'tabletop.stock': () => ({ injects: readStockInjects(runbookDirs) }),
+    'run.output': ({ run, step, offset, length }) => {
+      const found = folders.ofRun(run).runs.readOutput(run, step, offset, length);
+      return { ...found, bytes: Uint8Array.from(found.bytes) };
+    },
+  } satisfies Partial<Handlers>;
+}
+
+export function peopleHandlers(folders: RealAndDrillFolders, changed: () => void) {
+  const { people } = folders.real;
+  return {
+    'people.list': ({ run }) => ({ people: (run === undefined ? people : folders.ofRun(run).people).list() }),
+    'people.roles': () => ({ roles: systemsByRole(folders.real.library.inUse.runbooks()) }),
+    'people.enroll': async (enrolment) => people.enroll(enrolment).finally(changed),
+    'people.endorse': async ({ id, by, passphrase }) => {
+      await people.endorse(id, by, passphrase);
+      return {};
+    },
+    'people.revoke': async ({ id }) => {
+      await people.revoke(id);
+      changed();
+      return {};
+    },
+  } satisfies Partial<Handlers>;
+}

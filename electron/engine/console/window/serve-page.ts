@@ -1,0 +1,162 @@
+/**
+ * The engine's side of a page's port: calls are read by the contract's schemas and answered, events go out in batches.
+ * A page is not trusted: whatever is invalid is refused with a plain error, and the engine goes on.
+ */
+import type { z } from 'zod';
+import { EngineError, toEnvelope } from '../../../contract/errors.ts';
+import type { Greeting } from '../../../contract/home.ts';
+import { METHODS, type EngineEvent, type MethodName } from '../../../contract/methods.ts';
+import { Request, type Port } from '../../../contract/rpc.ts';
+
+type Params = { [M in MethodName]: z.output<(typeof METHODS)[M]['params']> };
+type Result<M extends MethodName> = z.input<(typeof METHODS)[M]['result']>;
+
+/** For each method of the contract, the function that answers it. */
+export type Handlers = { readonly [M in MethodName]: (params: Params[M]) => Result<M> | Promise<Result<M>> };
+
+/** What a page can reach. */
+export interface PageEngine {
+  readonly handlers: Handlers;
+  /** What a page is told before it asks. */
+  greeting(): Promise<Greeting>;
+  subscribe(listener: (event: EngineEvent) => void): () => void;
+}
+
+/** How pages are told what happens. */
+export interface EventPublisher {
+  emit(event: EngineEvent): void;
+  /** An event that changes Home as well. */
+  emitWithHomeChange(event: EngineEvent): void;
+}
+
+/** Calls in flight of one page; a page that asks more than that has lost its mind. */
+const MAX_IN_FLIGHT = 256;
+/** Output bytes per batch; the page fetches what it misses by offset. */
+const MAX_OUTPUT = 256 * 1024;
+/** One batch a frame. */
+const FRAME_MS = 16;
+
+/** Invalid parameters are refused before the handler is called. */
+export async function callHandler<M extends MethodName>(
+  handlers: Pick<Handlers, M>,
+  method: M,
+  raw: unknown,
+): Promise<unknown> {
+  const schemas: { [N in MethodName]: { params: z.ZodType<Params[N]> } } = METHODS;
+  const handler: Handlers[M] = handlers[method];
+  const read = schemas[method].params.safeParse(raw);
+  if (read.success) return handler(read.data);
+  const issue = read.error.issues[0];
+  throw new EngineError('usage', `Invalid parameters (${[issue?.path.join('.'), issue?.message].join(' ').trim()}).`, {
+    hint: 'Correct what you entered, then try again.',
+  });
+}
+
+function isMethod(name: string): name is MethodName {
+  return Object.hasOwn(METHODS, name);
+}
+
+/** Serves one page until `closed` aborts. */
+export function servePage(port: Port, closed: AbortSignal, engine: PageEngine): void {
+  let inFlight = 0;
+  const post = (frame: Parameters<Port['post']>[0]): void => {
+    if (!closed.aborted) port.post(frame);
+  };
+  port.onFrame((frame) => {
+    const request = Request.safeParse(frame);
+    if (!request.success) return; // it has no id, so nobody waits for an answer
+    const { id, method, params } = request.data;
+    if (inFlight >= MAX_IN_FLIGHT) {
+      post({
+        id,
+        error: { code: 'usage', message: 'Too many requests at once.', hint: 'Wait a moment, then try again.' },
+      });
+      return;
+    }
+    inFlight += 1;
+    void reply(engine.handlers, method, params)
+      .then(
+        (result) => post({ id, result }),
+        (thrown: unknown) => post({ id, error: toEnvelope(thrown) }),
+      )
+      .finally(() => {
+        inFlight -= 1;
+      });
+  });
+  const stop = batchEvents(engine, (events) => post({ events }));
+  void engine
+    .greeting()
+    .catch((): Greeting => ({ event: 'greeting', home: null }))
+    .then((greeting) => post({ events: [greeting] }));
+  closed.addEventListener('abort', stop, { once: true });
+}
+
+async function reply(handlers: Handlers, method: string, params: unknown): Promise<unknown> {
+  if (!isMethod(method))
+    throw new EngineError('not-found', `There is no method "${method.slice(0, 64)}".`, {
+      hint: 'Close the window and open it again.',
+    });
+  return callHandler(handlers, method, params);
+}
+
+/** Collects events for one frame; of several views of the same thing only the newest travels. */
+function batchEvents(engine: PageEngine, send: (events: EngineEvent[]) => void): () => void {
+  let batch = new Map<string, EngineEvent>();
+  let timer: NodeJS.Timeout | undefined;
+  const flush = (): void => {
+    timer = undefined;
+    const events = [...batch.values()];
+    batch = new Map();
+    send(events);
+  };
+  const unsubscribe = engine.subscribe((event) => {
+    addToBatch(batch, event);
+    timer ??= setTimeout(flush, FRAME_MS);
+  });
+  return () => {
+    unsubscribe();
+    clearTimeout(timer);
+  };
+}
+
+function addToBatch(batch: Map<string, EngineEvent>, event: EngineEvent): void {
+  const key = keyOf(event, batch.size);
+  const earlier = batch.get(key);
+  batch.delete(key); // so that the newest stands last
+  batch.set(key, earlier?.event === 'run.output' && event.event === 'run.output' ? joined(earlier, event) : event);
+}
+
+function keyOf(event: EngineEvent, place: number): string {
+  switch (event.event) {
+    case 'run.changed':
+      return `run ${event.run}`;
+    case 'run.output':
+      return `output ${event.run} ${event.step}`;
+    case 'readiness.progress':
+      return `progress ${event.progress.runbook} ${event.progress.check}`;
+    case 'readiness.changed':
+      return `readiness ${event.report.runbook.id}`;
+    case 'prove.changed':
+    case 'home.changed':
+    case 'runbooks.changed':
+    case 'greeting':
+    case 'kit.progress':
+    case 'replication.progress':
+    case 'escrow.changed':
+      return event.event;
+    case 'notice':
+      return `notice ${place} ${event.text}`;
+  }
+}
+
+type Output = Extract<EngineEvent, { event: 'run.output' }>;
+
+/** Two pieces of one output as one; under a flood the older part is left out, and the offset says so. */
+function joined(earlier: Output, later: Output): Output {
+  if (earlier.offset + earlier.bytes.length !== later.offset) return later;
+  const bytes = new Uint8Array(earlier.bytes.length + later.bytes.length);
+  bytes.set(earlier.bytes);
+  bytes.set(later.bytes, earlier.bytes.length);
+  const excess = Math.max(0, bytes.length - MAX_OUTPUT);
+  return { ...later, offset: earlier.offset + excess, bytes: bytes.subarray(excess) };
+}

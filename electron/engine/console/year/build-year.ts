@@ -1,0 +1,73 @@
+/** The tests of a period, and what is missing among them. Pure. */
+import type { Runbook } from '../../../contract/runbook.ts';
+import { addPeriod } from '../../../contract/scalars.ts';
+import type { RecordedTest, TestKind, YearReport } from '../../../contract/year.ts';
+import { KIND_OF_DRILL } from './recorded-tests.ts';
+import { REQUIREMENTS, TEST_NAMES } from './requirements.ts';
+
+export type ReportPeriod = Pick<YearReport, 'from' | 'to'>;
+type Gap = YearReport['gaps'][number];
+
+export const REQUIRED_KINDS = ['restore', 'recovery', 'exercise'] as const;
+export const dayOf = ({ at }: RecordedTest): string => at.slice(0, 10);
+export const isCounted = ({ not_counted }: RecordedTest): boolean => not_counted === null;
+
+/** @param all the oldest first */
+export function buildYear(all: readonly RecordedTest[], own: readonly Runbook[], period: ReportPeriod): YearReport {
+  const soFar = all.filter((test) => dayOf(test) <= period.to);
+  const tests = soFar.filter((test) => dayOf(test) >= period.from);
+  const counted = tests.filter(isCounted);
+  const passed = counted.filter(({ result }) => result === 'passed');
+  // Also those that were tested only before the period.
+  const tested = soFar.filter(({ kind, not_counted }) => kind !== 'key' && not_counted !== 'example');
+  const systems = [...new Set([...own.map(({ front }) => front), ...tested].map(({ system }) => system))].sort();
+  const untested = REQUIRED_KINDS.flatMap((kind) =>
+    (systems.length === 0 ? ['any system'] : systems)
+      .filter((system) => !passed.some((test) => test.kind === kind && test.system === system))
+      .map((system) => ({ kind, system, text: `No ${TEST_NAMES[kind]} passed.` })),
+  );
+  const gaps = [
+    ...untested,
+    ...openFailures(counted),
+    ...own.flatMap((runbook) => missedDrills(runbook, passed, period)),
+  ];
+  return { ...period, systems, requirements: REQUIREMENTS, tests, gaps };
+}
+
+function openFailures(tests: readonly RecordedTest[]): Gap[] {
+  const last = new Map(
+    tests.filter(({ result }) => result !== 'inconclusive').map((test) => [`${test.kind} ${test.subject}`, test]),
+  );
+  return [...last.values()]
+    .filter(({ result }) => result === 'failed')
+    .map((test) => ({
+      kind: test.kind,
+      system: test.system,
+      text: `“${test.title}” failed on ${dayOf(test)}, and no later test of it passed.`,
+    }));
+}
+
+function missedDrills({ front }: Runbook, passed: readonly RecordedTest[], { from, to }: ReportPeriod): Gap[] {
+  return (front.drills ?? []).flatMap(({ kind: drill, every, title }) => {
+    const kind: TestKind = KIND_OF_DRILL[drill];
+    if (every === undefined || kind === 'key') return [];
+    // As in the calendar, a rehearsal also holds a restore test.
+    const held = passed.filter((test) =>
+      test.kind === 'restore'
+        ? kind === 'restore' && test.system === front.system
+        : test.subject === front.id && (test.kind === 'exercise') === (kind === 'exercise'),
+    );
+    const days = [from, ...held.map(dayOf)];
+    const spans = days.flatMap((day, index) => {
+      const next = days[index + 1] ?? to;
+      return addPeriod(new Date(day), every).getTime() < Date.parse(next) ? `${day} and ${next}` : [];
+    });
+    return spans.length === 0
+      ? []
+      : {
+          kind,
+          system: front.system,
+          text: `“${title}” is due every ${every}. None passed between ${spans.join(', or ')}.`,
+        };
+  });
+}

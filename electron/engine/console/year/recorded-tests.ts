@@ -1,0 +1,188 @@
+/** Every test that this laptop knows of, in one shape. */
+import { join, sep } from 'node:path';
+import { z } from 'zod';
+import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
+import type { RunView } from '../../../contract/run.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { RecordedTest, TestKind } from '../../../contract/year.ts';
+import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import { PROOF_STARTED } from '../../proof/prove/read-proofs.ts';
+import { isRestoredLevel } from '../../proof/readiness/backup/ladder.ts';
+import { CheckRecorded } from '../../proof/readiness/recorded-checks.ts';
+import { readReportedRun } from '../../reports/run-report/read-report.ts';
+import { isExample } from '../../runbooks/format/examples.ts';
+import { runbooksIn } from '../../runbooks/format/library.ts';
+import { findInstallation } from '../../base/tool/installation.ts';
+
+export const KIND_OF_DRILL = {
+  'restore-test': 'restore',
+  rehearsal: 'recovery',
+  tabletop: 'exercise',
+  escrow: 'key',
+} as const satisfies Record<string, TestKind>;
+
+const RUN_TITLES = { live: 'Live recovery', rehearsal: 'Rehearsal', tabletop: 'Tabletop' };
+const NOBODY = 'not recorded';
+const ProofStarted = z.object({
+  id: z.string(),
+  name: z.string(),
+  copy: z.string(),
+  at: z.string(),
+  by: z.string(),
+  runbook: z.string().nullable(),
+});
+
+interface Sources {
+  folder: DataFolderReader;
+  clock: Clock;
+  own: Runbook[];
+  /** By id too, because an earlier version may have been installed in another folder. */
+  exampleIds: ReadonlySet<string>;
+}
+
+export function readRecordedTests(folder: DataFolderReader, clock: Clock): { tests: RecordedTest[]; own: Runbook[] } {
+  const entries = folder.library.list();
+  const examples = entries.filter((entry) => isExample(entry) || isOfManual(entry.path));
+  const own = entries.filter((entry) => !examples.includes(entry)).flatMap(runbooksIn);
+  const exampleIds = new Set([FIRST_DRILL_ID, ...examples.flatMap(runbooksIn).map(({ front }) => front.id)]);
+  const sources = { folder, clock, own, exampleIds };
+  const runs = folder.runs.views().map((view) => ofRun(view, sources));
+  const tests = [...restores(sources), ...runs, ...keyVerifications(folder), ...own.flatMap(ofHistory)];
+  return { own, tests: tests.sort((a, b) => Date.parse(a.at) - Date.parse(b.at)) };
+}
+
+function isOfManual(path: unknown): boolean {
+  return typeof path === 'string' && path.startsWith(join(findInstallation().runbooks, '..', 'docs', 'examples', sep));
+}
+
+function resultOf(outcome: string | undefined, level: unknown): RecordedTest['result'] {
+  if (outcome === 'fail') return 'failed';
+  return (outcome === 'pass' || outcome === 'warn') && isRestoredLevel(level) ? 'passed' : 'inconclusive';
+}
+
+/** Proofs by their starts, so that one that was stopped is listed too. */
+function restores({ folder, own, exampleIds }: Sources): RecordedTest[] {
+  const systemOf = (id: string | undefined): string | undefined =>
+    own.find(({ front }) => front.id === id)?.front.system;
+  const proofs = new Map(folder.proofs.list().map((proof) => [proof.id, proof]));
+  const starts = [...folder.journal.events({ types: [PROOF_STARTED] })].map(({ data, wall }) => ({
+    ...ProofStarted.parse(data),
+    wall,
+  }));
+  const checks = [...folder.journal.events({ types: ['check.result'] })].map((event) => ({
+    ...event,
+    ...CheckRecorded.parse(event.data),
+  }));
+  // The first proof of a backup comes before its runbook.
+  const runbookOf = new Map(starts.flatMap(({ at, runbook }) => (runbook === null ? [] : [[at, runbook] as const])));
+  const patternOf = new Map<string, string>();
+  for (const { runbook, check, evidence } of checks) {
+    const pattern = typeof evidence['proof'] === 'string' ? proofs.get(evidence['proof'])?.backup.pattern : undefined;
+    if (pattern === undefined) continue;
+    runbookOf.set(pattern, runbook);
+    patternOf.set(`${runbook}/${check}`, pattern);
+  }
+  const proven = starts.map(({ id, name, copy, at, by, wall }): RecordedTest => {
+    const proof = proofs.get(id);
+    const isOlder = proof !== undefined && proof.choice.by !== 'newest';
+    return {
+      kind: 'restore',
+      system: systemOf(runbookOf.get(at)) ?? name,
+      subject: isOlder ? `${at} ${copy}` : at,
+      title: `Restore of ${copy}${proof?.choice.by === 'auditor' ? ', chosen by the auditor' : ''}`,
+      at: wall,
+      by,
+      result: resultOf(proof?.outcome, proof?.level),
+      detail: proof?.summary ?? 'The record has no result of it.',
+      reference: `proof ${id}`,
+      not_counted: isOfManual(at) || exampleIds.has(runbookOf.get(at) ?? '') ? 'example' : null,
+    };
+  });
+  const checked = checks
+    .filter(({ evidence }) => isRestoredLevel(evidence['wanted']) && evidence['proof'] === undefined)
+    .map(({ runbook, check, outcome, summary, evidence, wall, actor, seq }): RecordedTest => ({
+      kind: 'restore',
+      system: systemOf(runbook) ?? runbook,
+      subject: patternOf.get(`${runbook}/${check}`) ?? `${runbook}/${check}`,
+      title: `Check ${runbook}/${check}`,
+      at: wall,
+      by: /^person\/(.+)/u.exec(actor)?.[1] ?? NOBODY,
+      result: resultOf(outcome, evidence['level']),
+      detail: summary,
+      reference: `entry ${seq}`,
+      not_counted: exampleIds.has(runbook) || isOfManual(evidence['path']) ? 'example' : null,
+    }));
+  return [...proven, ...checked];
+}
+
+function ofRun(view: RunView, { folder, clock, exampleIds }: Sources): RecordedTest {
+  // The runbook as it was then: a later edit does not make an emulation count.
+  const { runbook, events } = readReportedRun(
+    { reader: folder.journal, dataDir: folder.dataDir, clock, device: null },
+    view,
+  );
+  const { front, path } = runbook;
+  const { results, people, execution } = folder.reports.ofRun(view.id);
+  const isTabletop = view.mode === 'tabletop';
+  const isCarriedOut =
+    view.rto.achieved_s !== null &&
+    execution.some(({ verdict }) => verdict === 'pass') &&
+    execution.every(({ verdict }) => verdict !== 'fail');
+  const isPassed = view.state === 'succeeded' && (isTabletop ? results.met === true : isCarriedOut);
+  const hasFailed =
+    results.met === false ||
+    (!isTabletop && view.steps.some(({ state }) => state === 'failed') && view.state !== 'succeeded');
+  return {
+    kind: isTabletop ? 'exercise' : 'recovery',
+    system: front.system,
+    subject: front.id,
+    title: `${RUN_TITLES[view.mode]}: ${front.title}`,
+    at: view.finished_at ?? events[0]?.wall ?? '',
+    by: people.flatMap(({ part, name }) => (part === 'operator' ? name : [])).join(', ') || NOBODY,
+    result: hasFailed ? 'failed' : isPassed ? 'passed' : 'inconclusive',
+    detail: results.verdict,
+    reference: `run ${view.id}`,
+    not_counted:
+      exampleIds.has(front.id) || isExample({ path, runbook }) || isOfManual(path)
+        ? 'example'
+        : whyOnlyPractice(view, runbook),
+  };
+}
+
+/** Saving a proof rehearses its draft by itself, which is no test of a recovery plan. */
+function whyOnlyPractice({ mode }: RunView, { front }: Runbook): RecordedTest['not_counted'] {
+  if (mode !== 'rehearsal') return null;
+  if (front.rehearsal_emulates !== undefined) return 'emulated';
+  return front.draft === true ? 'draft runbook' : null;
+}
+
+function keyVerifications(folder: DataFolderReader): RecordedTest[] {
+  return folder.escrow().view.history.map(({ id, at, key, ok, result, signatures }) => ({
+    kind: 'key',
+    system: key,
+    subject: key,
+    title: `Verification of the key ${key}`,
+    at,
+    by: signatures.map(({ name }) => name).join(', ') || NOBODY,
+    result: ok ? 'passed' : 'failed',
+    detail: result,
+    reference: `verification ${id}`,
+    not_counted: null,
+  }));
+}
+
+function ofHistory({ front }: Runbook): RecordedTest[] {
+  return (front.history ?? []).map(({ test, date, status }) => ({
+    kind: KIND_OF_DRILL[front.drills?.find(({ title }) => title === test)?.kind ?? 'rehearsal'],
+    system: front.system,
+    subject: front.id,
+    title: test,
+    at: `${date}T00:00:00.000Z`,
+    by: NOBODY,
+    result: 'inconclusive',
+    detail: `The runbook says: ${status}`,
+    reference: `runbook ${front.id}`,
+    not_counted: 'entered in a runbook',
+  }));
+}

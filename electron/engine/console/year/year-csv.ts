@@ -1,0 +1,23 @@
+/** A row for each requirement with each of its tests and gaps; then the tests that stand under none. */
+import { stringify } from 'csv-stringify/sync';
+import type { YearReport } from '../../../contract/year.ts';
+import { isCounted } from './build-year.ts';
+
+const COLUMNS = ['framework', 'clause', 'asks', 'kind', 'system', 'test', 'at', 'by', 'result', 'detail', 'reference'];
+
+export function yearCsv({ requirements, tests, gaps }: YearReport): string {
+  const entries = [
+    ...tests.filter(isCounted).map((test) => ({ ...test, test: test.title })),
+    ...gaps.map((gap) => ({ ...gap, result: 'gap', detail: gap.text })),
+  ];
+  const rows = [
+    ...requirements.flatMap((requirement) =>
+      entries.filter(({ kind }) => kind === requirement.kind).map((entry) => ({ ...requirement, ...entry })),
+    ),
+    ...entries.filter((entry) => !requirements.some(({ kind }) => kind === entry.kind)),
+    ...tests.flatMap((test) =>
+      test.not_counted === null ? [] : { ...test, test: test.title, result: `not counted: ${test.not_counted}` },
+    ),
+  ];
+  return stringify(rows, { header: true, columns: COLUMNS, escape_formulas: true, record_delimiter: 'windows' });
+}

@@ -1,0 +1,153 @@
+/** The year as a signed page: requirements, months and gaps on the first sheet, the tests after it. */
+import type { Element } from 'hast';
+import { h } from 'hastscript';
+import { capitalize, pluralize } from '../../../contract/wording.ts';
+import type { RecordedTest, TestKind, YearReport } from '../../../contract/year.ts';
+import { statusMark } from '../../base/document/block.ts';
+import { sheetHeader } from '../../base/document/sheet.ts';
+import type { Journal } from '../../record/journal/journal.ts';
+import { section, signPaper, status, table } from '../../reports/signed-pages/paper.ts';
+import { groupBy } from '../../proof/prove/group-by.ts';
+import { dayOf, isCounted, REQUIRED_KINDS } from './build-year.ts';
+import { EDITIONS, NO_CLAIM, TEST_NAMES } from './requirements.ts';
+
+const CSS = `
+.clauses td:first-child{font-weight:600;width:5.5rem} .clauses td:last-child{width:12rem} .clauses p{margin:0} .clauses b{font-weight:600}
+.months{font-size:10.5px} .months :is(td,th):not(:first-child){text-align:center;padding-right:0;white-space:normal} .months span{display:block} .months td:first-child{white-space:nowrap}
+.gaps td:first-child{font-weight:550;width:26%} .gaps td,.tests td:nth-child(3){overflow-wrap:anywhere}
+.tests{font-size:11px} .tests p{margin:0} .tests td:first-child{width:5rem} .editions{font-size:10.5px}
+`;
+const TONES = { passed: 'good', failed: 'bad', inconclusive: 'care' } as const;
+const MOST_GAPS = 7;
+/** A year that does not begin on the first of a month touches thirteen. */
+const MOST_MONTHS = 13;
+
+export function summariseYear({ tests, systems, gaps }: YearReport): string {
+  const counted = tests.filter(isCounted);
+  const results = Object.keys(TONES).map(
+    (result) => `${counted.filter((test) => test.result === result).length} ${result}`,
+  );
+  const left = [...groupBy(tests, ({ not_counted }) => not_counted)].flatMap(([why, { length }]) =>
+    why === null ? [] : `${length} (${why})`,
+  );
+  return `${pluralize(counted.length, 'test', 'tests')} of ${pluralize(systems.length, 'system', 'systems')}: ${results.join(', ')}. ${pluralize(gaps.length, 'gap', 'gaps')}.${left.length === 0 ? '' : ` Not counted: ${left.join(', ')}.`}`;
+}
+
+/** @throws EngineError `waiting` while this laptop's key is locked */
+export function signYearPage(journal: Journal, year: YearReport): string {
+  const title = `Recovery tests, ${year.from} to ${year.to}`;
+  const gaps = [...groupBy(year.gaps, ({ text }) => text)].map(([text, same]) => [
+    same.map(({ system }) => system).join(', '),
+    text,
+  ]);
+  const gapTable = (rows: string[][]): Element => table('gaps', ['System', 'What is missing'], rows);
+  const moreGaps = gaps.slice(MOST_GAPS);
+  const body = [
+    sheetHeader(title, summariseYear(year)),
+    h('p.finding', NO_CLAIM),
+    section('Requirements and tests', [
+      table(
+        'clauses',
+        ['Test', 'Asked for by', 'In this period'],
+        REQUIRED_KINDS.map((kind) => requirementRow(year, kind)),
+      ),
+      h('p.quiet.editions', EDITIONS),
+    ]),
+    section('When tests passed (✓) and failed (×)', [monthTable(year)]),
+    section('Gaps', [
+      gaps.length === 0
+        ? h('p', 'None was found for the systems that this laptop knows.')
+        : gapTable(gaps.slice(0, MOST_GAPS)),
+      ...(moreGaps.length === 0 ? [] : [h('p.bad', `${moreGaps.length} more on the next sheet.`)]),
+    ]),
+  ];
+  const appendix = [
+    ...(moreGaps.length === 0 ? [] : [section('More gaps', [gapTable(moreGaps)])]),
+    ...testList('The tests', year.tests.filter(isCounted)),
+    ...testList(
+      'Not counted',
+      year.tests.filter((test) => !isCounted(test)),
+    ),
+  ];
+  return signPaper(journal, { title, body, appendix, css: CSS });
+}
+
+function requirementRow({ requirements, tests, gaps }: YearReport, kind: TestKind): (string | Element)[] {
+  const clauses = requirements
+    .filter((one) => one.kind === kind)
+    .map(({ framework, clause, asks }) => h('p', [h('b', `${framework} ${clause}`), ` ${asks}`]));
+  const held = tests.filter((test) => test.kind === kind && isCounted(test));
+  const last = held.at(-1);
+  const open = gaps.filter((gap) => gap.kind === kind).length;
+  const found = [
+    h('p', [
+      status(
+        open === 0
+          ? statusMark('good', 'Each system at least once')
+          : statusMark('bad', pluralize(open, 'gap', 'gaps')),
+      ),
+    ]),
+    h(
+      'p',
+      last === undefined
+        ? 'No test'
+        : `${held.filter(({ result }) => result === 'passed').length} of ${held.length} passed`,
+    ),
+    ...(last === undefined
+      ? []
+      : [h('p.quiet', `Last: ${dayOf(last)}, ${last.result}`), h('p.quiet', `By: ${last.by}`)]),
+  ];
+  return [capitalize(TEST_NAMES[kind]), h('div', clauses), h('div', found)];
+}
+
+function monthTable({ from, to, tests }: YearReport): Element {
+  const months: string[] = [];
+  for (const day = new Date(from.slice(0, 7)); day <= new Date(to); day.setUTCMonth(day.getUTCMonth() + 1))
+    months.push(day.toISOString().slice(0, 7));
+  const isByYear = months.length > MOST_MONTHS;
+  const columns = isByYear ? [...new Set(months.map((month) => month.slice(0, 4)))] : months;
+  const cell = (kind: TestKind, column: string): Element => {
+    const marks = (['passed', 'failed'] as const).flatMap((result) => {
+      const { length } = tests.filter(
+        (test) => isCounted(test) && test.kind === kind && test.result === result && test.at.startsWith(column),
+      );
+      return length === 0 ? [] : status(statusMark(TONES[result], String(length)));
+    });
+    return marks.length === 0 ? h('span.quiet', '–') : h('div', marks);
+  };
+  const labels = isByYear
+    ? columns
+    : columns.map((month) => new Date(month).toLocaleString('en-US', { month: 'short', timeZone: 'UTC' }));
+  return table(
+    'months',
+    ['Test', ...labels],
+    REQUIRED_KINDS.map((kind) => [capitalize(TEST_NAMES[kind]), ...columns.map((column) => cell(kind, column))]),
+  );
+}
+
+/** The restores of a backup that passed in one month are one row, or nightly proofs would fill many sheets. */
+function testList(title: string, tests: readonly RecordedTest[]): Element[] {
+  const groups = groupBy(tests, (test) =>
+    test.kind === 'restore' && test.result === 'passed' ? `${test.subject} ${test.by} ${test.at.slice(0, 7)}` : test,
+  );
+  const rows = [...groups.values()].flatMap(([test, ...later]) => {
+    if (test === undefined) return [];
+    const last = later.at(-1);
+    const what = [
+      h('p', last === undefined ? test.title : `${test.title}, and ${later.length} more until ${dayOf(last)}`),
+      h('p.quiet', `${test.detail} (${test.reference})`),
+    ];
+    return [
+      [
+        dayOf(test),
+        test.system,
+        h('div', what),
+        test.by,
+        test.not_counted ?? status(statusMark(TONES[test.result], test.result)),
+      ],
+    ];
+  });
+  return rows.length === 0
+    ? []
+    : [section(title, [table('tests', ['Day (UTC)', 'System', 'Test', 'By', 'Result'], rows)])];
+}

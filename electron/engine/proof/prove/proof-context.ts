@@ -1,0 +1,121 @@
+/** What the readers of backups need, for a backup that no runbook describes: its secrets, the toolbox and a scratch folder. */
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import type { BackupEngine } from '../../../contract/check.ts';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
+import type { BackupSource } from '../../../contract/prove.ts';
+import { namesInFolder } from '../../base/files/file-access.ts';
+import { readNamedFile } from '../../base/files/read-text-file.ts';
+import { normalizeSecret } from '../../base/files/typed-secret.ts';
+import type { Journal } from '../../record/journal/journal.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import { removeLeftoverScratchFolders } from '../readiness/postgres/scratch-folder.ts';
+import type { BackupProbe, ProbeContext } from '../readiness/probe.ts';
+import { pickAwsVariables, withToolbox } from '../readiness/readiness.ts';
+import { createRedactor } from '../../base/secrets/create-redactor.ts';
+import type { Keychain } from '../../base/secrets/keychain.ts';
+import { proxyPasswordSecrets } from '../../base/secrets/proxy-secrets.ts';
+import { createSecretStore } from '../../base/secrets/secret-store.ts';
+import type { SecretStore } from '../../base/secrets/secret.ts';
+import { toolEnvironment } from '../../base/tool/environment.ts';
+import { removeWhenKilled } from '../../base/tool/remove-when-killed.ts';
+import {
+  createTemporaryFolder,
+  removeAfter,
+  removeLeftoverTemporaryFolders,
+} from '../../base/tool/temporary-folder.ts';
+import type { RunTool } from '../../base/tool/tool.ts';
+
+/** The name of the passphrase or key that opens the backup. */
+export const BACKUP_SECRET = 'backup_key';
+
+export interface ProofDeps {
+  clock: Clock;
+  runTool: RunTool;
+  journal: Journal;
+  dataDir: string;
+  nodePath: string;
+  /** The engine's own environment. */
+  env: Readonly<Record<string, string | undefined>>;
+  keychain: Keychain;
+}
+
+export interface BackupAccess {
+  /** A passphrase, or the text of a key. It is copied; the caller overwrites its own. */
+  passphrase?: Uint8Array | string | undefined;
+  /** Those that `key` and `source.credentials` name. */
+  secrets?: SecretStore | undefined;
+  signal?: AbortSignal | undefined;
+}
+
+export async function withProofContext<T>(
+  deps: Omit<ProofDeps, 'journal'>,
+  source: BackupSource,
+  access: BackupAccess,
+  work: (context: ProbeContext) => Promise<T>,
+): Promise<T> {
+  const { clock, runTool, dataDir, nodePath, keychain } = deps;
+  const env = toolEnvironment(deps.env, []);
+  const scratchDir = join(dataDir, 'scratch');
+  const secrets = createSecretStore();
+  try {
+    takeSecrets(secrets, source, access, deps.env);
+    const redactor = createRedactor([...secrets.all(), ...proxyPasswordSecrets(env)]);
+    const context: ProbeContext = {
+      clock,
+      runTool,
+      dataDir,
+      nodePath,
+      keychain,
+      scratchDir,
+      secrets,
+      redactor,
+      env: withToolbox(env, dataDir),
+      credentialsEnv: { ...pickAwsVariables(deps.env), ...env },
+      marker: `prove/${process.pid}`,
+      resolve: (path) => resolve(path),
+      progress: () => {},
+      signal: access.signal ?? new AbortController().signal,
+    };
+    // the empty folder tells the next start that a proof did not end, wherever its data lies
+    const marked = (): Promise<T> => removeAfter(createTemporaryFolder(scratchDir), () => work(context));
+    return await removeWhenKilled(['/dev/shm', '/tmp', tmpdir(), scratchDir], marked).finally(() => redactor.forget());
+  } finally {
+    secrets.forgetAll();
+  }
+}
+
+/** What a killed process or a power cut left of restored data. */
+export function removeLeftoverData(dataDir: string): void {
+  const scratchDir = join(dataDir, 'scratch');
+  if (namesInFolder(scratchDir).length === 0) return;
+  removeLeftoverScratchFolders(scratchDir);
+  removeLeftoverTemporaryFolders(scratchDir);
+}
+
+/** The check that a runbook would hold for this source. */
+export function probeFor(
+  { at, endpoint, credentials, database, stanza }: BackupSource,
+  engine: BackupEngine,
+): BackupProbe {
+  return { kind: 'backup', engine, level: 'listed', at, endpoint, credentials, database, stanza };
+}
+
+function takeSecrets(secrets: SecretStore, source: BackupSource, access: BackupAccess, env: ProofDeps['env']): void {
+  for (const one of access.secrets?.all() ?? []) secrets.put(one.name, Buffer.from(one.bytes()), one.source);
+  const { key_file: keyFile, passphrase_file: file, passphrase_env: variable } = source;
+  if (keyFile !== undefined) {
+    const key = readNamedFile(keyFile, SIZE_LIMITS.secret);
+    // a binary OpenPGP key may end in the byte of a new line
+    secrets.put(
+      BACKUP_SECRET,
+      [0x94, 0x95, 0xc5].includes(key[0] ?? 0) ? key : normalizeSecret(key),
+      `file ${keyFile}`,
+    );
+  }
+  const passphrase =
+    access.passphrase ?? (file === undefined ? env[variable ?? ''] : readNamedFile(file, SIZE_LIMITS.secret));
+  if (passphrase === undefined || passphrase.length === 0) return;
+  const name = keyFile === undefined ? BACKUP_SECRET : `${BACKUP_SECRET}_passphrase`;
+  secrets.put(name, normalizeSecret(Buffer.from(passphrase)), 'passphrase');
+}

@@ -1,0 +1,113 @@
+/** Proves backups that need no runbook, and records each proof: the choice of the copy before, the counts after. */
+import { randomBytes } from 'node:crypto';
+import { EngineError } from '../../../contract/errors.ts';
+import { BackupProof, type BackupSource, type DatedCopy, type RecognisedBackup } from '../../../contract/prove.ts';
+import { ProofLevel } from '../../../contract/vocabulary.ts';
+import { toSentence } from '../../../contract/wording.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import type { ProbeContext } from '../readiness/probe.ts';
+import { type BackupAccess, type ProofDeps, removeLeftoverData, withProofContext } from './proof-context.ts';
+import { findProof, PROOF_ENDED, PROOF_STARTED, readProofs } from './read-proofs.ts';
+import { recogniseBackup } from './recognise.ts';
+import { type ProofRequest, restoreCopy } from './restore-copy.ts';
+
+export type { ProofRequest } from './restore-copy.ts';
+
+export class BackupProofs {
+  readonly #deps: ProofDeps;
+
+  constructor(deps: ProofDeps) {
+    this.#deps = deps;
+    // a folder that cannot be removed must not keep anybody from recovering
+    attempt(() => removeLeftoverData(deps.dataDir));
+  }
+
+  /** Records nothing. EngineError `not-found` when no backup is there, `bad` for a repository without one, `refused` when it may not be read. */
+  recognise(source: BackupSource, access: BackupAccess = {}): Promise<RecognisedBackup> {
+    return withProofContext(this.#deps, source, access, (context) => recogniseBackup(source, context));
+  }
+
+  /** A backup that fails is a result, and so is a cancelled proof (`unknown`). EngineError when there is no such copy. */
+  async prove(request: ProofRequest): Promise<BackupProof> {
+    const copy = chooseCopy(request);
+    removeLeftoverData(this.#deps.dataDir);
+    return withProofContext(this.#deps, request.backup.source, request, (context) =>
+      this.#record(request, copy, context),
+    );
+  }
+
+  /** The oldest first. */
+  list(): BackupProof[] {
+    return readProofs(this.#deps.journal);
+  }
+
+  /** @param id or its first characters, or "last" */
+  get(id: string): BackupProof {
+    return findProof(this.list(), id);
+  }
+
+  async #record(request: ProofRequest, copy: DatedCopy, context: ProbeContext): Promise<BackupProof> {
+    const { journal, clock } = this.#deps;
+    const { backup, by, runbook = null } = request;
+    const choice = request.choice ?? {
+      by: request.copy === undefined ? 'newest' : 'person',
+      among: backup.copies.length,
+    };
+    const about = { id: randomBytes(6).toString('hex'), name: backup.name, copy: copy.name };
+    const { words, draw, ...how } = choice;
+    const started = journal.append({
+      type: PROOF_STARTED,
+      run: null,
+      actor: 'engine',
+      data: {
+        ...about,
+        at: backup.pattern,
+        by,
+        runbook,
+        choice: { ...how, ...(words === undefined ? {} : { words }), ...(draw === undefined ? {} : { draw }) },
+      },
+    });
+    const { database, ...result } = await restoreCopy(request, copy, context);
+    const { level, made_at: madeAt, dated_by: datedBy, size } = result.evidence;
+    const proof = BackupProof.parse({
+      ...result,
+      id: about.id,
+      backup: database === undefined ? backup : { ...backup, source: { ...backup.source, database } },
+      // reading it all may have shown better when it was made
+      copy: {
+        ...copy,
+        size: size ?? copy.size,
+        made_at: datedBy === "its file's time" ? copy.made_at : (madeAt ?? copy.made_at),
+      },
+      choice,
+      by,
+      runbook,
+      started_at: started.wall,
+      ended_at: new Date(clock.now()).toISOString(),
+      level: ProofLevel.safeParse(level).data ?? null,
+    });
+    const blob = journal.blobs.put(Buffer.from(JSON.stringify(proof), 'utf8'));
+    journal.append({
+      type: PROOF_ENDED,
+      run: null,
+      actor: 'engine',
+      data: { ...about, outcome: proof.outcome, level: proof.level, proof: { sha256: blob.sha256, size: blob.size } },
+    });
+    return proof;
+  }
+}
+
+function chooseCopy({ backup, copy }: ProofRequest): DatedCopy {
+  const [newest] = backup.copies;
+  if (newest === undefined)
+    throw new EngineError('refused', toSentence(backup.summary), {
+      hint: 'Give the passphrase or the keys that open it.',
+    });
+  if (copy === undefined) return newest;
+  const name = typeof copy === 'string' ? copy : copy.name;
+  const found = backup.copies.find((one) => one.name === name || one.at === name);
+  if (found !== undefined) return found;
+  throw new EngineError('not-found', `${backup.name} has no copy ${name}.`, {
+    hint: `Name a copy as the newest is named: ${newest.name}`,
+  });
+}

@@ -1,0 +1,46 @@
+/** The proofs in a record. Each is a blob, since a database can have more tables than an event has room for. */
+import { hash } from 'node:crypto';
+import { z } from 'zod';
+import { EngineError } from '../../../contract/errors.ts';
+import { BackupProof } from '../../../contract/prove.ts';
+import { readBlobText } from '../../record/journal/blob-text.ts';
+import type { JournalReader } from '../../record/journal/journal.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
+import { isRestoredLevel } from '../readiness/backup/ladder.ts';
+
+export const PROOF_STARTED = 'proof.started';
+export const PROOF_ENDED = 'proof.ended';
+
+const Ended = z.object({ proof: z.object({ sha256: z.string() }) });
+
+/** Those that ended, in the order of the record: the oldest first. */
+export function readProofs(journal: Pick<JournalReader, 'events' | 'blobs'>): BackupProof[] {
+  return [...journal.events({ types: [PROOF_ENDED] })].flatMap(({ data }) => {
+    const digest = Ended.safeParse(data).data?.proof.sha256 ?? '';
+    const text = readBlobText(journal.blobs, digest) ?? '';
+    // a blob that was changed is no proof; `record verify` reports it
+    if (hash('sha256', text) !== digest) return [];
+    return BackupProof.safeParse(parseJson(text)).data ?? [];
+  });
+}
+
+/** @param wanted its id, the first characters of it, or "last" */
+export function findProof(proofs: readonly BackupProof[], wanted: string): BackupProof {
+  const [found, second] = wanted === 'last' ? proofs.slice(-1) : proofs.filter(({ id }) => id.startsWith(wanted));
+  if (found !== undefined && second === undefined) return found;
+  throw new EngineError(
+    'not-found',
+    found === undefined ? `There is no proof "${wanted}".` : `Several proofs begin with "${wanted}".`,
+    {
+      hint: 'To see the proofs, run: blackstart prove --list',
+    },
+  );
+}
+
+const Restored = z.object({ outcome: z.enum(['pass', 'warn']), level: z.string().refine(isRestoredLevel) });
+
+/** Whether any backup was ever restored here. Home asks often, so no blob is read. */
+export function hasProvenBackup(journal: Pick<JournalReader, 'events'>): boolean {
+  for (const { data } of journal.events({ types: [PROOF_ENDED] })) if (Restored.safeParse(data).success) return true;
+  return false;
+}

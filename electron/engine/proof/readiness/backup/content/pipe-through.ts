@@ -1,0 +1,91 @@
+/** Bytes through a program that reads its standard input, without a file in between. */
+import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import type { ProgramHost } from '../../run-program.ts';
+import { MARKER_NAME } from '../../../../base/tool/process-table.ts';
+import type { ByteSource } from './byte-source.ts';
+
+const WORDS = 16 * 1024;
+
+export interface PipeResult {
+  exitCode: number | null;
+  /** What it printed as errors, up to some kilobytes. */
+  words: string;
+}
+
+/**
+ * Gives what the program prints; @returns how it ended. What the source throws is thrown on.
+ * @param program an absolute path
+ */
+export async function* pipeThroughProgram(
+  source: ByteSource,
+  program: string,
+  words: readonly string[],
+  run: { cwd: string; env: Readonly<Record<string, string>>; host: Pick<ProgramHost, 'env' | 'marker'> },
+): AsyncGenerator<Buffer, PipeResult> {
+  const child = spawn(program, words, {
+    cwd: run.cwd,
+    env: { ...run.host.env, ...run.env, [MARKER_NAME]: run.host.marker },
+    stdio: 'pipe',
+    windowsHide: true,
+  });
+  const ended = new Promise<number | null>((resolve, reject) => {
+    child.once('close', resolve);
+    child.once('error', reject);
+  });
+  ended.catch(() => {}); // it is awaited below, unless the reader has gone
+  let said = '';
+  child.stderr.setEncoding('utf8').on('data', (text: string) => {
+    said = (said + text).slice(0, WORDS);
+  });
+  let fault: { thrown: unknown } | null = null;
+  const fed = feed(source, child).catch((thrown: unknown) => {
+    fault = { thrown };
+    child.kill('SIGKILL');
+  });
+  try {
+    for await (const chunk of child.stdout) if (Buffer.isBuffer(chunk)) yield chunk;
+    const exitCode = await ended;
+    await fed;
+    rethrow(fault);
+    return { exitCode, words: said };
+  } finally {
+    child.kill('SIGKILL');
+  }
+}
+
+/** For a program that writes files; what it prints is dropped. */
+export async function feedProgram(...parts: Parameters<typeof pipeThroughProgram>): Promise<PipeResult> {
+  const printed = pipeThroughProgram(...parts);
+  for (;;) {
+    const { done, value } = await printed.next();
+    if (done === true) return value;
+  }
+}
+
+function rethrow(fault: { thrown: unknown } | null): void {
+  if (fault !== null) throw fault.thrown;
+}
+
+/** A program may end before it has read everything. */
+async function feed(source: ByteSource, child: ChildProcessWithoutNullStreams): Promise<void> {
+  let goOn = (): void => {};
+  let isOpen = true;
+  const close = (): void => {
+    isOpen = false;
+    goOn();
+  };
+  child.stdin
+    .on('error', close)
+    .on('close', close)
+    .on('drain', () => {
+      goOn();
+    });
+  for (let chunk = await source.next(); chunk !== null && isOpen; chunk = await source.next()) {
+    const bytes = chunk;
+    await new Promise<void>((resolve) => {
+      goOn = resolve;
+      if (child.stdin.write(bytes) || !isOpen) resolve();
+    });
+  }
+  child.stdin.end();
+}

@@ -1,0 +1,66 @@
+/** Whether a credential holds for long enough, where it says for how long. */
+import type { ProbeOf } from '../../../../contract/check.ts';
+import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
+import { z } from 'zod';
+import { durationSeconds } from '../../../../contract/scalars.ts';
+import { formatDuration } from '../../../../contract/wording.ts';
+import { parseJson } from '../../../base/platform/attempt.ts';
+import { readCertificates, validityOf, validityFault } from '../certificates.ts';
+import { type ProbeContext, fail, pass, warn } from '../probe.ts';
+
+/** A check of a credential, with what it has found so far. */
+export interface CredentialCheck {
+  probe: ProbeOf<'credential'>;
+  context: ProbeContext;
+  /** Of the credential's file; absolute. */
+  path: string;
+  evidence: Evidence;
+}
+
+export interface ExpiringCredential {
+  /** "The token": begins the sentence. */
+  what: string;
+  /** Milliseconds since 1970, or null when the credential does not say. */
+  expiresMs: number | null;
+  /** How to renew it, as a sentence without its full stop. */
+  advice?: string;
+}
+
+export function judgeExpiry(
+  { what, expiresMs, advice }: ExpiringCredential,
+  { probe, evidence, context }: CredentialCheck,
+): ProbeResult {
+  if (expiresMs === null) return warn(`${what} exists, but it does not say when it expires.`, evidence);
+  const left = Math.floor((expiresMs - context.clock.now()) / 1000);
+  const found = { ...evidence, left_s: left };
+  const renew = advice === undefined ? '' : ` ${advice}.`;
+  if (left < 0) return fail(`${what} expired ${formatDuration(-left)} ago.${renew}`, found);
+  const least = probe.min_validity === undefined ? 0 : durationSeconds(probe.min_validity);
+  if (left < least)
+    return fail(
+      `${what} expires in ${formatDuration(left)}; at least ${formatDuration(least)} must be left.${renew}`,
+      found,
+    );
+  return pass(`${what} is valid for another ${formatDuration(left)}.`, found);
+}
+
+/** `exp` of a JSON Web Token, milliseconds since 1970; null for tokens that do not say. */
+export function tokenExpiry(token: string): number | null {
+  const body = parseJson(Buffer.from(token.trim().split('.')[1] ?? '', 'base64url').toString('utf8'));
+  const claims = z.looseObject({ exp: z.number() }).safeParse(body);
+  return claims.success ? claims.data.exp * 1000 : null;
+}
+
+/** The first certificate of the file: that is the credential, what follows is its chain. */
+export async function judgeCertificate(bytes: Buffer, check: CredentialCheck): Promise<ProbeResult> {
+  const { probe, path, context } = check;
+  const [certificate] = await readCertificates(bytes).catch(() => []);
+  if (certificate === undefined) return fail(`${path} contains no certificate.`, check.evidence);
+  const now = context.clock.now();
+  const validity = validityOf(certificate, now);
+  const evidence = { ...check.evidence, subject: certificate.subject, left_s: validity.left_s };
+  const fault = validityFault('The certificate', validity, now, probe.min_validity);
+  return fault === null
+    ? pass(`The certificate is valid for another ${formatDuration(validity.left_s)}.`, evidence)
+    : fail(`${fault}.`, evidence);
+}

@@ -1,0 +1,229 @@
+/** OCI image layouts, as a folder or as a tar of one (`oci-archive`, `docker save` since version 25). Source: image-spec, image-layout.md. */
+import {
+  createReadStream,
+  createWriteStream,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+} from 'node:fs';
+import { basename, dirname, isAbsolute, join, normalize } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { z } from 'zod';
+import { withFreeSpace } from '../backup/with-free-space.ts';
+import { digestFile } from '../../../base/files/hash-file.ts';
+import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
+import { type ProbeContext, InconclusiveError } from '../probe.ts';
+import {
+  contentDigest,
+  Descriptor,
+  ImageConfig,
+  ImageFault,
+  OtherImageFormat,
+  parseImageJson,
+  matchesPlatform,
+  formatPlatform,
+  matchesTag,
+  type FoundImage,
+  type ImageReading,
+  type WantedImage,
+  forEachTarEntry,
+} from './image.ts';
+
+const Index = z.looseObject({ manifests: z.array(Descriptor) });
+const Manifest = z.looseObject({
+  config: Descriptor,
+  layers: z
+    .array(Descriptor)
+    .nullish()
+    .transform((layers) => layers ?? []),
+});
+const ListOrImage = z.union([
+  Index.transform(({ manifests }) => ({ manifests, image: null })),
+  Manifest.transform((image) => ({ manifests: [], image })),
+]);
+const Layout = z.looseObject({ imageLayoutVersion: z.string() });
+/** The second is containerd's, which writes only the tag into the first. */
+const NAMES = ['org.opencontainers.image.ref.name', 'io.containerd.image.name'];
+/** BuildKit keeps where an image came from beside it, in the form of an image. */
+const ABOUT_ANOTHER = 'vnd.docker.reference.type';
+const IMAGE_CONFIGS: ReadonlySet<string> = new Set([
+  'application/vnd.oci.image.config.v1+json',
+  'application/vnd.docker.container.image.v1+json',
+]);
+/** Bytes; manifests are small, and a forged one must not fill the memory. */
+const LARGEST_JSON = 16 * 1024 * 1024;
+
+/** @throws ImageFault in words when the image is not whole, not the wanted one, or no layout */
+export async function readOciImage(path: string, wanted: WantedImage, context: ProbeContext): Promise<ImageReading> {
+  if (statSync(path).isDirectory()) return readLayout(path, wanted, context);
+  return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
+    await withFreeSpace(context, statSync(path).size, (guarded) => unpack(path, folder, guarded));
+    return await readLayout(folder, wanted, context);
+  });
+}
+
+/** Blobs first: nothing that they say is believed before their digests hold. */
+async function readLayout(folder: string, wanted: WantedImage, context: ProbeContext): Promise<ImageReading> {
+  parseImageJson(readPart(folder, 'oci-layout'), Layout, 'oci-layout');
+  const { manifests } = parseImageJson(readPart(folder, 'index.json'), Index, 'index.json');
+  const blobs = await checkBlobs(folder, context);
+  const images: FoundImage[] = [];
+  for (const chosen of chooseManifests(folder, manifests, wanted))
+    images.push(await judgeImage(folder, chosen, context));
+  const fitting = images.filter(({ platform }) => matchesPlatform(platform, wanted.platform));
+  if (fitting.length === 0)
+    throw new ImageFault(`it is for ${images[0]?.platform ?? ''}, not for ${wanted.platform ?? ''}`);
+  return {
+    images: fitting,
+    blobs,
+    tags: [...new Set(manifests.flatMap((one) => one.annotations?.[NAMES[0] ?? ''] ?? []))],
+  };
+}
+
+/** Every file of blobs/ALGORITHM is named by its digest; other names are of the system that the folder was copied with. */
+async function checkBlobs(folder: string, context: ProbeContext): Promise<number> {
+  const blobs = ['sha256', 'sha512'].flatMap((algorithm) => {
+    const at = join(folder, 'blobs', algorithm);
+    return (existsSync(at) ? readdirSync(at) : [])
+      .filter((name) => /^[0-9a-f]{64,128}$/u.test(name))
+      .map((name) => ({ algorithm, name, path: join(at, name) }));
+  });
+  if (blobs.length === 0) throw new ImageFault('it contains no blob');
+  for (const [index, { algorithm, name, path }] of blobs.entries()) {
+    context.progress(`checking blob ${name.slice(0, 12)}`, index, blobs.length, 'items');
+    if ((await digestFile(path, algorithm, { signal: context.signal })).digest !== name)
+      throw new ImageFault(`the blob ${name.slice(0, 12)}… was changed or is damaged`);
+  }
+  return blobs.length;
+}
+
+interface ChosenManifest {
+  digest: string;
+  indexes: readonly string[];
+  manifest: z.infer<typeof Manifest>;
+}
+
+/** @throws ImageFault when nothing that was asked for is there */
+function chooseManifests(
+  folder: string,
+  manifests: readonly Descriptor[],
+  { platform, tag }: WantedImage,
+): ChosenManifest[] {
+  const tagged =
+    tag === undefined
+      ? manifests
+      : manifests.filter((one) => NAMES.some((name) => matchesTag(one.annotations?.[name] ?? '', tag)));
+  if (tagged.length === 0)
+    throw new ImageFault(tag === undefined ? 'it contains no image' : `it contains no image with the tag ${tag}`);
+  const found = tagged.flatMap((one) => imagesBelow(folder, one, [], platform));
+  if (found.length === 0)
+    throw new ImageFault(
+      platform === undefined ? 'it contains no image, only parts of one' : `it contains no image for ${platform}`,
+    );
+  return [...new Map(found.map((one) => [one.digest, one])).values()]; // two tags may mean the same image
+}
+
+/** Down through lists of manifests, at any depth: one for each platform, and what describes them. */
+function imagesBelow(
+  folder: string,
+  descriptor: Descriptor,
+  indexes: readonly string[],
+  wanted: string | undefined,
+): ChosenManifest[] {
+  const { platform, annotations, digest } = descriptor;
+  if (annotations?.[ABOUT_ANOTHER] !== undefined || platform?.os === 'unknown' || indexes.includes(hexOf(digest)))
+    return [];
+  if (platform !== undefined && platform !== null && !matchesPlatform(formatPlatform(platform), wanted)) return [];
+  const { manifests, image } = parseImageJson(readBlob(folder, descriptor), ListOrImage, 'the manifest');
+  if (image !== null)
+    return image.config.mediaType === undefined || IMAGE_CONFIGS.has(image.config.mediaType)
+      ? [{ digest: hexOf(digest), indexes, manifest: image }]
+      : [];
+  const above = [...indexes, hexOf(digest)];
+  // of an image for many platforms, tools save those that the machine has
+  const saved = manifests.filter((one) => existsSync(pathOf(folder, one.digest)));
+  return (saved.length === 0 ? manifests : saved).flatMap((one) => imagesBelow(folder, one, above, wanted));
+}
+
+async function judgeImage(
+  folder: string,
+  { digest, indexes, manifest }: ChosenManifest,
+  context: ProbeContext,
+): Promise<FoundImage> {
+  const config = parseImageJson(readBlob(folder, manifest.config), ImageConfig, 'the config');
+  const contents = config.rootfs.diff_ids;
+  if (contents.length !== manifest.layers.length)
+    throw new ImageFault('its config and its manifest name different layers');
+  let absent = 0;
+  for (const [number, layer] of manifest.layers.entries()) {
+    if ((layer.urls ?? []).length > 0 && !existsSync(pathOf(folder, layer.digest))) absent += 1;
+    else await checkLayer(folder, layer, contents[number] ?? '', context);
+  }
+  return {
+    manifest: digest,
+    indexes,
+    config: hexOf(manifest.config.digest),
+    platform: formatPlatform(config),
+    layers: manifest.layers.length,
+    absent,
+  };
+}
+
+/** The digest covers the compressed bytes, the diff_id what comes out of them: a mismatch is a forged or mixed-up image. */
+async function checkLayer(folder: string, layer: Descriptor, diffId: string, context: ProbeContext): Promise<void> {
+  const path = blobPath(folder, layer);
+  const name = `the layer ${hexOf(layer.digest).slice(0, 12)}…`;
+  if (statSync(path).size !== layer.size) throw new ImageFault(`${name} does not have the size that the manifest says`);
+  if (layer.mediaType?.endsWith('+encrypted') === true)
+    throw new InconclusiveError(
+      'encrypted',
+      'The layers of the image are encrypted, so their content cannot be checked. Check a copy that was decrypted with the key (skopeo copy --decryption-key).',
+    );
+  const [algorithm = '', content] = diffId.split(':');
+  if ((await contentDigest(createReadStream(path), algorithm, context.signal)) !== content)
+    throw new ImageFault(`${name} does not have the content that the config says`);
+}
+
+const hexOf = (digest: string): string => digest.slice(digest.indexOf(':') + 1);
+const pathOf = (folder: string, digest: string): string => join(folder, 'blobs', ...digest.split(':'));
+
+/** @throws ImageFault when the blob is missing */
+function blobPath(folder: string, { digest }: Descriptor): string {
+  const path = pathOf(folder, digest);
+  if (!existsSync(path)) throw new ImageFault(`the blob ${hexOf(digest).slice(0, 12)}… is missing`);
+  return path;
+}
+
+function readBlob(folder: string, of: Descriptor): Buffer {
+  const path = blobPath(folder, of);
+  if (statSync(path).size > LARGEST_JSON)
+    throw new ImageFault(`the blob ${basename(path).slice(0, 12)}… is far too large for a manifest`);
+  return readFileSync(path);
+}
+
+function readPart(folder: string, name: string): Buffer {
+  const path = join(folder, name);
+  if (!existsSync(path)) throw new OtherImageFormat(`it is not an OCI image layout: ${name} is missing`);
+  if (statSync(path).size > LARGEST_JSON) throw new ImageFault(`${name} is far too large`);
+  return readFileSync(path);
+}
+
+/** Only files at the places of the layout are unpacked. Others may lie beside them, but nothing outside the folder. */
+async function unpack(path: string, folder: string, context: ProbeContext): Promise<void> {
+  await forEachTarEntry(path, context, async (entry) => {
+    const name = normalize(entry.header.name);
+    if (isAbsolute(name) || name.split('/').includes('..'))
+      throw new ImageFault(`the archive holds "${entry.header.name}", which does not belong into an image layout`);
+    if (
+      entry.header.type !== 'file' ||
+      !/^(?:oci-layout|index\.json|blobs\/sha(?:256|512)\/[0-9a-f]{64,128})$/u.test(name)
+    )
+      entry.resume();
+    else {
+      mkdirSync(dirname(join(folder, name)), { recursive: true });
+      await pipeline(entry, createWriteStream(join(folder, name), { mode: 0o600 }));
+    }
+  });
+}

@@ -1,0 +1,66 @@
+/** For the kit board: which database servers the known backups need, and whether this laptop has them. Starts no program. */
+import type { KitRow } from '../../../contract/kit.ts';
+import type { Evidence } from '../../../contract/readiness.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { readAddedImage } from '../servers/added-images.ts';
+import { listAddedServers } from '../servers/added-servers.ts';
+import { mariaDbAdvice, mongoDbAdvice, postgresAdvice } from '../servers/install-advice.ts';
+import { requireMariaDb } from './mariadb/find-mariadb.ts';
+import { findMongoDb } from './mongodb/scratch-mongodb.ts';
+import { findPostgresForDump } from './postgres/find-postgres.ts';
+import type { ProbeContext } from './probe.ts';
+import { scratchServerLimit } from './system-limits.ts';
+import { describeError } from '../../../contract/errors.ts';
+
+type Laptop = Pick<ProbeContext, 'env' | 'dataDir'>;
+type Availability = Pick<KitRow, 'state' | 'found'>;
+
+/** The last result of a proof or a check. */
+export interface KnownBackup {
+  name: string;
+  evidence: Evidence;
+}
+
+export function listNeededServers(backups: readonly KnownBackup[], laptop: Laptop): KitRow[] {
+  const needs = new Map<string, KnownBackup[]>(
+    listAddedServers(laptop.dataDir).map(({ major }) => [`PostgreSQL ${major}`, []]),
+  );
+  for (const backup of backups) {
+    const server = backup.evidence['dumped_from'];
+    if (typeof server === 'string') needs.set(server, [...(needs.get(server) ?? []), backup]);
+  }
+  return [...needs.keys()].toSorted().map((what) => {
+    const users = needs.get(what) ?? [];
+    const [name = '', series] = what.split(' ');
+    const isExact = users.some(({ evidence }) => evidence['reason'] === 'version' || 'stanza' in evidence);
+    const { state, found } =
+      judgeSystem(name) ?? (name === 'PostgreSQL' ? judgePostgres(series, isExact, laptop) : judgeOther(name, laptop));
+    const names = [...new Set(users.map((one) => one.name))].join(', ');
+    const need = names === '' ? 'No known backup needs it.' : `Needed for ${names}.`;
+    return { what, state, found: `${need} ${found}`, verified_at: null, good_until: null };
+  });
+}
+
+function judgeSystem(name: string): Availability | null {
+  const limit = scratchServerLimit(name);
+  return limit === null ? null : { state: 'unknown', found: describeError(limit) };
+}
+
+/** @param isExact another version refused the dump, or the backup is a copy of the server's files */
+function judgePostgres(series: string | undefined, isExact: boolean, { env }: Laptop): Availability {
+  const major = series === undefined ? undefined : Number(series);
+  const here = findPostgresForDump(env, major)?.major;
+  if (here !== undefined && (major ?? here) === here) return { state: 'measured', found: 'It is on this laptop.' };
+  if (!isExact && (here ?? 0) > (major ?? 0))
+    return { state: 'measured', found: `PostgreSQL ${here} is on this laptop and is used in its place.` };
+  return { state: 'unknown', found: `It is missing. ${postgresAdvice(major, isExact ? 'exact' : 'or-newer')}` };
+}
+
+function judgeOther(name: string, { env, dataDir }: Laptop): Availability {
+  const isMongo = name === 'MongoDB';
+  const added = readAddedImage(dataDir, isMongo ? 'mongodb' : 'mariadb');
+  if (added !== null) return { state: 'said', found: `The image ${added.image} was added; its engine must run.` };
+  if ((isMongo ? findMongoDb(env) : attempt(() => requireMariaDb(env))) !== null)
+    return { state: 'measured', found: `The installed ${isMongo ? name : 'MariaDB'} is used; its version may differ.` };
+  return { state: 'unknown', found: `It is missing. ${isMongo ? mongoDbAdvice() : mariaDbAdvice()}` };
+}

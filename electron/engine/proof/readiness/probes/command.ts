@@ -1,0 +1,35 @@
+/** `command`: a program runs, and its assertions hold. Exit code 0 alone is no evidence. */
+import { basename } from 'node:path';
+import type { Evidence } from '../../../../contract/readiness.ts';
+import { durationSeconds } from '../../../../contract/scalars.ts';
+import { pluralize } from '../../../../contract/wording.ts';
+import { judgeProgramOutput } from '../judge-program-output.ts';
+import { type ProbeRunner, fail, pass, unknown } from '../probe.ts';
+import { lastErrorLine } from '../run-program.ts';
+import { runWithSecrets } from '../run-with-secrets.ts';
+
+/** A check that hangs would keep the others waiting. */
+const DEFAULT_MS = 120_000;
+
+/** Unknown when it did not run or did not end: then it said nothing. */
+export const probeCommand: ProbeRunner<'command'> = async (probe, context) => {
+  const name = basename(probe.run[0] ?? '');
+  const timeoutMs = probe.timeout === undefined ? DEFAULT_MS : durationSeconds(probe.timeout) * 1000;
+  const outcome = await runWithSecrets(context, { argv: probe.run, cwd: context.resolve('.'), timeoutMs });
+  const evidence: Evidence = {
+    program: outcome.stages[0]?.program ?? name,
+    exit_code: outcome.stages[0]?.exitCode ?? null,
+    run_ms: outcome.durationMs,
+  };
+  if (outcome.how === 'not-started')
+    return unknown('tool-missing', `${name} could not be started: ${outcome.reason ?? 'it is not there'}`, evidence);
+  if (outcome.how === 'timed-out') return unknown('timeout', `${name} did not answer in time.`, evidence);
+  if (!outcome.ok)
+    return fail(
+      `${name} ended with exit code ${outcome.stages[0]?.exitCode ?? 'unknown'}: ${lastErrorLine(outcome)}.`,
+      evidence,
+    );
+  const failed = await judgeProgramOutput(probe.verify, { ...outcome, name }, evidence, context);
+  const holding = pluralize(probe.verify.length, 'assertion holds', 'assertions hold');
+  return failed ?? pass(`${holding} for the output of ${name}.`, evidence);
+};

@@ -1,0 +1,95 @@
+/** `dir`: it holds files, enough of them, young enough, and as their checksums say. */
+import { createHash } from 'node:crypto';
+import { statSync } from 'node:fs';
+import { basename, relative } from 'node:path';
+import type { Evidence } from '../../../../contract/readiness.ts';
+import { sizeBytes } from '../../../../contract/scalars.ts';
+import { pluralize, formatBytes } from '../../../../contract/wording.ts';
+import { listFiles, type FoundFile, newestTime } from '../../../base/files/file-access.ts';
+import { ageSeconds, judgeAge, ageFault } from '../age.ts';
+import { hashFile } from '../../../base/files/hash-file.ts';
+import { type ProbeContext, type ProbeRunner, InconclusiveError, fail, pass, warn } from '../probe.ts';
+import { judgeCopySchedule } from '../schedule.ts';
+import { normalizeDigest, matchesChecksum, readChecksumFile, reportChecking } from '../sums.ts';
+import { toSlashes } from '../../../base/platform/paths.ts';
+
+/** Files below the folder, at any depth; links are not followed. Sums may lie inside or beside it. */
+export const probeDir: ProbeRunner<'dir'> = async (probe, context) => {
+  const path = context.resolve(probe.path);
+  const state = statSync(path, { throwIfNoEntry: false });
+  if (state === undefined) return fail(`The folder ${path} does not exist.`, { path });
+  if (!state.isDirectory()) return fail(`${path} is not a folder.`, { path });
+  const files = listFiles(path);
+  const size = files.reduce((sum, file) => sum + file.size, 0);
+  if (files.length === 0) return fail(`The folder ${path} contains no file.`, { path, files: 0 });
+  const newest = newestTime(files);
+  const evidence: Evidence = { path, files: files.length, size, age_s: ageSeconds(newest, context.clock.now()) };
+  const least = probe.min_size === undefined ? 1 : sizeBytes(probe.min_size);
+  if (size < least)
+    return fail(`${path} contains ${formatBytes(size)}; at least ${formatBytes(least)} are expected.`, evidence);
+  const age = judgeAge(`The newest file in ${basename(path)}`, newest, context.clock.now(), probe.max_age);
+  if (!age.ok) return ageFault(age, evidence);
+  const sums = probe.sums === undefined ? null : await verifySumsFile(context.resolve(probe.sums), context, files);
+  if (sums !== null && sums.fault !== null) return fail(sums.fault, { ...evidence, checked: sums.checked });
+  if (probe.sha256 !== undefined) {
+    const digest = await folderDigest(path, files, context);
+    if (digest !== normalizeDigest(probe.sha256))
+      return fail(`${path} was changed: its digest is not the recorded one.`, { ...evidence, sha256: digest });
+    evidence['sha256'] = digest;
+  }
+  // schedule and retention can only warn: the copies that are there are whole
+  const times = files.map((file) => file.mtimeMs);
+  const copies = judgeCopySchedule(probe, times, context.clock.now());
+  const found = { ...evidence, ...copies.evidence, ...(sums === null ? {} : { checked: sums.checked }) };
+  if (copies.warnings.length > 0) return warn(`${basename(probe.path)}: ${copies.warnings.join(' ')}`, found);
+  const matching = sums === null ? '' : `; ${pluralize(sums.checked, 'checksum matches', 'checksums match')}`;
+  return pass(`${basename(probe.path)} contains ${pluralize(files.length, 'file', 'files')}${matching}.`, found);
+};
+
+/**
+ * Every line of a sums file against its file. `fault` says which file is missing or was changed, and how many more.
+ * @param found files that were just listed, and need not be looked up again
+ */
+export async function verifySumsFile(
+  path: string,
+  context: ProbeContext,
+  found: readonly FoundFile[] = [],
+): Promise<{ checked: number; fault: string | null }> {
+  const entries = readChecksumFile(path);
+  const sizes = new Map(found.map((file) => [file.path, file.size]));
+  const faults: string[] = [];
+  for (const [index, entry] of entries.entries()) {
+    if (entry.path === null)
+      throw new InconclusiveError(
+        'sums-ambiguous',
+        `${basename(path)} contains a checksum without a file name, so nobody can tell which file it belongs to. Write the name after it.`,
+      );
+    const size = sizes.get(entry.path) ?? sizeOfFile(entry.path);
+    reportChecking(context, { name: entry.name, size: size ?? 0 }, index, entries.length);
+    if (size === null) faults.push(`${entry.name} is missing`);
+    else if (!(await matchesChecksum(entry, entry.path, { signal: context.signal, size })))
+      faults.push(`${entry.name} was changed or is damaged`);
+  }
+  const more =
+    faults.length > 1 ? ` (and ${pluralize(faults.length - 1, 'other file', 'other files')} with a fault)` : '';
+  return {
+    checked: entries.length,
+    fault: faults[0] === undefined ? null : `${faults[0]}: its checksum in ${basename(path)} does not match${more}.`,
+  };
+}
+
+/** Null when it is missing, or no regular file. */
+function sizeOfFile(path: string): number | null {
+  const state = statSync(path, { throwIfNoEntry: false });
+  return state?.isFile() === true ? state.size : null;
+}
+
+/** SHA-256 over the lines that `sha256sum` would print for all files, sorted by name. */
+async function folderDigest(folder: string, files: FoundFile[], context: ProbeContext): Promise<string> {
+  const hash = createHash('sha256');
+  for (const file of files.toSorted((a, b) => (toSlashes(a.path) < toSlashes(b.path) ? -1 : 1))) {
+    const { sha256 } = await hashFile(file.path, { signal: context.signal, size: file.size });
+    hash.update(`${sha256}  ${toSlashes(relative(folder, file.path))}\n`);
+  }
+  return hash.digest('hex');
+}

@@ -1,0 +1,96 @@
+/** `file`: it is there, has its size, its age and its checksum. */
+import { accessSync, constants, statSync } from 'node:fs';
+import { basename } from 'node:path';
+import type { ProbeOf } from '../../../../contract/check.ts';
+import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
+import { sizeBytes } from '../../../../contract/scalars.ts';
+import { formatBytes } from '../../../../contract/wording.ts';
+import { ageSeconds, judgeAge, ageFault } from '../age.ts';
+import { hashFile } from '../../../base/files/hash-file.ts';
+import { type ProbeContext, type ProbeRunner, fail, pass, warn } from '../probe.ts';
+import { judgeCopySchedule } from '../schedule.ts';
+import {
+  normalizeDigest,
+  matchesChecksum,
+  readChecksumFile,
+  formatAlgorithm,
+  findChecksum,
+  describeWeakness,
+} from '../sums.ts';
+
+/** Fails with the first thing that does not hold, cheapest first; hashed only when there is a digest to compare with. */
+export const probeFile: ProbeRunner<'file'> = async (probe, context) => {
+  const path = context.resolve(probe.path);
+  const state = statSync(path, { throwIfNoEntry: false });
+  if (state === undefined) return fail(`${path} does not exist.`, { path });
+  if (!state.isFile()) return fail(`${path} is not a file.`, { path });
+  const evidence: Evidence = { path, size: state.size, age_s: ageSeconds(state.mtimeMs, context.clock.now()) };
+  if (!isReadable(path)) return fail(`${path} cannot be read: you do not have the permission.`, evidence);
+  const least = probe.min_size === undefined ? 1 : sizeBytes(probe.min_size);
+  if (state.size < least)
+    return fail(
+      state.size === 0
+        ? `${basename(path)} is empty.`
+        : `${basename(path)} has ${formatBytes(state.size)}; at least ${formatBytes(least)} are expected.`,
+      evidence,
+    );
+  const age = judgeAge(basename(path), state.mtimeMs, context.clock.now(), probe.max_age);
+  if (!age.ok) return ageFault(age, evidence);
+  const { fault, weakness } = await judgeContent(probe, path, evidence, context);
+  if (fault !== null) return fault;
+  const copies = judgeCopySchedule(probe, [state.mtimeMs], context.clock.now());
+  const found = { ...evidence, ...copies.evidence };
+  const warnings = [
+    ...(copies.warnings.length === 0 ? [] : [`${basename(path)}: ${copies.warnings.join(' ')}`]),
+    ...(weakness === null ? [] : [`The checksum of ${basename(path)} matches. ${weakness}.`]),
+  ];
+  if (warnings.length > 0) return warn(warnings.join(' '), found);
+  return pass(
+    `${basename(path)} exists: ${formatBytes(state.size)}${evidence['sha256'] === undefined ? '' : ', checksum matches'}.`,
+    found,
+  );
+};
+
+/** Against the digest in the check and the line of its sums, as far as they are given. */
+async function judgeContent(
+  probe: ProbeOf<'file'>,
+  path: string,
+  evidence: Evidence,
+  context: ProbeContext,
+): Promise<{ fault: ProbeResult | null; weakness: string | null }> {
+  const name = basename(path);
+  if (probe.sums === undefined && probe.sha256 === undefined) return { fault: null, weakness: null };
+  const entries = probe.sums === undefined ? null : readChecksumFile(context.resolve(probe.sums));
+  const sha256 = await hashWithProgress(path, context);
+  evidence['sha256'] = sha256;
+  const sum = entries === null ? undefined : findChecksum(entries, path, sha256);
+  if (sum === null)
+    return { fault: fail(`${probe.sums ?? ''} has no checksum for ${name}.`, evidence), weakness: null };
+  const changed = (algorithm: string, expected: string): ProbeResult =>
+    fail(`${name} was changed or is damaged: its ${algorithm} is not the recorded one.`, { ...evidence, expected });
+  const pinned = probe.sha256 === undefined ? sha256 : normalizeDigest(probe.sha256);
+  if (pinned !== sha256) return { fault: changed('SHA-256', pinned), weakness: null };
+  if (sum === undefined || (await matchesChecksum(sum, path, { signal: context.signal, known: sha256 })))
+    return { fault: null, weakness: sum === undefined || probe.sha256 !== undefined ? null : describeWeakness(sum) };
+  return { fault: changed(formatAlgorithm(sum), sum.digest), weakness: null };
+}
+
+/** @returns hex digest */
+export async function hashWithProgress(path: string, context: ProbeContext): Promise<string> {
+  const doing = `reading ${basename(path)}`;
+  const { sha256 } = await hashFile(path, {
+    signal: context.signal,
+    onProgress: (done, total) => context.progress(doing, done, total, 'bytes'),
+  });
+  return sha256;
+}
+
+/** For this process; root may read what its mode forbids. */
+export function isReadable(path: string): boolean {
+  try {
+    accessSync(path, constants.R_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,136 @@
+/** `http`: a server answers as expected. That it cannot be reached is a reason of its own, not a failure of the service. */
+import type { IncomingMessage, RequestOptions } from 'node:http';
+import { z } from 'zod';
+import type { ProbeOf } from '../../../../contract/check.ts';
+import { SIZE_LIMITS } from '../../../../contract/limits.ts';
+import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
+import { durationSeconds } from '../../../../contract/scalars.ts';
+import { readNamedFile } from '../../../base/files/read-text-file.ts';
+import { errorCode, errorMessage } from '../../../base/platform/attempt.ts';
+import type { CapturedText } from '../../../base/tool/tool.ts';
+import { readCertificates } from '../certificates.ts';
+import { judgeProgramOutput } from '../judge-program-output.ts';
+import { type ProbeContext, type ProbeRunner, InconclusiveError, fail, pass, unknown } from '../probe.ts';
+import { isUnreachable, UNTRUSTED } from '../s3/s3-faults.ts';
+import { readTrustedAuthorities } from '../trusted-authorities.ts';
+
+type Http = ProbeOf<'http'>;
+
+/** More than that is no health page; assertions on it fail as too large. */
+const BODY_BYTES = 16 * 1024 * 1024;
+
+/** Fails by status, content or certificate; unknown when no answer came, since the network may be what is lost. */
+export const probeHttp: ProbeRunner<'http'> = async (probe, context) => {
+  const url = URL.canParse(probe.url) ? new URL(probe.url) : null;
+  if (url === null || (url.protocol !== 'http:' && url.protocol !== 'https:'))
+    return unknown('refused', `${probe.url} is not an http or https address.`);
+  const evidence: Evidence = { url: probe.url };
+  let answer: { status: number; body: CapturedText };
+  try {
+    answer = await ask(url, probe, context);
+  } catch (thrown) {
+    context.signal.throwIfAborted();
+    return unanswered(thrown, url, probe, evidence);
+  }
+  evidence['status'] = answer.status;
+  if (answer.status !== probe.status)
+    return fail(`${probe.url} answers ${answer.status}; ${probe.status} is expected.`, evidence);
+  if (probe.verify === undefined) return pass(`${probe.url} answers ${answer.status}.`, evidence);
+  const output = { name: probe.url, stdout: answer.body, stderr: { text: '', truncated: false } };
+  const failed = await judgeProgramOutput(probe.verify, output, evidence, context);
+  return failed ?? pass(`${probe.url} answers ${answer.status}, and its content is as expected.`, evidence);
+};
+
+/** Told apart from a cancelled check, which aborts as well. */
+class TimedOut extends Error {}
+
+/** One request, no redirects, no proxy. Rejects with the connection's own error or TimedOut. */
+async function ask(url: URL, probe: Http, context: ProbeContext): Promise<{ status: number; body: CapturedText }> {
+  const options: RequestOptions & { ca?: string[]; cert?: Buffer; key?: Buffer } = {
+    method: 'GET',
+    headers: { accept: '*/*', 'user-agent': 'blackstart', connection: 'close' },
+    agent: false,
+    signal: AbortSignal.any([context.signal, AbortSignal.timeout(durationSeconds(probe.timeout) * 1000)]),
+    ...(url.protocol === 'https:' && probe.ca === undefined
+      ? { ca: await readTrustedAuthorities(context.env) }
+      : await authorities(probe.ca, context)),
+    ...material('cert', probe.cert, context),
+    ...material('key', probe.key, context),
+  };
+  // Node loads a good deal with these, which no start of the console should wait for.
+  const { request: send } = url.protocol === 'https:' ? await import('node:https') : await import('node:http');
+  return new Promise((resolve, reject) => {
+    const request = send(url, options, (response) => {
+      readBody(response).then((body) => resolve({ status: response.statusCode ?? 0, body }), reject);
+    });
+    request.once('error', (error) =>
+      reject(options.signal?.aborted === true && !context.signal.aborted ? new TimedOut() : error),
+    );
+    request.end();
+  });
+}
+
+async function readBody(response: IncomingMessage): Promise<CapturedText> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of response) {
+    const bytes = z.instanceof(Buffer).parse(chunk);
+    size += bytes.length;
+    if (size > BODY_BYTES) {
+      response.destroy();
+      break;
+    }
+    chunks.push(bytes);
+  }
+  return { text: Buffer.concat(chunks).toString('utf8'), truncated: size > BODY_BYTES };
+}
+
+/** In any form that certificates are kept in; Node takes PEM alone. @throws InconclusiveError as `material` */
+async function authorities(path: string | undefined, context: ProbeContext): Promise<{ ca?: string[] }> {
+  const { ca } = material('ca', path, context);
+  if (ca === undefined) return {};
+  const found = await readCertificates(ca).catch(() => []);
+  if (found.length === 0)
+    throw new InconclusiveError(
+      'refused',
+      `${path ?? ''} contains no certificate of an authority, so the server was not asked.`,
+    );
+  return { ca: found.map((one) => one.toString()) };
+}
+
+/** @throws InconclusiveError when the file cannot be read: then nothing was asked of the server */
+function material(
+  name: 'ca' | 'cert' | 'key',
+  path: string | undefined,
+  context: ProbeContext,
+): Record<string, Buffer> {
+  if (path === undefined) return {};
+  try {
+    return { [name]: readNamedFile(context.resolve(path), SIZE_LIMITS.text) };
+  } catch {
+    throw new InconclusiveError(
+      'refused',
+      `The ${name === 'key' ? 'key' : 'certificate'} ${path} for the connection cannot be read.`,
+    );
+  }
+}
+
+/** Connection faults say nothing of the service; a certificate that does not hold does. */
+function unanswered(thrown: unknown, url: URL, probe: Http, evidence: Evidence): ProbeResult {
+  if (thrown instanceof InconclusiveError) throw thrown;
+  if (thrown instanceof TimedOut)
+    return unknown('unreachable', `${probe.url} did not answer within ${probe.timeout}.`, evidence);
+  const codes = errorCodes(thrown);
+  const code = codes.find(isUnreachable);
+  if (code !== undefined)
+    return unknown('unreachable', `${url.host} cannot be reached (${code}).`, { ...evidence, code });
+  const message = errorMessage(thrown);
+  if (url.protocol === 'https:' && codes.some((one) => UNTRUSTED.test(one)))
+    return fail(`There is no secure connection to ${url.host}: ${message}.`, evidence);
+  return unknown('unreachable', `The answer of ${url.host} cannot be read: ${message}.`, evidence);
+}
+
+/** Of the error itself and of those that it gathers, one for each address that was tried. */
+function errorCodes(thrown: unknown): string[] {
+  return [errorCode(thrown), ...(thrown instanceof AggregateError ? thrown.errors.flatMap(errorCodes) : [])];
+}

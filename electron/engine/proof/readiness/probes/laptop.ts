@@ -1,0 +1,159 @@
+/** The laptop itself: `disk`, `memory`, `power`, `encryption`. */
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { freemem, totalmem } from 'node:os';
+import { dirname, join } from 'node:path';
+import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
+import { sizeBytes } from '../../../../contract/scalars.ts';
+import { formatBytes } from '../../../../contract/wording.ts';
+import { freeBytes, tryReadText } from '../../../base/files/file-access.ts';
+import { findProgramPath } from '../../../base/tool/find-program.ts';
+import { type ProbeContext, type ProbeRunner, fail, pass, unknown, warn } from '../probe.ts';
+import { runProgram } from '../run-program.ts';
+
+/** Percent. A recovery takes hours, so half a battery is only enough to find the charger. */
+const ENOUGH_BATTERY = 50;
+const LITTLE_BATTERY = 20;
+
+/** Of the file system that holds the path; what is reserved for root does not count. */
+export const probeDisk: ProbeRunner<'disk'> = async (probe, context) => {
+  const path = nearestExisting(context.resolve(probe.path));
+  const [free, wanted] = [freeBytes(path), sizeBytes(probe.free)];
+  const evidence: Evidence = { path, free, wanted };
+  return free >= wanted
+    ? pass(`${formatBytes(free)} are free at ${path}.`, evidence)
+    : fail(`Only ${formatBytes(free)} are free at ${path}; ${formatBytes(wanted)} are needed.`, evidence);
+};
+
+/** Of this moment; other programs may take it the next. */
+export const probeMemory: ProbeRunner<'memory'> = async (probe) => {
+  const [free, wanted] = [availableMemory(), sizeBytes(probe.free)];
+  const evidence: Evidence = { free, wanted };
+  if (process.platform === 'darwin' && free < wanted && wanted < totalmem())
+    return checkYourself(`macOS does not say whether it can free ${formatBytes(wanted)} of memory.`, evidence);
+  return free >= wanted
+    ? pass(`${formatBytes(free)} of memory are available.`, evidence)
+    : fail(`Only ${formatBytes(free)} of memory are available; ${formatBytes(wanted)} are needed.`, evidence);
+};
+
+/** What programs can get: on Linux with the caches that the kernel would give up. */
+function availableMemory(): number {
+  const kib = /^MemAvailable:\s+(\d+) kB/mu.exec(tryReadText('/proc/meminfo') ?? '')?.[1];
+  return kib === undefined ? freemem() : Number(kib) * 1024;
+}
+
+/** A dead battery in the third hour of a recovery is an outage of its own. */
+export const probePower: ProbeRunner<'power'> = async () => judgePower('/sys/class/power_supply');
+
+/** @param folder as the Linux kernel lays out power supplies, one folder each */
+export function judgePower(folder: string): ProbeResult {
+  if (process.platform !== 'linux')
+    return checkYourself('On this system, Blackstart cannot see whether the laptop is plugged in.');
+  const supplies = existsSync(folder) ? readdirSync(folder) : [];
+  const says = (name: string, field: string, text: string): boolean => value(folder, name, field) === text;
+  const batteries = supplies.filter((name) => says(name, 'type', 'Battery') && !says(name, 'scope', 'Device'));
+  const mains = supplies
+    .filter((name) => says(name, 'type', 'Mains') || says(name, 'type', 'USB'))
+    .some((name) => says(name, 'online', '1'));
+  if (batteries.length === 0)
+    return pass('There is no battery: this is a desktop or a virtual machine.', {
+      batteries: 0,
+      mains: true,
+    });
+  const charge = Math.min(...batteries.map((battery) => Number(value(folder, battery, 'capacity') ?? '0')));
+  const evidence: Evidence = { batteries: batteries.length, mains, charge };
+  if (mains)
+    return charge >= LITTLE_BATTERY
+      ? pass(`Plugged in; the battery is at ${charge} %.`, evidence)
+      : warn(`Plugged in, but the battery is only at ${charge} %.`, evidence);
+  if (charge >= ENOUGH_BATTERY)
+    return warn(`On battery, at ${charge} %. Plug the laptop in before a recovery.`, evidence);
+  return fail(`On battery, with only ${charge} % left. Plug the laptop in.`, evidence);
+}
+
+/** Backups, keys and records lie on this disk, and the laptop lies in a bag. */
+export const probeEncryption: ProbeRunner<'encryption'> = async (probe, context) => {
+  const path = nearestExisting(probe.path === undefined ? context.dataDir : context.resolve(probe.path));
+  switch (process.platform) {
+    case 'linux':
+      return linuxEncryption(path, context);
+    case 'darwin':
+      // FileVault speaks only for the disk that macOS starts from
+      if (realpathSync(path).startsWith('/Volumes/'))
+        return checkYourself(`Blackstart cannot see whether the disk with ${path} is encrypted.`, { path });
+      return asked(context, ['fdesetup', 'status'], /FileVault is On/u, /FileVault is Off/u, path);
+    case 'win32':
+      return asked(context, ['manage-bde', '-status', path.slice(0, 2)], /Protection On/u, /Protection Off/u, path);
+    default:
+      return checkYourself('On this system, Blackstart cannot see whether the disk is encrypted.', { path });
+  }
+};
+
+/** Up the stack of block devices below the folder's file system; any dm-crypt layer in it will do. */
+async function linuxEncryption(path: string, context: ProbeContext): Promise<ProbeResult> {
+  const findmnt = findProgramPath('findmnt', context.env);
+  const lsblk = findProgramPath('lsblk', context.env);
+  if (findmnt === null || lsblk === null)
+    return unknown(
+      'tool-missing',
+      'Blackstart cannot see whether the disk is encrypted, because findmnt and lsblk are missing. Install the package util-linux.',
+      {
+        path,
+      },
+    );
+  const mount = await runProgram(context, { argv: [findmnt, '-n', '-o', 'SOURCE,FSTYPE', '--target', path], cwd: '/' });
+  const [source = '', type = ''] = mount.stdout.text.trim().split(/\s+/u);
+  const device = source.replace(/\[.*\]$/u, '');
+  const evidence: Evidence = { path, source: device, filesystem: type };
+  if (/^(?:tmpfs|ramfs)$/u.test(type))
+    return warn('The folder is in memory. It is not encrypted, but it is gone when the power is off.', evidence);
+  if (!mount.ok || !device.startsWith('/dev/'))
+    return checkYourself(
+      `Blackstart cannot see whether ${path} is encrypted: it is on ${type === '' ? 'an unknown file system' : type}.`,
+      evidence,
+    );
+  const stack = await runProgram(context, { argv: [lsblk, '-s', '-n', '-l', '-o', 'NAME,TYPE', device], cwd: '/' });
+  if (!stack.ok) return checkYourself(`Blackstart cannot see whether ${device} is encrypted.`, evidence);
+  if (/\bcrypt\s*$/mu.test(stack.stdout.text)) return pass(`The disk with ${path} is encrypted.`, evidence);
+  if (/^(?:vd|xvd)[a-z]/mu.test(stack.stdout.text))
+    return checkYourself(
+      'This is a virtual machine, and Blackstart cannot see whether its host encrypts the disk.',
+      evidence,
+    );
+  return fail(`The disk with ${path} is not encrypted: anybody who finds the laptop can read it.`, evidence);
+}
+
+/** For systems whose own tool says it; that tool may want administrator's rights, and then says nothing. */
+async function asked(
+  context: ProbeContext,
+  argv: string[],
+  yes: RegExp,
+  no: RegExp,
+  path: string,
+): Promise<ProbeResult> {
+  const outcome = await runProgram(context, { argv, cwd: context.scratchDir, timeoutMs: 20_000 });
+  if (yes.test(outcome.stdout.text)) return pass('The disk is encrypted.', { path });
+  if (no.test(outcome.stdout.text))
+    return fail('The disk is not encrypted: anybody who finds the laptop can read it.', { path });
+  return checkYourself(
+    `Blackstart cannot see whether the disk is encrypted, because ${argv[0] ?? ''} did not answer.`,
+    {
+      path,
+    },
+  );
+}
+
+/** The kernel leaves out what a supply does not know. */
+function value(folder: string, supply: string, name: string): string | undefined {
+  return tryReadText(join(folder, supply, name))?.trim();
+}
+
+/** The folder that will hold a path that is not there yet. */
+function nearestExisting(path: string): string {
+  return statSync(path, { throwIfNoEntry: false }) === undefined && dirname(path) !== path
+    ? nearestExisting(dirname(path))
+    : path;
+}
+
+function checkYourself(why: string, evidence?: Evidence): ProbeResult {
+  return unknown('undeterminable', `${why} Check it yourself.`, evidence);
+}

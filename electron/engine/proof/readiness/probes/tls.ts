@@ -1,0 +1,161 @@
+/** `tls`: certificate and key belong together, the chain reaches the CA, the names and dates hold. */
+import { createPrivateKey, type KeyObject, type X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
+import { basename } from 'node:path';
+import type { ProbeOf } from '../../../../contract/check.ts';
+import { SIZE_LIMITS } from '../../../../contract/limits.ts';
+import type { Evidence } from '../../../../contract/readiness.ts';
+import { formatDuration } from '../../../../contract/wording.ts';
+import { readNamedFile } from '../../../base/files/read-text-file.ts';
+import { errorMessage } from '../../../base/platform/attempt.ts';
+import { isSelfIssued, certificatePaths } from '../certificate-paths.ts';
+import { readCertificates, validityFault, validityOf } from '../certificates.ts';
+import { type ProbeContext, type ProbeRunner, InconclusiveError, fail, pass, warn } from '../probe.ts';
+import { readCheckedFile } from '../read-checked-file.ts';
+
+/** Fails with the first thing that does not hold, the most telling first: dates, pair, names, chain. */
+export const probeTls: ProbeRunner<'tls'> = async (probe, context) => {
+  const at = context.resolve(probe.cert);
+  const own = await certificatesAt(probe.cert, context);
+  if (typeof own === 'string') return fail(own, { cert: at });
+  const leaf = serverCertificate(own);
+  if (leaf === undefined) return fail(`${probe.cert} contains no certificate.`, { cert: at });
+  const now = context.clock.now();
+  const validity = validityOf(leaf, now);
+  const evidence: Evidence = {
+    cert: at,
+    subject: leaf.subject,
+    names: leaf.subjectAltName ?? '',
+    fingerprint: leaf.fingerprint256.replaceAll(':', '').toLowerCase(),
+    not_after: new Date(validity.to * 1000).toISOString(),
+    left_s: validity.left_s,
+  };
+  const dates = validityFault('The certificate', validity, now, probe.min_validity);
+  if (dates !== null) return fail(`${dates}.`, evidence);
+  const key = probe.key === undefined ? null : keyFault(leaf, context.resolve(probe.key));
+  if (key !== null) return fail(key, evidence);
+  const name = (probe.names ?? []).find((one) => !covers(leaf, one));
+  if (name !== undefined)
+    return fail(`The certificate is not for ${name}: it names ${leaf.subjectAltName ?? 'nothing'}.`, evidence);
+  if (probe.names !== undefined && !isForServers(leaf))
+    return fail('The certificate is only for clients: clients refuse a server that uses it.', evidence);
+  const [chain, anchors] = [await certificatesAt(probe.chain, context), await certificatesAt(probe.ca, context)];
+  if (typeof chain === 'string') return fail(chain, evidence);
+  if (typeof anchors === 'string') return fail(anchors, evidence);
+  const { fault, note } = await judgeChain(leaf, [...own, ...chain], anchors, probe, now);
+  if (fault !== null) return fail(fault, evidence);
+  const holds = `The certificate is valid for another ${formatDuration(validity.left_s)}${proven(probe)}.`;
+  if (leaf !== own[0] && probe.key !== undefined)
+    return warn(
+      `${holds} It is not the first one in ${basename(at)}, where most servers look for it: put it at the top.`,
+      evidence,
+    );
+  return note === null ? pass(holds, evidence) : warn(`${holds} ${note}`, evidence);
+};
+
+/** The first, unless it is an authority and the file holds just one that is none. */
+function serverCertificate(own: readonly X509Certificate[]): X509Certificate | undefined {
+  const servers = own.filter((one) => !one.ca);
+  return own[0]?.ca === true && servers.length === 1 ? servers[0] : own[0];
+}
+
+/** Says only what was looked at. */
+function proven(probe: ProbeOf<'tls'>): string {
+  const parts = [
+    probe.key === undefined ? [] : ['the key belongs to it'],
+    probe.ca === undefined && probe.chain === undefined ? [] : ['its chain is valid'],
+    probe.names === undefined ? [] : ['it is for the right names'],
+  ].flat();
+  return parts.length === 0 ? '' : `; ${parts.join(', ')}`;
+}
+
+/** All certificates of a file in order, or why there is none. */
+async function certificatesAt(path: string | undefined, context: ProbeContext): Promise<X509Certificate[] | string> {
+  if (path === undefined) return [];
+  const bytes = readCheckedFile(context.resolve(path), path);
+  if (typeof bytes === 'string') return bytes;
+  try {
+    const found = await readCertificates(bytes);
+    return found.length === 0 ? `${path} contains no certificate.` : found;
+  } catch (thrown) {
+    return `${path} cannot be used: ${errorMessage(thrown)}.`;
+  }
+}
+
+/** Null when the pair belongs together. */
+function keyFault(leaf: X509Certificate, path: string): string | null {
+  let key: KeyObject;
+  try {
+    key = createPrivateKey(readNamedFile(path, SIZE_LIMITS.secret));
+  } catch (thrown) {
+    const locked = thrown instanceof Error && /passphrase|bad decrypt|interrupted or cancelled/iu.test(thrown.message);
+    if (locked)
+      throw new InconclusiveError(
+        'locked',
+        `The key ${basename(path)} is locked with a passphrase, so it was not checked. Check it with: openssl pkey -in ${basename(path)} -check`,
+      );
+    return `The key ${basename(path)} does not exist, cannot be read, or is not a private key.`;
+  }
+  return leaf.checkPrivateKey(key) ? null : `The key ${basename(path)} does not belong to the certificate.`;
+}
+
+/** By the alternative names alone, as clients do today; the common name does not count. */
+function covers(leaf: X509Certificate, name: string): boolean {
+  return isIP(name) === 0 ? leaf.checkHost(name, { subject: 'never' }) !== undefined : leaf.checkIP(name) !== undefined;
+}
+
+/** Certificates that name no purpose are for all. The last one is "any". */
+function isForServers({ keyUsage }: X509Certificate): boolean {
+  const purposes: readonly string[] | undefined = keyUsage;
+  return (
+    purposes === undefined ||
+    purposes.length === 0 ||
+    ['1.3.6.1.5.5.7.3.1', '2.5.29.37.0'].some((purpose) => purposes.includes(purpose))
+  );
+}
+
+interface ChainVerdict {
+  fault: string | null;
+  /** What some clients do not accept although it holds. */
+  note: string | null;
+}
+
+/** One path that holds is enough. Its dates count as a whole: an expired intermediate breaks the service just the same. */
+async function judgeChain(
+  leaf: X509Certificate,
+  others: X509Certificate[],
+  anchors: X509Certificate[],
+  probe: ProbeOf<'tls'>,
+  now: number,
+): Promise<ChainVerdict> {
+  if (anchors.length === 0 && others.every((one) => one === leaf)) return { fault: null, note: null };
+  const { brokenPathRule: brokenRule, outdatedAlgorithm: outdatedPart } = await import('../certificate-rules.ts');
+  const faults: string[] = [];
+  let note: string | null = null;
+  for (const path of certificatePaths(leaf, others, anchors)) {
+    const late = path
+      .slice(1)
+      .map((issuer) =>
+        validityFault(`The issuer "${nameOf(issuer)}"`, validityOf(issuer, now), now, probe.min_validity),
+      )
+      .find((one) => one !== null);
+    const fault = late ?? brokenRule(path);
+    const end = path.at(-1) ?? leaf;
+    if (fault !== null) faults.push(`${fault}.`);
+    else if (anchors.length === 0 || isSelfIssued(end)) {
+      const outdated = outdatedPart(path);
+      if (outdated === null) return { fault: null, note: null };
+      note ??= `${outdated}, which today's browsers and libraries refuse.`;
+    } else
+      note ??= `${basename(probe.ca ?? '')} contains no root certificate, only "${nameOf(end)}". Programs that use OpenSSL, such as Python and Node, need the root as well.`;
+  }
+  if (note !== null) return { fault: null, note };
+  return {
+    note,
+    fault:
+      faults[0] ??
+      `The certificate was not issued by ${probe.ca === undefined ? 'the given chain' : basename(probe.ca)}: no valid chain leads there.`,
+  };
+}
+
+const nameOf = (one: X509Certificate): string => one.subject.replaceAll('\n', ', ');

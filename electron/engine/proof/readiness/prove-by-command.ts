@@ -1,0 +1,38 @@
+/**
+ * Known answers that only another program can judge: restic, borg, kopia, pgBackRest.
+ *
+ * The secret goes to its standard input or into a 0600 file, never into an argument. The command is run a second time with a
+ * random secret of the same length: a command that accepts that one too proves nothing.
+ */
+import { writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { KeyProof } from '../../../contract/known-answer.ts';
+import { sampleUndecided, sampleRefused, toKeyProof } from '../../escrow/proof/judge-plain.ts';
+import { type CommandAnswer, judgeCommand, SECRET_FILE, COMMAND_MS } from '../../escrow/proof/prove-command.ts';
+import { type ProgramHost, lastErrorLine, runProgram } from './run-program.ts';
+import { createPrivateTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
+import type { ToolOutcome } from '../../base/tool/tool.ts';
+
+export async function proveByCommand(answer: CommandAnswer, secret: Uint8Array, host: ProgramHost): Promise<KeyProof> {
+  const verdict = await judgeCommand(answer, secret, async (tried) => {
+    const outcome = await tryCommand(answer, tried, host);
+    if (outcome.how === 'not-started') return sampleUndecided(outcome.reason ?? 'the command did not start');
+    return outcome.ok ? null : sampleRefused(`the command refused it: ${lastErrorLine(outcome)}`);
+  });
+  return { ...toKeyProof([verdict]), sample_sha256: null };
+}
+
+async function tryCommand(answer: CommandAnswer, secret: Uint8Array, host: ProgramHost): Promise<ToolOutcome> {
+  return removeAfter(createPrivateTemporaryFolder(tmpdir(), secret.length), async (folder) => {
+    const file = join(folder, 'secret');
+    if (answer.run.some((argument) => argument.search(SECRET_FILE) >= 0)) writeFileSync(file, secret, { mode: 0o600 });
+    return await runProgram(host, {
+      argv: answer.run.map((argument) => argument.replace(SECRET_FILE, () => file)),
+      cwd: folder,
+      timeoutMs: COMMAND_MS,
+      okExitCodes: answer.ok_exit_codes,
+      ...(answer.stdin === 'secret' ? { stdin: { bytes: secret } } : {}),
+    });
+  });
+}

@@ -1,0 +1,85 @@
+/**
+ * `openpgp`: gpg itself decrypts the whole sample in a home folder of its own; its session key alone would accept a wrong
+ * passphrase, so the integrity code (MDC or AEAD) at the end of the message has to hold.
+ */
+import { mkdirSync, openSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { KeyProof } from '../../../contract/known-answer.ts';
+import { looksLikeSecretKey } from '../../escrow/key/gpg-home.ts';
+import { isSealedByRfc9580 } from '../../escrow/key/openpgp-packets.ts';
+import { toKeyProof, type SampleVerdict, sampleUndecided, sampleRefused } from '../../escrow/proof/judge-plain.ts';
+import { gpgDecryptArguments, judgeGpgStatus } from '../../escrow/proof/prove-openpgp.ts';
+import { readAt, withFile } from '../../base/files/file-access.ts';
+import type { ToolOutcome } from '../../base/tool/tool.ts';
+import { findProgramPath } from '../../base/tool/find-program.ts';
+import { createPrivateTemporaryFolder } from '../../base/tool/temporary-folder.ts';
+import { type ProgramHost, runProgram } from './run-program.ts';
+
+const GPG_MS = 10 * 60_000;
+const BACKUP_MS = 6 * 3_600_000;
+const HEAD_BYTES = 64 * 1024;
+/** The status lines say DECRYPTION_FAILED for these too. */
+const SYSTEM_ERROR =
+  /: (No space left on device|Dis[kc] quota exceeded|File too large|Input\/output error|Read-only file system|Permission denied|No such file or directory|Too many open files|Cannot allocate memory|No agent running)\r?$/mu;
+
+/** @param secret a passphrase, or a private key without one, armored or binary @param path of the sample */
+export async function proveByGpg(secret: Uint8Array, path: string, host: ProgramHost): Promise<KeyProof> {
+  return { ...toKeyProof([await tryGpg(secret, path, host)]), sample_sha256: null };
+}
+
+/** @param keep where the plain text goes, in a private folder, and the passphrase of a private key that has one */
+export async function tryGpg(
+  secret: Uint8Array,
+  path: string,
+  host: ProgramHost,
+  keep?: { to: string; passphrase: Uint8Array | undefined },
+): Promise<SampleVerdict> {
+  const gpg = findProgramPath('gpg', host.env);
+  if (gpg === null) return sampleUndecided("gpg is neither in the kit's toolbox nor on the PATH");
+  if (secret.length === 0) return sampleRefused('the secret is empty');
+  const folder = createPrivateTemporaryFolder(tmpdir(), secret.length);
+  const home = join(folder, 'h');
+  mkdirSync(home, { mode: 0o700 });
+  const call = (args: readonly string[], stdin?: Uint8Array): Promise<ToolOutcome> =>
+    runProgram(host, {
+      argv: [gpg, '--batch', '--no-tty', '--homedir', home, ...args],
+      cwd: folder,
+      timeoutMs: keep === undefined ? GPG_MS : BACKUP_MS,
+      env: { LC_ALL: 'C', GNUPGHOME: home },
+      ...(stdin === undefined ? {} : { stdin: { bytes: stdin } }),
+    });
+  try {
+    const isKey = looksLikeSecretKey(Buffer.from(secret));
+    const imported = isKey ? await call(['--import'], secret) : null;
+    if (imported?.ok === false)
+      return laptopFault(imported) ?? sampleRefused('the secret is not an OpenPGP private key that gpg can read');
+    const passphrase = isKey ? keep?.passphrase : secret;
+    const unlock = passphrase === undefined ? ['--passphrase', ''] : ['--passphrase-fd', '0'];
+    const outcome = await call([...unlock, ...gpgDecryptArguments(path, folder, keep?.to)], passphrase);
+    const verdict = laptopFault(outcome) ?? judgeGpgStatus(outcome.ok, outcome.stdout.text);
+    return verdict.opens === false &&
+      isSealedByRfc9580(withFile(openSync(path, 'r'), (file) => readAt(file, 0, HEAD_BYTES)))
+      ? sampleUndecided('the message is encrypted by RFC 9580, which gpg cannot read: use another program, such as sq')
+      : verdict;
+  } finally {
+    await endAgent(host, home, folder);
+    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+  }
+}
+
+/** Null when gpg came far enough to judge the key and the message. */
+function laptopFault({ ok, how, reason, stages, stderr }: ToolOutcome): SampleVerdict | null {
+  if (ok) return null;
+  if (how !== 'exited' || stages.some(({ signal }) => signal !== null))
+    return sampleUndecided(reason ?? 'gpg did not finish');
+  const error = SYSTEM_ERROR.exec(stderr.text)?.[1];
+  return error === undefined ? null : sampleUndecided(`gpg failed on this laptop (${error})`);
+}
+
+/** gpg leaves its agent running, which would outlive the folder. */
+async function endAgent(host: ProgramHost, home: string, cwd: string): Promise<void> {
+  const gpgconf = findProgramPath('gpgconf', host.env);
+  if (gpgconf === null || host.signal?.aborted === true) return; // after an abort the whole process tree is ended anyway
+  await runProgram(host, { argv: [gpgconf, '--homedir', home, '--kill', 'all'], cwd, timeoutMs: 10_000 });
+}

@@ -1,0 +1,419 @@
+/** Runs the checks of a runbook side by side, journals what they find, and says what state that makes. */
+import { mkdirSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
+import type { CheckBlock, Probe } from '../../../contract/check.ts';
+import type { EscrowKeyView } from '../../../contract/escrow-register.ts';
+import { EngineError, describeError } from '../../../contract/errors.ts';
+import type { CheckProgress, Evidence, ProbeResult, ReadinessReport } from '../../../contract/readiness.ts';
+import type { BackupProof } from '../../../contract/prove.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { EventData, EventValue, Journal, JournalEvent, NewEvent } from '../../record/journal/journal.ts';
+import { withAddedServers } from './postgres/find-postgres.ts';
+import { findContactsFile, toolboxFolders } from '../../base/files/kit-place.ts';
+import { reducePinEvents, KIT_PINNED, type PinnedTools } from '../../runbooks/kit/pins.ts';
+import {
+  reduceOutage,
+  ALL_SERVICES_UP,
+  OUTAGE_EVENT_TYPE,
+  type OutageStatus,
+} from '../../record/outage/outage-status.ts';
+import { attestationRefusal } from '../../record/people/attestation-refusal.ts';
+import { readPeople } from '../../record/people/people.ts';
+import type { Keychain } from '../../base/secrets/keychain.ts';
+import type { SecretStore } from '../../base/secrets/secret.ts';
+import { toolEnvironment } from '../../base/tool/environment.ts';
+import type { Redactor } from '../../base/secrets/redactor.ts';
+import { buildReadinessReport } from './build-readiness-report.ts';
+import { reduceReadinessEvents, READINESS_EVENTS, type RecordedChecks } from './recorded-checks.ts';
+import { type LastClockReading, type ProbeContext, unknown } from './probe.ts';
+import { removeLeftoverTemporaryFolders } from '../../base/tool/temporary-folder.ts';
+import { removeLeftoverScratchFolders } from './postgres/scratch-folder.ts';
+import { probeOf, runProbe } from './run-probe.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import type { RunTool } from '../../base/tool/tool.ts';
+
+/** Room for the evidence in an event of at most 16 KiB; what is longer goes to a blob. */
+const EVIDENCE_BYTES = 8 * 1024;
+const SUMMARY_CHARACTERS = 1_000;
+/** Progress is for the eye; reading a file would tell it thousands of times a second. */
+const PROGRESS_MS = 100;
+
+export interface ReadinessDeps {
+  clock: Clock;
+  runTool: RunTool;
+  journal: Journal;
+  dataDir: string;
+  /** Environment of tools, from `toolEnvironment`; the kit's toolbox is put before its PATH here. */
+  env: Readonly<Record<string, string>>;
+  /** The engine's own environment: checks get what the runbook's `env_pass` names of it, on top of `env`. */
+  processEnv?: Readonly<Record<string, string | undefined>>;
+  /** The keyring and the credential file of this laptop, for keys to object stores. */
+  keychain?: Keychain;
+  /** What the register says of an escrowed key. */
+  escrow?: (key: string) => EscrowKeyView | null;
+  /** Node, to run the key and database children; default this process's own program. */
+  nodePath?: string;
+  /** Open findings of a runbook, in words. */
+  warnings?: (runbook: Runbook) => readonly string[];
+  onProgress?: (progress: CheckProgress) => void;
+  /** After every result, override and attestation. */
+  onChanged?: (report: ReadinessReport) => void;
+}
+
+export interface CheckOptions {
+  /** Only these checks; default all. */
+  only?: readonly string[];
+  /** Backups are proven as far as the runbook can judge them, also where their check would be content with less. */
+  prove?: boolean;
+  /** See `ProbeContext`. */
+  hidesData?: boolean | undefined;
+  /** Puts parameter values into the templates of a check; an EngineError makes that check unknown. */
+  fill: (block: CheckBlock) => CheckBlock;
+  secrets: SecretStore;
+  redactor: Redactor;
+  /** `person/ID`, `engine` or `device`. */
+  actor: string;
+  signal?: AbortSignal;
+  /** Names that are marked as down, of a run; default what is marked on this laptop. A check that needs one of them is unknown. */
+  dead?: readonly string[];
+}
+
+/** The checks under way. */
+type CheckRun = CheckOptions & { signal: AbortSignal; lastClock: LastClockReading | null };
+
+export interface PersonStatement {
+  by: string;
+  actor: string;
+}
+
+export function createReadinessChecks(deps: ReadinessDeps): ReadinessChecks {
+  return new ReadinessChecks(deps);
+}
+
+export class ReadinessChecks {
+  readonly #deps: ReadinessDeps;
+  readonly #running = new Map<string, AbortController>();
+  #recorded: RecordedChecks = new Map();
+  #outage: OutageStatus = ALL_SERVICES_UP;
+  #pins: PinnedTools = new Map();
+  #readTo = 0;
+
+  constructor(deps: ReadinessDeps) {
+    this.#deps = deps;
+  }
+
+  view(runbook: Runbook): ReadinessReport {
+    this.#readNewEvents();
+    return buildReadinessReport(
+      runbook,
+      this.#recorded,
+      this.#deps.clock.now(),
+      this.#outage.dead,
+      this.#deps.warnings?.(runbook),
+    );
+  }
+
+  #servicesDown(): readonly string[] {
+    this.#readNewEvents();
+    return this.#outage.dead;
+  }
+
+  #readNewEvents(): void {
+    const { journal } = this.#deps;
+    const { size } = journal.head;
+    if (size === this.#readTo) return;
+    const events = [
+      ...journal.events({ after: this.#readTo, types: [...READINESS_EVENTS, OUTAGE_EVENT_TYPE, KIT_PINNED] }),
+    ];
+    this.#recorded = reduceReadinessEvents(events, this.#recorded);
+    this.#outage = reduceOutage(events, this.#outage);
+    this.#pins = reducePinEvents(events, this.#pins);
+    this.#readTo = size;
+  }
+
+  /** Resolves when all checks have a result. EngineError `refused` while checks of this runbook run, `not-found` for an unknown check. */
+  async check(runbook: Runbook, run: CheckOptions): Promise<ReadinessReport> {
+    const id = runbook.front.id;
+    if (this.#running.has(id))
+      throw new EngineError('refused', `The checks of ${id} are already running.`, {
+        hint: 'Wait until they have finished, or cancel them first.',
+      });
+    const chosen = chooseChecks(runbook, run.only).filter((block) => !this.#isStillAttested(runbook, block));
+    const stop = new AbortController();
+    this.#running.set(id, stop);
+    removeLeftoverTemporaryFolders(join(this.#deps.dataDir, 'scratch'));
+    removeLeftoverScratchFolders(join(this.#deps.dataDir, 'scratch'));
+    const signal = run.signal === undefined ? stop.signal : AbortSignal.any([stop.signal, run.signal]);
+    try {
+      const lastClock = lastClockReading(this.#deps.journal);
+      await runInParallel(
+        chosen,
+        Math.max(2, availableParallelism()),
+        () => stop.abort(),
+        (block) => this.#checkOne(runbook, block, { ...run, signal, lastClock }),
+      );
+    } finally {
+      this.#running.delete(id);
+    }
+    return this.view(runbook);
+  }
+
+  /** A proof that has just asked everything that this check asks counts as its result, which saves a restore. */
+  recordProof(runbook: Runbook, check: string, proof: BackupProof): ReadinessReport {
+    this.#append(runbook, findCheck(runbook, check), 'check.result', 'engine', {
+      outcome: proof.outcome,
+      summary: proof.summary.slice(0, SUMMARY_CHARACTERS),
+      evidence: this.#storable({ proof: proof.id, ...proof.evidence }),
+      duration_ms: Math.max(0, Date.parse(proof.ended_at) - Date.parse(proof.started_at)),
+    });
+    return this.#changed(runbook);
+  }
+
+  /** Ends the checks of a runbook that are under way; they are `unknown`, "cancelled". */
+  cancel(runbookId: string): void {
+    this.#running.get(runbookId)?.abort(new DOMException('cancelled', 'AbortError'));
+  }
+
+  override(runbook: Runbook, check: string, word: PersonStatement & { reason: string }): ReadinessReport {
+    const block = findCheck(runbook, check);
+    const [by, reason] = [
+      required(word.by, 'The name of the person who overrides'),
+      required(word.reason, 'The reason'),
+    ];
+    this.#append(runbook, block, 'readiness.override', word.actor, { by, reason });
+    return this.#changed(runbook);
+  }
+
+  /** Passes an `attest` check on a person's word. EngineError `refused` when the check asks for somebody else's. */
+  attest(runbook: Runbook, check: string, word: PersonStatement & { note: string }): ReadinessReport {
+    const block = findCheck(runbook, check);
+    if (block.kind !== 'attest')
+      throw new EngineError(
+        'refused',
+        `The check ${check} cannot be confirmed by a person, because Blackstart runs it.`,
+        { hint: 'Run the check instead.' },
+      );
+    const by = required(word.by, 'The name of the person who confirms');
+    const refusal = attestationRefusal(block.by, by, readPeople(this.#deps.journal));
+    if (refusal !== null)
+      throw new EngineError('refused', `The check ${check} was not confirmed. ${refusal}`, {
+        hint: 'To see who is enrolled and with which roles, run: blackstart people list',
+      });
+    const note = block.evidence === undefined ? word.note : required(word.note, 'The evidence');
+    this.#append(runbook, block, 'attestation', word.actor, { by, note });
+    const summary = `${by} confirms: ${block.statement}`.slice(0, SUMMARY_CHARACTERS);
+    this.#append(runbook, block, 'check.result', word.actor, {
+      outcome: 'pass',
+      summary,
+      evidence: { by, note, ...(block.by === undefined ? {} : { asked: block.by }) },
+      duration_ms: 0,
+    });
+    return this.#changed(runbook);
+  }
+
+  /** An attestation holds until it expires; running the checks must not wipe it. */
+  #isStillAttested(runbook: Runbook, block: CheckBlock): boolean {
+    if (block.kind !== 'attest') return false;
+    const result = this.view(runbook).checks.find((check) => check.id === block.id);
+    return result?.outcome === 'pass' && !result.expired;
+  }
+
+  async #checkOne(runbook: Runbook, block: CheckBlock, run: CheckRun): Promise<void> {
+    this.#append(runbook, block, 'check.started', run.actor, { kind: block.kind });
+    const start = this.#deps.clock.uptime();
+    const finding = await this.#probe(runbook, block, run);
+    const duration = Math.max(0, Math.round(this.#deps.clock.uptime() - start));
+    const summary = finding.summary.slice(0, SUMMARY_CHARACTERS);
+    this.#append(runbook, block, 'check.result', run.actor, {
+      outcome: finding.outcome,
+      summary,
+      evidence: this.#storable(finding.evidence),
+      duration_ms: duration,
+    });
+    this.#changed(runbook);
+  }
+
+  async #probe(runbook: Runbook, block: CheckBlock, run: CheckRun): Promise<ProbeResult> {
+    const marked = run.dead ?? this.#servicesDown();
+    const down = (block.needs_alive ?? []).filter((name) => marked.includes(name));
+    if (down.length > 0)
+      return unknown('unreachable', `Needs ${down.join(' and ')}, which is marked as down.`, { dead: down });
+    let probe: Probe;
+    try {
+      const filled = run.fill(block);
+      probe = probeOf(run.prove === true ? withHighestLevel(filled) : filled);
+    } catch (thrown) {
+      const otherwise = 'With these values, the check cannot be run. Correct the parameters of the runbook.';
+      return unknown('not-filled', thrown instanceof EngineError ? describeError(thrown) : otherwise);
+    }
+    return runProbe(probe, { ...this.#context(runbook, block, run), hidesData: run.hidesData });
+  }
+
+  #context(runbook: Runbook, block: CheckBlock, run: CheckRun): ProbeContext {
+    const { dataDir, clock, runTool, nodePath, processEnv, keychain, escrow } = this.#deps;
+    const env = processEnv === undefined ? this.#deps.env : toolEnvironment(processEnv, runbook.front.env_pass ?? []);
+    const scratchDir = join(dataDir, 'scratch');
+    mkdirSync(scratchDir, { recursive: true, mode: 0o700 });
+    return {
+      clock,
+      runTool,
+      dataDir,
+      scratchDir,
+      lastClock: run.lastClock,
+      pinned: this.#pins,
+      ...(escrow === undefined ? {} : { escrow }),
+      secrets: run.secrets,
+      redactor: run.redactor,
+      signal: run.signal,
+      env: withToolbox(env, dataDir),
+      ...(processEnv === undefined ? {} : { credentialsEnv: { ...pickAwsVariables(processEnv), ...env } }),
+      keychain,
+      nodePath: nodePath ?? process.execPath,
+      marker: `ready/${runbook.front.id}/${block.id}/${process.pid}`,
+      resolve: (path) =>
+        isAbsolute(path)
+          ? path
+          : ((block.kind === 'contacts' ? findContactsFile(runbook.front.system, path, dataDir) : null) ??
+            resolve(dirname(runbook.path), path)),
+      progress: progressReporter(runbook.front.id, block.id, this.#deps),
+    };
+  }
+
+  #append(runbook: Runbook, block: CheckBlock, type: NewEvent['type'], actor: string, data: EventData): JournalEvent {
+    return this.#deps.journal.append({
+      type,
+      run: null,
+      actor,
+      data: { runbook: runbook.front.id, sha256: runbook.sha256, check: block.id, ...data },
+    });
+  }
+
+  #changed(runbook: Runbook): ReadinessReport {
+    const report = this.view(runbook);
+    this.#deps.onChanged?.(report);
+    return report;
+  }
+
+  /** Evidence as the journal can hold it: integers only, and not too long. */
+  #storable(evidence: Evidence): EventData {
+    const data = integersOnly(evidence);
+    const bytes = Buffer.from(JSON.stringify(data), 'utf8');
+    if (bytes.length <= EVIDENCE_BYTES) return data;
+    const { sha256, size } = this.#deps.journal.blobs.put(bytes);
+    const short = Object.fromEntries(
+      Object.entries(data)
+        .filter(([, value]) => JSON.stringify(value).length <= 512)
+        .slice(0, 12),
+    );
+    return { ...short, full_evidence: { sha256, size } };
+  }
+}
+
+/** Keys of object stores, which the S3 client takes and no tool: it needs no word in the runbook's `env_pass`. */
+export function pickAwsVariables(
+  processEnv: Readonly<Record<string, string | undefined>>,
+): Record<string, string | undefined> {
+  return Object.fromEntries(Object.entries(processEnv).filter(([name]) => name.startsWith('AWS_')));
+}
+
+/** PATH with the toolboxes first: the laptop's own, then that of the imported kit. The servers of `kit add` are on it too. */
+export function withToolbox(env: Readonly<Record<string, string>>, dataDir: string): Record<string, string> {
+  const path = env['PATH'] ?? '';
+  return {
+    ...env,
+    PATH: [...toolboxFolders(dataDir), ...withAddedServers(path, dataDir)].join(delimiter),
+  };
+}
+
+/** A backup is restored, and asked whatever its check has to ask. */
+function withHighestLevel(block: CheckBlock): CheckBlock {
+  if (block.kind !== 'backup') return block;
+  const level = block.key !== undefined ? 'key-proven' : (block.assert ?? []).length > 0 ? 'asserted' : 'restored';
+  return { ...block, level };
+}
+
+function chooseChecks(runbook: Runbook, only: readonly string[] | undefined): CheckBlock[] {
+  return only === undefined ? runbook.checks.map(({ block }) => block) : only.map((id) => findCheck(runbook, id));
+}
+
+function findCheck(runbook: Runbook, id: string): CheckBlock {
+  const found = runbook.checks.find((check) => check.id === id);
+  if (found !== undefined) return found.block;
+  const known = runbook.checks.map((check) => check.id).join(', ');
+  throw new EngineError('not-found', `The runbook ${runbook.front.id} has no check "${id}".`, {
+    hint: known === '' ? 'This runbook has no checks.' : `Its checks are: ${known}.`,
+  });
+}
+
+function required(text: string, what: string): string {
+  const trimmed = text.trim();
+  if (trimmed === '')
+    throw new EngineError('refused', `${what} is missing.`, {
+      hint: 'It is needed for the record.',
+    });
+  return trimmed;
+}
+
+/** A fault in one item (only the journal can have one) calls `giveUp`, and is thrown when the others have come to their end. */
+async function runInParallel<T>(
+  items: readonly T[],
+  limit: number,
+  giveUp: () => void,
+  work: (item: T) => Promise<void>,
+): Promise<void> {
+  const queue = items.values();
+  const lane = async (): Promise<void> => {
+    for (const item of queue) await work(item);
+  };
+  const lanes = Array.from({ length: Math.min(limit, items.length) }, () =>
+    lane().catch((thrown: unknown) => {
+      giveUp();
+      throw thrown;
+    }),
+  );
+  const fault = (await Promise.allSettled(lanes)).find((result) => result.status === 'rejected');
+  if (fault !== undefined) throw fault.reason;
+}
+
+/** Adds the time left, from the speed so far. */
+function progressReporter(runbook: string, check: string, deps: ReadinessDeps): ProbeContext['progress'] {
+  let [doingNow, since, reportedAt] = ['', 0, 0];
+  return (doing, done, total, unit) => {
+    const now = deps.clock.uptime();
+    if (doing === doingNow && done !== total && now - reportedAt < PROGRESS_MS) return;
+    if (doing !== doingNow) [doingNow, since] = [doing, now];
+    reportedAt = now;
+    const passed = (now - since) / 1000;
+    const left =
+      done === undefined || total === undefined || done <= 0 || passed < 1
+        ? null
+        : Math.round((passed / done) * (total - done));
+    deps.onProgress?.({
+      runbook,
+      check,
+      doing,
+      ...(done === undefined ? {} : { done }),
+      ...(total === undefined ? {} : { total }),
+      ...(unit === undefined ? {} : { unit }),
+      ...(left === null ? {} : { eta_s: left }),
+    });
+  };
+}
+
+function lastClockReading(journal: Journal): LastClockReading | null {
+  let last: JournalEvent | null = null;
+  for (const event of journal.events({ after: Math.max(0, journal.head.size - 1) })) last = event;
+  return last === null ? null : { wall: Date.parse(last.wall), up: last.up, boot: last.boot };
+}
+
+function integersOnly(evidence: Evidence): EventData {
+  return Object.fromEntries(Object.entries(evidence).map(([name, value]) => [name, integerValue(value)]));
+}
+
+function integerValue(value: Evidence[string]): EventValue {
+  if (typeof value === 'number') return Number.isSafeInteger(value) ? value : String(value);
+  if (Array.isArray(value)) return value.map(integerValue);
+  if (typeof value === 'object' && value !== null) return integersOnly(value);
+  return value;
+}

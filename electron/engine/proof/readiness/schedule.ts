@@ -1,0 +1,69 @@
+/** When copies should come and how long they should be kept: `schedule` and `keeps` of a check, judged on the copies available. */
+import type { ProbeOf } from '../../../contract/check.ts';
+import type { Evidence } from '../../../contract/readiness.ts';
+import { addPeriod } from '../../../contract/scalars.ts';
+import { parseSchedule } from '../../../contract/schedule.ts';
+import { formatDuration } from '../../../contract/wording.ts';
+import { formatPeriod } from './age.ts';
+
+type Keeps = NonNullable<ProbeOf<'backup'>['keeps']>;
+const DAY_S = 86_400;
+/** A copy may come late by its own run time: a quarter of the interval, at least ten minutes. */
+const lateness = (interval: number): number => Math.max(600, interval / 4);
+
+export interface CopyScheduleResult {
+  evidence: Evidence;
+  /** What the operator should know, in whole sentences about the backup; empty when schedule and keeping hold or cannot be judged. */
+  warnings: string[];
+}
+
+/** @param copies times of the copies available, milliseconds since 1970; fewer than two say nothing about keeping */
+export function judgeCopySchedule(
+  wanted: { schedule?: string | undefined; keeps?: Keeps | undefined },
+  copies: readonly number[],
+  now: number,
+): CopyScheduleResult {
+  const warnings: string[] = [];
+  const evidence: Evidence = {};
+  const newest = copies.reduce((a, b) => Math.max(a, b), -Infinity);
+  if (wanted.schedule !== undefined) {
+    const read = parseSchedule(wanted.schedule);
+    const interval = read.kind === 'every' ? read.seconds : null;
+    evidence['schedule'] = wanted.schedule;
+    if (read.kind === 'not-understood')
+      warnings.push(
+        `Its schedule (${wanted.schedule}) is not understood, so Blackstart cannot tell whether it is late.`,
+      );
+    if (interval !== null) evidence['schedule_s'] = interval;
+    const age = (now - newest) / 1000;
+    if (interval !== null && age > interval + lateness(interval))
+      warnings.push(`It is behind its schedule (${wanted.schedule}): the newest copy is ${formatDuration(age)} old.`);
+  }
+  if (wanted.keeps !== undefined) {
+    evidence['keeps'] = Object.entries(wanted.keeps)
+      .map(([unit, count]) => `${unit} ${count}`)
+      .join(', ');
+    evidence['copies'] = copies.length;
+    if (copies.length > 1) warnings.push(...judgeKeeping(wanted.keeps, copies, now));
+  }
+  return { evidence, warnings };
+}
+
+function judgeKeeping(keeps: Keeps, copies: readonly number[], now: number): string[] {
+  if ('for' in keeps) {
+    const oldest = copies.reduce((a, b) => Math.min(a, b));
+    const due = addPeriod(new Date(oldest), keeps.for).getTime();
+    return due > now + DAY_S * 1000
+      ? [`The copies go back ${formatDuration((now - oldest) / 1000)}, not ${formatPeriod(keeps.for)}.`]
+      : [];
+  }
+  const spans = { daily: DAY_S, weekly: 7 * DAY_S, monthly: 30 * DAY_S, yearly: 365 * DAY_S } as const;
+  return (['daily', 'weekly', 'monthly', 'yearly'] as const).flatMap((name) => {
+    const count = keeps[name];
+    if (count === undefined) return [];
+    const periods = new Set(
+      copies.map((at) => Math.floor((now - at) / 1000 / spans[name])).filter((index) => index >= 0 && index < count),
+    );
+    return periods.size < count ? [`Only ${periods.size} of ${count} ${name} copies exist.`] : [];
+  });
+}

@@ -1,0 +1,33 @@
+/**
+ * Where the servers of `kit add` lie: beside the kits and not in them, so that an import leaves them alone.
+ *
+ *     DATA/servers/postgres-16/{bin,lib,share}
+ *     DATA/servers/postgres-16/added.json      the version, and the folder that is written into its programs
+ */
+import { join } from 'node:path';
+import { z } from 'zod';
+import { namesInFolder, tryReadText } from '../../base/files/file-access.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
+
+export const ADDED_NOTE = 'added.json';
+
+const AddedNote = z.object({ major: z.int(), version: z.string(), prefix: z.string() });
+export type AddedServer = z.infer<typeof AddedNote> & { folder: string };
+
+export function serversFolder(dataDir: string): string {
+  return join(dataDir, 'servers');
+}
+
+/** Null for a folder that `kit add` did not make. */
+export function readAddedServer(folder: string): AddedServer | null {
+  const note = AddedNote.safeParse(parseJson(tryReadText(join(folder, ADDED_NOTE)) ?? '')).data;
+  return note === undefined ? null : { ...note, folder };
+}
+
+/** Newest first. */
+export function listAddedServers(dataDir: string): AddedServer[] {
+  return namesInFolder(serversFolder(dataDir))
+    .filter((name) => /^postgres-\d+$/u.test(name))
+    .flatMap((name) => readAddedServer(join(serversFolder(dataDir), name)) ?? [])
+    .toSorted((a, b) => b.major - a.major);
+}

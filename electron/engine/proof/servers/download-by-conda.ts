@@ -1,0 +1,43 @@
+/** An installed micromamba, mamba or conda knows where conda-forge is on this network. It only downloads; it installs nothing. */
+import { basename, join } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import { toolEnvironment } from '../../base/tool/environment.ts';
+import { findProgramPath } from '../../base/tool/find-program.ts';
+import type { FetchContext } from './fetch-package.ts';
+import { splitPackageName, type PinnedBuild } from './pinned-builds.ts';
+import { runSetupProgram } from './run-setup-program.ts';
+
+/** @param work an empty folder @returns the folder with the packages */
+export async function downloadByConda(
+  build: PinnedBuild,
+  work: string,
+  context: FetchContext & { progress(doing: string): void },
+): Promise<string> {
+  const settings = Object.keys(context.env).filter((name) => /^(?:CONDA|MAMBA|XDG_)/u.test(name));
+  const env = toolEnvironment(context.env, settings);
+  // in a shell they are often functions, and these variables name the programs
+  const names = ['micromamba', 'mamba', env['MAMBA_EXE'] ?? '', 'conda', env['CONDA_EXE'] ?? ''];
+  const [program] = names.flatMap((name) => findProgramPath(name, env) ?? []);
+  if (program === undefined) throw noSource(build);
+  context.progress(`Downloading with ${basename(program)}`);
+  const cache = join(work, 'packages');
+  const specs = build.packages.map(splitPackageName).map((one) => `${one.name}=${one.version}=${one.build}`);
+  const options = ['--yes', '--quiet', '--download-only', '--override-channels', '--channel', 'conda-forge'];
+  await runSetupProgram(
+    [program, 'create', ...options, '--prefix', join(work, 'unused'), ...specs],
+    { cwd: work, env: { ...env, CONDA_PKGS_DIRS: cache }, signal: context.signal },
+    'Check the network. Or name a mirror of conda-forge, or a folder with the packages: --from ADDRESS-or-FOLDER.',
+  );
+  return cache;
+}
+
+function noSource({ major }: PinnedBuild): EngineError {
+  return new EngineError('not-found', `Blackstart does not know where to get PostgreSQL ${major}.`, {
+    hint: [
+      'Do one of these:',
+      '1. Add --from ADDRESS: the address of the package channel conda-forge, or of your mirror of it.',
+      '2. Install micromamba, mamba or conda, and run this command again.',
+      `3. Without a network: run \`blackstart kit add postgres@${major} --save FOLDER\` on another laptop, bring the folder, and add --from FOLDER here.`,
+    ].join('\n  '),
+  });
+}

@@ -1,0 +1,95 @@
+/** One pinned package from a folder or an address. Neither is trusted: only the digest decides. */
+import { createHash } from 'node:crypto';
+import { createReadStream, globSync, mkdirSync } from 'node:fs';
+import http, { type IncomingMessage } from 'node:http';
+import https from 'node:https';
+import { basename, dirname, join } from 'node:path';
+import type { Readable } from 'node:stream';
+import { EngineError } from '../../../contract/errors.ts';
+import { writeFileDurably } from '../../base/files/durable-file.ts';
+import { isFile } from '../../base/files/file-access.ts';
+import { errorCode, errorMessage } from '../../base/platform/attempt.ts';
+import type { PinnedPackage } from './pinned-builds.ts';
+
+const SILENCE_MS = 30_000;
+const MOST_REDIRECTS = 5;
+
+export interface FetchContext {
+  /** Names the proxies. */
+  env: Readonly<Record<string, string | undefined>>;
+  signal: AbortSignal;
+  /** What the address must be, for one that does not answer; default: a channel of conda. */
+  addressHint?: string;
+}
+
+/** @throws EngineError `not-found` when it cannot be had, `refused` when its bytes are not the pinned ones */
+export async function fetchPackage(from: URL | string, pinned: PinnedPackage, context: FetchContext): Promise<Buffer> {
+  const bytes =
+    from instanceof URL
+      ? await download(from, pinned, context)
+      : await readAtMost(createReadStream(findInFolder(from, pinned)), pinned.size);
+  if (createHash('sha256').update(bytes).digest('hex') === pinned.sha256) return bytes;
+  throw new EngineError('refused', `${pinned.path} does not have its pinned SHA-256. Nothing was added.`, {
+    hint: 'The file is damaged or was changed. Get it again, or from another place.',
+  });
+}
+
+/** Into a folder from which another laptop can fetch it. */
+export function savePackage(folder: string, { path }: PinnedPackage, bytes: Buffer): void {
+  mkdirSync(dirname(join(folder, path)), { recursive: true });
+  writeFileDurably(join(folder, path), bytes, 0o644);
+}
+
+/** Laid out as a channel, side by side, or as a package cache has them. */
+function findInFolder(folder: string, { path }: PinnedPackage): string {
+  const name = basename(path);
+  const found = [path, name].find((one) => isFile(join(folder, one))) ?? globSync(`**/${name}`, { cwd: folder })[0];
+  if (found !== undefined) return join(folder, found);
+  throw new EngineError('not-found', `${name} is not in ${folder}. Nothing was added.`, {
+    hint: 'Fill the folder on a laptop with a network: the same command with --save FOLDER in place of --from.',
+  });
+}
+
+async function download(channel: URL, { path, size }: PinnedPackage, context: FetchContext): Promise<Buffer> {
+  const address = new URL(channel);
+  address.pathname = `${channel.pathname.replace(/\/+$/u, '')}/${path}`;
+  try {
+    return await readAtMost(await open(address, context, MOST_REDIRECTS), size);
+  } catch (thrown) {
+    context.signal.throwIfAborted();
+    // only the host is named: the address of a private mirror can hold a token
+    const why = errorMessage(thrown) || errorCode(thrown);
+    throw new EngineError('not-found', `${path} could not be fetched from ${channel.host}: ${why}.`, {
+      hint: /certificate/iu.test(why)
+        ? 'If your network has its own certificate authority, name its file in NODE_EXTRA_CA_CERTS.'
+        : `Check the network and the address. ${context.addressHint ?? 'It must be that of the channel, which usually ends in /conda-forge.'}`,
+    });
+  }
+}
+
+async function open(address: URL, context: FetchContext, redirects: number): Promise<IncomingMessage> {
+  const { get, Agent } = address.protocol === 'https:' ? https : http;
+  const options = { agent: new Agent({ proxyEnv: { ...context.env } }), signal: context.signal, timeout: SILENCE_MS };
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    const request = get(address, options, resolve).on('error', reject);
+    request.on('timeout', () => request.destroy(new Error('it does not answer')));
+  });
+  if (response.statusCode === 200) return response;
+  response.destroy();
+  const { location } = response.headers;
+  if (location === undefined || redirects === 0) throw new Error(`it answers with status ${response.statusCode}`);
+  return open(new URL(location, address), context, redirects - 1);
+}
+
+/** Stops soon after `size`, so that an endless answer fails by its digest and not by memory. */
+async function readAtMost(stream: Readable, size: number): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let read = 0;
+  for await (const chunk of stream) {
+    if (!Buffer.isBuffer(chunk)) continue;
+    chunks.push(chunk);
+    read += chunk.length;
+    if (read > size) break;
+  }
+  return Buffer.concat(chunks);
+}

@@ -1,0 +1,59 @@
+/** What to type on this laptop to get a database server that it lacks. */
+import { tryReadText } from '../../base/files/file-access.ts';
+import { pinnedBuilds } from './pinned-builds.ts';
+
+const IN_WSL = 'On Windows, run Blackstart in WSL for this.';
+
+type SystemFamily = 'debian' | 'redhat' | 'macos' | 'windows' | 'other';
+
+function systemFamily(): SystemFamily {
+  if (process.platform === 'darwin') return 'macos';
+  if (process.platform === 'win32') return 'windows';
+  const release = tryReadText('/etc/os-release') ?? '';
+  if (/^ID(?:_LIKE)?=.*(?:debian|ubuntu)/mu.test(release)) return 'debian';
+  return /^ID(?:_LIKE)?=.*(?:fedora|rhel)/mu.test(release) ? 'redhat' : 'other';
+}
+
+/** @param major without it any version will do @param fit a dump also goes into a newer server; a copy of a server's files does not */
+export function postgresAdvice(major?: number, fit: 'exact' | 'or-newer' = 'exact'): string {
+  const builds = pinnedBuilds();
+  const build =
+    major === undefined
+      ? builds.at(-1)
+      : builds.find((one) => one.major === major || (fit === 'or-newer' && one.major > major));
+  return build === undefined
+    ? installPostgresAdvice(major ?? 18)
+    : `Run \`blackstart kit add postgres@${build.major}\` while there is a network, or add \`--from FOLDER\` if the packages are on a stick.`;
+}
+
+export function installPostgresAdvice(major: number): string {
+  return {
+    debian: `Run \`sudo apt install postgresql-${major}\`; it may need the apt repository of the PostgreSQL project.`,
+    redhat: `Run \`sudo dnf install postgresql${major}-server postgresql${major}-contrib\`; it may need the yum repository of the PostgreSQL project.`,
+    macos: `Run \`brew install postgresql@${major}\`.`,
+    windows: IN_WSL,
+    other: `Install PostgreSQL ${major}, and put the folder with initdb on the PATH.`,
+  }[systemFamily()];
+}
+
+export function mariaDbAdvice(): string {
+  return (
+    {
+      debian: 'Run `sudo apt install mariadb-server`.',
+      redhat: 'Run `sudo dnf install mariadb-server`.',
+      macos: 'Run `brew install mariadb`.',
+      windows: IN_WSL,
+      other: 'Install the package mariadb-server or mariadb.',
+    }[systemFamily()] + containerAdvice('mariadb@11.8')
+  );
+}
+
+export function mongoDbAdvice(): string {
+  if (process.platform === 'win32') return IN_WSL;
+  if (process.platform === 'darwin') return 'Run `brew install mongodb/brew/mongodb-community`.';
+  return `Run \`micromamba create -p ~/mongodb -c conda-forge mongodb mongo-tools\` and put ~/mongodb/bin on the PATH, or install MongoDB's package mongodb-org.${containerAdvice('mongodb@8.0')}`;
+}
+
+function containerAdvice(server: string): string {
+  return process.platform === 'linux' ? ` With Docker: \`blackstart kit add ${server} --container docker\`.` : '';
+}

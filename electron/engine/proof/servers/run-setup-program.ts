@@ -1,0 +1,18 @@
+/** A package manager or a container engine, called for `kit add`. */
+import { basename } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import { runQuietly } from '../../base/tool/run-quietly.ts';
+import type { ToolRequest } from '../../base/tool/tool.ts';
+
+const DOWNLOAD_MS = 30 * 60_000;
+
+/** @returns what it printed @throws EngineError `not-found` with its last words and `hint` */
+export async function runSetupProgram(
+  argv: readonly [string, ...string[]],
+  request: Pick<ToolRequest, 'cwd' | 'env' | 'signal'>,
+  hint: string,
+): Promise<string> {
+  const { stdout, problem } = await runQuietly(argv, { ...request, marker: 'kit/add', timeoutMs: DOWNLOAD_MS });
+  if (problem === null) return stdout;
+  throw new EngineError('not-found', `${basename(argv[0])} failed: ${problem}`, { hint });
+}

@@ -1,0 +1,344 @@
+/** Action items with the right to write, and the debrief. Every word is somebody's, has a reason, and is journaled before it counts. */
+import { EngineError } from '../../../contract/errors.ts';
+import {
+  compareByDueDate,
+  ACTION_ITEM_FIELDS,
+  ActionItemPatch,
+  HotWash,
+  type ActionItemCorrection,
+  type ImprovementPlan,
+  type ActionItem,
+  type NewActionItem,
+  type RecordedHotWash,
+} from '../../../contract/after-action.ts';
+import type { RunView } from '../../../contract/run.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { withParts } from '../../../contract/runbook-parts.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import type { Journal, JournalReader, NewEvent } from '../journal/journal.ts';
+import { personId, revokedRefusal, type People } from '../people/people.ts';
+import { toCanonicalJson } from '../../base/files/canonical-json.ts';
+import { toNoteLine } from '../../base/signed-note/note.ts';
+import { closestWord } from '../../base/files/lint-finding.ts';
+import {
+  emptyHistory,
+  ITEM_CHANGED,
+  ACTION_ITEM_EVENT_TYPES,
+  ITEM_RAISED,
+  listActionItems,
+  reduceActionItems,
+  HOT_WASH_RECORDED,
+  type ActionItemHistory,
+} from './reduce-action-items.ts';
+import { readBlobText } from '../journal/blob-text.ts';
+
+export interface ActionItemsDeps {
+  journal: Journal;
+  people: People;
+  clock: Clock;
+  runbooks(): readonly Runbook[];
+  /** EngineError `not-found` when there is no such run. */
+  run(name: string): RunView;
+}
+
+/** For those who only look. */
+export function readActionItems(journal: Pick<JournalReader, 'events' | 'blobs'>): ActionItemHistory {
+  return reduceActionItems(journal.events({ types: ACTION_ITEM_EVENT_TYPES }), (sha256) =>
+    readBlobText(journal.blobs, sha256),
+  );
+}
+
+export function createImprovementPlan(
+  recorded: ActionItemHistory,
+  runbooks: readonly Runbook[],
+  now: number,
+): ImprovementPlan {
+  return toImprovementPlan(listActionItems(recorded, runbooks, now));
+}
+
+export function toImprovementPlan(items: readonly ActionItem[]): ImprovementPlan {
+  const findings = [...items].sort(compareByDueDate);
+  return {
+    findings,
+    open: findings.filter(({ closed }) => !closed).length,
+    overdue: findings.filter(({ overdue_days }) => overdue_days > 0).length,
+  };
+}
+
+export function listRunbookActionItems(recorded: ActionItemHistory, runbook: Runbook, now: number): ActionItem[] {
+  return listActionItems(recorded, [runbook], now)
+    .filter((finding) => finding.runbook === runbook.front.id)
+    .sort(compareByDueDate);
+}
+
+export class ActionItems {
+  readonly #host: ActionItemsDeps;
+  #recorded: ActionItemHistory = emptyHistory();
+  #readTo = 0;
+
+  constructor(host: ActionItemsDeps) {
+    this.#host = host;
+  }
+
+  /** @param runbooks where they were read already; default: those available */
+  plan(runbooks = this.#host.runbooks()): ImprovementPlan {
+    return createImprovementPlan(this.#readNewEvents(), runbooks, this.#host.clock.now());
+  }
+
+  /** Those of one runbook, closed ones too. */
+  forRunbook(runbook: Runbook): ActionItem[] {
+    return listRunbookActionItems(this.#readNewEvents(), runbook, this.#host.clock.now());
+  }
+
+  hotWash(run: string): RecordedHotWash | null {
+    return this.#readNewEvents().washes.get(run) ?? null;
+  }
+
+  /** EngineError `refused` for a run that is under way or a debrief that says nothing. A later one corrects. */
+  recordHotWash(run: string, by: string, said: HotWash): RecordedHotWash {
+    const { journal } = this.#host;
+    const view = this.#overRun(run, 'A debrief is recorded when the run has ended');
+    const words = HotWash.parse(said);
+    if (Object.values(words).every((part) => part === undefined))
+      throw new EngineError('refused', 'The debrief is empty.', { hint: 'Answer at least one question.' });
+    const who = this.#who(by);
+    const { sha256, size } = journal.blobs.put(Buffer.from(toCanonicalJson(words)));
+    journal.append({
+      type: HOT_WASH_RECORDED,
+      run: view.id,
+      actor: who.actor,
+      data: { by: who.name, said: { sha256, size } },
+    });
+    return this.hotWash(view.id) ?? { said: words, by: who.name, at: '', earlier: 0 };
+  }
+
+  /** EngineError `usage` without a runbook or run, `not-found` for one that is not here, `refused` for an id that is taken. */
+  raise({ by, runbook: named, run, id, ...said }: NewActionItem): ActionItem {
+    const view = run === undefined ? null : this.#host.run(run);
+    const runbook = view?.runbook.id ?? this.#runbook(named).front.id;
+    if (named !== undefined && view !== null && named !== view.runbook.id)
+      throw new EngineError('refused', `Run ${view.id} belongs to the runbook ${view.runbook.id}, not to ${named}.`, {
+        hint: 'Name that runbook, or leave the runbook out.',
+      });
+    const taken = new Set(
+      this.plan()
+        .findings.filter((one) => one.runbook === runbook)
+        .map((one) => one.id),
+    );
+    if (id !== undefined && taken.has(id))
+      throw new EngineError('refused', `${runbook} already has an action item ${id}.`, {
+        hint: 'Change that item, or choose another id.',
+      });
+    this.#refuseDrill(runbook, said.retest_drill);
+    const made = id ?? freeId(said.title, taken);
+    this.#write(
+      ITEM_RAISED,
+      view?.id ?? null,
+      { runbook, id: made },
+      by,
+      { status: 'open', ...ActionItemPatch.parse(said) },
+      {},
+    );
+    return this.#find(`${runbook}/${made}`);
+  }
+
+  /** EngineError `usage` without name or reason, `not-found`, `refused` where it changes nothing or what it says cannot be. */
+  change({ id, by, reason, set, without_retest }: ActionItemCorrection): ActionItem {
+    const finding = this.#find(id);
+    if (reason.trim() === '')
+      throw new EngineError('usage', 'The reason for the change is missing.', {
+        hint: 'Give a reason. The record keeps it.',
+      });
+    const patch = ActionItemPatch.parse(set);
+    const names = ACTION_ITEM_FIELDS.filter((name) => patch[name] !== undefined && patch[name] !== finding[name]);
+    if (names.length === 0)
+      throw new EngineError('refused', 'This does not change the action item.', {
+        hint: 'Give at least one new value, such as the status, severity, owner or due date.',
+      });
+    this.#refuseDrill(finding.runbook, patch.retest_drill);
+    const retest =
+      patch.retest_run === undefined || patch.retest_run === null
+        ? patch.retest_run
+        : this.#retest(finding, patch.retest_run);
+    const next = { ...patch, ...(retest === undefined ? {} : { retest_run: retest }) };
+    refuseUntested(
+      {
+        status: next.status ?? finding.status,
+        severity: next.severity ?? finding.severity,
+        retest_run: next.retest_run === undefined ? finding.retest_run : next.retest_run,
+      },
+      finding,
+      without_retest,
+    );
+    this.#write(ITEM_CHANGED, finding.run, finding, by, next, {
+      reason: toNoteLine(reason),
+      without_retest: without_retest === undefined || without_retest.trim() === '' ? null : toNoteLine(without_retest),
+    });
+    return this.#find(`${finding.runbook}/${finding.id}`);
+  }
+
+  #write(
+    type: NewEvent['type'],
+    run: string | null,
+    { runbook, id }: { runbook: string; id: string },
+    by: string,
+    set: ActionItemPatch,
+    more: Record<string, string | null>,
+  ): void {
+    const { journal } = this.#host;
+    const who = this.#who(by);
+    const { sha256, size } = journal.blobs.put(Buffer.from(toCanonicalJson(set)));
+    journal.append({
+      type,
+      run,
+      actor: who.actor,
+      data: { id, runbook, by: who.name, set: { sha256, size }, ...more },
+    });
+  }
+
+  #readNewEvents(): ActionItemHistory {
+    const { journal } = this.#host;
+    const { size } = journal.head;
+    if (size > this.#readTo)
+      reduceActionItems(
+        journal.events({ after: this.#readTo, types: ACTION_ITEM_EVENT_TYPES }),
+        (sha256) => readBlobText(journal.blobs, sha256),
+        this.#recorded,
+      );
+    this.#readTo = size;
+    return this.#recorded;
+  }
+
+  #who(by: string): { name: string; actor: string } {
+    if (by.trim() === '')
+      throw new EngineError('usage', 'Your name is missing.', { hint: 'Give your name. The record keeps it.' });
+    const id = personId(by);
+    const person = this.#host.people.find(id);
+    const refusal = revokedRefusal(person);
+    if (refusal !== null) throw refusal;
+    return { name: person?.name ?? toNoteLine(by), actor: `person/${id}` };
+  }
+
+  #find(wanted: string): ActionItem {
+    const runbooks = this.#host.runbooks();
+    const all = this.plan(wanted.includes('/') ? withParts(runbooks) : runbooks).findings;
+    const found = all.filter(({ id, runbook }) => id === wanted || `${runbook}/${id}` === wanted);
+    const [only] = found;
+    if (only === undefined)
+      throw new EngineError('not-found', `There is no action item ${wanted}.`, {
+        hint: suggestion(
+          wanted,
+          all.map(({ id }) => id),
+        ),
+      });
+    if (found.length > 1)
+      throw new EngineError(
+        'usage',
+        `${wanted} is an action item of ${found.map(({ runbook }) => runbook).join(' and of ')}.`,
+        { hint: `Write it as ${only.runbook}/${only.id}.` },
+      );
+    return only;
+  }
+
+  #runbook(named: string | undefined): Runbook {
+    if (named === undefined)
+      throw new EngineError('usage', 'Name the run or the runbook that the action item belongs to.', {
+        hint: 'Add --run RUN or --runbook ID.',
+      });
+    const all = withParts(this.#host.runbooks());
+    const found = all.find(({ front }) => front.id === named);
+    if (found === undefined)
+      throw new EngineError('not-found', `There is no runbook ${named}.`, {
+        hint: suggestion(
+          named,
+          all.map(({ front }) => front.id),
+        ),
+      });
+    return found;
+  }
+
+  #overRun(name: string, what: string): RunView {
+    const view = this.#host.run(name);
+    if (view.finished_at === null)
+      throw new EngineError('refused', `${what}; ${view.id} is ${view.state}.`, {
+        hint: 'End the run first. Until then, you can add notes to it.',
+      });
+    return view;
+  }
+
+  /** A drill that is planned has to be one that the runbook knows. */
+  #refuseDrill(runbook: string, drill: string | null | undefined): void {
+    if (drill === undefined || drill === null) return;
+    const drills = (withParts(this.#host.runbooks()).find(({ front }) => front.id === runbook)?.front.drills ?? []).map(
+      ({ title }) => title,
+    );
+    if (!drills.includes(drill))
+      throw new EngineError('not-found', `${runbook} has no drill “${drill}”.`, {
+        hint:
+          drills.length === 0
+            ? 'This runbook has no drills. Leave the drill out.'
+            : `Use one of its drills: ${drills.join(', ')}.`,
+      });
+  }
+
+  /** A retest is a run that ended well, and not the one that found it. */
+  #retest({ run: origin }: ActionItem, name: string): string {
+    const view = this.#overRun(name, 'Only a run that has ended can be a retest');
+    if (view.id === origin)
+      throw new EngineError(
+        'refused',
+        `${view.id} is the run in which this was found. Name a later run that retested it.`,
+        { hint: 'To see all runs, run: blackstart runs' },
+      );
+    if (view.state !== 'succeeded')
+      throw new EngineError('refused', `${view.id} was ${view.state}, so it is not a retest.`, {
+        hint: 'Name a run that was completed.',
+      });
+    return view.id;
+  }
+}
+
+function suggestion(typed: string, known: readonly string[]): string {
+  const meant = closestWord(typed, known);
+  return meant === null ? 'To see all action items, run: blackstart finding list' : `Did you mean ${meant}?`;
+}
+
+/** Closing what is severe, unproven, takes a reason of its own. */
+function refuseUntested(
+  next: Pick<ActionItem, 'status' | 'severity' | 'retest_run'>,
+  before: ActionItem,
+  without: string | undefined,
+): void {
+  const closes =
+    (next.status === 'done' || next.status === 'accepted') && (!before.closed || next.status !== before.status);
+  const isSevere =
+    next.severity === 'high' ||
+    next.severity === 'critical' ||
+    before.severity === 'high' ||
+    before.severity === 'critical';
+  if (!closes || !isSevere || next.retest_run !== null || (without ?? '').trim() !== '') return;
+  throw new EngineError(
+    'refused',
+    `An action item of severity ${next.severity ?? 'high'} needs a retest before it is closed.`,
+    {
+      hint: 'Name the run that retested it, or give a reason for closing it without a retest. On the command line, use --retest or --without-retest.',
+    },
+  );
+}
+
+/** `The key came late` → `the-key-came-late`, with a number where that is taken. */
+function freeId(title: string, taken: ReadonlySet<string>): string {
+  const words = title
+    .normalize('NFKD')
+    .replace(/\p{M}/gu, '')
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/gu, '-')
+    .replace(/^[^a-z]+|-+$/gu, '')
+    .slice(0, 40)
+    .replace(/-+$/u, '');
+  const base = words === '' || words === 'constructor' || words === 'prototype' ? 'finding' : words;
+  for (let number = 1; ; number += 1) {
+    const id = number === 1 ? base : `${base}-${number}`;
+    if (!taken.has(id)) return id;
+  }
+}

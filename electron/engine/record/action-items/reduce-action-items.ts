@@ -1,0 +1,245 @@
+/** Action items and debriefs from the journal. What reports said of action items before they lived on by themselves counts as raising them. */
+import { z } from 'zod';
+import {
+  ActionItemPatch,
+  HotWash,
+  parseActionItemStatus,
+  type ActionItemChange,
+  type ActionItemField,
+  type ActionItem,
+  type RecordedHotWash,
+} from '../../../contract/after-action.ts';
+import { ReportFacts } from '../../../contract/report-facts.ts';
+import { withParts } from '../../../contract/runbook-parts.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { JournalEvent } from '../journal/journal.ts';
+
+export const ITEM_RAISED = 'finding.raised';
+export const ITEM_CHANGED = 'finding.changed';
+export const HOT_WASH_RECORDED = 'run.hot-wash';
+export const ACTION_ITEM_EVENT_TYPES: readonly string[] = [
+  ITEM_RAISED,
+  ITEM_CHANGED,
+  HOT_WASH_RECORDED,
+  'report.completed',
+  'run.created',
+];
+
+const Blob = z.object({ sha256: z.string(), size: z.int() });
+/** `set`: a blob of `ActionItemPatch` as JSON, since its texts may be longer than an event. */
+const Raised = z.object({ id: z.string(), runbook: z.string(), by: z.string(), set: Blob });
+const Changed = Raised.extend({ reason: z.string(), without_retest: z.string().nullable() });
+const Washed = z.object({ by: z.string(), said: Blob });
+const Completed = z.object({ by: z.string(), facts: Blob, reason: z.string().nullable() });
+const Created = z.object({ runbook: z.object({ id: z.string() }) });
+
+/** What was said of one action item, in order. `own`: by an event of its own, not only in a report. */
+interface ItemHistory {
+  runbook: string;
+  id: string;
+  run: string | null;
+  source: 'raised' | 'report' | 'runbook';
+  own: boolean;
+  words: { at: string; by: string; reason: string | null; without_retest: string | null; set: ActionItemPatch }[];
+}
+
+export interface ActionItemHistory {
+  /** By `RUNBOOK/ID`. */
+  said: Map<string, ItemHistory>;
+  /** By run. */
+  washes: Map<string, RecordedHotWash>;
+  /** Runbook of each run. */
+  runbooks: Map<string, string>;
+}
+
+export type ReadText = (sha256: string) => string | null;
+
+export function emptyHistory(): ActionItemHistory {
+  return { said: new Map(), washes: new Map(), runbooks: new Map() };
+}
+
+/** @param readText the text of a blob; null when it is missing: then what it said is not known, and nothing breaks */
+export function reduceActionItems(
+  events: Iterable<JournalEvent>,
+  readText: ReadText,
+  recorded = emptyHistory(),
+): ActionItemHistory {
+  for (const event of events) note(recorded, event, readText);
+  return recorded;
+}
+
+export function actionItemKey(runbook: string, id: string): string {
+  return `${runbook}/${id}`;
+}
+
+function note(recorded: ActionItemHistory, event: JournalEvent, readText: ReadText): void {
+  const { type, data, run, wall } = event;
+  // A run that cannot be read says so when it is opened. It must not hold up the others.
+  const created = type === 'run.created' ? Created.safeParse(data).data : undefined;
+  if (created !== undefined && run !== null) recorded.runbooks.set(run, created.runbook.id);
+  if (type === HOT_WASH_RECORDED && run !== null) {
+    const { by, said } = Washed.parse(data);
+    recorded.washes.set(run, {
+      said: HotWash.parse(JSON.parse(readText(said.sha256) ?? '{}')),
+      by,
+      at: wall,
+      earlier: (recorded.washes.get(run)?.earlier ?? -1) + 1,
+    });
+  }
+  if (type === 'report.completed') fromReport(recorded, event, readText);
+  if (type !== ITEM_RAISED && type !== ITEM_CHANGED) return;
+  const { id, runbook, by, set } = Raised.parse(data);
+  const more = type === ITEM_CHANGED ? Changed.parse(data) : { reason: null, without_retest: null };
+  const patch = ActionItemPatch.parse(JSON.parse(readText(set.sha256) ?? '{}'));
+  add(
+    recorded,
+    { runbook, id, run, source: type === ITEM_RAISED ? 'raised' : 'runbook', own: true },
+    { at: wall, by, reason: more.reason, without_retest: more.without_retest, set: patch },
+  );
+}
+
+function add(
+  recorded: ActionItemHistory,
+  whose: Omit<ItemHistory, 'words'>,
+  words: ItemHistory['words'][number],
+): void {
+  const key = actionItemKey(whose.runbook, whose.id);
+  const before = recorded.said.get(key);
+  if (before === undefined) recorded.said.set(key, { ...whose, words: [words] });
+  else {
+    before.words.push(words);
+    before.own ||= whose.own;
+  }
+}
+
+function fromReport(recorded: ActionItemHistory, { data, run, wall }: JournalEvent, readText: ReadText): void {
+  const { by, facts, reason } = Completed.parse(data);
+  const runbook = run === null ? undefined : recorded.runbooks.get(run);
+  if (runbook === undefined) return;
+  const { findings = [] } = ReportFacts.parse(JSON.parse(readText(facts.sha256) ?? '{}'));
+  for (const { id, retest, status, ...said } of findings) {
+    // a retest was free text: it is kept as the words that it was
+    const set: ActionItemPatch = {
+      ...said,
+      ...(status === undefined ? {} : { status: parseActionItemStatus(status) }),
+      ...(retest === undefined ? {} : { retest_drill: retest }),
+    };
+    add(
+      recorded,
+      { runbook, id, run, source: 'report', own: false },
+      { at: wall, by, reason, without_retest: null, set },
+    );
+  }
+}
+
+const DAY_MS = 86_400_000;
+
+/** An action item is late from the day after its date on, in UTC. */
+function overdueDays(due: string | null, now: number): number {
+  return due === null ? 0 : Math.max(0, Math.floor((now - Date.parse(`${due}T00:00:00Z`)) / DAY_MS));
+}
+
+/**
+ * As they stand, of these runbooks and of runs whose runbook is not here any more.
+ * @param now milliseconds since 1970
+ */
+export function listActionItems(recorded: ActionItemHistory, runbooks: readonly Runbook[], now: number): ActionItem[] {
+  const all = withParts(runbooks);
+  const known = new Map(
+    all.flatMap(({ front, findings }) =>
+      findings.map((gap) => [actionItemKey(front.id, gap.id), { runbook: front.id, gap }] as const),
+    ),
+  );
+  // A gap that a part only shares with its file is listed once, unless somebody spoke of it under the part's id.
+  const ofFiles = runbooks
+    .flatMap(({ front, findings, parts = [] }) => [{ id: front.id, findings }, ...parts])
+    .flatMap((owner) => (owner.findings ?? []).map(({ id }) => actionItemKey(owner.id, id)));
+  const keys = [...new Set([...ofFiles, ...recorded.said.keys()])];
+  return keys.flatMap((key) => {
+    const [said, gap] = [recorded.said.get(key), known.get(key)];
+    const isRemovedGap =
+      said?.own === true &&
+      said.words.every(({ set }) => set.title === undefined) &&
+      all.some(({ front }) => front.id === said.runbook);
+    const finding =
+      gap === undefined
+        ? currentItem(said, isRemovedGap ? { title: `${said.id} (no longer in the runbook)` } : {}, now)
+        : currentItem(ofGap(gap.runbook, gap.gap.id, said), fromRunbook(gap.gap), now);
+    return finding === null ? [] : [finding];
+  });
+}
+
+/** What was said of a gap that the runbook names: it stays the runbook's, unless somebody raised it under that id before. */
+function ofGap(runbook: string, id: string, said: ItemHistory | undefined): ItemHistory {
+  if (said === undefined) return { runbook, id, run: null, source: 'runbook', own: false, words: [] };
+  return said.source === 'raised' ? said : { ...said, source: 'runbook' };
+}
+
+/** Those of a run, and of its runbook's gaps those that somebody spoke of: what a report says of them beyond the runbook and the facts. */
+export function listRunActionItems(
+  recorded: ActionItemHistory,
+  runbook: Runbook,
+  run: string,
+  now: number,
+): ActionItem[] {
+  return listActionItems(recorded, [runbook], now).filter((finding) => {
+    const said = recorded.said.get(actionItemKey(finding.runbook, finding.id));
+    return (
+      finding.runbook === runbook.front.id &&
+      said?.own === true &&
+      (finding.run === run || finding.source === 'runbook')
+    );
+  });
+}
+
+function fromRunbook({ title, text, severity, owner, due, status }: Runbook['findings'][number]): ActionItemPatch {
+  return {
+    title,
+    status: parseActionItemStatus(status),
+    ...(text === undefined ? {} : { description: text }),
+    ...(severity === undefined ? {} : { severity }),
+    ...(owner === undefined ? {} : { owner }),
+    ...(due === undefined ? {} : { due }),
+  };
+}
+
+/** Null for one of which nothing is left that names it: the gap of a runbook that is gone. */
+function currentItem(said: ItemHistory | undefined, base: ActionItemPatch, now: number): ActionItem | null {
+  if (said === undefined) return null;
+  const { words, own: _own, ...whose } = said;
+  let state: ActionItemPatch = base;
+  const history: ActionItemChange[] = [];
+  for (const { set, ...word } of words) {
+    history.push({ ...word, fields: changedFields(state, set) });
+    state = { ...state, ...set };
+  }
+  const { title, status = 'open', due = null } = state;
+  if (title === undefined) return null;
+  const closed = status === 'done' || status === 'accepted';
+  const first = whose.source === 'runbook' ? undefined : words[0];
+  return {
+    ...whose,
+    title,
+    status,
+    severity: state.severity ?? null,
+    description: state.description ?? null,
+    root_cause: state.root_cause ?? null,
+    action: state.action ?? null,
+    owner: state.owner ?? null,
+    due,
+    retest_drill: state.retest_drill ?? null,
+    retest_run: state.retest_run ?? null,
+    closed,
+    overdue_days: closed ? 0 : overdueDays(due, now),
+    raised_by: first?.by ?? null,
+    raised_at: first?.at ?? null,
+    history,
+  };
+}
+
+function changedFields(before: ActionItemPatch, set: ActionItemPatch): ActionItemChange['fields'] {
+  const names = Object.keys(set).filter((name): name is ActionItemField => name in ActionItemPatch.shape);
+  return names
+    .filter((name) => (set[name] ?? null) !== (before[name] ?? null))
+    .map((field) => ({ field, was: before[field] ?? null, now: set[field] ?? null }));
+}

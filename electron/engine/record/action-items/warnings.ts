@@ -1,0 +1,36 @@
+/** What open action items say to the person who looks at the readiness of their runbook. They warn; they never keep a recovery from starting. */
+import { describeDueDate, type ActionItem } from '../../../contract/after-action.ts';
+import { pluralize } from '../../../contract/wording.ts';
+import { ACTION_ITEM_STATUS_LABELS } from '../../../contract/vocabulary.ts';
+
+/** More would hide the checks. */
+const SHOWN = 5;
+
+/** @param findings of one runbook, the most urgent first */
+export function actionItemWarnings(findings: readonly ActionItem[]): string[] {
+  const open = findings.filter(({ closed }) => !closed);
+  // gaps that the runbook itself names and nobody has spoken of stand together: its reader knows them
+  const gaps = open.filter(({ source, history }) => source === 'runbook' && history.length === 0);
+  const others = open.filter((finding) => !gaps.includes(finding));
+  return [
+    ...others.slice(0, SHOWN).map(words),
+    ...(others.length > SHOWN
+      ? [`${pluralize(others.length - SHOWN, 'more action item is', 'more action items are')} open.`]
+      : []),
+    ...(gaps.length === 0
+      ? []
+      : [
+          `${pluralize(gaps.length, 'known problem of this runbook is', 'known problems of this runbook are')} not solved yet: ${gaps
+            .slice(0, SHOWN)
+            .map(({ title }) => `“${title}”`)
+            .join(
+              '; ',
+            )}${gaps.length > SHOWN ? `; and ${gaps.length - SHOWN} more, under “Known problems” in the runbook` : ''}.`,
+        ]),
+  ];
+}
+
+function words(finding: ActionItem): string {
+  const { title, severity, status, owner } = finding;
+  return `Action item “${title}”${severity === null ? '' : ` (${severity})`} is ${ACTION_ITEM_STATUS_LABELS[status]}, ${describeDueDate(finding)}; ${owner === null ? 'no owner' : `owner ${owner}`}.`;
+}

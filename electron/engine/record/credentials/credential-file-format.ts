@@ -1,0 +1,173 @@
+/**
+ * The credential file: credentials without any keyring, in one file that the `age` program reads alone (`age -d vault.age`). It is
+ * replaced as a whole, so that after a power cut the old one is there or the new one.
+ */
+import type { Stanza } from 'age-encryption';
+import { fstatSync, openSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { z } from 'zod';
+import { EngineError } from '../../../contract/errors.ts';
+import { listTemporaryFiles, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
+import { tryReadText, withFile } from '../../base/files/file-access.ts';
+import { attempt, parseJson } from '../../base/platform/attempt.ts';
+
+/** By `SERVICE/ACCOUNT`. */
+export type CredentialEntries = Map<string, Uint8Array>;
+
+const LARGEST_FILE = 4 * 1024 * 1024;
+const MOST_ENTRIES = 1_000;
+/** Keys and passwords are small. */
+export const MAX_CREDENTIAL_BYTES = 64 * 1024; // bytes
+const MAGIC = 'age-encryption.org/v1\n';
+
+/** The text inside: readable for anybody who decrypts it by hand. Bytes that are no text stand as base64. */
+const VaultText = z.strictObject({
+  format: z.literal('blackstart/vault/v1'),
+  entries: z.record(
+    z.string(),
+    z.union([z.strictObject({ text: z.string() }), z.strictObject({ base64: z.base64() })]),
+  ),
+});
+
+export function credentialFilePath(dataDir: string): string {
+  return join(dataDir, 'vault.age');
+}
+
+/** Loaded when a credential file is used: no start of the console should wait for it. */
+async function loadAge() {
+  const [age, passphrase] = await Promise.all([import('age-encryption'), import('./age-passphrase.ts')]);
+  return { ...age, ...passphrase };
+}
+
+/** What tells one version of the file from the next; null when there is no credential file. */
+export function credentialFileVersion(path: string): string | null {
+  const state = statSync(path, { throwIfNoEntry: false, bigint: true });
+  return state === undefined ? null : `${state.ino} ${state.mtimeNs} ${state.size}`;
+}
+
+/**
+ * Null when the passphrase is not the one.
+ * @throws EngineError `refused` for a file that is damaged, altered or none of ours, `disk` when it cannot be read; the message
+ *   holds nothing of the content
+ */
+export async function readCredentialFile(path: string, passphrase: Uint8Array): Promise<CredentialEntries | null> {
+  const sealed = readSealed(path);
+  const { Decrypter, passphraseIdentity } = await loadAge();
+  const identity = passphraseIdentity(passphrase);
+  let isOpen = false;
+  const decrypter = new Decrypter();
+  decrypter.addIdentity({
+    unwrapFileKey: async (stanzas: Stanza[]) => {
+      const key = await identity.unwrapFileKey(stanzas);
+      isOpen = key !== null;
+      // Headers are authenticated by the key that they wrap: with another passphrase nothing more can be said.
+      if (!isOpen) throw new OtherPassphrase();
+      return key;
+    },
+  });
+  let text: Uint8Array;
+  try {
+    text = await decrypter.decrypt(sealed);
+  } catch (thrown) {
+    if (thrown instanceof OtherPassphrase) return null;
+    throw damaged(
+      path,
+      isOpen ? 'its content was altered or cut' : thrown instanceof Error ? thrown.message : 'it cannot be read',
+    );
+  }
+  try {
+    return parseEntries(text, path);
+  } finally {
+    text.fill(0);
+  }
+}
+
+class OtherPassphrase extends Error {
+  override readonly name = 'OtherPassphrase';
+}
+
+/** @throws EngineError `disk` when the disk refuses; then the credential file is as it was */
+export async function writeCredentialFile(
+  path: string,
+  entries: CredentialEntries,
+  passphrase: Uint8Array,
+  workFactor?: number,
+): Promise<void> {
+  if (entries.size > MOST_ENTRIES)
+    throw new EngineError('refused', `The credential file can store at most ${MOST_ENTRIES} credentials.`, {
+      hint: 'Remove credentials that you do not need.',
+    });
+  const { Encrypter, passphraseRecipient } = await loadAge();
+  const encrypter = new Encrypter();
+  encrypter.addRecipient(passphraseRecipient(passphrase, workFactor));
+  const text = formatEntries(entries);
+  try {
+    const sealed = await encrypter.encrypt(text);
+    if (sealed.length > LARGEST_FILE)
+      throw new EngineError(
+        'refused',
+        `The credential file would be too large: ${sealed.length} bytes, and ${LARGEST_FILE} are allowed.`,
+        {
+          hint: 'Remove credentials that you do not need.',
+        },
+      );
+    withDiskErrors('writing the credential file', () => {
+      removeUnfinishedCopies(dirname(path));
+      writeFileDurably(path, sealed, 0o600);
+    });
+  } finally {
+    text.fill(0);
+  }
+}
+
+/** What a crash left of an earlier write would keep a removed credential, and open with the old passphrase. */
+function removeUnfinishedCopies(folder: string): void {
+  for (const path of listTemporaryFiles(folder))
+    if (tryReadText(path)?.startsWith(MAGIC) === true) rmSync(path, { force: true });
+}
+
+function readSealed(path: string): Uint8Array {
+  const bytes = withDiskErrors(`reading the credential file ${path}`, () =>
+    withFile(openSync(path, 'r'), (file) => {
+      const state = fstatSync(file);
+      if (!state.isFile()) throw damaged(path, 'it is not a file');
+      if (state.size > LARGEST_FILE)
+        throw damaged(path, `it has ${state.size} bytes, more than a credential file can have`);
+      return readFileSync(file);
+    }),
+  );
+  if (Buffer.from(bytes).toString('latin1', 0, MAGIC.length) !== MAGIC) throw damaged(path, 'it is not an age file');
+  return bytes;
+}
+
+function damaged(path: string, why: string): EngineError {
+  return new EngineError('refused', `The credential file ${path} cannot be used: ${why}.`, {
+    hint: 'Restore the file from a copy. The copy has the passphrase that was valid when it was made.',
+  });
+}
+
+function parseEntries(text: Uint8Array, path: string): CredentialEntries {
+  const parsed = attempt(() => parseJson(new TextDecoder('utf-8', { fatal: true }).decode(text)));
+  const vault = VaultText.safeParse(parsed);
+  if (!vault.success) throw damaged(path, 'it contains something other than credentials');
+  return new Map(
+    Object.entries(vault.data.entries).map(([name, entry]) => [
+      name,
+      Uint8Array.from('text' in entry ? Buffer.from(entry.text) : Buffer.from(entry.base64, 'base64')),
+    ]),
+  );
+}
+
+function formatEntries(entries: CredentialEntries): Uint8Array {
+  const sorted = [...entries].sort(([one], [other]) => (one < other ? -1 : 1));
+  const document: z.infer<typeof VaultText> = {
+    format: 'blackstart/vault/v1',
+    entries: Object.fromEntries(sorted.map(([name, bytes]) => [name, entryOf(bytes)])),
+  };
+  return Uint8Array.from(Buffer.from(`${JSON.stringify(document, null, 2)}\n`));
+}
+
+function entryOf(bytes: Uint8Array): { text: string } | { base64: string } {
+  const text = Buffer.from(bytes).toString('utf8');
+  return Buffer.from(text).equals(bytes) ? { text } : { base64: Buffer.from(bytes).toString('base64') };
+}

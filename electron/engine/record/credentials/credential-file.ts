@@ -1,0 +1,248 @@
+/** The credential file while it is in use: locked until somebody gives its passphrase, and forgotten at the end. */
+import { EngineError, describeError } from '../../../contract/errors.ts';
+import { passphraseSpellings, normalizePassphrase } from '../../base/files/typed-secret.ts';
+import type { KeychainResult, KeychainChangeResult, WritableKeychain } from '../../base/secrets/keychain.ts';
+import {
+  readCredentialFile,
+  credentialFilePath,
+  credentialFileVersion,
+  writeCredentialFile,
+  type CredentialEntries,
+} from './credential-file-format.ts';
+
+/** `none`: there is no file. `broken`: there is one, and it cannot be used. */
+export type CredentialFileState =
+  { kind: 'none' } | { kind: 'locked' } | { kind: 'open' } | { kind: 'broken'; why: string };
+
+const SHORTEST_PASSPHRASE = 8;
+
+/**
+ * @param askPassphrase asked once, when the credential file is needed and locked; null when nobody can be asked
+ * @param workFactor log2 of scrypt's N, default 18; less makes guessing cheaper
+ */
+export function openCredentialFile(
+  dataDir: string,
+  askPassphrase: () => Promise<Uint8Array | null> = async () => null,
+  workFactor?: number,
+): CredentialFile {
+  return new CredentialFile(credentialFilePath(dataDir), askPassphrase, workFactor);
+}
+
+export class CredentialFile implements WritableKeychain {
+  readonly path: string;
+  readonly #ask: () => Promise<Uint8Array | null>;
+  readonly #workFactor: number | undefined;
+  #asked: Promise<void> | null = null;
+  #passphrase: Buffer | null = null;
+  #entries: CredentialEntries = new Map();
+  /** Of the file that `#entries` was read from. */
+  #version: string | null = null;
+  #broken: string | null = null;
+  /** Changes come one after the other. */
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(path: string, ask: () => Promise<Uint8Array | null>, workFactor: number | undefined) {
+    this.#workFactor = workFactor;
+    this.path = path;
+    this.#ask = ask;
+  }
+
+  state(): CredentialFileState {
+    if (this.#broken !== null) return { kind: 'broken', why: this.#broken };
+    if (this.#passphrase !== null) return { kind: 'open' };
+    return credentialFileVersion(this.path) === null ? { kind: 'none' } : { kind: 'locked' };
+  }
+
+  /**
+   * Opens the credential file, or gives a new one its passphrase; it is written with its first entry.
+   * @param passphrase is overwritten
+   * @throws EngineError `refused` when it is not the one, too short for a new credential file, or when the file is damaged
+   */
+  async unlock(passphrase: Uint8Array): Promise<void> {
+    const given =
+      credentialFileVersion(this.path) === null ? newPassphrase(passphrase) : await this.#loadByAny(passphrase);
+    this.#passphrase?.fill(0);
+    this.#passphrase = given;
+  }
+
+  /** Seals everything again. EngineError `refused` while it is locked, or for a short passphrase. @param passphrase is overwritten */
+  async changePassphrase(passphrase: Uint8Array): Promise<void> {
+    const given = newPassphrase(passphrase);
+    try {
+      await this.#inTurn(async () => {
+        if (!(await this.#isOpen()))
+          throw new EngineError('refused', 'The credential file is locked.', {
+            hint: 'Unlock it with its current passphrase.',
+          });
+        await this.#store(this.#entries, given);
+        this.#passphrase?.fill(0);
+        this.#passphrase = Buffer.from(given);
+      });
+    } finally {
+      given.fill(0);
+    }
+  }
+
+  /** Overwrites what is held in memory. */
+  lock(): void {
+    this.#passphrase?.fill(0);
+    this.#passphrase = null;
+    this.#forget();
+    this.#version = null;
+  }
+
+  async read(service: string, account: string): Promise<KeychainResult> {
+    if (credentialFileVersion(this.path) === null) return { kind: 'absent' };
+    const stopped = await this.#stopped();
+    if (stopped !== null) return stopped;
+    const bytes = this.#entries.get(`${service}/${account}`);
+    return bytes === undefined
+      ? { kind: 'absent' }
+      : { kind: 'found', bytes: Uint8Array.from(bytes), where: `the vault ${this.path}` };
+  }
+
+  async write(service: string, account: string, bytes: Uint8Array): Promise<KeychainChangeResult> {
+    return this.#change((entries) => {
+      entries.set(`${service}/${account}`, Uint8Array.from(bytes));
+      return true;
+    });
+  }
+
+  async remove(service: string, account: string): Promise<KeychainChangeResult> {
+    if (credentialFileVersion(this.path) === null) return { kind: 'nothing' };
+    return this.#change((entries) => {
+      entries.get(`${service}/${account}`)?.fill(0);
+      return entries.delete(`${service}/${account}`);
+    });
+  }
+
+  /** @param edit changes a copy; false when there was nothing to change */
+  async #change(edit: (entries: CredentialEntries) => boolean): Promise<KeychainChangeResult> {
+    return this.#inTurn(async (): Promise<KeychainChangeResult> => {
+      const stopped = await this.#stopped();
+      if (stopped !== null) return stopped;
+      const entries: CredentialEntries = new Map(
+        [...this.#entries].map(([name, bytes]) => [name, Uint8Array.from(bytes)]),
+      );
+      if (!edit(entries) || this.#passphrase === null) return { kind: 'nothing' };
+      try {
+        await this.#store(entries, this.#passphrase);
+        return { kind: 'done' };
+      } catch (thrown) {
+        wipe(entries);
+        return { kind: 'unavailable', why: describeError(thrown) };
+      }
+    });
+  }
+
+  async #store(entries: CredentialEntries, passphrase: Uint8Array): Promise<void> {
+    await writeCredentialFile(this.path, entries, passphrase, this.#workFactor);
+    if (entries !== this.#entries) this.#forget();
+    this.#entries = entries;
+    this.#version = credentialFileVersion(this.path);
+  }
+
+  /** Null when the credential file is open and its content is that of the file. */
+  async #stopped(): Promise<{ kind: 'locked'; why: string } | { kind: 'unavailable'; why: string } | null> {
+    try {
+      if (await this.#isOpen()) return null;
+      const isNew = credentialFileVersion(this.path) === null;
+      return {
+        kind: 'locked',
+        why: isNew ? 'it does not exist yet, so you must choose a passphrase for it' : 'the vault is locked',
+      };
+    } catch (thrown) {
+      return { kind: 'unavailable', why: describeError(thrown) };
+    }
+  }
+
+  /** Asks for the passphrase at most once, and reads again what another process has written. */
+  async #isOpen(): Promise<boolean> {
+    if (this.#passphrase === null) {
+      this.#asked ??= this.#ask().then(async (given) => (given === null ? undefined : this.unlock(given)));
+      await this.#asked;
+    }
+    if (this.#passphrase === null) return false;
+    const version = credentialFileVersion(this.path);
+    if (version !== null && version !== this.#version) await this.#load(this.#passphrase);
+    return true;
+  }
+
+  /** @returns the spelling that opened it @param passphrase is overwritten */
+  async #loadByAny(passphrase: Uint8Array): Promise<Buffer> {
+    const spellings = passphraseSpellings(passphrase, 'NFC');
+    passphrase.fill(0);
+    try {
+      for (const spelling of spellings) if (await this.#tryLoad(spelling)) return Buffer.from(spelling);
+      throw otherPassphrase(this.path);
+    } finally {
+      for (const spelling of spellings) spelling.fill(0);
+    }
+  }
+
+  async #load(passphrase: Uint8Array): Promise<void> {
+    if (!(await this.#tryLoad(passphrase))) throw otherPassphrase(this.path);
+  }
+
+  /** False for another passphrase. */
+  async #tryLoad(passphrase: Uint8Array): Promise<boolean> {
+    const version = credentialFileVersion(this.path);
+    let entries: CredentialEntries | null;
+    try {
+      entries = await readCredentialFile(this.path, passphrase);
+    } catch (thrown) {
+      this.#broken = describeError(thrown);
+      throw thrown;
+    }
+    this.#broken = null;
+    if (entries === null) return false;
+    this.#forget();
+    this.#entries = entries;
+    this.#version = version;
+    return true;
+  }
+
+  #forget(): void {
+    wipe(this.#entries);
+    this.#entries = new Map();
+  }
+
+  async #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const turn = this.#last.then(work);
+    this.#last = turn.catch(() => undefined);
+    return turn;
+  }
+}
+
+function wipe(entries: CredentialEntries): void {
+  for (const bytes of entries.values()) bytes.fill(0);
+}
+
+function requireLong(passphrase: Uint8Array): void {
+  if (passphrase.length >= SHORTEST_PASSPHRASE) return;
+  throw new EngineError(
+    'refused',
+    `The passphrase of the credential file needs at least ${SHORTEST_PASSPHRASE} characters.`,
+    {
+      hint: 'Use four unrelated words: they are easy to type and hard to guess.',
+    },
+  );
+}
+
+function otherPassphrase(path: string): EngineError {
+  return new EngineError('refused', `That is not the passphrase of the credential file ${path}.`, {
+    hint: 'Check Caps Lock and the keyboard layout, then try again.',
+  });
+}
+
+/** In the composed form, which `age` gets on a terminal. @param passphrase is overwritten */
+function newPassphrase(passphrase: Uint8Array): Buffer {
+  try {
+    const typed = normalizePassphrase(passphrase, 'The passphrase of the credential file');
+    const [given = typed] = passphraseSpellings(typed, 'NFC');
+    requireLong(given);
+    return given;
+  } finally {
+    passphrase.fill(0);
+  }
+}

@@ -1,0 +1,288 @@
+/**
+ * The credentials of this laptop: one door to the keyring and the credential file. What is looked for is asked of the place that was
+ * chosen, then of the other; what is set goes to one place, and its name into the journal before.
+ */
+import {
+  CredentialName,
+  CredentialStoreSetting,
+  type Credential,
+  type CredentialStore,
+  type CredentialsView,
+} from '../../../contract/credentials.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import type { Journal, JournalReader } from '../journal/journal.ts';
+import { MIN_SECRET_BYTES } from '../../base/secrets/mask-forms.ts';
+import {
+  CREDENTIAL_CHANGE_FINISHED,
+  CREDENTIAL_CHANGE_STARTED,
+  CREDENTIAL_STORE_CHOSEN,
+  readCredentialsState,
+} from './credentials-state.ts';
+import {
+  createKeyring,
+  createKeytarKeychain,
+  createSystemKeychain,
+  type Keychain,
+  type KeychainResult,
+  type KeychainChangeResult,
+  type KeychainLibrary,
+  type Keyring,
+  type KeyringState,
+  type WritableKeychain,
+} from '../../base/secrets/keychain.ts';
+import { openCredentialFile, type CredentialFile } from './credential-file.ts';
+import { MAX_CREDENTIAL_BYTES } from './credential-file-format.ts';
+
+/** Decides the place for one process; the setting in the record decides for all. */
+const VARIABLE = 'BLACKSTART_CREDENTIALS';
+
+export interface CredentialsOptions {
+  dataDir: string;
+  /** To set and remove something it must be the writer's. */
+  journal: Pick<JournalReader, 'events'> & Partial<Pick<Journal, 'append'>>;
+  env: Readonly<Record<string, string | undefined>>;
+  /** Asked once when the credential file is needed and locked; null when nobody can be asked. */
+  askVaultPassphrase?: (() => Promise<Uint8Array | null>) | undefined;
+  /** Default: the system's, by both libraries. */
+  libraries?: Readonly<Record<KeychainLibrary, WritableKeychain>> | undefined;
+}
+
+export function createCredentials(options: CredentialsOptions): Credentials {
+  return new Credentials(options);
+}
+
+export class Credentials implements Keychain {
+  readonly vault: CredentialFile;
+  /** The system's keyring alone, for what must not lie in the credential file. */
+  readonly keyring: Keyring;
+  readonly #keytar: Keyring;
+  readonly #journal: CredentialsOptions['journal'];
+  readonly #env: CredentialsOptions['env'];
+
+  constructor({ dataDir, journal, env, askVaultPassphrase, libraries }: CredentialsOptions) {
+    const both = libraries ?? { keyring: createSystemKeychain(), keytar: createKeytarKeychain() };
+    this.vault = openCredentialFile(dataDir, askVaultPassphrase);
+    this.keyring = createKeyring(both);
+    this.#keytar = createKeyring(both, 'keytar');
+    [this.#journal, this.#env] = [journal, env];
+  }
+
+  list(): Credential[] {
+    return readCredentialsState(this.#journal).credentials;
+  }
+
+  async read(service: string, account: string): Promise<KeychainResult> {
+    const answers: KeychainResult[] = [];
+    for (const place of this.#order()) {
+      const answer = await this.#at(place).read(service, account);
+      if (answer.kind === 'found') return answer;
+      answers.push(answer);
+    }
+    // What is locked may hold it, so that says more than an absence elsewhere.
+    return (
+      answers.find(({ kind }) => kind === 'locked') ??
+      answers.find(({ kind }) => kind === 'absent-or-locked') ??
+      this.#without(answers)
+    );
+  }
+
+  async view(): Promise<CredentialsView> {
+    const { setting, credentials } = readCredentialsState(this.#journal);
+    const forced = this.#forced();
+    const chosen = forced ?? setting ?? 'auto';
+    const keyring = await this.keyring.state();
+    const vault = this.vault.state();
+    return {
+      setting: chosen,
+      set_by: forced !== null ? 'environment' : setting === null ? 'default' : 'record',
+      ...placeFor(chosen, keyring),
+      keyring: { state: keyring.kind, detail: 'why' in keyring ? (keyring.why ?? null) : null },
+      vault: { path: this.vault.path, state: vault.kind, detail: vault.kind === 'broken' ? vault.why : null },
+      credentials,
+    };
+  }
+
+  /**
+   * @param bytes are overwritten @param actor `person/ID` or `engine` @param place default: the one that `view` names
+   * @throws EngineError `refused` for a name or value that cannot be kept, `waiting` where a keyring or vault is locked,
+   *   `not-found` where there is none, `disk`
+   */
+  async set(name: string, bytes: Uint8Array, actor: string, place?: CredentialStore): Promise<CredentialStore> {
+    try {
+      requireKeepable(name, bytes);
+      const to = place ?? (await this.#placeToWrite());
+      const [service, account] = partsOf(name);
+      await this.#change({ name, action: 'set', place: to }, actor, async () =>
+        this.#at(to).write(service, account, bytes),
+      );
+      return to;
+    } finally {
+      bytes.fill(0);
+    }
+  }
+
+  /** From wherever it is kept. EngineError `not-found` when it is nowhere, `waiting` where a keyring or vault is locked. */
+  async remove(name: string, actor: string): Promise<void> {
+    const [service, account] = partsOf(name);
+    let removed = 0;
+    for (const place of this.#order()) {
+      // A place that nothing was put into is not changed, and its lock is nobody's business.
+      const isKept = this.list().some((one) => one.name === name && (one.place === 'vault') === (place === 'vault'));
+      const found = isKept ? 'found' : (await this.#at(place).read(service, account)).kind;
+      if (found !== 'found') continue;
+      await this.#change({ name, action: 'remove', place }, actor, async () =>
+        this.#at(place).remove(service, account),
+      );
+      removed += 1;
+    }
+    if (removed === 0)
+      throw new EngineError('not-found', `There is no credential ${name} in the keyring or the credential file.`, {
+        hint: 'To see the stored credentials, run: blackstart vault list',
+      });
+  }
+
+  /** The place for what is set from now on; for the record. */
+  use(setting: CredentialStoreSetting, actor: string): void {
+    this.#writer().append({ type: CREDENTIAL_STORE_CHOSEN, run: null, actor, data: { setting } });
+  }
+
+  close(): void {
+    this.vault.lock();
+  }
+
+  #at(place: CredentialStore): WritableKeychain {
+    switch (place) {
+      case 'keyring':
+        return this.keyring;
+      case 'keytar':
+        return this.#keytar;
+      case 'vault':
+        return this.vault;
+    }
+  }
+
+  /** The chosen place first; whatever is chosen, the keyring and the credential file are both asked. */
+  #order(): CredentialStore[] {
+    const chosen = this.#forced() ?? readCredentialsState(this.#journal).setting ?? 'auto';
+    return chosen === 'vault' ? ['vault', 'keyring'] : [chosen === 'keytar' ? 'keytar' : 'keyring', 'vault'];
+  }
+
+  #forced(): CredentialStoreSetting | null {
+    const value = this.#env[VARIABLE];
+    if (value === undefined || value === '') return null;
+    const parsed = CredentialStoreSetting.safeParse(value);
+    if (!parsed.success)
+      throw new EngineError('usage', `${VARIABLE} has an invalid value.`, {
+        hint: `Set it to one of: ${CredentialStoreSetting.options.join(', ')}.`,
+      });
+    return parsed.data;
+  }
+
+  async #placeToWrite(): Promise<CredentialStore> {
+    const { place, why } = await this.view();
+    if (place === null)
+      throw new EngineError('waiting', why, {
+        hint: 'Unlock the keyring, or store it in the credential file with --in vault.',
+      });
+    return place;
+  }
+
+  /** No keyring here: then it is the credential file's answer that counts, unless there is no credential file either. */
+  #without(answers: readonly KeychainResult[]): KeychainResult {
+    const broken = answers.find(({ kind }) => kind === 'unavailable');
+    return broken !== undefined && (this.vault.state().kind === 'none' || this.vault.state().kind === 'broken')
+      ? broken
+      : { kind: 'absent' };
+  }
+
+  async #change(
+    change: { name: string; action: 'set' | 'remove'; place: CredentialStore },
+    actor: string,
+    act: () => Promise<KeychainChangeResult>,
+  ): Promise<void> {
+    const journal = this.#writer();
+    journal.append({ type: CREDENTIAL_CHANGE_STARTED, run: null, actor, data: { ...change } });
+    const done = await act();
+    const why = done.kind === 'locked' || done.kind === 'unavailable' ? (done.why ?? 'it is locked') : null;
+    journal.append({
+      type: CREDENTIAL_CHANGE_FINISHED,
+      run: null,
+      actor,
+      data: { ...change, outcome: done.kind === 'locked' || done.kind === 'unavailable' ? 'failed' : done.kind, why },
+    });
+    if (why !== null) throw refusal(change.place, done.kind, why);
+  }
+
+  #writer(): Pick<Journal, 'append'> {
+    const { append } = this.#journal;
+    if (append === undefined) throw new Error('credentials are changed by the holder of the data folder alone');
+    return { append: append.bind(this.#journal) };
+  }
+}
+
+function requireKeepable(name: string, bytes: Uint8Array): void {
+  const parsed = CredentialName.safeParse(name);
+  if (!parsed.success)
+    throw new EngineError('refused', 'The name of the credential is invalid.', {
+      hint: 'Write SERVICE/ACCOUNT, for example blackstart-s3/default.',
+    });
+  if (bytes.length > MAX_CREDENTIAL_BYTES)
+    throw new EngineError(
+      'refused',
+      `A credential has at most ${MAX_CREDENTIAL_BYTES} bytes; this one has ${bytes.length}.`,
+      { hint: 'Keys and passwords are small. Check that you named the right file.' },
+    );
+  if (bytes.length < MIN_SECRET_BYTES)
+    throw new EngineError(
+      'refused',
+      `This credential is ${bytes.length} bytes long; at least ${MIN_SECRET_BYTES} bytes are needed to hide it in the output of tools.`,
+      { hint: 'Check that you gave the right value.' },
+    );
+}
+
+function partsOf(name: string): [service: string, account: string] {
+  const at = name.indexOf('/');
+  return [name.slice(0, at), name.slice(at + 1)];
+}
+
+function placeFor(setting: CredentialStoreSetting, keyring: KeyringState): Pick<CredentialsView, 'place' | 'why'> {
+  if (setting !== 'auto') return { place: setting, why: `${PLACES[setting]} was chosen.` };
+  const because = 'why' in keyring && keyring.why !== undefined ? ` (${keyring.why})` : '';
+  switch (keyring.kind) {
+    case 'open':
+      return {
+        place: keyring.by,
+        why:
+          keyring.by === 'keyring'
+            ? 'The keyring of this system is available.'
+            : 'The keyring of this system is available (through keytar).',
+      };
+    case 'locked':
+      return { place: null, why: `This system’s keyring is locked${because}, so nothing can be stored in it.` };
+    case 'unavailable':
+      return { place: 'vault', why: `This system has no usable keyring${because}, so the credential file is used.` };
+  }
+}
+
+const PLACES: Readonly<Record<CredentialStore, string>> = {
+  keyring: 'The system’s keyring',
+  keytar: 'The system’s keyring by keytar',
+  vault: 'The credential file',
+};
+
+function refusal(place: CredentialStore, kind: KeychainChangeResult['kind'], why: string): EngineError {
+  const said = `${PLACES[place]} could not be changed: ${why}.`.replace(/\.\.$/u, '.');
+  if (kind === 'locked')
+    return new EngineError('waiting', said, {
+      hint:
+        place === 'vault'
+          ? 'Give its passphrase with --vault-passphrase-env or --vault-passphrase-file; for a new file, choose one. In the window, enter it on the Record screen.'
+          : 'Unlock it, or store the credential in the credential file with --in vault.',
+    });
+  return new EngineError('not-found', said, {
+    hint:
+      place === 'vault'
+        ? 'To see the state of the file, run: blackstart vault status'
+        : 'Store the credential in the credential file with --in vault.',
+  });
+}

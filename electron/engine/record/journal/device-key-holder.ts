@@ -1,0 +1,62 @@
+/** The device key as the journal holds it: open, or locked with a reason. */
+import { EngineError } from '../../../contract/errors.ts';
+import type { Signer } from '../../base/signed-note/note.ts';
+import { loadDeviceKey, readDeviceKey, type DeviceKey } from './device-key.ts';
+import type { DeviceIdentity } from './device-identity.ts';
+import type { KeyOpenResult } from './wrap-device-key.ts';
+
+export class DeviceKeyHolder {
+  readonly #folder: string;
+  #key: DeviceKey;
+  #why: string;
+
+  /** @throws EngineError as `loadDeviceKey` does */
+  constructor(folder: string, opened: KeyOpenResult | undefined) {
+    this.#folder = folder;
+    this.#key = loadDeviceKey(folder);
+    this.#why = 'it has not been unlocked yet';
+    if (opened !== undefined) this.unlock(opened);
+  }
+
+  get identity(): DeviceIdentity {
+    return { ...this.#key.identity, locked: this.#key.signer === null ? this.#why : null };
+  }
+
+  /** Null while it is locked. */
+  get signer(): Signer | null {
+    return this.#key.signer;
+  }
+
+  /** @throws EngineError `waiting` while it is locked */
+  requireSigner(): Signer {
+    if (this.#key.signer !== null) return this.#key.signer;
+    throw new EngineError('waiting', `The key of this laptop is locked, so nothing can be signed: ${this.#why}.`, {
+      hint: 'Unlock it on the Record screen, or give its passphrase with --device-passphrase-env. Entries are still recorded.',
+    });
+  }
+
+  /** @returns whether it was locked and is open now. EngineError `refused` for another key */
+  unlock(opened: KeyOpenResult): boolean {
+    if (this.#key.signer !== null) return false;
+    if (opened.kind === 'locked') {
+      this.#why = opened.why;
+      return false;
+    }
+    if (opened.signer.vkey !== this.#key.identity.vkey)
+      throw new EngineError('refused', 'That is not the key of this laptop.', {
+        hint: 'Check that the data folder is the right one.',
+      });
+    this.#key = { ...this.#key, signer: opened.signer };
+    return true;
+  }
+
+  /** After its guards were changed; an open key stays open. */
+  reload(): void {
+    const read = readDeviceKey(this.#folder);
+    if (read.identity.vkey !== this.#key.identity.vkey)
+      throw new EngineError('refused', 'The device key was replaced by another key.', {
+        hint: 'Check that the data folder is the right one, then open Blackstart again.',
+      });
+    this.#key = { ...read, signer: read.signer ?? this.#key.signer };
+  }
+}

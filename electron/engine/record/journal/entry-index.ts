@@ -1,0 +1,185 @@
+/**
+ * Where the entries of each run and of each type lie, so that a question costs as much as its answer. It holds positions
+ * only: every event is read from the journal.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { z } from 'zod';
+import { EngineError } from '../../../contract/errors.ts';
+import type { EntryRow, EntryTable } from './database.ts';
+import { FIRST_ENTRY_PREV, readEntryLabel, type ChainPosition } from './event.ts';
+import { IndexFolder } from './index-folder.ts';
+import { INDEX_EVERY_ENTRIES, type EventFilter, type IndexFileName, type JournalIndex } from './journal.ts';
+import { leafHash } from './merkle.ts';
+
+/** First and last seq of each unbroken row of entries, one pair after the other, in order. */
+type Ranges = number[];
+
+const Ranges = z.custom<Ranges>(
+  (value) => Array.isArray(value) && value.length % 2 === 0 && value.every(Number.isSafeInteger),
+);
+const StoredRanges = z.array(z.tuple([z.string(), Ranges]));
+
+interface Positions {
+  /** By `runKey` and `typeKey`. */
+  ranges: Map<string, Ranges>;
+  last: ChainPosition;
+  /** False from the first entry that does not follow the one before. No hash stands for such a journal, so it gets no index. */
+  isChained: boolean;
+}
+
+const runKey = (run: string): string => `run ${run}`;
+const typeKey = (type: string): string => `type ${type}`;
+
+/** Nearly all entries are of steps, and they are asked for by run. */
+const isIndexedType = (type: string): boolean => !type.startsWith('step.');
+
+export class EntryIndex implements JournalIndex {
+  readonly #table: () => EntryTable;
+  readonly #folder: IndexFolder;
+  /** Null until somebody asks. */
+  #positions: Positions | null = null;
+  /** Entries that the file covers. */
+  #savedSize = 0;
+  /** Whether some of the positions came from the file, and were not compared with the journal since. */
+  #isFromFile = false;
+  #isForged = false;
+
+  constructor(dataDir: string, table: () => EntryTable) {
+    this.#table = table;
+    this.#folder = new IndexFolder(dataDir, (seq) => {
+      const row = table().row(seq);
+      return row === null ? null : leafHash(row.bytes);
+    });
+  }
+
+  /** The rows of the filter's run, else of its types, in order; null when the journal has to be searched for them. */
+  rows({ run, types = [], after = 0, until = Infinity }: EventFilter): IterableIterator<EntryRow> | null {
+    if (run === undefined && (types.length === 0 || !types.every(isIndexedType))) return null;
+    const { ranges, last, isChained } = this.#catchUp();
+    if (!isChained) return null;
+    const keys = run === undefined ? [...new Set(types)].map(typeKey) : [runKey(run)];
+    const lists = keys.map((key) => ranges.get(key) ?? []);
+    return readRanges(this.#table(), lists, after, Math.min(until, last.seq));
+  }
+
+  lastSeq(type: string): number | null {
+    const { ranges, isChained } = this.#catchUp();
+    return isChained ? (ranges.get(typeKey(type))?.at(-1) ?? null) : null;
+  }
+
+  read<T>(name: IndexFileName, schema: z.ZodType<T>): { size: number; content: T } | null {
+    const file = this.#catchUp().isChained ? this.#folder.read(name, schema) : null;
+    return file === null ? null : { size: file.covers.seq, content: file.content };
+  }
+
+  write(name: IndexFileName, size: number, content: unknown): void {
+    if (this.#catchUp().isChained && !this.#isForged) this.#folder.write(name, size, content);
+  }
+
+  save(): void {
+    if (this.#positions === null || this.#positions.last.seq - this.#savedSize < INDEX_EVERY_ENTRIES) return;
+    const { ranges, last, isChained } = this.#positions;
+    if (isChained && !this.#isForged) this.#folder.write('entries', last.seq, [...ranges]);
+    this.#savedSize = last.seq;
+  }
+
+  hasFalseFile(): boolean {
+    const file = this.#folder.read('entries', StoredRanges);
+    if (file === null) return false;
+    const made = noPositions();
+    addNewEntries(made, this.#table(), file.covers.seq);
+    return !isDeepStrictEqual(made.ranges, new Map(file.content));
+  }
+
+  /** See `Journal.checkIndex`. */
+  check(): void {
+    const used = this.#catchUp();
+    if (this.#isFromFile) {
+      const made = noPositions();
+      addNewEntries(made, this.#table());
+      this.#isForged = made.isChained && !isDeepStrictEqual(made.ranges, used.ranges);
+      if (this.#isForged || !made.isChained) this.#folder.remove();
+      [this.#positions, this.#isFromFile] = [made, false];
+    }
+    // For the life of this process: what it has read through the index is still in its memory.
+    if (this.#isForged)
+      throw new EngineError('bad', 'The index of the record did not match the record, and was removed.', {
+        hint: 'Somebody changed the data folder. Run "blackstart record verify", then start Blackstart again.',
+      });
+  }
+
+  /** For a journal that is known to be changed. */
+  discard(): void {
+    this.#folder.remove();
+    [this.#positions, this.#savedSize, this.#isFromFile] = [null, 0, false];
+  }
+
+  #catchUp(): Positions {
+    this.#positions ??= this.#load();
+    addNewEntries(this.#positions, this.#table());
+    return this.#positions;
+  }
+
+  #load(): Positions {
+    const file = this.#folder.read('entries', StoredRanges);
+    if (file === null) return noPositions();
+    [this.#savedSize, this.#isFromFile] = [file.covers.seq, true];
+    return { ranges: new Map(file.content), last: file.covers, isChained: true };
+  }
+}
+
+function noPositions(): Positions {
+  return { ranges: new Map(), last: { seq: 0, leaf: FIRST_ENTRY_PREV }, isChained: true };
+}
+
+function addNewEntries(positions: Positions, table: EntryTable, until?: number): void {
+  if (!positions.isChained) return;
+  for (const { seq, bytes } of table.rows(positions.last.seq, until)) {
+    const label = readEntryLabel(bytes);
+    if (label?.prev !== positions.last.leaf || seq !== positions.last.seq + 1) {
+      positions.isChained = false;
+      return;
+    }
+    if (label.run !== null) addPosition(positions.ranges, runKey(label.run), seq);
+    if (isIndexedType(label.type)) addPosition(positions.ranges, typeKey(label.type), seq);
+    positions.last = { seq, leaf: leafHash(bytes) };
+  }
+}
+
+function addPosition(all: Map<string, Ranges>, key: string, seq: number): void {
+  const ranges = all.get(key);
+  if (ranges === undefined) all.set(key, [seq, seq]);
+  else if (ranges.at(-1) === seq - 1) ranges[ranges.length - 1] = seq;
+  else ranges.push(seq, seq);
+}
+
+/** Merges the lists as it goes, so that a caller who wants the first row does not pay for all. */
+function* readRanges(
+  table: EntryTable,
+  lists: readonly Ranges[],
+  after: number,
+  until: number,
+): IterableIterator<EntryRow> {
+  for (let done = after; done < until;) {
+    let [first, last] = [Infinity, Infinity];
+    for (const ranges of lists) {
+      const at = findRangeAfter(ranges, done);
+      const [from = Infinity, to = Infinity] = [ranges[at], ranges[at + 1]];
+      if (from < first) [first, last] = [from, to];
+    }
+    if (first > until) return;
+    yield* table.rows(Math.max(done, first - 1), Math.min(last, until));
+    done = last;
+  }
+}
+
+/** Where the first range that ends after `seq` stands in the list; the list's length when there is none. */
+function findRangeAfter(ranges: Ranges, seq: number): number {
+  let [low, high] = [0, ranges.length / 2];
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2);
+    if ((ranges[2 * middle + 1] ?? Infinity) > seq) high = middle;
+    else low = middle + 1;
+  }
+  return 2 * low;
+}

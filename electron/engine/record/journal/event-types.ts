@@ -1,0 +1,59 @@
+/** Every type of event that this version writes. Another version asks for the list before it lets this one have the record. */
+import { RunEventBody, type RunEventType } from '../../../contract/run/events.ts';
+
+const BY_TOPIC = {
+  device: ['key', 'protecting', 'protected', 'protect-failed', 'locked', 'unlocked'],
+  run: ['key', 'key-ended', 'hot-wash'],
+  record: ['checkpoint', 'damaged', 'cosigned', 'witnessed', 'imported'],
+  clock: ['jump', 'rollback'],
+  report: ['completed', 'issued', 'signed'],
+  page: ['signed'],
+  finding: ['raised', 'changed'],
+  replication: ['started', 'done', 'failed'],
+  incident: ['opened', 'added', 'removed', 'closed', 'outage-corrected'],
+  outage: ['marked'],
+  person: ['enrolled', 'revoked', 'endorsed'],
+  check: ['started', 'result'],
+  readiness: ['override'],
+  runbooks: ['accepted', 'added', 'removed'],
+  credential: ['changing', 'changed'],
+  credentials: ['placed'],
+  proof: ['started', 'ended'],
+  kit: ['pinned', 'signing', 'importing', 'imported', 'import-failed'],
+  program: ['changing', 'changed'],
+  escrow: [
+    'enrolled',
+    'shares',
+    'custody',
+    'away',
+    'custodian-revoked',
+    'destroyed',
+    'retired',
+    'set',
+    'set-removed',
+    'place',
+    'fingerprint',
+    'verified',
+    'verified-shares',
+    'samples',
+    'signed',
+    'ceremony',
+    'ceremony-step',
+    'ceremony-ended',
+    'combining',
+    'combined',
+    'obtained',
+  ],
+} as const;
+type Topics = typeof BY_TOPIC;
+
+export type EventType =
+  RunEventType | 'attestation' | { [Topic in keyof Topics]: `${Topic}.${Topics[Topic][number]}` }[keyof Topics];
+
+export function listEventTypes(): string[] {
+  return [
+    ...RunEventBody.options.map(({ shape }) => shape.type.value),
+    'attestation',
+    ...Object.entries(BY_TOPIC).flatMap(([topic, names]) => names.map((name) => `${topic}.${name}`)),
+  ];
+}

@@ -1,0 +1,109 @@
+/** An event as it is stored: built from what a writer says, read back from bytes. */
+import { randomUUID } from 'node:crypto';
+import { z } from 'zod';
+import { CLOCK_TOLERANCE_MS } from '../../../contract/run/clock-reading.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import { canonicalBytes } from './canonical.ts';
+import type { EventData, EventValue, JournalEvent, NewEvent } from './journal.ts';
+import { leafHash } from './merkle.ts';
+
+/** `prev` of the first entry. */
+export const FIRST_ENTRY_PREV = '0'.repeat(64);
+
+/** Every entry is read through this, so it is a plain walk: a recursive schema takes ten times as long. */
+function isEventValue(value: unknown): value is EventValue {
+  if (typeof value === 'string' || typeof value === 'boolean' || value === null) return true;
+  if (typeof value === 'number') return Number.isSafeInteger(value);
+  return Array.isArray(value) ? value.every(isEventValue) : isEventData(value);
+}
+
+function isEventData(value: unknown): value is EventData {
+  return (
+    typeof value === 'object' && value !== null && !Array.isArray(value) && Object.values(value).every(isEventValue)
+  );
+}
+
+const JournalEventSchema = z.strictObject({
+  v: z.literal(1),
+  seq: z.int().positive(),
+  prev: z.string().regex(/^[0-9a-f]{64}$/u),
+  id: z.string().min(1),
+  wall: z.string().regex(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/u),
+  boot: z.string().min(1),
+  up: z.int().nonnegative(),
+  run: z.string().nullable(),
+  type: z.string().min(1),
+  actor: z.string().min(1),
+  data: z.custom<EventData>(isEventData),
+}) satisfies z.ZodType<JournalEvent>;
+
+/** An event with its exact bytes and their leaf hash. */
+export interface JournalEntry {
+  event: JournalEvent;
+  bytes: Buffer;
+  leaf: string;
+}
+
+/** Where the chain stands. */
+export interface ChainPosition {
+  seq: number;
+  leaf: string;
+}
+
+export function buildEntry(
+  said: NewEvent,
+  after: ChainPosition,
+  at: { wall: number; boot: string; up: number },
+): JournalEntry {
+  const event: JournalEvent = {
+    v: 1,
+    seq: after.seq + 1,
+    prev: after.leaf,
+    id: randomUUID(),
+    wall: new Date(at.wall).toISOString(),
+    boot: at.boot,
+    up: at.up,
+    run: said.run,
+    type: said.type,
+    actor: said.actor,
+    data: said.data,
+  };
+  const bytes = canonicalBytes({ ...event });
+  return { event, bytes, leaf: leafHash(bytes) };
+}
+
+/** Null when the bytes are no event; a reader reports that, it does not crash on it. */
+export function parseEntry(bytes: Buffer): JournalEvent | null {
+  return attempt(() => JournalEventSchema.parse(JSON.parse(bytes.toString('utf8'))));
+}
+
+/** Canonical bytes end with these members, in this order, whatever `data` holds. */
+const ENTRY_END =
+  /^,"prev":"([0-9a-f]{64})","run":(?:null|"([^"\\]*)"),"seq":\d+,"type":"([^"\\]+)","up":\d+,"v":1,"wall":"[^"\\]+"\}$/u;
+const PREV_MEMBER = Buffer.from(',"prev":"');
+
+/** For those who pass over all entries: several times as fast as `parseEntry`. Null when the bytes are no event. */
+export function readEntryLabel(bytes: Buffer): Pick<JournalEvent, 'prev' | 'run' | 'type'> | null {
+  const end = bytes.toString('utf8', Math.max(0, bytes.lastIndexOf(PREV_MEMBER)));
+  const [, prev, run = null, type] = ENTRY_END.exec(end) ?? [];
+  return prev === undefined || type === undefined ? parseEntry(bytes) : { prev, run, type };
+}
+
+/** What the journal must say about its clocks before the next event, or null. Within a boot a jump, across boots a step back. */
+export function clockChangeEvent(last: JournalEvent | null, clock: Clock): NewEvent | null {
+  if (last === null) return null;
+  const lastWall = Date.parse(last.wall);
+  const [wallDelta, upDelta] = [clock.now() - lastWall, clock.uptime() - last.up];
+  if (last.boot !== clock.bootId()) {
+    if (wallDelta >= 0) return null;
+    return deviceEvent('clock.rollback', { last_wall: last.wall, behind_ms: -wallDelta });
+  }
+  if (Math.abs(wallDelta - upDelta) <= CLOCK_TOLERANCE_MS) return null;
+  return deviceEvent('clock.jump', { last_wall: last.wall, wall_ms: wallDelta, up_ms: upDelta });
+}
+
+/** What this laptop says of itself, outside of any run. */
+export function deviceEvent(type: NewEvent['type'], data: EventData): NewEvent {
+  return { type, run: null, actor: 'device', data };
+}

@@ -1,0 +1,426 @@
+/** The writer's side of the record. */
+import { EngineError } from '../../../contract/errors.ts';
+import { closeSync, existsSync, openSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { attempt } from '../../base/platform/attempt.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import { cosignNote, parseVerifier, signNote, type Signer } from '../../base/signed-note/note.ts';
+import { removeUnfinishedBlobs, openBlobStore } from './blobs.ts';
+import { readChain, type JournalChain } from './chain.ts';
+import { CheckpointFolder, formatCheckpoint, type TreeHead } from './checkpoints.ts';
+import { EntryTable, type EntryRow } from './database.ts';
+import { EntryIndex } from './entry-index.ts';
+import { makeRunKey } from './device-key.ts';
+import { toDiskError, syncFolder, createPrivateFolder, withDiskErrors } from '../../base/files/durable-file.ts';
+import { buildEntry, clockChangeEvent, parseEntry, type JournalEntry, deviceEvent } from './event.ts';
+import { DeviceKeyHolder } from './device-key-holder.ts';
+import type { BlobStore, EventFilter, Journal, JournalEvent, NewEvent } from './journal.ts';
+import type { DeviceIdentity } from './device-identity.ts';
+import { EventListeners } from './listeners.ts';
+import { lockDataFolder, type DataFolderLock } from './lock.ts';
+import { leafHash } from './merkle.ts';
+import type { KeyOpenResult } from './wrap-device-key.ts';
+import { selectEvents } from './select-events.ts';
+import { hashToWords } from './hash-to-words.ts';
+
+/** A signed statement is due after so much time with new entries, in milliseconds. */
+const CHECKPOINT_EVERY_MS = 15 * 60 * 1000;
+
+export interface OpenJournalOptions {
+  dataDir: string;
+  clock: Clock;
+  /** The lock when the caller holds it already; else the journal takes it and frees it at close. */
+  lock?: DataFolderLock;
+  /** Go on with a record that does not match its checkpoint. Journaled as `record.damaged`; verification keeps saying so. */
+  acceptDamage?: { actor: string; reason: string };
+  /** A wrapped device key that was opened before; else it stays locked until `unlockDevice`. */
+  openedKey?: KeyOpenResult | undefined;
+}
+
+/**
+ * Opens the data folder's journal for writing, and makes folder, device key and journal at first start.
+ *
+ * @throws EngineError `locked` when another process writes, `refused` for a database that is not ours, `bad` when its end is
+ *   not the one that was signed, `disk` when the disk fails
+ */
+export function openJournal(options: OpenJournalOptions): Journal {
+  const { dataDir } = options;
+  withDiskErrors('opening the data folder', () => createPrivateFolder(dataDir));
+  const lock = options.lock ?? lockDataFolder(dataDir);
+  try {
+    return withDiskErrors('opening the journal', () => new RecordJournal(options, lock));
+  } catch (thrown) {
+    if (options.lock === undefined) lock.release();
+    throw thrown;
+  }
+}
+
+class RecordJournal implements Journal {
+  readonly blobs: BlobStore;
+  readonly index: EntryIndex;
+  readonly #path: string;
+  readonly #clock: Clock;
+  readonly #key: DeviceKeyHolder;
+  /** Runs under way that the device key has not vouched for. */
+  readonly #waitingRuns = new Set<string>();
+  /** Whether the record says that the device key is locked; null: not looked yet. */
+  #lockRecorded: boolean | null = null;
+  readonly #folder: CheckpointFolder;
+  readonly #runKeys = new Map<string, Signer>();
+  readonly #freeLock: () => void;
+  readonly #listeners = new EventListeners();
+  #table: EntryTable | null;
+  #chain: JournalChain;
+  #isClosed = false;
+  #checkpointedUp: number;
+
+  constructor({ dataDir, clock, acceptDamage, openedKey, lock: given }: OpenJournalOptions, lock: DataFolderLock) {
+    this.#clock = clock;
+    this.#freeLock = given === undefined ? () => lock.release() : () => undefined;
+    this.#key = new DeviceKeyHolder(join(dataDir, 'keys'), openedKey);
+    this.blobs = openBlobStore(join(dataDir, 'blobs'));
+    this.#folder = new CheckpointFolder(join(dataDir, 'checkpoints'));
+    this.#path = join(dataDir, 'journal.sqlite');
+    this.index = new EntryIndex(dataDir, () => this.#usableTable());
+    this.#checkpointedUp = clock.uptime();
+    this.#table = openTable(this.#path);
+    try {
+      this.#chain = readChain(this.#table, this.#folder, parseVerifier(this.device.vkey));
+      this.#refuseOrAcceptDamage(acceptDamage);
+      this.#begin();
+      removeUnfinishedBlobs(join(dataDir, 'blobs'));
+    } catch (thrown) {
+      this.#table.close();
+      throw thrown;
+    }
+  }
+
+  get device(): DeviceIdentity {
+    return this.#key.identity;
+  }
+
+  get head(): TreeHead {
+    return { size: this.#chain.frontier.size, hash: this.#chain.frontier.root() };
+  }
+
+  append(event: NewEvent): JournalEvent {
+    const [written] = this.appendAll([event]);
+    if (written === undefined) throw new Error('An append came back without its event.');
+    return written;
+  }
+
+  appendAll(events: readonly NewEvent[]): JournalEvent[] {
+    if (events.length === 0) return [];
+    const written = this.#commit(events);
+    this.#catchUpCheckpoints();
+    return written;
+  }
+
+  *events(filter: EventFilter = {}): IterableIterator<JournalEvent> {
+    yield* selectEvents(this.#usableTable(), this.index, filter);
+  }
+
+  rows(until: number): IterableIterator<EntryRow> {
+    return this.#usableTable().rows(0, until);
+  }
+
+  checkIndex(): void {
+    this.index.check();
+  }
+
+  subscribe(listener: (events: readonly JournalEvent[]) => void): () => void {
+    return this.#listeners.add(listener);
+  }
+
+  checkpoint(reason: string): { note: string; size: number; hash: string; words: string } {
+    if (this.#key.signer === null) this.#recordLock(reason);
+    this.#key.requireSigner();
+    this.#commit([deviceEvent('record.checkpoint', { reason })]);
+    const head = this.head;
+    this.#chain.unsigned.push(head);
+    return { note: this.#signPending(), ...head, words: hashToWords(head.hash) };
+  }
+
+  startRunKey(run: string): void {
+    if (this.#key.signer === null) {
+      this.#waitingRuns.add(run);
+      this.#recordLock(`the key of run ${run}`);
+      return;
+    }
+    const { signer, certificate } = makeRunKey(run, this.#key.signer);
+    const superseded = this.#runKeys.get(run);
+    const ended = superseded === undefined ? [] : [runKeyEnded(run, superseded)];
+    this.appendAll([...ended, { type: 'run.key', run, actor: 'device', data: { vkey: signer.vkey, certificate } }]);
+    this.#runKeys.set(run, signer);
+  }
+
+  endRunKey(run: string): void {
+    this.#waitingRuns.delete(run);
+    const signer = this.#runKeys.get(run);
+    if (signer === undefined) return;
+    // Before the event, so that no checkpoint which holds the event carries this key's signature.
+    this.#runKeys.delete(run);
+    try {
+      this.append(runKeyEnded(run, signer));
+    } catch (thrown) {
+      this.#runKeys.set(run, signer);
+      throw thrown;
+    }
+  }
+
+  sign(text: string, run?: string): string {
+    const runKey = run === undefined ? undefined : this.#runKeys.get(run);
+    const device = this.#key.requireSigner();
+    return signNote(text, runKey === undefined ? [device] : [device, runKey]);
+  }
+
+  unlockDeviceKey(opened: KeyOpenResult): void {
+    if (!this.#key.unlock(opened)) return;
+    this.#signPending();
+    for (const run of this.#waitingRuns) this.startRunKey(run);
+    this.#waitingRuns.clear();
+    if (!this.#isLockRecorded()) return;
+    this.append(deviceEvent('device.unlocked', { by: opened.kind === 'open' ? opened.by : '' }));
+    this.#lockRecorded = false;
+    this.checkpoint('the device key was unlocked');
+  }
+
+  deviceSigner(): Signer {
+    return this.#key.requireSigner();
+  }
+
+  reloadDeviceKey(): void {
+    this.#key.reload();
+  }
+
+  cosign(note: string): string {
+    return cosignNote(note, this.#key.requireSigner(), Math.floor(this.#clock.now() / 1000));
+  }
+
+  close(): void {
+    if (this.#isClosed) return;
+    if (this.#table !== null) this.index.save();
+    this.#isClosed = true;
+    this.#runKeys.clear();
+    try {
+      this.#table?.close();
+      this.#folder.close();
+    } finally {
+      this.#table = null;
+      this.#freeLock();
+    }
+  }
+
+  /** Once until it is unlocked: what stands here was due, and is made up for then. */
+  #recordLock(due: string): void {
+    if (!this.#isLockRecorded()) this.#commit([deviceEvent('device.locked', { due, why: this.device.locked ?? '' })]);
+    this.#lockRecorded = true;
+  }
+
+  /** No checkpoint can be newer than a lock that was recorded and not lifted, so older entries need not be read. */
+  #isLockRecorded(): boolean {
+    this.#lockRecorded ??=
+      [
+        ...this.events({
+          after: this.#folder.newest(parseVerifier(this.device.vkey)).head?.size ?? 0,
+          types: ['device.locked', 'device.unlocked'],
+        }),
+      ].at(-1)?.type === 'device.locked';
+    return this.#lockRecorded;
+  }
+
+  #refuseOrAcceptDamage(accepted: OpenJournalOptions['acceptDamage']): void {
+    const { damage } = this.#chain;
+    if (damage === null) return;
+    this.#chain.unsigned = [];
+    if (accepted === undefined) {
+      throw new EngineError('bad', `The record is damaged: ${damage}.`, {
+        hint: 'Run "blackstart record verify" and keep a copy of the folder as evidence. You can use a new data folder now.',
+      });
+    }
+    this.#key.requireSigner(); // what is gone on with has to be signed as it stands
+    this.index.discard();
+    this.#commit([
+      { type: 'record.damaged', run: null, actor: accepted.actor, data: { found: damage, reason: accepted.reason } },
+    ]);
+    this.checkpoint('a person goes on with a damaged record');
+  }
+
+  /** First entry of a new journal, and the notes that a crash kept from being written. */
+  #begin(): void {
+    if (this.#chain.position.seq === 0) {
+      this.#commit([deviceEvent('device.key', { vkey: this.device.vkey, protection: this.device.protection })]);
+    }
+    this.#signPending();
+    this.#folder.writeHead(this.#chain.position);
+  }
+
+  #commit(events: readonly NewEvent[]): JournalEvent[] {
+    const table = this.#usableTable();
+    const entries = this.#build(events);
+    try {
+      table.insertAll(entries);
+    } catch (thrown) {
+      this.#recoverFailedCommit(table, entries, thrown);
+    }
+    this.#advance(entries);
+    return entries.slice(-events.length).map((entry) => entry.event);
+  }
+
+  #build(events: readonly NewEvent[]): JournalEntry[] {
+    const clock = clockChangeEvent(this.#chain.last, this.#clock);
+    const at = { wall: this.#clock.now(), boot: this.#clock.bootId(), up: this.#clock.uptime() };
+    const entries: JournalEntry[] = [];
+    for (const said of clock === null ? events : [clock, ...events]) {
+      const before = entries.at(-1);
+      entries.push(
+        buildEntry(
+          said,
+          before === undefined ? this.#chain.position : { seq: before.event.seq, leaf: before.leaf },
+          at,
+        ),
+      );
+    }
+    return entries;
+  }
+
+  #advance(entries: readonly JournalEntry[]): void {
+    for (const { event, leaf } of entries) {
+      this.#chain.frontier.append(leaf);
+      this.#chain.position = { seq: event.seq, leaf };
+      this.#chain.last = event;
+    }
+    this.#noteHead();
+    this.#listeners.deliver(entries.map((entry) => entry.event));
+  }
+
+  /** A hint; that it could not be written takes nothing from what is durable already. */
+  #noteHead(): void {
+    try {
+      this.#folder.writeHead(this.#chain.position);
+    } catch {
+      // The hint lags behind, as after a power cut; the next append writes it again.
+    }
+  }
+
+  /**
+   * A failed commit has an unknown outcome. Opens the file again and looks: when the entries are there, they are written to
+   * the database file and synced once more and the commit counts; when not, it never happened.
+   */
+  #recoverFailedCommit(failed: EntryTable, entries: readonly JournalEntry[], thrown: unknown): void {
+    this.#abandon(failed);
+    const reason = toDiskError(thrown, 'writing to the journal');
+    let table: EntryTable;
+    try {
+      table = openTable(this.#path);
+    } catch {
+      throw reason;
+    }
+    if (this.#isDurableIn(table, entries.at(-1))) {
+      this.#table = table;
+      return;
+    }
+    // Unless the entries are surely absent, the next use looks again, after whatever ails the disk.
+    if (this.#holds(table, entries.at(-1))) this.#abandon(table);
+    else this.#table = table;
+    throw reason;
+  }
+
+  #holds(table: EntryTable, entry: JournalEntry | undefined): boolean {
+    return entry !== undefined && table.row(entry.event.seq)?.bytes.equals(entry.bytes) === true;
+  }
+
+  #isDurableIn(table: EntryTable, entry: JournalEntry | undefined): boolean {
+    return attempt(() => this.#holds(table, entry) && table.rewriteDurably()) ?? false;
+  }
+
+  #abandon(table: EntryTable): void {
+    this.#table = null;
+    try {
+      table.close();
+    } catch {
+      // Closing tries to tidy the WAL; on a failed disk it may not, and the WAL is read again at the next opening.
+    }
+  }
+
+  /** The open table; after a failure a new one, with whatever turned out to have been written. */
+  #usableTable(): EntryTable {
+    if (this.#isClosed) throw new Error('The journal is closed.');
+    if (this.#table !== null) return this.#table;
+    return withDiskErrors('opening the journal again after a failure', () => {
+      const table = openTable(this.#path);
+      try {
+        const found = this.#unseenEntries(table);
+        if (!table.rewriteDurably())
+          throw new EngineError('disk', 'The journal cannot be written safely yet.', {
+            hint: 'Close other programs that read the journal, then try again.',
+          });
+        this.#table = table;
+        this.#advance(found);
+        return table;
+      } catch (thrown) {
+        table.close();
+        throw thrown;
+      }
+    });
+  }
+
+  #unseenEntries(table: EntryTable): JournalEntry[] {
+    return [...table.rows(this.#chain.position.seq)].map(({ seq, bytes }) => {
+      const event = parseEntry(bytes);
+      if (event?.seq !== seq)
+        throw new EngineError('bad', `Entry ${seq} of the journal cannot be read.`, {
+          hint: 'Run "blackstart record verify".',
+        });
+      return { event, bytes, leaf: leafHash(bytes) };
+    });
+  }
+
+  #catchUpCheckpoints(): void {
+    try {
+      if (this.#clock.uptime() - this.#checkpointedUp >= CHECKPOINT_EVERY_MS) this.checkpoint('15 minutes have passed');
+      else this.#signPending();
+    } catch (thrown) {
+      // What the caller appended is durable; the statement about it is tried again at the next append.
+      if (!(thrown instanceof EngineError)) throw thrown;
+    }
+  }
+
+  /** Writes the notes of all journaled checkpoints that lack one. Returns the newest. */
+  #signPending(): string {
+    if (this.#key.signer === null) return '';
+    return withDiskErrors('writing a checkpoint', () => {
+      let newest = '';
+      for (let head = this.#chain.unsigned[0]; head !== undefined; head = this.#chain.unsigned[0]) {
+        newest = this.#signHead(head);
+        this.#chain.unsigned.shift();
+      }
+      return newest;
+    });
+  }
+
+  /** A key of a run that began later has nothing to say about an older head. */
+  #signHead(head: TreeHead): string {
+    const isCurrent = head.size === this.#chain.frontier.size;
+    const device = this.#key.requireSigner();
+    const signers = isCurrent ? [device, ...this.#runKeys.values()] : [device];
+    const note = signNote(formatCheckpoint(this.device.name, head), signers);
+    this.#folder.write(head.size, note);
+    if (isCurrent) this.#folder.writeFrontier(this.#chain.frontier);
+    this.#checkpointedUp = this.#clock.uptime();
+    return note;
+  }
+}
+
+function runKeyEnded(run: string, signer: Signer): NewEvent {
+  return { type: 'run.key-ended', run, actor: 'device', data: { vkey: signer.vkey } };
+}
+
+function openTable(path: string): EntryTable {
+  if (existsSync(path)) return EntryTable.open(path);
+  // SQLite would make it readable by all; its -wal takes over the mode.
+  closeSync(openSync(path, 'a', 0o600));
+  const table = EntryTable.open(path);
+  syncFolder(dirname(path));
+  return table;
+}

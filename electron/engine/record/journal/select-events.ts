@@ -1,0 +1,43 @@
+/** Reading events back, from the writer's connection or from a reader's. */
+import { EngineError } from '../../../contract/errors.ts';
+import type { EntryRow, EntryTable } from './database.ts';
+import type { EntryIndex } from './entry-index.ts';
+import { parseEntry } from './event.ts';
+import type { EventFilter, JournalEvent } from './journal.ts';
+
+/** In order. EngineError `bad` at an entry that is no event. */
+export function* selectEvents(
+  table: EntryTable,
+  index: EntryIndex,
+  filter: EventFilter,
+): IterableIterator<JournalEvent> {
+  for (const row of index.rows(filter) ?? searchRows(table, filter)) {
+    const event = requireEvent(row);
+    if (filter.run !== undefined && event.run !== filter.run) continue;
+    if (filter.types !== undefined && !filter.types.includes(event.type)) continue;
+    yield event;
+  }
+}
+
+/** EngineError `bad` for an entry that is no event. */
+export function requireEvent({ seq, bytes }: EntryRow): JournalEvent {
+  const event = parseEntry(bytes);
+  if (event === null)
+    throw new EngineError('bad', `Entry ${seq} of the journal cannot be read.`, {
+      hint: 'Run "blackstart record verify".',
+    });
+  return event;
+}
+
+/** Canonical bytes spell a member in one way, so SQLite can leave out most rows before anything is parsed. */
+function searchRows(table: EntryTable, filter: EventFilter): IterableIterator<EntryRow> {
+  if (filter.run !== undefined)
+    return table.rowsContaining([`"run":${JSON.stringify(filter.run)}`], filter.after, filter.until);
+  if (filter.types !== undefined && filter.types.length > 0)
+    return table.rowsContaining(
+      filter.types.map((type) => `"type":${JSON.stringify(type)}`),
+      filter.after,
+      filter.until,
+    );
+  return table.rows(filter.after, filter.until);
+}

@@ -1,0 +1,94 @@
+/** The device key's seed under its guards: a random key in the keyring, a passphrase, or both, of which either opens it. */
+import type { DeviceKeyGuard } from '../../../contract/credentials.ts';
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
+import { signerFromSeed, parseVerifier, type Signer } from '../../base/signed-note/note.ts';
+import type { Keychain } from '../../base/secrets/keychain.ts';
+import { sealWithKey, openWithPassphrase, openWithKey } from '../../base/secrets/seal.ts';
+import type { KeyringWrap, PassphraseWrap, WrappedDeviceKey } from './device-key.ts';
+
+export const KEYRING_SERVICE = 'blackstart';
+
+/** What may open it. A passphrase stays the caller's. */
+export interface KeyOpeners {
+  keyring?: Keychain | undefined;
+  passphrase?: Uint8Array | undefined;
+}
+
+export type KeyOpenResult = { kind: 'open'; signer: Signer; by: DeviceKeyGuard } | { kind: 'locked'; why: string };
+
+/** Never rejects for what a guard says: a locked key is a state. The passphrase first, since a keyring may put up a window. */
+export async function openWrappedKey(wrapped: WrappedDeviceKey, openers: KeyOpeners): Promise<KeyOpenResult> {
+  const seed = await openWrappedSeed(wrapped, openers);
+  if ('why' in seed) return { kind: 'locked', why: seed.why };
+  try {
+    const signer = signerFromSeed(parseVerifier(wrapped.vkey).name, seed.bytes);
+    return signer.vkey === wrapped.vkey
+      ? { kind: 'open', signer, by: seed.by }
+      : { kind: 'locked', why: 'what is sealed is another key' };
+  } finally {
+    seed.bytes.fill(0);
+  }
+}
+
+/** The seed itself, which the caller overwrites; or why it stays closed. */
+export async function openWrappedSeed(
+  wrapped: WrappedDeviceKey,
+  { keyring, passphrase }: KeyOpeners,
+): Promise<{ bytes: Uint8Array; by: DeviceKeyGuard } | { why: string }> {
+  const reasons: string[] = [];
+  for (const wrap of [...wrapped.wraps].sort((one, other) => compareCodeUnits(other.by, one.by))) {
+    const answer =
+      wrap.by === 'passphrase'
+        ? await byPassphrase(wrap, wrapped.vkey, passphrase)
+        : await byKeyring(wrap, wrapped.vkey, keyring);
+    if (typeof answer !== 'string') return { bytes: answer, by: wrap.by };
+    reasons.push(answer);
+  }
+  return { why: reasons.join('; ') };
+}
+
+/** @param account is new for each wrapping, so that the key in use is never overwritten @param key 32 bytes, as they lie in the keyring */
+export function wrapWithKeyring(seed: Uint8Array, vkey: string, account: string, key: Uint8Array): KeyringWrap {
+  return { by: 'keyring', service: KEYRING_SERVICE, account, ...sealWithKey(seed, key, vkey) };
+}
+
+async function byPassphrase(
+  wrap: PassphraseWrap,
+  vkey: string,
+  passphrase: Uint8Array | undefined,
+): Promise<Uint8Array | string> {
+  if (passphrase === undefined) return 'its passphrase was not given';
+  return (await openWithPassphrase(wrap, passphrase, vkey)) ?? 'that is not its passphrase';
+}
+
+async function byKeyring(wrap: KeyringWrap, vkey: string, keyring: Keychain | undefined): Promise<Uint8Array | string> {
+  if (keyring === undefined) return 'the keyring was not asked';
+  const answer = await keyring.read(wrap.service, wrap.account);
+  switch (answer.kind) {
+    case 'found': {
+      const key = fromText(answer.bytes);
+      answer.bytes.fill(0);
+      const seed = key === null ? null : openWithKey(wrap, key, vkey);
+      key?.fill(0);
+      return seed ?? 'the keyring’s key for it does not fit';
+    }
+    case 'absent':
+      return 'the keyring has lost the key that opens it';
+    case 'locked':
+      return answer.why === undefined ? 'the keyring is locked' : `the keyring is locked: ${answer.why}`;
+    case 'absent-or-locked':
+      return 'the keyring is locked, or has lost the key that opens it';
+    case 'unavailable':
+      return `no keyring can be asked here (${answer.why})`;
+  }
+}
+
+/** As text, which every keyring and both libraries keep as it is. */
+export function keyToText(key: Uint8Array): Uint8Array {
+  return Uint8Array.from(Buffer.from(Buffer.from(key).toString('base64url')));
+}
+
+function fromText(text: Uint8Array): Buffer | null {
+  const key = Buffer.from(Buffer.from(text).toString('latin1'), 'base64url');
+  return key.length === 32 ? key : null;
+}

@@ -1,0 +1,70 @@
+/** Whether a number can be dialled and an address written to, as they stand. A slip of the pen is found here, not at night. */
+import { normalizeCharacters } from '../../base/files/plain-characters.ts';
+
+/** A number with its middle blotted out helps nobody at 03:00. */
+const MASKED = /[*•?]|…|\.{3}|(?<![\p{L}\d])[xX_]{2,}(?![\p{L}\d])/u;
+/** What follows a number: the extension behind a switchboard. */
+const EXTENSION = /\s*(?:,|;|\/)?\s*(?:ext(?:ension)?\.?|extn\.?|x|#|,+|;ext=|dw|durchwahl|\/)\s*\d{1,8}#?$/iu;
+/** Several numbers in one field. */
+const BETWEEN = /\s+(?:or|and|oder|\/|\|)\s+|\s*[;\n|]\s*/u;
+/** E.164 has no number longer than this; some countries dial a few digits before it. */
+const MOST_DIGITS = 18;
+
+/** Why nobody can dial it, as the end of "… cannot be dialled: "; null for a sound number. */
+export function findPhoneProblem(written: string): string | null {
+  const numbers = normalizeCharacters(written)
+    .trim()
+    .replace(/^(?:tel|sms|phone|mobile):\s*/iu, '')
+    .replace(EXTENSION, '')
+    .split(BETWEEN)
+    .filter((part) => part !== '');
+  return numbers.length === 0 ? 'it is empty' : (numbers.map(faultOfOne).find((fault) => fault !== null) ?? null);
+}
+
+function faultOfOne(written: string): string | null {
+  if (MASKED.test(written)) return 'a part of it is missing';
+  const number = written
+    .replace(EXTENSION, '')
+    .replace(/\((?:home|work|mobile|office|private|direct|day|night|0)\)/giu, '')
+    .trim();
+  const letter = /\p{L}/u.exec(number)?.[0];
+  if (letter !== undefined)
+    return /\d/u.test(number)
+      ? `it contains the letter ${letter}${/[oO]/u.test(letter) ? ', where a zero is meant' : ''}`
+      : 'it has no digits';
+  const other = /[^\d\s()+./\u2010-\u2015\u2212-]/u.exec(number)?.[0];
+  if (other !== undefined) return `it contains "${other}"`;
+  const digits = number.replace(/\D/gu, '');
+  if (/.\+/u.test(number.replace(/^\(/u, ''))) return 'there is a "+" in the middle';
+  if (digits.length < 3) return digits === '' ? 'it has no digits' : 'it is too short';
+  if (digits.length > MOST_DIGITS) return `it has ${digits.length} digits, more than any number`;
+  if (digits.length > 4 && new Set(digits).size === 1) return 'it is a placeholder';
+  if (!/^\(?\+/u.test(number)) return null;
+  if (digits.startsWith('0')) return 'no country code begins with 0';
+  return digits.length < 7 ? 'it is too short for a number with a country code' : null;
+}
+
+/** Why no mail can be sent to it; null for a sound address, also with its name: `Ann <ann@example.org>`. */
+export function findEmailProblem(written: string): string | null {
+  const addresses = normalizeCharacters(written)
+    .trim()
+    .replace(/^mailto:/iu, '')
+    .split(/\s*[,;\n]\s*/u)
+    .filter((part) => part !== '');
+  return addresses.length === 0
+    ? 'it is empty'
+    : (addresses.map(faultOfOneAddress).find((fault) => fault !== null) ?? null);
+}
+
+function faultOfOneAddress(written: string): string | null {
+  const address = /<([^<>]*)>$/u.exec(written)?.[1] ?? written;
+  if (MASKED.test(address)) return 'a part of it is missing';
+  const parts = address.split('@');
+  if (parts.length !== 2) return parts.length < 2 ? 'it has no @' : 'it has more than one @';
+  const [person = '', host = ''] = parts;
+  if (/\s/u.test(address)) return 'it contains a space';
+  if (person === '' || host === '') return 'a part of it is missing';
+  if (/^\.|\.\.|\.$|["'<>()[\]:]/u.test(person)) return `"${person}" is not a mailbox name`;
+  const isHost = /^(?:[\p{L}\p{N}](?:[\p{L}\p{N}-]*[\p{L}\p{N}])?\.)+(?:\p{L}{2,}|xn--[a-z0-9-]+)$/u.test(host);
+  return isHost ? null : `"${host}" is not the name of a mail server`;
+}

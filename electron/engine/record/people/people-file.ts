@@ -1,0 +1,50 @@
+/** `people.json` of a kit: who is enrolled on the laptop that packed it. Each key is still sealed with its owner's passphrase. */
+import { z } from 'zod';
+import { EngineError } from '../../../contract/errors.ts';
+import type { Journal, NewEvent } from '../journal/journal.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
+import { Enrolled, readPeople, type EnrolledPerson } from './people.ts';
+
+export const PEOPLE_FILE = 'people.json';
+const PeopleFile = z.object({ people: z.array(Enrolled.extend({ revoked: z.boolean() })) });
+
+/** Names, by what the import did. */
+export interface PeopleImport {
+  enrolled: string[];
+  revoked: string[];
+  /** Known here with another key, or revoked here: this laptop's record wins. */
+  different: string[];
+}
+
+export function formatPeopleFile(people: readonly EnrolledPerson[]): string {
+  const listed = people.map((person) => ({ ...Enrolled.parse(person), revoked: person.revoked_at !== null }));
+  return `${JSON.stringify({ people: listed }, null, 2)}\n`;
+}
+
+/**
+ * They count as enrolled now, not when they first were: else a kit made after an outage could bring earlier approvers.
+ * @param kit the root of the signed kit that the text comes from
+ */
+export function importPeople(journal: Journal, text: string, kit: string): PeopleImport {
+  const file = PeopleFile.safeParse(parseJson(text));
+  if (!file.success)
+    throw new EngineError('refused', `${PEOPLE_FILE} of the kit is not a list of people.`, {
+      hint: 'To write it again on the laptop that made the kit, run: blackstart kit pack FOLDER',
+    });
+  const known = readPeople(journal);
+  const done: PeopleImport = { enrolled: [], revoked: [], different: [] };
+  const events: NewEvent[] = [];
+  for (const { revoked, ...person } of file.data.people) {
+    const here = known.get(person.id);
+    const isActiveHere = here?.vkey === person.vkey && here.revoked_at === null;
+    if (revoked && isActiveHere) {
+      events.push({ type: 'person.revoked', run: null, actor: 'device', data: { id: person.id, kit } });
+      done.revoked.push(person.name);
+    } else if (!revoked && here === undefined) {
+      events.push({ type: 'person.enrolled', run: null, actor: 'device', data: { ...person, kit } });
+      done.enrolled.push(person.name);
+    } else if (!revoked && !isActiveHere) done.different.push(person.name);
+  }
+  if (events.length > 0) journal.appendAll(events);
+  return done;
+}

@@ -1,0 +1,54 @@
+/** `contacts.yaml` beside a runbook: read strictly, since a misspelled field would be a number that nobody finds. */
+import { hash } from 'node:crypto';
+import { basename } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
+import { Contacts } from '../../../contract/runbook.ts';
+import { readTextFile } from '../../base/files/read-text-file.ts';
+import { checkYaml, type YamlResult } from '../../base/files/read-yaml.ts';
+import { findEmailProblem, findPhoneProblem } from './contact-problems.ts';
+
+export type Contact = Contacts[string][number];
+
+/** Days after which a verification is old where the runbook does not say. */
+export const DEFAULT_VERIFICATION_DAYS = 90;
+
+/** A large directory takes seconds to parse, and a run asks for it again with each audience. */
+const parsed = new Map<string, { sha256: string; read: YamlResult<Contacts> }>();
+
+function parseContacts(path: string, name: string): YamlResult<Contacts> {
+  const { bytes, text } = readTextFile(path, { largest: SIZE_LIMITS.contacts, name });
+  const sha256 = hash('sha256', bytes);
+  const known = parsed.get(path);
+  if (known?.sha256 === sha256) return known.read;
+  // The limit counts for the file; as UTF-8, the text of a file in UTF-16 may be longer.
+  const read = checkYaml(Contacts, text, Infinity);
+  parsed.set(path, { sha256, read });
+  return read;
+}
+
+/** The contacts of a file, or why they cannot be used: `contacts.yaml:3: phone must be text … Quote it: "+49 711 2345".` */
+export function readContacts(path: string): Contacts | string {
+  const name = basename(path);
+  try {
+    const read = parseContacts(path, name);
+    if (read.ok) return read.value;
+    const [fault] = read.faults;
+    return fault === undefined ? `${name} cannot be read.` : `${name}:${fault.line}: ${fault.message} ${fault.fix}`;
+  } catch (thrown) {
+    if (!(thrown instanceof EngineError)) throw thrown;
+    return `${thrown.at?.line === undefined ? '' : `${name}:${thrown.at.line}: `}${thrown.message}${thrown.code === 'not-found' || thrown.hint === undefined ? '' : ` ${thrown.hint}`}`;
+  }
+}
+
+/** Why somebody cannot be reached as it stands there; null when they can. */
+export function findContactProblem({ name, phone, email, sms }: Contact): string | null {
+  const isGiven = (way: string | undefined): way is string => way !== undefined && way.trim() !== '';
+  if (![phone, email, sms].some(isGiven)) return `${name} cannot be reached: no phone, mail or SMS is given`;
+  for (const number of [phone, sms].filter(isGiven)) {
+    const fault = findPhoneProblem(number);
+    if (fault !== null) return `${name} cannot be reached: "${number}" cannot be dialled, ${fault}`;
+  }
+  const fault = isGiven(email) ? findEmailProblem(email) : null;
+  return fault === null ? null : `${name} cannot be reached: "${email ?? ''}" cannot be written to, ${fault}`;
+}

@@ -1,0 +1,161 @@
+/**
+ * Witnesses of a record (C2SP cosignature/v1). A second laptop, or a person, signs a checkpoint of another record with the
+ * time at which it was seen; the record that was witnessed keeps the signature.
+ *
+ * What a witness promises: it never signs two histories of one size, nor an older state after a newer one. It sees no
+ * entries, so that a longer history continues the shorter one is for `record match` to say.
+ */
+import { z } from 'zod';
+import { EngineError } from '../../../contract/errors.ts';
+import type { CosignedCheckpoint, RecordMatch } from '../../../contract/record.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import type { Journal, JournalReader } from '../journal/journal.ts';
+import { cosignerVkey, cosignNote, openNote, parseVerifier, type Verifier } from '../../base/signed-note/note.ts';
+import type { People } from '../people/people.ts';
+import { parsePrintedCheckpoint } from '../verify/match-record.ts';
+
+const Blob = z.object({ sha256: z.string(), size: z.int() });
+const WitnessedCheckpoint = z.object({
+  origin: z.string(),
+  size: z.int(),
+  root: z.string(),
+  by: z.string(),
+  note: Blob,
+});
+const Witnessed = z.object({
+  size: z.int(),
+  root: z.string(),
+  witnesses: z.array(z.object({ name: z.string(), at: z.string().nullable() })),
+  note: Blob,
+});
+
+export interface CosignRequest {
+  /** The checkpoint as it came from the other record. */
+  note: string;
+  /** Keys that vouch for the other record: `trust/*.vkey`, and what somebody gave by hand. */
+  trusted: readonly Verifier[];
+  /** A person of this laptop; without one the laptop itself signs. */
+  person?: { id: string; passphrase: string } | undefined;
+}
+
+export interface WitnessDeps {
+  journal: Journal;
+  people: People;
+  clock: Clock;
+}
+
+/** @throws EngineError `refused` for no checkpoint, an unknown record, or this laptop's own; `bad` when the record was seen otherwise before */
+export async function cosignCheckpoint(
+  { journal, people, clock }: WitnessDeps,
+  { note, trusted, person }: CosignRequest,
+): Promise<CosignedCheckpoint> {
+  const paper = parsePrintedCheckpoint(note);
+  const { size, hash, origin } = paper;
+  if (size === null || hash === null || origin === null)
+    throw new EngineError('refused', 'The twelve words cannot be signed. A checkpoint file is needed.', {
+      hint: 'On the other laptop, run: blackstart record checkpoint > checkpoint.note',
+    });
+  if (person === undefined && origin === journal.device.name)
+    throw new EngineError('refused', 'This checkpoint is from this laptop, and a laptop cannot be its own witness.', {
+      hint: 'Sign it on a second laptop, or let an enrolled person sign it with --as.',
+    });
+  const log =
+    origin === journal.device.name
+      ? [parseVerifier(journal.device.vkey)]
+      : trusted.filter(({ name }) => name === origin);
+  if (log.length === 0)
+    throw new EngineError('refused', `The key of ${origin} is not known here.`, {
+      hint: 'Copy keys/device.vkey from the data folder of that laptop. Name the copy with --trust, or put it into the trust folder.',
+    });
+  openNote(note, log);
+  refuseOtherHistory(journal, { origin, size, root: hash });
+  const at = new Date(clock.now());
+  const signer = person === undefined ? null : await people.unlock(person.id, person.passphrase);
+  const cosigned = signer === null ? journal.cosign(note) : cosignNote(note, signer, Math.floor(at.getTime() / 1000));
+  const blob = journal.blobs.put(Buffer.from(cosigned));
+  const by = signer?.name ?? journal.device.name;
+  journal.append({
+    type: 'record.cosigned',
+    run: null,
+    actor: signer?.name ?? 'device',
+    data: { origin, size, root: hash, by, note: { sha256: blob.sha256, size: blob.size } },
+  });
+  return {
+    note: cosigned,
+    origin,
+    size,
+    hash,
+    by,
+    vkey: signer?.cosignerVkey ?? cosignerKey(journal),
+    at: at.toISOString(),
+  };
+}
+
+/** Before any name signs anything else of the same record. */
+function refuseOtherHistory(
+  journal: Pick<JournalReader, 'events'>,
+  { origin, size, root }: { origin: string; size: number; root: string },
+): void {
+  const seen = [...journal.events({ types: ['record.cosigned'] })]
+    .map(({ data }) => WitnessedCheckpoint.parse(data))
+    .filter((one) => one.origin === origin);
+  if (seen.some((one) => one.size === size && one.root !== root))
+    throw new EngineError(
+      'bad',
+      `Another history of ${origin} with the same ${size} entries was witnessed here before: that record was rewritten.`,
+      { hint: 'Trust neither of them until somebody has investigated.' },
+    );
+  const newest = Math.max(0, ...seen.map((one) => one.size));
+  if (size < newest)
+    throw new EngineError(
+      'bad',
+      `${newest} entries of ${origin} were witnessed here before; this checkpoint speaks of ${size}. It is an old one, or that record was rolled back.`,
+      { hint: 'Ask for the newest checkpoint. If that laptop has none, somebody must investigate.' },
+    );
+}
+
+/** The device's key as that of a witness: what the other laptop puts into its trust folder. */
+function cosignerKey({ device }: Journal): string {
+  const { name, publicKey } = parseVerifier(device.vkey);
+  return cosignerVkey(name, Buffer.from(publicKey, 'hex'));
+}
+
+/**
+ * Keeps a checkpoint of this record that others have signed, once it matches and a signature of a known witness holds.
+ * @throws EngineError `refused` otherwise
+ */
+export function recordWitnessedCheckpoint(journal: Journal, note: string, match: RecordMatch): RecordMatch {
+  const { hash } = parsePrintedCheckpoint(note);
+  const witnesses = match.signatures.filter(({ kind, holds }) => kind === 'witness' && holds === true);
+  if (match.answer !== 'matches' || match.size === null || hash === null)
+    throw new EngineError('refused', match.message, {
+      hint: 'Give a checkpoint file of this laptop that a witness has signed.',
+    });
+  if (witnesses.length === 0)
+    throw new EngineError('refused', 'No known witness has signed this checkpoint.', {
+      hint: 'Save the key of the witness as trust/NAME.vkey in the data folder. "record cosign" prints that key when the witness signs.',
+    });
+  const blob = journal.blobs.put(Buffer.from(note));
+  journal.append({
+    type: 'record.witnessed',
+    run: null,
+    actor: 'device',
+    data: {
+      size: match.size,
+      root: hash,
+      witnesses: witnesses.map(({ name, time }) => ({ name, at: time })),
+      note: { sha256: blob.sha256, size: blob.size },
+    },
+  });
+  return match;
+}
+
+/** Who has witnessed this record, and how far. */
+export function listWitnesses(
+  journal: Pick<JournalReader, 'events'>,
+): { size: number; name: string; at: string | null }[] {
+  return [...journal.events({ types: ['record.witnessed'] })].flatMap(({ data }) => {
+    const { size, witnesses } = Witnessed.parse(data);
+    return witnesses.map(({ name, at }) => ({ size, name, at }));
+  });
+}

@@ -1,0 +1,150 @@
+/** The short report of an incident: each system's target against what was measured, the total, and what decided it. */
+import type { IncidentReport } from '../../../contract/incident.ts';
+import { pluralize, formatDuration } from '../../../contract/wording.ts';
+import type { CriticalPathPart, IncidentMember, IncidentView } from '../../../contract/incident-view.ts';
+import {
+  formatReportDateTime,
+  statusMark,
+  formatSpan,
+  formatReportTime,
+  type ReportBlock,
+  type ReportCell,
+  pairs,
+} from '../../base/document/block.ts';
+import { sheetHtml } from '../../base/document/sheet.ts';
+import { VERSION } from '../../base/platform/version.ts';
+import { outageCorrectionRows } from '../../../contract/outage-correction.ts';
+
+export function createIncidentReport(
+  incident: IncidentView,
+  { now, laptop }: { now: number; laptop: string },
+): IncidentReport {
+  return {
+    blackstart_incident: 1,
+    generated_at: new Date(now).toISOString(),
+    generated_with: VERSION,
+    laptop,
+    headline: headlineOf(incident),
+    incident,
+  };
+}
+
+function headlineOf({ total, state }: IncidentView): string {
+  if (total.of === 0) return 'This incident has no systems.';
+  if (total.achieved_s !== null)
+    return `All ${pluralize(total.of, 'system was', 'systems were')} back ${formatDuration(total.achieved_s)} after the outage.`;
+  const back = `${total.recovered} of ${pluralize(total.of, 'system is', 'systems are')} back`;
+  if (state === 'closed') return `${back}. The incident was closed early.`;
+  return total.forecast_s === null
+    ? `${back}. The time of the last one is not known.`
+    : `${back}. The last one is expected ${formatDuration(total.forecast_s)} after the outage.`;
+}
+
+export function renderIncidentReport(report: IncidentReport): string {
+  const { incident, headline } = report;
+  const { total } = incident;
+  return sheetHtml({
+    title: `${incident.title}, incident ${incident.id}`,
+    banner: incident.mode === 'live' ? null : 'REHEARSAL: no production system was changed',
+    heading: incident.title,
+    sub: `${incident.mode === 'live' ? 'Incident' : 'Rehearsed incident'}, outage ${formatReportDateTime(incident.outage_at) ?? ''}`,
+    verdict: { met: total.met, sentence: headline },
+    parts: [
+      { id: 'incident', title: 'Incident', blocks: aboutBlocks(report) },
+      { id: 'systems', title: 'Systems: target and result', blocks: [systemsTable(incident.members)] },
+      { id: 'critical', title: 'What took the longest', blocks: [pathTable(incident.critical)] },
+      { id: 'notes', title: 'Deviations', blocks: [deviations(incident.members)] },
+    ],
+  });
+}
+
+function aboutBlocks({ incident: i, laptop, generated_at, generated_with }: IncidentReport): ReportBlock[] {
+  return [
+    pairs([
+      ['Incident', i.id],
+      ['Outage began', formatReportDateTime(i.outage_at)],
+      ...outageCorrectionRows(i.outage_corrections),
+      ['Disaster declared', formatReportDateTime(i.declared_at)],
+      ['Opened', `by ${i.opened.by}, ${formatReportDateTime(i.opened.at) ?? ''}`],
+      [
+        'Closed',
+        i.closed === null
+          ? 'not yet'
+          : `by ${i.closed.by}, ${formatReportDateTime(i.closed.at) ?? ''}${i.closed.reason === null ? '' : `: “${i.closed.reason}”`}`,
+      ],
+      ['Recovery time', i.total.achieved_s === null ? 'not all systems are back' : formatSpan(i.total.achieved_s)],
+      [
+        'Forecast',
+        i.total.forecast_at === null
+          ? '–'
+          : `${formatSpan(i.total.forecast_s) ?? ''}, at ${formatReportDateTime(i.total.forecast_at) ?? ''}`,
+      ],
+      ['Longest target', formatSpan(i.total.target_s) ?? 'none set'],
+      ['Report created', `${formatReportDateTime(generated_at) ?? ''} on ${laptop}, Blackstart ${generated_with}`],
+    ]),
+  ];
+}
+
+function systemsTable(members: readonly IncidentMember[]): ReportBlock {
+  return {
+    kind: 'table',
+    head: ['System', 'Runbook', 'Waits for', 'Run started', 'Back', 'Downtime', 'Target', 'Result', 'Run'],
+    none: 'None.',
+    rows: members.map((m): ReportCell[] => [
+      m.system,
+      m.runbook,
+      m.after.length === 0 ? 'nothing' : m.after.join(', '),
+      m.run === null ? '–' : formatReportTime(m.run.begun_at),
+      m.recovered_at === null ? '–' : formatReportTime(m.recovered_at),
+      formatSpan(m.achieved_s) ?? '–',
+      formatSpan(m.target_s) ?? 'none',
+      resultOf(m),
+      m.run?.id ?? '–',
+    ]),
+  };
+}
+
+function resultOf({ met, state, target_s }: IncidentMember): ReportCell {
+  if (met !== null) return met ? statusMark('good', '✓ met') : statusMark('bad', '× missed');
+  if (state === 'recovered') return statusMark('quiet', target_s === null ? 'back, no target' : 'back');
+  return statusMark(
+    'care',
+    { blocked: '! waits', ready: '! not started', open: '! running', ended: '× run ended' }[state],
+  );
+}
+
+function pathTable(critical: readonly CriticalPathPart[]): ReportBlock {
+  return {
+    kind: 'table',
+    head: ['System', 'From', 'To', 'Took', 'Why'],
+    none: 'Not known yet: some systems are not back and have no forecast.',
+    rows: critical.map(({ system, from, to, measured, why }) => [
+      system,
+      formatReportTime(from),
+      `${formatReportTime(to)}${measured ? '' : ' forecast'}`,
+      formatSpan((Date.parse(to) - Date.parse(from)) / 1000),
+      why,
+    ]),
+  };
+}
+
+function deviations(members: readonly IncidentMember[]): ReportBlock {
+  const rows = members.flatMap((m): ReportCell[][] => [
+    ...(m.despite === null
+      ? []
+      : [
+          [
+            m.system,
+            `Started before ${m.despite.lacking.join(', ')} was back`,
+            `${m.despite.by}: “${m.despite.reason}”`,
+          ],
+        ]),
+    ...(m.run?.from == null
+      ? []
+      : [[m.system, `Its run was taken over from the laptop ${m.run.from}`, m.run.operator ?? '–']]),
+    ...(m.earlier.length === 0
+      ? []
+      : [[m.system, `${pluralize(m.earlier.length, 'other run', 'other runs')}`, m.earlier.join(', ')]]),
+  ]);
+  return { kind: 'table', head: ['System', 'What', 'Who, why'], rows, none: 'Nothing.' };
+}

@@ -1,0 +1,153 @@
+/** `--answers FILE`: what a person would say, for runs with nobody there. Unknown ids are errors. */
+import { z } from 'zod';
+import { EngineError } from '../../../../contract/errors.ts';
+import type { RunPlan } from '../../../../contract/run/plan.ts';
+import { PastedResult, StepPath } from '../../../../contract/run.ts';
+import { Id, Name } from '../../../../contract/scalars.ts';
+import { parseYamlOrThrow } from '../../../base/files/read-yaml.ts';
+import { ExerciseAnswers } from '../../tabletop/exercise-answers.ts';
+import { currentStepPath } from './former-ids.ts';
+import { runbooksIn } from '../../../../contract/run/snapshot.ts';
+
+/** At the table nobody proves who they are, so no credential is needed there. */
+const Approval = z.strictObject({ by: z.string(), credential_env: z.string().optional() });
+const Failure = z.strictObject({
+  do: z.enum(['retry', 'skip', 'defer', 'override', 'done', 'goto', 'abort']),
+  reason: z.string().min(1),
+  by: z.string(),
+  to: z.string().optional(),
+  pasted: PastedResult.optional(),
+});
+const Confirmation = z.strictObject({
+  note: z.string().optional(),
+  evidence: z.union([z.string(), z.array(z.string())]).optional(),
+  checklist: z.union([z.boolean(), z.array(z.boolean())]).optional(),
+});
+
+/** An escrowed key by a quorum of share files; `passphrase_env` names a variable. */
+const SharesGiven = z.strictObject({
+  shares: z.array(z.string()).min(1).max(255),
+  passphrase_env: z.string().optional(),
+});
+
+export const Answers = z.strictObject({
+  decisions: z.record(StepPath, Id).optional(),
+  confirmations: z.record(StepPath, Confirmation).optional(),
+  approvals: z.record(StepPath, z.array(Approval)).optional(),
+  failures: z.record(StepPath, z.array(Failure)).optional(),
+  overrides: z.record(Id, z.strictObject({ by: z.string(), reason: z.string().min(1) })).optional(),
+  secrets: z
+    .record(Name, z.union([z.strictObject({ env: z.string() }), z.strictObject({ file: z.string() }), SharesGiven]))
+    .optional(),
+  attestations: z.record(StepPath, z.strictObject({ by: z.string(), note: z.string() })).optional(),
+  point_of_no_return: z.record(StepPath, z.string()).optional(),
+  notes: z.record(StepPath, z.string()).optional(),
+  exercise: ExerciseAnswers.optional(),
+});
+export type Answers = z.infer<typeof Answers>;
+
+/** @throws EngineError `refused` with line and fix, when the file is not YAML or says something that answers cannot say */
+export function parseAnswers(text: string, path: string): Answers {
+  return parseYamlOrThrow(Answers, text, path);
+}
+
+/** An answer under today's id goes before one under a former id. Answers for a step that was removed are dropped. */
+function withCurrentIds(given: Answers, plan: RunPlan, checks: ReadonlySet<string>): Answers {
+  const moved = <T>(section: Record<string, T> = {}, stays?: ReadonlySet<string>): Record<string, T> =>
+    Object.fromEntries(
+      Object.entries(section).flatMap(([id, answer]) => {
+        const path = stays?.has(id) === true ? id : currentStepPath(plan, id);
+        return path === null ? [] : [[path, section[path] ?? answer]];
+      }),
+    );
+  const lastId = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
+  const typed = Object.entries(given.point_of_no_return ?? {}).map(([id, word]) => {
+    const path = currentStepPath(plan, id) ?? id;
+    return [id, path !== id && (word === id || word === lastId(id)) ? lastId(path) : word] as const;
+  });
+  const failures = Object.entries(given.failures ?? {}).map(
+    ([id, list]) =>
+      [
+        id,
+        list.map((one) => (one.to === undefined ? one : { ...one, to: currentStepPath(plan, one.to) ?? one.to })),
+      ] as const,
+  );
+  const injects = Object.entries(given.exercise?.injects ?? {}).map(
+    ([id, timing]) =>
+      [
+        id,
+        'after' in timing ? { ...timing, after: currentStepPath(plan, timing.after) ?? timing.after } : timing,
+      ] as const,
+  );
+  return {
+    ...given,
+    decisions: moved(given.decisions),
+    confirmations: moved(given.confirmations),
+    approvals: moved(given.approvals),
+    failures: moved(Object.fromEntries(failures)),
+    overrides: moved(given.overrides, checks),
+    attestations: moved(given.attestations, checks),
+    point_of_no_return: moved(Object.fromEntries(typed)),
+    notes: moved(given.notes),
+    ...(injects.length === 0 ? {} : { exercise: { ...given.exercise, injects: Object.fromEntries(injects) } }),
+  };
+}
+
+/**
+ * @returns the answers under the ids that the steps have today
+ * @throws EngineError `refused` for an id that the run does not have, or that is of another kind
+ */
+export function checkAnswers(given: Answers, plan: RunPlan): Answers {
+  const runbooks = runbooksIn(plan.snapshot);
+  const checks = new Set(runbooks.flatMap(({ checks: all }) => all.map(({ id }) => id)));
+  const answers = withCurrentIds(given, plan, checks);
+  const secrets = new Set(runbooks.flatMap(({ front }) => Object.keys(front.secrets ?? {})));
+  const isStep = (id: string): boolean => plan.byPath.has(id);
+  refuseUnknown('overrides', answers.overrides, (id) => checks.has(id) || isStep(id), 'check');
+  refuseUnknown('attestations', answers.attestations, (id) => checks.has(id) || isStep(id), 'check');
+  refuseUnknown('secrets', answers.secrets, (id) => secrets.has(id), 'secret');
+  for (const part of ['decisions', 'confirmations', 'approvals', 'failures', 'point_of_no_return', 'notes'] as const)
+    refuseUnknown(part, answers[part], isStep, 'step');
+  checkExercise(answers.exercise ?? {}, plan, isStep);
+  for (const [id, option] of Object.entries(answers.decisions ?? {})) {
+    const block = plan.byPath.get(id)?.block;
+    if (block?.kind !== 'decide')
+      throw new EngineError('refused', `answers: decisions.${id}: that step is not a decision.`, {
+        hint: 'Move the answer to the right section of the answers file.',
+      });
+    if (!Object.hasOwn(block.options, option))
+      throw new EngineError('refused', `answers: decisions.${id}: "${option}" is not an option.`, {
+        hint: `Options: ${Object.keys(block.options).join(', ')}.`,
+      });
+  }
+  return answers;
+}
+
+/** What an earlier exercise brings along is known only when it is taken over. */
+function checkExercise(
+  { injects, scores, stock, reuse }: ExerciseAnswers,
+  plan: RunPlan,
+  isStep: (id: string) => boolean,
+): void {
+  const known = new Set([...plan.snapshot.root.runbook.injects, ...(stock ?? [])].map(({ id }) => id));
+  const isInject = (id: string): boolean => reuse !== undefined || known.has(id);
+  refuseUnknown('exercise.injects', injects, isInject, 'inject');
+  refuseUnknown('exercise.scores', scores, isInject, 'inject');
+  const after = Object.values(injects ?? {}).flatMap((timing) =>
+    'after' in timing ? [[timing.after, timing] as const] : [],
+  );
+  refuseUnknown('exercise.injects', Object.fromEntries(after), isStep, 'step');
+}
+
+function refuseUnknown(
+  part: string,
+  given: Readonly<Record<string, unknown>> | undefined,
+  known: (id: string) => boolean,
+  what: string,
+): void {
+  const unknown = Object.keys(given ?? {}).find((id) => !known(id));
+  if (unknown !== undefined)
+    throw new EngineError('refused', `answers: ${part}.${unknown}: this runbook has no ${what} "${unknown}".`, {
+      hint: 'Correct the name, or remove the line from the answers file.',
+    });
+}

@@ -1,0 +1,58 @@
+/** What the record says about this laptop's clock while a run was under way: a note for the person who reads its times, never a stop. */
+import type { RunState } from '../../../../contract/run/state.ts';
+import { formatDuration, formatUtcDateTime } from '../../../../contract/wording.ts';
+import type { JournalEvent, JournalReader } from '../../../record/journal/journal.ts';
+
+/** These belong to the laptop, so they name no run. */
+const CLOCK_EVENT_TYPES: readonly string[] = ['clock.jump', 'clock.rollback'];
+
+/** One sentence; null for any other event. */
+export function describeClockEvent({ type, wall, data }: Pick<JournalEvent, 'type' | 'wall' | 'data'>): string | null {
+  const number = (name: string): number => (typeof data[name] === 'number' ? data[name] : 0);
+  switch (type) {
+    case 'clock.jump': {
+      const moved = number('wall_ms') - number('up_ms');
+      return `The clock of this laptop was set ${moved < 0 ? 'back' : 'forward'} by ${formatDuration(moved / 1000)}; from ${formatUtcDateTime(wall)} on, times follow the new clock`;
+    }
+    case 'clock.rollback':
+      return `This laptop started again with its clock ${formatDuration(number('behind_ms') / 1000)} behind what it was; from ${formatUtcDateTime(wall)} on, times follow that clock`;
+    default:
+      return null;
+  }
+}
+
+/** The notes of one run, read on from where the last look ended. */
+export class ClockChanges {
+  readonly #journal: Pick<JournalReader, 'events'>;
+  readonly #runState: RunState;
+  readonly #notes: string[] = [];
+  #seen: number | null = null;
+
+  constructor(journal: Pick<JournalReader, 'events'>, runState: RunState) {
+    this.#journal = journal;
+    this.#runState = runState;
+  }
+
+  read(): readonly string[] {
+    this.#seen ??= this.#runState.first;
+    for (const event of this.#journal.events({
+      after: this.#seen,
+      ...(this.#runState.finished === null ? {} : { until: this.#runState.seq }),
+      types: CLOCK_EVENT_TYPES,
+    })) {
+      this.#seen = event.seq;
+      this.#notes.push(describeClockEvent(event) ?? '');
+    }
+    this.#seen = Math.max(this.#seen, this.#runState.seq); // whatever came before the run's newest event has been looked at
+    return this.#notes;
+  }
+}
+
+/** Events of the clock between the first and the last of a run. */
+export function clockEventsDuring(
+  journal: Pick<JournalReader, 'events'>,
+  events: readonly JournalEvent[],
+): JournalEvent[] {
+  const [first, last] = [events[0]?.seq ?? 0, events.at(-1)?.seq ?? 0];
+  return [...journal.events({ after: first, types: CLOCK_EVENT_TYPES })].filter(({ seq }) => seq < last);
+}

@@ -1,0 +1,62 @@
+/** Whether the outage time of a run may be corrected as asked, and what the record gets for it. */
+import { EngineError } from '../../../../contract/errors.ts';
+import type { OutageCorrectionRequest, OutageTimeChange } from '../../../../contract/outage-correction.ts';
+import type { RunState } from '../../../../contract/run/state.ts';
+import { formatUtcDateTime } from '../../../../contract/wording.ts';
+import { parseIncidentTime } from '../../incident/incident-times.ts';
+import type { NewEvent } from '../../../record/journal/journal.ts';
+import { toNoteLine } from '../../../base/signed-note/note.ts';
+import { type People, personId, revokedRefusal } from '../../../record/people/people.ts';
+
+const LONGEST_TEXT = 500;
+
+/** @throws EngineError `usage` without a name, reason or time; `refused` for a time that cannot be */
+export function judgeOutageCorrection(
+  { mode, created, createdAt }: Readonly<RunState>,
+  { outage_at, by, reason }: OutageCorrectionRequest,
+  people: People,
+  now: number,
+): { change: OutageTimeChange; actor: string } {
+  if (mode === 'tabletop')
+    throw new EngineError('refused', 'A tabletop counts on its exercise clock, not from an outage time.', {
+      hint: 'There is nothing to correct. While a tabletop runs, its clock is set in the window.',
+    });
+  if ([by, reason].some((text) => text.trim() === '' || text.length > LONGEST_TEXT))
+    throw new EngineError('usage', 'A correction needs your name and a reason.', {
+      hint: `Give both, each in at most ${LONGEST_TEXT} characters.`,
+    });
+  const person = people.find(personId(by));
+  const refusal = revokedRefusal(person);
+  if (refusal !== null) throw refusal;
+  const begun = new Date(createdAt.wall).toISOString();
+  const was = created.outage_at ?? begun;
+  const time = parseIncidentTime('--outage-at', outage_at, now) ?? was;
+  if (Date.parse(time) === Date.parse(was))
+    throw new EngineError('refused', `The outage time is already ${formatUtcDateTime(was)}.`, {
+      hint: 'Give another time.',
+    });
+  // A later time would take work that was really done out of the recovery time.
+  const declared = created.declared_at ?? begun;
+  if (Date.parse(time) > Date.parse(declared))
+    throw new EngineError(
+      'refused',
+      `The outage cannot begin after it was declared, at ${formatUtcDateTime(declared)}.`,
+      { hint: 'Give an earlier time.' },
+    );
+  return {
+    change: { was, now: time, by: person?.name ?? toNoteLine(by), reason: toNoteLine(reason) },
+    actor: `person/${personId(by)}`,
+  };
+}
+
+/** One for each run, and one for their incident if they have one. */
+export function listCorrectionEvents(
+  { change, actor }: ReturnType<typeof judgeOutageCorrection>,
+  runs: readonly { id: string }[],
+  incident: string | undefined,
+): NewEvent[] {
+  const events = runs.map(({ id }): NewEvent => ({ type: 'run.outage-corrected', run: id, actor, data: change }));
+  if (incident !== undefined)
+    events.push({ type: 'incident.outage-corrected', run: null, actor, data: { ...change, incident } });
+  return events;
+}

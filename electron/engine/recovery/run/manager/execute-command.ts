@@ -1,0 +1,271 @@
+/** From what a person asks to what the rules judge: files become blobs, approvers prove who they are, secrets go to the store. */
+import { statSync } from 'node:fs';
+import { basename } from 'node:path';
+import { EngineError } from '../../../../contract/errors.ts';
+import { formatSizeLimit, SIZE_LIMITS } from '../../../../contract/limits.ts';
+import type { RunCommand } from '../../../../contract/run.ts';
+import type { BlobReference } from '../../../../contract/run/events.ts';
+import { type StepState, approvalRequirement } from '../../../../contract/run/state.ts';
+import {
+  type People,
+  mayApprove,
+  personId,
+  signApproval,
+  someoneEnrolledBefore,
+} from '../../../record/people/people.ts';
+import { attestationOf } from '../../../../contract/run/plan.ts';
+import { attestationRefusal } from '../../../record/people/attestation-refusal.ts';
+import type { LiveRun } from './live-run.ts';
+import { createSignedHandover } from './handover.ts';
+import { storeGivenSecret, obtainFromShares, TYPED_BY_PERSON } from '../steps/obtain-secrets.ts';
+import { handleSurvivors, findStepSurvivors } from './resume.ts';
+import { resolveAct } from '../../tabletop/resolve-act.ts';
+import { type Actor, decideCommand } from '../rules/decide-command.ts';
+import type { ApprovalProof, ResolvedCommand } from '../rules/resolved-command.ts';
+import { findTypedSecrets } from './run-view.ts';
+import { toSentence } from '../../../../contract/wording.ts';
+import { firstOutageTime } from '../../../../contract/outage-correction.ts';
+import { readNamedFile } from '../../../base/files/read-text-file.ts';
+
+export interface CommandOptions {
+  /** Who acts; by default the run's operator. */
+  actor?: Actor;
+  /** True when the command comes from an answers file: approvals and messages are recorded so. */
+  unattended?: boolean;
+  /** Where a secret that is handed over came from; default a person's typing. */
+  source?: string;
+}
+
+/** @throws EngineError `refused` with the reason when the run does not allow it */
+export async function executeCommand(
+  live: LiveRun,
+  people: People,
+  command: RunCommand,
+  options: CommandOptions = {},
+): Promise<void> {
+  const actor = options.actor ?? actorOf(live, command);
+  if (command.do === 'input') return sendInput(live, command.step, command.text);
+  if (command.do === 'survivors') return handleSurvivors(live, stepFor(live, command.step), command.then);
+  if (command.do === 'attest' || command.do === 'confirm') requireAllowedAttester(live, people, command.step, actor);
+  if (command.do === 'retry' || command.do === 'undo') await lookForSurvivors(live, command.step);
+  const resolved = await resolveCommand(live, people, command, options);
+  const decision = decideCommand(live.runState, resolved, actor);
+  if (!decision.ok)
+    throw new EngineError('refused', decision.reason, {
+      hint: decision.hint ?? 'Look at the present state of the run, then try again.',
+    });
+  if (command.do === 'retry' && command.ask_again === true) forgetTyped(live, stepFor(live, command.step));
+  live.append(decision.events, actor.id === 'engine' || actor.id === 'unattended' ? actor.id : `person/${actor.id}`);
+}
+
+/** Processes that a crash left behind may have ended since: then nothing stands in the way. */
+async function lookForSurvivors(live: LiveRun, path: string): Promise<void> {
+  const step = stepFor(live, path);
+  if (step.survivors.length > 0 && findStepSurvivors(live, step).length === 0)
+    await handleSurvivors(live, step, 'look');
+}
+
+function forgetTyped(live: LiveRun, step: StepState): void {
+  for (const name of findTypedSecrets(live, step)) live.secrets.forget(name);
+  live.secretsChanged();
+}
+
+/** The run's operator; what a facilitator does is theirs, by the name in the plan where there is one. */
+function actorOf({ runState: { operator, exercise } }: LiveRun, command: RunCommand): Actor {
+  const id = operator?.id ?? 'engine';
+  const leads = exercise !== null && (command.do === 'exercise' || command.do === 'inject');
+  return {
+    id,
+    name: leads
+      ? (exercise.plan?.facilitator ?? operator?.name ?? 'the facilitator')
+      : (operator?.name ?? 'the operator'),
+  };
+}
+
+/** A step that asks for somebody's word takes it from those whom its check names. */
+function requireAllowedAttester(live: LiveRun, people: People, path: string, actor: Actor): void {
+  const step = stepFor(live, path);
+  const wanted = step.waitingFor === 'attestation' ? attestationOf(live.runState.plan, step.plan)?.by : undefined;
+  const isOperator = actor.id === live.runState.operator?.id;
+  const who = actor.id === 'unattended' || actor.id === 'engine' ? actor.name : actor.id;
+  const refusal = attestationRefusal(wanted, who, people.all(), isOperator ? ['operator', actor.name] : []);
+  if (refusal !== null)
+    throw new EngineError('refused', `Step ${path}: ${toSentence(refusal)}`, {
+      hint: 'One of these people has to confirm it. Or override the step with a reason.',
+    });
+}
+
+function sendInput(live: LiveRun, step: string, text: string): void {
+  if (!live.type(step, text))
+    throw new EngineError('refused', `Step ${step} does not accept input now.`, {
+      hint: 'Look at the state of the step again.',
+    });
+}
+
+function stepFor(live: LiveRun, path: string): StepState {
+  const step = live.runState.steps.get(path);
+  if (step === undefined)
+    throw new EngineError('not-found', `This run has no step "${path}".`, {
+      hint: 'To see the steps, run: blackstart status RUN --steps',
+    });
+  return step;
+}
+
+async function resolveCommand(
+  live: LiveRun,
+  people: People,
+  command: Exclude<RunCommand, { do: 'input' | 'survivors' }>,
+  { unattended = false, source = TYPED_BY_PERSON }: CommandOptions,
+): Promise<ResolvedCommand> {
+  switch (command.do) {
+    case 'approve':
+      return { do: 'approve', step: command.step, proof: await proveApprover(live, people, command, unattended) };
+    case 'refuse':
+      return {
+        do: 'refuse',
+        step: command.step,
+        proof: await proveApprover(live, people, command, unattended),
+        reason: command.reason,
+      };
+    case 'secret':
+      return giveSecret(live, command.step, command.value, source);
+    case 'quorum':
+      return giveQuorum(live, command);
+    case 'confirm':
+      return {
+        ...command,
+        evidence: (command.evidence ?? []).map((path) => ({ name: basename(path), ...storeFile(live, path) })),
+      };
+    case 'attach':
+      return { do: 'attach', step: command.step, name: basename(command.path), blob: storeFile(live, command.path) };
+    case 'sent':
+      return { ...command, text: storeMasked(live, command.text), unattended };
+    case 'tell':
+      return {
+        ...command,
+        reached: shortened(live, command.reached),
+        text: storeMasked(live, command.text),
+        unattended,
+      };
+    case 'not-reached':
+      return { ...command, whom: shortened(live, command.whom) };
+    case 'handover':
+      return createSignedHandover(live, people, command);
+    case 'done':
+      return {
+        ...command,
+        reason: shortened(live, command.reason),
+        pasted:
+          command.pasted === undefined
+            ? undefined
+            : { output: storeMasked(live, command.pasted.output), exit_code: command.pasted.exit_code },
+      };
+    case 'attest-time':
+      return { ...command, offset_ms: Math.round(live.clock.now() - Date.parse(command.time)) };
+    case 'inject':
+      return { do: 'exercise', act: { act: 'fire', inject: command.inject }, now: live.now() };
+    case 'exercise':
+      return { do: 'exercise', act: resolveAct(command.act, live.exerciseSources), now: live.now() };
+    case 'note':
+      return { ...command, text: shortened(live, command.text) };
+    default:
+      return 'reason' in command && command.reason !== undefined
+        ? { ...command, reason: shortened(live, command.reason) }
+        : command;
+  }
+}
+
+/** What people write goes into an event, masked and short enough for one. */
+function shortened(live: LiveRun, text: string): string {
+  const masked = live.redactor().text(text);
+  return masked.length <= 2000 ? masked : `${masked.slice(0, 2000)}…`;
+}
+
+/** The passphrase opens the person's key; the key signs what was approved. */
+async function proveApprover(
+  live: LiveRun,
+  people: People,
+  command: Extract<RunCommand, { do: 'approve' | 'refuse' }>,
+  unattended: boolean,
+): Promise<ApprovalProof> {
+  const enrolled = people.all();
+  const id = enrolled.has(command.person) ? command.person : personId(command.person);
+  const signer = await people.unlock(id, command.passphrase);
+  const person = people.require(id);
+  const outage_at = firstOutageTime(live.runState.created.outage_at, live.runState.outageCorrections);
+  const isLate = live.runState.mode === 'live' && !mayApprove(enrolled, id, outage_at);
+  if (isLate && someoneEnrolledBefore(enrolled, outage_at)) {
+    throw new EngineError(
+      'refused',
+      `${person.name} was enrolled after the outage began, so they cannot approve yet.`,
+      {
+        hint: `Somebody who was enrolled earlier must confirm their identity, under People or with: blackstart people endorse ${id} --by THEIR-ID`,
+      },
+    );
+  }
+  const step = stepFor(live, command.step);
+  const role = (approvalRequirement(step.plan)?.by ?? []).find((name) => person.roles.includes(name)) ?? '-';
+  const seen = live.view().steps[step.plan.index];
+  const shown = seen?.rows?.flatMap(({ commands }) => commands) ?? seen?.commands ?? [];
+  const statement = live.journal.blobs.put(Buffer.from(JSON.stringify(shown)));
+  const at = new Date(live.clock.now()).toISOString();
+  const approval = {
+    run: live.id,
+    step: command.step,
+    person: id,
+    role,
+    shown: shown.length === 0 ? '-' : statement.sha256,
+    at,
+  };
+  const note = command.do === 'approve' ? signApproval(approval, signer) : null;
+  const signature: BlobReference | null = note === null ? null : live.journal.blobs.put(Buffer.from(note));
+  return { id, name: person.name, roles: person.roles, unattended, isLate, statement, signature };
+}
+
+/** The value goes into the store before the event that says so; only its length and source are recorded. */
+function giveSecret(live: LiveRun, path: string, value: string | Uint8Array, source: string): ResolvedCommand {
+  const { step, name } = askedSecret(live, path);
+  const bytes = typeof value === 'string' ? Buffer.from(value, 'utf8') : value;
+  const handle = storeGivenSecret(live, step, name, bytes, source);
+  return { do: 'secret', step: path, name, source, length: handle.length, fingerprint: null };
+}
+
+function askedSecret(live: LiveRun, path: string): { step: StepState; name: string } {
+  const step = stepFor(live, path);
+  if (step.waitingFor !== 'secret')
+    throw new EngineError('refused', `Step ${path} does not ask for a secret.`, {
+      hint: 'Choose the step that asks for it.',
+    });
+  return { step, name: step.waitingDetail ?? (step.plan.block.kind === 'secret' ? step.plan.block.secret : '') };
+}
+
+async function giveQuorum(
+  live: LiveRun,
+  { step: path, shares, passphrase }: Extract<RunCommand, { do: 'quorum' }>,
+): Promise<ResolvedCommand> {
+  const { step, name } = askedSecret(live, path);
+  const { bytes, source } = await obtainFromShares(live, step, name, { files: shares, passphrase });
+  try {
+    return giveSecret(live, path, bytes, source);
+  } finally {
+    bytes.fill(0);
+  }
+}
+
+function storeFile(live: LiveRun, path: string): BlobReference {
+  const state = statSync(path, { throwIfNoEntry: false });
+  if (state === undefined || !state.isFile())
+    throw new EngineError('not-found', `${path} cannot be attached: it is not a regular file.`, {
+      hint: 'Choose a file.',
+    });
+  if (state.size > SIZE_LIMITS.attachment)
+    throw new EngineError(
+      'refused',
+      `${path} cannot be attached: it is larger than ${formatSizeLimit(SIZE_LIMITS.attachment)}. Keep it elsewhere and note its SHA-256.`,
+    );
+  return live.journal.blobs.put(readNamedFile(path, SIZE_LIMITS.attachment));
+}
+
+function storeMasked(live: LiveRun, text: string): BlobReference {
+  return live.journal.blobs.put(Buffer.from(live.redactor().text(text)));
+}

@@ -1,0 +1,484 @@
+/**
+ * A run that this process owns: one state, one way into the journal, and the effects that are under way.
+ *
+ * The order is always the same: an event becomes durable, the state takes it in, those who watch are told, and only then
+ * follows what the rules say comes next.
+ */
+import { z } from 'zod';
+import { EngineError, messageOf } from '../../../../contract/errors.ts';
+import type { RunView } from '../../../../contract/run.ts';
+import { type RunEvent, type RunEventBody, readRunEvent } from '../../../../contract/run/events.ts';
+import type { RunState } from '../../../../contract/run/state.ts';
+import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
+import { applyEvent } from '../../../../contract/run/reduce-run.ts';
+import { runStatusOf } from '../../../../contract/run/view.ts';
+import type { RunStatus } from '../../../../contract/vocabulary.ts';
+import type { EventData, Journal, JournalEvent, NewEvent } from '../../../record/journal/journal.ts';
+import { toolEnvironment } from '../../../base/tool/environment.ts';
+import { createRedactor, type SecretRedactor } from '../../../base/secrets/create-redactor.ts';
+import { withToolbox } from '../../../proof/readiness/readiness.ts';
+import type { Clock } from '../../../base/platform/clock.ts';
+import type { EscrowAccess } from '../../../record/credentials/escrow-access.ts';
+import type { Keychain } from '../../../base/secrets/keychain.ts';
+import { proxyPasswordSecrets } from '../../../base/secrets/proxy-secrets.ts';
+import type { SecretStore } from '../../../base/secrets/secret.ts';
+import type { RunTool } from '../../../base/tool/tool.ts';
+import { ClockChanges } from './clock-changes.ts';
+import { DISK_RETRY_MS, DiskRetry } from './disk-retry.ts';
+import type { ExerciseSources } from '../../tabletop/resolve-act.ts';
+import { findNextActions } from '../rules/next-actions.ts';
+import { StepExecutor, type StepExecutorContext } from './step-executor.ts';
+import type { BackgroundService } from '../steps/run-context.ts';
+import {
+  type TemplateVariables,
+  evaluateCondition,
+  drillRefusal,
+  findFrozenRunbook,
+  templateVariables,
+} from '../rules/template-variables.ts';
+import type { ScratchResources } from './scratch-resources.ts';
+import { runInjectScheduler } from '../../tabletop/inject-scheduler.ts';
+import { handleSurvivors } from './resume.ts';
+import { stopServices } from '../steps/background-services.ts';
+import { createRunView } from './run-view.ts';
+
+export interface LiveRunDeps {
+  clock: Clock;
+  runTool: RunTool;
+  journal: Journal;
+  dataDir: string;
+  nodePath: string;
+  /** `{{blackstart}}`: the command line's program. */
+  blackstart: string;
+  processEnv: Readonly<Record<string, string | undefined>>;
+  secrets: SecretStore;
+  keychain: Keychain;
+  escrow: EscrowAccess | null;
+  scratch: ScratchResources;
+  exerciseSources: ExerciseSources;
+  watch: RunWatcher;
+}
+
+export interface RunWatcher {
+  event(run: string, event: JournalEvent): void;
+  output(run: string, step: string, offset: number, bytes: Uint8Array): void;
+  fault(run: string, message: string): void;
+}
+
+/** A tool that ends within this time has its start and its result in one transaction: half the cost of a short step. */
+const QUEUE_MS = 20;
+
+export class LiveRun implements StepExecutorContext {
+  readonly id: string;
+  readonly runState: RunState;
+  readonly clock: Clock;
+  readonly runTool: RunTool;
+  readonly journal: Journal;
+  readonly dataDir: string;
+  readonly nodePath: string;
+  readonly secrets: SecretStore;
+  readonly processEnv: LiveRunDeps['processEnv'];
+  readonly keychain: Keychain;
+  readonly escrow: EscrowAccess | null;
+  readonly exerciseSources: ExerciseSources;
+  readonly scratchResources: ScratchResources;
+  readonly #deps: LiveRunDeps;
+  readonly #executor: StepExecutor;
+  readonly #services = new Map<string, BackgroundService>();
+  readonly #lastOutput = new Map<string, number>();
+  readonly #terminalInputs = new Map<string, (text: string) => void>();
+  #redactor: { made: SecretRedactor; of: string } | null = null;
+  #isAdvancing = false;
+  #advanceAgain = false;
+  #ending: Promise<void> | null = null;
+  #isReleased = false;
+  readonly #releaseSignal = new AbortController();
+  #isNotStarted = true;
+  #isStopping = false;
+  readonly #queuedEvents: RunEventBody[] = [];
+  #killing: Promise<unknown> = Promise.resolve();
+  readonly disk: DiskRetry;
+  readonly #clockChanges: ClockChanges;
+  /** A statement that is due: why. What the disk refuses of it is made up with the next event. */
+  #dueCheckpoint: string | null = null;
+  #waiters: (() => void)[] = [];
+  checkpointWords: string | null = null;
+
+  constructor(runState: RunState, deps: LiveRunDeps) {
+    this.id = runState.id;
+    this.runState = runState;
+    this.#deps = deps;
+    this.disk = new DiskRetry(deps.clock, (thrown) => this.fault(thrown));
+    this.#executor = new StepExecutor(this, () => {
+      this.#wake();
+      this.advanceUntilIdle();
+    });
+    this.#clockChanges = new ClockChanges(deps.journal, runState);
+    this.clock = deps.clock;
+    this.runTool = deps.runTool;
+    this.journal = deps.journal;
+    this.dataDir = deps.dataDir;
+    this.nodePath = deps.nodePath;
+    this.secrets = deps.secrets;
+    this.processEnv = deps.processEnv;
+    this.keychain = deps.keychain;
+    this.escrow = deps.escrow;
+    this.exerciseSources = deps.exerciseSources;
+    this.scratchResources = deps.scratch;
+  }
+
+  get runDir(): string {
+    return this.runState.created.run_dir;
+  }
+
+  /** Whether this process still owns the run. */
+  get isOwned(): boolean {
+    return !this.#isReleased;
+  }
+
+  /** Nothing is started any more. */
+  get isStopping(): boolean {
+    return this.#isStopping;
+  }
+
+  state(): RunStatus {
+    return runStatusOf(this.runState, this.isOwned);
+  }
+
+  view(): RunView {
+    return createRunView(this, this.isOwned);
+  }
+
+  clockChanges(): readonly string[] {
+    return this.#clockChanges.read();
+  }
+
+  /** What keeps the run from being recorded now, in words; null when nothing does. */
+  get diskProblem(): string | null {
+    return this.disk.problem;
+  }
+
+  append(bodies: readonly RunEventBody[], actor = 'engine'): void {
+    if (bodies.length === 0) return;
+    if (this.#isReleased)
+      throw new EngineError('refused', `Run ${this.id} is no longer active in this process.`, {
+        hint: 'Open the run again.',
+      });
+    const entry =
+      (by: string) =>
+      ({ type, data }: RunEventBody) => ({ type, run: this.id, actor: by, data: asEventData(data) });
+    const passed = this.disk.describeRecovery();
+    const notices: RunEventBody[] = passed === null ? [] : [{ type: 'run.fault', data: { reason: passed } }];
+    const stored = this.#store([
+      ...[...this.#queuedEvents, ...notices].map(entry('engine')),
+      ...bodies.map(entry(actor)),
+    ]);
+    this.#queuedEvents.length = 0;
+    this.disk.reset();
+    this.applyRecorded(stored);
+  }
+
+  /** Acts on entries of this run that are in the journal already. */
+  applyRecorded(stored: readonly JournalEvent[]): void {
+    for (const entry of stored) this.#applyEntry(entry);
+    this.signCheckpoint();
+    this.#wake();
+    this.advanceUntilIdle();
+  }
+
+  #store(events: readonly NewEvent[]): JournalEvent[] {
+    try {
+      return this.journal.appendAll(events);
+    } catch (thrown) {
+      this.disk.noteDiskError(thrown);
+      throw thrown;
+    }
+  }
+
+  async record(events: () => readonly RunEventBody[], signal?: AbortSignal): Promise<void> {
+    return this.retryOnDiskError(() => this.append(events()), signal);
+  }
+
+  /** Does what may be refused by the disk until it is not; rejects when the run is left meanwhile. */
+  async retryOnDiskError<T>(act: () => T | Promise<T>, signal?: AbortSignal): Promise<T> {
+    return this.disk.retry(act, () => this.#isReleased || this.#isStopping, signal);
+  }
+
+  /** Makes the statement that is due, or `reason`'s; what is durable stays so when the disk refuses the statement. */
+  signCheckpoint(reason: string | null = this.#dueCheckpoint): void {
+    this.#dueCheckpoint = reason;
+    if (reason === null) return;
+    // Nothing holds a recovery up: with a locked device key the statement waits and the run goes on; the record says so since the run's key was due.
+    if (this.journal.device.locked !== null) return;
+    try {
+      this.checkpointWords = this.journal.checkpoint(reason).words;
+      this.#dueCheckpoint = null;
+    } catch (thrown) {
+      if (!this.disk.noteDiskError(thrown)) throw thrown;
+    }
+  }
+
+  enqueueEvent(body: RunEventBody, refused: (thrown: unknown) => void): void {
+    this.#queuedEvents.push(body);
+    void this.clock
+      .sleep(QUEUE_MS)
+      .then(() => {
+        if (!this.#queuedEvents.includes(body)) return; // another event took it along
+        const due = this.#queuedEvents.splice(0);
+        if (!this.#isReleased) this.append(due);
+      })
+      .catch(refused);
+  }
+
+  #applyEntry(entry: JournalEvent): void {
+    const event: RunEvent | null = readRunEvent(entry);
+    if (event !== null) applyEvent(this.runState, event);
+    if (event?.type === 'step.intent' || event?.type === 'step.retried') this.#lastOutput.delete(event.data.step); // of an earlier attempt
+    this.#deps.watch.event(this.id, entry);
+    if (event?.type === 'step.approved' || event?.type === 'run.handed-over' || event?.type === 'run.finished')
+      this.#dueCheckpoint = event.type;
+    if (event?.type === 'run.aborted') this.#endEverything();
+    if (event?.type === 'step.stopped') this.#executor.stop(event.data.step);
+    if (event?.type === 'step.overridden' || event?.type === 'step.goto' || event?.type === 'step.done')
+      this.#executor.stop(event.data.step);
+  }
+
+  /** Until now only recorded: from here on what follows happens. */
+  start(): void {
+    this.#isNotStarted = false;
+    this.advanceUntilIdle();
+    if (this.runState.mode === 'tabletop')
+      runInjectScheduler(this, this.#releaseSignal.signal).catch((thrown: unknown) => this.#schedulerFailed(thrown));
+  }
+
+  #schedulerFailed(thrown: unknown): void {
+    if (!this.#isReleased) this.fault(thrown);
+  }
+
+  /** Whether anything is under way that will report by itself. */
+  get isBusy(): boolean {
+    return this.#executor.size > 0 || this.#ending !== null || this.#isAdvancing || this.diskProblem !== null;
+  }
+
+  /** On abort: what runs, and what a crash left behind. A daemon that a step started on purpose is not among them. */
+  #endEverything(): void {
+    this.#executor.stopAll();
+    const left = this.runState.order.filter(({ survivors }) => survivors.length > 0);
+    this.#killing = Promise.all(
+      left.map((step) => handleSurvivors(this, step, 'kill').catch((thrown: unknown) => this.fault(thrown))),
+    );
+  }
+
+  /** Does what follows by itself, until nothing does. Safe to call at any time. */
+  advanceUntilIdle(): void {
+    this.#advanceAgain = true;
+    if (this.#isAdvancing || this.#isReleased || this.#isNotStarted) return;
+    this.#isAdvancing = true;
+    try {
+      while (this.#advanceAgain && !this.#isReleased) {
+        this.#advanceAgain = false;
+        this.#advanceOnce();
+      }
+    } catch (thrown) {
+      if (!this.disk.noteDiskError(thrown)) this.fault(thrown);
+      this.#advanceLater();
+    } finally {
+      this.#isAdvancing = false;
+    }
+  }
+
+  #advanceLater(): void {
+    this.clock
+      .sleep(DISK_RETRY_MS, this.#releaseSignal.signal)
+      .then(() => this.advanceUntilIdle())
+      .catch((thrown: unknown) => this.fault(thrown));
+  }
+
+  #advanceOnce(): void {
+    const { events, launch } = findNextActions(this.runState, {
+      condition: (step) => evaluateCondition(this.runState, step),
+      refusal: (step) => drillRefusal(this.runState, step),
+    });
+    if (events.some(({ type }) => type === 'run.finished')) return this.#finish(events);
+    if (events.length > 0) this.append(events);
+    if (this.#isStopping) return;
+    for (const wanted of launch) this.#executor.start(wanted);
+  }
+
+  /** Services and scratch resources go before the run says that it is over. */
+  #finish(events: readonly RunEventBody[]): void {
+    this.#ending ??= this.#cleanUp('end')
+      .then(async () => {
+        await this.record(() => events);
+        await this.retryOnDiskError(() => this.journal.endRunKey(this.id));
+        this.release();
+      })
+      .catch((thrown: unknown) => {
+        if (!this.disk.noteDiskError(thrown)) this.fault(thrown);
+        this.#advanceLater();
+      })
+      .finally(() => {
+        this.#ending = null;
+        this.#wake();
+      });
+  }
+
+  async #cleanUp(why: 'end' | 'left'): Promise<void> {
+    await this.#killing;
+    await stopServices(this, this.#services);
+    this.#services.clear();
+    if (this.runState.mode === 'rehearsal') await this.#deps.scratch.stop(this, why);
+  }
+
+  /** Nothing is under way any more: no effect, no end. */
+  async whenIdle(): Promise<void> {
+    while (!this.#isReleased && (this.#executor.size > 0 || this.#ending !== null || this.#isAdvancing)) {
+      await Promise.race(
+        [this.#ending, ...this.#executor.completions(), this.nextChange()].filter((one) => one !== null),
+      );
+    }
+  }
+
+  #wake(): void {
+    this.#waiters.splice(0).forEach((wake) => wake());
+  }
+
+  /** Resolves at the next event, or when an effect has ended. */
+  nextChange(): Promise<void> {
+    return new Promise((resolve) => this.#waiters.push(resolve));
+  }
+
+  /**
+   * Leaves the run so that it can be resumed later: ends what runs, stops services, and in a rehearsal that failed tears
+   * down what it made.
+   */
+  async park(why: 'waiting' | 'failed' | 'closed', reason: string): Promise<void> {
+    if (this.#isReleased) return;
+    await this.stopSteps();
+    if (
+      why === 'failed' &&
+      this.runState.mode === 'rehearsal' &&
+      this.runState.aborted === null &&
+      !this.runState.teardown &&
+      this.runState.order.some(({ plan }) => plan.block.teardown === true)
+    ) {
+      this.#isStopping = false;
+      this.append([{ type: 'run.teardown', data: { reason } }]);
+      await this.whenIdle();
+      await this.stopSteps();
+    }
+    if (this.#isReleased) return;
+    await this.#cleanUp(why === 'failed' ? 'end' : 'left');
+    // parked says that nothing was in effect: a step whose end could not be recorded is an interruption instead
+    if (this.runState.order.some(({ effect }) => effect !== null))
+      throw new EngineError('disk', this.diskProblem ?? 'The run could not be recorded, so it stopped.', {
+        hint: 'Repair or free the disk, then resume the run.',
+      });
+    this.append([{ type: 'run.parked', data: { why, reason } }]);
+    this.signCheckpoint('run.parked');
+    this.#endKey();
+    this.release();
+  }
+
+  #endKey(): void {
+    try {
+      this.journal.endRunKey(this.id);
+    } catch (thrown) {
+      if (!this.disk.noteDiskError(thrown)) throw thrown; // it ends with this process in any case
+    }
+  }
+
+  /** Ends what runs, and starts nothing any more. */
+  async stopSteps(): Promise<void> {
+    this.#isStopping = true;
+    this.#executor.stopAll();
+    await Promise.all(this.#executor.completions());
+  }
+
+  /** Forgets every secret; nothing can be appended from here on. */
+  release(): void {
+    this.#isReleased = true;
+    this.#releaseSignal.abort();
+    this.#wake();
+    this.secrets.forgetAll();
+    this.#redactor?.made.forget();
+    this.#redactor = null;
+  }
+
+  publishOutput(step: string, offset: number, bytes: Uint8Array): void {
+    this.#lastOutput.set(step, this.clock.now());
+    this.#deps.watch.output(this.id, step, offset, bytes);
+  }
+
+  lastOutputAt(step: string): string | null {
+    const at = this.#lastOutput.get(step);
+    return at === undefined ? null : new Date(at).toISOString();
+  }
+
+  templateVariables(scope: string): TemplateVariables {
+    return templateVariables(this.runState, scope, {
+      run_dir: this.runDir,
+      data_dir: this.dataDir,
+      blackstart: this.#deps.blackstart,
+    });
+  }
+
+  toolEnvironment(scope: string): Record<string, string> {
+    const pass = findFrozenRunbook(this.runState, scope).runbook.front.env_pass ?? [];
+    return withToolbox(toolEnvironment(this.#deps.processEnv, pass), this.dataDir);
+  }
+
+  redactor(): SecretRedactor {
+    const of =
+      this.secrets
+        .all()
+        .map(({ name, length }) => `${name}:${length}`)
+        .join(' ') + this.#generation;
+    if (this.#redactor?.of !== of)
+      this.#redactor = {
+        made: createRedactor([...this.secrets.all(), ...proxyPasswordSecrets(this.#deps.processEnv)]),
+        of,
+      };
+    return this.#redactor.made;
+  }
+
+  #generation = 0;
+  /** Secrets changed: what masks them is made again. */
+  secretsChanged(): void {
+    this.#generation += 1;
+  }
+
+  now(): ClockReading {
+    return { wall: this.clock.now(), boot: this.clock.bootId(), up: this.clock.uptime() };
+  }
+
+  fault(thrown: unknown): void {
+    const message = messageOf(thrown);
+    if (process.env['BLACKSTART_DEBUG'] === '1')
+      process.stderr.write(`${thrown instanceof Error ? (thrown.stack ?? message) : message}\n`);
+    this.#deps.watch.fault(this.id, message);
+  }
+
+  setTerminalInput(step: string, type: ((text: string) => void) | null): void {
+    if (type === null) this.#terminalInputs.delete(step);
+    else this.#terminalInputs.set(step, type);
+  }
+
+  /** Keystrokes for a step on a terminal; false when none is there to take them. */
+  type(step: string, text: string): boolean {
+    const type = this.#terminalInputs.get(step);
+    type?.(text);
+    return type !== undefined;
+  }
+
+  registerService(step: string, service: BackgroundService): void {
+    this.#services.set(step, service);
+  }
+}
+
+const Json = z.record(z.string(), z.json());
+
+/** Events hold JSON with integers only; the schemas of the contract say so, this makes it so for the journal's type. */
+export function asEventData(data: RunEventBody['data']): EventData {
+  return Json.parse(JSON.parse(JSON.stringify(data)));
+}

@@ -1,0 +1,160 @@
+/** What a run needs from people before it can go on: in a sentence, and as the lines of an answers file that give it. Pure. */
+import { toSentence } from '../../../../contract/wording.ts';
+import type { RunView, StepView } from '../../../../contract/run.ts';
+import type { Person } from '../../../../contract/record.ts';
+import { eligibleApprovers, missingApprovals } from '../../../../contract/run/approvals.ts';
+import type { Answers } from './answers.ts';
+
+export interface PendingInput {
+  step: string;
+  /** `Step pw needs the secret "Password of postgres".` */
+  words: string;
+  /** Null where no file can give it. */
+  answers: Answers | null;
+  /** What has to be done before, so that a value stands in no file. */
+  before?: { words: string; command?: string }[];
+}
+
+export interface AnsweringPerson {
+  /** Who answers, for the record. */
+  by: string;
+  people: readonly Person[];
+}
+
+/** Every step that waits for somebody, those that failed first. */
+export function listPendingInputs(view: RunView, answering: AnsweringPerson): PendingInput[] {
+  const needsDecision = ({ state }: StepView): boolean => state === 'failed' || state === 'unknown';
+  const open = view.steps.filter((step) => step.waiting_for !== null);
+  return [...open.filter(needsDecision), ...open.filter((step) => !needsDecision(step))].map((step) =>
+    needOf(view, step, answering),
+  );
+}
+
+function needOf(view: RunView, step: StepView, answering: AnsweringPerson): PendingInput {
+  const { id } = step;
+  const need = (words: string, answers: Answers | null): PendingInput => ({
+    step: id,
+    words: `Step ${id} ${words}`,
+    answers,
+  });
+  const retry: Answers = { failures: { [id]: [{ do: 'retry', reason: 'The cause is gone', by: answering.by }] } };
+  switch (step.waiting_for) {
+    case 'answer':
+      return step.state === 'failed'
+        ? need(`failed: ${toSentence(step.reason ?? 'no reason given')}`, retry)
+        : need(`was deferred${step.reason === undefined ? '' : ` (${step.reason})`} and is due now.`, retry);
+    case 'outcome':
+      return need(
+        'was interrupted, and its outcome is unknown. Check the target system. Then try the step again, or mark it as done.',
+        retry,
+      );
+    case 'confirmation':
+      return need(
+        `needs a confirmation: ${toSentence(step.asks?.kind === 'manual' ? step.asks.confirm : step.title)}`,
+        {
+          confirmations: { [id]: confirmation(step) },
+        },
+      );
+    case 'message':
+      return need(
+        `needs somebody to notify ${step.asks?.kind === 'notify' ? step.asks.audience : 'the audience'}, and to record who was contacted.`,
+        { confirmations: { [id]: { note: 'WHO WAS REACHED' } } },
+      );
+    case 'decision': {
+      const { question = step.title, options = [] } = step.asks?.kind === 'decide' ? step.asks : {};
+      return {
+        ...need(
+          `needs a decision: ${question} ${options.map(({ id: option, label }) => `${option} (${label})`).join(' or ')}.`,
+          { decisions: { [id]: 'choose-one' } },
+        ),
+        before: [{ words: `Replace choose-one with ${options.map(({ id: option }) => option).join(' or ')}.` }],
+      };
+    }
+    case 'secret': {
+      const { secret, prompt, sources } =
+        step.asks?.kind === 'secret' ? step.asks : { secret: 'secret', prompt: step.title, sources: [] };
+      const tried = sources.filter((source) => source !== 'prompt');
+      const variable = secret.toUpperCase();
+      return {
+        ...need(
+          `needs the secret "${prompt}"${tried.length === 0 ? '' : `; it was not found in: ${tried.join(', ')}`}.`,
+          { secrets: { [secret]: { env: variable } } },
+        ),
+        before: [typeHidden(`the secret "${prompt}"`, variable)],
+      };
+    }
+    case 'attestation':
+      return need(
+        `needs somebody to confirm: ${toSentence(step.asks?.kind === 'attest' ? step.asks.statement : step.title)}`,
+        { attestations: { [id]: { by: answering.by, note: 'WHAT YOU SAW' } } },
+      );
+    case 'point-of-no-return':
+      return need(`cannot be undone. To start it, type its id: ${id}.`, {
+        point_of_no_return: { [id]: id },
+      });
+    case 'approval':
+      return approvalNeed(view, step, answering, need);
+    case 'third-party':
+      return need(`is blocked: ${toSentence(step.reason ?? 'it waits for a third party')}`, {
+        failures: { [id]: [{ do: 'skip', reason: 'It goes without it', by: answering.by }] },
+      });
+    case 'start':
+    case null:
+      return need('is ready to start.', {});
+  }
+}
+
+function approvalNeed(
+  { mode, operator }: RunView,
+  step: StepView,
+  { people }: AnsweringPerson,
+  need: (words: string, answers: Answers | null) => PendingInput,
+): PendingInput {
+  const { id, approvals_needed: gate } = step;
+  const roles = (gate?.by ?? []).join(' or ');
+  const missing = Math.max(1, missingApprovals(step));
+  const able = eligibleApprovers(people, step, operator?.id ?? null);
+  const words = `needs ${missing === 1 ? 'an approval' : `${missing} approvals`} from people enrolled as ${roles}`;
+  if (able.length < missing)
+    return need(
+      `${words}; ${able.length === 0 ? 'nobody is enrolled who may approve' : `only ${able.length} may approve`}. Enrol them first: blackstart people enroll "NAME" --role ${gate?.by[0] ?? 'approver'}.`,
+      null,
+    );
+  if (mode === 'live' && gate?.not_self === true)
+    return need(
+      `${words}. In a live run they type their passphrase: run the command below in a terminal, or use the window.`,
+      null,
+    );
+  const asked = able
+    .slice(0, missing)
+    .map((person, index) => ({ person, variable: `APPROVER${missing === 1 ? '' : index + 1}` }));
+  return {
+    ...need(`${words}.`, {
+      approvals: { [id]: asked.map(({ person, variable }) => ({ by: person.id, credential_env: variable })) },
+    }),
+    before: asked.map(({ person, variable }) => typeHidden(`the passphrase of ${person.name}`, variable)),
+  };
+}
+
+function typeHidden(what: string, variable: string): { words: string; command: string } {
+  return {
+    words: `First type ${what} (hidden while you type):`,
+    command: `read -rs ${variable} && export ${variable}`,
+  };
+}
+
+function confirmation({ asks }: StepView): NonNullable<Answers['confirmations']>[string] {
+  if (asks?.kind !== 'manual') return {};
+  return {
+    ...(asks.checklist.length === 0 ? {} : { checklist: true }),
+    ...(asks.evidence === 'note' ? { note: 'WHAT YOU SAW' } : asks.evidence === null ? {} : { evidence: 'FILE' }),
+  };
+}
+
+/** Several needs in one file; a later answer for the same step stands in for an earlier one. */
+export function mergeAnswers(all: readonly Answers[]): Answers {
+  const joined: Record<string, Record<string, unknown>> = {};
+  for (const answers of all)
+    for (const [part, entries] of Object.entries(answers)) joined[part] = { ...joined[part], ...entries };
+  return joined;
+}

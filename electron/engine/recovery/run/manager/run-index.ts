@@ -1,0 +1,324 @@
+/**
+ * All runs of a journal, replayed as it grows: each event is read once, however often the runs are looked at. Of a run that is
+ * over only its summary stays in memory; it is replayed on demand, from its own entries. The summaries are saved
+ * beside the journal, so that the next process replays only the runs that are open or new.
+ */
+import { z } from 'zod';
+import { EngineError } from '../../../../contract/errors.ts';
+import { type BlobReference, type RunEvent, readRunEvent } from '../../../../contract/run/events.ts';
+import { applyEvent } from '../../../../contract/run/reduce-run.ts';
+import { planRun, type RunPlan } from '../../../../contract/run/plan.ts';
+import { RunSnapshot } from '../../../../contract/run/snapshot.ts';
+import type { RunState } from '../../../../contract/run/state.ts';
+import { createRunStateWithTakeover } from '../../../../contract/run/take-over.ts';
+import { summariseRun } from '../../../../contract/run/view.ts';
+import { RunSummary } from '../../../../contract/run/summary.ts';
+import { INDEX_EVERY_ENTRIES, type JournalEvent, type JournalReader } from '../../../record/journal/journal.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
+import { selectLatestRuns } from './latest-runs.ts';
+import { readTakenOverEvents } from './taken-over-events.ts';
+import { areBlobsUnchanged, noteUsedBlobs, UsedBlobs } from './used-blobs.ts';
+
+interface IndexedRun {
+  /** Exactly one of these three is not null. */
+  runState: RunState | null;
+  over: RunSummary | null;
+  /** Why it is invalid. */
+  fault: EngineError | null;
+  blobs: UsedBlobs;
+}
+
+/** Checks and hands on the value itself: a parsed copy would have its members in another order, and JSON output with it. */
+export function unchanged<T>(schema: z.ZodType<T>): z.ZodType<T> {
+  return z.custom<T>((value) => schema.safeParse(value).success);
+}
+
+const SavedRuns = z.object({
+  runs: z.array(z.object({ id: z.string(), over: unchanged(RunSummary).nullable(), blobs: UsedBlobs })),
+  measured: z.array(z.tuple([z.string(), z.number()])),
+});
+type SavedRuns = z.infer<typeof SavedRuns>;
+
+type Reader = Pick<JournalReader, 'events' | 'blobs' | 'index'>;
+
+export class RunIndex {
+  readonly #reader: Reader;
+  readonly #runs = new Map<string, IndexedRun>();
+  readonly #ids: string[] = [];
+  /** Readable runs that are not over, oldest first. */
+  readonly #open = new Set<string>();
+  #measured = new Map<string, number>();
+  /** Selections from the runs that are over; null after these have changed. */
+  #selected: { latest: RunSummary[]; inIncidents: string[] } | null = null;
+  #seen = 0;
+  /** Entries that the saved summaries cover; null until the first look. */
+  #savedSize: number | null = null;
+
+  constructor(reader: Reader) {
+    this.#reader = reader;
+  }
+
+  /** Oldest first. */
+  ids(): readonly string[] {
+    this.#catchUp();
+    return this.#ids;
+  }
+
+  has(run: string): boolean {
+    this.#catchUp();
+    return this.#runs.has(run);
+  }
+
+  /** Those of them that this version can read; one odd run must not hide the others. Oldest first. */
+  readableIds(): string[] {
+    return this.ids().filter((run) => this.#runs.get(run)?.fault === null);
+  }
+
+  /** Up to the newest event; EngineError `not-found` for an unknown run, `refused` for one that is invalid. */
+  runState(run: string): RunState {
+    this.#catchUp();
+    const indexed = this.#runs.get(run);
+    if (indexed === undefined)
+      throw new EngineError('not-found', `There is no run "${run}".`, {
+        hint: 'To see all runs, run: blackstart runs',
+      });
+    if (indexed.fault !== null) throw indexed.fault;
+    return indexed.runState ?? this.#readAgain(run, this.#seen);
+  }
+
+  /** Of a run that is over; null for every other. */
+  summary(run: string): RunSummary | null {
+    this.#catchUp();
+    return this.#runs.get(run)?.over ?? null;
+  }
+
+  /** Of every readable run, oldest first. @param summariseOpen for a run that is not over */
+  summaries(summariseOpen: (runState: RunState) => RunSummary): RunSummary[] {
+    this.#catchUp();
+    return [...this.#runs.values()].flatMap(
+      ({ over, runState }) => over ?? (runState === null ? [] : summariseOpen(runState)),
+    );
+  }
+
+  /** The same of the open runs and those of `selectLatestRuns`, in no order; its cost does not grow with the record. */
+  latestSummaries(summariseOpen: (runState: RunState) => RunSummary): RunSummary[] {
+    this.#catchUp();
+    return [...this.#select().latest, ...this.#openStates().map(summariseOpen)];
+  }
+
+  /** Readable runs that belong to an incident, oldest first. */
+  incidentIds(): readonly string[] {
+    this.#catchUp();
+    return this.#select().inIncidents;
+  }
+
+  /** A whole id, a unique prefix, or `last`. EngineError `not-found` or `usage`. */
+  resolveId(name: string): string {
+    return name !== 'last' && this.has(name) ? name : resolveId(this.ids(), name);
+  }
+
+  /** Newest measured milliseconds of each step's block in runs that did it for real. */
+  measuredDurations(): Record<string, number> {
+    this.#catchUp();
+    return Object.fromEntries(this.#measured);
+  }
+
+  /** How many entries all answers so far are made from. */
+  get size(): number {
+    return this.#seen;
+  }
+
+  /** Saves what was replayed, if that is enough to be worth it. Never fails, and replays nothing if nobody has looked yet. */
+  save(): void {
+    attempt(() => {
+      if (this.#savedSize === null) return;
+      this.#readNewEvents();
+      const { index } = this.#reader;
+      index?.save();
+      if (this.#seen - this.#savedSize < INDEX_EVERY_ENTRIES) return;
+      const runs = [...this.#runs].map(([id, { over, blobs }]) => ({ id, over, blobs }));
+      index?.write('summaries', this.#seen, { runs, measured: [...this.#measured] } satisfies SavedRuns);
+      this.#savedSize = this.#seen;
+    });
+  }
+
+  #catchUp(): void {
+    if (this.#savedSize !== null) return this.#readNewEvents();
+    this.#savedSize = this.#restore();
+    this.#readNewEvents();
+    this.save();
+  }
+
+  /** @returns how many entries need not be read */
+  #restore(): number {
+    const saved = this.#reader.index?.read('summaries', SavedRuns) ?? null;
+    if (saved === null || !saved.content.runs.every(({ blobs }) => areBlobsUnchanged(this.#reader.blobs, blobs)))
+      return 0;
+    // All is read before anything changes, so that a failed read leaves nothing half done.
+    const runs = saved.content.runs.map((run) => ({
+      ...run,
+      events: run.over === null ? [...this.#reader.events({ run: run.id, until: saved.size })] : [],
+    }));
+    for (const { id, over, blobs, events } of runs) {
+      if (over !== null) this.#add(id, { runState: null, over, fault: null, blobs });
+      for (const event of events) this.#take(id, event);
+    }
+    this.#measured = new Map(saved.content.measured);
+    this.#seen = saved.size;
+    return saved.size;
+  }
+
+  #readNewEvents(): void {
+    for (const event of this.#reader.events({ after: this.#seen })) {
+      this.#seen = event.seq;
+      if (event.run !== null) this.#take(event.run, event);
+    }
+  }
+
+  #take(run: string, stored: JournalEvent): void {
+    const known = this.#runs.get(run);
+    if (known === undefined && stored.type !== 'run.created') return; // a run's key comes before it
+    const indexed = known ?? this.#add(run, { runState: null, over: null, fault: null, blobs: [] });
+    if (indexed.fault !== null) return;
+    try {
+      const event = readRunEvent(stored);
+      if (event?.type === 'run.created' && known === undefined) this.#begin(run, indexed, event);
+      else if (event !== null) this.#apply(run, indexed, event);
+    } catch (cause) {
+      Object.assign(indexed, { fault: unreadable(run, cause), runState: null, over: null });
+      this.#open.delete(run);
+      this.#selected = null;
+    }
+  }
+
+  #begin(run: string, indexed: IndexedRun, event: RunEvent & { type: 'run.created' }): void {
+    indexed.runState = initialState(run, event, { blobs: noteUsedBlobs(this.#reader.blobs, indexed.blobs) });
+    this.#open.add(run);
+    if (event.data.incident !== undefined) this.#selected = null;
+  }
+
+  #apply(run: string, indexed: IndexedRun, event: RunEvent): void {
+    const { runState } = indexed;
+    if (runState === null) {
+      if (event.type === 'run.outage-corrected') this.#finish(indexed, this.#readAgain(run, event.seq));
+      return;
+    }
+    applyEvent(runState, event);
+    if (event.type === 'step.result' && event.data.ok && event.data.purpose === 'work' && event.data.duration_ms > 0)
+      this.#measured.set(event.data.block, event.data.duration_ms);
+    // A run that is active here shares its state, which may be ahead of the event.
+    if (runState.finished !== null && runState.seq === event.seq) this.#finish(indexed, runState);
+  }
+
+  #finish(indexed: IndexedRun, runState: RunState): void {
+    indexed.over = summariseRun(runState, { now: runState.last, alive: false });
+    indexed.runState = null;
+    this.#open.delete(runState.id);
+    this.#selected = null;
+  }
+
+  #add(run: string, indexed: IndexedRun): IndexedRun {
+    this.#runs.set(run, indexed);
+    this.#ids.push(run);
+    return indexed;
+  }
+
+  #openStates(): RunState[] {
+    return [...this.#open].flatMap((run) => this.#runs.get(run)?.runState ?? []);
+  }
+
+  #select(): { latest: RunSummary[]; inIncidents: string[] } {
+    this.#selected ??= {
+      latest: selectLatestRuns([...this.#runs.values()].flatMap(({ over }) => over ?? [])),
+      inIncidents: [...this.#runs].flatMap(([id, { over, runState }]) =>
+        (over ?? runState?.created)?.incident === undefined ? [] : id,
+      ),
+    };
+    return this.#selected;
+  }
+
+  #readAgain(run: string, until: number): RunState {
+    const runState = replayRun(run, this.#reader.events({ run, until }), this.#reader);
+    if (runState === null) throw new Error(`the journal does not begin the run ${run} where it did`);
+    return runState;
+  }
+}
+
+/** One run, replayed alone. @param name id, unique prefix or `last`. EngineError as `resolveId` and `runState` of `RunIndex` */
+export function readRunState(reader: Reader, name: string): RunState {
+  const run = resolveId(findCandidateIds(reader, name), name);
+  return new RunIndex({ blobs: reader.blobs, events: (filter) => reader.events({ ...filter, run }) }).runState(run);
+}
+
+/** Only a prefix needs the ids of all runs. */
+function findCandidateIds(reader: Reader, name: string): string[] {
+  const types = ['run.created'];
+  if (name !== 'last' && reader.events({ run: name, types }).next().done !== true) return [name];
+  const after = name === 'last' ? (reader.index?.lastSeq('run.created') ?? 1) - 1 : 0;
+  return [...new Set([...reader.events({ types, after })].flatMap(({ run }) => run ?? []))];
+}
+
+/** The state that the run's own events among `events` make; null when its beginning is missing. */
+export function replayRun(
+  run: string,
+  events: Iterable<JournalEvent>,
+  reader: Pick<JournalReader, 'blobs'>,
+): RunState | null {
+  let runState: RunState | null = null;
+  for (const stored of events) {
+    const event = stored.run === run ? readRunEvent(stored) : null;
+    if (event?.type === 'run.created') runState = initialState(run, event, reader);
+    else if (event !== null && runState !== null) applyEvent(runState, event);
+  }
+  return runState;
+}
+
+function initialState(
+  run: string,
+  event: RunEvent & { type: 'run.created' },
+  reader: Pick<JournalReader, 'blobs'>,
+): RunState {
+  const readPlan = (snapshot: BlobReference): RunPlan => planRun(readSnapshot(reader, snapshot));
+  return createRunStateWithTakeover(
+    run,
+    readPlan(event.data.snapshot),
+    event,
+    (events) => readTakenOverEvents(reader, events).flatMap((entry) => readRunEvent(entry) ?? []),
+    readPlan,
+  );
+}
+
+function readSnapshot(reader: Pick<JournalReader, 'blobs'>, { sha256 }: BlobReference): RunSnapshot {
+  return RunSnapshot.parse(JSON.parse(Buffer.from(reader.blobs.read(sha256)).toString('utf8')));
+}
+
+function unreadable(run: string, cause: unknown): EngineError {
+  if (cause instanceof EngineError)
+    return new EngineError('refused', `Run ${run} cannot be loaded: ${cause.message}`, {
+      hint: 'To see what is missing, run: blackstart record verify',
+      cause,
+    });
+  return new EngineError('refused', `Run ${run} cannot be loaded: it was recorded by another version of Blackstart.`, {
+    hint: 'Open it with that version, or export its evidence bundle. The record itself is intact.',
+    cause,
+  });
+}
+
+function resolveId(ids: readonly string[], name: string): string {
+  const last = ids.at(-1);
+  if (name === 'last' && last !== undefined) return last;
+  if (name === 'last')
+    throw new EngineError('not-found', 'There is no run in this data folder yet.', {
+      hint: 'Start a run, or name another data folder with --data-dir.',
+    });
+  if (ids.includes(name)) return name;
+  const matching = name === '' ? [] : ids.filter((id) => id.startsWith(name));
+  if (matching.length > 1)
+    throw new EngineError('usage', `${matching.length} runs have an id that begins with "${name}".`, {
+      hint: `Type more of the id: ${matching.slice(0, 4).join(', ')}.`,
+    });
+  const [only] = matching;
+  if (only === undefined)
+    throw new EngineError('not-found', `There is no run "${name}".`, { hint: 'To see all runs, run: blackstart runs' });
+  return only;
+}

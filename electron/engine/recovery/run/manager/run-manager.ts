@@ -1,0 +1,578 @@
+/**
+ * All runs of a data folder: start, resume, take over, command, and close. The page's engine and the command line both use it.
+ *
+ * Pace `step` (the window): a program waits for a person's start. `auto` (unattended): it starts as soon as it may.
+ * To read runs without the lock of the data folder, see `read-runs.ts`.
+ */
+import type { RunCommand, RunView } from '../../../../contract/run.ts';
+import type { RunPace, RunEventBody } from '../../../../contract/run/events.ts';
+import type { RunState, StepState } from '../../../../contract/run/state.ts';
+import type { ObservedFault } from '../../../../contract/suspect.ts';
+import type { Inject, Runbook } from '../../../../contract/runbook.ts';
+import type { RunSummary } from '../../../../contract/run/summary.ts';
+import type { Mode, ReadinessState } from '../../../../contract/vocabulary.ts';
+import type { Journal, JournalEvent } from '../../../record/journal/journal.ts';
+import type { People } from '../../../record/people/people.ts';
+import type { EscrowAccess } from '../../../record/credentials/escrow-access.ts';
+import { type Keychain, createSystemKeychain } from '../../../base/secrets/keychain.ts';
+import { type Answers, checkAnswers } from './answers.ts';
+import { type CommandOptions, executeCommand } from './execute-command.ts';
+import { LiveRun } from './live-run.ts';
+import {
+  type FindRunbook,
+  type StartPreparation,
+  type StartRequest,
+  authenticateOperator,
+  createRunSnapshot,
+  prepareStart,
+  type StartContext,
+} from './start.ts';
+import { validateStart } from './validate-start.ts';
+import { type TakeOverRequest, type TakeOverSource, prepareTakeOver, recordTakeOver } from './take-over.ts';
+import { EngineError, describeError } from '../../../../contract/errors.ts';
+import { summariseRun } from '../../../../contract/run/view.ts';
+import { planRun } from '../../../../contract/run/plan.ts';
+import type { ExerciseState } from '../../../../contract/tabletop/state.ts';
+import { packageDigest } from '../../../base/tool/installation.ts';
+import { admitRun, type AdmittedRun } from '../../incident/admit-run.ts';
+import { forecastLongestWay } from '../rules/longest-way.ts';
+import { estimateRecoveryMs } from '../rules/estimate-recovery.ts';
+import { findDownAtStart, readOutageStatus } from '../../../record/outage/outage.ts';
+import { removeLeftoverSecretFiles } from '../../../record/credentials/secret-file.ts';
+import { createSecretStore } from '../../../base/secrets/secret-store.ts';
+import { startTimeOf } from '../../../base/tool/process-table.ts';
+import { VERSION } from '../../../base/platform/version.ts';
+import { RunbookEditTracker, requireUsableEdit } from './runbook-edit-tracker.ts';
+import { createRunDir } from '../steps/programs.ts';
+import { isOwnedByLivingProcess, runDirPath, createStoredRunView } from './read-runs.ts';
+import { repeatLostSteps, repeatTornDownSteps } from '../rules/repeat-steps.ts';
+import type { StepProgress } from '../../../../contract/run/view-step.ts';
+import { createStepProgress } from './run-view.ts';
+import { RecentOutput, type OutputPart } from './recent-output.ts';
+import { RunIndex } from './run-index.ts';
+import { createInterruptionEvents, handleSurvivors, findStepSurvivors, adoptServices } from './resume.ts';
+import { createScratchResources } from './scratch-resources.ts';
+import { createRunId } from '../../../record/journal/run-id.ts';
+import { parseIncidentTimes } from '../../incident/incident-times.ts';
+import { runbooksIn } from '../../../../contract/run/snapshot.ts';
+import type { Clock } from '../../../base/platform/clock.ts';
+import type { RunTool } from '../../../base/tool/tool.ts';
+import { isAtWork } from './edited-runbook.ts';
+import type { OutageCorrectionRequest } from '../../../../contract/outage-correction.ts';
+import { judgeOutageCorrection, listCorrectionEvents } from './correct-outage-time.ts';
+import { unreviewedSteps } from '../../../runbooks/format/unreviewed.ts';
+
+export interface RunManagerDeps {
+  clock: Clock;
+  runTool: RunTool;
+  journal: Journal;
+  dataDir: string;
+  people: People;
+  findRunbook: FindRunbook;
+  readiness(runbook: Runbook): ReadinessState;
+  /** What readiness last found wrong with backups of a runbook; default nothing. */
+  faults?(runbook: Runbook): (ObservedFault & { check: string })[];
+  /** Environment that tools inherit the allowed names from. */
+  processEnv: Readonly<Record<string, string | undefined>>;
+  /** Node, for children of our own; default this process's program. */
+  nodePath?: string;
+  /** `{{blackstart}}`: the path of the command line. */
+  blackstart: string;
+  /** Default: the system's. */
+  keychain?: Keychain;
+  /** Keys out of escrow; without it such sources have nothing. */
+  escrow?: EscrowAccess;
+  /** Injects that fit any runbook; default none. */
+  stock?: () => readonly Inject[];
+  /** Keeps the laptop awake while a run goes on; called with the run's id, returns what lets it sleep again. */
+  inhibitSleep?: (run: string) => () => void;
+}
+
+export type RunUpdate =
+  | { kind: 'event'; run: string; event: JournalEvent }
+  /** Copy what is to be kept: the bytes are overwritten later. */
+  | { kind: 'output'; run: string; step: string; offset: number; bytes: Uint8Array }
+  | { kind: 'fault'; run: string; message: string };
+
+export interface ResumeRequest {
+  operator?: string | undefined;
+  passphrase?: string | undefined;
+  pace: RunPace;
+  /** Checked against the runbook before anything is recorded. */
+  answers?: Answers;
+  /**
+   * Which text counts where the runbook was edited meanwhile (`view(run).edited`): `new` for the steps that have not run, by
+   * default the old one. Also of a run that is active here already, while none of its steps is at work.
+   */
+  runbook?: 'old' | 'new' | undefined;
+  /** Takes the run up only to end it: nothing of it starts any more but its teardown. */
+  abort?: { reason: string; by: string } | undefined;
+}
+
+export class RunManager {
+  readonly #deps: RunManagerDeps;
+  readonly #liveRuns = new Map<string, LiveRun>();
+  readonly #listeners = new Set<(update: RunUpdate) => void>();
+  readonly #index: RunIndex;
+  readonly #recentOutput = new RecentOutput();
+  /** Views of runs that are over: nothing about them changes any more. */
+  readonly #finishedViews = new Map<string, RunView>();
+  readonly #sleepInhibitors = new Map<string, () => void>();
+  /** Two who ask for the same run get the same one. */
+  readonly #resuming = new Map<string, Promise<LiveRun>>();
+  readonly #edits: RunbookEditTracker;
+
+  constructor(given: RunManagerDeps) {
+    this.#deps = given;
+    this.#index = new RunIndex(given.journal);
+    this.#edits = new RunbookEditTracker(this.#sources(), given.clock);
+    removeLeftoverSecretFiles(given.dataDir); // of a process that was killed
+  }
+
+  prepare(request: StartRequest): StartPreparation {
+    return prepareStart(this.#sources(), request);
+  }
+
+  /** @param answers are checked against the runbook before the run is made */
+  async start(request: StartRequest, pace: RunPace, answers?: Answers): Promise<LiveRun> {
+    const { clock, journal, dataDir, people, readiness } = this.#deps;
+    const found = this.#deps.findRunbook(request.id);
+    const state = readiness(found.runbook);
+    const faults = this.#deps.faults?.(found.runbook) ?? [];
+    const now = clock.now();
+    const short_of = validateStart(request, found, { readiness: state, people, now });
+    const operator = await authenticateOperator(people, request.mode, request.operator, request.passphrase);
+    const admitted = this.#admit(request, found.runbook.front.id, operator?.name ?? request.by ?? null);
+    const run = createRunId(clock.now());
+    const options = { given: request.params, mode: request.mode, runDir: runDirPath(dataDir, run), complete: true };
+    const snapshot = createRunSnapshot(this.#sources(), found.runbook, options, this.#index.measuredDurations());
+    if (answers !== undefined) checkAnswers(answers, planRun(snapshot));
+    const down = findDownAtStart(
+      request.mode,
+      request.dead ?? [],
+      runbooksIn(snapshot),
+      () => readOutageStatus(journal).dead,
+    );
+    const run_dir = createRunDir(dataDir, run);
+    const { declared_at, outage_at } = admitted ?? parseIncidentTimes(request, clock.now());
+    const { front, sha256 } = found.runbook;
+    journal.startRunKey(run);
+    journal.append({
+      type: 'run.created',
+      run,
+      actor: operator === null ? 'engine' : `person/${operator.id}`,
+      data: {
+        mode: request.mode,
+        runbook: { id: front.id, sha256 },
+        title: front.title,
+        system: front.system,
+        snapshot: { ...journal.blobs.put(Buffer.from(JSON.stringify(snapshot))) },
+        signature: found.signature.state,
+        vouched: { signers: [...found.signature.signers], version: found.signature.version ?? null },
+        blackstart: { version: VERSION, bundle: packageDigest() },
+        outage_at,
+        declared_at,
+        operator,
+        pace,
+        engine: this.#engine(),
+        acknowledged_unsigned: request.acknowledge_unsigned ?? null,
+        proceeded_not_ready: request.proceed_not_ready ?? null,
+        readiness: state,
+        run_dir,
+        ...(admitted === null ? {} : { incident: { ...admitted.incident } }),
+        ...(faults.length === 0 ? {} : { faults }),
+        ...(request.mode === 'live' || down.length > 0 ? { dead: down } : {}),
+        ...(short_of.length === 0 ? {} : { short_of: short_of.map((row) => ({ ...row })) }),
+      },
+    });
+    return this.#startCreatedRun(run);
+  }
+
+  async #startCreatedRun(run: string): Promise<LiveRun> {
+    const live = this.#createLiveRun(run);
+    await this.#orRelease(live, async () => {
+      live.signCheckpoint('run.created');
+      await this.#startLiveRun(live);
+    });
+    return live;
+  }
+
+  #admit(
+    request: Pick<StartRequest, 'incident' | 'mode' | 'outage_at' | 'despite_dependencies'>,
+    runbook: string,
+    by: string | null,
+  ): AdmittedRun | null {
+    const { incident, mode, outage_at, despite_dependencies: despite } = request;
+    if (incident === undefined) return null;
+    const runs = this.#index.incidentIds().map((run) => this.#index.runState(run));
+    return admitRun(this.#deps.journal, { incident, runbook, mode, outage_at, by, despite }, runs);
+  }
+
+  /** Milliseconds from the start of a run to the service restored; null when the runbook does not say. */
+  expectedRecoveryMs(idOrPath: string, mode: Mode): number | null {
+    const { runbook } = this.#deps.findRunbook(idOrPath);
+    if (unreviewedSteps(runbook).length > 0) return null;
+    const snapshot = createRunSnapshot(this.#sources(), runbook, { mode, runDir: '' }, this.#index.measuredDurations());
+    return estimateRecoveryMs(snapshot, mode);
+  }
+
+  /**
+   * Goes on here with a run of another laptop, as its evidence bundle tells it.
+   * @throws EngineError `refused` when it is over or was taken over here before, `waiting` for what only a person may accept, `usage` for params
+   */
+  async takeOver(source: TakeOverSource, request: TakeOverRequest): Promise<LiveRun> {
+    const { clock, journal, dataDir, people } = this.#deps;
+    const run = createRunId(clock.now());
+    const prepared = prepareTakeOver({ ...this.#sources(), readiness: this.#deps.readiness }, source, request, {
+      runDir: runDirPath(dataDir, run),
+      measured: this.#index.measuredDurations(),
+      known: this.summaries().flatMap(({ id, taken_over }) =>
+        taken_over === undefined ? [] : this.#index.runState(id),
+      ),
+    });
+    if (request.answers !== undefined) checkAnswers(request.answers, planRun(prepared.snapshot));
+    const operator = await authenticateOperator(people, prepared.there.mode, request.operator, request.passphrase);
+    const admitted = this.#admit(
+      { ...request, mode: prepared.there.mode, outage_at: prepared.there.created.outage_at ?? undefined },
+      prepared.runbook.front.id,
+      operator?.name ?? null,
+    );
+    const run_dir = createRunDir(dataDir, run);
+    journal.startRunKey(run);
+    recordTakeOver(journal, {
+      run,
+      run_dir,
+      prepared,
+      source,
+      request,
+      operator,
+      engine: this.#engine(),
+      bundle: packageDigest(),
+      incident: admitted?.incident ?? null,
+    });
+    return this.#startCreatedRun(run);
+  }
+
+  async resume(name: string, request: ResumeRequest): Promise<LiveRun> {
+    const run = this.resolveId(name);
+    const under = this.#resuming.get(run) ?? this.#resume(run, request).finally(() => this.#resuming.delete(run));
+    this.#resuming.set(run, under);
+    return under;
+  }
+
+  async #resume(run: string, request: ResumeRequest): Promise<LiveRun> {
+    const here = this.live(run);
+    if (here !== null) {
+      if (request.runbook === 'new') this.#takeNewText(here);
+      return here;
+    }
+    const runState = this.#index.runState(run);
+    if (runState.finished !== null) throw endedError(run, runState.finished);
+    if (request.answers !== undefined) checkAnswers(request.answers, runState.plan);
+    const operator = await authenticateOperator(this.#deps.people, runState.mode, request.operator, request.passphrase);
+    const edited = this.#edits.find(runState);
+    if (request.runbook === 'new') requireUsableEdit(run, edited);
+    removeLeftoverSecretFiles(createRunDir(this.#deps.dataDir, run));
+    this.#deps.journal.startRunKey(run);
+    const live = this.#createLiveRun(run);
+    await this.#orRelease(live, async () => {
+      const serving: StepState[] = live.runState.order.filter(({ service }) => service === 'running');
+      const ends: RunEventBody[] =
+        request.abort === undefined || live.runState.aborted !== null
+          ? []
+          : [{ type: 'run.aborted', data: request.abort }];
+      const again = ends.length > 0 ? ends : repeatTornDownSteps(live.runState);
+      live.append(
+        [
+          ...adoptServices(live, serving),
+          ...createInterruptionEvents(live),
+          { type: 'run.resumed', data: { operator, pace: request.pace, engine: this.#engine() } },
+          ...again,
+        ],
+        operator === null ? 'engine' : `person/${operator.id}`,
+      );
+      if (edited !== null) this.#edits.record(live, edited, request.runbook ?? 'old');
+      for (const step of live.runState.order)
+        if (step.survivors.length > 0 && findStepSurvivors(live, step).length === 0)
+          await handleSurvivors(live, step, 'look');
+      live.signCheckpoint('run.resumed');
+      await this.#startLiveRun(live);
+    });
+    return live;
+  }
+
+  #takeNewText(live: LiveRun): void {
+    if (live.runState.order.some(isAtWork)) {
+      throw new EngineError('refused', 'The edited runbook cannot be used yet, because a step is running.', {
+        hint: 'Wait until the step has ended, or stop it.',
+      });
+    }
+    this.#edits.record(live, requireUsableEdit(live.id, this.#edits.find(live.runState)), 'new');
+  }
+
+  /** A run that could not be taken up is nobody's: it is there to be resumed. */
+  async #orRelease(live: LiveRun, takeUp: () => Promise<void>): Promise<void> {
+    try {
+      await takeUp();
+    } catch (thrown) {
+      live.release();
+      this.#sleepInhibitors.get(live.id)?.();
+      this.#sleepInhibitors.delete(live.id);
+      throw thrown;
+    }
+  }
+
+  /** Scratch resources first; without them a rehearsal has nothing to work on. */
+  async #startLiveRun(live: LiveRun): Promise<void> {
+    const { inhibitSleep } = this.#deps;
+    if (inhibitSleep !== undefined) this.#sleepInhibitors.set(live.id, inhibitSleep(live.id));
+    if (live.runState.mode === 'rehearsal') {
+      try {
+        const renewed = await live.scratchResources.start(live);
+        await live.record(() => repeatLostSteps(live.runState, renewed));
+      } catch (thrown) {
+        await live.record(() => [
+          {
+            type: 'run.aborted',
+            data: { reason: `The scratch resources could not be started: ${describeError(thrown)}`.slice(0, 4000) },
+          },
+        ]);
+      }
+    }
+    live.start();
+  }
+
+  #createLiveRun(run: string): LiveRun {
+    const live = new LiveRun(this.#index.runState(run), {
+      ...this.#deps,
+      nodePath: this.#deps.nodePath ?? process.execPath,
+      secrets: createSecretStore(),
+      keychain: this.#deps.keychain ?? createSystemKeychain(),
+      escrow: this.#deps.escrow ?? null,
+      scratch: createScratchResources(),
+      exerciseSources: { stock: this.#deps.stock ?? (() => []), earlier: (name) => this.#exercise(name) },
+      watch: {
+        event: (id, event) => this.#event(id, event),
+        output: (id, step, offset, bytes) => this.#output(id, step, offset, bytes),
+        fault: (id, message) => this.#notify({ kind: 'fault', run: id, message }),
+      },
+    });
+    this.#liveRuns.set(run, live);
+    return live;
+  }
+
+  #exercise(name: string): { run: string; exercise: ExerciseState } {
+    const run = this.resolveId(name);
+    const { exercise } = this.#index.runState(run);
+    if (exercise === null)
+      throw new EngineError('refused', `Run ${run} is not a tabletop exercise.`, {
+        hint: 'To see the mode of each run, run: blackstart runs',
+      });
+    return { run, exercise };
+  }
+
+  #event(run: string, event: JournalEvent): void {
+    if (event.type === 'run.finished' || event.type === 'run.parked') {
+      this.#sleepInhibitors.get(run)?.();
+      this.#sleepInhibitors.delete(run);
+    }
+    const { step, purpose, output } = event.data;
+    // A service goes on after its result, which names no output: what it says stays available here.
+    const isStored = event.type === 'step.result' && output !== null;
+    if (typeof step === 'string' && (isStored || (event.type === 'step.intent' && purpose === 'work')))
+      this.#recentOutput.forget(run, step);
+    this.#notify({ kind: 'event', run, event });
+  }
+
+  #output(run: string, step: string, offset: number, bytes: Uint8Array): void {
+    this.#recentOutput.add(run, step, offset, bytes);
+    this.#notify({ kind: 'output', run, step, offset, bytes });
+  }
+
+  #notify(update: RunUpdate): void {
+    for (const listener of this.#listeners) listener(update);
+  }
+
+  /** Newest first; runs that this version cannot read are left out. */
+  list(): RunView[] {
+    return this.#index
+      .readableIds()
+      .map((run) => this.view(run))
+      .reverse();
+  }
+
+  /** What a list says of each, newest first: cheap, however many there are. Those that are invalid are left out. */
+  summaries(): RunSummary[] {
+    return this.#index.summaries((runState) => this.#summariseOpen(runState)).reverse();
+  }
+
+  /** The open runs, and of the others the last of each runbook, mode and result; in no order. Enough for Home. */
+  latestSummaries(): RunSummary[] {
+    return this.#index.latestSummaries((runState) => this.#summariseOpen(runState));
+  }
+
+  /** Of the runs that belong to an incident, newest first. */
+  incidentViews(): RunView[] {
+    return this.#index
+      .incidentIds()
+      .map((run) => this.view(run))
+      .reverse();
+  }
+
+  #summariseOpen(runState: RunState): RunSummary {
+    const { clock } = this.#deps;
+    const run = runState.id;
+    const now = { wall: clock.now(), boot: clock.bootId(), up: clock.uptime() };
+    return summariseRun(runState, {
+      now,
+      forecast: forecastLongestWay(runState, now),
+      alive:
+        this.live(run) !== null || (!this.#wasReleased(run, runState) && isOwnedByLivingProcess(runState, now.boot)),
+    });
+  }
+
+  /** This process owned it and does not any more. */
+  #wasReleased(run: string, { engine }: RunState): boolean {
+    return engine.pid === process.pid && this.#liveRuns.has(run);
+  }
+
+  /** Oldest first, all of them. */
+  ids(): string[] {
+    return [...this.#index.ids()];
+  }
+
+  /** Whether this journal knows a run of that whole id; cheap. */
+  has(run: string): boolean {
+    return this.#liveRuns.has(run) || this.#index.has(run);
+  }
+
+  view(name: string): RunView {
+    const run = this.resolveId(name);
+    const live = this.live(run);
+    if (live !== null) return { ...live.view(), ...this.#edits.view(live.runState) };
+    const known = this.#finishedViews.get(run);
+    if (known !== undefined) return known;
+    const runState = this.#index.runState(run);
+    const { journal, clock, dataDir } = this.#deps;
+    const view = createStoredRunView(
+      runState,
+      journal,
+      clock,
+      dataDir,
+      this.#wasReleased(run, runState) ? false : undefined,
+    );
+    if (runState.finished !== null) this.#finishedViews.set(run, view);
+    return { ...view, ...this.#edits.view(runState) };
+  }
+
+  /** One step, for those who follow every event: a view of all steps each time would make a long run quadratic. */
+  stepProgress(run: string, step: string): StepProgress | null {
+    const live = this.live(run);
+    return live === null
+      ? (this.view(run).steps.find(({ id }) => id === step) ?? null)
+      : createStepProgress(live, step);
+  }
+
+  /** The run as it is active here, or null. */
+  live(run: string): LiveRun | null {
+    const live = this.#liveRuns.get(run);
+    return live?.isOwned === true ? live : null;
+  }
+
+  /** All that are active here. */
+  liveRuns(): LiveRun[] {
+    return [...this.#liveRuns.values()].filter(({ isOwned }) => isOwned);
+  }
+
+  resolveId(name: string): string {
+    return this.#index.resolveId(name);
+  }
+
+  /** The run as its events made it so far; nobody changes it. EngineError `not-found` for a run that is not here. */
+  stateOf(name: string): Readonly<RunState> {
+    const run = this.resolveId(name);
+    return this.live(run)?.runState ?? this.#index.runState(run);
+  }
+
+  async executeCommand(name: string, command: RunCommand, options: CommandOptions = {}): Promise<RunView> {
+    const run = this.resolveId(name);
+    const live = this.live(run);
+    if (live === null) {
+      const { finished } = this.#index.runState(run);
+      throw finished === null
+        ? new EngineError('refused', `Run ${run} is not active. Resume it first.`)
+        : endedError(run, finished);
+    }
+    await executeCommand(live, this.#deps.people, command, options);
+    return live.view();
+  }
+
+  /** Of a run that is open or over. The runs of an incident share their outage, so all of them change, in one write. */
+  correctOutageTime(request: OutageCorrectionRequest): RunView {
+    const { journal, people, clock } = this.#deps;
+    const named = this.stateOf(request.run);
+    const reason = this.live(named.id)?.redactor().text(request.reason) ?? request.reason;
+    const correction = judgeOutageCorrection(named, { ...request, reason }, people, clock.now());
+    const incident = named.created.incident?.id;
+    const runs = incident === undefined ? [named] : this.summaries().filter((run) => run.incident?.id === incident);
+    const events = journal.appendAll(listCorrectionEvents(correction, runs, incident));
+    for (const event of events) {
+      if (event.run === null) continue;
+      this.#finishedViews.delete(event.run);
+      const live = this.live(event.run);
+      if (live === null) this.#event(event.run, event);
+      else live.applyRecorded([event]);
+    }
+    return this.view(named.id);
+  }
+
+  /** While a tool runs, its last megabyte; afterwards the stored output. */
+  readOutput(name: string, step: string, offset: number, length: number): OutputPart {
+    const run = this.resolveId(name);
+    const recent = this.#recentOutput.read(run, step, offset, length);
+    if (recent !== null) return recent;
+    const stored = this.#index.runState(run).steps.get(step)?.output ?? null;
+    if (stored === null || stored.size === 0) return { offset, bytes: new Uint8Array(), size: 0 };
+    return { offset, bytes: this.#deps.journal.blobs.read(stored.sha256, offset, length), size: stored.size };
+  }
+
+  subscribe(listener: (update: RunUpdate) => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  /** EngineError `disk` when a run could not be parked; it is left then, and taken up like one that was interrupted. */
+  async close(): Promise<void> {
+    const ends = this.liveRuns().map(async (live) => {
+      try {
+        await live.park('closed', 'Blackstart was closed');
+      } finally {
+        live.release();
+      }
+    });
+    const fault = (await Promise.allSettled(ends)).find((end) => end.status === 'rejected');
+    if (fault !== undefined) throw fault.reason;
+    this.#index.save();
+  }
+
+  #sources(): StartContext {
+    const { findRunbook, readiness, people, dataDir, blackstart } = this.#deps;
+    return {
+      findRunbook,
+      readiness,
+      people,
+      builtIns: { data_dir: dataDir, blackstart },
+      now: () => this.#deps.clock.now(),
+    };
+  }
+
+  #engine(): { pid: number; start_time: string | null; boot: string } {
+    return { pid: process.pid, start_time: startTimeOf(process.pid), boot: this.#deps.clock.bootId() };
+  }
+}
+
+function endedError(run: string, { state }: { state: string }): EngineError {
+  return new EngineError('refused', `Run ${run} has ended (${state}) and cannot be changed.`, {
+    hint: 'If you meant another run, name it. To see all runs, run: blackstart runs',
+  });
+}

@@ -1,0 +1,173 @@
+/** The view of a run with what only the engine knows: filled texts, commands that have not run yet, blobs. */
+import type { RunView } from '../../../../contract/run.ts';
+import type { Audience } from '../../../../contract/runbook.ts';
+import { runbookOf } from '../../../../contract/run/plan.ts';
+import { valuesInScope as namesOfScope, type RunState, type StepState } from '../../../../contract/run/state.ts';
+import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
+import { viewRun } from '../../../../contract/run/view.ts';
+import { type RunViewSources, type StepProgress, viewStepProgress } from '../../../../contract/run/view-step.ts';
+import type { JournalReader } from '../../../record/journal/journal.ts';
+import type { SecretStore } from '../../../base/secrets/secret.ts';
+import { Assertion } from '../../../../contract/assertion.ts';
+import { evaluateExpression, valueTypes } from '../../../runbooks/format/expression.ts';
+import { tableOf } from '../../../runbooks/format/table-rows.ts';
+import { rowStepsOf } from '../steps/table-step.ts';
+import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
+import { describeAssertion } from '../../../../contract/describe-assertion.ts';
+import { destructiveEffectOfStep } from '../rules/line-gate.ts';
+import { type RuleOut, createRuleOut, forecastLongestWay } from '../rules/longest-way.ts';
+import { modeRule } from '../rules/mode-rules.ts';
+import { type TemplateVariables, fillForDisplay, pastScratchVariables } from '../rules/template-variables.ts';
+import { TYPED_BY_PERSON } from '../steps/obtain-secrets.ts';
+import { findStepSecrets, secretFilePlaceholders, secretPlaceholder, selectPrograms } from '../steps/programs.ts';
+import { readBlobText } from '../../../record/journal/blob-text.ts';
+
+export interface RunViewSource {
+  runState: RunState;
+  journal: Pick<JournalReader, 'blobs'>;
+  secrets: Pick<SecretStore, 'get'>;
+  templateVariables(scope: string): TemplateVariables;
+  redactor(): { text(text: string): string };
+  now(): ClockReading;
+  checkpointWords: string | null;
+  /** What keeps the run from being recorded now. */
+  diskProblem: string | null;
+  lastOutputAt(step: string): string | null;
+  /** What the clock of this laptop did meanwhile. */
+  clockChanges(): readonly string[];
+}
+
+/** Decisions that are still open leave it open. */
+function isWanted(runState: RunState, { when = 'true' }: Audience): boolean | null {
+  const judged = evaluateExpression(when, valueTypes(runbookOf(runState.plan, '')), namesOfScope(runState, ''));
+  return judged.kind === 'value' ? judged.value : null;
+}
+
+export function createRunView(run: RunViewSource, isOwned: boolean): RunView {
+  const sources = createViewSources(run, isOwned);
+  const view = viewRun(run.runState, {
+    ...sources,
+    forecast: forecastLongestWay(run.runState, sources.now, sources.ruledOut),
+  });
+  return {
+    ...view,
+    ...(run.diskProblem === null ? {} : { disk_problem: run.diskProblem }),
+    lookout: [...(run.diskProblem === null ? [] : [run.diskProblem]), ...run.clockChanges(), ...view.lookout],
+  };
+}
+
+/** One step of a run that this process owns; null when the run has no such step. */
+export function createStepProgress(run: RunViewSource, path: string): StepProgress | null {
+  const { runState } = run;
+  const step = runState.steps.get(path);
+  if (step === undefined) return null;
+  const sources = createViewSources(run, true);
+  const spans = runState.stretches.filter((stretch) => stretch.step === path);
+  return viewStepProgress(runState, step, { sources, now: sources.now, spans });
+}
+
+/** For one moment of a run. The names of a scope are gathered from all its steps, so they are gathered once. */
+function createViewSources(run: RunViewSource, isOwned: boolean): RunViewSources & { ruledOut: RuleOut } {
+  const namesByScope = new Map<string, TemplateVariables>();
+  const gatherNames = (scope: string): TemplateVariables => {
+    const known = run.templateVariables(scope);
+    // for the eye: what a resource that is gone was called stays known
+    return { ...known, values: { ...known.values, ...pastScratchVariables(run.runState, scope) } };
+  };
+  const shownNames = (scope: string): TemplateVariables => {
+    const names = namesByScope.get(scope) ?? gatherNames(scope);
+    namesByScope.set(scope, names);
+    return names;
+  };
+  const shown = (text: string, scope: string): string =>
+    text.includes('{{') ? fillForDisplay(text, shownNames(scope)) : text;
+  return {
+    now: run.now(),
+    alive: isOwned,
+    load: (blob) => readBlobText(run.journal.blobs, blob.sha256),
+    fill: (step, text) => shown(text, step.plan.scope),
+    preview: (step) => preview(run, step, shownNames(step.plan.scope)),
+    rows: (step) =>
+      tableOf(step.plan.block).length === 0 ? {} : { rows: rowsShown(run, step, shownNames(step.plan.scope)) },
+    environment: (step) => environmentShown(run, step, shownNames(step.plan.scope)),
+    typedSecrets: (step) =>
+      findTypedSecrets(run, step).map(
+        (name) => runbookOf(run.runState.plan, step.plan.scope).front.secrets?.[name]?.prompt ?? name,
+      ),
+    ruledOut: createRuleOut(run.runState),
+    wanted: (audience) => isWanted(run.runState, audience),
+    simulates: (step) => modeRule(run.runState, step).do === 'simulate',
+    destroys: (step) => destructiveEffectOfStep(run.runState, step),
+    words: (step, assertion) =>
+      describeAssertion(Assertion.parse(fillNestedTemplates(assertion, (text) => shown(text, step.plan.scope)))),
+    params: () =>
+      Object.fromEntries(
+        Object.entries(run.runState.plan.snapshot.root.params).map(([name, text]) => [
+          name,
+          shownNames('').values[name] ?? text,
+        ]),
+      ),
+    lastOutput: (step) => run.lastOutputAt(step.plan.path),
+    checkpointWords: run.checkpointWords,
+  };
+}
+
+/** Of those that a step uses. */
+export function findTypedSecrets(
+  { runState, secrets }: Pick<RunViewSource, 'runState' | 'secrets'>,
+  step: StepState,
+): string[] {
+  return findStepSecrets(step.plan.block, selectPrograms(runState, step).stages).filter(
+    (name) => secrets.get(name)?.source === TYPED_BY_PERSON,
+  );
+}
+
+function preview(run: RunViewSource, step: StepState, names: TemplateVariables): string[][] {
+  const { stages } = selectPrograms(run.runState, step);
+  if (stages.length === 0) return [];
+  const files = secretFilePlaceholders(findStepSecrets(step.plan.block, stages), run.secrets);
+  return stages.map((argv) => argv.map((element) => shownText(run, element, names, files)));
+}
+
+function rowsShown(run: RunViewSource, whole: StepState, names: TemplateVariables): RunView['steps'][number]['rows'] {
+  const table = tableOf(whole.plan.block);
+  return rowStepsOf(whole, names).map(({ name, isDone, step }, index) => ({
+    name,
+    done: isDone,
+    values: Object.fromEntries(
+      Object.entries(table[index] ?? {}).map(([column, text]) => [column, shownText(run, text, names, {})]),
+    ),
+    commands: preview(run, step, names),
+    env: environmentShown(run, step, names),
+  }));
+}
+
+function environmentShown(
+  run: RunViewSource,
+  { plan: { block } }: StepState,
+  names: TemplateVariables,
+): Record<string, string> {
+  if (block.kind !== 'run' && block.kind !== 'secret') return {};
+  return Object.fromEntries(
+    Object.entries(block.env ?? {}).map(([name, value]) => [
+      name,
+      typeof value === 'string'
+        ? shownText(run, value, names, secretFilePlaceholders(findStepSecrets(block, []), run.secrets))
+        : secretPlaceholder(value.secret, run.secrets),
+    ]),
+  );
+}
+
+function shownText(
+  run: RunViewSource,
+  text: string,
+  names: TemplateVariables,
+  files: Readonly<Record<string, string>>,
+): string {
+  return run.redactor().text(
+    fillForDisplay(
+      text.replace(/\{\{(secret_file:[a-z0-9_]+)\}\}/gu, (whole, name: string) => files[name] ?? whole),
+      names,
+    ),
+  );
+}

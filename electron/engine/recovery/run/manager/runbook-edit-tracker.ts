@@ -1,0 +1,84 @@
+/** Edited runbooks of the runs that are not over: looked for, shown, and recorded with what a person chose. */
+import { EngineError } from '../../../../contract/errors.ts';
+import type { RunView } from '../../../../contract/run.ts';
+import type { RunState } from '../../../../contract/run/state.ts';
+import type { Clock } from '../../../base/platform/clock.ts';
+import { findRunbookEdit, type RunbookEdit } from './edited-runbook.ts';
+import type { RunContext } from '../steps/run-context.ts';
+import type { StartContext } from './start.ts';
+import { toSentence } from '../../../../contract/wording.ts';
+import { faultEvent } from '../rules/common-events.ts';
+
+/** Files are looked at again after this time only: a view is made at every event. */
+const LOOK_AGAIN_MS = 2000;
+
+export class RunbookEditTracker {
+  readonly #sources: StartContext;
+  readonly #clock: Clock;
+  readonly #seen = new Map<string, { at: number; view: Pick<RunView, 'edited'> }>();
+
+  constructor(sources: StartContext, clock: Clock) {
+    this.#sources = sources;
+    this.#clock = clock;
+  }
+
+  find(runState: RunState): RunbookEdit | null {
+    return findRunbookEdit(this.#sources, runState);
+  }
+
+  /** Nothing while a step is at work: the new text cannot be taken over then. */
+  view(runState: RunState): Pick<RunView, 'edited'> {
+    if (runState.finished !== null || runState.order.some(({ effect }) => effect !== null)) return {};
+    const now = this.#clock.uptime();
+    const known = this.#seen.get(runState.id);
+    if (known !== undefined && now - known.at < LOOK_AGAIN_MS) return known.view;
+    const edited = this.find(runState)?.view;
+    const view = edited === undefined ? {} : { edited };
+    this.#seen.set(runState.id, { at: now, view });
+    return view;
+  }
+
+  /** Of a text that cannot be used the record says why; the old one counts then. */
+  record(host: RunContext, { view: { runbooks, problem }, taken }: RunbookEdit, wanted: 'old' | 'new'): void {
+    this.#seen.delete(host.id);
+    const { operator } = host.runState;
+    if (problem !== null)
+      return host.append([
+        faultEvent(
+          `The runbook was edited after the run began and cannot be used as it is now, so the run goes on with the old text: ${problem}`,
+        ),
+      ]);
+    const stored =
+      wanted === 'new' && taken !== null ? host.journal.blobs.put(Buffer.from(JSON.stringify(taken.snapshot))) : null;
+    host.append(
+      [
+        {
+          type: 'run.edited',
+          data: {
+            runbooks,
+            snapshot: stored === null ? null : { sha256: stored.sha256, size: stored.size },
+            dropped: stored === null ? [] : (taken?.dropped ?? []),
+            signature: taken?.signature ?? 'unsigned',
+            by: operator?.name ?? 'The operator',
+          },
+        },
+      ],
+      operator === null ? 'engine' : `person/${operator.id}`,
+    );
+  }
+}
+
+/** @throws EngineError `refused` where there is no new text, or none that can be used */
+export function requireUsableEdit(run: string, edited: RunbookEdit | null): RunbookEdit {
+  if (edited === null)
+    throw new EngineError('refused', `The runbook of run ${run} was not edited.`, {
+      hint: 'Continue the run as it is.',
+    });
+  if (edited.taken === null)
+    throw new EngineError(
+      'refused',
+      `The edited runbook cannot be used: ${toSentence(edited.view.problem ?? 'no reason given')}`,
+      { hint: 'Correct the file, or continue with the old text.' },
+    );
+  return edited;
+}

@@ -1,0 +1,234 @@
+/** Before a run begins: what is frozen, what has to be known, and what only a person may accept. */
+import { dirname, resolve } from 'node:path';
+import { EngineError } from '../../../../contract/errors.ts';
+import type { ParamQuestion } from '../../../../contract/run-methods.ts';
+import type { Person } from '../../../../contract/record.ts';
+import type { RunbookSnapshot, RunSnapshot } from '../../../../contract/run/snapshot.ts';
+import type { Runbook, SignatureState } from '../../../../contract/runbook.ts';
+import type { Mode, ReadinessState } from '../../../../contract/vocabulary.ts';
+import { type People, personId } from '../../../record/people/people.ts';
+import { readTemplateFile } from '../steps/programs.ts';
+import { resolveParams } from '../../../runbooks/format/params.ts';
+import { variablesIn } from '../../../runbooks/format/template.ts';
+import { pathInScope } from '../../../../contract/run/plan.ts';
+import { refuseUnreviewed } from '../../../runbooks/format/unreviewed.ts';
+
+export interface FoundRunbook {
+  runbook: Runbook;
+  signature: SignatureState;
+}
+/** By id or by path. EngineError `not-found` or `refused`. */
+export type FindRunbook = (idOrPath: string) => FoundRunbook;
+
+export interface StartRequest {
+  id: string; // of the runbook, or a path
+  mode: Mode;
+  params: Readonly<Record<string, string>>;
+  outage_at?: string | undefined;
+  declared_at?: string | undefined;
+  /** Id or name. In a live run an enrolled person. */
+  operator?: string | undefined;
+  /** Proves the operator; checked whenever it is given. */
+  passphrase?: string | undefined;
+  acknowledge_unsigned?: string | undefined;
+  proceed_not_ready?: string | undefined;
+  /** What a drill simulates as down; a live run takes it from the outage status. */
+  dead?: readonly string[] | undefined;
+  /** The incident that it is a part of, and why it begins before what it depends on is back. */
+  incident?: string | undefined;
+  despite_dependencies?: string | undefined;
+  /** Who says that, where no operator is named. */
+  by?: string | undefined;
+}
+
+export interface StartPreparation {
+  questions: ParamQuestion[];
+  confirm: string[];
+  fixed: string[];
+  signature: SignatureState;
+  readiness: ReadinessState;
+  operators: Person[];
+  /** Roles for which fewer people are enrolled than the runbook wants; only a live run asks. */
+  short_of: UnderstaffedRole[];
+  needs: ('operator' | 'unsigned' | 'not-ready' | 'params' | 'outage')[];
+}
+
+export interface UnderstaffedRole {
+  role: string;
+  wanted: number;
+  enrolled: number;
+}
+
+/** The person who runs the run counts as `operator`, whatever else they were enrolled as. */
+export function findUnderstaffedRoles(
+  { front }: Runbook,
+  people: readonly Person[],
+  operator: string | null,
+): UnderstaffedRole[] {
+  const here = people.filter(({ revoked_at }) => revoked_at === null);
+  return Object.entries(front.roles ?? {}).flatMap(([role, { min }]) => {
+    const enrolled = here.filter(
+      ({ id, roles }) => roles.includes(role) || (role === 'operator' && id === operator),
+    ).length;
+    return min === undefined || enrolled >= min ? [] : [{ role, wanted: min, enrolled }];
+  });
+}
+
+export interface StartContext {
+  findRunbook: FindRunbook;
+  readiness(runbook: Runbook): ReadinessState;
+  people: People;
+  builtIns: Readonly<Record<string, string>>;
+  /** Folder that relative paths among the given params start from; default the runbook's own. */
+  base?: string;
+  /** Milliseconds since 1970, for params such as "10 min ago". */
+  now?: () => number;
+}
+
+export function prepareStart(sources: StartContext, request: StartRequest): StartPreparation {
+  const { runbook, signature } = sources.findRunbook(request.id);
+  refuseUnreviewed(runbook);
+  const { questions, confirm } = resolveParams(runbook, request.params, request.mode, {
+    builtIns: { ...sources.builtIns, runbook_dir: runbookFolder(runbook) },
+    ...(sources.now === undefined ? {} : { now: sources.now() }),
+  });
+  const readiness = sources.readiness(runbook);
+  const live = request.mode === 'live';
+  const needs: StartPreparation['needs'] = [];
+  if (questions.some(({ problem }) => problem !== null)) needs.push('params');
+  if (live) needs.push('operator', 'outage');
+  if (live && signature.state !== 'signed') needs.push('unsigned');
+  const here = sources.people.list().filter(({ revoked_at }) => revoked_at === null);
+  // before somebody is named, anybody who is enrolled may be the operator
+  const operator = here.find(({ id }) => request.operator === undefined || id === request.operator)?.id ?? null;
+  const short_of = live ? findUnderstaffedRoles(runbook, here, operator) : [];
+  if (live && (!isReadyToRun(readiness) || short_of.length > 0)) needs.push('not-ready');
+  const fixed = Object.entries(runbook.front.params ?? {}).flatMap(([name, param]) =>
+    request.mode !== 'live' && param[request.mode] !== undefined ? [name] : [],
+  );
+  return { questions, confirm, fixed, signature, readiness, short_of, operators: here, needs };
+}
+
+export function isReadyToRun(state: ReadinessState): boolean {
+  return state === 'READY' || state === 'READY_WITH_OVERRIDES';
+}
+
+export function runbookFolder(runbook: Runbook): string {
+  return dirname(resolve(runbook.path));
+}
+
+/** @param revoked the person of that name, if there was one */
+export function notEnrolled(named: string, revoked: Person | null): EngineError {
+  return new EngineError(
+    'refused',
+    `${named} is ${revoked === null ? 'not' : 'no longer'} enrolled on this laptop. A live run needs an enrolled operator.`,
+    { hint: 'Enrol them with "blackstart people enroll", or name another operator.' },
+  );
+}
+
+/** @throws EngineError when a live operator is not enrolled, or the passphrase does not open their key */
+export async function authenticateOperator(
+  people: People,
+  mode: Mode,
+  named: string | undefined,
+  passphrase: string | undefined,
+): Promise<{ id: string; name: string; role: string } | null> {
+  if (named === undefined) return null;
+  const known = people.findNamed(named);
+  if (known === null || known.revoked_at !== null) {
+    if (mode === 'live') throw notEnrolled(named, known);
+    return { id: personId(named), name: named, role: 'operator' };
+  }
+  if (passphrase !== undefined) await people.unlock(known.id, passphrase);
+  return { id: known.id, name: known.name, role: 'operator' };
+}
+
+interface FreezeOptions {
+  mode: Mode;
+  runDir: string;
+  /** Values of parameters that a person gave. */
+  given?: Readonly<Record<string, string>>;
+  /** Whether every parameter must have a valid value. */
+  complete?: boolean;
+}
+
+/** @throws EngineError `usage` for params, `refused` for runbooks that call each other in a circle */
+export function createRunSnapshot(
+  sources: StartContext,
+  root: Runbook,
+  options: FreezeOptions,
+  measured: Record<string, number>,
+): RunSnapshot {
+  const calls: Record<string, RunbookSnapshot> = {};
+  // depth first, so that each call's path holds its caller's
+  const freezeCalls = (runbook: Runbook, scope: string, chain: readonly string[]): void => {
+    for (const { id, block } of runbook.steps) {
+      if (block.kind !== 'call') continue;
+      const called = sources.findRunbook(block.runbook).runbook;
+      refuseCircularCall(chain, runbook, called);
+      const path = pathInScope(scope, id);
+      calls[path] = freezeRunbook(sources, called, { mode: options.mode, runDir: options.runDir });
+      freezeCalls(called, path, [...chain, called.front.id]);
+    }
+  };
+  freezeCalls(root, '', [root.front.id]);
+  return { format: 1, root: freezeRunbook(sources, root, options), calls, measured };
+}
+
+/** @param chain ids of the runbooks from the run's own to `caller` */
+export function refuseCircularCall(chain: readonly string[], caller: Runbook, { front: { id } }: Runbook): void {
+  if (chain.includes(id))
+    throw new EngineError('refused', `These runbooks call each other in a circle: ${[...chain, id].join(' → ')}.`, {
+      hint: 'Remove one of these calls.',
+      at: { file: caller.path },
+    });
+}
+
+/** One runbook with the values of its parameters. EngineError `usage` as `createRunSnapshot`. */
+export function freezeRunbook(sources: StartContext, runbook: Runbook, options: FreezeOptions): RunbookSnapshot {
+  // Every runbook of a run passes here: the started one, those that it calls, and an edited one.
+  refuseUnreviewed(runbook);
+  const { given = {}, mode, runDir, complete = false } = options;
+  const folder = runbookFolder(runbook);
+  const { values, questions } = resolveParams(runbook, given, mode, {
+    builtIns: { ...sources.builtIns, runbook_dir: folder, run_dir: runDir },
+    ...(sources.base === undefined ? {} : { base: sources.base }),
+    ...(sources.now === undefined ? {} : { now: sources.now() }),
+  });
+  const bad = questions.filter(({ problem }) => problem !== null);
+  if (complete && (values === null || bad.length > 0)) {
+    const [first] = bad;
+    throw new EngineError(
+      'usage',
+      `The value of the parameter ${first?.name ?? '?'} is invalid: ${first?.problem ?? 'no reason given'}${bad.length > 1 ? ` (and ${bad.length - 1} more)` : ''}.`,
+      { hint: `Give it with --param ${first?.name ?? 'NAME'}=VALUE.` },
+    );
+  }
+  const params =
+    values ??
+    Object.fromEntries(
+      questions.flatMap(({ name, value, problem }) => (value === null || problem !== null ? [] : [[name, value]])),
+    );
+  // braces that a person typed, or that stand in the name of a file, are no template
+  const hasOwnTemplate = (name: string): boolean => {
+    const param = runbook.front.params?.[name];
+    const replaced = mode === 'live' ? undefined : param?.[mode];
+    return variablesIn(replaced ?? (given[name] === undefined ? String(param?.default ?? '') : '')).length > 0;
+  };
+  return {
+    runbook: withTemplates(runbook, folder),
+    folder,
+    params: { ...params },
+    open: Object.keys(params).filter((name) => hasOwnTemplate(name) && variablesIn(params[name] ?? '').length > 0),
+  };
+}
+
+/** The templates of messages are frozen with the run. EngineError `not-found` when one is not there. */
+function withTemplates(runbook: Runbook, folder: string): Runbook {
+  const steps = runbook.steps.map((step) => {
+    if (step.block.kind !== 'notify' || step.block.template_file === undefined || step.block.template !== undefined)
+      return step;
+    return { ...step, block: { ...step.block, template: readTemplateFile(folder, step.block.template_file) } };
+  });
+  return { ...runbook, steps };
+}

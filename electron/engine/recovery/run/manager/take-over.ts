@@ -1,0 +1,310 @@
+/**
+ * Taking over a run of another laptop from its evidence bundle: what speaks against it, what is frozen again, and what is
+ * recorded. Its entries and the outputs that they name are kept here, so that the new run tells of both laptops by itself.
+ */
+import { basename, join } from 'node:path';
+import { EngineError, nullIfRefused } from '../../../../contract/errors.ts';
+import { readRunEvent, type BlobReference, type RunPace, type RunEventBody } from '../../../../contract/run/events.ts';
+import { planRun } from '../../../../contract/run/plan.ts';
+import type { RunSnapshot, RunbookSnapshot } from '../../../../contract/run/snapshot.ts';
+import type { RunState } from '../../../../contract/run/state.ts';
+import {
+  createRunStateWithTakeover,
+  inheritedStepEvents,
+  unresolvedOutcomeEvents,
+} from '../../../../contract/run/take-over.ts';
+import type { Runbook, SignatureState } from '../../../../contract/runbook.ts';
+import type { RunIncident } from '../../../../contract/run/summary.ts';
+import type { ReadinessState } from '../../../../contract/vocabulary.ts';
+import { blobReferencesIn } from '../../../record/journal/blob-references.ts';
+import type { Journal, JournalReader, NewEvent } from '../../../record/journal/journal.ts';
+import { variablesIn } from '../../../runbooks/format/template.ts';
+import { VERSION } from '../../../base/platform/version.ts';
+import type { Answers } from './answers.ts';
+import { type StartContext, freezeRunbook } from './start.ts';
+import { readTakenOverEvents, serializeEvents } from './taken-over-events.ts';
+import { asEventData } from './live-run.ts';
+import { replayRun } from './run-index.ts';
+
+/** A run of another laptop whose bundle holds, judged a moment ago. */
+export interface TakeOverSource {
+  run: string;
+  device: string; // name of its key
+  vkey: string;
+  known: boolean; // whether that key is trusted here
+  bundle: string; // SHA-256 of the file
+  head: { size: number; hash: string };
+  reader: JournalReader;
+}
+
+export interface TakeOverRequest {
+  operator: string;
+  passphrase?: string | undefined;
+  reason: string;
+  /** Values for this laptop, for example paths; the others stay as they were frozen there. */
+  params?: Readonly<Record<string, string>> | undefined;
+  /** Why the bundle's own runbook will do, where this laptop has none of the same digest. */
+  use_bundle_runbook?: string | undefined;
+  /** Why a laptop that is not known here is believed. */
+  accept_unknown_laptop?: string | undefined;
+  incident?: string | undefined;
+  despite_dependencies?: string | undefined;
+  pace: RunPace;
+  answers?: Answers | undefined;
+}
+
+export interface PreparedTakeOver {
+  there: RunState;
+  runbook: Runbook;
+  snapshot: RunSnapshot;
+  signature: SignatureState;
+  readiness: ReadinessState;
+  from: 'same' | 'bundle';
+}
+
+interface TakeOverTarget {
+  runDir: string;
+  measured: Record<string, number>;
+  /** Runs of this laptop that were taken over. */
+  known: readonly RunState[];
+}
+
+/** @throws EngineError as `Runs.takeOver`; nothing has been written then */
+export function prepareTakeOver(
+  sources: StartContext,
+  source: TakeOverSource,
+  request: TakeOverRequest,
+  place: TakeOverTarget,
+): PreparedTakeOver {
+  if (request.reason.trim() === '')
+    throw new EngineError('usage', 'The reason for the takeover is missing.', {
+      hint: 'Add --reason TEXT. The record keeps it.',
+    });
+  if (request.operator.trim() === '')
+    throw new EngineError('usage', 'The new operator is missing.', { hint: 'Add --operator NAME.' });
+  const before = place.known.find(
+    ({ created: { taken_over } }) =>
+      taken_over !== undefined && taken_over.run === source.run && taken_over.vkey === source.vkey,
+  );
+  if (before !== undefined)
+    throw new EngineError(
+      'refused',
+      `This laptop has already taken over run ${source.run} of ${source.device}, as run ${before.id}.`,
+      { hint: `To continue it, run: blackstart resume ${before.id}` },
+    );
+  const there = readStateThere(source);
+  if (there.finished !== null)
+    throw new EngineError(
+      'refused',
+      `Run ${source.run} cannot be taken over: it has ended on ${source.device} (${there.finished.state}).`,
+      { hint: 'Start a new run instead.' },
+    );
+  if (there.mode === 'tabletop')
+    throw new EngineError('refused', `Run ${source.run} cannot be taken over: it is a tabletop exercise.`, {
+      hint: 'Start the exercise again on this laptop.',
+    });
+  if (!source.known && (request.accept_unknown_laptop ?? '').trim() === '') {
+    throw new EngineError('waiting', `The key of ${source.device} is not known here, so the bundle could be forged.`, {
+      hint: 'Compare the key with a copy from another source and put it into the trust folder. To continue anyway, add --accept-unknown-laptop REASON. The record keeps the reason.',
+    });
+  }
+  return { ...freezeHere(sources, there, request, place), there };
+}
+
+function readStateThere({ run, reader }: TakeOverSource): RunState {
+  const runState = replayRun(run, reader.events({ run }), reader);
+  if (runState === null)
+    throw new EngineError('refused', `The beginning of run ${run} is missing from the bundle.`, {
+      hint: 'Export the bundle again on the other laptop.',
+    });
+  return runState;
+}
+
+/** The runbook of this laptop where it has the very same, else the bundle's own, once somebody accepts that. */
+function freezeHere(
+  sources: StartContext,
+  there: RunState,
+  request: TakeOverRequest,
+  { runDir, measured }: TakeOverTarget,
+): Pick<PreparedTakeOver, 'runbook' | 'snapshot' | 'signature' | 'readiness' | 'from'> {
+  const { root, calls } = there.plan.snapshot;
+  const missing: string[] = [];
+  const here = (frozen: RunbookSnapshot): { runbook: Runbook; signature: SignatureState } => {
+    const { front, sha256 } = frozen.runbook;
+    const found = nullIfRefused(() => sources.findRunbook(front.id)); // none of that id, or a broken one
+    if (found?.runbook.sha256 === sha256) return { runbook: found.runbook, signature: found.signature };
+    missing.push(front.id);
+    const path = join(runDir, basename(frozen.runbook.path));
+    return { runbook: { ...frozen.runbook, path }, signature: { state: 'unsigned', signers: [] } };
+  };
+  const [main, ...called] = [root, ...Object.values(calls)].map((frozen) => ({ frozen, ...here(frozen) }));
+  if (main === undefined) throw new Error('a snapshot has a runbook');
+  if (missing.length > 0 && (request.use_bundle_runbook ?? '').trim() === '') {
+    throw new EngineError(
+      'waiting',
+      `This laptop does not have the version of runbook ${[...new Set(missing)].join(', ')} that was running.`,
+      {
+        hint: 'Import the same kit here. Or use the runbook from the bundle with --use-bundle-runbook REASON. The record keeps the reason. Files that this runbook needs are then searched in the folder of the run.',
+      },
+    );
+  }
+  const freeze = (one: typeof main, given: Readonly<Record<string, string>>, complete: boolean): RunbookSnapshot =>
+    freezeRunbook(
+      sources,
+      { ...one.runbook, steps: one.frozen.runbook.steps },
+      { given, mode: there.mode, runDir, complete },
+    );
+  const snapshot: RunSnapshot = {
+    format: 1,
+    root: freeze(main, { ...ownValues(root), ...request.params }, true),
+    measured,
+    calls: Object.fromEntries(
+      Object.keys(calls).flatMap((path, index): [string, RunbookSnapshot][] => {
+        const one = called[index];
+        return one === undefined ? [] : [[path, freeze(one, {}, false)]];
+      }),
+    ),
+  };
+  return {
+    runbook: main.runbook,
+    snapshot,
+    signature: main.signature,
+    readiness: sources.readiness(main.runbook),
+    from: missing.length === 0 ? 'same' : 'bundle',
+  };
+}
+
+/** What a person or the other laptop settled; what the runbook fills with folders of a laptop is filled again. */
+function ownValues({ runbook: { front }, params, open }: RunbookSnapshot): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(params).filter(
+      ([name]) => !open.includes(name) && variablesIn(front.params?.[name]?.default?.toString() ?? '').length === 0,
+    ),
+  );
+}
+
+export interface TakeOverRecord {
+  run: string;
+  run_dir: string;
+  prepared: PreparedTakeOver;
+  source: TakeOverSource;
+  request: TakeOverRequest;
+  operator: { id: string; name: string; role: string } | null;
+  engine: { pid: number; start_time: string | null; boot: string };
+  bundle: string | null; // of this program's package
+  incident: RunIncident | null;
+}
+
+/** Of blobs that one event names. */
+const NAMED_AT_ONCE = 100;
+
+/** Puts the entries and outputs into the store, then journals the run and what is known of its steps, all of it or nothing. */
+export function recordTakeOver(journal: Journal, record: TakeOverRecord): void {
+  const { run, source, operator } = record;
+  const entries = [...source.reader.events({ run: source.run })];
+  const outputs = keepOutputs(
+    journal,
+    source.reader,
+    entries.flatMap(({ data }) => blobReferencesIn(data)),
+  );
+  const events = journal.blobs.put(serializeEvents(entries));
+  const created = createdEvent(journal, record, { sha256: events.sha256, size: events.size });
+  const actor = operator === null ? 'engine' : `person/${operator.id}`;
+  const runState = createStateHere(
+    record,
+    created,
+    entries.flatMap((entry) => readRunEvent(entry) ?? []),
+    source.reader,
+  );
+  const chunks = Array.from({ length: Math.ceil(outputs.length / NAMED_AT_ONCE) }, (_, index) =>
+    outputs.slice(index * NAMED_AT_ONCE, (index + 1) * NAMED_AT_ONCE),
+  );
+  const bodies: RunEventBody[] = [
+    created,
+    ...chunks.map((blobs): RunEventBody => ({ type: 'run.evidence', data: { blobs } })),
+    ...inheritedStepEvents(record.prepared.there, source),
+    ...unresolvedOutcomeEvents(runState),
+  ];
+  journal.appendAll(bodies.map(({ type, data }): NewEvent => ({ type, run, actor, data: asEventData(data) })));
+}
+
+/** The state at the very beginning, to see what is to be said of each step; the journal gives it its true place and time. */
+function createStateHere(
+  { run, prepared }: TakeOverRecord,
+  created: RunEventBody & { type: 'run.created' },
+  there: readonly NonNullable<ReturnType<typeof readRunEvent>>[],
+  reader: JournalReader,
+): RunState {
+  const { last } = prepared.there;
+  const at = { seq: 1, wall: new Date(last.wall).toISOString(), boot: last.boot, up: last.up, actor: 'engine' };
+  return createRunStateWithTakeover(run, planRun(prepared.snapshot), { ...created, ...at }, (blob) =>
+    blob.sha256 === created.data.taken_over?.events.sha256
+      ? there
+      : readTakenOverEvents(reader, blob).flatMap((entry) => readRunEvent(entry) ?? []),
+  );
+}
+
+/** Those that the bundle gives; an output too large to be read from it stays there. */
+function keepOutputs(journal: Journal, reader: JournalReader, named: readonly BlobReference[]): BlobReference[] {
+  const distinct = new Map(named.map((blob) => [blob.sha256, blob]));
+  return [...distinct.values()].flatMap((blob) => {
+    const bytes = nullIfRefused(() => reader.blobs.read(blob.sha256));
+    if (bytes === null) return [];
+    const { sha256, size } = journal.blobs.put(bytes);
+    return [{ sha256, size }];
+  });
+}
+
+function createdEvent(
+  journal: Journal,
+  { run_dir, prepared, source, request, operator, engine, bundle, incident }: TakeOverRecord,
+  events: BlobReference,
+): RunEventBody & { type: 'run.created' } {
+  const { there, snapshot, signature, readiness, from, runbook } = prepared;
+  const { created } = there;
+  const text = (given: string | undefined): string | null =>
+    given === undefined || given.trim() === '' ? null : given.trim();
+  const stored = journal.blobs.put(Buffer.from(JSON.stringify(snapshot)));
+  return {
+    type: 'run.created',
+    data: {
+      mode: there.mode,
+      runbook: created.runbook,
+      title: runbook.front.title,
+      system: runbook.front.system,
+      snapshot: { sha256: stored.sha256, size: stored.size },
+      signature: signature.state,
+      vouched: { signers: [...signature.signers], version: signature.version ?? null },
+      blackstart: { version: VERSION, bundle },
+      outage_at: created.outage_at,
+      declared_at: created.declared_at,
+      operator,
+      pace: request.pace,
+      engine,
+      readiness,
+      run_dir,
+      acknowledged_unsigned:
+        signature.state === 'signed' ? null : (created.acknowledged_unsigned ?? text(request.use_bundle_runbook)),
+      proceeded_not_ready: created.proceeded_not_ready,
+      ...(created.dead === undefined ? {} : { dead: created.dead }),
+      ...(incident === null ? {} : { incident }),
+      taken_over: {
+        run: source.run,
+        device: source.device,
+        vkey: source.vkey,
+        known: source.known,
+        bundle: source.bundle,
+        head: source.head,
+        events,
+        at: new Date(there.last.wall).toISOString(),
+        operator: there.operator?.name ?? null,
+        by: operator?.name ?? request.operator,
+        reason: request.reason.trim(),
+        runbook: from,
+        acknowledged: from === 'bundle' ? text(request.use_bundle_runbook) : null,
+        stranger: source.known ? null : text(request.accept_unknown_laptop),
+        params: Object.keys(request.params ?? {}),
+      },
+    },
+  };
+}

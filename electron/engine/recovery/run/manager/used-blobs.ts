@@ -1,0 +1,30 @@
+/** What is kept of a run in the index counts only while the blobs that it was made from are there, as without the index. */
+import { z } from 'zod';
+import type { JournalReader } from '../../../record/journal/journal.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
+
+type Blobs = JournalReader['blobs'];
+
+/** Digest and size of each; null for one that was missing. */
+export const UsedBlobs = z.array(z.tuple([z.string(), z.int().nullable()]));
+export type UsedBlobs = z.infer<typeof UsedBlobs>;
+
+/** The same blobs; each that is read is added to `used`. */
+export function noteUsedBlobs(blobs: Blobs, used: UsedBlobs): Blobs {
+  return {
+    size: (sha256) => blobs.size(sha256),
+    path: (sha256) => blobs.path(sha256),
+    read: (sha256, offset, length) => {
+      if (!used.some(([known]) => known === sha256)) used.push([sha256, sizeOf(blobs, sha256)]);
+      return blobs.read(sha256, offset, length);
+    },
+  };
+}
+
+export function areBlobsUnchanged(blobs: Blobs, used: UsedBlobs): boolean {
+  return used.every(([sha256, size]) => sizeOf(blobs, sha256) === size);
+}
+
+function sizeOf(blobs: Blobs, sha256: string): number | null {
+  return attempt(() => blobs.size(sha256));
+}

@@ -1,0 +1,31 @@
+/** Events that several parts of a run write in the same way. */
+import type { RunEventOf, ExecutionPurpose, RunEventBody } from '../../../../contract/run/events.ts';
+import type { StepState } from '../../../../contract/run/state.ts';
+
+export type ResultData = RunEventOf<'step.result'>['data'];
+
+/** A success without output, assertions or duration. Callers add what they know. */
+export function emptyResult({ plan }: StepState, attempt: number, purpose: ExecutionPurpose): ResultData {
+  return {
+    step: plan.path,
+    attempt,
+    purpose,
+    block: plan.sha256,
+    ok: true,
+    how: 'judged',
+    exit_codes: [],
+    output: null,
+    judged: null,
+    assertions: null,
+    assertions_failed: 0,
+    captures: {},
+    duration_ms: 0,
+    survivors: [],
+    reason: null,
+  };
+}
+
+/** The reason is cut to fit into an event. */
+export function faultEvent(reason: string): RunEventBody {
+  return { type: 'run.fault', data: { reason: reason.slice(0, 2000) } };
+}

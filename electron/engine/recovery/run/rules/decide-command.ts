@@ -1,0 +1,423 @@
+/**
+ * What people do to a run: pure. A command becomes the events that record it, or a rejection in plain words. The person who acts
+ * has been identified before; secrets have gone to the secret store and never come here.
+ */
+import type { PastedOutput } from '../../../../contract/run/events.ts';
+import {
+  type RunState,
+  type StepState,
+  approvalRequirement,
+  approvers,
+  siblingPath,
+} from '../../../../contract/run/state.ts';
+import { canBeDoneByHand } from '../../../../contract/run/by-hand.ts';
+import { hasLines } from '../../../../contract/run/line-pace.ts';
+import { applyExerciseAct } from '../../tabletop/exercise-rules.ts';
+import { isTeardownStep } from './next-actions.ts';
+import { isStepOver, isSettled } from '../../../../contract/run/final-status.ts';
+import { handoverRefusal } from './handover-refusal.ts';
+import { modeRule } from './mode-rules.ts';
+import { drillRefusal } from './template-variables.ts';
+import { type ApprovalProof, type ResolvedCommand, describeState, notAsked } from './resolved-command.ts';
+import { recordNotification, recordFailedContact, recordStepNotification } from './notification-rules.ts';
+import { type CommandDecision, accept, reject } from '../../../../contract/run/command-decision.ts';
+import { type RunEventBody, type RunEventOf } from '../../../../contract/run/events.ts';
+
+/** Who acts. `role` is the one in which an approval is given. */
+export interface Actor {
+  id: string; // person's id, or `unattended`
+  name: string;
+}
+
+export function decideCommand(runState: RunState, command: ResolvedCommand, actor: Actor): CommandDecision {
+  if (runState.finished !== null)
+    return reject(`This run has ended (${runState.finished.state}) and cannot be changed.`, 'Start a new run.');
+  switch (command.do) {
+    case 'abort':
+      return runState.aborted === null
+        ? accept({ type: 'run.aborted', data: { reason: command.reason } })
+        : reject('The run is already being aborted.');
+    case 'note':
+      return ifStepExists(runState, command.step, () =>
+        accept({ type: 'run.noted', data: { step: command.step, text: command.text, by: actor.name } }),
+      );
+    case 'attach':
+      return ifStepExists(runState, command.step, () =>
+        accept({
+          type: 'run.attached',
+          data: { step: command.step, name: command.name, blob: command.blob, by: actor.name },
+        }),
+      );
+    case 'attest-time':
+      return accept({
+        type: 'time.attested',
+        data: { time: command.time, source: command.source, offset_ms: command.offset_ms, by: actor.name },
+      });
+    case 'mark-dead':
+      return accept({ type: 'outage.marked', data: { dead: [...new Set(command.names)].sort(), by: actor.name } });
+    case 'pace':
+      return hasLines(runState)
+        ? accept({ type: 'run.paced', data: { pace: command.pace, by: actor.name } })
+        : reject(
+            'This run goes step by step.',
+            'Only a live run or a rehearsal of a runbook with "pace: lines" goes stage by stage.',
+          );
+    case 'tell':
+      return recordNotification(runState, command, actor.name);
+    case 'not-reached':
+      return recordFailedContact(runState, command, actor.name);
+    case 'handover':
+      return handOver(runState, command);
+    case 'exercise':
+      return applyExerciseAct(runState, command.act, actor, command.now);
+    default: {
+      const step = runState.steps.get(command.step);
+      if (step === undefined) return reject(`This run has no step "${command.step}".`);
+      if (runState.aborted !== null && step.plan.block.teardown !== true)
+        return reject('The run was aborted. Only its cleanup steps still run.');
+      return decideStepCommand(runState, step, command, actor);
+    }
+  }
+}
+
+export function ifStepExists(runState: RunState, path: string | null, then: () => CommandDecision): CommandDecision {
+  return path === null || runState.steps.has(path) ? then() : reject(`This run has no step "${path}".`);
+}
+
+type StepCommand = Exclude<
+  ResolvedCommand,
+  {
+    do:
+      | 'abort'
+      | 'pace'
+      | 'note'
+      | 'attach'
+      | 'attest-time'
+      | 'mark-dead'
+      | 'exercise'
+      | 'tell'
+      | 'not-reached'
+      | 'handover';
+  }
+>;
+
+function decideStepCommand(runState: RunState, step: StepState, command: StepCommand, actor: Actor): CommandDecision {
+  const path = step.plan.path;
+  const by = actor.name;
+  switch (command.do) {
+    case 'start':
+      return start(step, command.typed_id);
+    case 'confirm':
+      return confirm(step, command, by);
+    case 'attest':
+      return step.waitingFor !== 'attestation'
+        ? notAsked(step, 'a statement')
+        : accept({ type: 'step.confirmed', data: { step: path, note: command.note, checklist: [], evidence: [], by } });
+    case 'decide':
+      return chooseOption(runState, step, command.option, by);
+    case 'approve':
+      return approve(runState, step, command.proof);
+    case 'refuse':
+      return refuse(step, command.proof, command.reason);
+    case 'secret':
+      return step.waitingFor !== 'secret'
+        ? notAsked(step, 'a secret')
+        : accept({
+            type: 'step.secret',
+            data: {
+              step: path,
+              name: command.name,
+              source: command.source,
+              length: command.length,
+              fingerprint: command.fingerprint,
+            },
+          });
+    case 'sent':
+      return recordStepNotification(runState, step, command, by);
+    case 'retry':
+      return retry(runState, step, command.reason ?? 'again', by);
+    case 'done':
+    case 'skip':
+    case 'defer':
+    case 'override':
+      return markByHand(runState, step, command, by);
+    case 'goto':
+      return goTo(runState, step, command.to, command.reason, by);
+    case 'undo':
+      return undo(step, command.reason, by);
+    case 'stop-step':
+      return step.effect === null
+        ? reject(`Step ${path} is not running.`)
+        : accept({ type: 'step.stopped', data: { step: path, by, reason: command.reason } });
+    case 'block':
+      return step.waitingFor === 'third-party' || isSettled(step)
+        ? reject(`Step ${path} cannot be marked as blocked: it is ${describeState(step)}.`)
+        : accept({ type: 'step.blocked', data: { step: path, by, reason: command.reason } });
+    case 'unblock':
+      return step.waitingFor === 'third-party'
+        ? accept({ type: 'step.unblocked', data: { step: path, by } })
+        : reject(`Step ${path} is not blocked.`);
+  }
+}
+
+function start(step: StepState, typed: string | undefined): CommandDecision {
+  const { path, block } = step.plan;
+  if (step.waitingFor === 'point-of-no-return') {
+    if (typed !== path && typed !== block.id)
+      return reject(`Step ${path} cannot be undone. To start it, type its id.`, `Type ${block.id}.`);
+    return accept({ type: 'step.released', data: { step: path, typed_id: true } });
+  }
+  return step.waitingFor === 'start'
+    ? accept({ type: 'step.released', data: { step: path, typed_id: false } })
+    : reject(`Step ${path} cannot be started: it is ${describeState(step)}.`);
+}
+
+function confirm(step: StepState, command: Extract<ResolvedCommand, { do: 'confirm' }>, by: string): CommandDecision {
+  const { path, block } = step.plan;
+  if (step.waitingFor === 'attestation')
+    return acceptConfirmation({
+      step: path,
+      note: command.note ?? null,
+      checklist: [],
+      evidence: [...command.evidence],
+      by,
+    });
+  if (step.waitingFor !== 'confirmation') return notAsked(step, 'a confirmation');
+  const wanted = block.kind === 'manual' ? (block.checklist ?? []).length : 0;
+  const checklist = command.checklist ?? [];
+  if (wanted > 0 && (checklist.length !== wanted || checklist.includes(false)))
+    return reject(
+      `Step ${path} has a checklist of ${wanted}; all items must be ticked.`,
+      'Tick the items that are done, or defer the step.',
+    );
+  if (block.kind === 'manual' && block.evidence === 'note' && (command.note ?? '').trim() === '')
+    return reject(`Step ${path} asks for a note as evidence.`);
+  if (
+    block.kind === 'manual' &&
+    (block.evidence === 'file' || block.evidence === 'photo') &&
+    command.evidence.length === 0
+  )
+    return reject(`Step ${path} asks for a ${block.evidence} as evidence.`);
+  return acceptConfirmation({
+    step: path,
+    note: command.note ?? null,
+    checklist: [...checklist],
+    evidence: [...command.evidence],
+    by,
+  });
+}
+
+/** An entry of the journal holds 16 KiB, with what stands around its data. */
+const CONFIRMATION_BYTES = 12 * 1024;
+
+/** Some hundred files do not fit into one entry: then each is attached to the step in an entry of its own. */
+function acceptConfirmation(data: RunEventOf<'step.confirmed'>['data']): CommandDecision {
+  if (Buffer.byteLength(JSON.stringify(data)) <= CONFIRMATION_BYTES) return accept({ type: 'step.confirmed', data });
+  const { step, evidence, by } = data;
+  return accept(
+    ...evidence.map(({ name, ...blob }): RunEventBody => ({ type: 'run.attached', data: { step, name, blob, by } })),
+    { type: 'step.confirmed', data: { ...data, evidence: [] } },
+  );
+}
+
+function chooseOption(runState: RunState, step: StepState, option: string, by: string): CommandDecision {
+  const { path, block } = step.plan;
+  if (step.waitingFor !== 'decision' || block.kind !== 'decide') return notAsked(step, 'a decision');
+  const chosen = Object.hasOwn(block.options, option) ? block.options[option] : undefined;
+  if (chosen === undefined)
+    return reject(`"${option}" is not an option of ${path}.`, `Options: ${Object.keys(block.options).join(', ')}.`);
+  const target = chosen.goto === undefined ? null : siblingPath(step.plan, chosen.goto);
+  const problem = target === null ? null : jumpProblem(runState, step, target);
+  return problem === null
+    ? accept({ type: 'step.decided', data: { step: path, option, as: block.as, goto: target, by } })
+    : reject(problem);
+}
+
+function approve(runState: RunState, step: StepState, proof: ApprovalProof): CommandDecision {
+  const wanted = approvalRequirement(step.plan);
+  const { path } = step.plan;
+  if (wanted === null || step.waitingFor !== 'approval') return notAsked(step, 'an approval');
+  const role = wanted.by.find((name) => proof.roles.includes(name));
+  if (role === undefined)
+    return reject(`${proof.name} may not approve ${path}. Needed role: ${wanted.by.join(' or ')}.`);
+  if (wanted.not_self && proof.id === runState.operator?.id)
+    return reject(
+      `${proof.name} is the operator of this run and cannot also approve ${path}.`,
+      'Ask another person to approve.',
+    );
+  if (approvers(step).includes(proof.id))
+    return reject(`${proof.name} has already approved ${path}. Another person has to approve too.`);
+  if (proof.unattended && wanted.not_self && runState.mode === 'live')
+    return reject(
+      `In a live run, a second person has to approve step ${path} in person. An answers file cannot do that.`,
+    );
+  const { id, name, unattended, isLate, statement, signature } = proof;
+  return accept({
+    type: 'step.approved',
+    data: {
+      step: path,
+      by: id,
+      name,
+      role,
+      unattended,
+      ...(isLate ? { enrolled_late: true } : {}),
+      statement,
+      signature,
+    },
+  });
+}
+
+function refuse(step: StepState, proof: ApprovalProof, reason: string): CommandDecision {
+  const wanted = approvalRequirement(step.plan);
+  if (wanted === null || step.waitingFor !== 'approval') return notAsked(step, 'an approval');
+  const role = wanted.by.find((name) => proof.roles.includes(name));
+  if (role === undefined)
+    return reject(`${proof.name} may not refuse ${step.plan.path}. Needed role: ${wanted.by.join(' or ')}.`);
+  return accept({ type: 'step.refused', data: { step: step.plan.path, by: proof.id, name: proof.name, role, reason } });
+}
+
+function handOver(
+  runState: RunState,
+  { from, to, statement, note }: Extract<ResolvedCommand, { do: 'handover' }>,
+): CommandDecision {
+  const refusal = handoverRefusal(runState, from, to);
+  return refusal === null
+    ? accept({ type: 'run.handed-over', data: { from, to, statement, note } })
+    : reject(refusal.reason, refusal.hint);
+}
+
+/** Failed, unknown, deferred, or asked again at the end. */
+function isOpenQuestion({ state, abandonedByGoto, waitingFor }: StepState): boolean {
+  return (
+    !abandonedByGoto &&
+    (state === 'failed' ||
+      state === 'unknown' ||
+      state === 'deferred' ||
+      (state === 'waiting' && waitingFor === 'answer'))
+  );
+}
+
+function retry(runState: RunState, step: StepState, reason: string, by: string): CommandDecision {
+  const { path } = step.plan;
+  if (!isOpenQuestion(step)) return reject(`Step ${path} cannot be tried again: it is ${describeState(step)}.`);
+  if (step.survivors.length > 0)
+    return reject(
+      `Step ${path} cannot start again: programs of the first attempt are still running (pid ${step.survivors.map(({ pid }) => pid).join(', ')}).`,
+      'Stop them, or wait until they have ended.',
+    );
+  if (runState.teardown && step.plan.block.teardown !== true)
+    return reject('The run is already cleaning up, so this step cannot run any more.');
+  return accept({ type: 'step.retried', data: { step: path, by, reason } });
+}
+
+function markByHand(
+  runState: RunState,
+  step: StepState,
+  command: Extract<StepCommand, { do: 'done' | 'skip' | 'defer' | 'override' }>,
+  by: string,
+): CommandDecision {
+  const { path, block } = step.plan;
+  const { do: how, reason } = command;
+  if (reason.trim() === '') return reject(`Step ${path} needs a reason. The record keeps it.`);
+  if (!isOpenQuestion(step) && step.state !== 'waiting')
+    return reject(`Step ${path} cannot be marked by hand: it is ${describeState(step)}.`);
+  if (block.kind === 'approve' && how !== 'defer')
+    return reject(
+      `Step ${path} is an approval, so it cannot be skipped or marked as done.`,
+      'Get the approval, refuse or defer it, continue at another step, or abort the run.',
+    );
+  if ((how === 'done' || how === 'override') && !canBeDoneByHand(block.kind))
+    return reject(
+      `Step ${path} is a decision, and the next steps depend on it.`,
+      'Choose an option, or skip the step.',
+    );
+  if (command.do === 'done' && command.pasted !== undefined && block.kind === 'run' && block.for_each !== undefined)
+    return reject(
+      `Step ${path} has several rows, and one output cannot prove them all.`,
+      'Mark it as done without pasting output.',
+    );
+  const wanted = approvalRequirement(step.plan);
+  if (how === 'done' && wanted !== null && approvers(step).length < wanted.quorum)
+    return reject(`Step ${path} needs an approval before it can be marked as done.`);
+  if (how === 'defer' && (step.state === 'deferred' || step.reoffered))
+    return reject(`Step ${path} was already deferred once. Do it now, skip it or override it.`);
+  const data = { step: path, by, reason };
+  switch (command.do) {
+    case 'done':
+      return doneByHand(runState, step, data, command.pasted);
+    case 'skip':
+      return accept({ type: 'step.skipped', data: { ...data, rule: 'person' } });
+    case 'defer':
+      return accept({ type: 'step.deferred', data });
+    case 'override':
+      return accept({ type: 'step.overridden', data });
+  }
+}
+
+function doneByHand(
+  runState: RunState,
+  step: StepState,
+  data: { step: string; by: string; reason: string },
+  pasted: PastedOutput | undefined,
+): CommandDecision {
+  const { block, path } = step.plan;
+  if (pasted === undefined)
+    return accept({
+      type: 'step.done',
+      data: { ...data, ...(block.verify !== undefined && mayVerify(runState, step) ? { verify: true } : {}) },
+    });
+  if (block.kind !== 'run') return reject(`Step ${path} runs no program, so it has no output to paste.`);
+  if (!mayVerify(runState, step))
+    return reject(
+      `Step ${path} does not run in this ${runState.mode}, so its output cannot be checked.`,
+      'Mark it as done, without output.',
+    );
+  return accept({ type: 'step.done', data: { ...data, verify: true, pasted } });
+}
+
+/** Whether what must hold is judged after a person has done the step: not where nothing of the step may run. */
+function mayVerify(runState: RunState, step: StepState): boolean {
+  const { block, path } = step.plan;
+  if (
+    modeRule(runState, step).do !== 'run' ||
+    drillRefusal(runState, step) !== null ||
+    isTeardownStep(runState, step) !== runState.teardown
+  )
+    return false;
+  return block.kind !== 'call' || runState.order.filter(({ plan }) => plan.parent === path).every(isStepOver);
+}
+
+function goTo(runState: RunState, step: StepState, to: string, reason: string, by: string): CommandDecision {
+  const { path } = step.plan;
+  if (step.abandonedByGoto || (step.state !== 'failed' && step.state !== 'unknown'))
+    return reject(`You can only continue at another step after a failure, and ${path} is ${describeState(step)}.`);
+  const target = runState.steps.has(to) ? to : siblingPath(step.plan, to);
+  const problem = jumpProblem(runState, step, target);
+  return problem === null
+    ? accept({ type: 'step.goto', data: { step: path, to: target, by, reason } })
+    : reject(problem);
+}
+
+/** Why a run cannot go on at `target`; null when it can. */
+function jumpProblem(runState: RunState, from: StepState, target: string): string | null {
+  const to = runState.steps.get(target);
+  if (to === undefined) return `This run has no step "${target}".`;
+  if (to.plan.index <= from.plan.index) return `Step ${target} is before ${from.plan.path}. A run only goes forward.`;
+  if (to.plan.scope !== from.plan.scope) return `Step ${target} belongs to another runbook than ${from.plan.path}.`;
+  return to.state === 'pending' || to.state === 'waiting' || to.state === 'deferred'
+    ? null
+    : `The run cannot continue at step ${target}: it is ${describeState(to)}.`;
+}
+
+function undo(step: StepState, reason: string, by: string): CommandDecision {
+  const { path, block } = step.plan;
+  if (block.undo === undefined) return reject(`Step ${path} has no undo.`);
+  if (step.abandonedByGoto || (step.state !== 'succeeded' && step.state !== 'failed' && step.state !== 'unknown'))
+    return reject(`Step ${path} cannot be undone: it is ${describeState(step)}.`);
+  if (step.survivors.length > 0)
+    return reject(
+      `Step ${path} cannot be undone yet: its programs are still running.`,
+      'Stop them, or wait until they have ended.',
+    );
+  return accept({ type: 'step.undone', data: { step: path, by, reason } });
+}

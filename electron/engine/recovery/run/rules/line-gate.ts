@@ -1,0 +1,76 @@
+/** Where a run with lines stops for the person who attends it, beside approvals and questions. Pure. */
+import { goesByLines, isLineRunning } from '../../../../contract/run/line-pace.ts';
+import { attestationOf, runbookOf } from '../../../../contract/run/plan.ts';
+import { type RunState, type StepState, requireStep, valuesInScope } from '../../../../contract/run/state.ts';
+import { commandLinesOf, destructiveEffectOfLine } from '../../../runbooks/format/commands.ts';
+import { rowsOf } from '../../../runbooks/format/table-rows.ts';
+import { downWithAlternate, modeRule } from './mode-rules.ts';
+import { fillForDisplay } from './template-variables.ts';
+
+/** Whether a step whose turn it is waits for a person's start. */
+export function waitsInLine(runState: RunState, step: StepState): boolean {
+  const { block } = step.plan;
+  if (['decide', 'manual', 'approve', 'notify'].includes(block.kind)) return false;
+  if (attestationOf(runState.plan, step.plan) !== null) return false;
+  if (block.point_of_no_return === true) return true;
+  if (destructiveEffectOfStep(runState, step) !== null && (block.teardown === true || !wasJustApproved(runState, step)))
+    return true;
+  // These start no program, and may lead to the first question of their line.
+  if (block.kind === 'call' || (block.kind === 'secret' && block.run === undefined)) return false;
+  return !isLineRunning(runState, step);
+}
+
+/** The approver saw this very command: the approval was the last thing that the step waited for. */
+function wasJustApproved(runState: RunState, { plan }: StepState): boolean {
+  const needs = plan.needs.map((need) => requireStep(runState, need));
+  const last = Math.max(...needs.map(({ finishedAt }) => finishedAt?.wall ?? Number.POSITIVE_INFINITY));
+  return (
+    goesByLines(runState) &&
+    needs.some(
+      ({ plan: { block, index }, state, released, simulated, finishedAt }) =>
+        block.kind === 'approve' &&
+        index < plan.index &&
+        state === 'succeeded' &&
+        released &&
+        !simulated &&
+        finishedAt?.wall === last,
+    )
+  );
+}
+
+/** What the linter says of the commands that the step starts in this run, as written and with their values; null for none. */
+export function destructiveEffectOfStep(runState: RunState, step: StepState): string | null {
+  const names = { values: valuesInScope(runState, step.plan.scope), captures: new Set<string>() };
+  for (const argv of commandsInThisRun(runState, step)) {
+    const why =
+      destructiveEffectOfLine(argv.map((word) => fillForDisplay(word, names))) ?? destructiveEffectOfLine(argv);
+    if (why !== null) return why;
+  }
+  return null;
+}
+
+function commandsInThisRun(runState: RunState, step: StepState): (readonly string[])[] {
+  const { block, scope } = step.plan;
+  const rows = rowsOf(block);
+  if (rows.length > 0)
+    return rows.flatMap((row) => commandsInThisRun(runState, { ...step, plan: { ...step.plan, block: row.block } }));
+  const rule = modeRule(runState, step);
+  if (rule.do !== 'run') return [];
+  const written = commandLinesOf(block);
+  const usedAs = (...uses: string[]): (readonly string[])[] =>
+    written.filter(({ use }) => uses.includes(use)).map(({ argv }) => argv);
+  const isAlternate = block.alternate?.run !== undefined && downWithAlternate(runState, step).length > 0;
+  const main = rule.instead ?? (isAlternate ? usedAs('alternate') : usedAs('run', 'pipe'));
+  // A database client reads statements from its input as it does from an argument.
+  const input = 'stdin' in block && block.stdin !== undefined && 'text' in block.stdin ? block.stdin.text : null;
+  const named =
+    block.kind === 'check'
+      ? runbookOf(runState.plan, scope).checks.find(({ id }) => id === block.check)?.block
+      : undefined;
+  return [
+    ...main,
+    ...(input === null ? [] : main.map((argv) => [...argv, input])),
+    ...(named?.kind === 'command' ? [named.run] : []),
+    ...usedAs('poll', 'verify'),
+  ];
+}

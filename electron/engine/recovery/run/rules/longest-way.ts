@@ -1,0 +1,97 @@
+/** The forecast of a run with branches: of the ways that its open decisions still allow, the longest one. Pure. */
+import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
+import { isSettled } from '../../../../contract/run/final-status.ts';
+import { type Forecast, forecastRun } from '../../../../contract/run/forecast.ts';
+import { hasLines } from '../../../../contract/run/line-pace.ts';
+import { type RunState, type StepState, siblingPath, stepAndCallers } from '../../../../contract/run/state.ts';
+import { isUnneededFallback } from './mode-rules.ts';
+import { evaluateCondition } from './template-variables.ts';
+
+/** Ways multiply with each decision. Beyond this, some decisions count with all their options: too late, never too early. */
+const MOST_SPLITS = 64;
+
+/** An option that is assumed for an open decision. */
+interface Choice {
+  decision: StepState;
+  name: string;
+  option: string;
+  goto: StepState | undefined;
+}
+
+interface Way {
+  choices: readonly Choice[];
+  forecast: Forecast;
+  /** The first decision on it for which nothing is assumed. */
+  next: StepState | undefined;
+}
+
+/** Whether a step is not needed. A decision that is open and not among the choices rules nothing out. */
+export type RuleOut = (step: StepState, choices?: readonly Choice[]) => boolean;
+
+/** For one moment of a run: it remembers its answers, since conditions are slow to evaluate and many steps share one. */
+export function createRuleOut(runState: RunState): RuleOut {
+  const answers = new Map<string, boolean>();
+  return (step, choices = []) => {
+    const { scope, block } = step.plan;
+    const { when } = block;
+    if (hasLines(runState) && isUnneededFallback(runState, step)) return true;
+    if (when === undefined) return false;
+    const assumed = choices
+      .filter(({ decision, name }) => decision.plan.scope === scope && when.includes(name))
+      .map(({ name, option }): [string, string] => [name, option]);
+    const key = `${scope} ${assumed.join()} ${when}`;
+    if (!answers.has(key)) {
+      const condition = evaluateCondition(runState, step, Object.fromEntries(assumed));
+      answers.set(key, 'value' in condition && !condition.value);
+    }
+    return answers.get(key) === true;
+  };
+}
+
+/** A choice only takes steps away. So the longest way is split at its next decision until it has none left. */
+export function forecastLongestWay(
+  runState: RunState,
+  now: ClockReading,
+  isRuledOut = createRuleOut(runState),
+): Forecast {
+  const open = runState.order.filter((step) => step.plan.block.kind === 'decide' && !isSettled(step));
+  const follow = (choices: readonly Choice[]): Way => {
+    const isSkipped = (step: StepState): boolean =>
+      step.state === 'pending' &&
+      !choices.some(({ goto }) => goto === step) &&
+      (choices.some((choice) => jumpsOver(choice, step)) || isRuledOut(step, choices));
+    const isLeftOut = (step: StepState): boolean => stepAndCallers(runState, step).some(isSkipped);
+    return {
+      choices,
+      forecast: forecastRun(runState, now, isLeftOut),
+      next: open.find((step) => !choices.some(({ decision }) => decision === step) && !isLeftOut(step)),
+    };
+  };
+  let longest = follow([]);
+  const others: Way[] = [];
+  for (let splits = 0; splits < MOST_SPLITS && longest.next !== undefined; splits += 1) {
+    for (const choice of choicesOf(runState, longest.next)) others.push(follow([...longest.choices, choice]));
+    longest = others.sort(compareLength).pop() ?? longest;
+  }
+  return longest.forecast;
+}
+
+function choicesOf({ steps }: RunState, decision: StepState): Choice[] {
+  const { block } = decision.plan;
+  if (block.kind !== 'decide') return [];
+  return Object.entries(block.options).map(([option, { goto }]) => ({
+    decision,
+    name: block.as,
+    option,
+    goto: goto === undefined ? undefined : steps.get(siblingPath(decision.plan, goto)),
+  }));
+}
+
+function jumpsOver({ decision, goto }: Choice, { plan: { index } }: StepState): boolean {
+  return goto !== undefined && decision.plan.index < index && index < goto.plan.index;
+}
+
+/** The target is about the service, so its return counts before the end of the run. */
+function compareLength({ forecast: a }: Way, { forecast: b }: Way): number {
+  return (a.restored ?? 0) - (b.restored ?? 0) || (a.finish ?? 0) - (b.finish ?? 0);
+}

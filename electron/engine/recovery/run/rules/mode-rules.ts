@@ -1,0 +1,68 @@
+/** What a mode makes of a step. */
+import { type RunState, type StepState, siblingPath } from '../../../../contract/run/state.ts';
+import { runbookOf } from '../../../../contract/run/plan.ts';
+import { activeInjects } from '../../../../contract/tabletop/state.ts';
+import { stepsAffectedBy, injectTargetNames } from '../../../../contract/tabletop/view-exercise.ts';
+
+export type ModeRule =
+  { do: 'run'; instead: readonly (readonly string[])[] | null } | { do: 'simulate' } | { do: 'skip' };
+
+/**
+ * The rule of the runbook, else: a tabletop simulates, the other modes run. A branch is decided by people in every mode, and
+ * a tabletop walks through a called runbook.
+ */
+export function modeRule(runState: RunState, { plan }: StepState): ModeRule {
+  const rule =
+    plan.block.modes?.[runState.mode] ??
+    (runState.mode === 'tabletop' && plan.block.kind !== 'call' ? 'simulate' : 'run');
+  if (typeof rule === 'object') return { do: 'run', instead: 'run' in rule ? [rule.run] : rule.pipe };
+  if (rule === 'simulate') return plan.block.kind === 'decide' ? { do: 'run', instead: null } : { do: 'simulate' };
+  return rule === 'run' ? { do: 'run', instead: null } : { do: 'skip' };
+}
+
+/** Names that are down and for which the step has another way; empty when its own way is open. */
+export function downWithAlternate(runState: RunState, step: StepState): readonly string[] {
+  return (step.plan.block.alternate?.when_dead ?? []).filter((name) => runState.dead.includes(name));
+}
+
+/** What the step needs to be up, by itself or by the check that it names, and is down; nothing when it goes another way. */
+export function findDownRequirements(runState: RunState, step: StepState): readonly string[] {
+  const { block, scope } = step.plan;
+  const rule = modeRule(runState, step);
+  if (downWithAlternate(runState, step).length > 0 || (rule.do === 'run' && rule.instead !== null)) return [];
+  const check = block.kind === 'check' && typeof block.check === 'string' ? block.check : null;
+  const ofCheck =
+    check === null
+      ? []
+      : (runbookOf(runState.plan, scope).checks.find(({ id }) => id === check)?.block.needs_alive ?? []);
+  return [...new Set([...(block.needs_alive ?? []), ...ofCheck])].filter((name) => runState.dead.includes(name));
+}
+
+/** Whether a step that stands in for another one is not needed, because that one's own way is open. */
+export function isUnneededFallback(runState: RunState, { plan }: StepState): boolean {
+  if (plan.standsInFor === null) return false;
+  const primary = runState.steps.get(plan.standsInFor);
+  return (
+    primary !== undefined &&
+    siblingPath(primary.plan, primary.plan.block.alternate?.step ?? '') === plan.path &&
+    downWithAlternate(runState, primary).length === 0
+  );
+}
+
+/** What injects that came do to a simulated step: of several the newest. */
+export function findSimulatedOutcome(
+  runState: RunState,
+  { plan }: StepState,
+): { outcome: 'ok' | 'fail' | 'unknown'; reason: string } {
+  const inject =
+    runState.exercise === null
+      ? undefined
+      : activeInjects(runState.exercise).findLast(
+          (one) =>
+            one.inject.outcome !== undefined &&
+            stepsAffectedBy(runState, one).some(({ id }) => injectTargetNames(plan).includes(id)),
+        )?.inject;
+  return inject?.outcome === undefined
+    ? { outcome: 'ok', reason: 'Simulated' }
+    : { outcome: inject.outcome, reason: `Inject: ${inject.title}` };
+}

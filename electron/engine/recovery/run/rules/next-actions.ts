@@ -1,0 +1,329 @@
+/**
+ * What happens by itself: pure. From the state of a run follow events that need nobody (a `when` that is false, a gate that
+ * now waits, a retry by rule, the end) and the effects that may start. The executor journals the one, starts the other, and
+ * asks again until nothing is left.
+ */
+import type { ExecutionPurpose, RunEventBody, RunEventOf } from '../../../../contract/run/events.ts';
+import {
+  type RunState,
+  type StepState,
+  approvalRequirement,
+  approvers,
+  requireStep,
+} from '../../../../contract/run/state.ts';
+import { attestationOf } from '../../../../contract/run/plan.ts';
+import { durationSeconds } from '../../../../contract/scalars.ts';
+import { isExerciseRunning } from '../../../../contract/tabletop/state.ts';
+import {
+  downWithAlternate,
+  findDownRequirements,
+  isUnneededFallback,
+  modeRule,
+  findSimulatedOutcome,
+} from './mode-rules.ts';
+import { isStepOver } from '../../../../contract/run/final-status.ts';
+import { hasAttendedLines, isLineRunning, goesByLines } from '../../../../contract/run/line-pace.ts';
+import { waitsInLine } from './line-gate.ts';
+import { emptyResult } from './common-events.ts';
+import type { ConditionResult } from './template-variables.ts';
+
+export interface StepEvaluator {
+  condition(step: StepState): ConditionResult;
+  /** Why a step may not run as it stands, whatever people say; null when it may. */
+  refusal(step: StepState): string | null;
+}
+
+export interface StepLaunch {
+  step: string;
+  purpose: ExecutionPurpose | 'call';
+  delayMs: number;
+}
+export interface NextActions {
+  events: RunEventBody[];
+  launch: StepLaunch[];
+}
+
+const NOTHING: NextActions = { events: [], launch: [] };
+
+/** Whether a step is over in a way that lets others go on. */
+export function unblocksDependents(step: StepState): boolean {
+  return step.state === 'succeeded' || step.state === 'skipped' || step.state === 'overridden' || step.bypassed;
+}
+
+export function findNextActions(runState: RunState, rules: StepEvaluator): NextActions {
+  if (runState.finished !== null) return NOTHING;
+  if (runState.aborted !== null && !runState.teardown) return afterAbort(runState);
+  if (runState.exercise?.ended != null) return markRestUnreached(runState, 'The exercise was ended before');
+  const steps = runState.order
+    .map((step) => nextActionsOfStep(runState, step, rules))
+    .filter((actions) => actions !== NOTHING);
+  const merged: NextActions = {
+    events: steps.flatMap(({ events }) => events),
+    launch: steps.flatMap(({ launch }) => launch),
+  };
+  return merged.events.length > 0 || merged.launch.length > 0 ? merged : atRest(runState);
+}
+
+/** What is under way is being ended; then the rest is passed over and the teardown begins. */
+function afterAbort(runState: RunState): NextActions {
+  if (runState.order.some(({ effect }) => effect !== null)) return NOTHING;
+  return markRestUnreached(runState, 'The run was aborted');
+}
+
+function markRestUnreached(runState: RunState, reason: string): NextActions {
+  const left = runState.order.filter(
+    (step) =>
+      !isStepOver(step) && step.state !== 'failed' && step.state !== 'unknown' && !isTeardownStep(runState, step),
+  );
+  if (left.length > 0)
+    return emit(
+      ...left.map((step): RunEventBody => ({ type: 'step.unreached', data: { step: step.plan.path, reason } })),
+    );
+  return tearDownOrFinish(runState, reason);
+}
+
+/** A teardown step waits for the end, in a rehearsal. */
+export function isTeardownStep(runState: RunState, { plan }: StepState): boolean {
+  return runState.mode === 'rehearsal' && plan.block.teardown === true;
+}
+
+function tearDownOrFinish(runState: RunState, reason: string): NextActions {
+  const some = runState.order.some((step) => isTeardownStep(runState, step) && !isStepOver(step));
+  return some && !runState.teardown ? emit({ type: 'run.teardown', data: { reason } }) : finishRun(runState);
+}
+
+function finishRun(runState: RunState): NextActions {
+  return emit({ type: 'run.finished', data: { state: runState.aborted === null ? 'succeeded' : 'aborted' } });
+}
+
+function nextActionsOfStep(runState: RunState, step: StepState, rules: StepEvaluator): NextActions {
+  if (isTeardownStep(runState, step) !== runState.teardown) return NOTHING;
+  if (step.effect !== null) return NOTHING;
+  if (step.undoing !== null) return launch(step, 'undo');
+  if (step.retrying !== null) return launch(step, 'work', step.retrying.delayMs);
+  if (step.state === 'failed') return retry(step);
+  if (step.state === 'running' && step.plan.block.kind === 'call') return closeCall(runState, step);
+  if (step.state !== 'pending') return NOTHING;
+  const unmade = unmadeCall(runState, step);
+  if (unmade !== null) return emit({ type: 'step.unreached', data: { step: step.plan.path, reason: unmade } });
+  return isReady(runState, step) ? startOrSkip(runState, step, rules) : NOTHING;
+}
+
+/** Why the call that a step belongs to is over without having been made; null when it may still be made, or was. */
+function unmadeCall(runState: RunState, { plan }: StepState): string | null {
+  const call = plan.parent === null ? null : requireStep(runState, plan.parent);
+  if (call === null || call.called !== null || !isStepOver(call)) return null;
+  if (call.state === 'skipped' || call.state === 'overridden')
+    return `The call ${call.plan.path} was ${call.state}: ${call.reason ?? ''}`;
+  return call.state === 'succeeded'
+    ? `The call ${call.plan.path} was done by hand`
+    : (call.reason ?? `The call ${call.plan.path} was not made`);
+}
+
+function launch(step: StepState, purpose: StepLaunch['purpose'], delayMs = 0): NextActions {
+  return { events: [], launch: [{ step: step.plan.path, purpose, delayMs }] };
+}
+
+function emit(...events: RunEventBody[]): NextActions {
+  return { events, launch: [] };
+}
+
+function waitFor({ plan }: StepState, what: RunEventOf<'step.waiting'>['data']['for']): NextActions {
+  return emit({ type: 'step.waiting', data: { step: plan.path, for: what } });
+}
+
+function skipStep({ plan }: StepState, rule: RunEventOf<'step.skipped'>['data']['rule'], reason: string): NextActions {
+  return emit({ type: 'step.skipped', data: { step: plan.path, rule, by: 'engine', reason } });
+}
+
+function retry(step: StepState): NextActions {
+  const rule = step.plan.block.on_fail;
+  if (!step.retryable || step.abandonedByGoto || step.automatic >= (rule?.retry ?? 0)) return NOTHING;
+  const delay_ms = rule?.delay === undefined ? 0 : durationSeconds(rule.delay) * 1000;
+  return emit({ type: 'step.retrying', data: { step: step.plan.path, attempt: step.attempts + 1, delay_ms } });
+}
+
+/** A call is over when every step of the called runbook is; its teardown comes with that of the whole run. */
+function closeCall(runState: RunState, step: StepState): NextActions {
+  const children = runState.order.filter(
+    (child) => child.plan.parent === step.plan.path && !isTeardownStep(runState, child),
+  );
+  if (!children.every(isStepOver)) return NOTHING;
+  if (step.plan.block.verify !== undefined) return launch(step, 'verify');
+  return emit({ type: 'step.result', data: emptyResult(step, step.attempts, 'work') });
+}
+
+function isReady(runState: RunState, { plan, jumpedTo }: StepState): boolean {
+  const call = plan.parent === null ? null : requireStep(runState, plan.parent);
+  // By the time of the teardown the call may be over, in whatever way; what it began has to be cleared up.
+  if (call !== null && (runState.teardown ? call.called === null : call.state !== 'running')) return false;
+  if (jumpedTo) return true;
+  const needs = plan.needs.map((need) => requireStep(runState, need));
+  if (!runState.teardown) return needs.every(unblocksDependents);
+  // In the teardown what could not be done before does not hold up the rest.
+  return needs
+    .filter((need) => isTeardownStep(runState, need))
+    .every((need) => isStepOver(need) || (runState.aborted !== null && need.state === 'failed'));
+}
+
+/** A step whose turn it is. */
+function startOrSkip(runState: RunState, step: StepState, rules: StepEvaluator): NextActions {
+  if (step.confirmed) return launch(step, 'verify');
+  const skip = whySkipped(runState, step);
+  if (skip !== null) return skipStep(step, skip.rule, skip.reason);
+  if (step.plan.block.when !== undefined && !step.jumpedTo && !step.released) {
+    const condition = rules.condition(step);
+    // What only one way of a decision makes was not made when nobody decided.
+    if ('problem' in condition && runState.teardown && condition.undecided)
+      return skipStep(step, 'when', `Not needed: nobody decided on ${step.plan.block.when}`);
+    if ('problem' in condition)
+      return emit({ type: 'step.halted', data: { step: step.plan.path, reason: condition.problem } });
+    if (!condition.value) return skipStep(step, 'when', `Not needed: the condition ${step.plan.block.when} is not met`);
+  }
+  const down = findDownRequirements(runState, step);
+  if (down.length > 0)
+    return emit({
+      type: 'step.waiting',
+      data: {
+        step: step.plan.path,
+        for: 'third-party',
+        detail: `It needs ${down.join(' and ')}, which ${down.length === 1 ? 'is' : 'are'} down`,
+        lacks: [...down],
+      },
+    });
+  if (modeRule(runState, step).do === 'simulate') return simulate(runState, step);
+  const refused = rules.refusal(step);
+  if (refused !== null) return emit({ type: 'step.halted', data: { step: step.plan.path, reason: refused } });
+  return gate(runState, step) ?? begin(runState, step);
+}
+
+function whySkipped(
+  runState: RunState,
+  step: StepState,
+): { rule: 'mode' | 'teardown' | 'alternate'; reason: string } | null {
+  const { block } = step.plan;
+  const rule = modeRule(runState, step);
+  if (block.teardown === true && runState.mode === 'live' && block.modes?.live !== 'run')
+    return { rule: 'teardown', reason: 'It only cleans up after a rehearsal' };
+  if (rule.do === 'skip') return { rule: 'mode', reason: `Not part of a ${runState.mode} run` };
+  if (isUnneededFallback(runState, step))
+    return {
+      rule: 'alternate',
+      reason: `Not needed: ${step.plan.standsInFor ?? 'the other step'} can be done as usual`,
+    };
+  const down = downWithAlternate(runState, step);
+  if (block.alternate?.step === undefined || down.length === 0) return null;
+  return { rule: 'alternate', reason: `${down.join(', ')} is down: step ${block.alternate.step} does it instead` };
+}
+
+function simulate(runState: RunState, step: StepState): NextActions {
+  if (needsApprovalAtTable(runState, step)) return waitFor(step, 'approval');
+  const passes = step.plan.block.kind === 'notify' ? goesByLines(runState) : isLineRunning(runState, step);
+  if ((runState.pace === 'step' || runState.exercise !== null) && !step.released && !passes)
+    return waitFor(step, 'start');
+  return emit({ type: 'step.simulated', data: { step: step.plan.path, ...findSimulatedOutcome(runState, step) } });
+}
+
+/** Where people sit at the table, one of them has to approve; an inject that decides the step goes before. */
+function needsApprovalAtTable(runState: RunState, step: StepState): boolean {
+  const wanted = approvalRequirement(step.plan);
+  return (
+    runState.exercise !== null &&
+    runState.exercise.people.size > 0 &&
+    wanted !== null &&
+    approvers(step).length < wanted.quorum &&
+    findSimulatedOutcome(runState, step).outcome === 'ok'
+  );
+}
+
+/** Approval and point of no return; null when the way is free. */
+function gate(runState: RunState, step: StepState): NextActions | null {
+  const wanted = approvalRequirement(step.plan);
+  if (wanted !== null && approvers(step).length < wanted.quorum) return waitFor(step, 'approval');
+  if (step.plan.block.point_of_no_return === true && wanted === null && !step.typed)
+    return waitFor(step, 'point-of-no-return');
+  return startsByHand(runState, step) && !step.released ? waitFor(step, 'start') : null;
+}
+
+/** Without lines, programs wait for a person's start; what only senses or asks begins by itself. */
+function startsByHand(runState: RunState, step: StepState): boolean {
+  const { block } = step.plan;
+  if (runState.pace !== 'step' || isByHand(runState, step)) return false;
+  if (hasAttendedLines(runState)) return waitsInLine(runState, step);
+  return block.kind === 'run' || (block.kind === 'secret' && block.run !== undefined);
+}
+
+function isByHand(runState: RunState, step: StepState): boolean {
+  return step.plan.block.alternate?.manual !== undefined && downWithAlternate(runState, step).length > 0;
+}
+
+function begin(runState: RunState, step: StepState): NextActions {
+  const { block } = step.plan;
+  if (isByHand(runState, step)) return waitFor(step, 'confirmation');
+  switch (block.kind) {
+    case 'decide':
+      return waitFor(step, 'decision');
+    case 'manual':
+      return waitFor(step, 'confirmation');
+    case 'notify':
+      return waitFor(step, 'message');
+    case 'check':
+      return attestationOf(runState.plan, step.plan) === null ? launch(step, 'work') : waitFor(step, 'attestation');
+    case 'call':
+      return launch(step, 'call');
+    case 'approve':
+      return NOTHING; // the quorum that opens its gate ends it
+    case 'run':
+    case 'secret':
+    case 'wait':
+      return launch(step, 'work');
+  }
+}
+
+/** Nothing runs by itself and nothing may start: either people are asked, or the end has come. */
+function atRest(runState: RunState): NextActions {
+  const over = closeRemainingSteps(runState);
+  // An exercise is over when its facilitator says so: answers are still scored, objectives rated.
+  return isExerciseRunning(runState.exercise) && over.events.some(({ type }) => type === 'run.finished')
+    ? NOTHING
+    : over;
+}
+
+function closeRemainingSteps(runState: RunState): NextActions {
+  const mine = runState.order.filter((step) => isTeardownStep(runState, step) === runState.teardown);
+  const busy = (step: StepState): boolean =>
+    step.effect !== null || step.state === 'waiting' || (step.state === 'running' && step.plan.block.kind !== 'call');
+  const needsDecision = (step: StepState): boolean =>
+    (step.state === 'failed' || step.state === 'unknown') &&
+    !step.abandonedByGoto &&
+    !(runState.aborted !== null && runState.teardown && step.state === 'failed');
+  if (
+    runState.order.some((step) => busy(step) || (needsDecision(step) && runState.aborted === null)) ||
+    mine.some(needsDecision)
+  )
+    return NOTHING;
+  const deferred = mine.filter(({ state }) => state === 'deferred');
+  if (deferred.length > 0)
+    return emit(
+      ...deferred.map((step): RunEventBody => ({
+        type: 'step.waiting',
+        data: { step: step.plan.path, for: 'answer', detail: step.reason ?? '' },
+      })),
+    );
+  const unreached = mine.filter(({ state }) => state === 'pending');
+  if (unreached.length > 0)
+    return emit(
+      ...unreached.map((step): RunEventBody => ({
+        type: 'step.unreached',
+        data: { step: step.plan.path, reason: whyUnreached(runState, step) },
+      })),
+    );
+  return tearDownOrFinish(runState, 'The steps are over');
+}
+
+function whyUnreached(runState: RunState, { plan }: StepState): string {
+  const missing = plan.needs.map((need) => requireStep(runState, need)).filter((need) => !unblocksDependents(need));
+  return missing.length === 0
+    ? 'It was not reached'
+    : `It needs ${missing.map((need) => need.plan.path).join(', ')}, which did not succeed`;
+}

@@ -1,0 +1,68 @@
+/** Commands about notifications: whom they reached, and by which channel. */
+import type { RunState, StepState } from '../../../../contract/run/state.ts';
+import { viewChannels, skippedChannels } from '../../../../contract/run/audiences.ts';
+import type { Audience } from '../../../../contract/runbook.ts';
+import { type ResolvedCommand, notAsked } from './resolved-command.ts';
+import { type CommandDecision, accept, reject } from '../../../../contract/run/command-decision.ts';
+
+export function recordStepNotification(
+  runState: RunState,
+  step: StepState,
+  command: Extract<ResolvedCommand, { do: 'sent' }>,
+  by: string,
+): CommandDecision {
+  const { path, block } = step.plan;
+  if (step.waitingFor !== 'message' || block.kind !== 'notify') return notAsked(step, 'a message');
+  return accept({
+    type: 'comms.sent',
+    data: {
+      step: path,
+      audience: block.audience,
+      channel: command.channel,
+      reached: command.reached,
+      text: command.text,
+      by,
+      unattended: command.unattended,
+      ...skippedChannelsField(runState, block.audience, command.channel),
+    },
+  });
+}
+
+/** What stands before the channel that was used and is down is said with it. */
+function skippedChannelsField(runState: RunState, id: string, channel: string): { passed_over?: string[] } {
+  const audience = audienceOf(runState, id);
+  const over = audience === undefined ? [] : skippedChannels(viewChannels(runState, audience), channel);
+  return over.length === 0 ? {} : { passed_over: over };
+}
+
+/** An audience of the run's runbook, or of one that it calls. */
+function audienceOf({ plan: { snapshot } }: RunState, id: string): Audience | undefined {
+  return [snapshot.root, ...Object.values(snapshot.calls)]
+    .flatMap(({ runbook }) => runbook.audiences)
+    .find((audience) => audience.id === id);
+}
+
+export function recordNotification(
+  runState: RunState,
+  { audience, channel, reached, text, unattended }: Extract<ResolvedCommand, { do: 'tell' }>,
+  by: string,
+): CommandDecision {
+  if (audienceOf(runState, audience) === undefined) return reject(`This run has no audience "${audience}".`);
+  if (reached.trim() === '') return reject('Write who was contacted. If nobody answered, try the next channel.');
+  return accept({
+    type: 'comms.told',
+    data: { audience, channel, reached, text, by, unattended, ...skippedChannelsField(runState, audience, channel) },
+  });
+}
+
+export function recordFailedContact(
+  runState: RunState,
+  { audience, channel, whom }: Extract<ResolvedCommand, { do: 'not-reached' }>,
+  by: string,
+): CommandDecision {
+  const known = audienceOf(runState, audience);
+  if (known === undefined) return reject(`This run has no audience "${audience}".`);
+  if (!viewChannels(runState, known).some(({ name }) => name === channel))
+    return reject(`The audience "${audience}" has no channel ${channel}.`);
+  return accept({ type: 'comms.tried', data: { audience, channel, whom, by } });
+}

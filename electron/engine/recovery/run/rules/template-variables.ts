@@ -1,0 +1,148 @@
+/** The names that a step's templates and conditions can use, and their values. */
+import { EngineError } from '../../../../contract/errors.ts';
+import { type RunState, type StepState, valuesInScope } from '../../../../contract/run/state.ts';
+import { runbookOf } from '../../../../contract/run/plan.ts';
+import type { RunbookSnapshot } from '../../../../contract/run/snapshot.ts';
+import { paramsEscapingRehearsal, rehearsalRefusalReason } from '../../../runbooks/format/rules/step-rules.ts';
+import { evaluateExpression, valueTypes } from '../../../runbooks/format/expression.ts';
+import { withColumnNames } from '../../../runbooks/format/table-rows.ts';
+import { fillTemplate, type TemplatePlace } from '../../../runbooks/format/template.ts';
+import { containsMask } from '../../../base/secrets/create-redactor.ts';
+
+export interface BuiltInVariables {
+  run_dir: string;
+  data_dir: string;
+  blackstart: string;
+}
+
+/** Values by name, with the names that came from a tool's output. */
+export interface TemplateVariables {
+  values: Record<string, string>;
+  captures: ReadonlySet<string>;
+}
+
+export function findFrozenRunbook(runState: RunState, scope: string): RunbookSnapshot {
+  const frozen = scope === '' ? runState.plan.snapshot.root : runState.plan.snapshot.calls[scope];
+  if (frozen === undefined) throw new Error(`the frozen run has no runbook for the call ${scope}`);
+  return frozen;
+}
+
+/** @throws EngineError `refused` when a param still needs a scratch resource that is not there */
+export function templateVariables(runState: RunState, scope: string, builtIns: BuiltInVariables): TemplateVariables {
+  const frozen = findFrozenRunbook(runState, scope);
+  const own = { ...builtIns, runbook_dir: frozen.folder, ...scratchNames(runState) };
+  const named = valuesInScope(runState, scope);
+  const open = Object.fromEntries(frozen.open.flatMap((name) => fillOpen(name, named[name], own)));
+  const captures = new Set(
+    runState.order.filter(({ plan }) => plan.scope === scope).flatMap((step) => Object.keys(step.captures)),
+  );
+  const known = Object.fromEntries(Object.entries(named).filter(([name]) => !frozen.open.includes(name)));
+  return { values: { ...own, ...known, ...open }, captures };
+}
+
+/** A param that waits for a scratch resource has no value yet; using it says so. */
+function fillOpen(name: string, text: string | undefined, own: Readonly<Record<string, string>>): [string, string][] {
+  if (text === undefined) return [];
+  try {
+    return [[name, fillTemplate(text, own, { in: 'text' })]];
+  } catch {
+    return [];
+  }
+}
+
+/** Names of scratch resources that are gone, and params that were filled with them: to be shown, never to be used. */
+export function pastScratchVariables(runState: RunState, scope: string): Record<string, string> {
+  return { ...scratchNames(runState, true), ...scratchParams(runState, scope, true) };
+}
+
+/** The params that were waiting for a scratch resource, as far as it is there. */
+function scratchParams(runState: RunState, scope: string, isGoneToo: boolean): Record<string, string> {
+  const own = scratchNames(runState, isGoneToo);
+  const named = valuesInScope(runState, scope);
+  return Object.fromEntries(
+    findFrozenRunbook(runState, scope).open.flatMap((name) => fillOpen(name, named[name], own)),
+  );
+}
+
+function scratchNames(runState: RunState, isGoneToo = false): Record<string, string> {
+  return Object.fromEntries(
+    [...runState.scratch]
+      .filter(([, { gone }]) => isGoneToo || !gone)
+      .flatMap(([name, { values }]) =>
+        Object.entries(values).map(([field, value]) => [`scratch.${name}.${field}`, value]),
+      ),
+  );
+}
+
+/**
+ * @param extra values of `secret_file:NAME`
+ * @throws EngineError `refused` when a name has no value or a value cannot go there
+ */
+export function fillWithVariables(
+  text: string,
+  names: TemplateVariables,
+  place: TemplatePlace,
+  extra: Readonly<Record<string, string>> = {},
+): string {
+  const filled = fillTemplate(text, { ...names.values, ...extra }, { in: place, captures: names.captures });
+  if ((place === 'argv' || place === 'env') && containsMask(filled)) {
+    throw new EngineError('refused', `"${text}" would be filled with a captured text in which a secret was masked.`, {
+      hint: 'Masks are never handed to tools; let the tool read the secret from a file.',
+    });
+  }
+  return filled;
+}
+
+/** Human text: what has no value yet stays as it is written. */
+export function fillForDisplay(text: string, names: TemplateVariables): string {
+  return withColumnNames(text).replace(/\{\{(\{\{|[a-z][a-z0-9_.]*\}\})/gu, (whole, inner: string) =>
+    inner === '{{' ? '{{' : (names.values[inner.slice(0, -2)] ?? whole),
+  );
+}
+
+/** The value of a step's `when`, or why it has none; `undecided` when a decision was never taken. */
+export type ConditionResult = { value: boolean } | { problem: string; undecided: boolean };
+
+export function evaluateCondition(
+  runState: RunState,
+  step: StepState,
+  assumed: Readonly<Record<string, string>> = {},
+): ConditionResult {
+  const text = step.plan.block.when ?? 'true';
+  const result = evaluateExpression(text, valueTypes(runbookOf(runState.plan, step.plan.scope)), {
+    ...valuesInScope(runState, step.plan.scope),
+    ...scratchParams(runState, step.plan.scope, false),
+    ...assumed,
+  });
+  switch (result.kind) {
+    case 'value':
+      return { value: result.value };
+    case 'unset':
+      return {
+        problem: `The condition "${text}" cannot be judged: ${result.name} has no value.`,
+        undecided: runbookOf(runState.plan, step.plan.scope).steps.some(
+          ({ block }) => block.kind === 'decide' && block.as === result.name,
+        ),
+      };
+    case 'fault':
+      return { problem: `The condition "${text}" cannot be judged: ${result.message}.`, undecided: false };
+  }
+}
+
+/** No drill touches production by omission: the linter's rule, asked again when it counts. */
+export function drillRefusal(runState: RunState, { plan }: StepState): string | null {
+  if (runState.mode !== 'rehearsal') return null;
+  const { steps, front } = runbookOf(runState.plan, plan.scope);
+  const step = steps.find(({ id }) => id === plan.block.id);
+  if (step === undefined) return null;
+  const misaimed =
+    plan.block.kind === 'call'
+      ? paramsEscapingRehearsal(plan.block, front.params, runbookOf(runState.plan, plan.path).front.params)
+      : [];
+  if (misaimed.length > 0)
+    return `A rehearsal would do this for real: ${misaimed.join(', ')} would take the place of what ${plan.block.id} calls for rehearsals. It needs a parameter with a rehearsal value.`;
+  const why = rehearsalRefusalReason(step, front.params);
+  return why === null
+    ? null
+    : `A rehearsal would do this for real: ${why}. It needs rehearsal values, or modes: {rehearsal: {run: …}}, simulate or skip.`;
+}

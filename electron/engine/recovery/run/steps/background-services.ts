@@ -1,0 +1,93 @@
+/** Background services of a run: a rehearsal stops them at its end, a live run leaves them to the people whose service they are. */
+import { type StepState, requireStep } from '../../../../contract/run/state.ts';
+import { findSurvivors, killSurvivors } from '../../../base/tool/find-survivors.ts';
+import type { RunContext, BackgroundService } from './run-context.ts';
+import { fillArgv, findStepSecrets, secretFilePlaceholders } from './programs.ts';
+import { runHelper } from './run-helper.ts';
+import { messageOf } from '../../../../contract/errors.ts';
+
+const STOP_MS = 30_000;
+
+/** Asks each to stop as its step says, then ends what is left of it. */
+export async function stopServices(
+  context: RunContext,
+  services: ReadonlyMap<string, BackgroundService>,
+): Promise<void> {
+  for (const [path, service] of services) {
+    const step = requireStep(context.runState, path);
+    if (step.service === 'running' && goesOn(context, step)) {
+      await leaveRunning(context, step, service);
+      continue;
+    }
+    if (step.service !== 'running') {
+      await service.stop();
+      continue;
+    }
+    await context.record(() => [
+      { type: 'step.service', data: { step: path, state: 'stopping', detail: 'The run is over or left' } },
+    ]);
+    const detail = await askToStop(context, step);
+    await service.stop();
+    await context.record(() => [{ type: 'step.service', data: { step: path, state: 'stopped', detail } }]);
+  }
+}
+
+/** What a recovery brought back is not taken down with it, unless the runbook says that it only served the run. */
+function goesOn({ runState }: RunContext, { plan: { block } }: StepState): boolean {
+  return (
+    runState.mode === 'live' &&
+    block.kind === 'run' &&
+    block.background !== undefined &&
+    block.background.ends_with_run !== true
+  );
+}
+
+async function leaveRunning(context: RunContext, step: StepState, service: BackgroundService): Promise<void> {
+  const { block, path, scope } = step.plan;
+  const pids = findSurvivors({ processes: [], marker: `${context.id}/${path}/` })
+    .slice(0, 20)
+    .map(({ pid }) => pid);
+  const stop =
+    block.kind === 'run' && block.background !== undefined
+      ? fillArgv(
+          block.background.stop,
+          context.templateVariables(scope),
+          secretFilePlaceholders(findStepSecrets(block, [block.background.stop]), context.secrets),
+        ).map((text) => context.redactor().text(text))
+      : [];
+  await context.record(() => [
+    {
+      type: 'step.service',
+      data: { step: path, state: 'running', detail: 'It goes on without the run', left: { pids, stop } },
+    },
+  ]);
+  await service.detach();
+}
+
+async function askToStop(context: RunContext, step: StepState): Promise<string> {
+  const { block, scope } = step.plan;
+  if (block.kind !== 'run' || block.background === undefined) return 'Its processes were ended';
+  try {
+    const argv = fillArgv(block.background.stop, context.templateVariables(scope), {});
+    const outcome = await runHelper(context, {
+      argv,
+      cwd: context.runDir,
+      env: context.toolEnvironment(scope),
+      marker: `${context.id}/${step.plan.path}/stop`,
+      timeoutMs: STOP_MS,
+    });
+    return outcome.ok
+      ? 'Stopped as its step says'
+      : `Its stop command did not work: ${outcome.reason ?? 'no reason given'}`;
+  } catch (thrown) {
+    return `Its stop command could not be run: ${messageOf(thrown)}`;
+  }
+}
+
+/** A service that outlived the process which started it: it is left running, and ended with the run. */
+export function adoptService(context: RunContext, step: string): BackgroundService | null {
+  const find = (): ReturnType<typeof findSurvivors> =>
+    findSurvivors({ processes: [], marker: `${context.id}/${step}/` });
+  if (find().length === 0) return null;
+  return { stop: async () => void (await killSurvivors(find)), detach: async () => undefined };
+}

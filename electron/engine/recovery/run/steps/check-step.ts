@@ -1,0 +1,167 @@
+/** A `check` step: a readiness probe in the middle of a run. */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { Probe } from '../../../../contract/check.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+import { runbookOf } from '../../../../contract/run/plan.ts';
+import type { AssertionResult } from '../../../../contract/assertion.ts';
+import { BackupEvidence, type ProbeResult } from '../../../../contract/readiness.ts';
+import type { ObservedFault } from '../../../../contract/suspect.ts';
+import type { StepState } from '../../../../contract/run/state.ts';
+import { parseCapturedValue } from '../../../base/assertion/capture.ts';
+import { recordProofOfRun } from '../../../escrow/register/record-proof-of-run.ts';
+import { viewEscrowKey } from '../../../escrow/register/register.ts';
+import { readPinnedTools } from '../../../runbooks/kit/pins.ts';
+import { pickAwsVariables } from '../../../proof/readiness/readiness.ts';
+import { probeOf, runProbe } from '../../../proof/readiness/run-probe.ts';
+import { fillAroundSecretFiles, secretFilesIn } from '../../../runbooks/format/template.ts';
+import { type StepExecution, type RunContext, processMarker } from './run-context.ts';
+import { fillWithVariables, findFrozenRunbook } from '../rules/template-variables.ts';
+import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
+import { isSecretMissing } from './obtain-secrets.ts';
+import { verifyWithoutOutput } from './verify-without-output.ts';
+import { resolveIn, findAssertionSecrets } from './programs.ts';
+import { recordIntent } from './program-step.ts';
+import { describeFailures, createFinalEvents, createJudgedResult } from './step-result.ts';
+
+export async function executeCheckStep(context: RunContext, execution: StepExecution): Promise<void> {
+  const { step, signal } = execution;
+  const probe = filledProbe(context, step);
+  const wanted = [
+    ...secretNames(probe),
+    ...credentialSecret(context, step, probe),
+    ...findAssertionSecrets(step.plan.block),
+  ];
+  if (await isSecretMissing(context, step, wanted)) return;
+  const attempt = step.attempts + 1;
+  await recordIntent(context, execution, { attempt, purpose: 'work', shown: [], what: `probes: ${probe.kind}` });
+  const begun = context.clock.uptime();
+  const probed = await runProbe(probe, contextOf(context, step, attempt, signal));
+  recordProofOfRun(context.journal, context.id, probe, probed);
+  const ok = probed.outcome === 'pass' || probed.outcome === 'warn';
+  const results: AssertionResult[] = [
+    { ok, title: 'The check passes', expected: 'passed', actual: probed.summary.slice(0, 1000) },
+  ];
+  if (ok)
+    results.push(...(await verifyWithoutOutput(context, step, step.plan.block.verify ?? [], { attempt, signal })));
+  const reason = ok ? describeFailures(results) : probed.summary.slice(0, 2000);
+  const tookMs = context.clock.uptime() - begun;
+  await context.record(() => {
+    const data = createJudgedResult(context, execution, 'work', { attempt, results, reason, tookMs });
+    return createFinalEvents(context, execution, {
+      ...data,
+      output: evidenceOf(context, probed),
+      captures: data.ok ? capturesOf(probe, probed) : {},
+      ...faultOf(probed),
+    });
+  });
+}
+
+function faultOf({ outcome, evidence, summary }: ProbeResult): { fault?: ObservedFault } {
+  const read = BackupEvidence.safeParse(evidence);
+  return outcome !== 'fail' || !read.success || read.data.fault === undefined
+    ? {}
+    : { fault: { kind: read.data.fault, words: summary.slice(0, 500) } };
+}
+
+/** What the queries of a backup's proof captured, read as the types that they say. */
+function capturesOf(probe: Probe, { evidence }: ProbeResult): Record<string, string> {
+  if (probe.kind !== 'backup') return {};
+  const texts = Texts.safeParse(evidence['captures']);
+  if (!texts.success) return {};
+  const wanted = (probe.assert ?? []).flatMap(({ capture }) => capture ?? []);
+  return Object.fromEntries(
+    wanted.flatMap(({ name, type }) => {
+      const read = parseCapturedValue(texts.data[name] ?? '', type);
+      return 'problem' in read ? [] : [[name, read.text.slice(0, 4000)]];
+    }),
+  );
+}
+
+const Texts = z.record(z.string(), z.string());
+
+/** The whole evidence is the step's output: a sentence is enough for the screen, not for an auditor. */
+function evidenceOf(context: RunContext, { evidence }: ProbeResult): { sha256: string; size: number } | null {
+  if (Object.keys(evidence).length === 0) return null;
+  const { sha256, size } = context.journal.blobs.put(
+    Buffer.from(context.redactor().text(`${JSON.stringify(evidence, null, 2)}\n`)),
+  );
+  return { sha256, size };
+}
+
+function filledProbe(context: RunContext, step: StepState): Probe {
+  const { block, scope, path } = step.plan;
+  if (block.kind !== 'check') throw new Error(`${path} is not a check`);
+  const names = context.templateVariables(scope);
+  return Probe.parse(
+    fillNestedTemplates(namedProbe(context, step), (written) =>
+      fillAroundSecretFiles(written, (text) => fillWithVariables(text, names, 'text')),
+    ),
+  );
+}
+
+function namedProbe(context: RunContext, { plan: { block, scope } }: StepState): Probe {
+  if (block.kind !== 'check') throw new Error('not a check');
+  if (typeof block.check !== 'string') return block.check;
+  const id = block.check;
+  const check = runbookOf(context.runState.plan, scope).checks.find((known) => known.id === id);
+  if (check === undefined)
+    throw new EngineError('not-found', `The runbook has no check "${id}".`, {
+      hint: 'Correct the name of the check in the runbook.',
+    });
+  return probeOf(check.block);
+}
+
+/** Every `secret: NAME` and every `{{secret_file:NAME}}` in a probe. */
+function secretNames(value: unknown): string[] {
+  if (typeof value === 'string') return secretFilesIn(value);
+  if (Array.isArray(value)) return value.flatMap(secretNames);
+  if (typeof value !== 'object' || value === null) return [];
+  return [
+    ...new Set(
+      Object.entries(value).flatMap(([name, item]) =>
+        name === 'secret' && typeof item === 'string' ? [item] : secretNames(item),
+      ),
+    ),
+  ];
+}
+
+/** `credentials` of an object store may name a secret, or a profile or file, which is none of ours. */
+function credentialSecret(context: RunContext, step: StepState, probe: Probe): string[] {
+  if ((probe.kind !== 'backup' && probe.kind !== 's3-object') || probe.credentials === undefined) return [];
+  const name = probe.credentials.replace(/^secret:/u, '');
+  return name in (runbookOf(context.runState.plan, step.plan.scope).front.secrets ?? {}) ? [name] : [];
+}
+
+function contextOf(
+  context: RunContext,
+  step: StepState,
+  attempt: number,
+  signal: AbortSignal,
+): Parameters<typeof runProbe>[1] {
+  const scratchDir = join(context.dataDir, 'scratch');
+  mkdirSync(scratchDir, { recursive: true, mode: 0o700 });
+  const { folder } = findFrozenRunbook(context.runState, step.plan.scope);
+  const env = context.toolEnvironment(step.plan.scope);
+  const { outage_at } = context.runState.created;
+  return {
+    clock: context.clock,
+    ...(outage_at === null ? {} : { outageMs: Date.parse(outage_at) }),
+    runTool: context.runTool,
+    secrets: context.secrets,
+    redactor: context.redactor(),
+    dataDir: context.dataDir,
+    scratchDir,
+    resolve: (path) => resolveIn(folder, path),
+    env,
+    nodePath: context.nodePath,
+    marker: processMarker(context.id, step.plan.path, attempt),
+    progress: () => {},
+    signal,
+    pinned: readPinnedTools(context.journal),
+    escrow: (key) => viewEscrowKey(context.journal, key, context.clock.now()),
+    credentialsEnv: { ...pickAwsVariables(context.processEnv), ...env },
+    keychain: context.keychain,
+  };
+}

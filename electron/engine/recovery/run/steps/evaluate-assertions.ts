@@ -1,0 +1,189 @@
+/** What must hold after a step, what has to come true before it goes on, and what is taken from its output. */
+import {
+  type Assertion,
+  type AssertionResult,
+  type WaitUntil,
+  Assertion as AssertionSchema,
+  needsStepOutput,
+} from '../../../../contract/assertion.ts';
+import type { StepState } from '../../../../contract/run/state.ts';
+import { durationSeconds } from '../../../../contract/scalars.ts';
+import type { Capture } from '../../../../contract/step.ts';
+import { captureValue } from '../../../base/assertion/capture.ts';
+import { describeAssertion } from '../../../../contract/describe-assertion.ts';
+import { judgeAssertion, judgeAssertions, type AssertionContext } from '../../../base/assertion/judge.ts';
+import type { CapturedText } from '../../../base/tool/tool.ts';
+import { type RunContext, processMarker } from './run-context.ts';
+import { type TemplateVariables, fillWithVariables, findFrozenRunbook } from '../rules/template-variables.ts';
+import { fillArgv } from './programs.ts';
+import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
+import { withColumnNames } from '../../../runbooks/format/table-rows.ts';
+import { runHelper } from './run-helper.ts';
+
+/** With what the programs of assertions and polls are run. */
+export interface ExecutionEnvironment {
+  env: Readonly<Record<string, string>>;
+  cwd: string;
+  /** Paths by `secret_file:NAME`. */
+  files: Readonly<Record<string, string>>;
+  attempt: number;
+  signal: AbortSignal;
+}
+
+const SILENCE: CapturedText = { text: '', truncated: false };
+/** Captures go into an event, so they are short; a large output is a file. */
+const CAPTURE_BYTES = 4_000;
+/** The same for what could not be judged. */
+const OPEN_ITEMS = 10;
+const OPEN_CHARACTERS = 200;
+/** One poll may not use up the whole time that a condition has. */
+const HELPER_MS = 10 * 60_000;
+
+export function failedAssertions(results: readonly AssertionResult[]): AssertionResult[] {
+  return results.filter(({ ok }) => !ok);
+}
+
+/** What must hold, parted: a step that a person did has no output of its own to judge, and `open` says so in words. */
+export function separateAssertions(
+  context: RunContext,
+  step: StepState,
+): { judgeable: readonly Assertion[]; open: string[] } {
+  const all = step.plan.block.verify ?? [];
+  if (step.byHand === null || step.pasted !== null) return { judgeable: all, open: [] };
+  const names = context.templateVariables(step.plan.scope);
+  const open = all.filter(needsStepOutput).map((assertion) =>
+    context
+      .redactor()
+      .text(describeAssertion(filled(assertion, names, {})))
+      .slice(0, OPEN_CHARACTERS),
+  );
+  return {
+    judgeable: all.filter((assertion) => !needsStepOutput(assertion)),
+    open: open.length > OPEN_ITEMS ? [...open.slice(0, OPEN_ITEMS), `and ${open.length - OPEN_ITEMS} more`] : open,
+  };
+}
+
+/** @param given.stdout of the step's own program; null where it has none */
+export async function evaluateAssertions(
+  context: RunContext,
+  step: StepState,
+  assertions: readonly Assertion[],
+  given: ExecutionEnvironment & { stdout: CapturedText | null; stderr: CapturedText | null },
+): Promise<AssertionResult[]> {
+  if (assertions.length === 0) return [];
+  const names = context.templateVariables(step.plan.scope);
+  return judgeAssertions(
+    assertions.map((assertion) => filled(assertion, names, given.files)),
+    contextOf(context, step, given),
+  );
+}
+
+function filled(assertion: Assertion, names: TemplateVariables, files: Readonly<Record<string, string>>): Assertion {
+  const argv = 'run' in assertion ? { run: fillArgv(assertion.run, names, files) } : {};
+  return AssertionSchema.parse({ ...fillObject(assertion, names), ...argv });
+}
+
+function fillObject(assertion: Assertion, names: TemplateVariables): Record<string, unknown> {
+  return Object.fromEntries(
+    Object.entries(assertion).map(([name, value]) => [
+      name,
+      name === 'run' || name === 'json'
+        ? value
+        : fillNestedTemplates(value, (text) => fillWithVariables(withColumnNames(text), names, 'expected')),
+    ]),
+  );
+}
+
+function contextOf(
+  context: RunContext,
+  step: StepState,
+  given: ExecutionEnvironment & { stdout: CapturedText | null; stderr: CapturedText | null },
+  timeoutMs = HELPER_MS,
+): AssertionContext {
+  const { timeout } = step.plan.block;
+  return {
+    stdout: given.stdout ?? SILENCE,
+    stderr: given.stderr ?? SILENCE,
+    folder: findFrozenRunbook(context.runState, step.plan.scope).folder,
+    clock: context.clock,
+    redactor: context.redactor(),
+    run: (argv) =>
+      runHelper(context, {
+        argv,
+        cwd: given.cwd,
+        env: given.env,
+        marker: processMarker(context.id, step.plan.path, given.attempt),
+        signal: given.signal,
+        timeoutMs: timeout === undefined ? timeoutMs : Math.min(timeoutMs, durationSeconds(timeout) * 1000),
+      }),
+  };
+}
+
+export interface PollResult {
+  ok: boolean;
+  /** The last look. */
+  results: AssertionResult[];
+  reason: string;
+}
+
+/**
+ * Looks every so often until the condition holds or the time is up.
+ * @param early says when looking on is pointless, and why
+ */
+export async function pollUntil(
+  context: RunContext,
+  step: StepState,
+  wait: WaitUntil,
+  given: ExecutionEnvironment,
+  early: () => string | null = () => null,
+): Promise<PollResult> {
+  const end = context.clock.uptime() + durationSeconds(wait.within) * 1000;
+  const every = durationSeconds(wait.every) * 1000;
+  const assertion = filled(
+    { run: wait.run, ...(wait.expect === undefined ? {} : { expect: wait.expect }) },
+    context.templateVariables(step.plan.scope),
+    given.files,
+  );
+  for (;;) {
+    const left = end - context.clock.uptime();
+    const result = await judgeAssertion(
+      assertion,
+      contextOf(context, step, { ...given, stdout: null, stderr: null }, Math.max(1, Math.min(left, HELPER_MS))),
+    );
+    if (result.ok) return { ok: true, results: [result], reason: '' };
+    const why = early() ?? (given.signal.aborted ? 'It was stopped.' : null);
+    if (why !== null) return { ok: false, results: [result], reason: why };
+    if (context.clock.uptime() + every > end)
+      return {
+        ok: false,
+        results: [result],
+        reason: `Not within ${wait.within}: expected ${result.expected}, found ${result.actual}`,
+      };
+    await context.clock.sleep(every, given.signal);
+  }
+}
+
+export interface CapturedValues {
+  values: Record<string, string>;
+  problem: string | null;
+}
+
+export async function captureValues(
+  wanted: Readonly<Record<string, Capture>>,
+  stdout: CapturedText,
+): Promise<CapturedValues> {
+  const values: Record<string, string> = {};
+  for (const [name, spec] of Object.entries(wanted)) {
+    const result = await captureValue(stdout, spec);
+    if ('problem' in result)
+      return { values: {}, problem: `${name} could not be taken from the output: ${result.problem}` };
+    values[name] = result.text;
+    const size = Buffer.byteLength(JSON.stringify(values));
+    if (size > CAPTURE_BYTES)
+      return {
+        values: {},
+        problem: `With ${name}, what is captured would be ${size} bytes long; a step may capture ${CAPTURE_BYTES}.`,
+      };
+  }
+  return { values, problem: null };
+}

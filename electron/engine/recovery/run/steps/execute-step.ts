@@ -1,0 +1,198 @@
+/** Executes one effect of a step from its intent to its result. What throws here fails the step with the reason. */
+import { EngineError } from '../../../../contract/errors.ts';
+import type { AssertionResult, WaitUntil } from '../../../../contract/assertion.ts';
+import type { ExecutionPurpose } from '../../../../contract/run/events.ts';
+import { runbookOf } from '../../../../contract/run/plan.ts';
+import { durationSeconds } from '../../../../contract/scalars.ts';
+import { type StepExecution, type RunContext, processMarker } from './run-context.ts';
+import { verifyWithoutOutput } from './verify-without-output.ts';
+import { verifyPastedOutput } from './verify-pasted-output.ts';
+import { separateAssertions, pollUntil, type PollResult } from './evaluate-assertions.ts';
+import { fillWithVariables, fillForDisplay, findFrozenRunbook } from '../rules/template-variables.ts';
+import { writeSecretFiles } from './secret-files.ts';
+import { fillArgv, findStepSecrets, findAssertionSecrets, showStages } from './programs.ts';
+import { isSecretMissing } from './obtain-secrets.ts';
+import { storeOutput } from './run-helper.ts';
+import { executeCheckStep } from './check-step.ts';
+import { executeSecretStep } from './secret-step.ts';
+import { executeTableStep, rowStepsOf, underRowName } from './table-step.ts';
+import { executeServiceStep } from './service-step.ts';
+import { findRunningCopy, executeProgramStep, recordIntent } from './program-step.ts';
+import { describeFailures, createResult, createJudgedResult } from './step-result.ts';
+
+export async function executeStep(
+  context: RunContext,
+  execution: StepExecution,
+  purpose: ExecutionPurpose | 'call',
+): Promise<void> {
+  switch (purpose) {
+    case 'call':
+      return executeCallStep(context, execution);
+    case 'work':
+      return executeByKind(context, execution);
+    case 'verify':
+      return verifyStep(context, execution);
+    case 'undo':
+      return undoStep(context, execution);
+  }
+}
+
+async function executeByKind(context: RunContext, execution: StepExecution): Promise<void> {
+  const { block, path } = execution.step.plan;
+  switch (block.kind) {
+    case 'run': {
+      if (await isSecretMissing(context, execution.step)) return;
+      if (block.for_each !== undefined) return executeTableStep(context, execution);
+      return block.background === undefined
+        ? executeProgramStep(context, execution)
+        : executeServiceStep(context, execution);
+    }
+    case 'secret':
+      return executeSecretStep(context, execution);
+    case 'check':
+      return executeCheckStep(context, execution);
+    case 'wait':
+      return executeWaitStep(context, execution);
+    case 'manual':
+    case 'decide':
+    case 'approve':
+    case 'notify':
+    case 'call':
+      throw new Error(`${path} is a ${block.kind} step; it has no work of its own`);
+    default:
+      return block satisfies never;
+  }
+}
+
+/** Its params are filled in the caller's names and frozen; the steps of the called runbook follow. */
+async function executeCallStep(context: RunContext, { step }: StepExecution): Promise<void> {
+  const { block, path, scope } = step.plan;
+  if (block.kind !== 'call') throw new Error(`${path} calls nothing`);
+  const names = context.templateVariables(scope);
+  // at the table nothing was captured, and nothing uses the value but people who read it
+  const given = Object.fromEntries(
+    Object.entries(block.params ?? {}).map(([name, text]) => [
+      name,
+      context.runState.mode === 'tabletop' ? fillForDisplay(text, names) : fillWithVariables(text, names, 'text'),
+    ]),
+  );
+  const called = runbookOf(context.runState.plan, path);
+  const defaults = findFrozenRunbook(context.runState, path).params;
+  const missing = Object.entries(called.front.params ?? {}).filter(
+    ([name, param]) => param.required === true && given[name] === undefined && defaults[name] === undefined,
+  );
+  if (missing.length > 0)
+    throw new EngineError('refused', `${called.front.id} needs ${missing.map(([name]) => name).join(', ')}.`, {
+      hint: `Give it under params of step ${path}.`,
+    });
+  await context.record(() => [{ type: 'step.called', data: { step: path, params: { ...defaults, ...given } } }]);
+}
+
+/** `wait`: time passes, or a condition comes true. */
+async function executeWaitStep(context: RunContext, execution: StepExecution): Promise<void> {
+  const { step, signal } = execution;
+  const { block } = step.plan;
+  if (block.kind !== 'wait') return;
+  if (await isSecretMissing(context, execution.step)) return;
+  const attempt = step.attempts + 1;
+  const what = block.for === undefined ? 'waits for a condition' : `waits ${block.for}`;
+  const shown = showStages(context, step, block.wait_until === undefined ? [] : [block.wait_until.run]);
+  await recordIntent(context, execution, { attempt, purpose: 'work', shown, what });
+  const begun = context.clock.uptime();
+  if (block.for !== undefined) await context.clock.sleep(durationSeconds(block.for) * 1000, signal);
+  const waited =
+    block.wait_until === undefined || signal.aborted
+      ? null
+      : await pollWithSecrets(context, execution, block.wait_until, attempt);
+  const results: AssertionResult[] = [...(waited?.results ?? [])];
+  if (waited === null || waited.ok)
+    results.push(...(await verifyWithoutOutput(context, step, block.verify ?? [], { attempt, signal })));
+  const reason = signal.aborted
+    ? 'It was stopped.'
+    : ((waited !== null && !waited.ok ? waited.reason : null) ?? describeFailures(results));
+  const tookMs = context.clock.uptime() - begun;
+  await context.record(() => [
+    { type: 'step.result', data: createJudgedResult(context, execution, 'work', { attempt, results, reason, tookMs }) },
+  ]);
+}
+
+/** Files of secrets live as long as the looking does. */
+async function pollWithSecrets(
+  context: RunContext,
+  { step, signal }: StepExecution,
+  wait: WaitUntil,
+  attempt: number,
+): Promise<PollResult> {
+  const files = writeSecretFiles(context, findStepSecrets(step.plan.block, []));
+  try {
+    return await pollUntil(context, step, wait, {
+      env: context.toolEnvironment(step.plan.scope),
+      cwd: context.runDir,
+      files: files.paths,
+      attempt,
+      signal,
+    });
+  } finally {
+    files.remove();
+  }
+}
+
+/** What must hold after a person did their part, in the environment of the step. */
+async function verifyStep(context: RunContext, execution: StepExecution): Promise<void> {
+  const { step, signal } = execution;
+  const { block } = step.plan;
+  const { judgeable, open } = separateAssertions(context, step);
+  if (await isSecretMissing(context, step, judgeable.length === 0 ? [] : findAssertionSecrets(block))) return;
+  const attempt = Math.max(1, step.attempts);
+  await recordIntent(context, execution, { attempt, purpose: 'verify', shown: [], what: 'checks what must hold' });
+  if (step.pasted !== null) return verifyPastedOutput(context, execution, step.pasted, attempt);
+  const begun = context.clock.uptime();
+  const rows = rowStepsOf(step, context.templateVariables(step.plan.scope));
+  const results = rows.length === 0 ? await verifyWithoutOutput(context, step, judgeable, { attempt, signal }) : [];
+  for (const row of rows) {
+    const ofRow = separateAssertions(context, row.step).judgeable;
+    results.push(...underRowName(row.name, await verifyWithoutOutput(context, row.step, ofRow, { attempt, signal })));
+  }
+  const tookMs = context.clock.uptime() - begun;
+  const reason = signal.aborted ? 'It was stopped.' : describeFailures(results);
+  const data = createJudgedResult(context, execution, 'verify', { attempt, results, reason, tookMs });
+  await context.record(() => [
+    { type: 'step.result', data: { ...data, ...(open.length === 0 ? {} : { unjudged: open }) } },
+  ]);
+}
+
+/** Takes a step back with the program that it names. */
+async function undoStep(context: RunContext, execution: StepExecution): Promise<void> {
+  const { step, signal } = execution;
+  const { block, path, scope } = step.plan;
+  if (block.undo === undefined) return;
+  const copy = findRunningCopy(context, path);
+  if (copy !== null) return context.record(() => [copy]);
+  const names = context.templateVariables(scope);
+  const wanted = findStepSecrets(block, []);
+  const shown = showStages(context, step, [block.undo.run]);
+  const files = writeSecretFiles(context, wanted);
+  try {
+    const argv = fillArgv(block.undo.run, names, files.paths);
+    const attempt = Math.max(1, step.attempts);
+    const env = context.toolEnvironment(scope);
+    await recordIntent(context, execution, { attempt, purpose: 'undo', shown, stages: [argv], env });
+    const marker = processMarker(context.id, path, attempt);
+    const outcome = await context.runTool({
+      stages: [argv],
+      cwd: context.runDir,
+      env,
+      marker,
+      okExitCodes: [0],
+      redactor: context.redactor(),
+      output: storeOutput(context, path),
+      signal,
+      onSpawn: ({ stage, pid, startTime }) =>
+        context.append([{ type: 'step.process', data: { step: path, attempt, stage, pid, start_time: startTime } }]),
+      ...(block.timeout === undefined ? {} : { timeoutMs: durationSeconds(block.timeout) * 1000 }),
+    });
+    await context.record(() => [{ type: 'step.result', data: createResult(outcome, step, attempt, 'undo') }]);
+  } finally {
+    files.remove();
+  }
+}

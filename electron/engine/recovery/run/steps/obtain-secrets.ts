@@ -1,0 +1,125 @@
+/** Secrets that a step needs: from the sources that the runbook names, in order; only a person can give what is left. */
+import { EngineError } from '../../../../contract/errors.ts';
+import type { SecretSource, SecretSpec } from '../../../../contract/front-matter.ts';
+import type { StepState } from '../../../../contract/run/state.ts';
+import { runbookOf } from '../../../../contract/run/plan.ts';
+import { storeSecret, obtainSecret } from '../../../record/credentials/obtain-secret.ts';
+import type { EscrowKeyRequest } from '../../../record/credentials/escrow-access.ts';
+import type { SecretHandle } from '../../../base/secrets/secret.ts';
+import type { RunContext } from './run-context.ts';
+import { fillWithVariables, findFrozenRunbook } from '../rules/template-variables.ts';
+import { findStepSecrets, selectPrograms } from './programs.ts';
+
+/** Source of a secret that a person typed. */
+export const TYPED_BY_PERSON = 'prompt';
+
+/** A secret that the front matter does not describe can only be asked for. */
+const PROMPT_ONLY: SecretSpec = { sources: ['prompt'] };
+
+export function findSecretSpec(context: RunContext, { plan }: StepState, name: string): SecretSpec {
+  return runbookOf(context.runState.plan, plan.scope).front.secrets?.[name] ?? PROMPT_ONLY;
+}
+
+/**
+ * Gets the secrets from their sources.
+ * @param options.recordSource whether to journal what came from a source; a `secret` step does that itself
+ * @returns true when only a person can give one of them: the step then waits for it
+ * @throws EngineError `bad` for a value with another fingerprint, `refused` for one that is too short
+ */
+export async function isSecretMissing(
+  context: RunContext,
+  step: StepState,
+  names = findStepSecrets(step.plan.block, selectPrograms(context.runState, step).stages),
+  options: { recordSource: boolean } = { recordSource: true },
+): Promise<boolean> {
+  for (const name of new Set(names)) {
+    if (context.secrets.get(name) !== null) continue;
+    const obtained = await obtainSecret(name, filledSpec(context, step, findSecretSpec(context, step, name)), {
+      store: context.secrets,
+      dead: context.runState.dead,
+      keychain: context.keychain,
+      processEnv: context.processEnv,
+      folder: findFrozenRunbook(context.runState, step.plan.scope).folder,
+      ...(context.escrow === null ? {} : { escrow: { access: context.escrow, wish: escrowRequestOf(context, step) } }),
+    });
+    context.secretsChanged();
+    if (obtained.kind === 'missing') {
+      await context.record(() => [
+        { type: 'step.waiting', data: { step: step.plan.path, for: 'secret', detail: name } },
+      ]);
+      return true;
+    }
+    const { source, length } = obtained.secret;
+    if (options.recordSource)
+      await context.record(() => [
+        { type: 'step.secret', data: { step: step.plan.path, name, source, length, fingerprint: null } },
+      ]);
+  }
+  return false;
+}
+
+/** A drill stops at a bad share, so that it is found out; a recovery goes on with the good ones. */
+function escrowRequestOf(context: RunContext, step: StepState): Omit<EscrowKeyRequest, 'secret'> {
+  return {
+    for: `run ${context.id}, step ${step.plan.path}`,
+    run: context.id,
+    mode: context.runState.mode === 'live' ? 'live' : 'drill',
+  };
+}
+
+/**
+ * The key of a secret's escrow, from the files of shares that a person names.
+ * @throws EngineError `refused` for a secret that has no escrow; as `EscrowAccess` for the shares
+ */
+export async function obtainFromShares(
+  context: RunContext,
+  step: StepState,
+  name: string,
+  shares: { files: readonly string[]; passphrase?: Uint8Array | undefined },
+): Promise<{ bytes: Uint8Array; source: string }> {
+  const [key] = findSecretSpec(context, step, name).sources.flatMap((source) =>
+    source !== 'prompt' && 'escrow' in source ? [source.escrow] : [],
+  );
+  if (context.escrow === null || key === undefined)
+    throw new EngineError('refused', `Secret ${name} is not escrowed; it cannot be rebuilt from shares.`, {
+      hint: 'Give the value itself. In the runbook, this secret has no `escrow` source.',
+    });
+  const answer = await context.escrow.obtain(key, {
+    ...escrowRequestOf(context, step),
+    secret: name,
+    files: shares.files,
+    ...(shares.passphrase === undefined ? {} : { passphrase: shares.passphrase }),
+  });
+  if (answer.kind === 'absent')
+    throw new EngineError('refused', `The escrow ${key} did not give the key: ${answer.why}.`, {
+      hint: 'Ask for more shares, or give the key as a file.',
+    });
+  return answer;
+}
+
+function filledSpec(context: RunContext, step: StepState, spec: SecretSpec): SecretSpec {
+  const names = context.templateVariables(step.plan.scope);
+  return {
+    ...spec,
+    sources: spec.sources.map((source): SecretSource =>
+      source !== 'prompt' && 'file' in source
+        ? { ...source, file: fillWithVariables(source.file, names, 'path') }
+        : source,
+    ),
+  };
+}
+
+/** Takes a value over as a person or a program gave it. EngineError as `isSecretMissing`. */
+export function storeGivenSecret(
+  context: RunContext,
+  step: StepState,
+  name: string,
+  bytes: Uint8Array,
+  source: string,
+): SecretHandle {
+  try {
+    return storeSecret(name, findSecretSpec(context, step, name), bytes, source, context.secrets);
+  } finally {
+    context.secretsChanged();
+  }
+}

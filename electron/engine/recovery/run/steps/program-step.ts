@@ -1,0 +1,302 @@
+/** Runs the programs of a `run` step, and of a `secret` step that has one: intent, effect, judgement, result. */
+import { createHash } from 'node:crypto';
+import { readFileSync, statSync } from 'node:fs';
+import type { AssertionResult } from '../../../../contract/assertion.ts';
+import type { RunEventOf, ExecutionPurpose, RunEventBody } from '../../../../contract/run/events.ts';
+import { toEnvelope } from '../../../../contract/errors.ts';
+import { requireStep, type StepState } from '../../../../contract/run/state.ts';
+import { durationSeconds } from '../../../../contract/scalars.ts';
+import type { OutputSink, ToolInput, ToolOutcome } from '../../../base/tool/tool.ts';
+import { findProgram } from '../../../base/tool/find-program.ts';
+import type { Redactor } from '../../../base/secrets/redactor.ts';
+import { findSurvivors } from '../../../base/tool/find-survivors.ts';
+import { type StepExecution, type RunContext, processMarker } from './run-context.ts';
+import { captureValues, failedAssertions, evaluateAssertions, pollUntil } from './evaluate-assertions.ts';
+import { diagnoseBackupFault } from '../rules/backup-fault.ts';
+import { fillCwd, fillEnv, fillStages, fillStdin, findStepSecrets, selectPrograms, showStages } from './programs.ts';
+import { writeSecretFiles, type SecretFiles } from './secret-files.ts';
+import { storeOutput } from './run-helper.ts';
+import { watchSilence } from './watch-silence.ts';
+import {
+  HASH_BYTES,
+  INLINE_BYTES,
+  createResult,
+  lastOutputLines,
+  storeAssertions,
+  describeFailures,
+  createFinalEvents,
+} from './step-result.ts';
+import type { ResultData } from '../rules/common-events.ts';
+
+/** Everything that a program is started with. Made before the intent, so that a mistake in it is no attempt. */
+export interface PreparedProgram {
+  stages: string[][];
+  shown: string[][];
+  env: Record<string, string>;
+  cwd: string;
+  stdin: ToolInput | undefined;
+  alternate: boolean;
+  files: SecretFiles;
+}
+const TTY = { columns: 120, rows: 32 };
+
+/** @throws EngineError when the step's texts cannot be filled; nothing has been tried then */
+export function prepareProgram(context: RunContext, { step }: StepExecution): PreparedProgram {
+  const { block } = step.plan;
+  if (block.kind !== 'run' && block.kind !== 'secret') throw new Error(`${step.plan.path} has no program`);
+  const written = selectPrograms(context.runState, step);
+  const names = context.templateVariables(step.plan.scope);
+  const wanted = findStepSecrets(block, written.stages);
+  const cwd = fillCwd(context.runState, step, names, context.runDir);
+  const shown = showStages(context, step, written.stages);
+  const files = writeSecretFiles(context, wanted);
+  try {
+    const env = { ...context.toolEnvironment(step.plan.scope), ...fillEnv(block, names, files.paths, context.secrets) };
+    return {
+      stages: fillStages(written.stages, names, files.paths),
+      shown,
+      env,
+      cwd,
+      stdin: fillStdin(block, names, context.runDir, context.secrets),
+      alternate: written.alternate,
+      files,
+    };
+  } catch (thrown) {
+    files.remove();
+    throw thrown;
+  }
+}
+
+/**
+ * A copy that still lives, or null. The marker finds it whatever became of its parent; a step that was never intended
+ * cannot have one, as every start is journaled before it happens.
+ */
+export function findRunningCopy(context: RunContext, step: string): RunEventOf<'step.halted'> | null {
+  if (requireStep(context.runState, step).attempts === 0) return null;
+  const left = findSurvivors({ processes: [], marker: `${context.id}/${step}/` }).slice(0, 100);
+  if (left.length === 0) return null;
+  const reason = `An earlier attempt of this step is still running (pid ${left.map(({ pid }) => pid).join(', ')}). Stop it or wait for it, then try again`;
+  return {
+    type: 'step.halted',
+    data: { step, reason, survivors: left.map(({ pid, marker }) => ({ pid, what: marker ?? 'started by it' })) },
+  };
+}
+
+interface Intent {
+  attempt: number;
+  purpose: ExecutionPurpose;
+  shown: string[][];
+  what?: string;
+  env?: Record<string, string>;
+  cwd?: string;
+  alternate?: boolean;
+  stages?: string[][];
+}
+
+/** Durable when it resolves; only then may the effect begin. */
+export function recordIntent(context: RunContext, { step, signal }: StepExecution, intent: Intent): Promise<void> {
+  return context.record(() => [createIntentEvent(context, step, intent)], signal);
+}
+
+function createIntentEvent(context: RunContext, step: StepState, given: Intent): RunEventBody {
+  const text = JSON.stringify(given.shown);
+  const isShort = Buffer.byteLength(text) <= INLINE_BYTES;
+  return {
+    type: 'step.intent',
+    data: {
+      step: step.plan.path,
+      attempt: given.attempt,
+      purpose: given.purpose,
+      argv: isShort && given.shown.length > 0 ? given.shown : null,
+      commands: isShort ? null : context.journal.blobs.put(Buffer.from(text)),
+      what: (given.what ?? given.shown.map(([name = '']) => name).join(' | ')).slice(0, 500),
+      tools: (given.stages ?? []).map(([name = '']) => identify(name, given.env ?? {}, given.cwd ?? context.runDir)),
+      alternate: given.alternate ?? false,
+      marker: processMarker(context.id, step.plan.path, given.attempt),
+    },
+  };
+}
+
+const hashed = new Map<string, string>();
+
+/** Path and digest of a tool; the digest is kept for as long as size and time of the file stay the same. */
+function identify(
+  name: string,
+  env: Readonly<Record<string, string>>,
+  cwd: string,
+): { program: string | null; sha256: string | null } {
+  const found = findProgram(name, env, cwd);
+  if ('problem' in found) return { program: null, sha256: null };
+  const { size, mtimeMs, ino } = statSync(found.path);
+  if (size > HASH_BYTES) return { program: found.path, sha256: null };
+  const key = `${found.path} ${ino} ${size} ${mtimeMs}`;
+  const sha256 = hashed.get(key) ?? createHash('sha256').update(readFileSync(found.path)).digest('hex');
+  hashed.set(key, sha256);
+  return { program: found.path, sha256 };
+}
+
+/** One try at a step's programs: its intent is durable. */
+export interface Attempt {
+  number: number;
+  prepared: PreparedProgram;
+}
+
+/**
+ * Begins an attempt: nothing of an earlier one lives, everything it needs is there, and its intent is durable.
+ * @returns null when a living copy stands in the way, which is recorded then; the caller removes `prepared.files`
+ */
+export async function beginAttempt(context: RunContext, execution: StepExecution): Promise<Attempt | null> {
+  const copy = findRunningCopy(context, execution.step.plan.path);
+  if (copy !== null) {
+    await context.record(() => [copy]);
+    return null;
+  }
+  const prepared = prepareProgram(context, execution);
+  try {
+    const number = execution.step.attempts + 1;
+    await recordIntent(context, execution, { attempt: number, purpose: 'work', ...prepared });
+    return { number, prepared };
+  } catch (thrown) {
+    prepared.files.remove();
+    throw thrown;
+  }
+}
+
+/** Runs the step's programs once; appends intent and result. */
+export async function executeProgramStep(context: RunContext, execution: StepExecution): Promise<void> {
+  const attempt = await beginAttempt(context, execution);
+  if (attempt === null) return;
+  try {
+    const outcome = await runPreparedProgram(context, execution, attempt);
+    const { data, results } = await judgeProgram(context, execution, attempt, outcome);
+    await context.record(() =>
+      createFinalEvents(context, execution, { ...data, ...storeAssertions(context, results) }),
+    );
+  } finally {
+    attempt.prepared.files.remove();
+  }
+}
+
+export interface ProgramOptions {
+  sink?: OutputSink;
+  /** Bytes that the step has printed before this program. */
+  offset?: number;
+  timeoutMs?: number;
+  signal?: AbortSignal;
+  letGo?: AbortSignal;
+  redactor?: Redactor;
+}
+
+export async function runPreparedProgram(
+  context: RunContext,
+  { step, signal }: StepExecution,
+  { prepared, number: attempt }: Attempt,
+  choices: ProgramOptions = {},
+): Promise<ToolOutcome> {
+  const { block, path } = step.plan;
+  const sink = choices.sink ?? storeOutput(context, path);
+  const silence = watchSilence(context, step);
+  const unrecorded = new AbortController(); // what the journal cannot be told of must not go on
+  const refuse = (thrown: unknown): void => {
+    context.fault(thrown);
+    unrecorded.abort(thrown);
+  };
+  let offset = choices.offset ?? 0;
+  const timeout =
+    choices.timeoutMs ?? (block.timeout === undefined ? undefined : durationSeconds(block.timeout) * 1000);
+  try {
+    const outcome = await context.runTool({
+      stages: prepared.stages,
+      cwd: prepared.cwd,
+      env: prepared.env,
+      marker: processMarker(context.id, path, attempt),
+      okExitCodes: ('ok_exit_codes' in block ? block.ok_exit_codes : undefined) ?? [0],
+      redactor: choices.redactor ?? context.redactor(),
+      output: sink,
+      signal: AbortSignal.any([choices.signal ?? signal, unrecorded.signal]),
+      ...(prepared.stdin === undefined ? {} : { stdin: prepared.stdin }),
+      ...(block.kind === 'run' && block.tty === true && !prepared.alternate ? { tty: TTY } : {}),
+      ...(timeout === undefined ? {} : { timeoutMs: timeout }),
+      ...(choices.letGo === undefined ? {} : { letGo: choices.letGo }),
+      onSpawn: ({ stage, pid, startTime, type }) => {
+        context.enqueueEvent(
+          { type: 'step.process', data: { step: path, attempt, stage, pid, start_time: startTime } },
+          refuse,
+        );
+        if (type !== undefined) context.setTerminalInput(path, type);
+      },
+      onOutput: (bytes) => {
+        silence.noteOutput();
+        if (block.kind !== 'secret') context.publishOutput(path, offset, bytes);
+        offset += bytes.length;
+      },
+    });
+    return unrecorded.signal.aborted
+      ? {
+          ...outcome,
+          ok: false,
+          reason: `Stopped, since its start could not be recorded: ${toEnvelope(unrecorded.signal.reason).message}`,
+        }
+      : outcome;
+  } finally {
+    silence.end();
+    context.setTerminalInput(path, null);
+  }
+}
+
+/** `wait_until`, then `verify`, then `capture`, on what the programs printed. */
+export async function judgeProgram(
+  context: RunContext,
+  execution: StepExecution,
+  { prepared, number: attempt }: Attempt,
+  outcome: ToolOutcome,
+): Promise<{ data: ResultData; results: AssertionResult[] }> {
+  const { step, signal } = execution;
+  const { block } = step.plan;
+  const result = createResult(outcome, step, attempt, 'work');
+  if (!outcome.ok || block.kind !== 'run')
+    return { data: { ...result, ...faultIn(prepared, outcome, outcome.reason) }, results: [] };
+  const given = { env: prepared.env, cwd: prepared.cwd, files: prepared.files.paths, attempt, signal };
+  const begun = context.clock.uptime();
+  const waited = block.wait_until === undefined ? null : await pollUntil(context, step, block.wait_until, given);
+  const results: AssertionResult[] = waited === null ? [] : waited.results;
+  if (waited === null || waited.ok)
+    results.push(
+      ...(await evaluateAssertions(context, step, block.verify ?? [], {
+        ...given,
+        stdout: outcome.stdout,
+        stderr: outcome.stderr,
+      })),
+    );
+  const captured =
+    failedAssertions(results).length > 0
+      ? { values: {}, problem: null }
+      : await captureValues(block.capture ?? {}, outcome.stdout);
+  const reason = signal.aborted
+    ? 'It was stopped.'
+    : ((waited !== null && !waited.ok ? waited.reason : null) ?? describeFailures(results) ?? captured.problem);
+  const duration_ms = result.duration_ms + Math.max(0, Math.round(context.clock.uptime() - begun));
+  return {
+    results,
+    data: {
+      ...result,
+      ...(reason === null || outcome.stderr.text === '' ? {} : lastOutputLines(outcome)),
+      ok: reason === null,
+      how: signal.aborted ? 'killed' : result.how,
+      reason,
+      captures: captured.values,
+      duration_ms,
+      ...faultIn(prepared, outcome, reason),
+    },
+  };
+}
+
+function faultIn(
+  { shown }: PreparedProgram,
+  { ok, how, stdout, stderr }: ToolOutcome,
+  reason: string | null,
+): Pick<ResultData, 'fault'> {
+  if (reason === null || how !== 'exited') return {};
+  const fault = diagnoseBackupFault(shown, [stderr.text, stdout.text], { endedWell: ok, reason });
+  return fault === null ? {} : { fault };
+}

@@ -1,0 +1,102 @@
+/** A `secret` step: a value comes into a memory handle, from its sources, from a program's output, or from a person. */
+import { EngineError } from '../../../../contract/errors.ts';
+import { createRedactor } from '../../../base/secrets/create-redactor.ts';
+import { secretFingerprint } from '../../../base/secrets/fingerprint.ts';
+import type { SecretHandle } from '../../../base/secrets/secret.ts';
+import type { StepExecution, RunContext } from './run-context.ts';
+import { verifyWithoutOutput } from './verify-without-output.ts';
+import { storeGivenSecret, findSecretSpec, isSecretMissing } from './obtain-secrets.ts';
+import { discardOutput } from './run-helper.ts';
+import { beginAttempt, runPreparedProgram } from './program-step.ts';
+import { describeFailures, createResult, storeAssertions } from './step-result.ts';
+
+export async function executeSecretStep(context: RunContext, execution: StepExecution): Promise<void> {
+  const { step } = execution;
+  const { block, path } = step.plan;
+  if (block.kind !== 'secret') throw new Error(`${path} obtains no secret`);
+  if (await isSecretMissing(context, step)) return;
+  if (block.run !== undefined) return fromProgram(context, execution, block.secret);
+  if (await isSecretMissing(context, step, [block.secret], { recordSource: false })) return;
+  const handle = context.secrets.get(block.secret);
+  if (handle === null) throw new EngineError('internal', `The secret ${block.secret} was there and is gone.`);
+  await context.record(() => [
+    {
+      type: 'step.secret',
+      data: {
+        step: path,
+        name: block.secret,
+        source: handle.source,
+        length: handle.length,
+        fingerprint: fingerprintOf(context, execution, handle),
+      },
+    },
+  ]);
+}
+
+/** Only of generated keys: of a password, a fingerprint would be an oracle. */
+function fingerprintOf(context: RunContext, { step }: StepExecution, handle: SecretHandle): string | null {
+  return findSecretSpec(context, step, handle.name).fingerprint === undefined ? null : secretFingerprint(handle);
+}
+
+/** What the program prints goes into the handle and nowhere else: it is neither shown nor stored. */
+async function fromProgram(context: RunContext, execution: StepExecution, name: string): Promise<void> {
+  const { step, signal } = execution;
+  const { path } = step.plan;
+  const attempt = await beginAttempt(context, execution);
+  if (attempt === null) return;
+  const { prepared } = attempt;
+  try {
+    const outcome = await runPreparedProgram(context, execution, attempt, {
+      sink: discardOutput(),
+      redactor: createRedactor([]),
+    });
+    const problem = outcome.ok ? storePrintedSecret(context, execution, name, outcome.stdout) : null;
+    const { said: _said, ...ended } = createResult(outcome, step, attempt.number, 'work'); // what such a program prints may be the secret
+    const result = { ...ended, output: null };
+    if (!outcome.ok || problem !== null || signal.aborted) {
+      return await context.record(() => [
+        { type: 'step.result', data: { ...result, ok: false, reason: problem ?? outcome.reason } },
+      ]);
+    }
+    const handle = context.secrets.get(name);
+    const results = await verifyWithoutOutput(context, step, step.plan.block.verify ?? [], {
+      attempt: attempt.number,
+      signal,
+    });
+    const reason = signal.aborted ? 'It was stopped.' : describeFailures(results);
+    await context.record(() => [
+      {
+        type: 'step.secret',
+        data: {
+          step: path,
+          name,
+          source: `program ${prepared.shown[0]?.[0] ?? ''}`,
+          length: handle?.length ?? 0,
+          fingerprint: handle === null ? null : fingerprintOf(context, execution, handle),
+        },
+      },
+      { type: 'step.result', data: { ...result, ok: reason === null, reason, ...storeAssertions(context, results) } },
+    ]);
+  } finally {
+    prepared.files.remove();
+  }
+}
+
+/** Why the output is no secret; null when it is kept. */
+function storePrintedSecret(
+  context: RunContext,
+  { step }: StepExecution,
+  name: string,
+  stdout: { text: string; truncated: boolean },
+): string | null {
+  if (stdout.truncated) return 'It printed far more than a secret.';
+  if (stdout.text.includes('\uFFFD')) return 'It printed bytes that are no text; let it print them as base64.';
+  try {
+    const bytes = Buffer.from(stdout.text, 'utf8');
+    storeGivenSecret(context, step, name, bytes, 'program');
+    return null;
+  } catch (thrown) {
+    if (thrown instanceof EngineError) return thrown.message;
+    throw thrown;
+  }
+}

@@ -1,0 +1,118 @@
+/** A `run` step with `background`: the program goes on beside the run; the step is over when what must hold holds. */
+import type { AssertionResult } from '../../../../contract/assertion.ts';
+import type { ToolOutcome } from '../../../base/tool/tool.ts';
+import type { StepExecution, RunContext } from './run-context.ts';
+import { evaluateAssertions, pollUntil } from './evaluate-assertions.ts';
+import { type Attempt, beginAttempt, runPreparedProgram } from './program-step.ts';
+import { describeFailures, createFinalEvents, createResult, storeAssertions } from './step-result.ts';
+import { emptyResult } from '../rules/common-events.ts';
+
+export async function executeServiceStep(context: RunContext, execution: StepExecution): Promise<void> {
+  const { step } = execution;
+  const { path } = step.plan;
+  const attempt = await beginAttempt(context, execution);
+  if (attempt === null) return;
+  const stop = new AbortController();
+  const release = new AbortController();
+  const ended = startService(context, execution, attempt, { stop: stop.signal, letGo: release.signal });
+  const reason = await waitUntilUp(context, execution, attempt, ended.early);
+  if (reason.text !== null) {
+    stop.abort();
+    const outcome = await ended.outcome;
+    return context.record(() =>
+      createFinalEvents(context, execution, {
+        ...createResult(outcome, step, attempt.number, 'work'),
+        ok: false,
+        how: execution.signal.aborted ? 'killed' : 'judged',
+        reason: reason.text,
+        ...storeAssertions(context, reason.results),
+      }),
+    );
+  }
+  context.registerService(path, {
+    stop: async () => {
+      stop.abort();
+      await ended.outcome;
+    },
+    detach: async () => {
+      release.abort();
+      await ended.outcome;
+    },
+  });
+  await context.record(() => [
+    { type: 'step.service', data: { step: path, state: 'running', detail: 'It goes on beside the run' } },
+    {
+      type: 'step.result',
+      data: { ...emptyResult(step, attempt.number, 'work'), ...storeAssertions(context, reason.results) },
+    },
+  ]);
+  void ended.outcome
+    .then(async (outcome) =>
+      recordUnexpectedEnd(context, execution, outcome, AbortSignal.any([stop.signal, release.signal])),
+    )
+    .catch((thrown: unknown) => context.fault(thrown));
+}
+
+interface StartedService {
+  outcome: Promise<ToolOutcome>;
+  /** Why the program ended before its time; null while it goes on, or when it ended well (it put itself into the background). */
+  early(): string | null;
+}
+
+function startService(
+  context: RunContext,
+  execution: StepExecution,
+  attempt: Attempt,
+  { stop, letGo }: { stop: AbortSignal; letGo: AbortSignal },
+): StartedService {
+  let early: string | null = null;
+  const outcome = runPreparedProgram(context, execution, attempt, { signal: stop, letGo })
+    .then((ended) => {
+      if (!ended.ok) early = ended.reason ?? 'It ended at once.';
+      return ended;
+    })
+    .finally(() => attempt.prepared.files.remove());
+  return { outcome, early: () => early };
+}
+
+/** Its condition, then its assertions; at the least it must not have ended when it was started. */
+async function waitUntilUp(
+  context: RunContext,
+  execution: StepExecution,
+  { prepared, number: attempt }: Attempt,
+  early: () => string | null,
+): Promise<{ text: string | null; results: AssertionResult[] }> {
+  const { step, signal } = execution;
+  const { block } = step.plan;
+  if (block.kind !== 'run') return { text: null, results: [] };
+  const given = { env: prepared.env, cwd: prepared.cwd, files: prepared.files.paths, attempt, signal };
+  if (block.wait_until === undefined) await context.clock.sleep(SETTLE_MS, signal);
+  const waited = block.wait_until === undefined ? null : await pollUntil(context, step, block.wait_until, given, early);
+  const results = [...(waited?.results ?? [])];
+  if (early() === null && (waited === null || waited.ok))
+    results.push(
+      ...(await evaluateAssertions(context, step, block.verify ?? [], { ...given, stdout: null, stderr: null })),
+    );
+  return {
+    text: signal.aborted
+      ? 'It was stopped.'
+      : (early() ?? (waited !== null && !waited.ok ? waited.reason : null) ?? describeFailures(results)),
+    results,
+  };
+}
+
+/** A program that cannot start says so within this time; a service with more to prove has a `wait_until`. */
+const SETTLE_MS = 250;
+
+async function recordUnexpectedEnd(
+  context: RunContext,
+  { step }: StepExecution,
+  outcome: ToolOutcome,
+  asked: AbortSignal,
+): Promise<void> {
+  if (asked.aborted || outcome.ok) return; // ended or let go by us, or it put itself into the background
+  if (step.service === 'running')
+    await context.record(() => [
+      { type: 'step.service', data: { step: step.plan.path, state: 'died', detail: outcome.reason ?? 'it ended' } },
+    ]);
+}

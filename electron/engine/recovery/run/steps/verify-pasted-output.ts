@@ -1,0 +1,47 @@
+/** What a step's program printed on another machine, pasted by a person: judged as if it had run here. */
+import type { AssertionResult } from '../../../../contract/assertion.ts';
+import type { PastedOutput } from '../../../../contract/run/events.ts';
+import { normalizeLines } from '../../../base/files/decode-text.ts';
+import { normalizeSpaces } from '../../../base/files/plain-characters.ts';
+import type { CapturedText } from '../../../base/tool/tool.ts';
+import type { StepExecution, RunContext } from './run-context.ts';
+import { verifyWithoutOutput } from './verify-without-output.ts';
+import { captureValues, failedAssertions, type CapturedValues } from './evaluate-assertions.ts';
+import { describeFailures, createFinalEvents, storeAssertions, createJudgedResult } from './step-result.ts';
+
+/** What was pasted counts as standard output, without the line ends and no-break spaces that another system or a chat put in. The exit status first, then what must hold, then what is captured. */
+export async function verifyPastedOutput(
+  context: RunContext,
+  execution: StepExecution,
+  { output, exit_code }: PastedOutput,
+  attempt: number,
+): Promise<void> {
+  const { step, signal } = execution;
+  const { block } = step.plan;
+  const begun = context.clock.uptime();
+  const good = block.kind === 'run' ? (block.ok_exit_codes ?? [0]) : [0];
+  const stdout: CapturedText = {
+    text: normalizeSpaces(normalizeLines(Buffer.from(context.journal.blobs.read(output.sha256)).toString('utf8'))),
+    truncated: false,
+  };
+  const ended = good.includes(exit_code) ? null : `it ended with exit ${exit_code} on the other machine`;
+  const results: readonly AssertionResult[] =
+    ended === null ? await verifyWithoutOutput(context, step, block.verify ?? [], { attempt, signal, stdout }) : [];
+  const captured: CapturedValues =
+    ended !== null || failedAssertions(results).length > 0
+      ? { values: {}, problem: null }
+      : await captureValues(block.capture ?? {}, stdout);
+  const reason = signal.aborted ? 'It was stopped.' : (ended ?? describeFailures(results) ?? captured.problem);
+  const tookMs = context.clock.uptime() - begun;
+  const data = createJudgedResult(context, execution, 'verify', { attempt, results, reason, tookMs });
+  await context.record(() =>
+    createFinalEvents(context, execution, {
+      ...data,
+      ok: reason === null,
+      exit_codes: [exit_code],
+      output,
+      captures: captured.values,
+      ...storeAssertions(context, results),
+    }),
+  );
+}

@@ -1,0 +1,32 @@
+/** What must hold after a step that has no output of its own: a check, a wait, a person's part. */
+import type { Assertion, AssertionResult } from '../../../../contract/assertion.ts';
+import type { StepState } from '../../../../contract/run/state.ts';
+import type { CapturedText } from '../../../base/tool/tool.ts';
+import { writeSecretFiles } from './secret-files.ts';
+import type { RunContext } from './run-context.ts';
+import { evaluateAssertions } from './evaluate-assertions.ts';
+import { fillCwd, fillEnv, findAssertionSecrets } from './programs.ts';
+
+/** Judged in the environment of the step, on what its program printed elsewhere where that was pasted. Its secrets are available: the caller has asked for them. */
+export async function verifyWithoutOutput(
+  context: RunContext,
+  step: StepState,
+  assertions: readonly Assertion[],
+  { attempt, signal, stdout = null }: { attempt: number; signal: AbortSignal; stdout?: CapturedText | null },
+): Promise<AssertionResult[]> {
+  if (assertions.length === 0) return [];
+  const files = writeSecretFiles(context, findAssertionSecrets(step.plan.block));
+  try {
+    const { block, scope } = step.plan;
+    const names = context.templateVariables(scope);
+    // a step without programs has the environment and the folder of the run
+    const stepEnv =
+      block.kind === 'run' || block.kind === 'secret' ? fillEnv(block, names, files.paths, context.secrets) : {};
+    const env = { ...context.toolEnvironment(scope), ...stepEnv };
+    const cwd = fillCwd(context.runState, step, names, context.runDir);
+    const given = { env, cwd, files: files.paths, attempt, signal, stdout, stderr: null };
+    return await evaluateAssertions(context, step, assertions, given);
+  } finally {
+    files.remove();
+  }
+}

@@ -1,0 +1,38 @@
+/** The quiet alarm: journals that a tool has said nothing for too long, once a silence. */
+import type { StepState } from '../../../../contract/run/state.ts';
+import { durationSeconds } from '../../../../contract/scalars.ts';
+import type { RunContext } from './run-context.ts';
+
+export interface SilenceWatch {
+  noteOutput(): void;
+  end(): void;
+}
+
+export function watchSilence(context: RunContext, step: StepState): SilenceWatch {
+  const alarm = step.plan.block.quiet_alarm;
+  if (alarm === undefined) return { noteOutput: () => {}, end: () => {} };
+  const limit = durationSeconds(alarm) * 1000;
+  const stop = new AbortController();
+  let last = context.clock.uptime();
+  let reported = false;
+  const watch = async (): Promise<void> => {
+    while (!stop.signal.aborted) {
+      const left = last + limit - context.clock.uptime();
+      if (left > 0 || reported) {
+        await context.clock.sleep(Math.max(left, reported ? limit : 1), stop.signal);
+        continue;
+      }
+      reported = true;
+      const silent_ms = Math.round(context.clock.uptime() - last);
+      await context.record(() => [{ type: 'step.quiet', data: { step: step.plan.path, silent_ms } }], stop.signal);
+    }
+  };
+  watch().catch((thrown: unknown) => context.fault(thrown));
+  return {
+    noteOutput: () => {
+      last = context.clock.uptime();
+      reported = false;
+    },
+    end: () => stop.abort(),
+  };
+}

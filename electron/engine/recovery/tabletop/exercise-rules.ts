@@ -1,0 +1,381 @@
+/**
+ * What the rules make of a facilitator's act: events, or a plain reason why not. Pure, like `decideCommand`; the moment is given,
+ * so that every event can say when it was on the exercise clock.
+ */
+import type { RunEventBody } from '../../../contract/run/events.ts';
+import { approvalRequirement, approvers, type RunState } from '../../../contract/run/state.ts';
+import type { ClockReading } from '../../../contract/run/clock-reading.ts';
+import { expectationsOf } from '../../../contract/runbook.ts';
+import { SCHEDULER_ACTOR } from '../../../contract/tabletop/reduce-exercise.ts';
+import {
+  type FacilitatorAction,
+  type ExerciseInject,
+  formatExerciseTime,
+  MAX_PLAN_BYTES,
+  type ExercisePlan,
+} from '../../../contract/tabletop/plan.ts';
+import {
+  type ExerciseState,
+  findInject,
+  pendingTimedInjects,
+  exerciseClockAt,
+} from '../../../contract/tabletop/state.ts';
+import { defaultExercisePlan } from '../../../contract/tabletop/view-exercise.ts';
+import { personId } from '../../record/people/people.ts';
+import { createInjectEvents, InjectEffects, presenceEvent } from './inject-effects.ts';
+import { type CommandDecision, reject, accept } from '../../../contract/run/command-decision.ts';
+import { toSentence } from '../../../contract/wording.ts';
+
+/** What was taken from elsewhere before the rules are asked: the stock's inject, the earlier exercise. */
+export type ResolvedAct =
+  Exclude<FacilitatorAction, { act: 'reuse' | 'stock' }> | { act: 'take-over'; from: ExerciseState; run: string };
+
+/** Who acts, as events name them. */
+export interface Actor {
+  name: string;
+}
+
+interface ActContext {
+  runState: RunState;
+  exercise: ExerciseState;
+  h_ms: number;
+  by: string;
+}
+
+/** Acts that still make sense when the exercise has not begun; the others move what has. */
+const BEFORE_THE_START: ReadonlySet<ResolvedAct['act']> = new Set([
+  'plan',
+  'person',
+  'take-over',
+  'add',
+  'move',
+  'withdraw',
+  'start',
+  'fire',
+  'note',
+  'approve',
+  'end',
+  'stop',
+]);
+
+export function applyExerciseAct(
+  runState: RunState,
+  act: ResolvedAct,
+  actor: Actor,
+  now: ClockReading,
+): CommandDecision {
+  const { exercise } = runState;
+  if (exercise === null) return reject('Only a tabletop exercise has injects and an exercise clock.');
+  if (exercise.ended !== null)
+    return reject(`The exercise was ended at ${formatExerciseTime(exercise.ended.h_ms)}. It cannot be changed.`);
+  if (runState.aborted !== null) return reject('The exercise is being aborted.');
+  if (exercise.started === null && !BEFORE_THE_START.has(act.act))
+    return reject('The exercise has not started.', 'Start the exercise first.');
+  return rule({ runState, exercise, h_ms: exerciseClockAt(exercise, now), by: actor.name }, act);
+}
+
+function rule(context: ActContext, act: ResolvedAct): CommandDecision {
+  const { exercise, h_ms, by } = context;
+  switch (act.act) {
+    case 'plan':
+      return plan(context, act.plan);
+    case 'take-over':
+      return takeOver(context, act.from, act.run);
+    case 'person':
+      return person(context, act);
+    case 'start':
+    case 'hold':
+    case 'go':
+    case 'speed':
+    case 'jump':
+      return clock(context, act);
+    case 'fire':
+      return fire(context, act.inject);
+    case 'add':
+      return add(context, act.inject);
+    case 'move':
+      return move(context, act.inject, act.to_ms, act.reason ?? null);
+    case 'withdraw':
+      return withdraw(context, act.inject, act.reason);
+    case 'score':
+      return score(context, act);
+    case 'note':
+      return note(context, act);
+    case 'rate':
+      if (
+        !(
+          exercise.plan?.objectives ?? defaultExercisePlan(context.runState.plan.snapshot.root.runbook).objectives
+        ).some(({ id }) => id === act.objective)
+      )
+        return reject(`The plan has no objective "${act.objective}".`);
+      return accept({
+        type: 'exercise.rated',
+        data: { h_ms, by, objective: act.objective, rating: act.rating, reason: act.reason ?? null },
+      });
+    case 'approve':
+      return approve(context, act.step, act.person);
+    case 'end':
+      return accept({
+        type: 'exercise.ended',
+        data: {
+          h_ms,
+          by,
+          why: 'over',
+          reason: (act.reason ?? '').trim() === '' ? 'The facilitator ended it' : (act.reason ?? ''),
+        },
+      });
+    case 'stop':
+      return stop(context, act.reason);
+  }
+}
+
+/** The first thing that counts is that everybody stops playing; the record says that it was no end of its own. */
+function stop({ h_ms, by }: ActContext, given: string | undefined): CommandDecision {
+  const reason = (given ?? '').trim() === '' ? 'A real emergency' : (given ?? '');
+  return accept(
+    { type: 'exercise.ended', data: { h_ms, by, why: 'real-emergency', reason } },
+    { type: 'run.aborted', data: { reason: `The exercise was stopped: ${reason}` } },
+  );
+}
+
+function plan({ h_ms, by }: ActContext, head: ExercisePlan): CommandDecision {
+  if (Buffer.byteLength(JSON.stringify(head)) > MAX_PLAN_BYTES)
+    return reject(
+      'The plan is too long.',
+      `Shorten the scope, the objectives or the rules to ${MAX_PLAN_BYTES / 1024} KiB in total.`,
+    );
+  const ids = head.objectives.map(({ id }) => id);
+  const twice = ids.find((id, index) => ids.indexOf(id) !== index);
+  if (twice !== undefined) return reject(`Two objectives have the id "${twice}".`);
+  return accept({ type: 'exercise.planned', data: { h_ms, by, plan: head } });
+}
+
+/** Plan, people and injects of an earlier exercise; presence begins again, since who was missing then may be here now. */
+function takeOver(context: ActContext, from: ExerciseState, run: string): CommandDecision {
+  const { exercise, h_ms, by } = context;
+  if (exercise.started !== null) return reject('An earlier plan can only be used before the exercise starts.');
+  if (from.plan === null) return reject(`The exercise ${run} has no plan to use.`);
+  const people = [...from.people.values()].map((one) =>
+    presenceEvent(one, { h_ms, by, presence: 'here', reason: null }),
+  );
+  const known = new Set(exercise.injects.map(({ inject }) => inject.id));
+  const added = from.injects
+    .filter(({ inject }) => !known.has(inject.id) && isOwn(inject))
+    .map(({ inject }): RunEventBody => ({ type: 'inject.added', data: { h_ms, by, inject } }));
+  const moved = from.injects
+    .filter((one) => one.moved !== null && (known.has(one.inject.id) || isOwn(one.inject)))
+    .map(({ inject, due_ms, moved: was }): RunEventBody => ({
+      type: 'inject.moved',
+      data: { h_ms, by, inject: inject.id, due_ms, reason: was?.reason ?? null },
+    }));
+  return accept(
+    { type: 'exercise.planned', data: { h_ms, by, plan: { ...from.plan, reused_from: run } } },
+    ...people,
+    ...added,
+    ...moved,
+  );
+}
+
+/** Of the exercise, not of the runbook as it was then. */
+function isOwn(inject: ExerciseInject): boolean {
+  return inject.stock !== undefined || inject.id.startsWith(OWN_INJECT_PREFIX);
+}
+
+/** Begins the ids of injects that a facilitator wrote. */
+export const OWN_INJECT_PREFIX = 'own-';
+
+function person({ h_ms, by, exercise }: ActContext, act: Extract<ResolvedAct, { act: 'person' }>): CommandDecision {
+  const id = personId(act.name);
+  const known = exercise.people.get(id);
+  if (known === undefined && exercise.people.size >= 100)
+    return reject('The exercise already has a hundred participants.');
+  return accept(presenceEvent({ ...act, id }, { h_ms, by, presence: act.presence, reason: act.reason ?? null }));
+}
+
+function clock(
+  context: ActContext,
+  act: Extract<ResolvedAct, { act: 'start' | 'hold' | 'go' | 'speed' | 'jump' }>,
+): CommandDecision {
+  const { exercise, h_ms, by } = context;
+  const { speed } = exercise.clock;
+  const set = (why: 'start' | 'hold' | 'go' | 'speed', to: number): CommandDecision =>
+    accept({ type: 'exercise.clock', data: { h_ms, by, speed: to, why } });
+  switch (act.act) {
+    case 'start':
+      return exercise.started === null
+        ? set('start', act.held === true ? 0 : 1000)
+        : reject('The exercise has already started.');
+    case 'hold':
+      return speed === 0 ? reject('The clock is already paused.') : set('hold', 0);
+    case 'go':
+      return speed === 0 ? set('go', lastSpeed(exercise)) : reject('The clock is already running.');
+    case 'speed':
+      return set('speed', act.speed);
+    case 'jump':
+      if (act.to_ms <= h_ms)
+        return reject(
+          `The exercise clock is at ${formatExerciseTime(h_ms)} and only goes forward.`,
+          'Choose a later time.',
+        );
+      return accept(...createJumpEvents(context.runState, exercise, act.to_ms, by));
+  }
+}
+
+/** Going on means at the speed from before. */
+function lastSpeed({ changes }: ExerciseState): number {
+  return changes.findLast(({ speed }) => speed > 0)?.speed ?? 1000;
+}
+
+/** On the way to `to` every timed inject comes at its time. */
+export function createJumpEvents(runState: RunState, exercise: ExerciseState, to: number, by: string): RunEventBody[] {
+  const { speed } = exercise.clock;
+  const jump = (h_ms: number): RunEventBody => ({ type: 'exercise.clock', data: { h_ms, by, speed, why: 'jump' } });
+  const due = pendingTimedInjects(exercise).filter(({ due_ms }) => due_ms <= to);
+  const effects = new InjectEffects(runState, exercise);
+  return [...due.flatMap((one) => [jump(one.due_ms), ...effects.of(one, one.due_ms, SCHEDULER_ACTOR)]), jump(to)];
+}
+
+function fire({ runState, exercise, h_ms, by }: ActContext, id: string): CommandDecision {
+  const one = findInject(exercise, id);
+  if (one === undefined) return reject(`The exercise has no inject "${id}".`);
+  if (one.fired !== null)
+    return reject(`The inject "${id}" was already announced, at ${formatExerciseTime(one.fired.h_ms)}.`);
+  if (one.withdrawn !== null)
+    return reject(
+      `The inject "${id}" was withdrawn: ${toSentence(one.withdrawn.reason)}`,
+      'To use it again, give it a new time.',
+    );
+  return accept(...createInjectEvents(runState, exercise, one, h_ms, by));
+}
+
+function add({ exercise, h_ms, by, runState }: ActContext, inject: ExerciseInject): CommandDecision {
+  if (findInject(exercise, inject.id) !== undefined)
+    return reject(`The exercise already has an inject "${inject.id}".`);
+  if (Buffer.byteLength(JSON.stringify(inject)) > MAX_PLAN_BYTES)
+    return reject('The inject is too long.', `Shorten it to ${MAX_PLAN_BYTES / 1024} KiB.`);
+  const { runbook } = runState.plan.snapshot.root;
+  const known = new Set([
+    ...runbook.steps.map((step) => step.id),
+    ...runbook.checks.map((check) => check.id),
+    ...runState.plan.steps.map(({ block }) => block.id),
+  ]);
+  const unknown = (inject.affects ?? []).find((target) => !known.has(target));
+  if (unknown !== undefined)
+    return reject(
+      `The inject "${inject.id}" affects "${unknown}", which is neither a step nor a check of this runbook.`,
+    );
+  return accept({ type: 'inject.added', data: { h_ms, by, inject } });
+}
+
+function move(
+  { exercise, h_ms, by }: ActContext,
+  id: string,
+  to_ms: number | null,
+  reason: string | null,
+): CommandDecision {
+  const one = findInject(exercise, id);
+  if (one === undefined) return reject(`The exercise has no inject "${id}".`);
+  if (one.fired !== null)
+    return reject(`The inject "${id}" was already announced, at ${formatExerciseTime(one.fired.h_ms)}.`);
+  if (to_ms !== null && to_ms < h_ms)
+    return reject(
+      `${formatExerciseTime(to_ms)} is in the past: the exercise clock is at ${formatExerciseTime(h_ms)}.`,
+      'Announce it now, or give it a later time.',
+    );
+  return accept({ type: 'inject.moved', data: { h_ms, by, inject: id, due_ms: to_ms, reason } });
+}
+
+function withdraw({ exercise, h_ms, by }: ActContext, id: string, reason: string): CommandDecision {
+  const one = findInject(exercise, id);
+  if (one === undefined) return reject(`The exercise has no inject "${id}".`);
+  if (one.withdrawn !== null) return reject(`The inject "${id}" was already withdrawn.`);
+  if (reason.trim() === '') return reject('Give a reason for withdrawing it. The record keeps it.');
+  return accept({ type: 'inject.withdrawn', data: { h_ms, by, inject: id, reason } });
+}
+
+function score({ exercise, h_ms, by }: ActContext, act: Extract<ResolvedAct, { act: 'score' }>): CommandDecision {
+  const one = findInject(exercise, act.inject);
+  if (one === undefined) return reject(`The exercise has no inject "${act.inject}".`);
+  if (one.withdrawn !== null) return reject(`The inject "${act.inject}" was withdrawn and is not scored.`);
+  if (one.fired === null)
+    return reject(`The inject "${act.inject}" has not been announced yet, so it cannot be scored.`);
+  if (act.expectation >= expectationsOf(one.inject).length)
+    return reject(`The inject "${act.inject}" has no expectation ${act.expectation + 1}.`);
+  const seen_ms = act.seen_ms ?? h_ms;
+  if (seen_ms > h_ms)
+    return reject(
+      `${formatExerciseTime(seen_ms)} is in the future: the exercise clock is at ${formatExerciseTime(h_ms)}.`,
+    );
+  return accept({
+    type: 'exercise.scored',
+    data: {
+      h_ms,
+      by,
+      inject: act.inject,
+      expectation: act.expectation,
+      verdict: act.verdict,
+      seen_ms,
+      note: act.note ?? null,
+    },
+  });
+}
+
+function note(
+  { runState, exercise, h_ms, by }: ActContext,
+  act: Extract<ResolvedAct, { act: 'note' }>,
+): CommandDecision {
+  if (act.text.trim() === '') return reject('The text is empty.');
+  if (act.inject !== undefined && findInject(exercise, act.inject) === undefined)
+    return reject(`The exercise has no inject "${act.inject}".`);
+  if (act.step !== undefined && !runState.steps.has(act.step)) return reject(`This run has no step "${act.step}".`);
+  return accept({
+    type: 'exercise.noted',
+    data: {
+      h_ms,
+      by,
+      kind: act.kind,
+      text: act.text,
+      who: act.who ?? by,
+      inject: act.inject ?? null,
+      step: act.step ?? null,
+      owner: act.owner ?? null,
+      due: act.due ?? null,
+    },
+  });
+}
+
+/** Nothing runs, so no credential is asked; but who is not to be reached cannot approve here either. */
+function approve({ runState, exercise }: ActContext, path: string, named: string): CommandDecision {
+  const step = runState.steps.get(path);
+  const wanted = step === undefined ? null : approvalRequirement(step.plan);
+  if (step === undefined || wanted === null) return reject(`Step ${path} needs no approval.`);
+  if (step.waitingFor !== 'approval') return reject(`Step ${path} is not waiting for an approval.`);
+  const who = exercise.people.get(named) ?? exercise.people.get(personId(named));
+  if (who === undefined) return reject(`No participant is called "${named}".`);
+  if (who.presence !== 'here')
+    return reject(
+      `${who.name} ${who.presence === 'absent' ? 'is not to be reached in this exercise' : 'has left the table'}${who.reason === null ? '' : ` (${who.reason})`} and cannot approve ${path}.`,
+      'Ask the deputy, or choose another way to continue.',
+    );
+  if (!wanted.by.includes(who.role))
+    return reject(`${who.name} is ${who.role}; ${path} is approved by: ${wanted.by.join(', ')}.`);
+  if (wanted.not_self && who.id === runState.operator?.id)
+    return reject(
+      `${who.name} is the operator of this run and cannot also approve ${path}.`,
+      'Ask another person to approve.',
+    );
+  if (approvers(step).includes(who.id))
+    return reject(`${who.name} has already approved ${path}. Another person has to approve too.`);
+  return accept({
+    type: 'step.approved',
+    data: {
+      step: path,
+      by: who.id,
+      name: who.name,
+      role: who.role,
+      unattended: false,
+      statement: null,
+      signature: null,
+    },
+  });
+}

@@ -1,0 +1,50 @@
+/** What an inject changes: services that go down, steps that fail. */
+import type { RunEventBody, RunEventOf } from '../../../contract/run/events.ts';
+import type { RunState } from '../../../contract/run/state.ts';
+import type { ExerciseState, InjectState, ParticipantState } from '../../../contract/tabletop/state.ts';
+
+/** Events of an inject that comes: what it marks as down, and whom it makes unreachable. */
+export function createInjectEvents(
+  runState: RunState,
+  exercise: ExerciseState,
+  one: InjectState,
+  h_ms: number,
+  by: string,
+): RunEventBody[] {
+  return new InjectEffects(runState, exercise).of(one, h_ms, by);
+}
+
+/** Several may come at once; each builds on what the one before it killed. */
+export class InjectEffects {
+  #dead: readonly string[];
+  readonly #people: readonly ParticipantState[];
+  readonly #gone = new Set<string>();
+
+  constructor(runState: RunState, exercise: ExerciseState) {
+    this.#dead = runState.dead;
+    this.#people = [...exercise.people.values()];
+  }
+
+  of({ inject }: InjectState, h_ms: number, by: string): RunEventBody[] {
+    const down = [...new Set([...this.#dead, ...(inject.dead ?? [])])].sort();
+    const kills = down.length > this.#dead.length;
+    this.#dead = down;
+    const absent = this.#people.filter(
+      ({ id, role, presence }) => presence === 'here' && (inject.absent ?? []).includes(role) && !this.#gone.has(id),
+    );
+    for (const { id } of absent) this.#gone.add(id);
+    return [
+      { type: 'inject.fired', data: { inject: inject.id, by, h_ms } },
+      ...(kills ? [{ type: 'outage.marked', data: { dead: down, by } } satisfies RunEventBody] : []),
+      ...absent.map((person) => presenceEvent(person, { h_ms, by, presence: 'absent', reason: inject.title })),
+    ];
+  }
+}
+
+export function presenceEvent(
+  { id, name, role, organisation }: Pick<ParticipantState, 'id' | 'name' | 'role' | 'organisation'>,
+  change: Pick<RunEventOf<'exercise.person'>['data'], 'h_ms' | 'by' | 'presence' | 'reason'>,
+): RunEventBody {
+  const person = { id, name, role, ...(organisation === undefined ? {} : { organisation }) };
+  return { type: 'exercise.person', data: { ...change, ...person } };
+}

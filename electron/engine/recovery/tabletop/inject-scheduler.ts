@@ -1,0 +1,60 @@
+/** Timed injects: each comes once, when the exercise clock shows its time, whatever was done to that clock meanwhile. */
+import { SCHEDULER_ACTOR } from '../../../contract/tabletop/reduce-exercise.ts';
+import { pendingTimedInjects, exerciseClockAt } from '../../../contract/tabletop/state.ts';
+import type { RunEventBody } from '../../../contract/run/events.ts';
+import type { ExerciseRun } from './exercise-run.ts';
+import { createInjectEvents } from './inject-effects.ts';
+
+/** Until `over` aborts. What came due while no process owned the run comes at once. */
+export async function runInjectScheduler(context: ExerciseRun, over: AbortSignal): Promise<void> {
+  while (!over.aborted) {
+    const change = context.nextChange();
+    const wait = await fireNext(context, over);
+    if (wait === null) await change;
+    else if (wait > 0) await sleepUntilChange(context, wait, change, over);
+  }
+}
+
+/** Fires the next that is due. @returns real milliseconds until one may be; null when nothing comes by itself as things stand */
+async function fireNext(context: ExerciseRun, over: AbortSignal): Promise<number | null> {
+  const { runState } = context;
+  const { exercise } = runState;
+  if (
+    over.aborted ||
+    exercise === null ||
+    exercise.started === null ||
+    exercise.ended !== null ||
+    runState.aborted !== null ||
+    runState.finished !== null
+  )
+    return null;
+  const [next] = pendingTimedInjects(exercise);
+  if (next === undefined) return null;
+  const left = next.due_ms - exerciseClockAt(exercise, context.now());
+  if (left > 0) return exercise.clock.speed === 0 ? null : Math.ceil((left * 1000) / exercise.clock.speed);
+  // asked again at every try: a disk that refused may have let somebody withdraw it meanwhile
+  const events = (): RunEventBody[] =>
+    pendingTimedInjects(exercise).some(({ inject }) => inject.id === next.inject.id)
+      ? createInjectEvents(runState, exercise, next, exerciseClockAt(exercise, context.now()), SCHEDULER_ACTOR)
+      : [];
+  await context.record(events, over);
+  return 0;
+}
+
+/** Real time passes, or something happens. */
+async function sleepUntilChange(
+  context: ExerciseRun,
+  ms: number,
+  change: Promise<void>,
+  over: AbortSignal,
+): Promise<void> {
+  const enough = new AbortController();
+  const end = (): void => enough.abort();
+  over.addEventListener('abort', end, { once: true });
+  try {
+    await Promise.race([context.clock.sleep(ms, enough.signal), change]);
+  } finally {
+    enough.abort();
+    over.removeEventListener('abort', end);
+  }
+}

@@ -1,0 +1,315 @@
+/**
+ * Copies the record into a bucket with Object Lock: only what is not there yet, under COMPLIANCE, and reads all of it back.
+ * Cut off anywhere, the next one goes on where this one ended. The journal says that it begins, and what came of it.
+ */
+import { Probe } from '../../../contract/check.ts';
+import { EngineError, describeError } from '../../../contract/errors.ts';
+import type { Replication, ReplicationProgress, ReplicationRequest } from '../../../contract/replication.ts';
+import { addPeriod } from '../../../contract/scalars.ts';
+import { errorMessage } from '../../base/platform/attempt.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import { toDiskError } from '../../base/files/durable-file.ts';
+import type { Journal } from '../../record/journal/journal.ts';
+import { toActorId } from '../../record/people/people.ts';
+import { InconclusiveError } from '../../proof/readiness/probe.ts';
+import { readS3Address } from '../../proof/readiness/s3/s3-address.ts';
+import { NoSuchBucket } from '../../proof/readiness/s3/s3-faults.ts';
+import type { S3Context } from '../../proof/readiness/s3/s3-store.ts';
+import { withStoredCredentials } from '../../proof/readiness/s3/stored-credentials.ts';
+import type { Keychain } from '../../base/secrets/keychain.ts';
+import { createSecretStore } from '../../base/secrets/secret-store.ts';
+import { createRedactor } from '../../base/secrets/create-redactor.ts';
+import { deviceFolder, prefixFolder } from './layout.ts';
+import { LocalBlobDamaged, openLockedBucket, type LockedBucket } from './locked-bucket.ts';
+import { planCopy, type PlannedObject } from './plan.ts';
+import { readReplications, REPLICATION_DONE, REPLICATION_FAILED, REPLICATION_STARTED } from './replications.ts';
+import { mapInParallel, verifyCopy } from './verify-copy.ts';
+
+/** How long no version can be deleted where nobody says: a lock in COMPLIANCE cannot be taken back, so it is not long. */
+export const DEFAULT_RETENTION = '1y';
+/** Room for problems in an event of at most 16 KiB. */
+const PROBLEMS = 40;
+
+export interface ReplicateHost {
+  journal: Journal;
+  dataDir: string;
+  clock: Clock;
+  /** The keyring and the credential file of this laptop. */
+  keychain: Keychain;
+  /** The engine's own environment, where keys of an object store may stand. */
+  env: Readonly<Record<string, string | undefined>>;
+  /** Absolute path of a file that the caller names as `credentials`. */
+  resolve(path: string): string;
+}
+
+export interface ReplicateOptions {
+  signal?: AbortSignal | undefined;
+  onProgress?: ((progress: ReplicationProgress) => void) | undefined;
+}
+
+interface Target {
+  bucket: string;
+  folder: string;
+  endpoint: string | undefined;
+  credentials: string | undefined;
+}
+interface Tally {
+  created: number;
+  bytes: number;
+}
+
+/**
+ * @throws EngineError `usage` for an address that is none, `not-found` where store or bucket cannot be reached, `waiting`
+ *   without credentials, `refused` where the store refuses or has no Object Lock, `bad` where the copy and the record differ
+ *   so that nothing can be added, `disk`
+ */
+export async function replicate(
+  host: ReplicateHost,
+  request: ReplicationRequest,
+  watch: ReplicateOptions = {},
+): Promise<Replication> {
+  const { journal, clock } = host;
+  const target = targetOf(request, journal.device.vkey);
+  const until = addPeriod(new Date(clock.now()), request.retain ?? DEFAULT_RETENTION);
+  const signed = signedUpTo(journal);
+  const entries = journal.head.size;
+  const started = journal.append({
+    type: REPLICATION_STARTED,
+    run: null,
+    actor: toActorId(request.by),
+    data: {
+      to: request.to,
+      folder: `s3://${target.bucket}/${target.folder}`,
+      endpoint: target.endpoint ?? null,
+      by: request.by ?? null,
+      entries,
+      signed: signed ?? newestSigned(journal),
+      retain: request.retain ?? DEFAULT_RETENTION,
+    },
+  });
+  const tally = { created: 0, bytes: 0 };
+  try {
+    const done = await withBucket(host, target, watch.signal, (bucket) =>
+      copy({ host, bucket, target, entries, until, tally, watch }),
+    );
+    journal.append({ type: REPLICATION_DONE, run: null, actor: 'engine', data: { id: started.id, ...done } });
+  } catch (thrown) {
+    const fault = faultOf(thrown, watch.signal);
+    journal.append({
+      type: REPLICATION_FAILED,
+      run: null,
+      actor: 'engine',
+      data: { id: started.id, code: fault.code, reason: describeError(fault).slice(0, 2_000), ...tally },
+    });
+    throw fault;
+  }
+  const found = readReplications(journal).find(({ id }) => id === started.id);
+  if (found === undefined) throw new Error('a replication that was journaled is not in the journal');
+  return found;
+}
+
+function targetOf({ to, endpoint, credentials }: ReplicationRequest, vkey: string): Target {
+  try {
+    const { bucket, key } = readS3Address(to);
+    if (/[\p{Cc}\\]/u.test(key) || key.split('/').some((part) => part === '..' || part === '.'))
+      throw new InconclusiveError('refused', `${to} is not a folder in a bucket.`);
+    if (endpoint !== undefined && !/^https?:\/\/[^@\s]+$/u.test(endpoint))
+      throw new InconclusiveError('refused', 'The endpoint must be an http or https address without a password.');
+    return { bucket, folder: prefixFolder(key) + deviceFolder(vkey), endpoint, credentials };
+  } catch (thrown) {
+    if (thrown instanceof InconclusiveError)
+      throw new EngineError('usage', thrown.message, {
+        hint: 'For example: --to s3://records/laptops --endpoint https://s3.example.org',
+      });
+    throw thrown;
+  }
+}
+
+/** Null while the device key is locked: what is not signed yet is copied all the same, and said to be so. */
+function signedUpTo(journal: Journal): number | null {
+  try {
+    return journal.checkpoint('replication').size;
+  } catch (thrown) {
+    if (thrown instanceof EngineError && thrown.code === 'waiting') return null;
+    throw thrown;
+  }
+}
+
+function newestSigned(journal: Journal): number {
+  return Math.max(0, ...[...journal.events({ types: ['record.checkpoint'] })].map(({ seq }) => seq));
+}
+
+/** Credentials are found as those of an S3 check; they live in memory until `work` ends, and mask what it says. */
+async function withBucket<T>(
+  { keychain, env, resolve }: ReplicateHost,
+  { bucket, endpoint, credentials, folder }: Target,
+  signal = new AbortController().signal,
+  work: (bucket: LockedBucket) => Promise<T>,
+): Promise<T> {
+  const secrets = createSecretStore();
+  const probe = Probe.parse({
+    kind: 's3-object',
+    url: `s3://${bucket}/${folder}`,
+    ...(endpoint === undefined ? {} : { endpoint }),
+    ...(credentials === undefined ? {} : { credentials }),
+  });
+  const context = { secrets, keychain, env: {}, credentialsEnv: env, resolve, signal, redactor: createRedactor([]) };
+  try {
+    return await withStoredCredentials(probe, context, async (found: S3Context) => {
+      const opened = await openLockedBucket({ bucket, endpoint, credentials }, found);
+      try {
+        return await work(opened);
+      } catch (thrown) {
+        throw withoutSecret(thrown, opened);
+      } finally {
+        opened.close();
+      }
+    });
+  } finally {
+    secrets.forgetAll();
+  }
+}
+
+/** A store may repeat in a fault what it was sent. */
+function withoutSecret(thrown: unknown, { facts: { access } }: LockedBucket): unknown {
+  const secret = access.credentials?.secretAccessKey ?? '';
+  if (secret === '' || !(thrown instanceof Error) || !thrown.message.includes(secret)) return thrown;
+  return new InconclusiveError('not-understood', thrown.message.replaceAll(secret, '‹masked›'));
+}
+
+interface Copying {
+  host: ReplicateHost;
+  bucket: LockedBucket;
+  target: Target;
+  entries: number;
+  until: Date;
+  tally: Tally;
+  watch: ReplicateOptions;
+}
+
+async function copy({
+  host,
+  bucket,
+  target,
+  entries,
+  until,
+  tally,
+  watch,
+}: Copying): Promise<
+  Pick<Replication, 'credentials' | 'locked_until' | 'problems'> & { objects: number; created: number; bytes: number }
+> {
+  const { facts } = bucket;
+  const lock = await bucket.objectLock();
+  if (lock === null)
+    throw new EngineError(
+      'refused',
+      `The bucket ${facts.bucket} has no Object Lock, so the copy could be deleted. Nothing was written.`,
+      { hint: 'Create a new bucket with Object Lock switched on.' },
+    );
+  watch.onProgress?.({ doing: 'listing what is there', done: 0, total: 0 });
+  const versions = await bucket.versions(target.folder);
+  const present = new Set(versions.filter(({ marker }) => !marker).map(({ key }) => key.slice(target.folder.length)));
+  const plan = planCopy(host.journal, host.dataDir, entries, present);
+  if (plan.conflicts.length > 0)
+    throw new EngineError('bad', `${plan.conflicts.slice(0, 3).join(' ')} Nothing was written.`, {
+      hint: 'The copy in the bucket cannot have been changed. Compare the record on this laptop with a saved checkpoint ("blackstart record match"). To keep both, copy to another prefix.',
+    });
+  const all = plan.groups.flat();
+  const locked = new Date(Math.max(until.getTime(), host.clock.now() + lock.days * 86_400_000));
+  const damaged = await send({ bucket, folder: target.folder, until: locked, tally, watch }, plan.groups, present);
+  let checked = 0;
+  const verdict = await verifyCopy(
+    bucket,
+    target.folder,
+    all.filter(({ key }) => !damaged.includes(key)),
+    host.clock.now(),
+    () => watch.onProgress?.({ doing: 'reading back', done: ++checked, total: all.length }),
+  );
+  const here = [
+    ...plan.missing.map((sha256) => `The output ${sha256} is not on this laptop, so it could not be copied.`),
+    ...damaged.map((key) => `${key} is damaged on this laptop and was not copied.`),
+  ];
+  return {
+    objects: all.length,
+    ...tally,
+    locked_until: verdict.lockedUntil === null ? null : new Date(verdict.lockedUntil).toISOString(),
+    credentials: facts.source,
+    problems: shortened([...here, ...verdict.problems]),
+  };
+}
+
+function shortened(problems: string[]): string[] {
+  return problems.length <= PROBLEMS
+    ? problems
+    : [...problems.slice(0, PROBLEMS), `… and ${problems.length - PROBLEMS} more.`];
+}
+
+interface Sending {
+  bucket: LockedBucket;
+  folder: string;
+  until: Date;
+  tally: Tally;
+  watch: ReplicateOptions;
+}
+
+/** @returns keys of objects that are damaged on this laptop */
+async function send(
+  { bucket, folder, until, tally, watch }: Sending,
+  groups: readonly PlannedObject[][],
+  present: ReadonlySet<string>,
+): Promise<string[]> {
+  const total = groups.flat().filter(({ key }) => !present.has(key)).length;
+  const damaged: string[] = [];
+  let done = 0;
+  for (const group of groups) {
+    await mapInParallel(
+      group.filter(({ key }) => !present.has(key)),
+      async (object) => {
+        watch.signal?.throwIfAborted();
+        try {
+          if ((await bucket.create(folder + object.key, object, until)) === 'created') {
+            tally.created += 1;
+            tally.bytes += object.size;
+          }
+        } catch (thrown) {
+          if (!(thrown instanceof LocalBlobDamaged)) throw thrown;
+          damaged.push(object.key);
+        }
+        done += 1;
+        watch.onProgress?.({ doing: 'copying', done, total });
+      },
+    );
+  }
+  return damaged;
+}
+
+const CODES: Readonly<Record<string, EngineError['code']>> = {
+  unreachable: 'not-found',
+  'server-error': 'not-found',
+  'credentials-missing': 'waiting',
+  unsupported: 'usage',
+  refused: 'usage',
+};
+
+function faultOf(thrown: unknown, signal: AbortSignal | undefined): EngineError {
+  if (thrown instanceof EngineError) return thrown;
+  if (signal?.aborted === true)
+    return new EngineError('waiting', 'The copy was stopped. Copy again to continue where it stopped.');
+  if (thrown instanceof NoSuchBucket)
+    return new EngineError('not-found', 'The bucket does not exist.', {
+      hint: 'Check the address and the endpoint, or create the bucket with Object Lock.',
+      cause: thrown,
+    });
+  if (thrown instanceof InconclusiveError) {
+    const away = thrown.reason === 'unreachable' || thrown.reason === 'server-error';
+    return new EngineError(CODES[thrown.reason] ?? 'refused', thrown.message, {
+      cause: thrown,
+      hint: away
+        ? 'Check the endpoint and the network, then copy again. The copy continues where it stopped.'
+        : 'Correct this, then copy again.',
+    });
+  }
+  const disk = toDiskError(thrown, 'reading the record');
+  if (disk instanceof EngineError) return disk;
+  return new EngineError('internal', `The copy failed unexpectedly (${errorMessage(thrown)}).`, { cause: thrown });
+}

@@ -1,0 +1,97 @@
+/** What a rehearsal did not prove: each step of the recovery that did not succeed the way a live run would do it. */
+import type { Report } from '../../../contract/report.ts';
+import type { RunView, StepView } from '../../../contract/run.ts';
+import type { StepBlock, StepKind } from '../../../contract/step.ts';
+
+/** The blocks of a run's steps by path, those of called runbooks too. */
+export type StepBlocks = ReadonlyMap<string, StepBlock>;
+
+interface Gap {
+  why: string;
+  proven_by: string;
+}
+
+const ON_A_COPY = 'Run the step as written against a full copy of production, or in a live recovery.';
+const DEFAULT_PROOF: Readonly<Record<StepKind, string>> = {
+  run: ON_A_COPY,
+  check: ON_A_COPY,
+  wait: ON_A_COPY,
+  call: 'Run the called runbook as written against a full copy of production, or in a live recovery.',
+  manual: 'Have a person do it for real in a drill.',
+  decide: 'Have the people in charge make this decision in a drill.',
+  approve: 'Have the real approvers approve it in a drill.',
+  secret: 'Get the real secret from its source and use it in a drill.',
+  notify: 'Send a test message over the real channel, and have its receipt confirmed.',
+};
+
+export function buildNotProven(view: RunView, blocks: StepBlocks): Pick<Report, 'not_proven' | 'not_taken'> {
+  if (view.mode !== 'rehearsal') return {};
+  const callersOf = ({ id }: StepView) => view.steps.filter((call) => id.startsWith(`${call.id}/`));
+  const isUnmadeCall = ({ id }: StepView): boolean => {
+    const called = view.steps.filter((step) => step.id.startsWith(`${id}/`));
+    return called.length > 0 && called.every(({ started_at }) => started_at === null);
+  };
+  const steps = view.steps.filter((step) => [...callersOf(step), step].every(({ id }) => runsLive(blocks.get(id))));
+  const isOffPath = ({ off_path }: StepView): boolean => off_path === true;
+  return {
+    // A call that was left out counts by its steps: as one step it would hide how much that is.
+    not_proven: steps
+      .filter((step) => !isOffPath(step) && !isUnmadeCall(step))
+      .flatMap((step) => {
+        const [gap] = [...callersOf(step).filter(isUnmadeCall), step].flatMap(
+          (one) => gapOf(one, blocks.get(one.id)) ?? [],
+        );
+        return gap === undefined ? [] : [{ ...nameOf(step), ...gap }];
+      }),
+    not_taken: steps
+      .filter((step) => isOffPath(step) && !callersOf(step).some(isOffPath))
+      .map((step) => ({
+        ...nameOf(step),
+        why: (step.not_needed === true ? null : step.reason) ?? 'Another way was chosen',
+      })),
+  };
+}
+
+function nameOf({ id, number, title }: StepView) {
+  return { id, number, title };
+}
+
+/** What only serves the rehearsal needs no proof. */
+function runsLive(block: StepBlock | undefined): boolean {
+  return (block?.modes?.live ?? (block?.teardown === true ? 'skip' : 'run')) === 'run';
+}
+
+function gapOf(step: StepView, block: StepBlock | undefined): Gap | null {
+  const rule = block?.modes?.rehearsal ?? 'run';
+  const why = whyNotProven(step, rule);
+  if (why === null) return null;
+  const otherwise =
+    rule === 'run' ? 'Rehearse again until the step succeeds as written.' : DEFAULT_PROOF[block?.kind ?? 'run'];
+  return { why, proven_by: block?.proven_by ?? otherwise };
+}
+
+function whyNotProven(step: StepView, rule: NonNullable<StepBlock['modes']>['rehearsal']): string | null {
+  const withReason = (what: string): string => (step.reason === undefined ? what : `${what}: ${step.reason}`);
+  if (step.simulated) return 'Only simulated';
+  switch (step.state) {
+    case 'succeeded':
+      if (step.by_hand === true) return 'Done by hand in place of its command';
+      return typeof rule === 'object' ? 'Another command ran in its place' : null;
+    case 'skipped':
+      return rule === 'skip' ? 'Left out of rehearsals' : withReason('Skipped');
+    case 'overridden':
+      return withReason('Overridden');
+    case 'deferred':
+      return withReason('Left for later');
+    case 'failed':
+      return 'Failed';
+    case 'unknown':
+      return 'Interrupted, outcome unknown';
+    case 'not_executed':
+    case 'pending':
+      return 'Not reached';
+    case 'waiting':
+    case 'running':
+      return 'Not finished';
+  }
+}

@@ -1,0 +1,196 @@
+/** Group 7 as blocks: the table of the drill log, then what each step ran and what was judged. */
+import type { Report, ReportLine, ReportStep } from '../../../contract/report.ts';
+import { pluralize, formatBytes, formatDuration, formatUtcTime } from '../../../contract/wording.ts';
+import {
+  statusMark,
+  formatSpan,
+  formatReportTime,
+  type ReportBlock,
+  type ReportCell,
+  type StatusMark,
+  pairs,
+} from '../../base/document/block.ts';
+import { shownSteps } from './shown-steps.ts';
+
+const VERDICT: Readonly<Record<ReportStep['verdict'], StatusMark>> = {
+  pass: statusMark('good', '✓ pass'),
+  fail: statusMark('bad', '× fail'),
+  'not executed': statusMark('care', '– not executed'),
+  simulated: statusMark('sim', '⬡ simulated'),
+  open: statusMark('quiet', '○ open'),
+};
+
+const LINE_STATE: Readonly<Record<ReportLine['state'], StatusMark>> = {
+  done: statusMark('good', '✓ done'),
+  'partly done': statusMark('care', '! partly done'),
+  simulated: VERDICT.simulated,
+  failed: statusMark('bad', '× failed'),
+  'not run': statusMark('care', '– not run'),
+  'not needed': statusMark('quiet', '– not needed'),
+  open: VERDICT.open,
+};
+
+export function executionPart(report: Report): ReportBlock[] {
+  const { execution, deviations, notes } = report;
+  return [
+    logTable(report),
+    { kind: 'title', text: 'Deviations' },
+    {
+      kind: 'table',
+      head: ['Time', 'Step', 'What', 'Who, why'],
+      rows: deviations.map(({ at, step, what, who }) => [
+        formatReportTime(at),
+        step === '' ? '–' : step,
+        what,
+        who === '' ? '–' : who,
+      ]),
+      none:
+        report.identity.type === 'tabletop'
+          ? 'None: the steps were only talked through.'
+          : 'None: every step was done as the runbook says.',
+    },
+    { kind: 'title', text: 'Steps that were not executed' },
+    notExecuted(shownSteps(execution), report),
+    { kind: 'title', text: 'Step by step' },
+    ...shownSteps(execution).filter(hasDetail).flatMap(stepDetail),
+    { kind: 'title', text: 'Notes' },
+    {
+      kind: 'table',
+      head: ['Time', 'Who', 'Note'],
+      rows: notes.map(({ at, by, text }) => [formatReportTime(at), by, text]),
+      none: 'None.',
+    },
+  ];
+}
+
+/** Target against measured, as in a drill log that is signed: each line, and its steps below it. */
+function logTable({ execution, lines = [] }: Report): ReportBlock {
+  const head = ['', 'Step', 'Result', 'Target', 'Measured', 'Planned', 'Actual', 'Waited', 'By', 'Deviation'];
+  const shown = shownSteps(execution);
+  const rows: ReportCell[][] = [];
+  const groups: number[] = [];
+  const beginGroup = (cells: readonly ReportCell[]): void => {
+    groups.push(rows.length);
+    rows.push(head.map((_, column) => cells[column] ?? ''));
+  };
+  for (const line of lines) {
+    beginGroup(lineCells(line));
+    rows.push(...shown.filter(({ id }) => line.steps.includes(id)).map(stepCells));
+  }
+  const others = shown.filter(({ id }) => !lines.some(({ steps }) => steps.includes(id)));
+  if (lines.length > 0 && others.length > 0) beginGroup(['', 'Notifications and cleanup']);
+  return { kind: 'table', steps: true, head, none: 'No steps.', rows: [...rows, ...others.map(stepCells)], groups };
+}
+
+export function lineCells(line: ReportLine): ReportCell[] {
+  return [
+    `Stage ${line.number}`,
+    line.title,
+    LINE_STATE[line.state],
+    formatSpan(line.target_s) ?? 'none',
+    measuredCell(line),
+  ];
+}
+
+function stepCells(step: ReportStep): ReportCell[] {
+  return [
+    step.number,
+    step.title,
+    VERDICT[step.verdict],
+    formatSpan(step.target_s) ?? 'none',
+    measuredCell(step),
+    window(step.planned_start, step.planned_end),
+    window(step.started_at, step.finished_at),
+    step.human_s < 1 ? '–' : formatSpan(step.human_s),
+    step.executor ?? '–',
+    step.deviation ?? '–',
+  ];
+}
+
+export function measuredCell({ measured_s: value, target_s: target }: ReportStep | ReportLine): ReportCell {
+  if (value === null) return '–';
+  return target !== null && value > target
+    ? statusMark('bad', `${formatDuration(value)}, late`)
+    : formatDuration(value);
+}
+
+function window(from: string | null, to: string | null): string {
+  if (from === null) return '–';
+  return to === null ? `${formatReportTime(from)} –` : `${formatReportTime(from)}\u00a0– ${formatReportTime(to)}`;
+}
+
+function notExecuted(shown: readonly ReportStep[], { not_executed, identity }: Report): ReportBlock {
+  const rows = not_executed
+    .filter(({ id }) => shown.some((step) => step.id === id))
+    .map(({ id, title, why }) => [shown.find((step) => step.id === id)?.title ?? title, why]);
+  return {
+    kind: 'table',
+    head: ['Step', 'Why'],
+    rows,
+    none: identity.type === 'tabletop' ? 'All: none was executed.' : 'None: every step was executed.',
+  };
+}
+
+/** What did not run has nothing to show but what was judged or approved before. */
+function hasDetail(step: ReportStep): boolean {
+  return (
+    (step.commands.length > 0 && step.verdict !== 'not executed') ||
+    step.assertions.length > 0 ||
+    step.approvers.length > 0
+  );
+}
+
+function rowTable({ rows }: ReportStep): ReportBlock[] {
+  if (rows === undefined) return [];
+  const head = [...Object.keys(rows[0]?.values ?? {}), 'Command succeeded'];
+  return [
+    {
+      kind: 'table',
+      head,
+      rows: rows.map(({ values, done }) => [...Object.values(values), done ? 'yes' : 'no']),
+      none: 'No rows.',
+    },
+  ];
+}
+
+function stepDetail(step: ReportStep): ReportBlock[] {
+  const facts: [string, ReportCell][] = [
+    [
+      'Time',
+      `programs ${formatDuration(step.tool_s)}, people ${formatDuration(step.human_s)}, ${pluralize(step.attempts, 'attempt', 'attempts')}`,
+    ],
+    ...(step.exit_codes.length === 0 ? [] : [['Exit codes', step.exit_codes.join(' ')] satisfies [string, ReportCell]]),
+    ...step.tools.map(({ program, version, sha256 }): [string, ReportCell] => [
+      'Tool',
+      `${program}, version ${version ?? 'not recorded'}${sha256 === null ? '' : `, SHA-256 ${sha256}`}`,
+    ]),
+    ...(step.output === null
+      ? []
+      : [['Output', `${formatBytes(step.output.size)}, SHA-256 ${step.output.sha256}`] satisfies [string, ReportCell]]),
+    ...(step.said === undefined ? [] : [['Last output', step.said] satisfies [string, ReportCell]]),
+    ...step.approvers.map(({ name, role, at, verdict, unattended, reason }): [string, ReportCell] => [
+      'Approval',
+      `${verdict} by ${name} (${role}) at ${formatUtcTime(at)}${unattended ? ', unattended' : ''}${reason === undefined ? '' : `: “${reason}”`}`,
+    ]),
+  ];
+  return [
+    { kind: 'title', text: `${step.number} ${step.title}` },
+    ...(step.commands.length === 0 ? [] : [{ kind: 'command' as const, stages: step.commands }]),
+    ...rowTable(step),
+    pairs(facts),
+    ...(step.assertions.length === 0
+      ? []
+      : [
+          {
+            kind: 'table' as const,
+            head: ['', 'Expected', 'Actual'],
+            rows: step.assertions.map(({ ok, expected, actual }) => [
+              ok ? statusMark('good', '✓') : statusMark('bad', '×'),
+              expected,
+              actual,
+            ]),
+            none: '',
+          },
+        ]),
+  ];
+}

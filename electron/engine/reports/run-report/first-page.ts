@@ -1,0 +1,288 @@
+/** The first sheet, for the person who reads no other: met or not met, by how much, what happened, who vouches for it. */
+import type { Element } from 'hast';
+import { h, s } from 'hastscript';
+import type { Report } from '../../../contract/report.ts';
+import {
+  formatDuration,
+  formatMeasured,
+  formatUtcDateTime,
+  formatUtcTime,
+  pluralize,
+} from '../../../contract/wording.ts';
+import type { ReportTone } from '../../base/document/block.ts';
+import { REPORT_TYPE_TITLES } from './parts.ts';
+import { qrPicture } from '../../base/document/qr-picture.ts';
+import { timelinePicture } from './timeline.ts';
+import { roleTitle } from './trust-parts.ts';
+import { tableHead } from '../../base/document/html-page.ts';
+import { renderPairs } from '../../base/document/render-part.ts';
+import { sheetHeader, verdictLine } from '../../base/document/sheet.ts';
+
+/** So that everything fits on one sheet; the rest is counted and stands in its part. */
+const FEW = 3;
+
+/** Everything but a live recovery says so on its first line. */
+const BANNERS = {
+  rehearsal: 'REHEARSAL: no production system was changed',
+  'restore test': 'RESTORE TEST: no production system was changed',
+  tabletop: 'TABLETOP EXERCISE: nothing was run',
+  'escrow verification': 'ESCROW VERIFICATION: no system was recovered',
+};
+
+export function firstPage(report: Report): Element[] {
+  const { identity, activation, results } = report;
+  const day = formatUtcDateTime(activation.outage_at ?? report.generated_at).slice(0, 10);
+  const picture =
+    identity.type === 'escrow verification'
+      ? []
+      : [
+          heading('What happened: the steps by number, times in UTC'),
+          timelinePicture(report),
+          legend(results.clocks, report.timeline.injects.length),
+        ];
+  return [
+    h('div', { class: 'sheet' }, [
+      ...(identity.type === 'live' ? [] : [h('p', { class: 'exercise' }, BANNERS[identity.type])]),
+      sheetHeader(
+        identity.title,
+        `${REPORT_TYPE_TITLES[identity.type]} of ${day}, severity ${identity.severity}. ${identity.scenario}`,
+      ),
+      verdictLine({ met: results.met, sentence: results.verdict }),
+      resultBoxes(report),
+      ...picture,
+      h('div', { class: 'two' }, [activationBlock(report), peopleBlock(report)]),
+      ...shortTable(
+        'Deviations from the runbook',
+        ['Time', 'Step', 'What', 'Who, why'],
+        deviationRows(report),
+        identity.type === 'tabletop'
+          ? 'none; the steps were only talked through.'
+          : 'none; everything was done as the runbook says.',
+        'part 7',
+      ),
+      ...shortTable(
+        'Action items',
+        ['Action item', 'Severity', 'Owner', 'Due'],
+        openFindings(report),
+        'none are open.',
+        'part 11',
+      ),
+      seal(report),
+    ]),
+  ];
+}
+
+function heading(text: string): Element {
+  return h('h2', { class: 'small' }, text);
+}
+
+function tone(name: ReportTone, text: string): Element {
+  return h('span', { class: name }, text);
+}
+
+function measured({ achieved_s: achieved, target_s: target }: Report['results']['rto']): string {
+  return achieved === null ? '–' : formatMeasured(achieved, target);
+}
+
+function resultBoxes({ results, execution }: Report): Element {
+  const asserted = execution.flatMap(({ assertions }) => assertions);
+  const failed = execution.filter(({ verdict }) => verdict === 'fail').length;
+  const held = asserted.filter(({ ok }) => ok).length;
+  const box = (label: string, value: string, line: Element): Element =>
+    h('div', [h('div', { class: 'label' }, label), h('div', { class: 'value' }, value), line]);
+  const target = (seconds: number | null): string =>
+    seconds === null ? 'no target' : `target ${formatDuration(seconds)}`;
+  return h('div', { class: 'results' }, [
+    box(`Recovery time, ${target(results.rto.target_s)}`, measured(results.rto), judged(results.rto)),
+    box(`Data loss, ${target(results.rpo.target_s)}`, measured(results.rpo), judged(results.rpo)),
+    box(
+      'Results that were checked',
+      asserted.length === 0 ? '–' : `${held} of ${asserted.length} correct`,
+      failed > 0
+        ? tone(
+            'bad',
+            `× ${held === asserted.length && held > 0 ? 'But ' : ''}${pluralize(failed, 'step', 'steps')} failed; see part 7`,
+          )
+        : asserted.length > 0 && held === asserted.length
+          ? tone('good', '✓ All passed')
+          : tone(
+              asserted.length === 0 ? 'quiet' : 'bad',
+              asserted.length === 0 ? '– none checked' : '× Not all passed',
+            ),
+    ),
+  ]);
+}
+
+function judged({ target_s: target, achieved_s: achieved, met }: Report['results']['rto']): Element {
+  if (met === null) return tone('quiet', achieved === null ? '– not measured' : '– no target');
+  const gap =
+    target === null || achieved === null
+      ? ''
+      : `, ${formatDuration(target - achieved)} ${met ? 'under the target' : 'over the target'}`;
+  return met ? tone('good', `✓ Met${gap}`) : tone('bad', `× Not met${gap}`);
+}
+
+function legend(clocks: Report['results']['clocks'], injects: number): Element {
+  const swatch = (what: string, label: string): Element =>
+    h('span', [
+      s('svg', { viewBox: '0 0 18 9', class: 'timeline', 'aria-hidden': 'true' }, [
+        s('rect', {
+          width: 18,
+          height: 9,
+          class: `bar ${what}`,
+          ...(what === 'tool' ? {} : { fill: `url(#${what})` }),
+        }),
+      ]),
+      label,
+    ]);
+  return h('p', { class: 'legend' }, [
+    swatch('tool', `programs ${formatDuration(clocks.tool_s)}`),
+    swatch('human', `people ${formatDuration(clocks.human_s)}`),
+    swatch('blocked', `third party ${formatDuration(clocks.blocked_s)}`),
+    swatch('approval', 'waited for approval'),
+    swatch('halted', 'failed, waiting for a decision'),
+    h('span', `☑ notification${injects === 0 ? '' : ', ◆ inject'}`),
+  ]);
+}
+
+function full(instant: string | null): string | null {
+  return instant === null ? null : formatUtcDateTime(instant);
+}
+
+function activationBlock({ activation, identity, approval, results }: Report): Element {
+  const day = (activation.outage_at ?? '').slice(0, 10);
+  const brief = (instant: string | null): string | null =>
+    instant === null
+      ? null
+      : instant.startsWith(day) && day !== ''
+        ? formatUtcTime(instant)
+        : formatUtcDateTime(instant);
+  const declared =
+    activation.declared_at === null
+      ? null
+      : `${brief(activation.declared_at) ?? ''}${activation.declared_by === null ? '' : `, ${activation.declared_by}`}`;
+  return h('section', [
+    heading('Start and end'),
+    renderPairs([
+      ['Outage', full(activation.outage_at)],
+      ...(activation.outage_corrections ?? [])
+        .slice(0, 1)
+        .map(({ was }): [string, string | null] => ['Before correction', full(was)]),
+      ['Declared', declared],
+      ['Why declared', activation.criterion_met ?? activation.criterion],
+      [
+        'Service restored',
+        brief(activation.restored_at) ?? (results.rto.achieved_s === null ? null : 'counted at the end of the run'),
+      ],
+      [
+        'Ended',
+        activation.deactivated_at === null
+          ? null
+          : `${brief(activation.deactivated_at) ?? ''}${activation.deactivated_by === null ? '' : `, ${activation.deactivated_by}`}`,
+      ],
+      ['Run', identity.run],
+      ['Next test due', approval.next_due === null ? null : approval.next_due.slice(0, 10)],
+    ]),
+  ]);
+}
+
+function peopleBlock({ people }: Report): Element {
+  const rows = people
+    .slice(0, 6)
+    .map(
+      ({ name, part, role, from }) =>
+        [
+          roleTitle(part === 'participant' ? role : part),
+          `${name}${from === null ? '' : `, from ${formatUtcTime(from)}`}`,
+        ] as const,
+    );
+  const operator = people.some(({ part }) => part === 'operator') ? [] : [['Operator', null] as const];
+  const witness = people.some(({ part }) => part === 'witness') ? [] : [['Witness', null] as const];
+  return h('section', [heading('People'), renderPairs([...operator, ...rows, ...witness])]);
+}
+
+/** What happened again and again in the same way is one row, with how often. */
+function deviationRows({ deviations }: Report): string[][] {
+  const rows = new Map<string, { first: Report['deviations'][number]; times: number }>();
+  for (const one of deviations) {
+    const key = JSON.stringify([one.step, one.what, one.who]);
+    rows.set(key, { first: rows.get(key)?.first ?? one, times: (rows.get(key)?.times ?? 0) + 1 });
+  }
+  return [...rows.values()].map(({ first: { at, step, what, who }, times }) => [
+    at === null ? '–' : formatUtcTime(at),
+    step,
+    times === 1 ? what : `${what}, ${times} times`,
+    who,
+  ]);
+}
+
+function openFindings({ findings }: Report): string[][] {
+  return findings
+    .filter(({ status }) => !/^(?:closed|done|fixed|resolved|accepted)$/iu.test(status))
+    .map(({ id, title, action, severity, owner, due }) => [
+      `${id}: ${title}${action === null ? '' : `. ${action}`}`,
+      severity ?? '–',
+      owner ?? '–',
+      due ?? '–',
+    ]);
+}
+
+/** The first rows under their heading; where there are none, one line says so. */
+function shortTable(
+  title: string,
+  head: readonly string[],
+  rows: readonly (readonly string[])[],
+  none: string,
+  where: string,
+): Element[] {
+  if (rows.length === 0) return [h('p', { class: 'nothing' }, [h('strong', `${title}: `), none])];
+  const cell = (text: string): Element => h('td', { class: text.length <= 8 ? 'short' : undefined }, text);
+  const body = rows.slice(0, FEW).map((row) => h('tr', row.map(cell)));
+  const table = h('table', [tableHead(head), h('tbody', body)]);
+  const more = rows.length <= FEW ? [] : [h('p', { class: 'quiet' }, `${rows.length - FEW} more in ${where}.`)];
+  return [heading(title), table, ...more];
+}
+
+/** At the foot: who signed, and the checkpoint that this sheet can be held against. */
+function seal({ approval, integrity: { checkpoint }, identity, generated_at, generated_with }: Report): Element {
+  const wanted = ['operator', 'witness', 'compliance-officer'];
+  const roles = [...wanted, ...approval.signatures.map(({ role }) => role).filter((role) => !wanted.includes(role))];
+  const line = (role: string): Element => {
+    const signature = approval.signatures.find((one) => one.role === role);
+    return h('div', [
+      h('div', { class: 'sig' }, signature?.name ?? ''),
+      h(
+        'span',
+        { class: 'quiet' },
+        signature === undefined
+          ? `${roleTitle(role)}, not signed`
+          : `${roleTitle(role)}, signed ${formatUtcDateTime(signature.at)}`,
+      ),
+    ]);
+  };
+  const status =
+    approval.revision.issued_at === null
+      ? `Draft of revision ${approval.revision.number}`
+      : `Revision ${approval.revision.number} of ${formatUtcDateTime(approval.revision.issued_at)}`;
+  return h('div', { class: 'foot' }, [
+    h('div', { class: 'seal' }, [
+      ...(checkpoint === null ? [] : [qrPicture(checkpoint.note, 'The signed checkpoint of the record as a QR code')]),
+      h('div', { class: 'grow' }, [
+        h('div', { class: 'signatures' }, roles.map(line)),
+        ...(checkpoint === null
+          ? []
+          : [
+              h('p', [
+                h('span', { class: 'quiet' }, `Checkpoint of ${checkpoint.size} entries: `),
+                h('span', { class: 'words' }, `${checkpoint.size} ${checkpoint.words}`),
+              ]),
+            ]),
+      ]),
+    ]),
+    h(
+      'p',
+      { class: 'small quiet' },
+      `Runbook ${identity.runbook.id}, SHA-256 ${identity.runbook.sha256.slice(0, 16)}…  ·  ${status}  ·  Blackstart ${generated_with}, written ${formatUtcDateTime(generated_at)}`,
+    ),
+  ]);
+}

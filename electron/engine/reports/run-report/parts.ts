@@ -1,0 +1,367 @@
+/** The fourteen groups of a report as parts, in the order of `contract/report.ts`. */
+import { HOT_WASH_PARTS, HOT_WASH_QUESTIONS } from '../../../contract/after-action.ts';
+import type { Report } from '../../../contract/report.ts';
+import {
+  formatReportDateTime,
+  formatList,
+  statusMark,
+  formatSpan,
+  withAttribution,
+  formatReportTime,
+  type ReportBlock,
+  type StatusMark,
+  type ReportPart,
+  pairs,
+} from '../../base/document/block.ts';
+import { formatBytes, pluralize } from '../../../contract/wording.ts';
+import { executionPart } from './execution-part.ts';
+import { summaryParts } from './summary-parts.ts';
+import { exercisePart } from './exercise-part.ts';
+import { takenOverPart } from './taken-over-part.ts';
+import { approvalPart, integrityPart } from './trust-parts.ts';
+import { people } from './people-part.ts';
+import { results } from './results-part.ts';
+import { outageCorrectionRows } from '../../../contract/outage-correction.ts';
+
+export const REPORT_TYPE_TITLES: Readonly<Record<Report['identity']['type'], string>> = {
+  live: 'Live recovery',
+  rehearsal: 'Rehearsal',
+  tabletop: 'Tabletop exercise',
+  'restore test': 'Restore test',
+  'escrow verification': 'Escrow verification',
+};
+
+export function reportParts(report: Report): ReportPart[] {
+  return [
+    ...summaryParts(report),
+    part(1, 'Identity', identity(report)),
+    part(2, 'Scope', scope(report)),
+    part(3, 'Objectives', objectives(report)),
+    part(4, 'People', people(report)),
+    part(5, 'Activation', activation(report)),
+    part(6, 'Readiness', readiness(report)),
+    part(7, 'Execution', executionPart(report)),
+    ...(report.exercise === null || report.exercise === undefined
+      ? []
+      : [{ id: 'exercise', title: 'Exercise', blocks: exercisePart(report) }]),
+    ...(report.taken_over === undefined
+      ? []
+      : [
+          {
+            id: 'taken-over',
+            title: 'Taken over from another laptop',
+            blocks: takenOverPart(report, report.taken_over),
+          },
+        ]),
+    part(8, 'Data', data(report)),
+    part(9, 'Results', results(report)),
+    part(10, 'Communications', communications(report)),
+    part(11, 'Action items', findings(report)),
+    part(12, 'Escrowed keys', escrow(report)),
+    part(13, 'Approval', approvalPart(report)),
+    part(14, 'Integrity', integrityPart(report)),
+  ];
+}
+
+function part(number: number, title: string, blocks: readonly ReportBlock[]): ReportPart {
+  return { id: title.toLowerCase().replaceAll(' ', '-'), title: `${number} ${title}`, blocks };
+}
+
+function identity({ identity: i, said }: Report): ReportBlock[] {
+  const { runbook, blackstart } = i;
+  return [
+    pairs([
+      ['Run', i.run],
+      ['Type', withAttribution(REPORT_TYPE_TITLES[i.type], said['identity.type'])],
+      ['Title', i.title],
+      ['Scenario', i.scenario],
+      ['Severity', withAttribution(i.severity, said['identity.severity'])],
+      ['Trigger', withAttribution(i.trigger, said['identity.trigger'])],
+      ['Quarter', withAttribution(i.quarter, said['identity.quarter'])],
+      ['State', i.state],
+      ['Runbook', `${runbook.id}, owned by ${runbook.owner}`],
+      ['Version', runbook.version],
+      ['Runbook SHA-256', runbook.sha256],
+      [
+        'Signature',
+        runbook.signature.signers.length === 0
+          ? runbook.signature.state
+          : `${runbook.signature.state} by ${runbook.signature.signers.join(', ')}`,
+      ],
+      ['Blackstart', blackstart.version],
+      [
+        'Program bundle',
+        blackstart.bundle_sha256 ??
+          (blackstart.version === null ? null : 'none: Blackstart ran from its source code, not from a signed package'),
+      ],
+    ]),
+  ];
+}
+
+function scope({ scope: s, identity: { system }, said }: Report): ReportBlock[] {
+  return [
+    pairs([
+      ['System', system],
+      ['Components', formatList(s.components)],
+      ['Data classes', withAttribution(formatList(s.data_classes), said['scope.data_classes'])],
+      ['Third parties', withAttribution(formatList(s.third_parties), said['scope.third_parties'])],
+      ['Environment', s.environment],
+      ['Separation from production', withAttribution(s.segregation, said['scope.segregation'])],
+      ['Requirements', formatList(s.compliance)],
+    ]),
+    { kind: 'title', text: 'Not in scope' },
+    {
+      kind: 'table',
+      head: ['What', 'Why'],
+      rows: s.exclusions.map(({ what, reason }) => [what, reason]),
+      none: 'Nothing was excluded.',
+    },
+    { kind: 'title', text: 'Parameters at the start' },
+    { kind: 'table', head: ['Name', 'Value'], rows: Object.entries(s.params), none: 'None.' },
+  ];
+}
+
+function objectives({ objectives: o, said }: Report): ReportBlock[] {
+  const target = (seconds: number | null): string => formatSpan(seconds) ?? 'none set';
+  return [
+    pairs([
+      ['Recovery time (RTO)', `${target(o.rto_s)}${o.recommended ? ', as recommended' : ''}`],
+      ['Data loss (RPO)', `${target(o.rpo_s)}${o.recommended ? ', as recommended' : ''}`],
+      ['Success criteria', o.success.length === 0 ? 'none in the runbook' : o.success.join('; ')],
+      ['Assumptions', withAttribution(formatList(o.assumptions), said['objectives.assumptions'])],
+    ]),
+    ...(o.classes.length === 0
+      ? []
+      : [
+          {
+            kind: 'table' as const,
+            head: ['Class', 'RTO', 'RPO'],
+            rows: o.classes.map(({ title, rto_s, rpo_s }) => [title, target(rto_s), target(rpo_s)]),
+            none: '',
+          },
+        ]),
+  ];
+}
+
+function activation({ activation: a, said }: Report): ReportBlock[] {
+  return [
+    pairs([
+      ['Outage began', formatReportDateTime(a.outage_at)],
+      ...outageCorrectionRows(a.outage_corrections),
+      ['Disaster declared', formatReportDateTime(a.declared_at)],
+      ['Declared by', withAttribution(a.declared_by, said['activation.declared_by'])],
+      ['Criterion for starting', a.criterion ?? 'none in the runbook'],
+      ['Criterion met', withAttribution(a.criterion_met, said['activation.criterion_met'])],
+      ['Service restored', formatReportDateTime(a.restored_at)],
+      ['Ended', withAttribution(formatReportDateTime(a.deactivated_at), said['activation.deactivated_at'])],
+      ['Ended by', withAttribution(a.deactivated_by, said['activation.deactivated_by'])],
+    ]),
+  ];
+}
+
+const OUTCOME: Readonly<Record<Report['readiness']['checks'][number]['outcome'], StatusMark>> = {
+  pass: statusMark('good', '✓ passed'),
+  warn: statusMark('care', '! warning'),
+  fail: statusMark('bad', '× failed'),
+  unknown: statusMark('care', '? unknown'),
+  overridden: statusMark('care', '/ overridden'),
+};
+
+function readiness({ readiness: { state, at, checks } }: Report): ReportBlock[] {
+  const ran = checks.filter(({ checked_at, override }) => checked_at !== null || override !== null);
+  const never = checks.filter((check) => !ran.includes(check));
+  return [
+    {
+      kind: 'text',
+      text:
+        state === null
+          ? 'Readiness was not checked.'
+          : `Readiness when the run began${at === null ? '' : `, ${formatReportDateTime(at) ?? ''}`}: ${state.toLowerCase().replaceAll('_', ' ')}.`,
+    },
+    {
+      kind: 'table',
+      head: ['Check', 'Outcome', 'Evidence', 'Age', 'Overridden by'],
+      none: checks.length === 0 ? 'The runbook has no checks.' : 'No check ran before this run.',
+      rows: ran.map((check) => [
+        check.title,
+        OUTCOME[check.outcome],
+        check.summary,
+        check.age_s === null ? null : check.age_s < 1 ? 'fresh' : formatSpan(check.age_s),
+        check.override === null ? '–' : `${check.override.by}: “${check.override.reason}”`,
+      ]),
+    },
+    ...(never.length === 0
+      ? []
+      : [
+          {
+            kind: 'text' as const,
+            text: `${pluralize(never.length, 'check was', 'checks were')} not run on this version of the runbook: ${never.map(({ title }) => title).join('; ')}.`,
+          },
+        ]),
+  ];
+}
+
+function data({ data: d, said }: Report): ReportBlock[] {
+  const size = (value: number | null): string | null => (value === null ? null : formatBytes(value));
+  return [
+    ...(d.backups.length === 0 ? [{ kind: 'text' as const, text: 'No backup was checked.' }] : []),
+    ...d.backups.flatMap((b): ReportBlock[] => [
+      { kind: 'title', text: `Backup ${b.id}` },
+      pairs([
+        ['Taken at', formatReportDateTime(b.taken_at)],
+        ['Location', b.location],
+        ['Size', size(b.size)],
+        ['Checksum', b.sha256 === null ? null : `SHA-256 ${b.sha256}`],
+        ['Proof level', b.level],
+        ['Checked', `${formatReportDateTime(b.checked_at) ?? 'at a time that is not recorded'}, by ${b.check}`],
+      ]),
+    ]),
+    pairs([['Newest recovered record', formatReportDateTime(d.newest_row)]]),
+    {
+      kind: 'title',
+      text: `Reconciliation${said['data.reconciliation'] === undefined ? '' : `, completed by ${said['data.reconciliation'].by}`}`,
+    },
+    {
+      kind: 'table',
+      head: ['', 'What', 'Expected', 'Found'],
+      rows: d.reconciliation.map((r) => [
+        r.ok ? statusMark('good', '✓') : statusMark('bad', '×'),
+        r.what,
+        r.expected,
+        r.actual,
+      ]),
+      none: 'Nothing was compared.',
+    },
+    { kind: 'title', text: 'Keys and secrets used' },
+    {
+      kind: 'table',
+      head: ['Name', 'From', 'Bytes', 'Fingerprint'],
+      rows: d.keys.map((key) => [key.secret, key.source, key.length, key.fingerprint]),
+      none: 'None.',
+    },
+  ];
+}
+
+function communications({ communications: { messages, tried = [], regulator: r }, said }: Report): ReportBlock[] {
+  return [
+    {
+      kind: 'table',
+      head: ['Audience', 'Channel', 'Due', 'Sent', 'Text', 'Reached'],
+      rows: messages.map((m) => [
+        m.audience,
+        [m.channel ?? '–', ...(m.passed_over ?? [])].join('; '),
+        formatReportTime(m.due_at),
+        m.sent_at === null ? statusMark('care', '! not sent') : lateness(m.due_at, m.sent_at),
+        m.text.trim() === '' ? '–' : m.text.trim(),
+        m.reached === '' ? '–' : m.reached,
+      ]),
+      none: 'No notification was due.',
+    },
+    ...(tried.length === 0
+      ? []
+      : [
+          { kind: 'title' as const, text: 'Attempts without an answer' },
+          {
+            kind: 'table' as const,
+            head: ['Audience', 'Channel', 'Whom', 'At', 'By'],
+            rows: tried.map((t) => [t.audience, t.channel, t.whom === '' ? '–' : t.whom, formatReportTime(t.at), t.by]),
+            none: '',
+          },
+        ]),
+    pairs([
+      [
+        'Regulator notified',
+        r === null
+          ? null
+          : withAttribution(
+              `${formatReportDateTime(r.at) ?? ''}, ${r.authority}${r.by === null ? '' : `, by ${r.by}`}${r.reference === null ? '' : `, ${r.reference}`}`,
+              said['communications.regulator'],
+            ),
+      ],
+    ]),
+  ];
+}
+
+function lateness(due: string | null, sent: string): string | StatusMark {
+  return due !== null && Date.parse(sent) > Date.parse(due)
+    ? statusMark('bad', `${formatReportTime(sent)}, late`)
+    : formatReportTime(sent);
+}
+
+/** What was said at the end of the run, question by question. */
+function hotWash(wash: NonNullable<Report['hot_wash']> | null): ReportBlock[] {
+  if (wash === null) return [];
+  const rows = HOT_WASH_PARTS.flatMap((part): [string, string][] =>
+    wash.said[part] === undefined ? [] : [[HOT_WASH_QUESTIONS[part], wash.said[part]]],
+  );
+  const corrected = wash.earlier === 0 ? '' : `, corrected ${pluralize(wash.earlier, 'time', 'times')}`;
+  return [
+    {
+      kind: 'title',
+      text: `Debrief, recorded by ${wash.by} at ${formatReportDateTime(wash.at) ?? wash.at}${corrected}`,
+    },
+    pairs(rows),
+    { kind: 'title', text: 'Action items' },
+  ];
+}
+
+function findings({ findings: all, hot_wash: wash }: Report): ReportBlock[] {
+  return [
+    ...hotWash(wash ?? null),
+    {
+      kind: 'table',
+      head: ['Action item', 'Severity', 'Root cause', 'Action', 'Owner', 'Due', 'Status', 'Retest'],
+      none: 'None.',
+      rows: all.map((f) => [
+        `${f.id}: ${f.title}${f.description === null ? '' : `. ${f.description}`}`,
+        f.severity,
+        f.root_cause,
+        f.action,
+        f.owner,
+        f.due,
+        f.status,
+        f.retest,
+      ]),
+    },
+  ];
+}
+
+function escrow({ escrow: keys, data: d }: Report): ReportBlock[] {
+  if (keys.length === 0) {
+    const others =
+      d.keys.length === 0 ? '' : ` ${pluralize(d.keys.length, 'secret', 'secrets')} came from elsewhere: see part 8.`;
+    return [{ kind: 'text', text: `No escrowed key was used.${others}` }];
+  }
+  return keys.flatMap((key): ReportBlock[] => [
+    { kind: 'title', text: `${key.key}${key.version === null ? '' : `, version ${key.version}`}` },
+    pairs([
+      ['At', formatReportDateTime(key.at)],
+      ['Purpose', key.purpose],
+      ['Level', key.level],
+      ['Strength of the proof', key.strength],
+      [
+        'Commitment',
+        key.commitment === null
+          ? null
+          : key.commitment === 'match'
+            ? statusMark('good', '✓ match')
+            : statusMark('bad', '× no match'),
+      ],
+      [
+        'Quorum',
+        key.quorum === null
+          ? null
+          : `${key.quorum.present} present, ${key.quorum.needed} needed${key.quorum.verified === null ? '' : `, ${key.quorum.verified} verified`}`,
+      ],
+      ['Temporary material', key.destruction],
+      ['Witnesses', formatList(key.witnesses)],
+      ['Result', key.result],
+    ]),
+    {
+      kind: 'table',
+      head: ['Share', 'Custodian', 'Commitment', 'Seal before', 'Seal after'],
+      rows: key.shares.map((s) => [s.index, s.custodian, s.commitment, s.seal_before, s.seal_after]),
+      none: 'No share was opened.',
+    },
+  ]);
+}

@@ -1,0 +1,269 @@
+/**
+ * Reports with the right to write: what people add to them, and their signatures. Everything is journaled; a revision is
+ * frozen when it is signed first, and what is recorded later makes the next one.
+ */
+import { EngineError } from '../../../contract/errors.ts';
+import type { Report } from '../../../contract/report.ts';
+import { REPORT_FACT_FIELDS, REPORT_FACT_NAMES, ReportFacts } from '../../../contract/report-facts.ts';
+import type { ReportStatus } from '../../../contract/report-signature.ts';
+import type { RunView } from '../../../contract/run.ts';
+import type { Journal } from '../../record/journal/journal.ts';
+import { signNote, toNoteLine } from '../../base/signed-note/note.ts';
+import { personId, revokedRefusal, type EnrolledPerson, type People } from '../../record/people/people.ts';
+import { bytesToSign } from './canonical-report.ts';
+import { toCanonicalJson } from '../../base/files/canonical-json.ts';
+import { draftReport, readReport, readReportedRun, type ReportedRun, type ReportRecord } from './read-report.ts';
+import { toRevisionSignatures, type ReportRevision } from './report-history.ts';
+import { readRunFacts } from './run-facts.ts';
+import { formatStatement } from './statement.ts';
+import { roleTitle } from './trust-parts.ts';
+
+export interface ReportCompletion {
+  /** Name of who says it. */
+  by: string;
+  facts: ReportFacts;
+  reason?: string | undefined;
+}
+
+export interface SignReportRequest {
+  person: string;
+  role: string;
+  passphrase: string;
+}
+
+/** Whose signatures a report asks for, besides the roles that its runbook lets sign. */
+const ALWAYS: readonly string[] = ['operator', 'witness', 'compliance-officer'];
+/** Other names under which a role is enrolled. */
+const ALSO: Readonly<Record<string, readonly string[]>> = { 'compliance-officer': ['compliance'] };
+
+/** A runbook that lets one of these sign asks for no further signature. */
+const OTHER_NAMES = Object.values(ALSO).flat();
+
+export class ReportManager {
+  readonly #record: ReportRecord & { reader: Journal };
+  readonly #people: People;
+
+  constructor(record: ReportRecord & { reader: Journal }, people: People) {
+    this.#record = record;
+    this.#people = people;
+  }
+
+  read(view: RunView, revision?: number): Report {
+    return readReport(this.#record, view, revision);
+  }
+
+  status(view: RunView): ReportStatus {
+    return readReportStatus(this.#record, view, this.#people.all());
+  }
+
+  /** EngineError `refused` for nothing said, a name that cannot be, or somebody whose enrolment was revoked. */
+  complete(view: RunView, { by, facts, reason }: ReportCompletion): ReportStatus {
+    const { reader: journal } = this.#record;
+    const said = ReportFacts.parse(facts);
+    if (Object.values(said).every((fact) => fact === undefined))
+      throw new EngineError('refused', 'There is nothing to add to the report.', {
+        hint: 'Fill in at least one field.',
+      });
+    const id = personId(by);
+    const person = this.#people.find(id);
+    const refusal = revokedRefusal(person);
+    if (refusal !== null) throw refusal;
+    if (said.type !== undefined && view.mode !== 'rehearsal')
+      throw new EngineError('refused', `A ${view.mode} run cannot be a restore test.`, {
+        hint: 'Only a rehearsal can be a restore test.',
+      });
+    refuseSameWitness(said, readReportedRun(this.#record, view));
+    const { sha256, size } = journal.blobs.put(Buffer.from(toCanonicalJson(said)));
+    journal.append({
+      type: 'report.completed',
+      run: view.id,
+      actor: `person/${id}`,
+      data: { by: person?.name ?? toNoteLine(by), facts: { sha256, size }, reason: reason ?? null },
+    });
+    return this.status(view);
+  }
+
+  /** EngineError `refused` when the run is not over, the person may not sign in that role, or the passphrase is not theirs; `not-found` for nobody of that id. */
+  async sign(view: RunView, { person: id, role, passphrase }: SignReportRequest): Promise<ReportStatus> {
+    const { reader: journal, clock } = this.#record;
+    const refusal = signRefusal(readReportedRun(this.#record, view), this.#people.find(id), role);
+    if (refusal !== null) throw refusal;
+    const signer = await this.#people.unlock(id, passphrase);
+    const person = this.#people.require(id);
+    // a passphrase takes a moment to check; another window may have signed or corrected meanwhile
+    const again = signRefusal(readReportedRun(this.#record, view), person, role);
+    if (again !== null) throw again;
+    const revision = this.#revisionToSign(view);
+    const at = new Date(clock.now()).toISOString();
+    const said = { person: id, name: toNoteLine(person.name), role, at, enrolled_at: person.enrolled_at };
+    const text = formatStatement({
+      run: view.id,
+      revision: revision.number,
+      sha256: revision.sha256,
+      ...said,
+      before: revision.signatures.at(-1)?.note ?? null,
+    });
+    // the device vouches for who was enrolled under that key
+    const note = signNote(text, [signer]) + journal.sign(text).slice(text.length + 1);
+    const blob = journal.blobs.put(Buffer.from(note));
+    journal.append({
+      type: 'report.signed',
+      run: view.id,
+      actor: `person/${id}`,
+      data: { number: revision.number, ...said, vkey: person.vkey, note: { sha256: blob.sha256, size: blob.size } },
+    });
+    return this.status(view);
+  }
+
+  /** The newest revision while it is current, else a new one, frozen now over a fresh checkpoint. */
+  #revisionToSign(view: RunView): ReportRevision {
+    const { reader: journal, clock } = this.#record;
+    journal.checkIndex();
+    const current = readReportedRun(this.#record, view).history.revisions.findLast((revision) => revision.current);
+    if (current !== undefined) return current;
+    journal.checkpoint(`report of run ${view.id}`);
+    const draft = draftReport(this.#record, readReportedRun(this.#record, view));
+    const at = new Date(clock.now()).toISOString();
+    const { number } = draft.approval.revision;
+    const { sha256, size } = journal.blobs.put(
+      bytesToSign({ ...draft, approval: { ...draft.approval, revision: { number, issued_at: at } } }),
+    );
+    journal.append({
+      type: 'report.issued',
+      run: view.id,
+      actor: 'engine',
+      data: { number, at, report: { sha256, size } },
+    });
+    return { number, sha256, issued_at: at, signatures: [], current: true };
+  }
+}
+
+/** Who ran a run was no witness of it, no matter who says so. */
+function refuseSameWitness({ people = [] }: ReportFacts, { events }: ReportedRun): void {
+  const operators = readRunFacts(events, () => null).operators;
+  const both = people.find(
+    ({ name, part }) =>
+      part === 'witness' &&
+      (operators.includes(personId(name)) || people.some((other) => other.part === 'operator' && other.name === name)),
+  );
+  if (both !== undefined)
+    throw new EngineError('refused', `${both.name} was the operator of this run and cannot be its witness.`, {
+      hint: 'Name somebody who watched the run.',
+    });
+}
+
+/** Why this person cannot sign in this role now; null when they can. */
+function signRefusal(run: ReportedRun, person: EnrolledPerson | null, role: string): EngineError | null {
+  const { view, history } = run;
+  const roles = rolesOf(run);
+  if (view.finished_at === null)
+    return new EngineError('refused', `The report cannot be signed yet: run ${view.id} is ${view.state}.`, {
+      hint: 'End the run first.',
+    });
+  if (!roles.includes(role))
+    return new EngineError('refused', `The role ${role} cannot sign this report.`, {
+      hint: `These roles can sign it: ${roles.join(', ')}.`,
+    });
+  if (person === null)
+    return new EngineError('not-found', 'Nobody is enrolled under that id.', {
+      hint: 'To see who is enrolled, run: blackstart people list',
+    });
+  const revoked = revokedRefusal(person);
+  if (revoked !== null) return revoked;
+  const signatures = history.revisions.findLast(({ current }) => current)?.signatures ?? [];
+  const before = signatures.find((signature) => signature.person === person.id);
+  if (before !== undefined)
+    return new EngineError('refused', `${person.name} has already signed this revision, as ${before.role}.`, {
+      hint: 'Another person has to sign too.',
+    });
+  if (signatures.some((signature) => signature.role === role))
+    return new EngineError('refused', `Another ${role} has already signed this revision.`, {
+      hint: 'Sign in another role.',
+    });
+  return roleRefusal(run, person, role);
+}
+
+function roleRefusal(
+  { events, view }: ReportedRun,
+  { id, name, roles }: EnrolledPerson,
+  role: string,
+): EngineError | null {
+  const { operators, executors } = readRunFacts(events, () => null);
+  // where the record names nobody (a rehearsal may begin without), an enrolled operator says so by signing
+  if (role === 'operator' && operators.length === 0)
+    return roles.includes('operator')
+      ? null
+      : new EngineError('refused', `${name} is not enrolled as operator, and the record names no operator.`, {
+          hint: 'Enrol the operator, who then has to sign.',
+        });
+  if (role === 'operator')
+    return operators.includes(id)
+      ? null
+      : new EngineError('refused', `${name} was not the operator of ${view.id}.`, {
+          hint: `The operator was ${operators.join(', ')}.`,
+        });
+  if (operators.includes(id) || [...executors.values()].includes(name))
+    return new EngineError('refused', `${name} was the operator of this run and cannot also sign as ${role}.`, {
+      hint: 'Ask another person to sign.',
+    });
+  if (roles.includes(role) || (ALSO[role] ?? []).some((other) => roles.includes(other))) return null;
+  return new EngineError('refused', `${name} is not enrolled as ${role}, but as ${roles.join(', ')}.`, {
+    hint: `Ask somebody who is enrolled as ${role}, or enrol a new person with that role.`,
+  });
+}
+
+function rolesOf({ runbook }: ReportedRun): string[] {
+  const also = Object.entries(runbook.front.roles ?? {}).flatMap(([role, { signs }]) => (signs === true ? [role] : []));
+  return [...new Set([...ALWAYS, ...also])];
+}
+
+export function readReportStatus(
+  record: ReportRecord,
+  of: RunView,
+  people: ReadonlyMap<string, EnrolledPerson>,
+): ReportStatus {
+  const run = readReportedRun(record, of);
+  const { view, history } = run;
+  const issued = history.revisions.at(-1) ?? null;
+  const signatures = issued?.current === true ? issued.signatures : [];
+  return {
+    run: view.id,
+    over: view.finished_at !== null,
+    issued: issued === null ? null : { ...toRevisionSignatures(issued), current: issued.current },
+    earlier: history.revisions.slice(0, -1).map(toRevisionSignatures),
+    roles: rolesOf(run)
+      .filter((role) => !OTHER_NAMES.includes(role) || signatures.some((one) => one.role === role))
+      .map((role) => ({
+        role,
+        title: roleTitle(role),
+        signed: signatures.find((signature) => signature.role === role)?.name ?? null,
+        may: [...people.values()]
+          .filter((person) => signRefusal(run, person, role) === null)
+          .map(({ id, name }) => ({ id, name })),
+      })),
+    open: openFields(run),
+  };
+}
+
+/** What the report would call "not recorded" and a person may know. */
+function openFields({ history, runbook, events }: ReportedRun): string[] {
+  const known: Partial<Record<keyof ReportFacts, boolean>> = {
+    type: true,
+    severity: true,
+    quarter: true,
+    segregation: true,
+    exclusions: true,
+    reconciliation: true,
+    people: true,
+    verdict_by: true,
+    findings: true,
+    author: true,
+    next_due: (runbook.front.drills ?? []).some(({ every }) => every !== undefined),
+    declared_by: readRunFacts(events, () => null).created.declaredBy !== null,
+    deactivated_at: true,
+    data_classes: (runbook.front.targets?.classes ?? []).length > 0,
+  };
+  return REPORT_FACT_NAMES.filter((name) => history.facts[name] === undefined && known[name] !== true).map(
+    (name) => REPORT_FACT_FIELDS[name],
+  );
+}

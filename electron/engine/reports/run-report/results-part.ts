@@ -1,0 +1,43 @@
+/** The part of a report with the results. */
+import type { Report } from '../../../contract/report.ts';
+import {
+  statusMark,
+  formatSpan,
+  withAttribution,
+  type ReportBlock,
+  type StatusMark,
+  pairs,
+} from '../../base/document/block.ts';
+
+export function targetMark(met: boolean | null): StatusMark {
+  return met === null
+    ? statusMark('quiet', '– not judged')
+    : met
+      ? statusMark('good', '✓ met')
+      : statusMark('bad', '× not met');
+}
+
+export function results({ results: r, said }: Report): ReportBlock[] {
+  const row = (label: string, { target_s, achieved_s, met }: Report['results']['rto']) => [
+    label,
+    target_s === null ? 'none set' : formatSpan(target_s),
+    achieved_s === null ? 'not measured' : formatSpan(achieved_s),
+    targetMark(met),
+  ];
+  return [
+    {
+      kind: 'table',
+      head: ['', 'Target', 'Achieved', 'Judged'],
+      rows: [row('Recovery time (RTO)', r.rto), row('Data loss (RPO)', r.rpo)],
+      none: '',
+    },
+    pairs([
+      ['Verdict', r.verdict],
+      ['Verdict by', withAttribution(r.verdict_by, said['results.verdict_by'])],
+      [
+        'Where the time went',
+        `programs ${formatSpan(r.clocks.tool_s) ?? ''}, people ${formatSpan(r.clocks.human_s) ?? ''}, third parties ${formatSpan(r.clocks.blocked_s) ?? ''}`,
+      ],
+    ]),
+  ];
+}

@@ -1,0 +1,285 @@
+/**
+ * Whether a report is still the one that was signed: its data has the digest that the signatures name, the signatures are
+ * those of the people whom it names, and the file around the data is, byte for byte, what that data gives.
+ */
+import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
+import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../../contract/nesting.ts';
+import { Report } from '../../../contract/report.ts';
+import type { ReportSignature, ReportVerification, RevisionSignatures } from '../../../contract/report-signature.ts';
+import { openNote, parseVerifier, splitNote, type Verifier } from '../../base/signed-note/note.ts';
+import { VERSION } from '../../base/platform/version.ts';
+import { reportDigest } from './canonical-report.ts';
+import { EMBEDDED_REPORT_ID } from './html.ts';
+import { genuineTextsOf, isKnownVersion } from './released-rendering.ts';
+import { verifyPage } from './signed-page.ts';
+import { formatStatement } from './statement.ts';
+import { isRecord } from '../../base/files/plain-data.ts';
+
+/** What this laptop knows of its own; on another one all of it is empty. */
+export interface LocalKnowledge {
+  /** Verifier keys of people, by id: all that ever were enrolled under it. */
+  people: ReadonlyMap<string, readonly string[]>;
+  /** Devices, and others whom somebody vouched for. */
+  trusted: readonly string[];
+  /** Digest of a revision that this record issued, or null. */
+  issued(run: string, revision: number): string | null;
+  /** Reports as this record gives them now: for formats that carry no data of their own. */
+  reports(): Iterable<Report>;
+}
+
+type Problem = ReportVerification['problems'][number];
+type Format = 'json' | 'html';
+
+interface EmbeddedData {
+  format: Format;
+  text: string;
+  value: unknown;
+}
+
+/**
+ * @param bytes the file
+ * @throws EngineError `refused` when the file is no report
+ */
+export function verifyReport(bytes: Uint8Array, known: LocalKnowledge): ReportVerification {
+  const page = verifyPage(bytes, known.trusted);
+  if (page !== null) return page;
+  const text = decode(bytes);
+  const embedded = readEmbeddedData(text);
+  if (embedded === null) return ofOtherFormat(text, known);
+  if (isNestedTooDeeply(embedded.value))
+    return broken(embedded.value, `The file is not a valid report: it is ${NESTED_TOO_DEEPLY}.`);
+  const read = Report.safeParse(embedded.value);
+  if (!read.success)
+    return broken(
+      embedded.value,
+      `The file is not a valid report: ${read.error.issues[0]?.path.join('.') ?? ''} ${read.error.issues[0]?.message ?? ''}`.trim(),
+    );
+  return judge(read.data, embedded, known);
+}
+
+function decode(bytes: Uint8Array): string {
+  try {
+    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+  } catch (cause) {
+    throw new EngineError('refused', 'The file is not a report: it is not text.', {
+      hint: 'A PDF cannot be checked. Check the HTML or JSON file of the report.',
+      cause,
+    });
+  }
+}
+
+/** The data inside, or null when the file carries none. */
+function readEmbeddedData(text: string): EmbeddedData | null {
+  const inside = new RegExp(`<meta name="${EMBEDDED_REPORT_ID}" content="([A-Za-z0-9+/=]+)">`, 'u').exec(text)?.[1];
+  const json = inside === undefined ? text : Buffer.from(inside, 'base64').toString('utf8');
+  const value = parsed(json);
+  if (isRecord(value) && 'blackstart_report' in value)
+    return { format: inside === undefined ? 'json' : 'html', text, value };
+  // a broken one is still one: an altered report must not pass for something else
+  if (
+    /^\s*\{\s*"blackstart_report"/u.test(json) ||
+    inside !== undefined ||
+    text.includes(`name="${EMBEDDED_REPORT_ID}"`)
+  )
+    return { format: 'json', text, value: value ?? null };
+  return null;
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+function broken(value: unknown, message: string): ReportVerification {
+  const identity = isRecord(value) ? value['identity'] : undefined;
+  const run = isRecord(identity) && typeof identity['run'] === 'string' ? identity['run'] : '';
+  return {
+    ok: false,
+    run,
+    revision: 0,
+    sha256: '',
+    signatures: [],
+    device: null,
+    problems: [{ kind: 'report.shape', message }],
+  };
+}
+
+/** Markdown and CSV carry no data: this laptop's record says what they should be. */
+function ofOtherFormat(text: string, known: LocalKnowledge): ReportVerification {
+  const isMarkdown = /^# .*\n\n\*\*(?:Met|Not met|Not judged)\. /u.test(text);
+  const isCsv = text.startsWith('number,id,title,phase,kind,state,verdict,');
+  if (!isMarkdown && !isCsv)
+    throw new EngineError('refused', 'The file is not a Blackstart report.', {
+      hint: 'Give the HTML or JSON file of a report.',
+    });
+  for (const report of known.reports()) {
+    for (const genuine of genuineTextsOf(report, isMarkdown ? 'md' : 'csv'))
+      if (genuine === text) return judge(report, null, known);
+  }
+  const what = isMarkdown ? 'Markdown' : 'CSV';
+  return broken(
+    null,
+    `This ${what} does not match any signed report of this record: it was changed, or it belongs to another record or a draft. Check the HTML or JSON report, which contain their signatures.`,
+  );
+}
+
+function judge(report: Report, embedded: EmbeddedData | null, known: LocalKnowledge): ReportVerification {
+  const problems: Problem[] = [];
+  const { approval, identity } = report;
+  const sha256 = reportDigest(embedded?.value ?? report);
+  if (embedded !== null) judgeFile(report, embedded, problems);
+  const device = deviceOf(report, known);
+  const signatures = judgeSignatures(
+    report,
+    { number: approval.revision.number, sha256, signatures: approval.signatures },
+    device?.verifier ?? null,
+    known,
+    problems,
+  );
+  for (const earlier of approval.earlier) judgeSignatures(report, earlier, device?.verifier ?? null, known, problems);
+  judgeApproval(report, sha256, known, problems);
+  return {
+    ok: problems.length === 0,
+    run: identity.run,
+    revision: approval.revision.number,
+    sha256,
+    signatures,
+    problems,
+    device: device === null ? null : { name: device.verifier.name, known: device.known },
+  };
+}
+
+function judgeFile(
+  { generated_with: version }: Report,
+  { format, text, value }: EmbeddedData,
+  problems: Problem[],
+): void {
+  if (!isKnownVersion(version)) {
+    problems.push({
+      kind: 'file.other-version',
+      message: `The report was made by Blackstart ${version}, and this one (${VERSION}) does not know how that version wrote reports. Only the data of the report is verified. To verify the page as well, use Blackstart ${version}.`,
+    });
+    return;
+  }
+  let changedAt = 0;
+  for (const genuine of genuineTextsOf(value, format)) {
+    if (genuine === text) return;
+    changedAt = Math.max(changedAt, differsAt(genuine, text));
+  }
+  problems.push({
+    kind: 'file.changed',
+    message: `The page was changed after it was written: it differs from its own data at byte ${changedAt}.`,
+  });
+}
+
+/** Counted from 1. */
+function differsAt(one: string, other: string): number {
+  const [a, b] = [Buffer.from(one), Buffer.from(other)];
+  const length = Math.min(a.length, b.length);
+  for (let index = 0; index < length; index += 1) if (a[index] !== b[index]) return index + 1;
+  return length + 1;
+}
+
+function deviceOf({ integrity }: Report, { trusted }: LocalKnowledge): { verifier: Verifier; known: boolean } | null {
+  const key = integrity.signatures.find(({ what }) => what === 'this laptop')?.key;
+  const verifier = key === undefined ? null : nullIfRefused(() => parseVerifier(key));
+  return verifier === null ? null : { verifier, known: trusted.some((vkey) => vkey.trim() === verifier.vkey) };
+}
+
+type Judged = Pick<RevisionSignatures, 'number' | 'sha256' | 'signatures'>;
+
+function judgeSignatures(
+  report: Report,
+  { number, sha256, signatures }: Judged,
+  device: Verifier | null,
+  known: LocalKnowledge,
+  problems: Problem[],
+): ReportVerification['signatures'] {
+  return signatures.map((signature, index) => {
+    const before = signatures[index - 1]?.note ?? null;
+    const wanted = formatStatement({ ...signature, run: report.identity.run, revision: number, sha256, before });
+    const fault = signatureFault(signature, wanted, device);
+    const who = `${signature.name} as ${signature.role}${number === report.approval.revision.number ? '' : `, under revision ${number}`}`;
+    if (fault !== null)
+      problems.push({ kind: fault.kind, message: `The signature of ${who} is not valid: ${fault.why}.` });
+    const enrolled = known.people.get(signature.person) ?? [];
+    if (enrolled.length > 0 && !enrolled.includes(signature.vkey))
+      problems.push({
+        kind: 'signature.other-key',
+        message: `${who} is signed with a key that was never enrolled here under ${signature.person}.`,
+      });
+    return {
+      name: signature.name,
+      role: signature.role,
+      at: signature.at,
+      holds: fault === null,
+      known: enrolled.includes(signature.vkey) || known.trusted.some((vkey) => vkey.trim() === signature.vkey),
+    };
+  });
+}
+
+function signatureFault(
+  { note, vkey, person }: ReportSignature,
+  wanted: string,
+  device: Verifier | null,
+): { kind: string; why: string } | null {
+  const signer = nullIfRefused(() => parseVerifier(vkey));
+  if (signer === null || signer.name !== `person/${person}`)
+    return { kind: 'signature.key', why: 'its key cannot be read, or is another person’s' };
+  try {
+    const { text } = splitNote(note);
+    if (text !== wanted)
+      return {
+        kind: 'signature.other',
+        why: text.includes(`\nsha256 ${/^sha256 (\S+)$/mu.exec(wanted)?.[1] ?? ''}\n`)
+          ? 'it does not say the same as the report'
+          : 'another text was signed, not this report',
+      };
+    openNote(note, [signer]);
+    if (device !== null) openNote(note, [device]);
+    return null;
+  } catch (thrown) {
+    if (thrown instanceof EngineError) return { kind: 'signature.wrong', why: thrown.message.replace(/\.$/u, '') };
+    throw thrown;
+  }
+}
+
+/** Who signed must be several people, and what this laptop's record issued must be this. */
+function judgeApproval(
+  { approval, identity, people }: Report,
+  sha256: string,
+  known: LocalKnowledge,
+  problems: Problem[],
+): void {
+  const { signatures, compliance, revision } = approval;
+  if (signatures.length === 0)
+    problems.push({
+      kind: 'report.unsigned',
+      message: `Nobody has signed this ${revision.issued_at === null ? 'draft' : 'revision'}, so nobody can tell whether it was changed.`,
+    });
+  const last = signatures.findLast(({ role }) => role === 'compliance-officer') ?? null;
+  if (JSON.stringify(last) !== JSON.stringify(compliance))
+    problems.push({
+      kind: 'report.compliance',
+      message: 'The compliance sign-off is not the compliance officer’s signature.',
+    });
+  const operators = new Set(people.filter(({ part }) => part === 'operator').map(({ id }) => id));
+  for (const { person, name, role } of signatures) {
+    if (role !== 'operator' && operators.has(person))
+      problems.push({
+        kind: 'signature.not-independent',
+        message: `${name} was the operator of this run and also signed as ${role}.`,
+      });
+  }
+  if (new Set(signatures.map(({ person }) => person)).size !== signatures.length)
+    problems.push({ kind: 'signature.twice', message: 'One person signed twice.' });
+  const issued = known.issued(identity.run, revision.number);
+  if (issued !== null && issued !== sha256)
+    problems.push({
+      kind: 'report.other',
+      message: `The record on this laptop has another digest for revision ${revision.number}: ${issued}, not ${sha256}.`,
+    });
+}

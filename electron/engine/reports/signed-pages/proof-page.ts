@@ -1,0 +1,240 @@
+/** One signed sheet about one restore: what was restored, when, what was counted, how long it took. */
+import type { Element } from 'hast';
+import { h } from 'hastscript';
+import type { BackupProof } from '../../../contract/prove.ts';
+import { BackupEvidence } from '../../../contract/readiness.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { optionalSeconds } from '../../../contract/scalars.ts';
+import {
+  PROOF_LEVEL_NAMES,
+  formatBytes,
+  formatDuration,
+  formatUtcDateTime,
+  pluralize,
+} from '../../../contract/wording.ts';
+import { statusMark, type StatusMark } from '../../base/document/block.ts';
+import { renderPairs } from '../../base/document/render-part.ts';
+import { sheetHeader } from '../../base/document/sheet.ts';
+import type { Journal } from '../../record/journal/journal.ts';
+import { isRestoredLevel } from '../../proof/readiness/backup/ladder.ts';
+import { section, signPaper, status, table } from './paper.ts';
+
+/** Of checks and tables together; more do not fit on the sheet. */
+const MOST_ROWS = 10;
+const MOST_CHECKS = 8;
+/** Makes room on the sheet for two long tables, the auditor's choice or the reason of a failure. */
+const DENSE_CSS =
+  '@media print{.sheet{font-size:10.5px;line-height:1.3} h1{font-size:19px} h2{font-size:12px;margin:.45rem 0 .15rem;padding-bottom:2px} .sheet td,.sheet th{padding-top:1px;padding-bottom:1px;font-size:inherit} .results{margin-top:.5rem}}';
+
+interface PageSources {
+  journal: Journal;
+  library: { runbooks(): Runbook[] };
+}
+
+/** @returns the HTML file. EngineError `waiting` while this laptop's key is locked */
+export function signProofPage({ journal, library }: PageSources, proof: BackupProof): string {
+  const runbook =
+    proof.runbook === null ? undefined : library.runbooks().find(({ front }) => front.id === proof.runbook);
+  const target = optionalSeconds(runbook?.front.targets?.rto);
+  const title = headline(proof);
+  const when = `${formatUtcDateTime(proof.started_at)} to ${formatUtcDateTime(proof.ended_at)}`;
+  const tone = proof.outcome === 'fail' ? 'bad' : 'care';
+  const isPlainPass = proof.outcome === 'pass' && isRestoredLevel(proof.level);
+  const body = [
+    sheetHeader(title, `Tested by ${shorten(proof.by, 60)}, ${when}.`),
+    ...(isPlainPass ? [] : [h('p.finding', { class: tone }, shorten(proof.summary, 330))]),
+    h('div.results', [timeResult(proof, target), newestResult(proof), checksResult(proof)]),
+    ...checksSection(proof),
+    ...tablesSection(proof),
+    ...timeSection(proof, target),
+    backupSection(proof),
+  ];
+  const hasFewRows = proof.checks.length === 0 || proof.checks.length + proof.tables.length < MOST_CHECKS;
+  const hasRoom = isPlainPass && proof.choice.by !== 'auditor' && hasFewRows;
+  return signPaper(journal, { title, body, css: hasRoom ? '' : DENSE_CSS });
+}
+
+function headline({ backup, outcome, level, checks }: BackupProof): string {
+  const subject = `The ${shorten(backup.name, 30)} backup`;
+  if (outcome === 'fail' || checks.some(({ ok }) => !ok)) return `${subject} failed its test`;
+  if (outcome === 'unknown' || !isRestoredLevel(level)) return `${subject} is not proven`;
+  return outcome === 'warn' ? `${subject} was restored, with a warning` : `${subject} can be restored`;
+}
+
+function result(label: string, value: string, mark: StatusMark): Element {
+  return h('div', [h('div.label', label), h('div.value', value), status(mark)]);
+}
+
+/** In seconds. `full` includes the download, and is projected where a sample was restored. */
+function timesOf({ evidence, level }: BackupProof): { measured: number; full: number; fullSize: number | null } | null {
+  const { restore_ms, fetch_ms = 0, projected_ms, full_size, size } = BackupEvidence.parse(evidence);
+  if (!isRestoredLevel(level) || restore_ms === undefined) return null;
+  const measured = (restore_ms + fetch_ms) / 1000;
+  return full_size === undefined || projected_ms === undefined || full_size <= (size ?? 0)
+    ? { measured, full: measured, fullSize: null }
+    : { measured, full: projected_ms / 1000, fullSize: full_size };
+}
+
+function timeResult(proof: BackupProof, target: number | null): Element {
+  const times = timesOf(proof);
+  const label = 'Time to restore';
+  if (times === null) return result(label, '–', statusMark('quiet', 'Not measured'));
+  const value = formatTime(times.measured);
+  if (target === null) return result(label, value, statusMark('quiet', 'No target is set'));
+  const named = `the ${formatDuration(target)} target${times.fullSize === null ? '' : ' at full size'}`;
+  return result(
+    label,
+    value,
+    times.full > target ? statusMark('bad', `Over ${named}`) : statusMark('good', `Within ${named}`),
+  );
+}
+
+function newestResult({ tables, copy, ended_at }: BackupProof): Element {
+  const label = 'Newest date in the data (UTC)';
+  // A date in the future, such as an expiry, says nothing about how fresh the data is.
+  const [newest] = tables
+    .flatMap((one) => (one.newest === null ? [] : [Date.parse(one.newest.at)]))
+    .filter((time) => time <= Date.parse(ended_at))
+    .sort((a, b) => b - a);
+  if (newest === undefined)
+    return result(label, '–', statusMark('quiet', tables.length === 0 ? 'No data was examined' : 'None was found'));
+  const gap = (Date.parse(copy.made_at) - newest) / 1000;
+  const text = `${formatDuration(gap)} ${gap < 0 ? 'after' : 'before'} the backup`;
+  return result(label, formatMinute(new Date(newest).toISOString()), statusMark('quiet', text));
+}
+
+function checksResult(proof: BackupProof): Element {
+  const checks = proof.checks.filter(({ is_sample }) => is_sample !== true);
+  if (checks.length === 0) return result('Checks', 'None', statusMark('quiet', 'Nothing was compared'));
+  const failed = checks.filter(({ ok }) => !ok).length;
+  const mark = failed === 0 ? statusMark('good', 'Counted and compared') : statusMark('bad', `${failed} failed`);
+  return result('Checks', `${checks.length - failed} of ${checks.length}`, mark);
+}
+
+function checksSection(proof: BackupProof): Element[] {
+  const checks = proof.checks.filter(({ is_sample }) => is_sample !== true);
+  if (checks.length === 0) return [];
+  const rows = checks
+    .toSorted((a, b) => Number(a.ok) - Number(b.ok))
+    .slice(0, MOST_CHECKS)
+    .map(({ title, found, ok }) => [
+      shorten(title, 64),
+      /^\d{1,15}$/u.test(found) ? formatCount(Number(found)) : shorten(found, 36),
+      status(ok ? statusMark('good', 'Passed') : statusMark('bad', 'Failed')),
+    ]);
+  return [
+    section('Counted against expected', [
+      table('counts', ['Expected', 'Found', 'Result'], rows),
+      ...more(checks.length - rows.length),
+    ]),
+  ];
+}
+
+function tablesSection({ tables, checks, backup }: BackupProof): Element[] {
+  if (tables.length === 0) return [];
+  const [group, unit] =
+    backup.engine === 'tar' || backup.engine === 'restic'
+      ? ['folder', 'file']
+      : backup.engine === 'mongodump'
+        ? ['collection', 'document']
+        : ['table', 'row'];
+  const rows = tables
+    .toSorted((a, b) => b.rows - a.rows)
+    .slice(0, MOST_ROWS - Math.min(checks.length, MOST_CHECKS))
+    .map((one) => [
+      shorten(one.name, 48),
+      formatCount(one.rows),
+      one.newest === null ? '–' : formatMinute(one.newest.at),
+    ]);
+  const total = tables.reduce((sum, one) => sum + one.rows, 0);
+  const empty = tables.filter((one) => one.rows === 0).length;
+  const title = `What came back: ${formatCount(total)} ${unit}${total === 1 ? '' : 's'} in ${pluralize(tables.length, group, `${group}s`)}${empty === 0 ? '' : `, ${empty} of them empty`}`;
+  return [
+    section(unit === 'file' ? `${title} (hidden files are not counted)` : title, [
+      table('counts', ['Name', `Number of ${unit}s`, 'Newest date'], rows),
+      ...more(tables.length - rows.length),
+    ]),
+  ];
+}
+
+function more(count: number): Element[] {
+  return count === 0 ? [] : [h('p.quiet', `${formatCount(count)} more in the record.`)];
+}
+
+function timeSection(proof: BackupProof, target: number | null): Element[] {
+  const times = timesOf(proof);
+  if (times === null) return [];
+  const projected =
+    times.fullSize === null
+      ? ''
+      : ` At that speed, the full ${formatBytes(times.fullSize)} would take ${formatTime(times.full)}.`;
+  const measured = `The restore took ${formatTime(times.measured)} on this laptop.${projected}`;
+  if (target === null)
+    return [
+      section('What this means for a recovery', [
+        h('p', `${measured} The time for server, network and people was not measured.`),
+      ]),
+    ];
+  const left = formatDuration(target - times.full);
+  const rest =
+    times.full > target
+      ? `That is ${left} over the target.`
+      : `That leaves ${left} for server, network and people, which were not measured.`;
+  const bar = h('div.target', [h('i', { style: `width:${Math.min(100, (100 * times.full) / target).toFixed(1)}%` })]);
+  return [
+    section(`What this means for the recovery target, ${formatDuration(target)}`, [bar, h('p', `${measured} ${rest}`)]),
+  ];
+}
+
+function backupSection({ id, backup, copy, choice, evidence, level, runbook, checks }: BackupProof): Element {
+  const picked = checks
+    .filter(({ is_sample }) => is_sample === true)
+    .map(({ title, found }) => `${title} (${shorten(found, 60)})`);
+  const { sha256 } = evidence;
+  const format = [
+    backup.engine ?? 'not recognised',
+    ...(backup.version === null ? [] : [`version ${backup.version}`]),
+    ...backup.layers,
+  ];
+  const rows: [string, string | undefined][] = [
+    ['Copy', `${shorten(copy.name, 80)}, ${formatBytes(copy.size)}, made ${formatUtcDateTime(copy.made_at)}`],
+    ['From', shorten(backup.source.at, 90)],
+    ['SHA-256', typeof sha256 === 'string' ? sha256 : undefined],
+    ['Format', format.join(', ')],
+    ['Chosen', describeChoice(choice)],
+    ['Auditor’s words', choice.words === undefined ? undefined : `“${choice.words}”`],
+    ['Picked rows', picked.length === 0 ? undefined : picked.join('\n')],
+    [
+      'Proof',
+      `${id}; level reached: ${level === null ? 'none' : PROOF_LEVEL_NAMES[level].toLowerCase()}${runbook === null ? '' : `; checks of the runbook ${runbook}`}`,
+    ],
+  ];
+  return section('The copy that was tested', [
+    renderPairs(rows.flatMap(([label, text]) => (text === undefined ? [] : [[label, text] as const]))),
+  ]);
+}
+
+function describeChoice({ by, among, draw }: BackupProof['choice']): string {
+  const copies = pluralize(among, 'copy', 'copies');
+  switch (by) {
+    case 'newest':
+      return among === 1 ? 'There was only this copy' : `The newest of ${copies}`;
+    case 'person':
+      return `By the tester, from ${copies}`;
+    case 'chance':
+      return `At random, from ${copies}`;
+    case 'search':
+      return `By the search for the first broken copy, from ${copies}`;
+    case 'auditor':
+      return `Drawn by lot from ${copies}, with words that the auditor gave before the restore.${draw === undefined ? '' : ` This is draw number ${draw.attempt} for this backup on this laptop. It picked copy ${draw.position}, counted from the oldest. To check that: the first 12 hex digits of the SHA-256 of the words, modulo ${among}, plus 1.`}`;
+  }
+}
+
+/** In the middle: names of copies and paths differ at their ends. */
+function shorten(text: string, most: number): string {
+  return text.length <= most ? text : `${text.slice(0, most / 2)}…${text.slice(1 - most / 2)}`;
+}
+
+const formatTime = (seconds: number): string => (seconds < 1 ? 'under 1 s' : formatDuration(seconds));
+const formatMinute = (instant: string): string => formatUtcDateTime(instant).slice(0, 16);
+const formatCount = (count: number): string => count.toLocaleString('en-US');

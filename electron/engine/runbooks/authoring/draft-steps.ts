@@ -1,0 +1,187 @@
+/** Arranges the pieces of a source as phases and steps, each with the words that stood around it. */
+import { fromMarkdown } from 'mdast-util-from-markdown';
+import { toString } from 'mdast-util-to-string';
+import type { ImportNote } from '../../../contract/authoring.ts';
+import { escapeMarkdown, formatFence, shorten } from './runbook-text.ts';
+import type { ProgramFields } from './shell/direct-command.ts';
+import { ShellTranslator, type Translated } from './shell/translator.ts';
+import type { CommandPiece, Piece, Source, TextPiece } from './source.ts';
+
+export interface DraftStep {
+  title: string;
+  line: number | null;
+  prose: string[];
+  /** As the original has it; null for an instruction. */
+  command: string | null;
+  /** Null for a step by hand. */
+  fields: ProgramFields | null;
+  context: string[];
+  remarks: string[];
+}
+
+export interface DraftPhase {
+  title: string;
+  prose: string[];
+  steps: DraftStep[];
+}
+
+/** Words that send the reader to another machine, account or folder, or that set something in their terminal. */
+const ELSEWHERE = [
+  /\b(?:ssh (?:in ?to|on ?to|to|in)|(?:log ?(?:in|on) ?to|connect to) (?:\S+ ){0,3}?(?:server|host|machine|node|box|vm|instance|container|pod|bastion|(?!http)\S*[a-z]-?\d+))\b[^.,:\n]{0,40}/iu,
+  /(?:^|[.!] |\b(?:run|execute|type|following|commands?)\b[^.]{0,50}? )(?:(?:on|inside) (?!(?:your |the |this )?(?:local|own|laptop))(?:\S+ ){0,3}?(?:server|host|machine|node|primary|replica|standby|container|pod|[a-z][\w-]*\d)s?|as (?:root|(?:the )?\S+ user|user \S+))\b/iu,
+  /\b(?:become root|(?:go|change|switch|cd|navigate) (?:in)?to (?:(?:\S+ ){0,3}?(?:directory|folder|user)\b|`?[/~]\S*))/iu,
+  /(?:(?<!`)`|^)(?:cd|export|source|ssh|su|sudo (?:su|-i\w*|-s))(?: [^`\n]*|(?=`))/u,
+];
+const CONDITION =
+  /^(?:if|unless|only|optional(?:ly)?|option \w|alternative(?:ly)?|otherwise|or|in case|roll ?back|troubleshooting|do not|don.t|never)\b/iu;
+
+const plainText = (markdown: string): string => toString(fromMarkdown(markdown));
+const titleOf = (text: string): string =>
+  shorten(text.split(/(?<=\p{L}{3})[.!]\s/u)[0] ?? '', 70).replace(/[\s:.]+$/u, '');
+
+/** The words of a move that the commands after them do not make themselves. */
+function findMove(text: string, commands: string): string | undefined {
+  const moves = ELSEWHERE.flatMap((pattern) => pattern.exec(text.replaceAll('*', ''))?.[0] ?? []);
+  const first = commands.replace(/^\$ /u, '');
+  return moves.find((move) => {
+    if (/(?:container|pod)s?\b/iu.test(move)) return !/^(?:\w+ ){1,2}exec\b/u.test(first);
+    if (/\b(?:ssh|log|login|connect|on)\b/iu.test(move)) return !first.startsWith('ssh ');
+    return !(/directory|folder|[/~]/u.test(move) ? /^cd /u : /^(?:su|sudo (?:su|-i\w*))\b/u).test(first);
+  });
+}
+
+export class StepDrafter {
+  readonly phases: DraftPhase[];
+  readonly notes: ImportNote[];
+  readonly shell: ShellTranslator;
+  #phase: DraftPhase = { title: 'Start', prose: [], steps: [] };
+  /** Words and settings for the step that comes next. */
+  #pending: string[] = [];
+  #settings: string[] = [];
+  #title: string | undefined;
+  /** Of the section, and of those that it is a part of. */
+  #headings: { depth: number; text: string }[] = [];
+  #isTitleOfComment = false;
+
+  constructor({ pieces, notes, inputs = new Map() }: Source) {
+    this.phases = [this.#phase];
+    this.notes = [...notes];
+    this.shell = new ShellTranslator(inputs);
+    for (const [index, piece] of pieces.entries()) {
+      if (piece.kind === 'commands') this.#addCommands(piece, pieces.slice(index + 1));
+      else this.#addWords(piece, pieces[index + 1]);
+    }
+    this.#flush();
+    for (const { fields } of this.phases.flatMap(({ steps }) => steps))
+      if (fields !== null) fields.cwd ??= this.shell.startFolder;
+    for (const name of this.shell.variables.asked.keys())
+      if (!inputs.has(name))
+        this.notes.push({
+          kind: 'changed',
+          line: null,
+          message: `${name.replace(/^\b/u, '$')} has no value in the original. A run asks for it.`,
+        });
+  }
+
+  #addWords({ kind, text, line, depth = 1 }: TextPiece, next: Piece | undefined): void {
+    const isQuoted = text.endsWith('```');
+    const leadsOn = next?.kind === 'commands' && next.runsIn !== 'script' && !isQuoted;
+    const elsewhere = isQuoted ? undefined : findMove(text, leadsOn ? next.text : '');
+    if (elsewhere !== undefined)
+      this.shell.leaveToPerson(
+        `The page says "${shorten(elsewhere.replace(/^[.!]|[`\\]/gu, ''), 80)}". Type this where the page means it.`,
+      );
+    if (kind === 'heading') {
+      this.#flush();
+      this.#phase = { title: shorten(text, 200), prose: [], steps: [] };
+      this.phases.push(this.#phase);
+      this.#headings = [...this.#headings.filter((one) => one.depth < depth), { depth, text }];
+      this.#title = leadsOn ? titleOf(text) : undefined;
+      return;
+    }
+    this.#keep(text);
+    if (leadsOn || kind === 'instruction') this.#title = titleOf(plainText(text));
+    if (leadsOn) return;
+    if (kind === 'instruction') this.#addStep({ line, command: null, fields: null, context: [] });
+    else this.#flush();
+  }
+
+  #addCommands(piece: CommandPiece, rest: readonly Piece[]): void {
+    const later = rest.flatMap(({ kind, text }) => (kind === 'commands' ? text : [])).join('\n');
+    const condition = [this.#title ?? '', ...this.#headings.map(({ text }) => text.replace(/^[\d. ]+/u, ''))].find(
+      (text) => CONDITION.test(text),
+    );
+    if (piece.title !== undefined) {
+      this.#title = titleOf(piece.title);
+      this.#keep(escapeMarkdown(piece.title));
+    }
+    const byHand =
+      piece.byHand ??
+      (condition === undefined || piece.runsIn === 'script'
+        ? undefined
+        : `The page says "${condition}". Decide whether this applies.`);
+    for (const one of this.shell.translate({ ...piece, byHand }, later)) this.#addTranslated(one, piece.language);
+  }
+
+  #addTranslated(one: Translated, language: string): void {
+    const { text, line } = one;
+    if (one.kind === 'program' || one.kind === 'by-hand') {
+      this.#title ??= shorten(text.replace(/^#!.*|\\\n/gu, ' '), 60);
+      this.#keep(formatFence(language, text));
+      const step = this.#addStep({
+        line,
+        command: text,
+        fields: one.kind === 'program' ? one.fields : null,
+        context: one.context,
+      });
+      if (one.kind === 'by-hand') this.remark(step, 'by-hand', `By hand: ${one.reason}`);
+      else if (one.change !== undefined) this.remark(step, 'changed', one.change);
+    } else if (one.kind === 'setting') {
+      this.#settings.push(text);
+      if (this.#isTitleOfComment) this.#title = undefined;
+    } else if (one.kind === 'transcript') {
+      this.#keep(`The original shows this output. No step checks it.\n\n${formatFence('text', text)}`);
+      this.#flush();
+    } else {
+      const words = text
+        .replace(/^echo\b *["']?(.*?)["']?$/su, '$1')
+        .replace(/^[ \t#;=*-]+|[ \t#=*-]+$/gmu, '')
+        .trim();
+      if (words === '') return;
+      this.#keep(escapeMarkdown(words));
+      this.#title = titleOf(words.split('\n\n').at(-1) ?? '');
+    }
+    this.#isTitleOfComment = one.kind === 'comment';
+  }
+
+  /** Beside the step, and in the list of the whole import. */
+  remark(step: DraftStep, kind: ImportNote['kind'], message: string): void {
+    step.remarks.push(escapeMarkdown(message));
+    this.notes.push({ kind, line: step.line, message });
+  }
+
+  #addStep(own: Pick<DraftStep, 'line' | 'command' | 'fields' | 'context'>): DraftStep {
+    const title = this.#title === undefined || this.#title === '' ? 'Step' : this.#title;
+    const step = {
+      ...own,
+      title,
+      prose: this.#pending.filter((text) => text.replace(/[:.]$/u, '') !== title),
+      remarks: [],
+    };
+    this.#phase.steps.push(step);
+    this.#pending = [];
+    this.#title = undefined;
+    return step;
+  }
+
+  #keep(...texts: string[]): void {
+    if (this.#settings.length > 0) this.#pending.push(formatFence('sh', this.#settings.splice(0).join('\n')));
+    this.#pending.push(...texts);
+  }
+
+  #flush(): void {
+    this.#keep();
+    (this.#phase.steps.at(-1) ?? this.#phase).prose.push(...this.#pending.splice(0));
+    this.#title = undefined;
+  }
+}

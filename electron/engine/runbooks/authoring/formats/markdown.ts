@@ -1,0 +1,174 @@
+/** A Markdown page or a Runme notebook. HTML and wiki pages come here as Markdown too. */
+import type { Code, List, Nodes, Root, RootContent } from 'mdast';
+import { fromMarkdown } from 'mdast-util-from-markdown';
+import { frontmatterFromMarkdown } from 'mdast-util-frontmatter';
+import { gfmFromMarkdown, gfmToMarkdown } from 'mdast-util-gfm';
+import { toMarkdown } from 'mdast-util-to-markdown';
+import { toString } from 'mdast-util-to-string';
+import { frontmatter } from 'micromark-extension-frontmatter';
+import { gfm } from 'micromark-extension-gfm';
+import { findDeepMarkdown } from '../../../../contract/nesting.ts';
+import { normalizeSpaces } from '../../../base/files/plain-characters.ts';
+import { formatFence, shorten } from '../runbook-text.ts';
+import type { CommandPiece, Source } from '../source.ts';
+import { tooDeepToImport } from '../too-deep.ts';
+import { isInstruction, looksLikeCommands, OTHER_LANGUAGES, SHELL_LANGUAGES } from './recognise-words.ts';
+
+const RUNME = 'Runme notebook';
+/** Editors put these on a block when its author chose none. */
+const UNNAMED_LANGUAGE = /^(?:|text|txt|plain|plaintext|none|java|javascript)$/u;
+
+const lineOf = (node: Nodes): number | null => node.position?.start.line ?? null;
+const descendants = (node: Nodes): Nodes[] => [node, ...('children' in node ? node.children.flatMap(descendants) : [])];
+
+/** Of a cell, `{"name":"x"}` or `{ name=x }`; of the front matter, `name: x`. */
+function attribute(text: string, name: string): string | undefined {
+  const found = new RegExp(String.raw`(?:^|[{,\s])"?${name}"? *[:=] *(?:"([^"]*)"|'([^']*)'|([^\s,}]+))`, 'u').exec(
+    text,
+  );
+  return found?.[1] ?? found?.[2] ?? found?.[3];
+}
+
+function readCell(meta: string, front: string): Partial<CommandPiece> {
+  const flag = ['background', 'excludeFromRunAll', 'ignore'].find((name) => attribute(meta, name) === 'true');
+  const interpreter = attribute(meta, 'interpreter') ?? attribute(front, 'shell') ?? 'sh';
+  const special = flag ?? (SHELL_LANGUAGES.has(interpreter.split('/').at(-1) ?? '') ? undefined : interpreter);
+  const [base, own] = [attribute(front, 'cwd'), attribute(meta, 'cwd')];
+  return {
+    runsIn: 'cell',
+    title: attribute(meta, 'name'),
+    cwd: base === undefined || own === undefined || own.startsWith('/') ? (own ?? base) : `${base}/${own}`,
+    byHand: special === undefined ? undefined : `The notebook marks this cell with "${special}".`,
+  };
+}
+
+class PageReader {
+  readonly source: Source;
+  #front = '';
+
+  constructor(format: string) {
+    this.source = { format, title: null, pieces: [], notes: [] };
+  }
+
+  read(node: RootContent, isStep = false): void {
+    const { source } = this;
+    if (node.type === 'yaml') {
+      this.#front = node.value;
+      source.title = /^title: *["']?(.+?)["']?$/mu.exec(node.value)?.[1] ?? null;
+      this.#quote(node);
+    } else if (node.type === 'heading') {
+      const text = toString(node)
+        .replace(/\s*\{#[\w-]+\}$/u, '')
+        .trim();
+      if (node.depth === 1 && source.title === null) source.title = text;
+      else if (text !== '') source.pieces.push({ kind: 'heading', text, depth: node.depth, line: lineOf(node) });
+    } else if (node.type === 'code') this.#readCode(node);
+    else if (node.type === 'list') this.#readList(node);
+    else if (node.type === 'html')
+      this.#quote(node, /<(?:pre|code|table|img)\b/u.test(node.value) ? 'HTML' : undefined);
+    else if (
+      (node.type === 'blockquote' || node.type === 'footnoteDefinition') &&
+      descendants(node).some(({ type }) => type === 'code')
+    )
+      for (const child of node.children) this.read(child);
+    else if (node.type !== 'thematicBreak') this.#readText(node, isStep);
+  }
+
+  #readText(node: RootContent, isStep: boolean): void {
+    const [plain, line] = [toString(node), lineOf(node)];
+    const isCode = node.type === 'paragraph' && node.children.length === 1 && node.children[0]?.type === 'inlineCode';
+    if (isCode && looksLikeCommands(plain)) {
+      this.source.pieces.push({ kind: 'commands', text: plain, line, language: 'sh', runsIn: 'terminal' });
+      return;
+    }
+    const hasCommand = descendants(node).some(
+      (one) => one.type === 'inlineCode' && one.value.includes(' ') && looksLikeCommands(one.value),
+    );
+    const isTask =
+      isStep || hasCommand || (node.type === 'paragraph' && (isInstruction(plain) || looksLikeCommands(plain)));
+    const text = toMarkdown(node, { bullet: '-', extensions: [gfmToMarkdown({ tablePipeAlign: false })] }).trim();
+    if (text !== '') this.source.pieces.push({ kind: isTask ? 'instruction' : 'prose', text, line });
+  }
+
+  #readList(list: List): void {
+    const paragraphs = descendants(list).filter((one) => one.type === 'paragraph');
+    const hasCode = descendants(list).some(({ type }) => type === 'code');
+    const isContents = paragraphs.every(({ children }) =>
+      children.every((one) => one.type === 'link' && one.url.startsWith('#')),
+    );
+    const areSteps = list.ordered === true || list.children.some(({ checked }) => typeof checked === 'boolean');
+    if (hasCode || (!isContents && (areSteps || paragraphs.some((one) => isInstruction(toString(one))))))
+      for (const item of list.children)
+        for (const [index, child] of item.children.entries()) this.read(child, areSteps && index === 0);
+    else this.#readText(list, false);
+  }
+
+  #readCode(node: Code): void {
+    const text = normalizeSpaces(node.value);
+    const named = /[\w-]+/u.exec(node.lang ?? '')?.[0].toLowerCase() ?? '';
+    const isShell = SHELL_LANGUAGES.has(named) || (UNNAMED_LANGUAGE.test(named) && looksLikeCommands(text));
+    const before = this.source.pieces.at(-1)?.text ?? '';
+    const isOutput = !looksLikeCommands(text) && /\b(?:output|should see|looks? like|prints)\b[^.]*$/iu.test(before);
+    if (text.trim() === '') return;
+    if (isOutput || !(isShell || OTHER_LANGUAGES.has(named) || UNNAMED_LANGUAGE.test(named))) {
+      this.#quote(node, 'A block of output or settings');
+      return;
+    }
+    const { start, end } = node.position ?? {};
+    const line =
+      start === undefined || end === undefined
+        ? null
+        : start.line + (end.line - start.line >= text.split('\n').length ? 1 : 0);
+    const piece: CommandPiece = { kind: 'commands', text, line, language: 'sh', runsIn: 'terminal' };
+    if (this.source.format === RUNME) Object.assign(piece, readCell(node.meta ?? '', this.#front));
+    else if (text.startsWith('#!'))
+      piece.byHand = 'This is a whole script, and the page may mean you to save it as a file.';
+    if (!isShell) {
+      piece.language = named || 'text';
+      piece.byHand = OTHER_LANGUAGES.has(named)
+        ? `This is ${named}, not a shell command.`
+        : 'The page does not say whether this block is a command.';
+    }
+    this.source.pieces.push(piece);
+  }
+
+  /** Always as `text`: a block of the page must never become a block of the runbook. */
+  #quote(node: RootContent & { value: string }, listedAs?: string): void {
+    const line = lineOf(node);
+    this.source.pieces.push({ kind: 'prose', text: formatFence('text', node.value), line });
+    if (listedAs !== undefined)
+      this.source.notes.push({ kind: 'left-out', line, message: `${listedAs} is kept as text, not as a step.` });
+  }
+}
+
+export function readPage(root: Root, format: string): Source {
+  const reader = new PageReader(format);
+  for (const node of descendants(root)) {
+    if (node.type !== 'image' && node.type !== 'imageReference') continue;
+    const name = shorten(`${node.alt ?? ''} ${'url' in node && !node.url.startsWith('data:') ? node.url : ''}`, 200);
+    reader.source.notes.push({
+      kind: 'left-out',
+      line: lineOf(node),
+      message: `A picture was not copied: ${name || 'it has no name'}.`,
+    });
+    Object.assign(node, { type: 'text', value: `(Picture: ${name})` });
+  }
+  for (const node of root.children) reader.read(node);
+  return reader.source;
+}
+
+export function readMarkdown(text: string, format = 'Markdown page'): Source {
+  const deep = findDeepMarkdown(text);
+  if (deep !== null) throw tooDeepToImport(deep.message);
+  const root = fromMarkdown(text.replace(/^(#{1,6}|\d+\.|[-*])[\u00a0\u202f]/gmu, '$1 '), {
+    extensions: [frontmatter(['yaml']), gfm(), { disable: { null: ['emailAutolink'] } }],
+    // Without the transform that turns addresses into links, which would cut a password in one apart.
+    mdastExtensions: [frontmatterFromMarkdown(['yaml']), gfmFromMarkdown().map((one) => ({ ...one, transforms: [] }))],
+  });
+  return readPage(
+    root,
+    /^runme:|^ *```\w+ +\{.*\b(?:id|name|cwd|interactive|background|excludeFromRunAll|interpreter)"? *[:=]/mu.test(text)
+      ? RUNME
+      : format,
+  );
+}

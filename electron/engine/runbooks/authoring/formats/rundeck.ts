@@ -1,0 +1,194 @@
+/** Rundeck jobs, exported as YAML, JSON or XML. */
+import { fromXml } from 'xast-util-from-xml';
+import { Lexer, parse, stringify } from 'yaml';
+import { EngineError } from '../../../../contract/errors.ts';
+import { isStackOverflow } from '../../../../contract/nesting.ts';
+import { isRecord } from '../../../base/files/plain-data.ts';
+import { normalizeSpaces } from '../../../base/files/plain-characters.ts';
+import { withoutFence } from '../../../base/files/read-yaml.ts';
+import { errorMessage } from '../../../base/platform/attempt.ts';
+import { findSecrets, isSecretName } from '../find-secrets.ts';
+import { SECRET_NOTE } from '../remove-secrets.ts';
+import { escapeMarkdown, formatFence } from '../runbook-text.ts';
+import { wordSet, type Source } from '../source.ts';
+import { tooDeepToImport } from '../too-deep.ts';
+
+type Fields = Record<string, unknown>;
+type XmlRoot = ReturnType<typeof fromXml>;
+type XmlElement = Extract<XmlRoot['children'][number], { type: 'element' }>;
+
+const fieldsOf = (value: unknown): Fields => (isRecord(value) ? value : {});
+const listOf = (value: unknown): unknown[] => (value === undefined ? [] : [value].flat());
+const textOf = (value: unknown): string | undefined =>
+  typeof value === 'string' && value.trim() !== '' ? value : undefined;
+const variableOf = (option: string): string => `RD_OPTION_${option.toUpperCase().replace(/\W/gu, '_')}`;
+
+const OPTION = /\$\{(?:unquoted)?option\.([\w.-]+)\}|@option\.([\w.-]+)@/gu;
+const READ_OPTION_FIELDS = wordSet(
+  'name description label value values required secure valueExposed enforced enforcedvalues',
+);
+
+export function isRundeckJob(text: string): boolean {
+  return (
+    /^\s*(?:<\?xml[^>]*>\s*)?(?:<!--[^]*?-->\s*)?<joblist\b/u.test(text) ||
+    (/\bsequence"?\s*:/u.test(text) && /\bcommands"?\s*:/u.test(text))
+  );
+}
+
+/** Attributes and elements become fields, as in the YAML form. */
+function toData(node: XmlRoot | XmlElement): unknown {
+  const fields = new Map<string, unknown>('attributes' in node ? Object.entries(node.attributes) : []);
+  let text = '';
+  for (const child of node.children) {
+    if (child.type === 'text' || child.type === 'cdata') text += child.value;
+    if (child.type !== 'element') continue;
+    const data = toData(child);
+    fields.set(child.name, fields.has(child.name) ? [...listOf(fields.get(child.name)), data] : data);
+    // Text has no room for attributes, so they stand beside it.
+    if (typeof data === 'string')
+      for (const [name, value] of Object.entries(child.attributes)) fields.set(`${child.name}.${name}`, value);
+  }
+  return fields.size === 0 || text.trim() !== '' ? text : Object.fromEntries(fields);
+}
+
+function keepAsText(source: Source, owner: string, fields: Fields): void {
+  const entries = Object.entries(fields).filter(([, value]) => value !== undefined && value !== '');
+  if (entries.length === 0) return;
+  const message = `These settings of ${owner} have no effect here: ${entries.map(([name]) => name).join(', ')}.`;
+  source.notes.push({ kind: 'left-out', line: null, message });
+  const text = `${escapeMarkdown(message)}\n\n${formatFence('text', formatFields(Object.fromEntries(entries)))}`;
+  source.pieces.push({ kind: 'prose', line: null, text });
+}
+
+/** XML writes a plugin's settings as pairs of key and value, in which a password would not be recognised. */
+function formatFields(fields: Fields): string {
+  const joinPair = (_key: unknown, one: unknown): unknown =>
+    isRecord(one) && typeof one['key'] === 'string' && 'value' in one ? { [one['key']]: one['value'] } : one;
+  return stringify(fields, joinPair, { lineWidth: 0, schema: 'failsafe' }).trimEnd();
+}
+
+function readOption(source: Source, option: Fields): void {
+  const [name, value] = [textOf(option['name']) ?? '', textOf(option['value'])];
+  const isSecret = option['secure'] === 'true' || isSecretName(name) || findSecrets(value ?? '').length > 0;
+  if (isSecret && value !== undefined)
+    source.notes.push({ kind: 'secret', line: null, message: `Option ${name}: ${SECRET_NOTE}` });
+  const choices = textOf(option['values'])?.split(',') ?? listOf(option['values']).flatMap((one) => textOf(one) ?? []);
+  source.inputs?.set(variableOf(name), {
+    prompt: textOf(option['description']) ?? textOf(option['label']) ?? name,
+    value: isSecret ? undefined : value,
+    choices: (option['enforced'] ?? option['enforcedvalues']) === 'true' ? choices : [],
+    isSecret,
+  });
+  keepAsText(
+    source,
+    `the option ${name}`,
+    Object.fromEntries(
+      // a run asks for a secret by its name alone
+      Object.entries(option).filter(([key]) => !READ_OPTION_FIELDS.has(key) || (isSecret && key === 'description')),
+    ),
+  );
+}
+
+function whyByHand(code: string | undefined, rest: Fields, { inputs }: Source): string | undefined {
+  if (code === undefined) return 'This step uses another job, a plugin or a file of the Rundeck server.';
+  if (rest['enabled'] === 'false') return 'This step is disabled in Rundeck.';
+  if (['args', 'scriptargs', 'scriptInterpreter', 'scriptinterpreter'].some((name) => textOf(rest[name]) !== undefined))
+    return 'Rundeck starts this script with arguments or with an interpreter.';
+  if (/(?:\$\{|@)(?:node|job|data|globals|file|export)\./u.test(code)) return 'It uses values that only Rundeck has.';
+  if (
+    [...code.matchAll(OPTION)].some(([, one, other]) =>
+      /[\s"'$*]/u.test(inputs?.get(variableOf(one ?? other ?? ''))?.value ?? ''),
+    )
+  )
+    return 'Rundeck pastes an option with quotes or blanks into this text.';
+  if (/\\(?:\$\{(?:unquoted)?|@)option\./u.test(code)) return 'Rundeck fills an option in after a backslash here.';
+  const literals = code.match(/<<-? *["'\\][^]*|"[^"]*"|'[^']*'/gu) ?? [];
+  return literals.some((text) => !text.startsWith('"') && text.search(OPTION) >= 0)
+    ? 'Rundeck fills an option into quoted text here.'
+    : undefined;
+}
+
+function readJob(source: Source, { name, description, options, context, sequence, ...settings }: Fields): void {
+  const { commands, command, ...flow } = fieldsOf(sequence);
+  source.pieces.push({ kind: 'heading', text: textOf(name) ?? 'Job', line: null });
+  source.pieces.push({ kind: 'prose', text: escapeMarkdown(textOf(description) ?? ''), line: null });
+  keepAsText(source, 'the job', { ...settings, ...flow });
+  const declared = isRecord(options)
+    ? Object.entries(options).map(([key, option]) => ({ name: key, ...fieldsOf(option) }))
+    : listOf(options ?? fieldsOf(fieldsOf(context)['options'])['option']);
+  for (const option of declared) readOption(source, fieldsOf(option));
+  const { filter, include, exclude } = fieldsOf(settings['nodefilters']);
+  const nodes = textOf(filter) ?? ((include ?? exclude) === undefined ? undefined : 'see nodefilters');
+  for (const step of listOf(commands ?? command)) {
+    const { description: title, exec, script, ...rest } = fieldsOf(step);
+    const code = textOf(exec) ?? textOf(script);
+    const byHand =
+      nodes === undefined || code === undefined
+        ? whyByHand(code, rest, source)
+        : `Rundeck runs this on other machines (${nodes}).`;
+    const text = code ?? formatFields(rest);
+    source.pieces.push({
+      kind: 'commands',
+      runsIn: 'script',
+      line: null,
+      language: code === undefined ? 'text' : 'sh',
+      title: textOf(title) ?? textOf(fieldsOf(rest['jobref'])['name']),
+      text:
+        byHand === undefined
+          ? text.replace(OPTION, (_all, one?: string, other?: string) => `\${${variableOf(one ?? other ?? '')}}`)
+          : text,
+      byHand,
+    });
+    if (code !== undefined) keepAsText(source, 'a step', rest);
+  }
+}
+
+function parseJobs(text: string): unknown {
+  try {
+    return text.trimStart().startsWith('<')
+      ? fieldsOf(fieldsOf(toData(fromXml(text.trim())))['joblist'])['job']
+      : parse(normalizeSpaces(withoutFence(text)), { schema: 'failsafe', logLevel: 'error' });
+  } catch (cause) {
+    if (isStackOverflow(cause)) throw tooDeepToImport();
+    // The further lines of the message quote the file, which may hold a password.
+    const [why = ''] = errorMessage(cause).split(/:?\n/u);
+    throw new EngineError('refused', `This file cannot be read as a Rundeck job: ${why}.`, {
+      hint: 'Correct it, or export the job again.',
+    });
+  }
+}
+
+/** Those inside a script stay with it. */
+function hasComments(text: string): boolean {
+  if (text.trimStart().startsWith('<')) return text.includes('<!--');
+  return [...new Lexer().lex(text)].some((token) => token.startsWith('#') && !token.includes('\n'));
+}
+
+export function readRundeck(text: string): Source {
+  const jobs = listOf(parseJobs(text)).filter(isRecord);
+  if (!jobs.some((job) => 'sequence' in job))
+    throw new EngineError('refused', 'This file is not a valid Rundeck job.', {
+      hint: 'Export the job again. Other files that can be imported are Markdown, wiki and HTML pages, and shell scripts.',
+    });
+  const source: Source = {
+    format: 'Rundeck job',
+    title: textOf(jobs[0]?.['name']) ?? null,
+    pieces: [],
+    notes: [],
+    inputs: new Map(),
+  };
+  if (jobs.length > 1)
+    source.notes.push({
+      kind: 'changed',
+      line: null,
+      message: `The ${jobs.length} jobs now run one after the other, and share options of the same name.`,
+    });
+  if (hasComments(text))
+    source.notes.push({
+      kind: 'left-out',
+      line: null,
+      message: 'The comments of the file were not copied. Read them in the original.',
+    });
+  for (const job of jobs) readJob(source, job);
+  return source;
+}

@@ -1,0 +1,199 @@
+/** A draft runbook from a page, a script or a job. Nothing of the original is ever run here. */
+import { basename } from 'node:path';
+import type { ImportNote } from '../../../contract/authoring.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
+import { nullIfTooDeep } from '../../../contract/nesting.ts';
+import type { LintFinding } from '../../../contract/runbook.ts';
+import { readTextFile } from '../../base/files/read-text-file.ts';
+import { destructiveEffectOfLine } from '../format/commands.ts';
+import { lintRunbook } from '../format/lint.ts';
+import { correctCommand } from './correct-command.ts';
+import { StepDrafter, type DraftStep } from './draft-steps.ts';
+import { isRunbookText } from '../own-runbooks/needs-import.ts';
+import { readSource } from './read-source.ts';
+import {
+  escapeMarkdown,
+  escapeTemplate,
+  formatBlock,
+  formatFence,
+  formatFrontMatter,
+  shorten,
+  toId,
+  type Author,
+} from './runbook-text.ts';
+import { wordSet } from './source.ts';
+import { tooDeepToImport } from './too-deep.ts';
+
+export interface ImportedRunbook {
+  id: string;
+  text: string;
+  format: string;
+  steps: { commands: number; by_hand: number };
+  notes: ImportNote[];
+  /** The notes, one line for each message. */
+  summary: string[];
+}
+
+const INTRODUCTION =
+  'The steps name real systems, so a rehearsal only simulates them. Every planned time (`budget`) is a guess.';
+const RUNS_HERE = 'Commands run on this laptop, without the variables of your terminal. Check where the original ran.';
+/** They are about the form of the draft, not about the original's commands. */
+const OWN_RULES = wordSet('unreviewed shell pace');
+/** The mistakes that are also mistakes when a person types the command. */
+const TYPED_RULES = /^(?:psql-|pg-restore-|pgbackrest-|velero-|rds-engine|s3-glob|rollout-undo|kubectl-)/u;
+
+function blockOf({ fields, context }: DraftStep): object {
+  const modes = { rehearsal: 'simulate' };
+  if (fields === null)
+    return {
+      kind: 'manual',
+      confirm: 'I have done this.',
+      checklist: context.length === 0 ? undefined : context,
+      modes,
+    };
+  const destroys = (fields.pipe ?? [fields.run ?? []]).some((argv) => destructiveEffectOfLine(argv) !== null);
+  return { kind: 'run', ...fields, point_of_no_return: destroys ? true : undefined, modes };
+}
+
+function summarise(notes: readonly ImportNote[]): string[] {
+  const lines = new Map<string, Set<number>>();
+  for (const { message, line } of notes)
+    lines.set(message, new Set([...(lines.get(message) ?? []), ...(line === null ? [] : [line])]));
+  return [...lines].map(([message, at]) =>
+    at.size === 0 ? message : `${at.size === 1 ? 'Line' : 'Lines'} ${[...at].join(', ')} of the original: ${message}`,
+  );
+}
+
+function formatDraft(
+  front: string,
+  { phases, notes }: StepDrafter,
+  toBlock = blockOf,
+): { text: string; lines: Map<DraftStep, [number, number]> } {
+  const parts: string[] = [];
+  let line = 1;
+  const add = (...texts: string[]): void => {
+    for (const text of texts.filter((one) => one !== '')) {
+      parts.push(text);
+      line += text.split('\n').length + 1;
+    }
+  };
+  const [ids, lines] = [new Set<string>(), new Map<DraftStep, [number, number]>()];
+  add(front, INTRODUCTION);
+  if (notes.length > 0)
+    add(
+      '## Notes from the import',
+      summarise(notes)
+        .map((note) => `- ${escapeMarkdown(shorten(note, 2000))}`)
+        .join('\n'),
+    );
+  for (const [index, phase] of phases.entries()) {
+    if (index > 0 || phase.steps.length + phase.prose.length > 0)
+      add(`## ${escapeMarkdown(phase.title)}`, ...phase.prose);
+    for (const step of phase.steps) {
+      const [base, first] = [toId(step.title, 'step'), line];
+      let id = base;
+      for (let count = 2; ids.has(id); count += 1) id = `${base}-${count}`;
+      ids.add(id);
+      const block = formatBlock('step', { id, unreviewed: true, ...toBlock(step), budget: '5m' });
+      add(
+        `### ${escapeMarkdown(step.title)}`,
+        ...step.prose,
+        ...step.remarks.map((text) => text.replace(/^/gmu, '> ')),
+        block,
+      );
+      lines.set(step, [first, line]);
+    }
+  }
+  return { text: `${parts.join('\n\n')}\n`, lines };
+}
+
+/** Writes what the linter says beside each step. A command that the format cannot hold is left to a person. */
+function addLinterRemarks(front: string, drafter: StepDrafter, at: Date): void {
+  const lint = (toBlock = blockOf): [DraftStep, LintFinding[]][] => {
+    const { text, lines } = formatDraft(front, drafter, toBlock);
+    const { findings } = lintRunbook(Buffer.from(text), 'imported.runbook.md', { at });
+    return [...lines].map(([step, [from, to]]) => [
+      step,
+      findings.filter(({ line, rule }) => line >= from && line < to && !OWN_RULES.has(rule)),
+    ]);
+  };
+  const asCommand = (step: DraftStep): object =>
+    blockOf(
+      step.command === null
+        ? step
+        : { ...step, fields: step.fields ?? { run: ['bash', '-c', escapeTemplate(step.command.slice(0, 4000))] } },
+    );
+  for (const [step, findings] of lint(asCommand)) {
+    const known = findings.filter(({ rule }) => step.fields !== null || TYPED_RULES.test(rule));
+    const error = known.find(({ severity }) => severity === 'error');
+    if (error !== undefined) {
+      step.fields = null;
+      drafter.remark(step, 'by-hand', `By hand: ${error.message}`);
+      continue;
+    }
+    step.remarks.push(
+      ...known.map(({ message, fix }) => `**Warning:** ${escapeMarkdown(shorten(`${message} ${fix}`, 600))}`),
+    );
+    const corrected = correctCommand(
+      step.command ?? '',
+      known.map(({ rule }) => rule),
+    );
+    if (corrected !== null)
+      step.remarks.push(`Suggested command (not applied; edit the step to use it):\n${formatFence('sh', corrected)}`);
+  }
+}
+
+/** @throws EngineError `not-found`; `refused` for a file that is no page, script or job, or that has nothing to do in it */
+export function importRunbook(path: string, author: Author): ImportedRunbook {
+  // Pages and scripts go through many parsers of others, each with a depth of its own at which it gives up.
+  const imported = nullIfTooDeep(() => importFile(path, author));
+  if (imported === null) throw tooDeepToImport();
+  return imported;
+}
+
+function importFile(path: string, author: Author): ImportedRunbook {
+  const [name, original] = [basename(path), readTextFile(path, { largest: SIZE_LIMITS.document }).text];
+  if (isRunbookText(original))
+    throw new EngineError('refused', `The file ${name} is already a runbook.`, {
+      hint: 'Add it with "blackstart runbook add".',
+    });
+  const source = readSource(original, name);
+  const drafter = new StepDrafter(source);
+  const steps = drafter.phases.flatMap((phase) => phase.steps);
+  if (steps.length === 0)
+    throw new EngineError('refused', `No commands or instructions were found in ${name}.`, {
+      hint: 'Put commands into code blocks, and instructions into a numbered list.',
+    });
+  const stem = name.replace(/\.\w+$/u, '');
+  const title = shorten(source.title ?? '', 190) || shorten(stem, 190);
+  const id = toId(title, toId(stem, 'imported'));
+  const { params, secrets } = drafter.shell.variables;
+  const unlessEmpty = <T extends object>(map: T): T | undefined => (Object.keys(map).length === 0 ? undefined : map);
+  const front = formatFrontMatter(
+    {
+      id,
+      title,
+      system: id,
+      scenario: `Imported from ${name}.`,
+      pace: 'steps',
+      rehearsal_emulates: 'the imported steps',
+      source: { document: name },
+      params: unlessEmpty(params),
+      secrets: unlessEmpty(secrets),
+    },
+    author,
+  );
+  addLinterRemarks(front, drafter, author.now);
+  const commands = steps.filter(({ fields }) => fields !== null).length;
+  const { notes } = drafter;
+  if (commands > 0) notes.push({ kind: 'changed', line: null, message: RUNS_HERE });
+  return {
+    id,
+    text: formatDraft(front, drafter).text,
+    format: source.format,
+    steps: { commands, by_hand: steps.length - commands },
+    notes,
+    summary: summarise(notes),
+  };
+}

@@ -1,0 +1,27 @@
+/** What lies where a person says that their backup is. */
+import { existsSync } from 'node:fs';
+import { isAbsolute } from 'node:path';
+import type { BackupEngine } from '../../../contract/check.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import type { RecognisedBackup } from '../../../contract/prove.ts';
+import { isFolder } from '../../base/files/file-access.ts';
+
+export interface KnownBackup {
+  engine: BackupEngine;
+  at: string;
+}
+
+/** Null unless one backup lies there on this laptop, and opens without a key: the answer may as well be "on tape". */
+export async function findKnownBackup(
+  path: string,
+  recognise: (at: string) => Promise<RecognisedBackup>,
+): Promise<KnownBackup | null> {
+  if (!isAbsolute(path) || !existsSync(path)) return null;
+  try {
+    const { engine, needs, pattern, others } = await recognise(path);
+    return engine === null || needs !== null || (others.length > 0 && isFolder(path)) ? null : { engine, at: pattern };
+  } catch (thrown) {
+    if (thrown instanceof EngineError) return null;
+    throw thrown;
+  }
+}

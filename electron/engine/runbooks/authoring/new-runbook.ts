@@ -1,0 +1,93 @@
+/** A short runbook from five answers. */
+import { EngineError } from '../../../contract/errors.ts';
+import type { NewRunbookAnswers } from '../../../contract/new-runbook.ts';
+import { findSecrets } from './find-secrets.ts';
+import {
+  escapeMarkdown,
+  escapeTemplate,
+  formatBlock,
+  formatFrontMatter,
+  shorten,
+  toId,
+  type Author,
+} from './runbook-text.ts';
+import type { KnownBackup } from './known-backup.ts';
+
+const tidy = (answer: string): string => shorten(answer.replace(/[\p{Cc}\p{Cf}]/gu, ' '), 1000) || '…';
+const step = (title: string, block: object): string => `### ${escapeMarkdown(title)}\n\n${formatBlock('step', block)}`;
+const byHand = (sentence: string) => ({ kind: 'manual', confirm: escapeTemplate(sentence) });
+
+function backupCheck(place: string, known: KnownBackup | null): object {
+  const probe =
+    known === null
+      ? {
+          title: 'A recent backup exists',
+          kind: 'attest',
+          statement: escapeTemplate(`I saw a recent backup: ${place}`),
+        }
+      : {
+          title: 'The newest backup restores',
+          kind: 'backup',
+          engine: known.engine,
+          at: escapeTemplate(known.at),
+          level: 'restored',
+        };
+  return {
+    id: 'backup',
+    ...probe,
+    severity: 'blocker',
+    expires: '7d',
+    remedy: 'Look at the backup job, and try an older backup.',
+  };
+}
+
+/** @throws EngineError `refused` when an answer holds a password */
+export function writeNewRunbook(
+  answers: NewRunbookAnswers,
+  author: Author,
+  known: KnownBackup | null,
+): { id: string; text: string } {
+  if (Object.values(answers).some((answer) => findSecrets(answer).length > 0))
+    throw new EngineError('refused', 'An answer seems to contain a password, and runbooks are copied and printed.', {
+      hint: 'Leave the password out.',
+    });
+  const [what, tell] = [shorten(tidy(answers.what), 150), tidy(answers.tell)];
+  const [backup, onto, works] = [tidy(answers.backup), tidy(answers.onto), tidy(answers.works)];
+  const system = toId(what.replace(/^(?:the|our|my) /iu, ''), 'service');
+  const id = `${system}-restore`;
+  // In a rehearsal the real service would answer, which proves nothing about the restore.
+  const proof = /^https?:\/\/\S+$/u.test(works)
+    ? { kind: 'check', check: { kind: 'http', url: escapeTemplate(works) }, modes: { rehearsal: 'simulate' } }
+    : byHand(works);
+  const parts = [
+    formatFrontMatter(
+      { id, title: `Bring back ${what}`, system, scenario: `We have lost ${what}. The backup is still there.` },
+      author,
+    ),
+    '## Before the day',
+    formatBlock('check', backupCheck(backup, known)),
+    '## Restore',
+    step('Check the backup', {
+      id: 'check-backup',
+      ...(known === null ? byHand(`I have the newest backup: ${backup}`) : { kind: 'check', check: 'backup' }),
+      budget: '15m',
+    }),
+    step(`Restore onto ${onto}`, {
+      id: 'restore',
+      ...byHand(`I restored the newest backup from ${backup} onto ${onto}.`),
+      budget: '30m',
+    }),
+    'Keep a copy of what you overwrite. In a rehearsal, restore onto a test system.',
+    step('See that it works', { id: 'see-it-work', ...proof, budget: '5m', restores_service: true }),
+    step(`Notify ${tell}`, {
+      id: 'notify',
+      kind: 'notify',
+      audience: 'people',
+      budget: '5m',
+      template: escapeTemplate(`We have restored ${what}. Changes since the last backup are lost.`),
+    }),
+    '## Who must know',
+    formatBlock('audience', { id: 'people', title: escapeTemplate(tell), channels: ['phone', 'email'] }),
+  ];
+  return { id, text: `${parts.join('\n\n')}\n` };
+}

@@ -1,0 +1,61 @@
+/** Recognises the format of a file to import, and reads it. */
+import { EngineError } from '../../../contract/errors.ts';
+import { COUNT_LIMITS } from '../../../contract/limits.ts';
+import { readHtml } from './formats/html.ts';
+import { readMarkdown } from './formats/markdown.ts';
+import { looksLikeCommands } from './formats/recognise-words.ts';
+import { isRundeckJob, readRundeck } from './formats/rundeck.ts';
+import { isWikiMarkup, readWiki } from './formats/wiki.ts';
+import { removeSecrets } from './remove-secrets.ts';
+import type { Source } from './source.ts';
+
+/** Control characters, and those that are invisible or turn the text around. */
+const HIDDEN = /(?![\n\t])[\p{Cc}\p{Cf}]/gu;
+
+function refuseLong(length: number): void {
+  if (length > COUNT_LIMITS.importedCharacters)
+    throw new EngineError('refused', 'This file is too long for one runbook.', {
+      hint: 'Split it, and import each part.',
+    });
+}
+
+function readScript(text: string): Source {
+  const message = 'The script went on after a command that failed. A run stops there and asks you.';
+  return {
+    format: 'shell script',
+    title: null,
+    pieces: [{ kind: 'commands', text, line: 1, language: 'sh', runsIn: 'script' }],
+    notes: /^(?:set|#!\S+) -(?:\w*e|o errexit)/mu.test(text) ? [] : [{ kind: 'changed', line: null, message }],
+  };
+}
+
+function readFormat(text: string, name: string): Source {
+  const isMarkdown = /\.(?:md|mdx|markdown)$/iu.test(name);
+  if (
+    /\.x?html?$/iu.test(name) ||
+    (!isMarkdown && /^\s*<(?:!doctype html|html|meta|body|div|h\d|p|ac:)\b/iu.test(text))
+  )
+    return readHtml(text);
+  refuseLong(text.length);
+  if (isMarkdown) return readMarkdown(text);
+  if (/^\s*#!/u.test(text) || /\.(?:ba|z|k)?sh$/iu.test(name)) return readScript(text);
+  if (/\.(?:ya?ml|json|xml)$/iu.test(name) || isRundeckJob(text)) return readRundeck(text);
+  if (isWikiMarkup(text)) return readWiki(text);
+  if (/\.(?!txt$|text$|wiki$)\w+$/iu.test(name) || /^\.\w+$/u.test(name))
+    throw new EngineError('refused', `The format of ${name} cannot be imported.`, {
+      hint: 'Choose a Markdown, wiki or HTML page, a shell script or a Rundeck job.',
+    });
+  return looksLikeCommands(text) && !text.includes('```') ? readScript(text) : readMarkdown(text);
+}
+
+export function readSource(text: string, name: string): Source {
+  const source = readFormat(text.replace(HIDDEN, '').replace(/(data:image\/[\w+]+;base64,)[\w+/=]+/gu, '$1'), name);
+  refuseLong(source.pieces.reduce((sum, piece) => sum + piece.text.length, 0));
+  // HTML can also spell them as entities.
+  if ([text, ...source.pieces.map((piece) => piece.text)].some((one) => one.search(HIDDEN) >= 0))
+    source.notes.push({ kind: 'left-out', line: null, message: 'Invisible characters were removed.' });
+  return removeSecrets({
+    ...source,
+    pieces: source.pieces.map((piece) => ({ ...piece, text: piece.text.replace(HIDDEN, '') })),
+  });
+}

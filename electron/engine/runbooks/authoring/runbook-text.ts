@@ -1,0 +1,64 @@
+/** The parts of a runbook's file as text, from words that may hold any character. */
+import { Document, isScalar, visit } from 'yaml';
+import type { FrontMatter } from '../../../contract/front-matter.ts';
+import type { BlockType } from '../../../contract/runbook.ts';
+import { Id } from '../../../contract/scalars.ts';
+
+export interface Author {
+  owner: string;
+  now: Date;
+}
+
+/** Lists of words and small maps stand on one line, as people write them. */
+function formatYaml(value: object): string {
+  const document = new Document(value, { aliasDuplicateObjects: false, compat: 'yaml-1.1' });
+  const isOneLine = (node: unknown): boolean => isScalar(node) && !String(node.value).includes('\n');
+  visit(document, {
+    Seq(_key, node) {
+      node.flow = node.items.every(isOneLine);
+    },
+    Map(_key, node) {
+      node.flow = node !== document.contents && node.items.every((pair) => isOneLine(pair.value));
+    },
+  });
+  return document.toString({ lineWidth: 0, singleQuote: true, flowCollectionPadding: false }).trimEnd();
+}
+
+export function formatFence(info: string, text: string): string {
+  const marks = '`'.repeat((text.match(/`+/gu) ?? []).reduce((most, run) => Math.max(most, run.length + 1), 3));
+  return `${marks}${info}\n${text}\n${marks}`;
+}
+
+export function formatBlock(type: BlockType, value: object): string {
+  return formatFence(`yaml ${type}`, formatYaml(value));
+}
+
+export function formatFrontMatter(
+  { id, title, system, ...rest }: Pick<FrontMatter, 'id' | 'title' | 'system' | 'scenario'> & Partial<FrontMatter>,
+  { owner, now }: Author,
+): string {
+  const reviewed = now.toISOString().slice(0, 10);
+  return `---\n${formatYaml({ blackstart: 1, id, title, system, owner, reviewed, severity: 'high', draft: true, ...rest })}\n---`;
+}
+
+export function escapeTemplate(text: string): string {
+  return text.replaceAll('{{', '{{{{');
+}
+
+export function escapeMarkdown(text: string): string {
+  return text.replace(/[\\`*[\]<~#]|\b_|_\b/gu, '\\$&');
+}
+
+/** One line, cut between words. */
+export function shorten(text: string, most: number): string {
+  const line = text.replace(/\s+/gu, ' ').trim();
+  return line.length <= most ? line : `${line.slice(0, most).replace(/ \S*$/u, '')}…`;
+}
+
+export function toId(words: string, fallback: string): string {
+  const plain = words.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
+  const id = shorten(plain.replace(/[^a-z0-9]+/gu, ' ').replace(/^[^a-z]+/u, ''), 32)
+    .replace('…', '')
+    .replaceAll(' ', '-');
+  return Id.safeParse(id).success ? id : fallback;
+}

@@ -1,0 +1,450 @@
+/**
+ * Shell commands as steps. A shell remembers its folder, its variables and where it is logged in; steps do not. So each
+ * step gets what the commands before it left behind, and where that cannot be known, the commands stay together.
+ */
+import {
+  forEachChild,
+  parse,
+  type ParsedScript,
+  type Assignment,
+  type Command,
+  type Statement,
+  type SyntaxNode,
+} from 'unbash';
+import { canInjectCode } from '../../../base/tool/environment.ts';
+import { isSecretName, REMOVED_SECRET } from '../find-secrets.ts';
+import { escapeTemplate, shorten } from '../runbook-text.ts';
+import { lineAt, type CommandPiece, type SourceInput } from '../source.ts';
+import { assignedValue, toDirectCommand, type ProgramFields } from './direct-command.ts';
+import { DECLARATIONS, effectsOf, opensSession, wordsOf, type Effects } from './effects.ts';
+import { markBlanks, removePrompts, unmarkBlanks } from './typed-commands.ts';
+import { SHELL_VARIABLES, TOOL_VARIABLE, Variables, type Value } from './variables.ts';
+
+type Node = Statement['command'];
+
+/** `context`: the folder and the variables that a person needs to type it. `setting`: later steps have it in their fields. */
+type Outcome =
+  | { kind: 'program'; fields: ProgramFields; context: string[]; change?: string }
+  | { kind: 'by-hand'; reason: string; context: string[] }
+  | { kind: 'comment' | 'setting' | 'transcript' };
+export type Translated = Outcome & { text: string; line: number | null };
+
+/** Why a statement and all after it need one and the same shell. */
+interface Inseparable {
+  kind: 'inseparable';
+  reason: string;
+}
+
+const inseparable = (word: string): Inseparable => ({
+  kind: 'inseparable',
+  reason: `Later commands depend on "${word}".`,
+});
+const nameOf = (node: Node | undefined): string => (node?.type === 'Command' ? (node.name?.value ?? '') : '?');
+const mentions = (text: string, name: string): boolean =>
+  new RegExp(String.raw`(?:\$\{?[#!]?|\(\(.*\b|export .*\b)${name}\b`, 'u').test(text);
+
+function endOf(node: SyntaxNode): number {
+  let end = node.type === 'HereDoc' ? (node.closing ?? node.body).end : node.end;
+  if (node.type !== 'Word') forEachChild(node, (child) => (end = Math.max(end, endOf(child))));
+  return end;
+}
+
+/** A step that fails stops the run, which is what `cd x || exit` and, on a page, `a && b` ask for. */
+function splitStatement(statement: Statement, isScript: boolean): (Node | Statement)[] {
+  const { command } = statement;
+  if (statement.background === true) return [statement];
+  if (command.type !== 'AndOr' || endOf(command) > command.end) return [command];
+  const [first, second] = command.commands;
+  if (
+    first?.type === 'Command' &&
+    nameOf(first) === 'cd' &&
+    nameOf(second) === 'exit' &&
+    command.operators.join() === '||'
+  )
+    return [first];
+  const isCondition = command.commands
+    .slice(0, -1)
+    .some((one) => (isScript ? nameOf(one) !== 'cd' : /^(?:test|\[|grep|\?)$/u.test(nameOf(one))));
+  return isCondition || command.operators.includes('||') ? [command] : [...command.commands];
+}
+
+export class ShellTranslator {
+  readonly variables: Variables;
+  /** The parameter for the folder in which the original was started, once a command depends on it. */
+  startFolder: string | undefined;
+  #cwd: string | undefined;
+  #options: string[] = [];
+  readonly #functions = new Map<string, { body: SyntaxNode; text: string }>();
+  /** Why commands are typed by hand from here on, the innermost last; `exit` ends one that was opened by a command. */
+  #sessions: { reason: string; endsWithExit: boolean }[] = [];
+
+  constructor(inputs: ReadonlyMap<string, SourceInput>) {
+    this.variables = new Variables(inputs);
+  }
+
+  /** All further commands of the page are typed by hand. */
+  leaveToPerson(reason: string): void {
+    if (this.#sessions.every(({ endsWithExit }) => endsWithExit))
+      this.#sessions.unshift({ reason, endsWithExit: false });
+  }
+
+  /** @param later the commands of the pieces after it */
+  translate(piece: CommandPiece, later: string): Translated[] {
+    this.#enter(piece);
+    const isScript = piece.runsIn === 'script';
+    const typed = isScript ? { text: piece.text, hasOutput: false, doubt: null } : removePrompts(piece.text);
+    const text = isScript ? typed.text : markBlanks(typed.text);
+    const script = parse(text);
+    const doubt = piece.byHand ?? typed.doubt ?? findDoubt(text, script);
+    if (doubt === null) {
+      const flags = / -[eux]+$/u.exec(script.shebang ?? '');
+      if (flags !== null) this.#options.push(`set${flags[0]}`);
+      const nodes = script.commands.flatMap((one) => splitStatement(one, isScript));
+      const results = this.#translateNodes(nodes, { ...piece, text }, isScript ? '' : later);
+      return typed.hasOutput ? [...results, { kind: 'transcript', text: piece.text, line: piece.line }] : results;
+    }
+    const result = {
+      ...this.#byHand(this.#sessions.at(-1)?.reason ?? doubt, text),
+      text: piece.text,
+      line: piece.line,
+    };
+    if (/(?:^|\s)(?:\\q|quit;?)\s*$/u.test(text) && this.#sessions.at(-1)?.endsWithExit === true) this.#sessions.pop();
+    else if (carriesOver(piece, script) || typed.doubt?.startsWith('The prompt') === true)
+      this.leaveToPerson('It depends on commands that were typed by hand. Use the same terminal.');
+    return [result];
+  }
+
+  #enter({ runsIn, cwd }: CommandPiece): void {
+    if (runsIn === 'terminal') return;
+    this.#cwd = undefined;
+    if (cwd !== undefined) this.#cwd = this.#toPath(escapeTemplate(cwd)) ?? undefined;
+    this.#options = [];
+    this.#functions.clear();
+    this.#sessions = this.#sessions.filter(({ endsWithExit }) => runsIn === 'cell' && !endsWithExit);
+    for (const [name, { isExported }] of this.variables.assigned)
+      if (runsIn === 'script' || !isExported) this.variables.assigned.delete(name);
+  }
+
+  #translateNodes(nodes: readonly (Node | Statement)[], piece: CommandPiece, later: string): Translated[] {
+    const { text } = piece;
+    const results: Translated[] = [];
+    const add = (outcome: Outcome, from: number, to?: number): void => {
+      const [own, last] = [unmarkBlanks(text.slice(from, to)).trim(), results.at(-1)];
+      if (outcome.kind === 'by-hand' && last?.kind === 'by-hand' && last.reason === outcome.reason) {
+        last.text += `${/^\s*&&/u.test(text.slice(end, from)) ? ' && ' : '\n'}${own}`;
+        last.context = [...new Set([...last.context, ...outcome.context])];
+      } else if (outcome.kind !== 'comment' || /\p{L}/u.test(own))
+        results.push({ ...outcome, text: own, line: lineAt(piece, from) });
+    };
+    let end = /^#!.*/u.exec(text)?.[0].length ?? 0;
+    for (const [index, node] of nodes.entries()) {
+      add({ kind: 'comment' }, end, node.pos);
+      // A comment at the end of the line belongs to this command, not to the next.
+      const stop =
+        endOf(node) + (/^(?: *\|\| *exit\b *\d*)?(?:[ \t]+#.*)?/u.exec(text.slice(endOf(node)))?.[0].length ?? 0);
+      const [own, next] = [text.slice(node.pos, endOf(node)), nodes[index + 1]];
+      const following = next === undefined ? later.slice(0, 200) : text.slice(next.pos, next.end);
+      const outcome =
+        this.#inSession(node, own, piece) ??
+        (node.type === 'Statement'
+          ? inseparable('&')
+          : /\$\{?(?:\?|_\b|PIPESTATUS)/u.test(following)
+            ? inseparable(shorten(own, 40))
+            : this.#translateNode(node, own, `${text.slice(stop)}\n${later}`));
+      const result =
+        outcome.kind === 'inseparable'
+          ? this.#keepTogether(nodes.slice(index), text.slice(node.pos), outcome.reason, piece)
+          : outcome;
+      const takesRest = result !== outcome && this.#sessions.length === 0;
+      add(result, node.pos, takesRest ? undefined : stop);
+      if (takesRest) return results;
+      end = stop;
+    }
+    add({ kind: 'comment' }, end);
+    return results;
+  }
+
+  #inSession(node: Node | Statement, text: string, { runsIn }: CommandPiece): Outcome | null {
+    const opens = (node.type === 'AndOr' ? node.commands : [node]).some(
+      (one) => one.type === 'Command' && opensSession(one),
+    );
+    // The next lines of a script are not typed into the session: they wait for its end.
+    if (opens && runsIn !== 'terminal')
+      return this.#byHand('This opens a session. Close it before the next step.', text);
+    if (opens)
+      this.#sessions.push({
+        reason: `Type this in the session that "${shorten(unmarkBlanks(text), 80)}" opens.`,
+        endsWithExit: true,
+      });
+    const session = this.#sessions.at(-1);
+    if (session === undefined) return null;
+    if (session.endsWithExit && /^(?:exit|logout|\.?quit|\\q)$/u.test(text)) this.#sessions.pop();
+    // The folder and the variables of this laptop do not follow into a session.
+    const isLocal = !session.endsWithExit || (opens && this.#sessions.length === 1);
+    return { kind: 'by-hand', reason: session.reason, context: isLocal ? this.#context(text) : [] };
+  }
+
+  #keepTogether(nodes: readonly SyntaxNode[], text: string, reason: string, { runsIn }: CommandPiece): Outcome {
+    const effects = effectsOf(nodes, this.#functions);
+    // A file that is read with `source` sets variables and defines functions that nobody here can see.
+    const isOpaque = /(?:^|[;&|]|then)\s*(?:source|\.|eval) |\b(?:getopts|shift)\b/mu.test(text);
+    if (runsIn === 'script' && effects.needsPerson === null && !isOpaque && !text.includes(REMOVED_SECRET)) {
+      // A trap names its functions and variables in a text.
+      const whole = effectsOf(
+        [...nodes, ...[...this.#functions.values()].map((one) => parse(one.text))],
+        this.#functions,
+      );
+      for (const name of this.#functions.keys()) whole.functions.add(name);
+      for (const name of this.variables.assigned.keys()) whole.reads.set(name, false);
+      return this.#throughShell(text, whole, `${reason} The rest of the script is one step.`);
+    }
+    const outcome = this.#byHand(`${reason} Type them all in one terminal.`, null);
+    this.leaveToPerson(`${reason} Type them all in one terminal.`);
+    this.#cwd = undefined;
+    this.variables.assigned.clear();
+    return outcome;
+  }
+
+  #translateNode(node: Node, text: string, later: string): Outcome | Inseparable {
+    if (node.type === 'Function') {
+      this.#functions.set(node.name.value, { body: node.body, text });
+      return { kind: 'setting' };
+    }
+    const effects = effectsOf([node], this.#functions);
+    const setting =
+      node.type === 'Command' && effects.needsPerson === null ? this.#applySetting(node, text, effects) : null;
+    if (setting !== null) return setting.kind === 'by-hand' ? inseparable(shorten(unmarkBlanks(text), 40)) : setting;
+    const around = [
+      later,
+      ...[...this.#functions].flatMap(([name, one]) => (effects.functions.has(name) ? [] : one.text)),
+    ].join('\n');
+    const kept = [...effects.writes].find(
+      (name) =>
+        mentions(around, name) ||
+        this.variables.find(name) !== undefined ||
+        SHELL_VARIABLES.has(name) ||
+        DECLARATIONS.has(nameOf(node)),
+    );
+    const isLastExit = effects.changesShell === 'exit' && later.trim() === '';
+    const cause = (isLastExit ? null : effects.changesShell) ?? (kept === undefined ? null : `$${kept}`);
+    if (cause !== null) return inseparable(cause);
+    if (effects.needsPerson !== null)
+      return this.#byHand(`"${effects.needsPerson}" needs a terminal or the original file.`, text);
+    // A test that does not hold is no failure.
+    if (
+      node.type === 'AndOr' &&
+      node.operators.join() === '&&' &&
+      /^(?:test|\[\[?) /u.test(text) &&
+      endOf(node) === node.end
+    ) {
+      const [test, action] = node.commands.map(({ pos, end }) => text.slice(pos - node.pos, end - node.pos));
+      return this.#throughShell(`if ${test}; then ${action}; fi`, effects);
+    }
+    const fields =
+      effects.functions.size > 0 ? null : toDirectCommand(node, this.variables, (file) => this.#toPath(file));
+    return fields === null ? this.#throughShell(text, effects) : this.#program(fields, text, effects);
+  }
+
+  /** `cd`, `set -e`, assignments and messages; null for anything else. */
+  #applySetting(command: Command, text: string, effects: Effects): Outcome | null {
+    const [name, ...args] = wordsOf(command);
+    if (command.redirects.length > 0 || (name !== undefined && command.prefix.length > 0)) return null;
+    if (name === 'echo' && /^echo(?: +(?:"[^"$`]*"|'[^']*'))?$/u.test(text)) return { kind: 'comment' };
+    if (name === 'set' && args.every((arg) => /^(?:[-+][efuxvEo]+|pipefail|errexit|nounset|xtrace)$/u.test(arg))) {
+      this.#options.push(text);
+      return { kind: 'setting' };
+    }
+    if (name === 'cd') return args[0] === '-' ? null : this.#changeFolder(command, text, effects);
+    if (name !== undefined && !DECLARATIONS.has(name)) return null;
+    const items = [...command.prefix, ...command.args];
+    if (name === 'export' && args.every((arg) => /^\w+$/u.test(arg))) {
+      for (const arg of args)
+        if (!SHELL_VARIABLES.has(arg))
+          this.variables.assigned.set(arg, { ...this.variables.read(arg), isExported: true });
+      return { kind: 'setting' };
+    }
+    if (!items.every(isPlainAssignment) || (items.length > 1 && /[$`~*?[{+]/u.test(text))) return null;
+    return items.map((one) => this.#assign(one, name === 'export', effects)).at(-1) ?? null;
+  }
+
+  #changeFolder({ args }: Command, text: string, effects: Effects): Outcome {
+    const template = args.length === 1 && args[0]?.type === 'Word' ? this.variables.toTemplate(args[0]) : null;
+    const path = template === null || template.includes('..') ? null : this.#toPath(template);
+    if (path !== null) {
+      this.#cwd = path;
+      return { kind: 'setting' };
+    }
+    const { outcome, value } = this.#compute('folder', `${text} && pwd`, effects);
+    if (outcome.kind === 'program') this.#cwd = value;
+    return outcome;
+  }
+
+  #assign(assignment: Assignment, exports: boolean, effects: Effects): Outcome | null {
+    const { name, text } = assignment;
+    const { variables } = this;
+    const isExported = exports || variables.find(name)?.isExported === true || SHELL_VARIABLES.has(name);
+    const set = (value: Value, maySplit: boolean): Outcome => {
+      variables.assigned.set(name, { value, maySplit, isExported });
+      return { kind: 'setting' };
+    };
+    const [, from, fallback] = /^\w+="?\$\{(\w+):?-([\w./:@-]+)\}"?$/u.exec(text) ?? [];
+    if (from !== undefined && variables.find(from) === undefined && !SHELL_VARIABLES.has(from))
+      return set(isSecretName(name) ? variables.addSecret(name) : variables.addParam(name, name, fallback), false);
+    const value = assignedValue(assignment, variables);
+    if (typeof value === 'string' && /^[\w./][\w./:@,=+-]*$/u.test(value))
+      return set(variables.addParam(name, name, value), false);
+    if (value !== null)
+      return set(
+        value,
+        typeof value !== 'string' ||
+          /^$|[\s*?[]/u.test(value) ||
+          [...effects.reads.keys()].some((one) => variables.find(one)?.maySplit),
+      );
+    // The record keeps what a step captures.
+    if (
+      isSecretName(name) ||
+      /secret|vault|passw/iu.test(text) ||
+      [...effects.reads.keys()].some((one) => isSecretName(one) || typeof variables.find(one)?.value === 'object')
+    )
+      return null;
+    const computed = this.#compute(name, `${text} && printf %s "$${name}"`, { ...effects, writes: new Set() });
+    if (computed.outcome.kind === 'program') set(computed.value, true);
+    return computed.outcome;
+  }
+
+  /** Once, so that `$(date)` is the same in every later step. */
+  #compute(wanted: string, script: string, effects: Effects): { outcome: Outcome; value: string } {
+    const outcome = this.#throughShell(script, effects);
+    const name = this.variables.freeName(wanted);
+    if (outcome.kind === 'program') outcome.fields.capture = { [name]: { stdout: true, type: 'string' } };
+    return { outcome, value: `{{${name}}}` };
+  }
+
+  /** Values reach the shell as variables and arguments, never as part of its text. */
+  #throughShell(text: string, effects: Effects, change?: string): Outcome {
+    if (text.includes('‹')) return this.#byHand('Fill in the parts between < and >.', text);
+    const env: Record<string, Value> = {};
+    const unexported: string[] = [];
+    let argumentCount = 0;
+    for (const [name, isOptional] of effects.reads) {
+      if (/^\d/u.test(name)) argumentCount = Math.max(argumentCount, Math.min(99, Number(name)));
+      else if (
+        this.variables.find(name) !== undefined ||
+        !(SHELL_VARIABLES.has(name) || (effects.writes.has(name) && !isOptional))
+      ) {
+        const { value, isExported } = this.variables.read(name, isOptional ? '' : undefined);
+        env[name] = value;
+        if (!isExported && TOOL_VARIABLE.test(name)) unexported.push(name);
+      }
+    }
+    const values = Array.from(
+      { length: argumentCount },
+      (_, at) =>
+        this.variables.read(String(at + 1), effects.reads.get(String(at + 1)) === false ? undefined : '').value,
+    );
+    if (!values.every((value) => typeof value === 'string'))
+      return this.#byHand('It takes a password as an argument.', text);
+    const functions = [...this.#functions].flatMap(([name, one]) => (effects.functions.has(name) ? one.text : []));
+    const script = [...this.#options, ...unexported.map((name) => `export -n ${name}`), ...functions, text.trim()].join(
+      '\n',
+    );
+    const run = ['bash', '-c', escapeTemplate(script), ...(values.length === 0 ? [] : ['bash', ...values])];
+    const showsSecret = Object.values(env).some((value) => typeof value === 'object');
+    return this.#program(
+      { run, env },
+      text,
+      effects,
+      change ??
+        (showsSecret ? 'The shell may put a secret into arguments, where other programs can see it.' : undefined),
+    );
+  }
+
+  #program({ env: own, ...fields }: ProgramFields, text: string, effects: Effects, change?: string): Outcome {
+    const env = { ...this.variables.exported(), ...own };
+    if (JSON.stringify([fields, env]).includes(REMOVED_SECRET))
+      return this.#byHand(`Type the password in place of ${REMOVED_SECRET}.`, text);
+    const cwd = effects.usesRelativePath ? this.#folder() : this.#cwd;
+    return {
+      kind: 'program',
+      fields: { ...fields, cwd, env: Object.keys(env).length === 0 ? undefined : env },
+      context: this.#context(text),
+      ...(change === undefined ? {} : { change }),
+    };
+  }
+
+  #byHand(reason: string, text: string | null): Outcome {
+    return {
+      kind: 'by-hand',
+      reason,
+      context: this.#sessions.at(-1)?.endsWithExit === true ? [] : this.#context(text),
+    };
+  }
+
+  /** @param text null: whatever any command may need */
+  #context(text: string | null): string[] {
+    const all = [...new Map([...this.variables.asked, ...this.variables.assigned])].filter(([name]) =>
+      /^\w+$/u.test(name),
+    );
+    return [
+      ...(this.#cwd === undefined ? [] : [`I am in the folder ${this.#cwd}`]),
+      ...all
+        .filter(
+          ([name, { isExported }]) => text === null || (isExported && !name.startsWith('RD_')) || mentions(text, name),
+        )
+        .map(
+          ([name, { value, isExported }]) =>
+            `$${name} is ${isExported ? 'exported' : 'set'}${typeof value === 'string' ? `: ${value}` : ''}`,
+        ),
+      ...[...this.#functions.keys()]
+        .filter((name) => text?.includes(name) ?? true)
+        .map((name) => `The function ${name} is defined`),
+    ].slice(0, 100);
+  }
+
+  #folder(): string {
+    return (
+      this.#cwd ??
+      (this.startFolder ??= this.variables.addParam(
+        'start folder',
+        'Full path of the folder in which the commands start',
+      ))
+    );
+  }
+
+  /** Null when only the run can tell whether it is relative. */
+  #toPath(template: string): string | null {
+    if (this.variables.isAbsolute(template)) return template;
+    return template.startsWith('{{') ? null : `${this.#folder()}/${template}`;
+  }
+}
+
+/** Whether a block that is left to a person may leave something behind. It need not be valid, so its words count too. */
+function carriesOver({ language, text }: CommandPiece, { commands, shebang }: ParsedScript): boolean {
+  if (!/^(?:sh|text)$/u.test(language) || shebang !== undefined) return false;
+  return (
+    /(?:^|[#$;&>])\s*(?:(?:sudo )?(?:cd|pushd|export|source|ssh|su|-i|-s)\b|\w+=(?![#>]))/mu.test(text) ||
+    commands.some(({ command }) => command.type === 'Command' && opensSession(command)) ||
+    effectsOf(commands, new Map()).changesShell !== null
+  );
+}
+
+function isPlainAssignment(node: SyntaxNode): node is Assignment {
+  return (
+    node.type === 'Assignment' &&
+    node.value.type === 'Word' &&
+    node.index === undefined &&
+    node.append !== true &&
+    node.name !== 'PATH' &&
+    !canInjectCode(node.name)
+  );
+}
+
+function findDoubt(text: string, { errors = [], shebang = 'sh' }: ParsedScript): string | null {
+  if (!/\b(?:ba|da|a|k|z)?sh\b/u.test(shebang)) return 'This script is not for a shell.';
+  if (errors.length > 0) return 'This is not valid for a shell as it stands.';
+  const code = text.replace(/(?:^|\s)#.*|"[^"\n]*"|'[^'\n]*'/gu, '');
+  if (/[“”‘’„]|\s[–—−]/u.test(code)) return 'A word processor has changed quotes or dashes in it. Type plain ones.';
+  if (/\\[ \t]+$|\\\n\n/mu.test(code))
+    return 'A blank after a backslash would cut the command in two. Leave the blank out.';
+  return null;
+}

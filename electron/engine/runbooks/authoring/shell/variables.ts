@@ -1,0 +1,130 @@
+/** Shell variables as the parameters, secrets and captures of a runbook. */
+import type { Word, WordPart } from 'unbash';
+import type { Param, SecretSpec } from '../../../../contract/front-matter.ts';
+import { Name } from '../../../../contract/scalars.ts';
+import { BUILT_IN_VARIABLES } from '../../format/template.ts';
+import { isSecretName } from '../find-secrets.ts';
+import { escapeTemplate, shorten, toId } from '../runbook-text.ts';
+import { wordSet, type SourceInput } from '../source.ts';
+import { BLANK } from './typed-commands.ts';
+
+/** A template, or the name of a secret. */
+export type Value = string | { secret: string };
+
+export interface Variable {
+  value: Value;
+  isExported: boolean;
+  /** Without quotes a shell may make several arguments of it, or none. */
+  maySplit: boolean;
+}
+
+/** The shell has them by itself. */
+export const SHELL_VARIABLES =
+  wordSet(`HOME USER PATH PWD OLDPWD IFS UID EUID HOSTNAME RANDOM SECONDS LINENO OSTYPE SHELL OPTARG OPTIND PIPESTATUS
+  BASH_REMATCH FUNCNAME LANG TZ TMPDIR TERM _`);
+/** Programs read these without being told. */
+export const TOOL_VARIABLE =
+  /^(?:PG[A-Z]+$|KUBECONFIG$|(?:AWS|MYSQL|RESTIC|BORG|DOCKER|COMPOSE|VAULT|ETCDCTL|OS|TF|RD)_)/u;
+
+export class Variables {
+  readonly params: Record<string, Param> = {};
+  readonly secrets: Record<string, SecretSpec> = {};
+  /** What the commands have set so far. */
+  readonly assigned = new Map<string, Variable>();
+  /** What the commands use and never set; the operator is asked for it. */
+  readonly asked = new Map<string, Variable>();
+  readonly #names = new Set<string>(BUILT_IN_VARIABLES);
+
+  constructor(inputs: ReadonlyMap<string, SourceInput>) {
+    for (const [name, { prompt, value, choices, isSecret }] of inputs) {
+      const short = name.replace(/^RD_OPTION_/u, '');
+      const filled = isSecret ? this.addSecret(short) : this.addParam(short, prompt, value, choices);
+      this.asked.set(name, { value: filled, isExported: true, maySplit: false });
+    }
+  }
+
+  freeName(wanted: string): string {
+    const base = toId(/^\d/u.test(wanted) ? `argument ${wanted}` : wanted, 'value').replaceAll('-', '_');
+    let name = base;
+    for (let count = 2; this.#names.has(name) || !Name.safeParse(name).success; count += 1) name = `${base}_${count}`;
+    this.#names.add(name);
+    return name;
+  }
+
+  addParam(wanted: string, prompt: string, value?: string, values: string[] = []): string {
+    const name = this.freeName(wanted);
+    this.params[name] = {
+      ...(values.length === 0 ? { type: 'string' } : { type: 'enum', values }),
+      prompt: escapeTemplate(shorten(prompt, 300)),
+      ...(value === undefined ? { required: true } : { default: escapeTemplate(value) }),
+      ...(value?.startsWith('-') === true ? { leading_dash: true } : {}),
+    };
+    return `{{${name}}}`;
+  }
+
+  addSecret(wanted: string): Value {
+    const secret = this.freeName(wanted);
+    this.secrets[secret] = { sources: ['prompt'], prompt: wanted };
+    return { secret };
+  }
+
+  find(name: string): Variable | undefined {
+    return this.assigned.get(name) ?? this.asked.get(name);
+  }
+
+  read(name: string, fallback?: string): Variable {
+    const known = this.find(name);
+    if (known !== undefined) return known;
+    const prompt = /^\d/u.test(name) ? `Argument ${name} of the script` : name;
+    const value = isSecretName(name.replace(/>$/u, '')) ? this.addSecret(name) : this.addParam(name, prompt, fallback);
+    const variable = {
+      value,
+      isExported: TOOL_VARIABLE.test(name) && fallback === undefined,
+      maySplit: fallback === '',
+    };
+    this.asked.set(name, variable);
+    return variable;
+  }
+
+  exported(): Record<string, Value> {
+    const all = [...new Map([...this.asked, ...this.assigned])];
+    return Object.fromEntries(all.flatMap(([name, { value, isExported }]) => (isExported ? [[name, value]] : [])));
+  }
+
+  /** Whether the default of a template begins at the root. */
+  isAbsolute(template: string): boolean {
+    return template
+      .replace(/^\{\{(\w+)\}\}/u, (_all, name: string) => String(this.params[name]?.default))
+      .startsWith('/');
+  }
+
+  /** One argument as a template; null when only a shell can tell what it becomes. */
+  toTemplate(word: Word, isQuoted = false): string | null {
+    if (/(?:^|[=:])~/u.test(word.text)) return null;
+    return word.parts === undefined ? this.#literal(word.value) : this.#join(word.parts, isQuoted);
+  }
+
+  #join(parts: readonly WordPart[], isQuoted: boolean): string | null {
+    const texts = parts.map((part) => this.#part(part, isQuoted));
+    const touchesBrace = texts.some(
+      (text, at) => text?.endsWith('{') === true && texts[at + 1]?.startsWith('{') === true,
+    );
+    return texts.includes(null) || touchesBrace ? null : texts.join('');
+  }
+
+  #part(part: WordPart, isQuoted: boolean): string | null {
+    if (part.type === 'Literal' || part.type === 'SingleQuoted') return this.#literal(part.value);
+    if (part.type === 'DoubleQuoted') return this.#join(part.parts, true);
+    const name = /^\$\{?(\w+)\}?$/u.exec(part.text)?.[1];
+    if (name === undefined || (SHELL_VARIABLES.has(name) && !this.assigned.has(name))) return null;
+    const { value, maySplit } = this.read(name);
+    return typeof value === 'string' && (isQuoted || !maySplit) ? value : null;
+  }
+
+  #literal(text: string): string | null {
+    const parts = escapeTemplate(text)
+      .split(BLANK)
+      .map((part, index) => (index % 2 === 0 ? part : this.read(`<${part.replaceAll('·', ' ')}>`).value));
+    return parts.every((part) => typeof part === 'string') ? parts.join('') : null;
+  }
+}

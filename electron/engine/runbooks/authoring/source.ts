@@ -1,0 +1,47 @@
+/** What a page, script or job says, whatever its format. */
+import type { ImportNote } from '../../../contract/authoring.ts';
+
+export interface CommandPiece {
+  kind: 'commands';
+  text: string;
+  line: number | null;
+  language: string;
+  /** What reaches it from earlier commands: everything in a terminal, exported variables in a notebook's cell, nothing in a script. */
+  runsIn: 'terminal' | 'cell' | 'script';
+  title?: string | undefined;
+  cwd?: string | undefined;
+  /** Why a person must carry it out. */
+  byHand?: string | undefined;
+}
+
+/** The text of a heading is plain; the others are Markdown. */
+export interface TextPiece {
+  kind: 'heading' | 'prose' | 'instruction';
+  text: string;
+  line: number | null;
+  depth?: number;
+}
+
+export type Piece = CommandPiece | TextPiece;
+
+/** A variable that the original declares as its input. */
+export interface SourceInput {
+  prompt: string;
+  value: string | undefined;
+  choices: string[];
+  isSecret: boolean;
+}
+
+export interface Source {
+  format: string;
+  title: string | null;
+  pieces: Piece[];
+  notes: ImportNote[];
+  inputs?: Map<string, SourceInput>;
+}
+
+export function lineAt({ text, line }: Pick<Piece, 'text' | 'line'>, offset: number): number | null {
+  return line === null ? null : line + text.slice(0, offset).split('\n').length - 1;
+}
+
+export const wordSet = (words: string): ReadonlySet<string> => new Set(words.trim().split(/\s+/u));

@@ -1,0 +1,395 @@
+/** From the outline of a runbook to its blocks, each checked by its schema. */
+import { createHash } from 'node:crypto';
+import type { z } from 'zod';
+import { CheckKindName } from '../../../contract/check.ts';
+import { FrontMatter } from '../../../contract/front-matter.ts';
+import {
+  type BlockType,
+  type Check,
+  type LintFinding,
+  type Phase,
+  type Step,
+  BLOCKS,
+  PartSummary,
+} from '../../../contract/runbook.ts';
+import { StepBlock } from '../../../contract/step.ts';
+import { isBlockType } from './block-fence.ts';
+import type { RunbookDraft, FieldLocator } from './draft.ts';
+import { type TextPosition, errorAt, closestWord, warningAt } from '../../base/files/lint-finding.ts';
+import { type Fence, type Outline, type Section, proseBetween } from './outline.ts';
+import { isRecord, valueAt } from '../../base/files/plain-data.ts';
+import { validateBlock } from '../../base/files/validate.ts';
+import { type ParsedBlock, parseBlock } from '../../base/files/yaml-block.ts';
+import { judgeLost, crowdedAssertions } from './outline-findings.ts';
+
+export interface Assembled {
+  /** What could be read; null when the front matter is wrong. */
+  draft: RunbookDraft | null;
+  findings: LintFinding[];
+  id: string | null;
+  parts: Located<typeof BLOCKS.part>[];
+}
+
+const BLOCK_WORDS = Object.keys(BLOCKS);
+const STEP_KINDS = StepBlock.options.map(({ shape }) => shape.kind.value).join('|');
+const CHECK_KINDS = CheckKindName.options.join('|');
+/** A block says of itself what it is, whatever its fence says. */
+const kindLine = (kinds: string): RegExp => new RegExp(`^kind: *["']?(?:${kinds})["']? *$`, 'mu');
+const [READS_LIKE_STEP, READS_LIKE_CHECK] = [kindLine(STEP_KINDS), kindLine(CHECK_KINDS)];
+
+/** What a fence holds whose info string names no block; null for examples and other text. */
+function unnamedBlock({ info, text }: Fence, section: Section): 'step' | 'check' | null {
+  const isOpen = info === '' || /^(?:ya?ml\b|step$|check$)/iu.test(info);
+  if (!isOpen || !/^id:/mu.test(text) || /^\s*(?:`{3}|~{3})/mu.test(text)) return null;
+  if (READS_LIKE_CHECK.test(text) && /^severity:/mu.test(text) && /^expires:/mu.test(text)) return 'check';
+  return section.level === 3 && READS_LIKE_STEP.test(text) ? 'step' : null;
+}
+
+/** Puts a runbook together from its outline, in file order. */
+export class Assembly {
+  private readonly findings: LintFinding[] = [];
+  private readonly broken = new Set<string>();
+  private readonly steps = new Map<Step, FieldLocator>();
+  private readonly statesNeeds = new Set<Step>();
+  private readonly checks = new Map<Check, FieldLocator>();
+  private readonly phases: Phase[] = [];
+  private readonly lists: { [W in 'audience' | 'inject' | 'symptoms' | 'findings']: Located<(typeof BLOCKS)[W]>[] } = {
+    audience: [],
+    inject: [],
+    symptoms: [],
+    findings: [],
+  };
+  private readonly parts: Assembled['parts'] = [];
+  private readonly former: Located<(typeof BLOCKS)['former-ids']>[] = [];
+  private introduction = '';
+  private id: string | null = null;
+
+  private readonly outline: Outline;
+  private readonly path: string;
+  private readonly sha256: string;
+
+  constructor(outline: Outline, path: string, sha256: string) {
+    this.outline = outline;
+    this.path = path;
+    this.sha256 = sha256;
+  }
+
+  finish(): Assembled {
+    const front = this.readFrontMatter();
+    for (const { info, line, column } of this.outline.nested) this.judgeNested(info, { line, column });
+    for (const lost of this.outline.lost) this.findings.push(judgeLost(lost));
+    for (const section of this.outline.sections) this.readSection(section, front?.value.title ?? '');
+    const draft = front === null ? null : this.draft(front.value, front.locate);
+    for (const { locate } of this.former.slice(1))
+      this.refuse(locate([]).line, 'former-ids', 'The runbook has more than one former-ids block.', 'Join them.');
+    return { draft, findings: this.findings, id: this.id, parts: this.parts };
+  }
+
+  private refuse(line: number, rule: string, message: string, fix: string): void {
+    this.findings.push(errorAt({ line, column: 1 }, rule, message, fix));
+  }
+
+  private draft(front: FrontMatter, locate: FieldLocator): RunbookDraft {
+    const { audience, inject, symptoms, findings } = this.lists;
+    const steps = [...this.steps.keys()];
+    fillNeeds(steps, this.statesNeeds);
+    const [former] = this.former;
+    const parts = this.parts.map(({ value }) => PartSummary.parse(value));
+    return {
+      runbook: {
+        path: this.path,
+        sha256: this.sha256,
+        front,
+        introduction: this.introduction,
+        phases: this.phases,
+        steps,
+        checks: [...this.checks.keys()],
+        symptoms: symptoms.flatMap((block) => block.value),
+        audiences: audience.map((block) => block.value),
+        injects: inject.map((block) => block.value),
+        findings: findings.flatMap((block) => block.value),
+        ...(former === undefined ? {} : { former: former.value }),
+        ...(parts.length === 0 ? {} : { parts }),
+      },
+      broken: this.broken,
+      front: locate,
+      former: former?.locate ?? locate,
+      steps: this.steps,
+      statesNeeds: this.statesNeeds,
+      checks: this.checks,
+      audiences: audience.map((block) => block.locate),
+      injects: inject.map((block) => block.locate),
+      symptoms: symptoms.flatMap(eachRow),
+      findings: findings.flatMap(eachRow),
+    };
+  }
+
+  private readFrontMatter(): { value: FrontMatter; locate: FieldLocator } | null {
+    const { frontMatter } = this.outline;
+    if (frontMatter === null) {
+      const opened = this.outline.lines[0]?.trimEnd() === '---';
+      this.refuse(
+        1,
+        'front-matter',
+        opened ? 'The front matter has no closing --- line.' : 'The file does not begin with front matter.',
+        'At the top, write a line ---, then the fields of the runbook, then a line ---.',
+      );
+      return null;
+    }
+    const block = parseBlock(frontMatter.text, { contentLine: frontMatter.contentLine, indent: 0 });
+    this.findings.push(...block.findings);
+    const id = valueAt(block.data, ['id']);
+    this.id = typeof id === 'string' ? id : null;
+    if (block.data === undefined) return null;
+    const checked = validateBlock(FrontMatter, block);
+    if (checked.ok) return { value: checked.value, locate: block.locate };
+    this.findings.push(...checked.findings);
+    return null;
+  }
+
+  private readSection(section: Section, title: string): void {
+    if (section.level === 2) this.openPhase(section);
+    const machine = section.fences.filter((fence) => this.judgeFence(fence, section));
+    const steps = machine.filter((fence) => fence.info === 'yaml step');
+    for (const fence of machine) this.readFence(fence, section);
+    const stepFence = steps[0];
+    const prose = proseBetween(this.outline.lines, section.bodyLine, section.endLine, machine);
+    if (section.level === 3 && stepFence !== undefined) {
+      for (const extra of steps.slice(1))
+        this.refuse(
+          extra.line,
+          'step-blocks',
+          `"${section.title}" has more than one step block.`,
+          'Give each step its own ### heading.',
+        );
+      this.readStep(stepFence, section, prose, title);
+    } else this.readProse(section, prose, steps);
+  }
+
+  private readProse(section: Section, prose: string, misplaced: readonly Fence[]): void {
+    for (const fence of misplaced)
+      this.refuse(
+        fence.line,
+        'step-heading',
+        'This step has no ### heading.',
+        'Above it write ###, a space, and the title of the step.',
+      );
+    const heading =
+      section.level === 3 || section.level === 1 ? `${'#'.repeat(section.level)} ${section.title}\n\n` : '';
+    const text = section.level === 1 && prose === '' ? '' : `${heading}${prose}`.trim();
+    const phase = this.phases.at(-1);
+    if (phase === undefined) this.introduction = joined(this.introduction, text);
+    else phase.prose = joined(phase.prose, text);
+  }
+
+  private openPhase(section: Section): void {
+    const base =
+      section.title
+        .toLowerCase()
+        .normalize('NFKD')
+        .replace(/[^a-z0-9]+/gu, '-')
+        .replace(/^-+|-+$/gu, '')
+        .slice(0, 48) || 'phase';
+    const taken = this.phases.filter((phase) => phase.id === base || phase.id.startsWith(`${base}-`)).length;
+    this.phases.push({
+      id: taken === 0 ? base : `${base}-${taken + 1}`,
+      title: section.title,
+      prose: '',
+      line: section.line,
+      steps: [],
+    });
+  }
+
+  /** Whether the fence is for the console; says so when it only looks as if it were. */
+  private judgeFence(fence: Fence, section: Section): boolean {
+    const [language = '', word = '', ...rest] = fence.info.split(/[\s:]+/u);
+    const at = { line: fence.line, column: 1 };
+    if (fence.info.startsWith('yaml ') && BLOCK_WORDS.includes(word)) {
+      if (rest.length > 0)
+        this.refuse(
+          fence.line,
+          'block-word',
+          `"${fence.info}" says more than "yaml ${word}".`,
+          `Write \`\`\`yaml ${word}.`,
+        );
+      if (!fence.closed)
+        this.refuse(
+          fence.line,
+          'fence-open',
+          `The ${word} block has no closing line.`,
+          'Add a line ``` below the block.',
+        );
+      return rest.length === 0;
+    }
+    const lost = unnamedBlock(fence, section);
+    const meant = /^ya?ml$/iu.test(language) ? closestWord(word.toLowerCase(), BLOCK_WORDS) : null;
+    if (lost !== null)
+      this.refuse(
+        fence.line,
+        'block-word',
+        `This block looks like a ${lost}, but it is marked as "${fence.info}", so it would not run.`,
+        `Write \`\`\`yaml ${lost} above it. If it is only an example, write \`\`\`text.`,
+      );
+    else if (meant !== null)
+      this.findings.push(
+        (/^id:/mu.test(fence.text) ? errorAt : warningAt)(
+          at,
+          'block-word',
+          `"${fence.info}" is not a block that Blackstart knows.`,
+          `Did you mean yaml ${meant}?`,
+        ),
+      );
+    return false;
+  }
+
+  private judgeNested(info: string, at: TextPosition): void {
+    const [language, word = ''] = info.split(/\s+/u);
+    if (language === 'yaml' && BLOCK_WORDS.includes(word))
+      this.findings.push(
+        errorAt(at, 'block-nested', `A ${word} block is inside a list or a quote.`, 'Move it to the left margin.'),
+      );
+  }
+
+  private readFence(fence: Fence, section: Section): void {
+    const word = wordOf(fence);
+    switch (word) {
+      case null: // plain text
+      case 'include': // replaced by its text before
+      case 'step': // read with its heading
+        return;
+      case 'part':
+        this.parts.push(...this.readBlock(fence, BLOCKS.part));
+        return;
+      case 'former-ids':
+        this.former.push(...this.readBlock(fence, BLOCKS['former-ids']));
+        return;
+      case 'phase':
+        this.readPhase(fence, section);
+        return;
+      case 'check': {
+        const read = this.readBlock(fence, BLOCKS.check);
+        for (const { value, locate } of read) this.checks.set({ id: value.id, line: fence.line, block: value }, locate);
+        return;
+      }
+      case 'symptoms':
+        this.lists.symptoms.push(...this.readBlock(fence, BLOCKS.symptoms));
+        return;
+      case 'findings':
+        this.lists.findings.push(...this.readBlock(fence, BLOCKS.findings));
+        return;
+      case 'audience':
+        this.lists.audience.push(...this.readBlock(fence, BLOCKS.audience));
+        return;
+      case 'inject':
+        this.lists.inject.push(...this.readBlock(fence, BLOCKS.inject));
+    }
+  }
+
+  private readPhase(fence: Fence, section: Section): void {
+    const phase = this.phases.at(-1);
+    if (section.level !== 2 || phase === undefined) {
+      this.refuse(
+        fence.line,
+        'phase-block',
+        'A phase block must be directly below a ## heading.',
+        'Move it under its ## heading, before the first step.',
+      );
+      return;
+    }
+    if (section.fences.some((other) => other.info === 'yaml phase' && other.line < fence.line))
+      this.refuse(fence.line, 'phase-block', `"${phase.title}" has more than one phase block.`, 'Keep one.');
+    const [read] = this.readBlock(fence, BLOCKS.phase);
+    if (read?.value.budget !== undefined) phase.budget = read.value.budget;
+  }
+
+  private readStep(fence: Fence, section: Section, prose: string, title: string): void {
+    const [read] = this.readBlock(fence, BLOCKS.step);
+    if (read === undefined) return;
+    if (this.phases.length === 0) this.phases.push({ id: 'steps', title, prose: '', line: section.line, steps: [] });
+    const phase = this.phases.at(-1);
+    if (phase === undefined) throw new Error('a phase was just opened');
+    const block = read.value;
+    const step: Step = {
+      id: block.id,
+      title: section.title,
+      prose,
+      phase: phase.id,
+      line: section.line,
+      sha256: createHash('sha256').update(fence.text).digest('hex'),
+      needs: block.needs ?? [],
+      block,
+    };
+    if (section.title === '')
+      this.refuse(section.line, 'step-heading', 'The heading of this step is empty.', 'Give the step a title.');
+    phase.steps.push(step.id);
+    this.steps.set(step, read.locate);
+    if (block.needs !== undefined) this.statesNeeds.add(step);
+  }
+
+  /** The block, or nothing when it is wrong. */
+  private readBlock<S extends z.ZodType>(fence: Fence, schema: S): Located<S>[] {
+    if (this.outline.lost.some(({ inside }) => inside === fence.line)) {
+      this.noteBroken(undefined, fence.text);
+      return [];
+    }
+    const block = parseBlock(fence.text, { contentLine: fence.contentLine, indent: fence.indent });
+    this.findings.push(...block.findings);
+    const value = block.data === undefined ? [] : this.validated(block, schema);
+    if (value.length === 0) this.noteBroken(block.data, fence.text);
+    return value;
+  }
+
+  private validated<S extends z.ZodType>(block: ParsedBlock, schema: S): Located<S>[] {
+    if (block.data === null) {
+      this.findings.push(
+        errorAt(block.locate([]), 'missing-field', 'The block is empty.', 'Fill in the block, or remove it.'),
+      );
+      return [];
+    }
+    const checked = validateBlock(schema, block);
+    if (checked.ok) return [{ value: checked.value, locate: block.locate }];
+    const crowded = crowdedAssertions(block);
+    this.findings.push(...(crowded.length > 0 ? crowded : checked.findings));
+    return [];
+  }
+
+  /** Remembers what a broken block defines, so that its error is not followed by many about unknown names. */
+  private noteBroken(data: unknown, text: string): void {
+    for (const match of text.matchAll(/^\s*(?:- )?\{? ?(?:id|as): *["']?([a-z][a-z0-9_-]*)/gmu))
+      this.broken.add(match[1] ?? '');
+    const captures = valueAt(data, ['capture']);
+    if (isRecord(captures)) Object.keys(captures).forEach((name) => this.broken.add(name));
+  }
+}
+
+interface Located<S extends z.ZodType> {
+  value: z.output<S>;
+  locate: FieldLocator;
+}
+
+function wordOf(fence: Fence): BlockType | null {
+  const word = fence.info.slice('yaml '.length);
+  return isBlockType(word) ? word : null;
+}
+
+function eachRow(block: { value: readonly unknown[]; locate: FieldLocator }): FieldLocator[] {
+  return block.value.map((_, index) => (path, part) => block.locate([index, ...path], part));
+}
+
+function joined(before: string, text: string): string {
+  return before === '' || text === '' ? before + text : `${before}\n\n${text}`;
+}
+
+/**
+ * Without `needs` a step needs the one before it. Steps of the teardown stand apart: they run at the end of a rehearsal,
+ * so nothing waits for them by default, and they wait only for each other.
+ */
+function fillNeeds(steps: readonly Step[], stated: ReadonlySet<Step>): void {
+  const last: { main?: string; teardown?: string } = {};
+  for (const step of steps) {
+    const lane = step.block.teardown === true ? 'teardown' : 'main';
+    const before = last[lane];
+    if (!stated.has(step)) step.needs = before === undefined ? [] : [before];
+    last[lane] = step.id;
+  }
+}

@@ -1,0 +1,122 @@
+/** `yaml include`: text that several runbooks share stands in a file of its own, and is read as if it stood in the block's place. */
+import { hash } from 'node:crypto';
+import { dirname, join } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import { BLOCKS, type LintFinding } from '../../../contract/runbook.ts';
+import { errorAt } from '../../base/files/lint-finding.ts';
+import { validateBlock } from '../../base/files/validate.ts';
+import { parseBlock } from '../../base/files/yaml-block.ts';
+import { decodeRunbook } from './limits.ts';
+import { type Fence, type Outline, parseOutline } from './outline.ts';
+import { readRunbookBytes } from './read-runbook.ts';
+
+/** The bytes of a file in the runbook's folder; null when it cannot be read. */
+export type ReadBeside = (file: string) => Uint8Array | null;
+
+export function readBesideOnDisk(runbookPath: string): ReadBeside {
+  return (file) => {
+    try {
+      return readRunbookBytes(join(dirname(runbookPath), file));
+    } catch (thrown) {
+      if (thrown instanceof EngineError) return null;
+      throw thrown;
+    }
+  };
+}
+
+export function digestOf(bytes: Uint8Array | null): string {
+  return bytes === null ? '' : hash('sha256', bytes);
+}
+
+/** Where a line of the whole text is written: `line` in the runbook's file, which may be that of an include block. */
+export interface LineOrigin {
+  line: number;
+  within?: { file: string; line: number };
+}
+
+export interface WholeText {
+  /** Null when an include is wrong. */
+  outline: Outline | null;
+  findings: LintFinding[];
+  /** Digest of each included file, by name. */
+  included: Record<string, string>;
+  /** By line of the outline, from 0; empty when nothing is included. */
+  origins: LineOrigin[];
+}
+
+const MOST_INCLUDES = 20;
+
+function includesIn({ sections }: Outline): Fence[] {
+  return sections.flatMap(({ fences }) => fences).filter(({ info, closed }) => info === 'yaml include' && closed);
+}
+
+export function insertIncludes(own: Outline, readBeside: ReadBeside): WholeText {
+  const whole: WholeText = { outline: null, findings: [], included: {}, origins: [] };
+  const fences = includesIn(own);
+  if (fences.length === 0) return { ...whole, outline: own };
+  const excess = fences[MOST_INCLUDES];
+  if (excess !== undefined) {
+    const message = `A runbook includes at most ${MOST_INCLUDES} files.`;
+    return { ...whole, findings: [refusal(excess, message, 'Join some of the files.')] };
+  }
+  const lines = own.lines.flatMap((text, index) => {
+    const line = index + 1;
+    const fence = fences.find((one) => line >= one.line && line <= one.endLine);
+    if (fence === undefined) return [{ text, line }];
+    return line === fence.line ? includedLines(fence, readBeside, whole) : [];
+  });
+  if (whole.findings.some(({ severity }) => severity === 'error')) return whole;
+  const decoded = decodeRunbook(Buffer.from(lines.map(({ text }) => text).join('\n'))); // the limits hold for the whole
+  if ('finding' in decoded) return { ...whole, findings: [placeFinding(decoded.finding, lines)] };
+  return { ...whole, outline: parseOutline(decoded.text), origins: lines };
+}
+
+function refusal({ line }: Fence, message: string, fix: string): LintFinding {
+  return errorAt({ line, column: 1 }, 'include', message, fix);
+}
+
+function includedLines(fence: Fence, readBeside: ReadBeside, whole: WholeText): (LineOrigin & { text: string })[] {
+  const refuse = (...findings: LintFinding[]): [] => {
+    whole.findings.push(...findings);
+    return [];
+  };
+  const block = parseBlock(fence.text, fence);
+  if (block.data === undefined) return refuse(...block.findings);
+  const checked = validateBlock(BLOCKS.include, block);
+  if (!checked.ok) return refuse(...checked.findings);
+  const { file } = checked.value;
+  const bytes = readBeside(file);
+  whole.included[file] = digestOf(bytes);
+  if (bytes === null)
+    return refuse(
+      refusal(fence, `${file} cannot be read.`, 'Put it into the folder of the runbook, or correct the name.'),
+    );
+  const decoded = decodeRunbook(bytes);
+  if ('finding' in decoded) {
+    const { line, message, fix } = decoded.finding;
+    return refuse(refusal(fence, `In ${file}, line ${line}: ${message}`, fix));
+  }
+  const outline = parseOutline(decoded.text);
+  if (outline.frontMatter !== null)
+    return refuse(refusal(fence, `${file} has front matter.`, 'To run another runbook, use a step of kind call.'));
+  if (includesIn(outline).length > 0)
+    return refuse(refusal(fence, `${file} includes another file.`, 'Include both files from the runbook itself.'));
+  return outline.lines.map((text, index) => ({ text, line: fence.line, within: { file, line: index + 1 } }));
+}
+
+/** A finding about the whole text, at the place where its author will look for it. */
+export function placeFinding(finding: LintFinding, origins: readonly LineOrigin[]): LintFinding {
+  const origin = origins[finding.line - 1];
+  if (origin === undefined) return finding;
+  const message = finding.rule.startsWith('duplicate-')
+    ? finding.message.replace(/(?<=line )\d+/u, (number) => describeLine(origins[Number(number) - 1]) ?? number)
+    : finding.message;
+  const { line, within } = origin;
+  return within === undefined
+    ? { ...finding, line, message }
+    : { ...finding, line, column: 1, message: `In ${within.file}, line ${within.line}: ${message}` };
+}
+
+function describeLine(origin: LineOrigin | undefined): string | undefined {
+  return origin?.within === undefined ? origin?.line.toString() : `${origin.within.line} of ${origin.within.file}`;
+}

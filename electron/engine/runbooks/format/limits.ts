@@ -1,0 +1,91 @@
+/** What is refused before any parser sees it: a runbook is a short text, and an attack on a parser is not. */
+import { COUNT_LIMITS, SIZE_LIMITS } from '../../../contract/limits.ts';
+import { findDeepMarkdown } from '../../../contract/nesting.ts';
+import type { LintFinding } from '../../../contract/runbook.ts';
+import { describeCharacter, findBadCharacter } from '../../base/files/characters.ts';
+import { decodeText } from '../../base/files/decode-text.ts';
+import { errorAt } from '../../base/files/lint-finding.ts';
+import { detectForeignContent } from '../../base/files/foreign-content.ts';
+
+const FENCE_OF_STEP = /^ {0,3}(?:`{3,}|~{3,})[^\n`]*\bstep\b/gimu;
+
+export type DecodedRunbook = { text: string } | { finding: LintFinding };
+
+const AT_START = { line: 1, column: 1 };
+
+/** The text of a runbook's bytes, when size, encoding and characters are what the format allows. */
+export function decodeRunbook(bytes: Uint8Array): DecodedRunbook {
+  const foreign = detectForeignContent(bytes);
+  if (foreign !== null)
+    return { finding: errorAt(AT_START, 'encoding', `This is ${foreign.what}, not a runbook.`, foreign.fix) };
+  if (bytes.length > SIZE_LIMITS.runbook) {
+    return {
+      finding: errorAt(
+        AT_START,
+        'limit-file',
+        `The file has ${bytes.length} bytes; a runbook has at most ${SIZE_LIMITS.runbook}.`,
+        'Split it into several runbooks and connect them with steps of kind call.',
+      ),
+    };
+  }
+  const decoded = decodeText(bytes);
+  if (!decoded.ok) return { finding: errorAt(decoded.fault, 'encoding', decoded.fault.message, decoded.fault.fix) };
+  // A no-break space behind the signs of a heading comes from a web page; for Markdown it would be no heading.
+  const text = decoded.text.replace(/^(#{1,6})[\u00a0\u202f]/gmu, '$1 ');
+  const finding = checkText(text);
+  return finding === null ? { text } : { finding };
+}
+
+function checkText(text: string): LintFinding | null {
+  const bad = findBadCharacter(text, ['control', 'bidi']);
+  if (bad !== null)
+    return errorAt(
+      positionAt(text, bad.offset),
+      bad.kind === 'bidi' ? 'bidi' : 'control-character',
+      `The file contains ${describeCharacter(bad)}.`,
+      'Delete the character.',
+    );
+  const steps = [...text.matchAll(FENCE_OF_STEP)];
+  const excess = steps[COUNT_LIMITS.steps];
+  if (excess !== undefined)
+    return errorAt(
+      positionAt(text, excess.index),
+      'limit-steps',
+      `The file has ${steps.length} steps; a runbook has at most ${COUNT_LIMITS.steps}.`,
+      'Split it into several runbooks and connect them with steps of kind call.',
+    );
+  const long = findLongText(text);
+  if (long !== null) return long;
+  const nested = findDeepMarkdown(text);
+  return nested === null
+    ? null
+    : errorAt(positionAt(text, nested.offset), 'limit-depth', nested.message, 'Make it simpler: use fewer levels.');
+}
+
+function findLongText(text: string): LintFinding | null {
+  const lines = text.split('\n');
+  if (lines.length > COUNT_LIMITS.lines)
+    return errorAt(
+      AT_START,
+      'limit-lines',
+      `The file has ${lines.length} lines; a runbook has at most ${COUNT_LIMITS.lines}.`,
+      'Split it into several runbooks.',
+    );
+  let length = 0;
+  for (const [index, line] of lines.entries()) {
+    length = line.trim() === '' ? 0 : length + 1;
+    if (length > COUNT_LIMITS.paragraphLines)
+      return errorAt(
+        { line: index + 1, column: 1 },
+        'limit-lines',
+        `More than ${COUNT_LIMITS.paragraphLines} lines follow each other without an empty one.`,
+        'Add empty lines between paragraphs, or move the text into a separate file.',
+      );
+  }
+  return null;
+}
+
+export function positionAt(text: string, offset: number): { line: number; column: number } {
+  const before = text.slice(0, offset);
+  return { line: before.split('\n').length, column: offset - before.lastIndexOf('\n') };
+}

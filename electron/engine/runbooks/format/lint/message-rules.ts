@@ -1,0 +1,60 @@
+/** Nobody is told that the service is back before that is proven. */
+import { dirname, resolve } from 'node:path';
+import { SIZE_LIMITS } from '../../../../contract/limits.ts';
+import type { LintFinding, Runbook, Step } from '../../../../contract/runbook.ts';
+import { warningAt } from '../../../base/files/lint-finding.ts';
+import { readTextFile } from '../../../base/files/read-text-file.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
+import type { RunbookDraft } from '../draft.ts';
+import { ancestorsOf } from '../rules/order-rules.ts';
+import { waysThrough } from './ways.ts';
+
+const BACK =
+  /\b(?:(?:is|are) (?:back|restored|resolved)|(?:works?|answers?|(?:is|are) (?:up|available|online)) again)\b/iu;
+const NOT_YET = /\b(?:when|once|until|if|before|while|as soon as)\b/iu;
+
+function saysBack(runbook: Runbook, { block }: Step): boolean {
+  if (block.kind !== 'notify') return false;
+  const file = block.template_file;
+  const text =
+    file === undefined
+      ? block.template
+      : attempt(() => readTextFile(resolve(dirname(runbook.path), file), { largest: SIZE_LIMITS.message }).text);
+  return (text ?? '').split(/[.!?;]\s/u).some((sentence) => BACK.test(sentence) && !NOT_YET.test(sentence));
+}
+
+/** Where no step is marked, whatever looks at a result counts. */
+function proofsOf({ steps }: Runbook): Step[] {
+  const marked = steps.filter(({ block }) => block.restores_service === true);
+  return marked.length > 0
+    ? marked
+    : steps.filter(
+        ({ block }) => block.verify !== undefined || ['check', 'manual', 'wait', 'call'].includes(block.kind),
+      );
+}
+
+export function* backTooEarly({ runbook, steps }: RunbookDraft): Iterable<LintFinding> {
+  for (const [step, locate] of steps) {
+    if (!saysBack(runbook, step)) continue;
+    const before = ancestorsOf(runbook.steps, step);
+    const proofs = proofsOf(runbook).filter(({ id }) => id === step.id || before.has(id));
+    if (waysThrough(runbook).every((way) => !way.has(step) || proofs.some((proof) => way.has(proof)))) continue;
+    yield warningAt(
+      locate(['id']),
+      'back-too-early',
+      'This message says that the service is back, but it can be sent without the step that proves it.',
+      proofs.length === 0
+        ? 'Put it after the step with restores_service, or name that step in needs.'
+        : 'A decision or a condition skips that step. Give the message a matching when.',
+    );
+  }
+}
+
+/** The message of a called runbook that says "back" while the caller is not done. One with a condition is taken to be switched off. */
+export function findEarlyMessage(caller: Runbook, call: Step, called: Runbook): Step | undefined {
+  const goesOn = caller.steps.some(
+    (step) =>
+      (step.block.restores_service === true || saysBack(caller, step)) && ancestorsOf(caller.steps, step).has(call.id),
+  );
+  return goesOn ? called.steps.find((step) => step.block.when === undefined && saysBack(called, step)) : undefined;
+}

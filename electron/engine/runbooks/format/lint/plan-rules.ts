@@ -1,0 +1,256 @@
+/** Rules that look at the plan as a whole: time, review, what is lost, what is covered. */
+import type { LintFinding, Runbook, Step } from '../../../../contract/runbook.ts';
+import { addPeriod, durationSeconds } from '../../../../contract/scalars.ts';
+import { parseSchedule } from '../../../../contract/schedule.ts';
+import type { RunbookDraft } from '../draft.ts';
+import { warningAt } from '../../../base/files/lint-finding.ts';
+import { ancestorsOf } from '../rules/order-rules.ts';
+import { variablesIn } from '../template.ts';
+import { commandLinesOf } from '../commands.ts';
+import { backTooEarly } from './message-rules.ts';
+import { sequenceRules } from './sequence-rules.ts';
+import { waysThrough } from './ways.ts';
+import { findPlaceholder } from './shell-rules.ts';
+
+/** Seconds from the start until service is back, when every step takes its budget. */
+function recoverySeconds(steps: readonly Step[], executed: ReadonlySet<Step>): number {
+  const finished = new Map<string, number>();
+  let back: number | null = null;
+  let last = 0;
+  for (const step of inDependencyOrder(steps)) {
+    const start = Math.max(0, ...step.needs.map((need) => finished.get(need) ?? 0));
+    const end =
+      start + (executed.has(step) && step.block.budget !== undefined ? durationSeconds(step.block.budget) : 0);
+    finished.set(step.id, end);
+    if (!executed.has(step)) continue;
+    last = Math.max(last, end);
+    if (step.block.restores_service === true) back = Math.max(back ?? 0, end);
+  }
+  return back ?? last;
+}
+
+/** Needs before those who need them; steps of a cycle come last, as they are. */
+function inDependencyOrder(steps: readonly Step[]): Step[] {
+  const ordered: Step[] = [];
+  const known = new Set(steps.map((step) => step.id));
+  const done = new Set<string>();
+  let left = [...steps];
+  while (left.length > 0) {
+    const ready = left.filter((step) => step.needs.every((need) => done.has(need) || !known.has(need)));
+    const taken = ready.length > 0 ? ready : left;
+    ordered.push(...taken);
+    taken.forEach((step) => done.add(step.id));
+    left = left.filter((step) => !done.has(step.id));
+  }
+  return ordered;
+}
+
+/** The longest way through the budgets in any world, in seconds. */
+export function longestRecoverySeconds(runbook: Runbook): number {
+  return Math.max(...waysThrough(runbook).map((way) => recoverySeconds(runbook.steps, way)));
+}
+
+function* overRto(draft: RunbookDraft): Iterable<LintFinding> {
+  const rto = draft.runbook.front.targets?.rto;
+  if (rto === undefined) return;
+  const seconds = longestRecoverySeconds(draft.runbook);
+  if (seconds <= durationSeconds(rto)) return;
+  yield warningAt(
+    draft.front(['targets', 'rto']),
+    'budget-over-rto',
+    `The budgets on the longest way add up to ${formatRunbookDuration(seconds)}, and the RTO is ${rto}.`,
+    'Shorten budgets that were measured shorter, let steps run side by side, mark the step that restores service, or change the target.',
+  );
+}
+
+function* phaseBudgets(draft: RunbookDraft): Iterable<LintFinding> {
+  if (draft.runbook.phases.every(({ budget }) => budget === undefined)) return;
+  const ways = waysThrough(draft.runbook);
+  for (const phase of draft.runbook.phases) {
+    if (phase.budget === undefined) continue;
+    const steps = draft.runbook.steps.filter((step) => phase.steps.includes(step.id));
+    const inside = steps.map((step) =>
+      withoutEnd({ ...step, needs: step.needs.filter((need) => phase.steps.includes(need)) }),
+    );
+    const seconds = Math.max(0, ...ways.map((executed) => recoverySeconds(inside, withSameIds(inside, executed))));
+    if (seconds <= durationSeconds(phase.budget)) continue;
+    yield warningAt(
+      { line: phase.line, column: 1 },
+      'phase-over-budget',
+      `The steps of "${phase.title}" add up to ${formatRunbookDuration(seconds)}, and the phase has ${phase.budget}.`,
+      'Change the budgets of the steps or of the phase.',
+    );
+  }
+}
+
+function withoutEnd(step: Step): Step {
+  return { ...step, block: { ...step.block, restores_service: false } };
+}
+
+function withSameIds(steps: readonly Step[], executed: ReadonlySet<Step>): Set<Step> {
+  const ids = new Set([...executed].map((step) => step.id));
+  return new Set(steps.filter((step) => ids.has(step.id)));
+}
+
+export function formatRunbookDuration(seconds: number): string {
+  const parts = [
+    [86_400, 'd'],
+    [3_600, 'h'],
+    [60, 'm'],
+    [1, 's'],
+  ] as const;
+  let left = seconds;
+  const text = parts
+    .map(([size, unit]) => {
+      const count = Math.floor(left / size);
+      left -= count * size;
+      return count > 0 ? `${count}${unit}` : '';
+    })
+    .join('');
+  return text === '' ? '0s' : text;
+}
+
+function* staleReview(draft: RunbookDraft, at: Date): Iterable<LintFinding> {
+  const { reviewed, review_every } = draft.runbook.front;
+  if (review_every === undefined) return;
+  const due = addPeriod(new Date(`${reviewed}T00:00:00Z`), review_every);
+  if (Number.isNaN(due.getTime()) || at.getTime() <= due.getTime()) return;
+  yield warningAt(
+    draft.front(['reviewed']),
+    'review-stale',
+    `The review was due on ${due.toISOString().slice(0, 10)}.`,
+    'Read the runbook against the system, then set reviewed to the day.',
+  );
+}
+
+function* lostSources(draft: RunbookDraft): Iterable<LintFinding> {
+  const lost = new Set(draft.runbook.front.lost ?? []);
+  for (const [name, { sources }] of Object.entries(draft.runbook.front.secrets ?? {})) {
+    const unreachable = sources.filter(
+      (source) => typeof source === 'object' && (source.needs_alive ?? []).some((need) => lost.has(need)),
+    );
+    if (unreachable.length < sources.length) continue;
+    yield warningAt(
+      draft.front(['secrets', name]),
+      'lost-dependency',
+      `The secret ${name} would not be available: every source needs something that is down in this scenario.`,
+      'Add a source that is always available: escrow, a file on the kit, or prompt.',
+    );
+  }
+}
+
+function* uncovered(draft: RunbookDraft): Iterable<LintFinding> {
+  const covered = new Set(draft.runbook.checks.flatMap(({ block }) => block.covers ?? []));
+  for (const [index, component] of (draft.runbook.front.components ?? []).entries()) {
+    if (component.covered_by !== undefined || covered.has(component.id)) continue;
+    yield warningAt(
+      draft.front(['components', index]),
+      'component-uncovered',
+      `No check covers ${component.id}.`,
+      'Add covered_by with a check, or covers on the check.',
+    );
+  }
+}
+
+/** A value that an earlier step captures or decides may not be there yet, unless that step must have ended. */
+function* captureOrder(draft: RunbookDraft): Iterable<LintFinding> {
+  const { steps } = draft.runbook;
+  const producers = new Map<string, Set<string>>();
+  for (const { id, block } of steps) {
+    const names = [...Object.keys(block.capture ?? {}), ...(block.kind === 'decide' ? [block.as] : [])];
+    for (const name of names) producers.set(name, (producers.get(name) ?? new Set()).add(id));
+  }
+  for (const [step, locate] of draft.steps) {
+    if (step.block.teardown === true) continue;
+    const before = ancestorsOf(steps, step);
+    for (const { argv, path, use } of commandLinesOf(step.block))
+      for (const [index, word] of argv.entries())
+        for (const name of variablesIn(word)) {
+          const from = producers.get(name);
+          const own = from?.has(step.id) === true && use !== 'run' && use !== 'pipe';
+          if (from === undefined || own || [...from].some((id) => before.has(id))) continue;
+          yield warningAt(
+            locate([...path, index]),
+            'capture-order',
+            `${name} comes from ${[...from].join(' or ')}, which may not have finished before this step.`,
+            'Add it to needs.',
+          );
+        }
+  }
+}
+
+function* placeholderDefaults(draft: RunbookDraft): Iterable<LintFinding> {
+  for (const [name, param] of Object.entries(draft.runbook.front.params ?? {})) {
+    const text = param.default === undefined ? '' : String(param.default);
+    const found = findPlaceholder(text);
+    if (found === null && (param.type !== 'datetime' || text === '')) continue;
+    const fault = found === null ? 'is a date, which is wrong on every other day' : `contains a placeholder: ${found}`;
+    const at = draft.front(['params', name, 'default']);
+    yield warningAt(
+      at,
+      'placeholder',
+      `The default of ${name} ${fault}.`,
+      'Remove the default and write required: true.',
+    );
+  }
+}
+
+function* fingerprints(draft: RunbookDraft): Iterable<LintFinding> {
+  for (const [name, { fingerprint }] of Object.entries(draft.runbook.front.secrets ?? {})) {
+    if (fingerprint === undefined || /^sha256:[0-9a-f]{64}$/u.test(fingerprint)) continue;
+    yield warningAt(
+      draft.front(['secrets', name, 'fingerprint']),
+      'placeholder',
+      `The fingerprint of ${name} is not sha256: and 64 hex digits.`,
+      'Write the SHA-256 of the right value.',
+    );
+  }
+}
+
+/** A copy that comes late is noticed only against a schedule that can be read. */
+function* unreadSchedules(draft: RunbookDraft): Iterable<LintFinding> {
+  for (const [{ block }, locate] of draft.checks) {
+    if (
+      !('schedule' in block) ||
+      block.schedule === undefined ||
+      parseSchedule(block.schedule).kind !== 'not-understood'
+    )
+      continue;
+    yield warningAt(
+      locate(['schedule']),
+      'schedule',
+      `The schedule "${block.schedule}" cannot be read, so late backups would not be noticed.`,
+      'Write 4h, daily, weekdays, "every 2 days", or the five fields of cron: 0 2 * * *.',
+    );
+  }
+}
+
+/** With fewer commands, one Enter for each is no burden. */
+const MANY_COMMANDS = 8;
+
+function* suggestLines({ runbook, front }: RunbookDraft): Iterable<LintFinding> {
+  const commands = runbook.steps.filter(({ block }) => block.kind === 'run' && block.teardown !== true).length;
+  const phases = runbook.phases.filter(({ steps }) => steps.length > 0).length;
+  if (runbook.front.pace !== undefined || commands < MANY_COMMANDS || phases < 2) return;
+  yield warningAt(
+    front(['id']),
+    'pace',
+    `The operator has to start each of the ${commands} commands with Enter.`,
+    'Write pace: lines in the front matter: Enter then starts a whole phase. To keep it as it is, write pace: steps.',
+  );
+}
+
+export const DRAFT_RULES: readonly ((draft: RunbookDraft, at: Date) => Iterable<LintFinding>)[] = [
+  overRto,
+  phaseBudgets,
+  staleReview,
+  lostSources,
+  uncovered,
+  captureOrder,
+  placeholderDefaults,
+  fingerprints,
+  unreadSchedules,
+  sequenceRules,
+  backTooEarly,
+  suggestLines,
+];

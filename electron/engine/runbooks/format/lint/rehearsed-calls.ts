@@ -1,0 +1,91 @@
+/** Why a rehearsal would stop at a call, or inside what it calls: seen from the calling runbook, before anybody rehearses it. */
+import type { Runbook, Step } from '../../../../contract/runbook.ts';
+import type { StepBlock, StepOf } from '../../../../contract/step.ts';
+import type { FieldPath } from '../../../base/files/lint-finding.ts';
+import { queryCapturesOf } from '../draft.ts';
+import { paramsEscapingRehearsal } from '../rules/step-rules.ts';
+import { variablesIn } from '../template.ts';
+
+interface Unrehearsed {
+  path: FieldPath;
+  message: string;
+  fix: string;
+}
+
+type Call = StepOf<'call'>;
+type Find = (id: string) => Runbook | undefined;
+
+/** @param find the runbooks that a call can name; what it does not know is a finding of its own */
+export function findUnrehearsedSteps(caller: Runbook, { block }: Step, called: Runbook, find: Find): Unrehearsed[] {
+  if (block.kind !== 'call' || (block.modes?.rehearsal ?? 'run') !== 'run') return [];
+  return [
+    ...findMissingValues(caller, block),
+    ...refusedBelow(called, find),
+    ...scratchThatClashes(caller, called, find),
+  ];
+}
+
+/** What the call hands over comes from a step that a rehearsal only simulates or leaves out: it has no value then. */
+function* findMissingValues(caller: Runbook, { params = {} }: Call): Iterable<Unrehearsed> {
+  for (const [param, text] of Object.entries(params))
+    for (const name of variablesIn(text)) {
+      const from = caller.steps.filter(({ block }) => yields(block, name));
+      if (from.length === 0 || from.some(({ block }) => yieldsInRehearsal(block))) continue;
+      yield {
+        path: ['params', param],
+        message: `In a rehearsal {{${name}}} has no value: ${from.map(({ id }) => id).join(' and ')} is not run then.`,
+        fix: 'Let rehearsals run that step, or add modes: {rehearsal: simulate} here too.',
+      };
+    }
+}
+
+function yields(block: StepBlock, name: string): boolean {
+  if (block.kind === 'decide' && block.as === name) return true;
+  return block.capture?.[name] !== undefined || queryCapturesOf(block).some((capture) => capture.name === name);
+}
+
+/** A branch is decided by people in a rehearsal too, whatever its mode says short of skip. */
+function yieldsInRehearsal(block: StepBlock): boolean {
+  const mode = block.modes?.rehearsal ?? 'run';
+  return mode !== 'skip' && (mode !== 'simulate' || block.kind === 'decide');
+}
+
+/** Calls further down that a rehearsal refuses. (A step that it refuses by itself is an error of the runbook that holds it.) */
+function* refusedBelow(called: Runbook, find: Find): Iterable<Unrehearsed> {
+  for (const { front, steps } of below(called, find))
+    for (const { id, block } of steps) {
+      const next = block.kind === 'call' ? find(block.runbook) : undefined;
+      const misaimed = next === undefined ? [] : paramsEscapingRehearsal(block, front.params, next.front.params);
+      if (misaimed.length !== 0)
+        yield {
+          path: ['runbook'],
+          message: `A rehearsal stops at ${front.id}/${id}: ${misaimed.join(', ')} would make ${next?.front.id ?? ''} use the production system.`,
+          fix: 'Correct that call, or add modes: {rehearsal: simulate} (or skip) to this step.',
+        };
+    }
+}
+
+/** All runbooks of a run share its scratch resources by name; the caller's wins. */
+function* scratchThatClashes(caller: Runbook, called: Runbook, find: Find): Iterable<Unrehearsed> {
+  const own = caller.front.scratch ?? {};
+  for (const { front } of below(called, find))
+    for (const [name, { kind }] of Object.entries(front.scratch ?? {})) {
+      const mine = own[name]?.kind;
+      if (mine === undefined || mine === kind) continue;
+      yield {
+        path: ['runbook'],
+        message: `In a rehearsal scratch.${name} is the ${mine} of this runbook, and ${front.id} wants a ${kind}.`,
+        fix: 'Give one of the two another name.',
+      };
+    }
+}
+
+/** The called runbook and those that it calls in a rehearsal, each once. */
+function below(called: Runbook, find: Find, seen = new Set<string>()): Runbook[] {
+  if (seen.has(called.front.id)) return [];
+  seen.add(called.front.id);
+  const next = called.steps.flatMap(({ block }) =>
+    block.kind === 'call' && (block.modes?.rehearsal ?? 'run') === 'run' ? [find(block.runbook)] : [],
+  );
+  return [called, ...next.flatMap((runbook) => (runbook === undefined ? [] : below(runbook, find, seen)))];
+}

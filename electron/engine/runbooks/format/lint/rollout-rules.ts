@@ -1,0 +1,90 @@
+/** A workload that was changed has to be seen to work again. */
+import type { StepBlock } from '../../../../contract/step.ts';
+import { kubectlVerb, kubectlWords, programBaseName, commandLinesOf } from '../commands.ts';
+import { type LintSubject, hasOption, optionValue, type SubjectAdvice, mainPrograms } from './subject.ts';
+
+/** `kubectl apply`, `scale`, `set` and `rollout restart|undo` return before a pod has changed. */
+export function* rolloutCheck(subject: LintSubject): SubjectAdvice {
+  const { step, draft } = subject;
+  if (step === null) return;
+  const changed = mainPrograms(subject)
+    .map(({ program, args }) => (program === 'kubectl' || program === 'oc' ? rollsOut(args) : null))
+    .find((found) => found !== null);
+  if (changed === undefined || changed === null || looksAtPods(step.block)) return;
+  const later = draft.runbook.steps.slice(draft.runbook.steps.indexOf(step) + 1);
+  const commands = new Map(
+    draft.runbook.checks.flatMap(({ id, block }) => (block.kind === 'command' ? [[id, block.run] as const] : [])),
+  );
+  if (later.some(({ block }) => followsRollout(block, changed.name, commands))) return;
+  yield {
+    message: `kubectl ${changed.verb} returns while the pods are still changing, and nothing looks at them afterwards.`,
+    fix: changed.down
+      ? 'Add a wait_until or a step with kubectl wait --for=delete.'
+      : 'Add a step with kubectl rollout status and --timeout.',
+  };
+}
+
+interface PodChange {
+  verb: string;
+  /** Null when more than one workload may change. */
+  name: string | null;
+  down: boolean;
+}
+
+function rollsOut(args: readonly string[]): PodChange | null {
+  const verb = kubectlVerb(args);
+  const [, ...operands] = kubectlWords(args);
+  if (
+    args.some(
+      (arg) => (arg.startsWith('--dry-run') && arg !== '--dry-run=none') || arg === '--list' || arg === '--local',
+    )
+  )
+    return null;
+  const files = optionValue(args, '-f', '--filename') ?? '';
+  if (verb === 'apply')
+    return /namespace|secret|configmap|crd|rbac|pvc/iu.test(files) ? null : { verb, name: null, down: false };
+  if (verb === 'scale')
+    return { verb, name: workloadIn(operands, args), down: optionValue(args, '--replicas') === '0' };
+  const [change = '', ...objects] = operands;
+  const changes =
+    (verb === 'set' && ['env', 'image', 'resources'].includes(change)) ||
+    (verb === 'rollout' && ['restart', 'undo'].includes(change));
+  const names = objects.filter((word) => !word.includes('='));
+  return changes ? { verb: `${verb} ${change}`, name: workloadIn(names, args), down: false } : null;
+}
+
+/** `deploy/web` and `deploy web` are web; a kind with a selector is any of them. */
+function workloadIn(operands: readonly string[], args: readonly string[]): string | null {
+  if (operands.length < 1 || hasOption(args, '-l', '--selector') || args.includes('--all')) return null;
+  return operands.at(-1)?.split('/').at(-1) ?? null;
+}
+
+/** The step itself waits for, or asserts on, what the cluster says. */
+function looksAtPods(block: StepBlock): boolean {
+  return commandLinesOf(block).some(
+    ({ argv, use }) => (use === 'poll' || use === 'verify') && argv.some((word) => programBaseName(word) === 'kubectl'),
+  );
+}
+
+/** @param commands argv of the checks of kind command, by id */
+function followsRollout(
+  block: StepBlock,
+  name: string | null,
+  commands: ReadonlyMap<string, readonly string[]>,
+): boolean {
+  const lines = commandLinesOf(block).filter(
+    ({ use }) => use === 'verify' || (block.kind !== 'secret' && ['run', 'pipe', 'poll'].includes(use)),
+  );
+  const named = block.kind === 'check' && typeof block.check === 'string' ? commands.get(block.check) : undefined;
+  if (named !== undefined) lines.push({ argv: named, path: ['check'], use: 'run' });
+  return lines.some(({ argv, use }) => {
+    const at = argv.findIndex((word) => programBaseName(word) === 'kubectl');
+    if (at < 0) return false;
+    const args = argv.slice(at + 1);
+    const [verb, object = ''] = kubectlWords(args);
+    const waits = use === 'poll' || verb === 'wait' || (verb === 'rollout' && object === 'status');
+    const checks = waits || (verb === 'get' && (use === 'verify' || block.kind === 'check'));
+    const general = hasOption(args, '-l', '--selector', '-f', '-k', '--filename') || args.includes('--all');
+    return checks && (name === null || general || argv.some((word) => word.includes(name)));
+  });
+}

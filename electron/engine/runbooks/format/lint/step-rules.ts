@@ -1,0 +1,317 @@
+/** What a step or a check forgets: proof, gates, waiting, budgets. */
+import { needsStepOutput } from '../../../../contract/assertion.ts';
+import { commandLinesOf, destructiveEffect, kubectlVerb, programBaseName } from '../commands.ts';
+import { isPsqlScript } from './database-rules.ts';
+import { findPlaceholder } from './shell-rules.ts';
+import {
+  type LintSubject,
+  type ParsedCommandLine,
+  isMain,
+  assertionsOf,
+  hasOption,
+  hasWait,
+  hasOutputAssertion,
+  optionValue,
+  positionalArguments,
+  type SubjectAdvice,
+  mainPrograms,
+} from './subject.ts';
+import { rolloutCheck } from './rollout-rules.ts';
+import { vacuous } from './vacuous-rules.ts';
+
+function* unreviewed({ step }: LintSubject): SubjectAdvice {
+  if (step?.block.unreviewed !== true) return;
+  yield {
+    message: 'Nobody has reviewed this imported step, so the runbook cannot run.',
+    fix: 'Read the step, then delete this line.',
+    path: ['unreviewed'],
+  };
+}
+
+function* noBudget({ step }: LintSubject): SubjectAdvice {
+  if (step === null || step.block.budget !== undefined || step.block.teardown === true) return;
+  yield {
+    message: `The step ${step.id} has no budget, so nobody sees when it is late.`,
+    fix: 'Add budget: the time that it took in the last drill.',
+  };
+}
+
+/** Programs that put data back, by what they are called with. */
+function restores(subject: LintSubject, used: ParsedCommandLine): string | null {
+  for (const command of used.commands) {
+    const { program } = command;
+    if (program === 'psql' && isPsqlScript({ subject, used, command })) return 'psql';
+    if (
+      ['mysql', 'mariadb'].includes(program) &&
+      (used.use === 'pipe' || (subject.step?.block.kind === 'run' && subject.step.block.stdin !== undefined))
+    )
+      return program;
+    const found = restoresBySubcommand(command);
+    if (found !== null) return found;
+  }
+  return null;
+}
+
+function restoresBySubcommand({ program, args }: ParsedCommandLine['commands'][number]): string | null {
+  if (args.some((arg) => /^--dry-?run$/iu.test(arg))) return null;
+  const [first = '', second = ''] = positionalArguments(args);
+  if (program === 'restic' && args.includes('--verify')) return null; // it reads back what it wrote
+  if (['restic', 'kopia', 'etcdctl', 'etcdutl', 'pgbackrest'].includes(program))
+    return args.includes('restore') ? `${program} restore` : null;
+  switch (program) {
+    case 'pg_restore':
+      return hasOption(args, '-l', '--list', '-f', '--file') ? null : program; // it only writes the script
+    case 'mongorestore':
+    case 'pg_basebackup':
+    case 'mysqlimport':
+      return hasOption(args, '-l', '--list') ? null : program;
+    case 'velero':
+      return args.includes('restore') && args.includes('create') ? 'velero restore' : null;
+    case 'borg':
+      return first === 'extract' ? 'borg extract' : null;
+    case 'barman':
+      return first === 'recover' || first === 'restore' ? 'barman recover' : null;
+    case 'aws':
+      return /^restore-/u.test(second) ? `aws ${first} ${second}` : null;
+    case 'sqlite3':
+      return args.some((arg) => /^\.restore\b/u.test(arg)) ? 'sqlite3 .restore' : null;
+    default:
+      return null;
+  }
+}
+
+function* restoreWithoutVerify(subject: LintSubject): SubjectAdvice {
+  if (subject.step === null || assertionsOf(subject).length > 0) return;
+  if (subject.step.block.kind === 'run' && subject.step.block.wait_until?.expect !== undefined) return;
+  const what = subject.argvs
+    .filter(isMain)
+    .map((used) => restores(subject, used))
+    .find((program) => program !== null);
+  if (what !== undefined)
+    yield {
+      message: `${what} can exit with 0 without restoring the data, and nothing checks the data.`,
+      fix: 'Add "verify:" to this step, and check the row count and the date of the newest row.',
+    };
+}
+
+function* ungated({ step, argvs, draft }: LintSubject): SubjectAdvice {
+  if (step === null) return;
+  const { block } = step;
+  const approvedBefore = step.needs.some((need) =>
+    draft.runbook.steps.some((other) => other.id === need && other.block.kind === 'approve'),
+  );
+  if (
+    block.point_of_no_return === true ||
+    block.approve !== undefined ||
+    block.teardown === true ||
+    approvedBefore ||
+    block.modes?.live === 'skip' ||
+    block.modes?.live === 'simulate'
+  )
+    return;
+  for (const used of argvs.filter((each) => isMain(each) || each.use === 'alternate')) {
+    const why = used.commands.map(destructiveEffect).find((found) => found !== null);
+    if (why !== undefined && why !== null) {
+      yield {
+        message: `This step starts without a confirmation, although ${why}.`,
+        fix: 'Add point_of_no_return: true, or approve with the roles that must approve it.',
+        path: used.path,
+      };
+      return;
+    }
+  }
+}
+
+function* pipeHidesExit(subject: LintSubject): SubjectAdvice {
+  const block = subject.step?.block;
+  if (block?.kind !== 'run' || block.pipe === undefined || hasOutputAssertion(subject)) return;
+  const end = block.pipe.at(-1) ?? [];
+  const last = programBaseName(end[0] ?? '');
+  if (last === 'sort' && hasOption(end, '-o', '--output')) return;
+  // It fails when nothing matches: that is a judgement, and all that it is asked for.
+  if (last === 'grep' && end.some((word) => /^(?:-[a-zA-Z]*q[a-zA-Z]*|--quiet|--silent)$/u.test(word))) return;
+  if (['head', 'tail', 'grep', 'cut', 'less', 'more', 'sort', 'uniq', 'wc'].includes(last))
+    yield {
+      message: `The result of ${last} at the end of a pipe does not show whether the other programs worked.`,
+      fix: 'Add verify with the expected output.',
+      path: ['pipe'],
+    };
+}
+
+const ASYNC_AWS =
+  /^(?:failover-(?:db-cluster|global-cluster)|restore-db-(?:cluster|instance)-.*|change-resource-record-sets|create-db-(?:cluster|instance).*|promote-read-replica.*|reboot-db-instance|start-restore-job|copy-db-(?:cluster-)?snapshot)$/u;
+
+function* awsAsync(subject: LintSubject): SubjectAdvice {
+  const { step, draft } = subject;
+  if (step === null || hasWait(subject)) return;
+  const action = mainPrograms(subject)
+    .filter(({ program }) => program === 'aws')
+    .flatMap(({ args }) => positionalArguments(args))
+    .find((word) => ASYNC_AWS.test(word));
+  if (action === undefined) return;
+  const later = draft.runbook.steps.slice(draft.runbook.steps.indexOf(step) + 1, draft.runbook.steps.indexOf(step) + 3);
+  const waits = later.some(
+    ({ block }) =>
+      ((block.kind === 'run' || block.kind === 'wait') &&
+        block.wait_until?.run[0] !== undefined &&
+        block.wait_until.run.includes('aws')) ||
+      (block.kind === 'run' && block.run?.includes('aws') === true && block.run.includes('wait')),
+  );
+  if (!waits)
+    yield {
+      message: `aws … ${action} returns before it has finished.`,
+      fix: 'Add a wait_until that looks at the state, or a step with aws … wait.',
+    };
+}
+
+const CLUSTER_RESTORES = /^restore-db-cluster-(?:from-snapshot|from-s3|to-point-in-time)$/u;
+
+/** An Aurora cluster is restored without an instance; a Multi-AZ cluster (with a class of its own) and a serverless one bring theirs. */
+function* rdsNoInstance(subject: LintSubject): SubjectAdvice {
+  const { step, draft } = subject;
+  if (step === null) return;
+  const restored = mainPrograms(subject).find(
+    ({ program, args }) => program === 'aws' && positionalArguments(args).some((word) => CLUSTER_RESTORES.test(word)),
+  );
+  if (
+    restored === undefined ||
+    hasOption(restored.args, '--db-cluster-instance-class') ||
+    optionValue(restored.args, '--engine-mode') === 'serverless'
+  )
+    return;
+  const made = draft.runbook.steps
+    .slice(draft.runbook.steps.indexOf(step) + 1)
+    .some(({ block }) => commandLinesOf(block).some(({ argv }) => argv.includes('create-db-instance')));
+  if (!made)
+    yield {
+      message: 'The restored cluster has no instance, so nobody can use it.',
+      fix: 'Add a step with aws rds create-db-instance --db-cluster-identifier …, and wait until it is available.',
+    };
+}
+
+/** Through a pod `kubectl cp` is a tar that may stop in the middle and still end well. */
+function* copyUnverified(subject: LintSubject): SubjectAdvice {
+  if (subject.step === null || assertionsOf(subject).length > 0) return;
+  const copies = mainPrograms(subject).some(
+    ({ program, args }) => (program === 'kubectl' || program === 'oc') && kubectlVerb(args) === 'cp',
+  );
+  if (copies)
+    yield {
+      message: 'kubectl cp may stop in the middle of a file and end with exit 0.',
+      fix: 'Add verify: compare size or checksum on both sides.',
+    };
+}
+
+function* terraformInit({ step, argvs, draft }: LintSubject): SubjectAdvice {
+  if (step === null) return;
+  const runs = (verb: string, all: readonly (readonly string[])[]): boolean =>
+    all.some(
+      (argv) =>
+        ['terraform', 'tofu'].includes(programBaseName(argv[0] ?? '')) &&
+        positionalArguments(argv.slice(1))[0] === verb,
+    );
+  const own = argvs.filter(isMain).map(({ argv }) => argv);
+  if (!runs('apply', own) && !runs('plan', own)) return;
+  const earlier = draft.runbook.steps
+    .slice(0, draft.runbook.steps.indexOf(step))
+    .flatMap(({ block }) => (block.kind === 'run' && block.run !== undefined ? [block.run] : []));
+  if (!runs('init', earlier))
+    yield {
+      message: 'terraform needs init first, and no earlier step does it.',
+      fix: 'Add a step with terraform init.',
+    };
+}
+
+/** What is said about an output never holds where there is none. An alternate by hand is no such case: the run names what it could not judge. */
+function* silentVerify({ step }: LintSubject): SubjectAdvice {
+  if (step === null || (step.block.kind === 'run' && step.block.background === undefined)) return;
+  const { kind, verify = [] } = step.block;
+  const first = verify.findIndex(needsStepOutput);
+  if (first < 0) return;
+  yield {
+    message: `A ${kind === 'run' ? 'background' : kind} step has no output, so this check can never pass.`,
+    fix: 'Let the item ask for itself: {run: [argv…], expect: …} or {file: path, …}.',
+    path: ['verify', first],
+  };
+}
+
+function* lostDependency({ step, check, draft }: LintSubject): SubjectAdvice {
+  const lost = new Set(draft.runbook.front.lost ?? []);
+  const down = (step?.block.needs_alive ?? check?.needs_alive ?? []).filter(
+    (name) => lost.has(name) && step?.block.alternate?.when_dead.includes(name) !== true,
+  );
+  if (down.length !== 0)
+    yield {
+      message: `It needs ${down.join(' and ')}, which ${down.length === 1 ? 'is' : 'are'} down in this scenario.`,
+      fix:
+        step === null
+          ? 'Keep a copy of what it checks on this laptop or outside the lost systems.'
+          : 'Add an alternate for the time when it is down.',
+      path: ['needs_alive'],
+    };
+}
+
+const DANGEROUS_ENV =
+  /^(?:LD_(?:PRELOAD|LIBRARY_PATH|AUDIT)|DYLD_.*|NODE_OPTIONS|ELECTRON_RUN_AS_NODE|PYTHON(?:PATH|STARTUP)|PERL5(?:LIB|OPT)|RUBYOPT|BASH_ENV|ENV|IFS|GIT_SSH_COMMAND|PATH)$/u;
+
+function* dangerousEnv({ step }: LintSubject): SubjectAdvice {
+  if (step === null || (step.block.kind !== 'run' && step.block.kind !== 'secret')) return;
+  yield* Object.keys(step.block.env ?? {})
+    .filter((name) => DANGEROUS_ENV.test(name))
+    .map((name) => ({
+      message: `${name} makes a program load other code.`,
+      fix: 'Remove it, and write the full path of the program instead.',
+      path: ['env', name],
+    }));
+}
+
+function* secretInEnvText({ step }: LintSubject): SubjectAdvice {
+  if (step === null || (step.block.kind !== 'run' && step.block.kind !== 'secret')) return;
+  for (const [name, value] of Object.entries(step.block.env ?? {}))
+    if (
+      typeof value === 'string' &&
+      /PASS(?:WORD|WD)?$|_?SECRET(?:_|$)|TOKEN$|_KEY$/u.test(name) &&
+      value !== '' &&
+      !value.includes('{{') &&
+      !value.startsWith('/')
+    )
+      yield {
+        message: `${name} holds a secret in plain text, in a file that is copied and printed.`,
+        fix: 'Use {secret: NAME}.',
+        path: ['env', name],
+      };
+}
+
+function* emptyPlaceholder({ check }: LintSubject): SubjectAdvice {
+  if (check === null) return;
+  for (const [key, value] of Object.entries(check))
+    if (
+      typeof value === 'string' &&
+      !['title', 'remedy', 'statement', 'id', 'kind'].includes(key) &&
+      findPlaceholder(value) !== null
+    )
+      yield {
+        message: `"${value}" contains a placeholder: ${findPlaceholder(value) ?? ''}.`,
+        fix: 'Fill it in, or make it a parameter.',
+        path: [key],
+      };
+}
+
+export const SUBJECT_RULES: Readonly<Record<string, (subject: LintSubject) => SubjectAdvice>> = {
+  unreviewed,
+  'no-budget': noBudget,
+  'restore-without-verify': restoreWithoutVerify,
+  'destructive-ungated': ungated,
+  'pipe-hides-exit': pipeHidesExit,
+  'aws-async': awsAsync,
+  'rollout-check': rolloutCheck,
+  'rds-no-instance': rdsNoInstance,
+  'copy-unverified': copyUnverified,
+  'terraform-init': terraformInit,
+  'vacuous-assertion': vacuous,
+  'verify-without-output': silentVerify,
+  'lost-dependency': lostDependency,
+  'dangerous-env': dangerousEnv,
+  'plain-secret': secretInEnvText,
+  placeholder: emptyPlaceholder,
+};

@@ -1,0 +1,11 @@
+/** A runbook from a file. */
+import type { Runbook } from '../../../contract/runbook.ts';
+import { parseRunbook } from './parse.ts';
+import { toRunbookError, readRunbookBytes } from './read-runbook.ts';
+
+/** @throws EngineError `not-found` when there is no such file, `refused` with place and fix of the first error */
+export function loadRunbook(path: string): Runbook {
+  const { runbook, findings } = parseRunbook(readRunbookBytes(path), path);
+  if (runbook !== null) return runbook;
+  throw toRunbookError(findings, path);
+}

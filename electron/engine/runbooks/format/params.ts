@@ -1,0 +1,340 @@
+/**
+ * Parameters of a run: asked once, checked by type, replaced for a rehearsal or tabletop, then frozen as text.
+ *
+ * Values that hold `{{scratch.…}}` stay templates here; the run fills them once its scratch resources are up.
+ */
+import { existsSync, globSync, statSync } from 'node:fs';
+import { dirname, isAbsolute, normalize, resolve } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import type { Param } from '../../../contract/front-matter.ts';
+import type { ParamQuestion } from '../../../contract/run-methods.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
+import { Duration } from '../../../contract/scalars.ts';
+import { parseTypedDuration } from '../../../contract/typed-duration.ts';
+import { parseTypedTime, TIME_EXAMPLES } from '../../../contract/typed-time.ts';
+import type { Mode } from '../../../contract/vocabulary.ts';
+import { runWithTimeLimit } from '../../base/assertion/within-limit.ts';
+import { resolveInKit, kitRoot } from '../../base/files/kit-place.ts';
+import { closestWord } from '../../base/files/lint-finding.ts';
+import { orderBackups } from '../../base/files/order-backups.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { fillTemplate, variablesIn } from './template.ts';
+
+export interface ParamContext {
+  /** Values of `runbook_dir`, `data_dir`, `blackstart`; `run_dir` when it exists already. */
+  builtIns: Readonly<Record<string, string>>;
+  /** Relative paths of file and directory parameters start here; default the runbook's own folder. */
+  base?: string;
+  /** The kit that stands for `/media/kit` in defaults and patterns; default the one in the data folder. */
+  kitRoot?: string;
+  /** Milliseconds since 1970, for times such as "10 min ago"; without it they are refused. */
+  now?: number;
+}
+
+type Context = Required<Omit<ParamContext, 'now'>> & { now: number | null };
+
+export interface ResolvedParams {
+  /** Frozen text by name, when nothing is missing and nothing is wrong; optional parameters without a value are left out. */
+  values: Readonly<Record<string, string>> | null;
+  /** Every parameter as the start dialog shows it, with its problem. */
+  questions: ParamQuestion[];
+  /** Names whose value the operator has to confirm (`confirm: true`). */
+  confirm: string[];
+}
+
+type Checked = { ok: true; value: string } | { ok: false; problem: string };
+
+/**
+ * @param given text by name; a name that the runbook does not have is refused
+ * @throws EngineError `usage` for an unknown name
+ */
+export function resolveParams(
+  runbook: Pick<Runbook, 'front' | 'path'>,
+  given: Readonly<Record<string, string>>,
+  mode: Mode,
+  context: ParamContext,
+): ResolvedParams {
+  const params = runbook.front.params ?? {};
+  for (const name of Object.keys(given))
+    if (!Object.hasOwn(params, name)) throw unknownParam(name, Object.keys(params));
+  const base = context.base ?? dirname(runbook.path);
+  const resolved = Object.entries(params).map(([name, param]) =>
+    resolveOne(name, param, Object.hasOwn(given, name) ? given[name] : undefined, mode, {
+      builtIns: context.builtIns,
+      base,
+      kitRoot: context.kitRoot ?? kitRoot(context.builtIns['data_dir'] ?? base),
+      now: context.now ?? null,
+    }),
+  );
+  const good = resolved.every(({ question }) => question.problem === null);
+  const values = good
+    ? Object.freeze(
+        Object.fromEntries(
+          resolved.flatMap(({ question }) => (question.value === null ? [] : [[question.name, question.value]])),
+        ),
+      )
+    : null;
+  return {
+    values,
+    questions: resolved.map(({ question }) => question),
+    confirm: resolved.flatMap(({ question, confirm }) => (confirm && question.value !== null ? [question.name] : [])),
+  };
+}
+
+function unknownParam(name: string, names: readonly string[]): EngineError {
+  const meant = closestWord(name, names);
+  return new EngineError('usage', `The runbook has no parameter ${name}.`, {
+    hint: meant === null ? `Its parameters are: ${names.join(', ') || 'none'}.` : `Did you mean ${meant}?`,
+  });
+}
+
+function resolveOne(
+  name: string,
+  param: Param,
+  given: string | undefined,
+  mode: Mode,
+  context: Context,
+): { question: ParamQuestion; confirm: boolean } {
+  const replaced = mode === 'live' ? undefined : param[mode];
+  const candidates = replaced === undefined && given === undefined ? candidatesOf(param, context) : [];
+  const text = replaced ?? given ?? defaultOf(param, context) ?? pick(param, candidates);
+  const checked =
+    text === undefined
+      ? missing(param, candidates, mode)
+      : checkText(
+          param,
+          text,
+          replaced !== undefined || (given === undefined && param.default !== undefined),
+          mode,
+          context,
+        );
+  const question = {
+    name,
+    type: param.type,
+    prompt: param.prompt ?? name,
+    required: param.required === true,
+    values: param.type === 'enum' ? [...param.values] : param.type === 'bool' ? ['true', 'false'] : null,
+    value: checked === null ? null : checked.ok ? checked.value : (text ?? null),
+    candidates,
+    problem: checked === null || checked.ok ? null : checked.problem,
+  };
+  return { question, confirm: param.confirm === true && replaced === undefined };
+}
+
+function defaultOf(param: Param, { kitRoot }: Context): string | undefined {
+  return param.default === undefined ? undefined : resolveInKit(String(param.default), kitRoot);
+}
+
+/** In a tabletop nothing is opened, so the pattern stands for the file that is not there. */
+function missing(param: Param, candidates: readonly string[], mode: Mode): Checked | null {
+  if ('glob' in param && param.glob !== undefined) {
+    if (mode === 'tabletop') return good(param.glob);
+    return {
+      ok: false,
+      problem:
+        candidates.length === 0
+          ? `nothing matches ${param.glob}`
+          : `${candidates.length} match ${param.glob}; choose one`,
+    };
+  }
+  return param.required === true ? { ok: false, problem: 'a value is needed' } : null;
+}
+
+/** Files that match the glob, newest first. */
+function candidatesOf(param: Param, context: Context): string[] {
+  if ((param.type !== 'file' && param.type !== 'directory') || param.glob === undefined) return [];
+  const pattern = resolveInKit(fillTemplate(param.glob, context.builtIns, { in: 'path' }), context.kitRoot);
+  const found = globSync(isAbsolute(pattern) ? pattern : resolve(context.base, pattern)).flatMap((path) => {
+    const state = statSync(path, { throwIfNoEntry: false });
+    const fits = param.type === 'file' ? state?.isFile() : state?.isDirectory();
+    return state !== undefined && fits === true ? [{ path, mtime: state.mtimeMs }] : [];
+  });
+  if (param.pick === 'newest-backup') return orderBackups(found);
+  return found.sort((a, b) => b.mtime - a.mtime || compareCodeUnits(a.path, b.path)).map(({ path }) => path);
+}
+
+function pick(param: Param, candidates: readonly string[]): string | undefined {
+  if (param.type !== 'file' && param.type !== 'directory') return undefined;
+  switch (param.pick) {
+    case 'newest':
+    case 'newest-backup':
+      return candidates[0];
+    case 'oldest':
+      return candidates.at(-1);
+    case 'only':
+    case undefined:
+      return candidates.length === 1 ? candidates[0] : undefined;
+  }
+}
+
+/** @param own the text comes from the runbook, so built-ins in it are filled; what an operator types is never expanded */
+function checkText(param: Param, text: string, own: boolean, mode: Mode, context: Context): Checked {
+  const names = own ? variablesIn(text) : [];
+  if (names.some((name) => name.startsWith('scratch.') || !Object.hasOwn(context.builtIns, name)))
+    return { ok: true, value: text };
+  const filled = own ? fillTemplate(text, context.builtIns, { in: 'path' }) : text;
+  const unsafe = refusal(param, filled);
+  if (unsafe !== null) return { ok: false, problem: unsafe };
+  const checked = checkType(param, filled, mode, context);
+  if (!checked.ok || param.pattern === undefined) return checked;
+  const problem = patternProblem(param.pattern, checked.value);
+  return problem === null ? checked : bad(problem);
+}
+
+function patternProblem(pattern: string, value: string): string | null {
+  const expression = new RegExp(pattern, 'mu');
+  const matched = runWithTimeLimit(() => expression.test(value));
+  if (!matched.done) return `the pattern ${pattern} in the runbook takes too long; make it simpler`;
+  return matched.value ? null : `it must match the pattern ${pattern}`;
+}
+
+/** Why a value that the runbook itself gives can never be used; null when it can, or when only the start of a run can tell. */
+export function paramValueProblem(param: Param, text: string): string | null {
+  if (text.includes('{{') || (param.pattern !== undefined && !isPattern(param.pattern))) return null;
+  const unsafe = refusal(param, text);
+  if (unsafe !== null || param.type === 'file' || param.type === 'directory') return unsafe;
+  if (param.type === 'duration' && !Duration.safeParse(text).success) return DURATION_FORM; // as in all fields of a runbook
+  const checked = checkType(param, text, 'live', { base: '/', now: null });
+  if (!checked.ok) return checked.problem;
+  return param.pattern === undefined ? null : patternProblem(param.pattern, checked.value);
+}
+
+function isPattern(source: string): boolean {
+  return attempt(() => new RegExp(source, 'mu').source !== '') ?? false;
+}
+
+function refusal(param: Param, text: string): string | null {
+  if (text.includes('\0')) return 'it must not contain a NUL character';
+  if (/[\n\r\u2028\u2029]/u.test(text)) return 'it must not contain a line break';
+  const negative = param.type === 'int' && /^-\d+$/u.test(text);
+  if (text.startsWith('-') && param.leading_dash !== true && !negative)
+    return 'it must not begin with "-", because tools would read it as an option (the runbook can allow it with leading_dash: true)';
+  return null;
+}
+
+function good(value: string): Checked {
+  return { ok: true, value };
+}
+function bad(problem: string): Checked {
+  return { ok: false, problem };
+}
+
+function checkType(param: Param, text: string, mode: Mode, { base, now }: Pick<Context, 'base' | 'now'>): Checked {
+  switch (param.type) {
+    case 'string':
+      return good(text);
+    case 'enum':
+      return param.values.includes(text) ? good(text) : bad(`it must be one of ${param.values.join(', ')}`);
+    case 'int':
+      return checkInt(param, text);
+    case 'bool':
+      return text === 'true' || text === 'false' ? good(text) : bad('it must be true or false');
+    case 'datetime':
+      return checkDatetime(param.format, text, now);
+    case 'duration':
+      return readDuration(text);
+    case 'file':
+    case 'directory':
+      return checkPath(param.type, text, mode, base);
+    case 'host':
+      return isHost(text)
+        ? good(text)
+        : bad('it must be a host name, an IP address or the absolute path of a socket folder');
+    case 'url':
+      return checkUrl(text);
+  }
+}
+
+const DURATION_FORM = 'write a duration as 90s, 15m, 4h, 1h30m or 30d';
+
+function readDuration(text: string): Checked {
+  const duration = parseTypedDuration(text);
+  return duration === null ? bad(DURATION_FORM) : good(duration);
+}
+
+function checkInt(param: Extract<Param, { type: 'int' }>, text: string): Checked {
+  if (!/^-?(?:0|[1-9]\d{0,15})$/u.test(text) || !Number.isSafeInteger(Number(text)))
+    return bad('it must be a whole number');
+  const value = Number(text);
+  if (param.min !== undefined && value < param.min) return bad(`it must be at least ${param.min}`);
+  return param.max !== undefined && value > param.max ? bad(`it must be at most ${param.max}`) : good(text);
+}
+
+/** Any time that people write, turned into the format that the runbook's tools want, in UTC. */
+function checkDatetime(format: 'rfc3339' | 'postgres' | 'epoch', text: string, now: number | null): Checked {
+  const read = parseTypedTime(text, now);
+  return 'at' in read
+    ? good(formatInstant(new Date(read.at), format))
+    : bad(`${read.problem}. ${TIME_EXAMPLES.replace(/\.$/u, '')}`);
+}
+
+/** Whole seconds stay whole; fractions are kept to the millisecond. */
+export function formatInstant(instant: Date, format: 'rfc3339' | 'postgres' | 'epoch'): string {
+  const iso = instant.toISOString().replace(/\.000Z$/u, 'Z');
+  switch (format) {
+    case 'rfc3339':
+      return iso;
+    case 'postgres':
+      return `${iso.slice(0, -1).replace('T', ' ')}+00`;
+    case 'epoch':
+      return String(instant.getTime() / 1000);
+  }
+}
+
+/** A path keeps to where it says it is: `..` is refused rather than followed. The result is absolute. */
+function checkPath(type: 'file' | 'directory', text: string, mode: Mode, base: string): Checked {
+  if (text === '') return bad('a path is needed');
+  if (text.split(/[/\\]/u).includes('..')) return bad('it must not contain ".."; give the full path');
+  const path = normalize(resolve(base, text));
+  if (mode === 'tabletop') return good(path);
+  if (!existsSync(path)) return bad(`${path} does not exist`);
+  const state = statSync(path);
+  const fits = type === 'file' ? state.isFile() : state.isDirectory();
+  return fits ? good(path) : bad(`${path} is not a ${type}`);
+}
+
+/** A DNS name, an IPv4 or IPv6 address, with a port or not, or a socket folder. */
+function isHost(text: string): boolean {
+  if (/^\/[\w./@+-]*$/u.test(text)) return !text.split('/').includes('..');
+  if (/^\[?[0-9a-f:]*:[0-9a-f:.]*(?:%\w+)?\]?(?::\d{1,5})?$/iu.test(text))
+    return URL.canParse(`http://${text.startsWith('[') ? text : `[${text.replace(/%\w+$/u, '')}]`}/`);
+  return /^(?=.{1,253}(?::|$))[a-z0-9_](?:[a-z0-9_-]{0,61}[a-z0-9])?(?:\.[a-z0-9_](?:[a-z0-9_-]{0,61}[a-z0-9])?)*\.?(?::\d{1,5})?$/iu.test(
+    text,
+  );
+}
+
+const URL_SCHEMES: ReadonlySet<string> = new Set([
+  'http:',
+  'https:',
+  's3:',
+  'postgres:',
+  'postgresql:',
+  'ftp:',
+  'sftp:',
+  'ssh:',
+  'mysql:',
+  'mongodb:',
+  'mongodb+srv:',
+  'redis:',
+  'rediss:',
+  'ldap:',
+  'ldaps:',
+  'amqp:',
+  'amqps:',
+  'file:',
+  'git:',
+  'oci:',
+  'docker:',
+  'gs:',
+  'azblob:',
+]);
+
+function checkUrl(text: string): Checked {
+  if (!URL.canParse(text) || /\s/u.test(text)) return bad('it must be a URL, such as https://example.org/health');
+  const url = new URL(text);
+  if (!URL_SCHEMES.has(url.protocol)) return bad(`${url.protocol} addresses are not allowed`);
+  return url.password === ''
+    ? good(text)
+    : bad('it must not contain a password, because the record would show it; use a secret');
+}

@@ -1,0 +1,56 @@
+/** The bytes of a runbook, and what to say when they are no sound one. */
+import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
+import { EngineError } from '../../../contract/errors.ts';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
+import type { LintFinding } from '../../../contract/runbook.ts';
+import { errorMessage } from '../../base/platform/attempt.ts';
+
+/** Why a runbook is refused: its first error, and how many more there are. */
+export function toRunbookError(findings: readonly LintFinding[], path: string): EngineError {
+  const errors = findings.filter((finding) => finding.severity === 'error');
+  const first = errors[0];
+  if (first === undefined) return new EngineError('internal', `${path} was refused without a reason.`);
+  const more = errors.length > 1 ? ` (and ${errors.length - 1} more)` : '';
+  return new EngineError('refused', `${first.message}${more} [${first.rule}]`, {
+    hint: first.fix,
+    at: { file: path, line: first.line, column: first.column },
+  });
+}
+
+/** Above the limit of a runbook, so that a document or a dump is named as what it is; what is far beyond is not even read. */
+const LARGEST_READ = SIZE_LIMITS.document;
+
+/** @throws EngineError `not-found` when there is no such file, `refused` when it is no regular file or cannot be read */
+export function readRunbookBytes(path: string): Uint8Array {
+  let file: number | undefined;
+  try {
+    // A named pipe would keep its reader waiting for ever, and a device never ends.
+    file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+    const state = fstatSync(file);
+    if (!state.isFile())
+      throw new EngineError('refused', `${path} is not a regular file.`, {
+        hint: 'Name a .runbook.md file.',
+        at: { file: path },
+      });
+    if (state.size > LARGEST_READ)
+      throw new EngineError(
+        'refused',
+        `${path} has ${state.size} bytes; a runbook has at most ${SIZE_LIMITS.runbook}.`,
+        {
+          hint: 'Name a .runbook.md file.',
+          at: { file: path },
+        },
+      );
+    return readFileSync(file);
+  } catch (error) {
+    if (error instanceof EngineError) throw error;
+    const missing = error instanceof Error && 'code' in error && (error.code === 'ENOENT' || error.code === 'ENOTDIR');
+    throw new EngineError(
+      missing ? 'not-found' : 'refused',
+      missing ? `The file ${path} does not exist.` : `${path} cannot be read: ${errorMessage(error)}.`,
+      { hint: 'Name a .runbook.md file.', at: { file: path }, cause: error },
+    );
+  } finally {
+    if (file !== undefined) closeSync(file);
+  }
+}

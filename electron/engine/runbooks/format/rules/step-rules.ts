@@ -1,0 +1,231 @@
+/** What a step or a check must have, and what cannot stand together in one. */
+import type { LintFinding, Step } from '../../../../contract/runbook.ts';
+import type { Probe } from '../../../../contract/check.ts';
+import type { StepBlock, StepOf } from '../../../../contract/step.ts';
+import { destructiveEffectOfLine, commandLinesOf } from '../commands.ts';
+import type { RunbookDraft, FieldLocator } from '../draft.ts';
+import { type FieldPath, errorAt } from '../../../base/files/lint-finding.ts';
+import { rowsOf } from '../table-rows.ts';
+import { variablesIn } from '../template.ts';
+import { comesFromEscrow } from './reference-rules.ts';
+
+export function* checkSteps(draft: RunbookDraft): Iterable<LintFinding> {
+  for (const [{ block }, locate] of draft.steps) {
+    yield* kindFaults(block, locate);
+    yield* commonFaults(block, locate);
+    yield* secretFaults(block, locate, draft);
+  }
+}
+
+export function* checkChecks(draft: RunbookDraft): Iterable<LintFinding> {
+  for (const [{ block }, locate] of draft.checks) yield* probeFaults(block, locate);
+}
+
+function* kindFaults(block: StepBlock, locate: FieldLocator): Iterable<LintFinding> {
+  const keepOne = 'Keep one of the two.';
+  if (block.kind === 'run') yield* runFaults(block, locate);
+  if (block.kind === 'check' && typeof block.check !== 'string')
+    yield* probeFaults(block.check, (path) => locate(['check', ...path]));
+  if (block.kind === 'wait' && !exactlyOne([block.for, block.wait_until]))
+    yield errorAt(locate(['kind']), 'wait-for', 'A wait step needs either for or wait_until, not both.', keepOne);
+  if (block.kind === 'decide' && Object.keys(block.options).length === 0)
+    yield errorAt(
+      locate(['options']),
+      'decide-options',
+      'This decision has no options.',
+      'Give at least one option: {id: {label}}.',
+    );
+  if (block.kind === 'notify' && block.template !== undefined && block.template_file !== undefined)
+    yield errorAt(
+      locate(['template_file']),
+      'notify-template',
+      'A notification needs either template or template_file, not both.',
+      keepOne,
+    );
+}
+
+function* runFaults(block: StepOf<'run'>, locate: FieldLocator): Iterable<LintFinding> {
+  if (!exactlyOne([block.run, block.pipe]))
+    yield errorAt(
+      locate(['kind']),
+      'run-or-pipe',
+      'A run step needs either run or pipe, not both.',
+      'Give the argv in run, or several of them in pipe.',
+    );
+  if (block.tty !== true) return;
+  const fix = 'Remove tty: a terminal changes the output of the tool.';
+  const clash = (path: FieldPath, what: string): LintFinding =>
+    errorAt(locate(path), 'tty', `tty: true cannot be combined with ${what}.`, fix);
+  if (block.pipe !== undefined) yield clash(['pipe'], 'pipe');
+  if (block.stdin !== undefined) yield clash(['stdin'], 'stdin');
+  for (const [index, item] of (block.verify ?? []).entries())
+    if ('json' in item) yield clash(['verify', index], 'a JSON assertion');
+
+  for (const [name, capture] of Object.entries(block.capture ?? {}))
+    if (capture.json !== undefined) yield clash(['capture', name], 'a JSON capture');
+}
+
+function exactlyOne(values: readonly unknown[]): boolean {
+  return values.filter((value) => value !== undefined).length === 1;
+}
+
+function* commonFaults(block: StepBlock, locate: FieldLocator): Iterable<LintFinding> {
+  if (
+    block.alternate !== undefined &&
+    !exactlyOne([block.alternate.run, block.alternate.manual, block.alternate.step])
+  ) {
+    yield errorAt(
+      locate(['alternate']),
+      'alternate',
+      'An alternate needs exactly one of run, manual and step.',
+      'Keep one of them.',
+    );
+  }
+  const proves =
+    block.verify !== undefined || block.kind === 'check' || (block.kind === 'wait' && block.wait_until !== undefined);
+  if (block.teardown === true && !proves)
+    yield errorAt(
+      locate(['teardown']),
+      'teardown-verify',
+      'A teardown step must check that nothing is left.',
+      'Add verify, for example {file: path, exists: false}.',
+    );
+}
+
+/** A process's environment can be read by others of the same account and lands in crash dumps; an escrowed key goes by file or stdin. */
+function* secretFaults(block: StepBlock, locate: FieldLocator, draft: RunbookDraft): Iterable<LintFinding> {
+  if (block.kind !== 'run' && block.kind !== 'secret') return;
+  for (const [name, value] of Object.entries(block.env ?? {})) {
+    if (typeof value === 'string' || !comesFromEscrow(draft.runbook.front.secrets?.[value.secret]?.sources)) continue;
+    yield errorAt(
+      locate(['env', name, 'secret']),
+      'escrowed-in-env',
+      `The escrowed key ${value.secret} must not be passed in an environment variable.`,
+      `Use {{secret_file:${value.secret}}} in argv, or stdin: {secret: ${value.secret}}.`,
+    );
+  }
+}
+
+function probeFaults(probe: Probe, locate: FieldLocator): LintFinding[] {
+  if (probe.kind === 'known-answer') {
+    const { answer } = probe;
+    const needsFile = answer.kind !== 'command' && answer.kind !== 'public-key-match' && answer.file === undefined;
+    return needsFile
+      ? [
+          errorAt(
+            locate(['answer']),
+            'answer-file',
+            'The answer has no sample.',
+            'Add file: the path of the stored sample.',
+          ),
+        ]
+      : [];
+  }
+  if (probe.kind !== 'backup') return [];
+  if (probe.level === 'asserted' && probe.assert === undefined)
+    return [
+      errorAt(
+        locate(['level']),
+        'asserted-without-assert',
+        'level: asserted needs an assertion.',
+        'Add assert with a query and the expected result.',
+      ),
+    ];
+  if (probe.level === 'key-proven' && probe.key === undefined)
+    return [
+      errorAt(
+        locate(['level']),
+        'key-proven-without-key',
+        'level: key-proven needs a key.',
+        'Add key: {secret, query, answer}.',
+      ),
+    ];
+  return [];
+}
+
+export function* checkNoSelfCall(draft: RunbookDraft): Iterable<LintFinding> {
+  for (const [{ block }, locate] of draft.steps)
+    if (block.kind === 'call' && block.runbook === draft.runbook.front.id)
+      yield errorAt(locate(['runbook']), 'call-cycle', 'The runbook calls itself.', 'Call another runbook.');
+}
+
+/** Why a rehearsal may not run a step as it stands; null when it may. Also asked at run time. */
+export function rehearsalRefusalReason(step: Step, params: Params): string | null {
+  const { block } = step;
+  const rows = rowsOf(block).map((row) => rehearsalRefusalReason({ ...step, block: row.block }, params));
+  if (rows.length > 0) return rows.find((why) => why !== null) ?? null;
+  const mode = block.modes?.rehearsal ?? 'run';
+  if (mode === 'simulate' || mode === 'skip' || block.kind === 'decide' || block.kind === 'approve') return null;
+  const replaced = typeof mode === 'object';
+  if (replaced && block.kind === 'call') return 'only simulate or skip can stand in for a call';
+  const used = commandLinesOf(block).filter(({ use }) =>
+    replaced ? use === 'undo' || use === 'alternate' : use !== 'rehearsal' && use !== 'verify' && use !== 'poll',
+  );
+  const destructive = used.find(({ argv }) => destructiveEffectOfLine(argv) !== null);
+  if (destructive === undefined && (replaced || block.point_of_no_return !== true)) return null;
+  const texts = [...(replaced ? [] : programTexts(block)), ...used.flatMap(({ argv }) => argv)];
+  const names = [...new Set(texts.flatMap(variablesIn))];
+  const bare = withoutRehearsalValue(names, params);
+  if (bare.length > 0) return `${bare.join(', ')} ${bare.length === 1 ? 'has' : 'have'} no rehearsal value`;
+  return differsInRehearsal(names, params)
+    ? null
+    : `${block.id} names its target outright, so a rehearsal would hit the real one`;
+}
+
+function programTexts(block: StepBlock): string[] {
+  if (block.kind === 'call') return Object.values(block.params ?? {});
+  if (block.kind !== 'run' && block.kind !== 'secret') return [];
+  const env = Object.values(block.env ?? {}).filter((value) => typeof value === 'string');
+  const stdin =
+    block.stdin === undefined || 'secret' in block.stdin
+      ? []
+      : ['text' in block.stdin ? block.stdin.text : block.stdin.file];
+  return [...env, ...(block.cwd === undefined ? [] : [block.cwd]), ...stdin];
+}
+
+type Params = RunbookDraft['runbook']['front']['params'];
+
+/** Parameters that have the real value in a rehearsal too. */
+function withoutRehearsalValue(names: readonly string[], params: Params): string[] {
+  return names.filter((name) => params?.[name] !== undefined && params[name].rehearsal === undefined);
+}
+
+/** Whether something in it takes another value in a rehearsal. */
+function differsInRehearsal(names: readonly string[], params: Params): boolean {
+  return names.some(
+    (name) => params?.[name] !== undefined || name.startsWith('scratch.') || name === 'run_dir' || name === 'data_dir',
+  );
+}
+
+/** Whether a rehearsal is aimed elsewhere by it. The same value in both says that it names no target: a database, a prefix. */
+function redirectsRehearsal(param: NonNullable<Params>[string] | undefined): boolean {
+  return param?.rehearsal !== undefined && param.rehearsal !== param.default;
+}
+
+/**
+ * The parameters that a call gives a value of its own where the called runbook has one for rehearsals: its steps would no
+ * longer be aimed at what the rehearsal may touch. Also asked at run time.
+ * @param own the calling runbook's parameters @param called those of the called one
+ */
+export function paramsEscapingRehearsal(block: StepBlock, own: Params, called: Params): string[] {
+  if (block.kind !== 'call' || (block.modes?.rehearsal ?? 'run') !== 'run') return [];
+  const isSafe = (names: readonly string[]): boolean =>
+    differsInRehearsal(names, own) && withoutRehearsalValue(names, own).length === 0;
+  return Object.entries(block.params ?? {}).flatMap(([name, text]) =>
+    !redirectsRehearsal(called?.[name]) || isSafe(variablesIn(text)) ? [] : [name],
+  );
+}
+
+/** No drill touches production by omission. */
+export function* checkRehearsalsSafe(draft: RunbookDraft): Iterable<LintFinding> {
+  for (const [step, locate] of draft.steps) {
+    const why = rehearsalRefusalReason(step, draft.runbook.front.params);
+    if (why === null) continue;
+    yield errorAt(
+      locate(['id']),
+      'rehearsal-hits-production',
+      `A rehearsal would do this for real: ${why}.`,
+      'Give the parameters rehearsal values, or say modes: {rehearsal: {run: [...]}}, simulate or skip.',
+    );
+  }
+}

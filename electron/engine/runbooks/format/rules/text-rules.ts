@@ -1,0 +1,283 @@
+/** Templates, regexes, pointers and conditions: every text of a block that is a small language of its own. */
+import type { LintFinding } from '../../../../contract/runbook.ts';
+import { MESSAGE_VARIABLES } from '../../../../contract/run/messages.ts';
+import { errorMessage } from '../../../base/platform/attempt.ts';
+import { type RunbookDraft, type FieldLocator, queryCapturesOf } from '../draft.ts';
+import { type ValueTypes, checkExpression, valueTypes } from '../expression.ts';
+import { type FieldPath, errorAt, closestWord } from '../../../base/files/lint-finding.ts';
+import { BUILT_IN_VARIABLES, SCRATCH_FIELDS, parseTemplate, secretNameIn } from '../template.ts';
+import { tableOf } from '../table-rows.ts';
+import { isRecord } from '../../../base/files/plain-data.ts';
+
+/** Fields in which `{{` has no meaning; ids, enums and durations are refused by their own form. */
+const NO_TEMPLATES: ReadonlySet<string> = new Set([
+  'when',
+  'regex',
+  'matches',
+  'not_matches',
+  'pattern',
+  'version_match',
+  'query',
+  'json',
+  'schedule',
+  'layout',
+  'prefix',
+]);
+const REGEXES: ReadonlySet<string> = new Set(['regex', 'matches', 'not_matches', 'pattern', 'version_match']);
+const ARGV: ReadonlySet<string> = new Set(['run', 'pipe', 'stop', 'version_run']);
+
+interface Text {
+  text: string;
+  path: FieldPath;
+  locate: FieldLocator;
+  /** Names besides those of the whole runbook. */
+  extra: readonly string[];
+}
+
+/** Every string of every block that is a template, a regex or a pointer, with its place. */
+function textsOf(draft: RunbookDraft): Text[] {
+  const { runbook } = draft;
+  const found: Text[] = [];
+  const trail: (string | number)[] = [];
+  const enter = (key: string | number, value: unknown, locate: FieldLocator, extra: readonly string[]): void => {
+    trail.push(key);
+    walk(value, locate, extra);
+    trail.pop();
+  };
+  const walk = (value: unknown, locate: FieldLocator, extra: readonly string[]): void => {
+    if (typeof value === 'string') {
+      const key = String(trail.at(-1));
+      if (value.includes('{{') || key === 'json' || REGEXES.has(key))
+        found.push({ text: value, path: [...trail], locate, extra });
+    } else if (Array.isArray(value))
+      value.forEach((item, index) => {
+        enter(index, item, locate, extra);
+      });
+    else if (isRecord(value)) for (const key of Object.keys(value)) enter(key, value[key], locate, extra);
+  };
+  for (const [{ block }, locate] of draft.steps) {
+    const table = tableOf(block);
+    const columns = Object.keys(table[0] ?? {}).map((column) => `row.${column}`);
+    walk({ ...block, for_each: undefined }, locate, block.kind === 'notify' ? MESSAGE_VARIABLES : columns);
+    // The author names the columns, so their names say nothing about what a cell holds.
+    for (const [index, row] of table.entries())
+      for (const text of Object.values(row)) found.push({ text, path: ['for_each', index], locate, extra: [] });
+  }
+  for (const [{ block }, locate] of draft.checks) walk(block, locate, []);
+  runbook.audiences.forEach((block, index) => {
+    walk(block, draft.audiences[index] ?? draft.front, MESSAGE_VARIABLES);
+  });
+  runbook.injects.forEach((block, index) => {
+    walk(block, draft.injects[index] ?? draft.front, []);
+  });
+  runbook.symptoms.forEach((row, index) => {
+    walk(row, draft.symptoms[index] ?? draft.front, []);
+  });
+  return found;
+}
+
+interface Names {
+  values: ReadonlySet<string>;
+  secrets: ReadonlySet<string>;
+  broken: ReadonlySet<string>;
+}
+
+function namesOf(draft: RunbookDraft): Names {
+  const { front, checks, steps } = draft.runbook;
+  const scratch = Object.entries(front.scratch ?? {}).flatMap(([name, { kind }]) =>
+    SCRATCH_FIELDS[kind].map((field) => `scratch.${name}.${field}`),
+  );
+  const captured = [...checks, ...steps].flatMap(({ block }) => queryCapturesOf(block).map(({ name }) => name));
+  return {
+    values: new Set([...valueTypes(draft.runbook).keys(), ...BUILT_IN_VARIABLES, ...scratch, ...captured]),
+    secrets: new Set(Object.keys(front.secrets ?? {})),
+    broken: draft.broken,
+  };
+}
+
+/** Templates, regexes and pointers of the blocks, in one walk. */
+export function checkTexts(draft: RunbookDraft): LintFinding[] {
+  const names = namesOf(draft);
+  return textsOf(draft).flatMap((text) => [...judgeTemplate(text, names), ...judgePattern(text)]);
+}
+
+/** The template of a message in a file of its own; what is wrong in it is told where the runbook names it. */
+export function checkMessageTemplate(draft: RunbookDraft, text: string, locate: FieldLocator): LintFinding[] {
+  return judgeTemplate({ text, path: ['template_file'], locate, extra: MESSAGE_VARIABLES }, namesOf(draft));
+}
+
+/** Values of the front matter may use the built-ins; what a mode replaces may also use scratch; sources of secrets any parameter. */
+export function* checkFrontTemplates(draft: RunbookDraft): Iterable<LintFinding> {
+  const { front } = draft.runbook;
+  const names = namesOf(draft);
+  const fixed = new Set<string>(BUILT_IN_VARIABLES);
+  const replaced = new Set([...names.values].filter((name) => fixed.has(name) || name.startsWith('scratch.')));
+  const judge = (text: string, path: FieldPath, values = names.values) =>
+    judgeTemplate({ text, path, locate: draft.front, extra: [] }, { ...names, values });
+  for (const [name, param] of Object.entries(front.params ?? {}))
+    for (const [key, value] of Object.entries(param))
+      if (typeof value === 'string')
+        yield* judge(value, ['params', name, key], key === 'rehearsal' || key === 'tabletop' ? replaced : fixed);
+  for (const [name, { sources }] of Object.entries(front.secrets ?? {}))
+    for (const [index, source] of sources.entries())
+      if (typeof source === 'object' && 'file' in source)
+        yield* judge(source.file, ['secrets', name, 'sources', index, 'file']);
+}
+
+function judgeTemplate({ text, path, locate, extra }: Text, names: Names): LintFinding[] {
+  if (!text.includes('{{')) return [];
+  const field = path.findLast((part) => typeof part === 'string') ?? '';
+  if (field === 'query' && !text.replaceAll('{{{{', '').includes('{{')) return [];
+  const at = locate(path);
+  // The keys below a call's params are the other runbook's names, not fields of the format.
+  const isCallParam = path.length === 2 && path[0] === 'params';
+  if (!isCallParam && NO_TEMPLATES.has(String(field)))
+    return [
+      errorAt(
+        at,
+        'template-place',
+        `Templates do not work in ${field}.`,
+        'Write the value; templates work in argv, env, cwd, stdin.text, paths, URLs, expected values and texts.',
+      ),
+    ];
+  const parsed = parseTemplate(text);
+  if (!parsed.ok)
+    return [errorAt(at, 'template-form', `${parsed.fault.message}.`, 'Write {{name}}; a literal {{ is {{{{.')];
+  return parsed.parts.flatMap((part) => ('name' in part ? judgeName(part.name, path, at, names, extra) : []));
+}
+
+function judgeName(
+  name: string,
+  path: FieldPath,
+  at: { line: number; column: number },
+  names: Names,
+  extra: readonly string[],
+): LintFinding[] {
+  const inArgv = path.some((part) => ARGV.has(String(part)));
+  const secret = secretNameIn(name);
+  if (secret !== null) {
+    if (!names.secrets.has(secret))
+      return [errorAt(at, 'unknown-secret', `There is no secret ${secret}.`, 'Define it in the front matter.')];
+    return inArgv || path.includes('env')
+      ? []
+      : [
+          errorAt(
+            at,
+            'template-place',
+            `{{${name}}} works in argv and env only.`,
+            'Give the file to a tool as an argument.',
+          ),
+        ];
+  }
+  if (names.secrets.has(name)) {
+    const where = inArgv ? 'argv' : String(path[0] ?? 'text');
+    return [
+      errorAt(
+        at,
+        inArgv ? 'secret-in-argv' : 'secret-in-text',
+        `The secret ${name} must not be in ${where}: every program on the machine could read it there.`,
+        `Use {{secret_file:${name}}}, env: {NAME: {secret: ${name}}} or stdin: {secret: ${name}}.`,
+      ),
+    ];
+  }
+  if (names.values.has(name) || names.broken.has(name) || extra.includes(name)) return [];
+  const meant = closestWord(name, [...names.values, ...extra]);
+  const hint = `Define it as a parameter or capture it in an earlier step.${extra.length === 0 ? '' : ` ${extra === MESSAGE_VARIABLES ? 'A message' : 'This step'} can also say ${extra.join(', ')}.`}`;
+  return [
+    errorAt(
+      at,
+      'unknown-name',
+      `There is no value with the name ${name}.`,
+      meant === null ? hint : `Did you mean {{${meant}}}?`,
+    ),
+  ];
+}
+
+export function* checkParamPatterns(draft: RunbookDraft): Iterable<LintFinding> {
+  for (const [name, param] of Object.entries(draft.runbook.front.params ?? {}))
+    if (param.pattern !== undefined)
+      yield* judgePattern({ text: param.pattern, path: ['params', name, 'pattern'], locate: draft.front, extra: [] });
+}
+
+/** Regexes compile as ECMAScript with the flags `mu`, JSON pointers follow RFC 6901. */
+function judgePattern({ text, path, locate }: Text): LintFinding[] {
+  const field = String(path.at(-1));
+  if (field === 'json' && !/^(?:\/(?:[^~/]|~[01])*)*$/u.test(text))
+    return [
+      errorAt(
+        locate(path),
+        'json-pointer',
+        `${text} is not a JSON pointer.`,
+        'Write it like this: /a/0/b (with ~1 for / and ~0 for ~).',
+      ),
+    ];
+  if (!REGEXES.has(field) || text.includes('{{')) return [];
+  const fault = regexFault(text);
+  return fault === null
+    ? []
+    : [
+        errorAt(
+          locate(path),
+          'regex',
+          `The regular expression is invalid: ${fault}.`,
+          'Correct it. The syntax is that of JavaScript, with the flags m and u.',
+        ),
+      ];
+}
+
+function regexFault(source: string): string | null {
+  try {
+    new RegExp(source, 'mu');
+    return null;
+  } catch (error) {
+    return errorMessage(error)
+      .replace(/^Invalid regular expression: /u, '')
+      .replace(/\.$/u, '');
+  }
+}
+
+export function checkConditions(draft: RunbookDraft): LintFinding[] {
+  const types = valueTypes(draft.runbook);
+  const conditions = [
+    ...[...draft.steps].map(([{ block }, locate]) => ({ when: block.when, locate })),
+    ...draft.runbook.audiences.map(({ when }, index) => ({ when, locate: draft.audiences[index] ?? draft.front })),
+  ];
+  return conditions.flatMap(({ when, locate }) =>
+    when === undefined || when.includes('{{') ? [] : judgeCondition(when, types, locate, draft.broken),
+  );
+}
+
+function judgeCondition(
+  when: string,
+  types: ValueTypes,
+  locate: FieldLocator,
+  broken: ReadonlySet<string>,
+): LintFinding[] {
+  const checked = checkExpression(when, types);
+  if (checked.ok)
+    return /^\s*false\s*$/u.test(when)
+      ? [
+          errorAt(
+            locate(['when']),
+            'unreachable',
+            'This never runs: the condition is false.',
+            'Remove the step, or write the condition.',
+          ),
+        ]
+      : [];
+  const unknown = /Unknown variable: (\w+)/u.exec(checked.message)?.[1];
+  if (unknown !== undefined && broken.has(unknown)) return [];
+  const start = locate(['when'], 'content');
+  const at = when.includes('\n') ? start : { line: start.line, column: start.column + checked.offset };
+  const meant = unknown === undefined ? null : closestWord(unknown, types.keys());
+  return [
+    errorAt(
+      at,
+      'when',
+      `${checked.message.replace(/\.$/u, '')}.`,
+      meant === null
+        ? 'Write a CEL condition over params, decisions and captures; a decision is the text of its option.'
+        : `Did you mean ${meant}?`,
+    ),
+  ];
+}

@@ -1,0 +1,220 @@
+/**
+ * Brings a signed kit from a stick into the data folder. Nothing is put in place before every byte that was copied has the
+ * digest that the list says; until then the former kit stays, and after that one rename makes the new one the kit.
+ */
+import { mkdirSync } from 'node:fs';
+import { mkdir, open, type FileHandle } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import type { KitFile, KitImportProgress } from '../../../contract/kit.ts';
+import { formatBytes } from '../../../contract/wording.ts';
+import { freeBytes } from '../../base/files/file-access.ts';
+import { errorMessage, attempt } from '../../base/platform/attempt.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import {
+  toDiskError,
+  syncFolder,
+  createPrivateFolder,
+  withDiskErrors,
+  writeFileDurably,
+} from '../../base/files/durable-file.ts';
+import type { EventData, Journal, NewEvent } from '../../record/journal/journal.ts';
+import type { Verifier } from '../../base/signed-note/note.ts';
+import { MANIFEST_FILE } from '../format/manifest.ts';
+import { KIT_IMPORT_FAILED, KIT_IMPORTED, KIT_IMPORTING, readKitState, type KitImport } from './kit-state.ts';
+import { readKitFile, requireFilesMatchList } from './kit-files.ts';
+import { openKitManifest, readKitManifestNote, refuseKit, type KitManifest, type SignedKit } from './kit-manifest.ts';
+import { kitsFolder, leftoverKits, activateKit, newKitName, removeKit } from '../../base/files/kit-place.ts';
+
+/** What stays free on the disk, so that the journal can go on. */
+const RESERVE_BYTES = 32 * 1024 * 1024;
+/** A file takes whole blocks, and an entry in its folder. */
+const FILE_BYTES = 4096;
+const PROGRESS_MS = 100;
+
+export interface KitImportHost {
+  journal: Journal;
+  dataDir: string;
+  clock: Clock;
+}
+
+export interface KitImportRequest {
+  folder: string;
+  /** Who imports it, for the record. */
+  by: string;
+  verifiers: readonly Verifier[];
+  /** The reason for going back to an older kit; without it, one is refused. */
+  older?: string | undefined;
+  signal?: AbortSignal | undefined;
+  onProgress?: ((progress: KitImportProgress) => void) | undefined;
+}
+
+/**
+ * @throws EngineError `not-found` without a kit, `refused` with the reason, `disk` when there is no room or a disk fails, `bad`
+ * when it was stopped; in each case the former kit stands
+ */
+export async function importKit(place: KitImportHost, request: KitImportRequest): Promise<void> {
+  const { journal, dataDir } = place;
+  const { folder, verifiers, older } = request;
+  const by = request.by.trim();
+  if (by === '')
+    throw new EngineError('usage', 'Your name is missing.', {
+      hint: 'Give your name. The record keeps it.',
+    });
+  const kit = openKitManifest(readKitManifestNote(folder), verifiers);
+  const { inPlace } = readKitState(journal);
+  const tooOld = olderKitReason(kit, inPlace);
+  if (tooOld !== null && (older ?? '').trim() === '')
+    refuseKit(tooOld, 'Get the newest kit. To import this one anyway, add --allow-older REASON --by NAME.');
+  await requireFilesMatchList(folder, kit.files);
+  requireRoom(dataDir, kit);
+  const name = newKitName(kit);
+  const manifest = journal.blobs.put(Buffer.from(kit.note));
+  record(journal, KIT_IMPORTING, {
+    name,
+    number: kit.number,
+    root: kit.root,
+    signers: kit.signers,
+    manifest: { ...manifest },
+    by,
+    from: folder,
+    older_because: tooOld === null ? null : (older ?? '').trim(),
+  });
+  await putInPlace(place, request, kit, name);
+  record(journal, KIT_IMPORTED, { name, root: kit.root });
+  for (const left of leftoverKits(dataDir)) removeKit(dataDir, left);
+}
+
+function record(journal: Journal, type: NewEvent['type'], data: EventData): void {
+  journal.append({ type, run: null, actor: 'engine', data });
+}
+
+/** Why somebody must give a reason for this kit; null when it is newer than what is in place, or the very same. */
+export function olderKitReason(
+  { number, root }: Pick<SignedKit, 'number' | 'root'>,
+  inPlace: Pick<KitImport, 'number' | 'root' | 'at'> | null,
+): string | null {
+  if (inPlace === null || number > inPlace.number || root === inPlace.root) return null;
+  const since = `kit ${inPlace.number} was imported on ${inPlace.at.slice(0, 10)}`;
+  return number < inPlace.number
+    ? `This kit is too old: it is kit ${number}, and ${since}.`
+    : `This kit has the same number as the present one, ${number}, but other content: ${since}.`;
+}
+
+export function freeSpaceFor({ files }: Pick<KitManifest, 'files'>, dataDir: string): { needed: number; free: number } {
+  return { needed: files.reduce((sum, { size }) => sum + size + FILE_BYTES, RESERVE_BYTES), free: freeBytes(dataDir) };
+}
+
+function requireRoom(dataDir: string, kit: KitManifest): void {
+  const { needed, free } = freeSpaceFor(kit, dataDir);
+  if (free < needed)
+    throw new EngineError(
+      'disk',
+      `The kit needs ${formatBytes(needed)} on this laptop's disk, and ${formatBytes(free)} are free.`,
+      {
+        hint: `Free some space on the disk of ${dataDir}. The old and the new kit must both fit until the import has finished.`,
+      },
+    );
+}
+
+/** Until the link is made everything can be given up; from there on the kit is in place. */
+async function putInPlace(
+  { journal, dataDir, clock }: KitImportHost,
+  request: KitImportRequest,
+  kit: SignedKit,
+  name: string,
+): Promise<void> {
+  const root = join(kitsFolder(dataDir), name);
+  try {
+    withDiskErrors('making the folder of the kit', () => {
+      createPrivateFolder(kitsFolder(dataDir));
+      mkdirSync(root, { mode: 0o755 });
+    });
+    await copyFiles(request, kit, root, createProgressReporter(clock, kit, request.onProgress));
+    await requireFilesMatchList(request.folder, kit.files);
+    withDiskErrors('putting the kit in place', () => {
+      writeFileDurably(join(root, MANIFEST_FILE), kit.note, 0o644);
+      syncFolders(root, kit.files);
+      activateKit(dataDir, name);
+    });
+  } catch (thrown) {
+    removeKit(dataDir, name);
+    const fault = toDiskError(thrown, 'copying the kit');
+    const recordFailure = () =>
+      record(journal, KIT_IMPORT_FAILED, { name, root: kit.root, reason: errorMessage(fault) });
+    // a full disk may refuse this too; the next start then says that the import was cut off
+    if (fault instanceof EngineError && fault.code === 'disk') attempt(recordFailure);
+    else recordFailure();
+    throw fault;
+  }
+}
+
+async function copyFiles(
+  { folder, signal }: KitImportRequest,
+  kit: SignedKit,
+  root: string,
+  onBytes: (path: string, bytes: number) => void,
+): Promise<void> {
+  for (const file of kit.files) {
+    const path = join(root, ...file.path.split('/'));
+    await mkdir(dirname(path), { recursive: true, mode: 0o755 });
+    const target = await open(path, 'wx', file.kind === 'tool' ? 0o755 : 0o644);
+    try {
+      const read = await readKitFile(folder, file.path, { signal, onBytes, take: (chunk) => writeAll(target, chunk) });
+      if (read.size !== file.size || read.sha256 !== file.sha256)
+        refuseKit(
+          `${file.path} was changed after it was signed.`,
+          'Put the signed file back, or sign the folder again.',
+        );
+      await target.utimes(file.modified, file.modified);
+      await target.sync();
+    } finally {
+      await target.close();
+    }
+  }
+}
+
+async function writeAll(target: FileHandle, bytes: Uint8Array): Promise<void> {
+  for (let written = 0; written < bytes.length;)
+    written += (await target.write(bytes, written, bytes.length - written, null)).bytesWritten;
+}
+
+/** The names of all files, deepest folders first, up to the kit's own. */
+function syncFolders(root: string, files: readonly KitFile[]): void {
+  const folders = new Set(
+    files.flatMap(({ path }) =>
+      path
+        .split('/')
+        .slice(0, -1)
+        .map((_, index, parts) => parts.slice(0, index + 1).join('/')),
+    ),
+  );
+  for (const folder of [...folders].sort((a, b) => b.length - a.length)) syncFolder(join(root, folder));
+  syncFolder(root);
+  syncFolder(dirname(root));
+}
+
+/** Tells at most every tenth of a second, and at the end. */
+export function createProgressReporter(
+  clock: Pick<Clock, 'uptime'>,
+  { files }: Pick<KitManifest, 'files'>,
+  onProgress: KitImportRequest['onProgress'],
+  doing = 'copying',
+): (path: string, bytes: number) => void {
+  const total = files.reduce((sum, { size }) => sum + size, 0);
+  const began = clock.uptime();
+  let [done, reportedAt] = [0, began - PROGRESS_MS];
+  return (path, bytes) => {
+    done += bytes;
+    const now = clock.uptime();
+    if (now - reportedAt < PROGRESS_MS && done < total) return;
+    reportedAt = now;
+    const passed = (now - began) / 1000;
+    onProgress?.({
+      doing: `${doing} ${path}`,
+      done,
+      total,
+      eta_s: passed < 1 ? null : Math.round((passed / done) * (total - done)),
+    });
+  };
+}

@@ -1,0 +1,96 @@
+/** Whether the kit in place is the one that was imported, and what its runbooks are worth. */
+import { existsSync, lstatSync } from 'node:fs';
+import { join } from 'node:path';
+import { EngineError, toEnvelope } from '../../../contract/errors.ts';
+import { type Verifier, parseVerifier } from '../../base/signed-note/note.ts';
+import { listFilesBelow, readRegularFile, sha256Of, type RunbookSignatures } from '../format/manifest.ts';
+import type { KitImport, KitState } from './kit-state.ts';
+import { openKitManifest, readKitManifestNote, refuseKit, type SignedKit } from './kit-manifest.ts';
+import { kitRoot, activeKitName } from '../../base/files/kit-place.ts';
+
+const RUNBOOKS = 'runbooks';
+
+/** `entry`: what the journal says of the kit that the link leads to; between the rename and its event that is the open import. */
+export function installedKitImport(dataDir: string, { inPlace, open }: KitState): KitImport | null {
+  const linked = activeKitName(dataDir);
+  return open !== null && open.name === linked ? open : inPlace;
+}
+
+/** @throws EngineError `refused` or `not-found` with what is wrong with the kit in place */
+export function openInstalledKit(dataDir: string, entry: KitImport, verifiers: readonly Verifier[]): SignedKit {
+  const linked = activeKitName(dataDir);
+  if (linked === null)
+    throw new EngineError('not-found', `Kit ${entry.number} is missing from the data folder.`, {
+      hint: 'Import it again.',
+    });
+  const kit = openKitManifest(readKitManifestNote(kitRoot(dataDir)), allKeys(verifiers, entry));
+  if (kit.root !== entry.root)
+    refuseKit(
+      `The kit in the data folder was replaced: it is number ${kit.number}, and number ${entry.number} was imported.`,
+      'Import the newest kit again.',
+    );
+  return kit;
+}
+
+/** The keys that signed it were trusted when it was imported, and the record keeps them. */
+function allKeys(verifiers: readonly Verifier[], { signers }: KitImport): Verifier[] {
+  const known = new Set(verifiers.map(({ vkey }) => vkey));
+  return [...verifiers, ...signers.filter(({ vkey }) => !known.has(vkey)).map(({ vkey }) => parseVerifier(vkey))];
+}
+
+/** Where the kit's runbooks lie and how they are judged; null when there is no kit, or none with runbooks. */
+export function judgeKitRunbooks(
+  dataDir: string,
+  state: KitState,
+  verifiers: readonly Verifier[],
+): { folder: string; judged: RunbookSignatures } | null {
+  const folder = join(kitRoot(dataDir), RUNBOOKS);
+  const entry = installedKitImport(dataDir, state);
+  if (entry === null || !existsSync(folder)) return null;
+  try {
+    return { folder, judged: runbooksOfSignedKit(folder, openInstalledKit(dataDir, entry, verifiers)) };
+  } catch (thrown) {
+    return {
+      folder,
+      judged: { signature: { state: 'altered', signers: [], reason: toEnvelope(thrown).message }, files: null },
+    };
+  }
+}
+
+/** Runbooks that a signed kit lists. @throws EngineError `refused` when one is not as it was signed */
+export function runbooksOfSignedKit(folder: string, kit: SignedKit): RunbookSignatures {
+  return {
+    signature: { state: 'signed', signers: kit.signers.map(({ name }) => name), version: kit.number },
+    files: readRunbookFiles(folder, kit),
+  };
+}
+
+function readRunbookFiles(folder: string, kit: SignedKit): Map<string, Uint8Array> {
+  const listed = new Map(
+    kit.files
+      .filter(({ path }) => path.startsWith(`${RUNBOOKS}/`))
+      .map((file) => [file.path.slice(RUNBOOKS.length + 1), file]),
+  );
+  const files = new Map<string, Uint8Array>();
+  for (const path of listFilesBelow(folder, '', 0)) {
+    const file = listed.get(path);
+    if (file === undefined) refuseKit(`${RUNBOOKS}/${path} is not in the kit's list.`, 'Import the kit again.');
+    const bytes = readRegularFile(join(folder, path), `${RUNBOOKS}/${path}`);
+    if (sha256Of(bytes) !== file.sha256)
+      refuseKit(`${RUNBOOKS}/${path} was changed after it was signed.`, 'Import the kit again from an unchanged copy.');
+    files.set(path, bytes);
+  }
+  const gone = [...listed.keys()].find((path) => !files.has(path));
+  if (gone !== undefined) refuseKit(`${RUNBOOKS}/${gone} is missing from the kit.`, 'Import the kit again.');
+  return files;
+}
+
+/** Why the kit in place cannot be relied on, judged by its list, names and sizes; null when it can. Digests are `kit verify`'s. */
+export function kitProblem(dataDir: string, kit: SignedKit): string | null {
+  for (const { path, size } of kit.files) {
+    const state = lstatSync(join(kitRoot(dataDir), path), { throwIfNoEntry: false });
+    if (state === undefined) return `${path} is missing from the kit in place.`;
+    if (!state.isFile() || state.size !== size) return `${path} was changed after the kit was imported.`;
+  }
+  return null;
+}

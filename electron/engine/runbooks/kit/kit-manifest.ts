@@ -1,0 +1,147 @@
+/**
+ * The signed list of a kit: `FOLDER/MANIFEST`, a signed note.
+ *
+ *     blackstart/kit/v1
+ *     number 7
+ *     date 2026-11-20T09:12:33Z
+ *     made-with 0.1.0
+ *     runbooks 12                     (version of runbooks/MANIFEST, or -)
+ *     SHA256 SIZE MODIFIED KIND PATH  (sorted by path, one line a file; MODIFIED in seconds since 1970)
+ */
+import { EngineError } from '../../../contract/errors.ts';
+import { KitKind, type KitFile, type KitSummary } from '../../../contract/kit.ts';
+import { isFolder } from '../../base/files/file-access.ts';
+import { openNote, splitNote, type Verifier } from '../../base/signed-note/note.ts';
+import { MANIFEST_FILE, requireSafePath, sha256Of, parseFileLines, readManifestNote } from '../format/manifest.ts';
+
+const HEADER = 'blackstart/kit/v1';
+const NOT_A_KIT = 'Check the path. If you made this folder yourself, run: blackstart kit sign FOLDER';
+export const MAX_KIT_FILES = 50_000;
+const DATE = /^date (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)$/u;
+
+export interface KitManifest {
+  number: number;
+  made_at: string;
+  made_with: string;
+  runbooks: number | null;
+  files: readonly KitFile[];
+}
+
+/** A list whose signature holds. */
+export interface SignedKit extends KitManifest {
+  /** SHA-256 of the signed text. */
+  root: string;
+  signers: { name: string; vkey: string }[];
+  /** The whole note, as it lies in the kit. */
+  note: string;
+}
+
+export function refuseKit(message: string, hint = 'Correct the folder, then sign it again.'): never {
+  throw new EngineError('refused', message, { hint });
+}
+
+export function formatKitManifest({ number, made_at, made_with, runbooks, files }: KitManifest): string {
+  const lines = files.map(
+    ({ sha256, size, modified, kind, path }) => `${sha256} ${size} ${modified} ${kind} ${path}\n`,
+  );
+  return `${HEADER}\nnumber ${number}\ndate ${made_at}\nmade-with ${made_with}\nrunbooks ${runbooks ?? '-'}\n${lines.join('')}`;
+}
+
+/** @throws EngineError `refused` for anything but the one way to write it */
+export function parseKitManifest(text: string): KitManifest {
+  const [header, numberLine = '', dateLine = '', withLine = '', runbooksLine = '', ...rest] = text.split('\n');
+  const number = /^number ([1-9]\d{0,8})$/u.exec(numberLine)?.[1];
+  const made_at = DATE.exec(dateLine)?.[1];
+  const made_with = /^made-with (\S{1,64})$/u.exec(withLine)?.[1];
+  const runbooks = /^runbooks (-|[1-9]\d{0,14})$/u.exec(runbooksLine)?.[1];
+  if (header !== HEADER)
+    refuseKit(
+      header === 'blackstart/runbooks/v1'
+        ? 'This folder contains signed runbooks, but it is not a kit.'
+        : `The manifest does not begin with "${HEADER}".`,
+      NOT_A_KIT,
+    );
+  if (
+    number === undefined ||
+    made_at === undefined ||
+    Number.isNaN(Date.parse(made_at)) ||
+    made_with === undefined ||
+    runbooks === undefined
+  )
+    refuseKit('The manifest does not begin with its number, date and versions.');
+  const files = parseFileLines(rest, MAX_KIT_FILES, parseLine);
+  return { number: Number(number), made_at, made_with, runbooks: runbooks === '-' ? null : Number(runbooks), files };
+}
+
+function parseLine(line: string): KitFile {
+  const [, sha256 = '', size = '', modified = '', word = '', path = ''] =
+    /^([0-9a-f]{64}) (0|[1-9]\d{0,14}) (0|[1-9]\d{0,11}) ([a-z]+) (.+)$/u.exec(line) ?? [];
+  const kind = KitKind.safeParse(word);
+  if (!kind.success) refuseKit(`The manifest line "${line.slice(0, 80)}" is not "sha256 size modified kind path".`);
+  requireSafePath(path);
+  return { sha256, size: Number(size), modified: Number(modified), kind: kind.data, path };
+}
+
+/** @throws EngineError `not-found` without a folder or a manifest, `refused` when it is no text */
+export function readKitManifestNote(folder: string): string {
+  if (!isFolder(folder))
+    throw new EngineError('not-found', `${folder} is not a folder.`, {
+      hint: 'Name the folder of the kit, and check that its disk is mounted.',
+    });
+  const note = readManifestNote(folder);
+  if (note !== null) return note;
+  throw new EngineError('not-found', `${folder} is not signed: it has no ${MANIFEST_FILE}.`, {
+    hint: NOT_A_KIT,
+  });
+}
+
+/** @throws EngineError `refused` with the reason: no known key, a wrong signature, a list that cannot be */
+export function openKitManifest(note: string, verifiers: readonly Verifier[]): SignedKit {
+  const { text, signedBy } = openNote(note, verifiers);
+  const signers = signedBy.flatMap(
+    ({ name, keyId }) => verifiers.find((verifier) => verifier.name === name && verifier.keyId === keyId) ?? [],
+  );
+  return {
+    ...parseKitManifest(text),
+    root: sha256Of(Buffer.from(text)),
+    signers: signers.map(({ name, vkey }) => ({ name, vkey })),
+    note,
+  };
+}
+
+/** The number that an existing manifest claims, no matter who signed it; null when there is none. */
+export function existingKitNumber(folder: string): number | null {
+  const note = readManifestNote(folder);
+  return note === null ? null : parseKitManifest(splitNote(note).text).number;
+}
+
+export function summariseKit({ number, made_at, made_with, runbooks, files, root, signers }: SignedKit): KitSummary {
+  return {
+    number,
+    made_at,
+    made_with,
+    runbooks,
+    root,
+    signers: signers.map(({ name }) => name),
+    files: files.length,
+    bytes: files.reduce((sum, { size }) => sum + size, 0),
+  };
+}
+
+const FOLDERS: Readonly<Record<string, KitKind>> = {
+  toolbox: 'tool',
+  backups: 'backup',
+  images: 'image',
+  contacts: 'contacts',
+  manifests: 'manifest',
+};
+
+/** Programs lie in `toolbox/` at the top alone; the other kinds are recognised by any folder on the way, or by the file's name. */
+export function kitKindOf(path: string): KitKind {
+  const parts = path.split('/');
+  const name = parts.pop() ?? '';
+  if (parts[0] === 'toolbox') return 'tool';
+  if (name.endsWith('.runbook.md')) return 'runbook';
+  if (name === 'contacts.yaml') return 'contacts';
+  return parts.flatMap((part) => (part === 'toolbox' ? [] : (FOLDERS[part] ?? [])))[0] ?? 'file';
+}

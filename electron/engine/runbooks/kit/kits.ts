@@ -1,0 +1,160 @@
+/** The imported kits of a data folder: what is in place, what another one would change, and the import. */
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { EngineError, toEnvelope } from '../../../contract/errors.ts';
+import type { KitFile, InstalledKit, KitImportPlan, KitSummary } from '../../../contract/kit.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { JournalReader } from '../../record/journal/journal.ts';
+import { parseVerifier, splitNote, type Verifier } from '../../base/signed-note/note.ts';
+import { listRunbooks, type LibraryOptions } from '../format/library.ts';
+import { readKitState, type KitImport } from './kit-state.ts';
+import { importKit, olderKitReason, freeSpaceFor, type KitImportHost, type KitImportRequest } from './import-kit.ts';
+import { installedKitImport, kitProblem, openInstalledKit, runbooksOfSignedKit } from './judge-kit.ts';
+import { requireFilesMatchList } from './kit-files.ts';
+import {
+  existingKitNumber,
+  openKitManifest,
+  parseKitManifest,
+  readKitManifestNote,
+  summariseKit,
+  type KitManifest,
+} from './kit-manifest.ts';
+import { signKit } from './sign-kit.ts';
+import { kitRoot } from '../../base/files/kit-place.ts';
+import { compareKits, findRemovedFiles, findMissingItems, type MissingItemSources } from './missing-items.ts';
+import { withoutHiddenExamples } from '../format/examples.ts';
+
+export interface InstalledKitSources extends Omit<MissingItemSources, 'root' | 'runbooks' | 'files'> {
+  journal: Pick<JournalReader, 'events' | 'blobs'>;
+  verifiers: readonly Verifier[];
+}
+
+/** The kit in place with what it lacks; null when none was ever imported. */
+export function viewInstalledKit(facts: InstalledKitSources, runbooks: readonly Runbook[]): InstalledKit | null {
+  const { journal, dataDir, verifiers } = facts;
+  const state = readKitState(journal);
+  const entry = installedKitImport(dataDir, state);
+  if (entry === null) return null;
+  const list = listOf(entry, journal);
+  const former = entry === state.open ? state.inPlace : state.former;
+  const gone = former === null ? [] : findRemovedFiles(listOf(former, journal).files, list.files);
+  return {
+    sheet: recordedSheet(entry, list),
+    imported_at: entry.at,
+    by: entry.by,
+    from: entry.from,
+    older_because: entry.older_because,
+    problem: problemOf(dataDir, entry, verifiers),
+    lacks: findMissingItems({ ...facts, runbooks, root: kitRoot(dataDir), files: [...list.files, ...gone] }),
+    gone,
+  };
+}
+
+function problemOf(dataDir: string, entry: KitImport, verifiers: readonly Verifier[]): string | null {
+  try {
+    return kitProblem(dataDir, openInstalledKit(dataDir, entry, verifiers));
+  } catch (thrown) {
+    return toEnvelope(thrown).message;
+  }
+}
+
+/** The list as the record keeps it, whatever became of the kit. */
+function listOf({ manifest }: KitImport, { blobs }: Pick<JournalReader, 'blobs'>): KitManifest {
+  return parseKitManifest(splitNote(Buffer.from(blobs.read(manifest.sha256)).toString('utf8')).text);
+}
+
+function recordedSheet({ root, signers }: KitImport, list: KitManifest): KitSummary {
+  return summariseKit({ ...list, root, signers, note: '' });
+}
+
+/**
+ * What an import would do. Reads the list and the runbooks; the other files are only looked for.
+ * @throws EngineError as `importKit` does before it copies, except for an older kit and for room, which the plan tells
+ */
+export async function planKit(
+  facts: InstalledKitSources,
+  folder: string,
+  runbookDirs: readonly string[],
+  options: LibraryOptions,
+): Promise<KitImportPlan> {
+  const { journal, dataDir, verifiers } = facts;
+  const kit = openKitManifest(readKitManifestNote(folder), verifiers);
+  await requireFilesMatchList(folder, kit.files);
+  const { inPlace } = readKitState(journal);
+  const former: readonly KitFile[] = inPlace === null ? [] : listOf(inPlace, journal).files;
+  const own = join(folder, 'runbooks');
+  const entries = listRunbooks(runbookDirs, {
+    ...options,
+    kit: existsSync(own) ? { folder: own, judged: runbooksOfSignedKit(own, kit) } : null,
+  });
+  return {
+    sheet: summariseKit(kit),
+    in_place: inPlace === null ? null : recordedSheet(inPlace, listOf(inPlace, journal)),
+    older: olderKitReason(kit, inPlace),
+    changes: compareKits(former, kit.files),
+    lacks: findMissingItems({
+      ...facts,
+      runbooks: withoutHiddenExamples(dataDir, entries).flatMap(({ runbook }) => runbook ?? []),
+      root: folder,
+      files: [...kit.files, ...former],
+    }),
+    gone: findRemovedFiles(former, kit.files),
+    room: freeSpaceFor(kit, dataDir),
+  };
+}
+
+export interface KitManager {
+  /** @param trust a verifier key that a person vouches for, besides those that are trusted here */
+  plan(folder: string, trust?: readonly string[]): Promise<KitImportPlan>;
+  /** @throws EngineError as `importKit` does, and `refused` while another import is under way */
+  import(
+    request: Omit<KitImportRequest, 'verifiers'> & { trust?: readonly string[] | undefined },
+  ): Promise<InstalledKit>;
+  /** With this laptop's key and the next number. @throws EngineError as `signKit` does, `waiting` while the key is locked */
+  sign(folder: string, by: string): Promise<void>;
+  inPlace(): InstalledKit | null;
+}
+
+export interface KitsDeps extends InstalledKitSources, KitImportHost {
+  journal: KitImportHost['journal'];
+  runbookDirs: readonly string[];
+  library(): LibraryOptions;
+  /** The available runbooks, with those of the kit in place. */
+  runbooks(): Runbook[];
+}
+
+export function createKitManager(deps: KitsDeps): KitManager {
+  let busy = false;
+  const withTrust = (trust: readonly string[] = []): Verifier[] => [
+    ...deps.verifiers,
+    ...trust.map((vkey) => parseVerifier(vkey)),
+  ];
+  const inPlace = (): InstalledKit | null => viewInstalledKit(deps, deps.runbooks());
+  return {
+    inPlace,
+    plan: async (folder, trust) =>
+      planKit({ ...deps, verifiers: withTrust(trust) }, resolve(folder), deps.runbookDirs, deps.library()),
+    sign: async (folder, by) => {
+      const { journal, clock } = deps;
+      const signer = journal.deviceSigner();
+      const number = Math.max(existingKitNumber(folder) ?? 0, readKitState(journal).inPlace?.number ?? 0) + 1;
+      journal.append({ type: 'kit.signing', run: null, actor: 'engine', data: { folder, number, by } });
+      await signKit(folder, { signer, number, now: clock.now() });
+    },
+    import: async ({ trust, ...request }) => {
+      if (busy)
+        throw new EngineError('refused', 'Another kit import is running.', {
+          hint: 'Wait until it has finished, or stop it first.',
+        });
+      busy = true;
+      try {
+        await importKit(deps, { ...request, folder: resolve(request.folder), verifiers: withTrust(trust) });
+      } finally {
+        busy = false;
+      }
+      const placed = inPlace();
+      if (placed === null) throw new EngineError('internal', 'The import did not finish: the kit is not available.');
+      return placed;
+    },
+  };
+}

@@ -1,0 +1,202 @@
+/** What the runbooks' checks name and the laptop with its kit has not. Looks only whether things are there; whether they hold is readiness. */
+import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
+import type { CheckBlock } from '../../../contract/check.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import type { KitChanges, KitFile, MissingItem } from '../../../contract/kit.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
+import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
+import { findProgramPath } from '../../base/tool/find-program.ts';
+import { resolveParams } from '../format/params.ts';
+import { fillTemplate } from '../format/template.ts';
+import { toRunbookPath, findContactsFile, resolveInKit, pathExists, kitRoot } from '../../base/files/kit-place.ts';
+
+export interface MissingItemSources {
+  runbooks: readonly Runbook[];
+  dataDir: string;
+  /** The kit to look in: the one in place, or the folder of one that is not yet. */
+  root: string;
+  /** What the kit has, and what it takes away: they tell which systems it is for. */
+  files: readonly KitFile[];
+  /** Environment of tools, with the toolboxes on its PATH. */
+  env: Readonly<Record<string, string>>;
+  launcher: string;
+}
+
+type Thing = { program: string } | { path: string };
+
+/** Blockers first, then by kind and name. */
+export function findMissingItems(facts: MissingItemSources): MissingItem[] {
+  const missing = new Map<string, MissingItem>();
+  const systems = new Set<string>();
+  for (const runbook of facts.runbooks.filter(({ front }) => front.id !== FIRST_DRILL_ID)) {
+    // it makes its own material
+    const values = valuesOf(runbook, facts);
+    if (isKitFor(runbook, values, facts)) systems.add(runbook.front.system);
+    for (const { block } of runbook.checks) {
+      for (const thing of thingsOf(block)) {
+        const kind = 'program' in thing ? 'tool' : block.kind;
+        for (const what of lackingOf(thing, runbook, block, values, facts))
+          note(missing, { kind, what }, runbook, block);
+      }
+    }
+  }
+  const own = facts.runbooks.filter(({ front }) => systems.has(front.system)).map(({ front }) => front.id);
+  const isOwn = ({ what, needed_by }: MissingItem): boolean =>
+    needed_by.some(({ runbook }) => own.includes(runbook)) ||
+    facts.files.some(({ path }) => path === `toolbox/${what}`);
+  const items = [...missing.values()].map((item): MissingItem =>
+    isOwn(item) ? item : { ...item, other_system: true },
+  );
+  return items.sort(
+    (a, b) =>
+      compareCodeUnits(a.severity, b.severity) || compareCodeUnits(a.kind, b.kind) || compareCodeUnits(a.what, b.what),
+  );
+}
+
+/** The kit brings the runbook, has a folder with the name of its system, or has files where its checks look. */
+function isKitFor(
+  runbook: Runbook,
+  values: Readonly<Record<string, string>>,
+  { root, files }: MissingItemSources,
+): boolean {
+  if (runbook.path.startsWith(`${root}${sep}`)) return true;
+  const places = runbook.checks
+    .flatMap(({ block }) => thingsOf(block))
+    .flatMap((thing) => ('path' in thing ? (filled(thing.path, values) ?? []) : []))
+    .map((path) => toRunbookPath(path, root).replace(/[*?[{].*/u, ''))
+    .filter((place) => /^\/media\/kit\/./u.test(place));
+  return files.some(
+    ({ path }) =>
+      path.split('/').includes(runbook.front.system) || places.some((place) => `/media/kit/${path}`.startsWith(place)),
+  );
+}
+
+function note(
+  missing: Map<string, MissingItem>,
+  { kind, what }: Pick<MissingItem, 'kind' | 'what'>,
+  { front }: Runbook,
+  { id, severity }: CheckBlock,
+): void {
+  const key = `${kind} ${what}`;
+  const known = missing.get(key) ?? { kind, what, severity, needed_by: [] };
+  missing.set(key, {
+    ...known,
+    severity: severity === 'blocker' ? severity : known.severity,
+    needed_by: [...known.needed_by, { runbook: front.id, check: id }],
+  });
+}
+
+function thingsOf(block: CheckBlock): Thing[] {
+  switch (block.kind) {
+    case 'tool':
+      return [{ program: block.tool }];
+    case 'command':
+      return block.run.slice(0, 1).map((program) => ({ program }));
+    case 'file':
+    case 'dir':
+    case 'credential':
+      return [{ path: block.path }];
+    case 'manifests':
+      return paths(block.path, block.sums);
+    case 'contacts':
+      return [{ path: block.path.split('#')[0] ?? '' }];
+    case 'backup':
+    case 'image':
+      return [{ path: block.at }];
+    case 'tls':
+      return paths(block.cert, block.key, block.ca, block.chain);
+    case 's3-object':
+    case 'known-answer':
+    case 'escrow':
+    case 'disk':
+    case 'memory':
+    case 'clock':
+    case 'power':
+    case 'encryption':
+    case 'http':
+    case 'attest':
+      return [];
+  }
+}
+
+function paths(...written: (string | undefined)[]): Thing[] {
+  return written.flatMap((path) => (path === undefined ? [] : [{ path }]));
+}
+
+/** What a person would be asked for stays out; a pattern that nothing matches stands for the file that is not there. */
+function valuesOf(runbook: Runbook, { dataDir, root, launcher }: MissingItemSources): Record<string, string> {
+  const builtIns = { runbook_dir: dirname(resolve(runbook.path)), data_dir: dataDir, blackstart: launcher };
+  const { questions } = resolveParams(runbook, {}, 'live', { builtIns, kitRoot: root });
+  const patterns = Object.entries(runbook.front.params ?? {}).flatMap(([name, param]): [string, string][] =>
+    'glob' in param && param.glob !== undefined ? [[name, param.glob]] : [],
+  );
+  const given = questions.flatMap(({ name, value }): [string, string][] => (value === null ? [] : [[name, value]]));
+  return { ...Object.fromEntries([...patterns, ...given]), ...builtIns };
+}
+
+/** The thing as it is named to people when it is not there; nothing when it is, or when nobody can say what it would be. */
+function lackingOf(
+  thing: Thing,
+  runbook: Runbook,
+  block: CheckBlock,
+  values: Readonly<Record<string, string>>,
+  facts: MissingItemSources,
+): string[] {
+  const named = filled('program' in thing ? thing.program : thing.path, values);
+  if (named === null || /^[a-z][a-z0-9+.-]+:\/\//iu.test(named)) return [];
+  if ('program' in thing && !/[\\/]/u.test(named)) return hasProgram(named, facts) ? [] : [named];
+  return pathsFor(named, runbook, block, facts).some(pathExists) ? [] : [toRunbookPath(named, facts.root)];
+}
+
+function filled(written: string, values: Readonly<Record<string, string>>): string | null {
+  try {
+    return fillTemplate(written, values, { in: 'text' });
+  } catch (thrown) {
+    if (thrown instanceof EngineError) return null;
+    throw thrown;
+  }
+}
+
+/** A stick that is mounted `noexec` has the program all the same: the import makes it one that runs. */
+function hasProgram(name: string, { env, root }: MissingItemSources): boolean {
+  return (
+    findProgramPath(name, env) !== null ||
+    pathExists(join(root, 'toolbox', name)) ||
+    pathExists(join(root, 'toolbox', `${name}.exe`))
+  );
+}
+
+function pathsFor(named: string, runbook: Runbook, block: CheckBlock, { dataDir, root }: MissingItemSources): string[] {
+  const place = kitRoot(dataDir);
+  const path = named.startsWith(`${place}/`) ? join(root, named.slice(place.length)) : resolveInKit(named, root);
+  if (isAbsolute(path)) return [path];
+  const newer =
+    block.kind === 'contacts'
+      ? [
+          findContactsFile(runbook.front.system, path, dataDir) ?? '',
+          join(root, 'contacts', runbook.front.system, path),
+        ]
+      : [];
+  return [...newer.filter((candidate) => candidate !== ''), resolve(dirname(runbook.path), path)];
+}
+
+type HashedFile = { path: string; sha256: string | null };
+
+export function compareKits(former: readonly HashedFile[], newer: readonly HashedFile[]): KitChanges {
+  const before = new Map(former.map((file) => [file.path, file]));
+  const after = new Set(newer.map(({ path }) => path));
+  return {
+    added: newer.filter(({ path }) => !before.has(path)).map(({ path }) => path),
+    changed: newer
+      .filter(({ path, sha256 }) => before.has(path) && before.get(path)?.sha256 !== sha256)
+      .map(({ path }) => path),
+    removed: former.filter(({ path }) => !after.has(path)).map(({ path }) => path),
+  };
+}
+
+/** Files that went away; one that only has another name is still there. */
+export function findRemovedFiles(former: readonly KitFile[], newer: readonly KitFile[]): KitFile[] {
+  const [paths_, digests] = [new Set(newer.map(({ path }) => path)), new Set(newer.map(({ sha256 }) => sha256))];
+  return former.filter(({ path, sha256 }) => !paths_.has(path) && !digests.has(sha256));
+}

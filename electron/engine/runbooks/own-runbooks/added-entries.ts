@@ -1,0 +1,63 @@
+/** Added runbooks as the library lists them: read as they are now, and compared with what was signed. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { EngineError, toEnvelope } from '../../../contract/errors.ts';
+import { readBlobText } from '../../record/journal/blob-text.ts';
+import type { JournalReader } from '../../record/journal/journal.ts';
+import { openNote } from '../../base/signed-note/note.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { entryOf, type LibraryEntry, type LibraryOptions } from '../format/library.ts';
+import { checkRunbookSignatures, NOT_SIGNED, type RunbookSignatures } from '../format/manifest.ts';
+import { folderOf, readAdditions, readRecordedFiles, type Addition } from './added-state.ts';
+import { compareFiles, formatSignedList, readEntries, relativePath, surveyFiles, type RunbookPlace } from './survey.ts';
+
+export interface AddedSources extends Pick<LibraryOptions, 'verifiers' | 'verify'> {
+  journal: Pick<JournalReader, 'events' | 'blobs'>;
+  dataDir: string;
+}
+
+export function listAddedEntries(sources: AddedSources): LibraryEntry[] {
+  return readAdditions(sources.journal).flatMap((addition) => entriesOfAddition(addition, sources));
+}
+
+/** Never empty: what is gone is listed with its error, so that nobody misses it only on the day. */
+export function entriesOfAddition(addition: Addition, sources: AddedSources): LibraryEntry[] {
+  const place = { folder: folderOf(addition, sources.dataDir), file: addition.file };
+  const path = join(place.folder, place.file ?? '');
+  // A disk that does not answer must not take the other runbooks with it.
+  const entries = attempt(() => (existsSync(path) ? readEntries(place) : [])) ?? [];
+  if (entries.length === 0) {
+    const error = new EngineError('not-found', `There is no runbook at ${path} any more.`, {
+      hint: 'Connect its disk, or add the runbook again.',
+    });
+    return [{ ...entryOf(path, NOT_SIGNED), error }];
+  }
+  const judged = judge(addition, place, entries, sources);
+  return entries.map((entry) => entryOf(entry.path, judged, relativePath(place.folder, entry.path)));
+}
+
+function judge(
+  addition: Addition,
+  place: RunbookPlace,
+  entries: readonly LibraryEntry[],
+  { journal, verifiers = [], verify }: AddedSources,
+): RunbookSignatures {
+  // A folder that its authors signed keeps their signature.
+  if (addition.signature === null)
+    return place.file === null ? checkRunbookSignatures(place.folder, verifiers, verify) : NOT_SIGNED;
+  const altered = (reason: string): RunbookSignatures => ({
+    signature: { state: 'altered', signers: [], reason },
+    files: null,
+  });
+  try {
+    const { text, signedBy } = openNote(readBlobText(journal.blobs, addition.signature.sha256) ?? '', verifiers);
+    const { files, bytes } = surveyFiles(place, entries);
+    if (formatSignedList(files) === text)
+      return { signature: { state: 'signed', signers: signedBy.map(({ name }) => name) }, files: bytes };
+    const { changed, added, removed } = compareFiles(readRecordedFiles(journal, addition), files);
+    const how = changed.length > 0 ? 'changed' : added.length > 0 ? 'added' : 'removed';
+    return altered(`${changed[0] ?? added[0] ?? removed[0] ?? 'A file'} was ${how} after the runbook was signed.`);
+  } catch (thrown) {
+    return altered(toEnvelope(thrown).message);
+  }
+}

@@ -1,0 +1,58 @@
+/** What the journal says of added runbooks. */
+import { dirname, join } from 'node:path';
+import { z } from 'zod';
+import { readBlobText } from '../../record/journal/blob-text.ts';
+import type { JournalReader } from '../../record/journal/journal.ts';
+
+export const RUNBOOKS_ADDED = 'runbooks.added';
+export const RUNBOOKS_REMOVED = 'runbooks.removed';
+
+const Blob = z.object({ sha256: z.string(), size: z.int() });
+const AddedEvent = z.object({
+  from: z.string(),
+  file: z.string().nullable(), // its name; null for a folder
+  copy: z
+    .string()
+    .regex(/^[0-9a-f]{12}$/u)
+    .nullable(), // a folder in DATA/added; null for a link
+  by: z.string(),
+  files: Blob, // `RecordedFile[]`
+  signature: Blob.nullable(), // a signed note
+  staging: z.string().optional(), // a folder in DATA/added, where the files wait until they are moved into the copy
+});
+/** `replaces`: the list of the files that lay in the same copy before. */
+export type Addition = z.infer<typeof AddedEvent> & { at: string; replaces: z.infer<typeof Blob> | null };
+
+/** `sha256` is null for data. */
+const RecordedFile = z.object({ path: z.string(), size: z.int(), sha256: z.string().nullable() });
+export type RecordedFile = z.infer<typeof RecordedFile>;
+
+export function readAdditions(journal: Pick<JournalReader, 'events'>): Addition[] {
+  const additions = new Map<string, Addition>();
+  for (const { type, data, wall } of journal.events({ types: [RUNBOOKS_ADDED, RUNBOOKS_REMOVED] })) {
+    const from = z.string().parse(data['from']);
+    if (type === RUNBOOKS_REMOVED) additions.delete(from);
+    else {
+      const [added, former] = [AddedEvent.parse(data), additions.get(from)];
+      additions.set(from, { ...added, at: wall, replaces: former?.copy === added.copy ? former.files : null });
+    }
+  }
+  return [...additions.values()];
+}
+
+export function readRecordedFiles(
+  { blobs }: Pick<JournalReader, 'blobs'>,
+  { files }: Pick<Addition, 'files'>,
+): RecordedFile[] {
+  return z.array(RecordedFile).parse(JSON.parse(readBlobText(blobs, files.sha256) ?? '[]'));
+}
+
+export function addedFolder(dataDir: string): string {
+  return join(dataDir, 'added');
+}
+
+/** Where the runbooks are read from. It stays the same through every update, since open runs refer to it. */
+export function folderOf({ from, file, copy }: Pick<Addition, 'from' | 'file' | 'copy'>, dataDir: string): string {
+  if (copy !== null) return join(addedFolder(dataDir), copy);
+  return file === null ? from : dirname(from);
+}

@@ -1,0 +1,58 @@
+/** The copy of added runbooks in the data folder. Files are replaced one by one: what a run wrote beside them stays. */
+import { existsSync, mkdirSync, rmdirSync, rmSync } from 'node:fs';
+import { chmod, copyFile, mkdir, open, stat, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { syncFolder, renamePatiently } from '../../base/files/durable-file.ts';
+import { isFile } from '../../base/files/file-access.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import type { RecordedFile } from './added-state.ts';
+import type { Survey } from './survey.ts';
+
+/** Durable when it resolves. Times are kept, since they may say how old a backup is; and a script stays startable. */
+export async function stageFiles(from: string, { files, bytes }: Survey, staging: string): Promise<void> {
+  for (const { path } of files) {
+    const [source, target, content] = [join(from, path), join(staging, path), bytes.get(path)];
+    const { mode, atime, mtime } = await stat(source);
+    await mkdir(dirname(target), { recursive: true });
+    await (content === undefined ? copyFile(source, target) : writeFile(target, content));
+    await chmod(target, (mode & 0o755) | 0o600);
+    const handle = await open(target, 'r+');
+    try {
+      await handle.utimes(atime, mtime);
+      await handle.sync();
+    } finally {
+      await handle.close();
+    }
+  }
+  syncFolders(files, staging);
+}
+
+/** Can be repeated after a crash: it moves what is still staged. */
+export function moveFiles(staging: string, files: readonly RecordedFile[], folder: string): void {
+  // A file that is moved into a folder whose name is not durable yet would be lost with it.
+  for (const place of foldersOf(files, folder)) mkdirSync(place, { recursive: true });
+  syncFolders(files, folder);
+  for (const { path } of files)
+    if (existsSync(join(staging, path))) renamePatiently(join(staging, path), join(folder, path));
+  syncFolders(files, folder);
+}
+
+/** Durably: a file that came back after a power cut would break the signature. */
+export function removeFiles(files: readonly RecordedFile[], folder: string): void {
+  // After a crash, a folder of the new version may already stand in the place of a file, or a file in that of a folder.
+  for (const { path } of files) if (attempt(() => isFile(join(folder, path))) === true) rmSync(join(folder, path));
+  for (const place of foldersOf(files, folder)) attempt(() => rmdirSync(place)); // only those that are empty
+  syncFolders(files, folder);
+}
+
+function syncFolders(files: readonly RecordedFile[], folder: string): void {
+  for (const place of [...foldersOf(files, folder), dirname(folder)]) if (existsSync(place)) syncFolder(place);
+}
+
+/** Deepest first. */
+function foldersOf(files: readonly RecordedFile[], folder: string): string[] {
+  const all = files.flatMap(({ path }) =>
+    path.split('/').map((_, depth, parts) => join(folder, ...parts.slice(0, depth))),
+  );
+  return [...new Set(all)].sort((a, b) => b.length - a.length);
+}

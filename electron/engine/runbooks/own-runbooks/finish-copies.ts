@@ -1,0 +1,43 @@
+/**
+ * Brings staged files into the copy of added runbooks. The record decides: it names a staging folder when all of it is on the
+ * disk. So after a crash a named one is moved to its end, and any other is removed.
+ */
+import { randomBytes } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { namesInFolder } from '../../base/files/file-access.ts';
+import type { JournalReader } from '../../record/journal/journal.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { addedFolder, folderOf, readAdditions, readRecordedFiles } from './added-state.ts';
+import { moveFiles, removeFiles } from './copy-files.ts';
+
+type Source = Pick<JournalReader, 'events' | 'blobs'>;
+
+const STAGING = 'staging';
+
+export function newStagingName(): string {
+  return `${STAGING}-${randomBytes(6).toString('hex')}`;
+}
+
+/** Only for the holder of the data folder's lock. */
+export function finishCopy(journal: Source, dataDir: string, name: string): void {
+  const staging = join(addedFolder(dataDir), name);
+  const addition = readAdditions(journal).find((one) => one.staging === name);
+  if (addition !== undefined) {
+    const [files, folder] = [readRecordedFiles(journal, addition), folderOf(addition, dataDir)];
+    const former = addition.replaces === null ? [] : readRecordedFiles(journal, { files: addition.replaces });
+    const kept = new Set(files.map(({ path }) => path));
+    removeFiles(
+      former.filter(({ path }) => !kept.has(path)),
+      folder,
+    );
+    moveFiles(staging, files, folder);
+  }
+  rmSync(staging, { recursive: true, force: true });
+}
+
+/** Never throws: a copy that cannot be finished must not hold up a recovery. It is tried again the next time. */
+export function recoverCopies(journal: Source, dataDir: string): void {
+  for (const name of namesInFolder(addedFolder(dataDir)))
+    if (name.startsWith(STAGING)) attempt(() => finishCopy(journal, dataDir, name));
+}

@@ -1,0 +1,108 @@
+/** What adding a file or folder would do: its runbooks with what the linter says, and the files that come with them. */
+import { existsSync } from 'node:fs';
+import { basename, dirname, sep } from 'node:path';
+import type { AddPlan } from '../../../contract/added-runbooks.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import type { LintFinding } from '../../../contract/runbook.ts';
+import { decodeText } from '../../base/files/decode-text.ts';
+import { isFolder } from '../../base/files/file-access.ts';
+import { errorAt } from '../../base/files/lint-finding.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import { RUNBOOK_SUFFIX, type LibraryEntry } from '../format/library.ts';
+import { lintPaths } from '../format/lint.ts';
+import { sha256Of } from '../format/manifest.ts';
+import { entriesOfAddition, type AddedSources } from './added-entries.ts';
+import { folderOf, readAdditions, readRecordedFiles, type Addition } from './added-state.ts';
+import {
+  compareFiles,
+  formatSignedList,
+  idsOf,
+  readEntries,
+  relativePath,
+  surveyFiles,
+  type RunbookPlace,
+  type Survey,
+} from './survey.ts';
+
+const SHOWN_CHARACTERS = 200;
+
+export interface PlanSources extends AddedSources {
+  clock: Clock;
+  /** Everything in the library. */
+  available(): LibraryEntry[];
+}
+
+/** @throws EngineError `not-found` without a runbook, `refused` as `surveyFiles` does */
+export function planAddition(
+  from: string,
+  sources: PlanSources,
+): { plan: AddPlan; place: RunbookPlace; survey: Survey; former: Addition | undefined } {
+  const { journal, dataDir, clock } = sources;
+  const former = readAdditions(journal).find((one) => one.from === from);
+  const isOnlyCopy = former?.copy != null && !existsSync(from);
+  const place = isOnlyCopy ? { folder: folderOf(former, dataDir), file: former.file } : placeOf(from, dataDir);
+  const entries = readEntries(place);
+  const linted = lintPaths(place.file === null ? [place.folder] : entries.map(({ path }) => path), {
+    at: new Date(clock.now()),
+  }).files;
+  if (linted.length === 0)
+    throw new EngineError('not-found', `There is no runbook in ${from}.`, {
+      hint: `Choose a file whose name ends in ${RUNBOOK_SUFFIX}, or its folder.`,
+    });
+  const replaced = former === undefined ? [] : entriesOfAddition(former, sources).map(({ path }) => path);
+  const others = sources.available().filter(({ path, runbook }) => runbook !== null && !replaced.includes(path));
+  const runbooks = linted.map(({ path, findings }) => {
+    const entry = entries.find((one) => one.path === path);
+    const decoded = decodeText(entry?.bytes ?? new Uint8Array());
+    // What has no id may be any file, also one with a password in its first line.
+    const lines = decoded.ok && (entry?.id != null || path.endsWith('.md')) ? decoded.text.split('\n') : [];
+    const taken = entry === undefined ? [] : takenIds(entry, [...others, ...entries], lines);
+    return {
+      file: relativePath(place.folder, path),
+      title: entry?.runbook?.front.title ?? null,
+      findings: [...taken, ...findings].map((one) => ({
+        ...one,
+        text: (lines[one.line - 1] ?? '').slice(0, SHOWN_CHARACTERS),
+      })),
+    };
+  });
+  const survey = surveyFiles(place, entries);
+  const plan = {
+    from,
+    is_folder: place.file === null,
+    only_copy: isOnlyCopy,
+    runbooks,
+    errors: runbooks.flatMap(({ findings }) => findings).filter(({ severity }) => severity === 'error').length,
+    files: survey.files.map(({ path, size, sha256 }) => ({ path, size, data: sha256 === null })),
+    link_only: survey.linkOnly,
+    digest: sha256Of(Buffer.from(formatSignedList(survey.files))),
+    before:
+      former === undefined
+        ? null
+        : { linked: former.copy === null, changes: compareFiles(readRecordedFiles(journal, former), survey.files) },
+  };
+  return { plan, place, survey, former };
+}
+
+function placeOf(from: string, dataDir: string): RunbookPlace {
+  if (!isFolder(from)) return { folder: dirname(from), file: basename(from) };
+  if (`${dataDir}${sep}`.startsWith(from.endsWith(sep) ? from : `${from}${sep}`))
+    throw new EngineError('refused', `The folder ${from} holds the data folder of Blackstart.`, {
+      hint: 'Add the runbook file, or a folder that holds only runbooks and their files.',
+    });
+  return { folder: from, file: null };
+}
+
+function takenIds(entry: LibraryEntry, others: readonly LibraryEntry[], lines: readonly string[]): LintFinding[] {
+  return idsOf(entry).flatMap((id) => {
+    const owner = others.find((other) => other !== entry && idsOf(other).includes(id));
+    if (owner === undefined) return [];
+    const line =
+      Math.max(
+        0,
+        lines.findIndex((text) => text.startsWith('id:') && text.includes(id)),
+      ) + 1;
+    const fix = 'Give this runbook another id, or remove the other runbook first.';
+    return [errorAt({ line, column: 1 }, 'duplicate-id', `The id ${id} is already used by ${owner.path}.`, fix)];
+  });
+}

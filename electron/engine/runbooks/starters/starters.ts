@@ -1,0 +1,108 @@
+/** Ready recoveries: runbooks to copy. Their files end in `.starter`, so the library does not list them. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { basename, isAbsolute, join } from 'node:path';
+import type { BackupEngine } from '../../../contract/check.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import type { BackupProof } from '../../../contract/prove.ts';
+import { type Author, escapeTemplate } from '../authoring/runbook-text.ts';
+import { findInstallation } from '../../base/tool/installation.ts';
+
+const SUFFIX = '.starter';
+const ALIASES = new Map([
+  ['postgresql', 'postgres'],
+  ['mysql', 'mariadb'],
+  ['docker-compose', 'compose'],
+]);
+
+export interface Starter {
+  name: string;
+  title: string;
+  tried: string;
+  untried: string;
+}
+
+export interface StarterText extends Starter {
+  id: string;
+  /** A whole runbook that needs no other file. */
+  text: string;
+}
+
+const startersFolder = (): string => join(findInstallation().runbooks, 'starters');
+const readText = (file: string): string => readFileSync(join(startersFolder(), file), 'utf8').replaceAll('\r\n', '\n');
+
+function starterNames(): string[] {
+  return readdirSync(startersFolder())
+    .filter((file) => file.endsWith(SUFFIX))
+    .map((file) => basename(file, SUFFIX))
+    .sort();
+}
+
+export function listStarters(): Starter[] {
+  return starterNames()
+    .map(readStarter)
+    .map(({ name, title, tried, untried }) => ({ name, title, tried, untried }));
+}
+
+/** @throws EngineError `not-found` */
+export function readStarter(typed: string): StarterText {
+  const name = ALIASES.get(typed.toLowerCase()) ?? typed.toLowerCase();
+  if (!starterNames().includes(name))
+    throw new EngineError('not-found', `There is no ready-made runbook "${typed}".`, {
+      hint: `Choose one of ${starterNames().join(', ')}.`,
+    });
+  const text = readText(`${name}${SUFFIX}`).replace(/^```yaml include\nfile: (.+)\n```\n/gmu, (_block, file: string) =>
+    readText(file),
+  );
+  const find = (pattern: RegExp): string => pattern.exec(text)?.[1]?.replaceAll('\n', ' ') ?? '';
+  return {
+    name,
+    id: find(/^id: (.+)/mu),
+    title: find(/^title: (.+)/mu),
+    tried: find(/\*\*Tried:\*\* (.+?)\n\n/su),
+    untried: find(/\*\*Untried:\*\* (.+?)\n\n/su),
+    text,
+  };
+}
+
+/** The text as this person's own. @param backups an absolute pattern that finds their backups */
+export function personaliseStarter({ text }: StarterText, { owner, now }: Author, backups: string | null): string {
+  const own = text
+    .replace(/^owner: .*/mu, () => `owner: ${JSON.stringify(owner)}`)
+    .replace(/^reviewed: .*/mu, `reviewed: ${now.toISOString().slice(0, 10)}`);
+  if (backups === null) return own;
+  const placed = own.replace(/(?<=^ {2}backup: .*glob: )'[^']*'/mu, () => JSON.stringify(escapeTemplate(backups)));
+  return /\.sql(?:\.gz|\*)?$/u.test(backups)
+    ? placed.replace('engine: postgres-custom', 'engine: postgres-plain')
+    : placed;
+}
+
+/** Applications come first. Each is offered only for a kind of backup that its recovery deals with. */
+const SIGNS: readonly { name: string; engines: readonly BackupEngine[]; tables: readonly RegExp[] }[] = [
+  { name: 'wordpress', engines: ['mysqldump'], tables: [/postmeta$/u, /term_taxonomy$/u] },
+  { name: 'wordpress', engines: ['tar'], tables: [/\bwp-content\b/u] },
+  { name: 'nextcloud', engines: ['mysqldump'], tables: [/filecache$/u, /appconfig$/u] },
+  { name: 'n8n', engines: ['sqlite', 'tar'], tables: [/workflow_entity$/u, /credentials_entity$/u] },
+  { name: 'n8n', engines: ['tar'], tables: [/\.n8n\b/u] },
+  { name: 'vaultwarden', engines: ['sqlite', 'tar'], tables: [/\bciphers$/u, /\busers_organizations$/u] },
+  { name: 'gitlab', engines: ['tar'], tables: [/^db\/?$/u, /^repositories(?:\/|$)/u] },
+  { name: 'compose', engines: ['tar'], tables: [/\bvolume-backups\b/u] },
+  { name: 'mariadb', engines: ['mysqldump'], tables: [] },
+  { name: 'postgres', engines: ['postgres-custom', 'postgres-plain'], tables: [] },
+];
+
+/** @param backup `tableNames` of an archive are its folders */
+export function starterFor(backup: { engine: BackupEngine | null; tableNames: readonly string[] }): Starter | null {
+  const found = SIGNS.find(
+    ({ engines, tables }) =>
+      engines.some((engine) => engine === backup.engine) &&
+      tables.every((table) => backup.tableNames.some((name) => table.test(name))),
+  );
+  return listStarters().find(({ name }) => name === found?.name) ?? null;
+}
+
+/** Whether the parameter `backup` of the offered recovery can take this backup as it is. */
+export function takesBackup({ name }: Starter, { engine, layers, pattern }: BackupProof['backup']): boolean {
+  if (!isAbsolute(pattern) || engine === 'sqlite') return false;
+  if (engine === 'tar') return name !== 'wordpress' && ['', 'gzip', 'zstd', 'xz', 'bzip2'].includes(layers.join());
+  return layers.length === 0 || (engine !== 'postgres-custom' && layers.join() === 'gzip');
+}

@@ -1,0 +1,98 @@
+import { hash } from 'node:crypto';
+import { describe, expect, it } from 'vitest';
+import { openWrappedKey } from '../../../../electron/engine/record/journal/wrap-device-key.ts';
+import {
+  passphraseSpellings,
+  normalizeSecret,
+  normalizePassphrase,
+} from '../../../../electron/engine/base/files/typed-secret.ts';
+import { openWithPassphrase } from '../../../../electron/engine/base/secrets/seal.ts';
+
+const TYPED = 'grüner Hafen, 3 Möwen';
+/** As editors and shells save it. */
+const SAVED: [string, Buffer][] = [
+  ['by an editor, with a final newline', Buffer.from(`${TYPED}\n`)],
+  ['by Notepad, in UTF-8', Buffer.from(`\ufeff${TYPED}\r\n`)],
+  ['by PowerShell, in UTF-16', Buffer.from(`\ufeff${TYPED}\r\n`, 'utf16le')],
+  ['in UTF-16, the other way round', Buffer.from(`\ufeff${TYPED}`, 'utf16le').swap16()],
+];
+
+describe('a passphrase out of a file', () => {
+  it.each(SAVED)('is what a person types: %s', (_way, bytes) => {
+    expect(normalizePassphrase(bytes, 'The passphrase').toString()).toBe(TYPED);
+    expect(passphraseSpellings(bytes, 'NFKC')[0]?.toString()).toBe(TYPED);
+    expect(passphraseSpellings(bytes, null).some((one) => one.equals(bytes))).toBe(true); // as it may have been sealed before
+    expect(Buffer.from(normalizeSecret(bytes)).toString()).toBe(TYPED);
+  });
+
+  it('opens whichever way its letters are made up, and out of an old Windows file', () => {
+    const forms = passphraseSpellings(Buffer.from(TYPED.normalize('NFD')), null).map((one) => one.toString());
+    expect(forms).toContain(TYPED.normalize('NFC'));
+    expect(passphraseSpellings(Buffer.from(TYPED, 'latin1'), 'NFKC')[0]?.toString()).toBe(TYPED);
+    expect(passphraseSpellings(Buffer.from('plain'), null)).toHaveLength(1);
+  });
+
+  it('is refused where nobody could type it again', () => {
+    expect(() => normalizePassphrase(Buffer.from(TYPED, 'latin1'), 'The new passphrase')).toThrow(
+      'The new passphrase cannot be typed again as it is saved. The file is saved as Windows-1252',
+    );
+    const saved = [
+      Buffer.from([1, 0, 200, 7, 0, 0]),
+      ...['one\ntwo\n', '\u001b[32mgreen', 'a zero\0'].map((text) => Buffer.from(text)),
+    ];
+    for (const bytes of saved)
+      expect(() => normalizePassphrase(bytes, 'The new passphrase')).toThrow('cannot be typed again');
+  });
+
+  it('has no blanks at its end, which nobody sees', () => {
+    for (const end of ['\n\n', '\r\n   \r\n', ' \n']) {
+      const saved = Buffer.from(`${TYPED}${end}`);
+      expect(normalizePassphrase(saved, 'The new passphrase').toString()).toBe(TYPED);
+      expect(passphraseSpellings(saved, 'NFC').map(String)).toContain(TYPED);
+    }
+  });
+});
+
+/** Sealed by version 0.1.0 out of files of Windows, marks and line ends included. */
+describe('what was sealed with the bytes of a file', () => {
+  const seed = Buffer.alloc(32, 7);
+
+  it('opens with the same file: a person’s key', async () => {
+    const sealed = {
+      kdf: 'scrypt-17-8-1' as const,
+      salt: 'aUqsIsrcLOTI09UjeYDWWg',
+      nonce: 'r3d4GTn9L09a7u7Q',
+      sealed: 'Kn7FZNnPmwCvgE5mTaPZwK67cCSJsyL5v1HWtiE1-J5J9kNWFF6pRguN0QBO6kH0',
+    };
+    expect(await openWithPassphrase(sealed, Buffer.from('\ufeffcorrect horse\r\n'), 'kim')).toEqual(seed);
+    expect(await openWithPassphrase(sealed, Buffer.from('another horse'), 'kim')).toBeNull();
+  });
+
+  it('opens with the same file: the key of a laptop', async () => {
+    const vkey = 'device/old+00218775+AepKbGPinFIKvvVQexMuxfmVR3auvr57kkIe6mkURtIs';
+    const wrap = {
+      by: 'passphrase' as const,
+      kdf: 'scrypt-17-8-1' as const,
+      salt: 'pLO7skgODPtsid2z0I8z2Q',
+      nonce: 'DyLDciwBKKeEaOx0',
+      sealed: 'GAqQ_Imqtrnh-7HeKiWf6tCaccXtsekz4pcypRviLw3cvcdp3pccrSVOwwSTAmAA',
+    };
+    expect(
+      await openWrappedKey(
+        { id: 'a', vkey, wraps: [wrap] },
+        { passphrase: Buffer.from('\ufeffcorrect horse\r\n', 'utf16le') },
+      ),
+    ).toMatchObject({ kind: 'open', by: 'passphrase' });
+  });
+});
+
+it('a key of random bytes stays as it is, whatever its bytes look like', () => {
+  // The same bytes every time: behind a byte-order mark, a few keys in a million are a Chinese text.
+  const bytesOf = (seed: number): Buffer => hash('sha256', String(seed), 'buffer');
+  const keys = [
+    Buffer.from('fffe3934fb9e5a68ec21932a0c348544a55fc87dc29a029ae17a3c342d29ee3d', 'hex'),
+    ...Array.from({ length: 5_000 }, (_, seed) => bytesOf(seed)),
+    ...Array.from({ length: 500 }, (_, seed) => Buffer.concat([Buffer.from([0xff, 0xfe]), bytesOf(seed).subarray(2)])),
+  ].filter((key) => key.at(-1) !== 0x0a);
+  expect(keys.filter((key) => !key.equals(normalizeSecret(key)))).toEqual([]);
+});

@@ -1,0 +1,208 @@
+/** What people write into YAML and YAML reads as something else: each is told with its line and what to write. */
+import { describe, expect, it } from 'vitest';
+import { z } from 'zod';
+import { BLOCKS, Contacts } from '../../../../electron/contract/runbook.ts';
+import { FrontMatter } from '../../../../electron/contract/front-matter.ts';
+import { Day, Duration, Id, Name, Period, Size, Timestamp } from '../../../../electron/contract/scalars.ts';
+import { HotWash } from '../../../../electron/contract/after-action.ts';
+import { exampleForField } from '../../../../electron/engine/base/files/example-value.ts';
+import { parseYamlOrThrow, checkYaml } from '../../../../electron/engine/base/files/read-yaml.ts';
+import { parseBlock } from '../../../../electron/engine/base/files/yaml-block.ts';
+import { Answers } from '../../../../electron/engine/recovery/run/manager/answers.ts';
+
+const Sample = z.strictObject({
+  text: z.string().optional(),
+  list: z.array(z.string()).optional(),
+  flag: z.boolean().optional(),
+  count: z.int().optional(),
+  inner: z.strictObject({ name: z.string() }).optional(),
+});
+
+function faultIn(text: string): string {
+  const read = checkYaml(Sample, text);
+  if (read.ok) return `taken as ${JSON.stringify(read.value)}`;
+  const [first] = read.faults;
+  return `${first?.line ?? 0}: ${first?.message ?? ''} ${first?.fix ?? ''}`;
+}
+
+describe('a text that YAML reads otherwise', () => {
+  it.each([
+    ['text: Gate #12 was shut\n', '1: "#12 was shut" is read as a comment', "'Gate #12 was shut'"],
+    ['count: 1\ntext: #ops\n', '2: "#ops" is read as a comment', "'#ops'"],
+    ['list: [a, Room #3]\ncount: 1\n', '1: "#3]" is read as a comment', 'in quotes'],
+    ['count: 1\ntext: +49711257\n', '2: text must be text, and +49711257 is read as a number', '"+49711257"'],
+    ['text: 1.10\n', '1: text must be text, and 1.10', '"1.10"'],
+    ['text: 0711257\n', '0711257 is read', '"0711257"'],
+    ['flag: yes\n', '1: flag must be true or false', 'Write true.'],
+    ['flag: Off\n', '1: flag must be true or false', 'Write false.'],
+    ['text: Note: it is late\n', '1: The text contains ": "', "text: 'Note: it is late'"],
+    ['list:\n  - Ann: she knows\n', '2: list.0 must be text; the ": " in it', '"Ann: she knows"'],
+    ['inner:\n\tname: a\n', '2: This line is indented with a tab', 'spaces'],
+    ['count: 1\ncount: 2\n', '2: The field count is here twice', 'one of the two'],
+    ['text: @ann\n', '1: A text cannot begin with @', "text: '@ann'"],
+    ['count: 1\ntext: "late\nflag: true\n', '2: A closing quote is missing', 'Add it'],
+    ['count: many\n', '1: count must be a number', 'count: 1'],
+    ['inner: Ann\n', '1: inner must be made of fields', 'inner: { name: Ann Smith }'],
+    ['list: a\n', '1: list must be a list', 'list: [a]'],
+    ['text:\ncount: 1\n', '1: text has no value', 'text: some text, or remove the line'],
+    ['txt: a\n', '1: txt is not a field', 'Did you mean text?'],
+    ['colour: a\n', '1: colour is not a field', 'Possible fields: text, list, flag, count, inner.'],
+    ['count: 1\ntext:late\n', '2: After "text:" a space is missing', 'text: late'],
+    ['count: 1\ntext = late\nflag: true\n', '2: A field has a colon', 'text: late'],
+    ['count: 1\ninner\n  name: Ann\n', '2: After "inner" a colon is missing', 'inner:'],
+    ['text: late\nand dark\n', '2: This line is not a field', 'two more spaces'],
+    ['text: late\n  count: 1\n', '2: This line is not indented like the other fields', 'same number of spaces'],
+    ['inner:\n  name: Ann\n count: 1\n', '3: This line is not indented like the other fields', 'same number of spaces'],
+    ['inner:\nname: Ann\n', '2: name is not a field here, and inner above it has no value', 'two more spaces'],
+    ["text: 'Ann's turn'\n", '1: The text ends at its second quote', "text: 'Ann''s turn'"],
+    ['text: "Ann" Smith\n', '1: The text ends at its second quote', `text: '"Ann" Smith'`],
+    ['text: - late\n', '1: A text cannot begin with -', "text: '- late'"],
+    ['text: * late\n', '1: A text cannot begin with *', "text: '* late'"],
+    ['text: *late* again\n', '1: The alias *late* is not allowed', 'in quotes'],
+    ['text: !late\n', '1: !late is read as a YAML tag', 'in quotes'],
+    ['text: "C:\\data"\n', '1: In double quotes, a backslash', "'C:\\data'"],
+    ['text: "C:\\temp"\n', '1: In double quotes, a backslash', "'C:\\temp'"],
+    ['list: [a, {{b}}]\n', '1: A {{name}} must be in quotes', "'{{b}}'"],
+    ['inner: { name: Ann, Kim }\n', '1: The comma ends the text of name', "name: 'Ann, Kim'"],
+    ['inner: {name:Ann}\n', '1: After "name:" a space is missing', 'name: Ann'],
+    ['text: [late, dark]\n', '1: text must be text, not a list', 'text: late; dark'],
+    ['count: 1,200 rows\n', '1: count must be a number', 'count: 1200'],
+    ['Text: a\n', '1: Text is not a field', 'Did you mean text?'],
+    ['late\n', '1: This YAML must be made of fields', 'text: some text'],
+  ])('is told with its line and what to write: %j', (text, says, fix) => {
+    expect(faultIn(text)).toContain(says);
+    expect(faultIn(text)).toContain(fix);
+  });
+
+  it.each([
+    ['text: a word # a comment\n', 'a word'],
+    ['text: restore #later\n', 'restore'],
+    ['text: |\n  Gate #12\n', 'Gate #12\n'],
+    ['text: "Gate #12"\n', 'Gate #12'],
+    ['text:\u00a0Gate 12\n', 'Gate 12'],
+    ['\u00a0text: a\n', 'a'],
+    ['text: Wieder\u00adherstellung der Daten\n', 'Wiederherstellung der Daten'],
+    ['text: 10:30\n', '10:30'],
+    ['text: 2026-04-25\n', '2026-04-25'],
+    ['text: yes\n', 'yes'],
+    ['text: !!str 12\n', '12'],
+    ['```yaml\ntext: a\n```\n', 'a'],
+    ['text: Ann 👩‍💻\n', 'Ann 👩‍💻'],
+  ])('is taken where nothing is lost: %j', (text, value) => {
+    expect(parseYamlOrThrow(Sample, text, 'a.yaml')).toEqual({ text: value });
+  });
+
+  it('names file, line and column', () => {
+    expect(() => parseYamlOrThrow(Sample, 'text: a\ncount: b\nflag: c\n', 'a.yaml')).toThrow(
+      expect.objectContaining({
+        code: 'refused',
+        message: expect.stringContaining('(and 1 more)'),
+        at: { file: 'a.yaml', line: 2, column: 8 },
+      }),
+    );
+    expect(parseYamlOrThrow(Sample, '', null)).toEqual({});
+  });
+});
+
+describe('a value that its field does not take', () => {
+  const Fields = z.strictObject({
+    within: Duration.optional(),
+    keeps: Period.optional(),
+    size: Size.optional(),
+    day: Day.optional(),
+    at: Timestamp.optional(),
+    id: Id.optional(),
+    name: Name.optional(),
+    kind: z.enum(['run', 'manual', 'notify', 'postgres-custom']).optional(),
+  });
+
+  it.each([
+    ['within: 90 min', 'within: 90m'],
+    ['within: 1h30', 'within: 1h30m'],
+    ['within: 1.5 hours', 'within: 1h30m'],
+    ['within: 90', 'within: 90s or 90m or 90h'],
+    ['kind: notification', 'Did you mean notify?'],
+    ['kind: PostgreSQL', 'Did you mean postgres-custom?'],
+    ['keeps: 3 months', 'keeps: 3mo'],
+    ['size: 200 mb', 'size: 200MB'],
+    ['day: 25.4.2026', 'day: 2026-04-25'],
+    ['day: 20260425', 'day: 2026-04-25'],
+    ['day: 04/05/2026', 'day: 2026-05-04 or 2026-04-05'],
+    ['at: 2026-04-25 14:30 UTC', "at: '2026-04-25T14:30:00Z'"],
+    ['id: Wiki Restore', 'id: wiki-restore'],
+    ['name: last-dump', 'name: last_dump'],
+    ['kind: command', 'Did you mean run?'],
+  ])('is shown as it was meant: %s', (text, meant) => {
+    const read = checkYaml(Fields, text);
+    expect(read.ok ? null : read.faults[0]?.fix).toBe(meant.endsWith('?') ? meant : `Write it like this: ${meant}`);
+    const [field = ''] = meant.split(' or ');
+    expect(meant.endsWith('?') || checkYaml(Fields, field).ok).toBe(true);
+  });
+
+  it('keeps no letter that only looks like a Latin one', () => {
+    const read = checkYaml(Fields, 'id: w\u0456ki');
+    expect(read.ok ? null : read.faults[0]?.fix).toBe('Type it again in ASCII letters.');
+  });
+});
+
+describe('what a word processor makes of a command', () => {
+  const rules = (text: string): [string, string, string][] =>
+    parseBlock(text, { contentLine: 1, indent: 0 }).findings.map(({ rule, severity, fix }) => [rule, severity, fix]);
+
+  it.each([
+    ['run: [ls, “a b”]', 'warning', '"a b"'],
+    ['run: [ls, ‘a’]', 'warning', "'a'"],
+    ["run: [ls, 'a\u00a0b']", 'warning', 'a b'],
+    ['run: [ls, –all]', 'error', '--all'],
+    ['run: [ls, —all]', 'error', '--all'],
+    ['run: [ls, –l]', 'error', '-l'],
+    ["run: [bash, -c, 'ls –l /srv']", 'error', 'ls -l /srv'],
+    ['verify: [{ stdout: { contains: “12” } }]', 'warning', '"12"'],
+    ['path: /srv/a\u202fb', 'warning', '/srv/a b'],
+  ])('is told: %s', (text, severity, meant) => {
+    expect(rules(text)).toEqual([['word-character', severity, `Type it again: ${meant}`]]);
+  });
+
+  it.each([
+    'confirm: “Yes” – she said so',
+    'title: Ann’s turn',
+    "run: [notify, 'Ann’s turn – at last']",
+    "verify: [{ stderr: { contains: 'cannot open ‘x’' } }]",
+  ])('is right in a sentence, and as programs print it: %s', (text) => {
+    expect(rules(text)).toEqual([]);
+  });
+});
+
+describe('the example of a field', () => {
+  /** Every field that a schema of JSON names, with its path. */
+  function* pathsOf(schema: unknown, path: readonly (string | number)[]): Generator<(string | number)[]> {
+    if (typeof schema !== 'object' || schema === null || path.length > 4) return;
+    const { properties, items, anyOf, oneOf } = Object.fromEntries(Object.entries(schema));
+    for (const [name, value] of Object.entries(properties ?? {})) {
+      yield [...path, name];
+      yield* pathsOf(value, [...path, name]);
+    }
+    if (items !== undefined) yield* pathsOf(items, [...path, 0]);
+    for (const one of [anyOf, oneOf].flat()) yield* pathsOf(one, path);
+  }
+
+  it('is taken by the schema that asked for it', () => {
+    const refused = Object.entries({
+      ...BLOCKS,
+      front: FrontMatter,
+      contacts: Contacts,
+      answers: Answers,
+      wash: HotWash,
+    }).flatMap(([name, schema]) =>
+      [...pathsOf(z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }), [])].flatMap((path) => {
+        const example = exampleForField(schema, path, undefined);
+        if (example === null) return [];
+        const read = parseBlock(example, { contentLine: 1, indent: 0 });
+        return read.findings.some(({ severity }) => severity === 'error')
+          ? [`${name}.${path.join('.')}: ${example}`]
+          : [];
+      }),
+    );
+    expect(refused).toEqual([]);
+  });
+});

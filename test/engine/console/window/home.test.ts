@@ -1,0 +1,88 @@
+/** Home and the switch for the examples, over one own runbook beside the shipped ones. */
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import type { MethodName, MethodParams } from '../../../../electron/contract/methods.ts';
+import type { Mode } from '../../../../electron/contract/vocabulary.ts';
+import { openConsoleEngine, type ConsoleEngine } from '../../../../electron/engine/console/window/page-engine.ts';
+import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
+import { findInstallation } from '../../../../electron/engine/base/tool/installation.ts';
+import { callEngine } from '../../../support/call-engine.ts';
+import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../../../support/command-folder.ts';
+
+let here: CommandFolder;
+let engine: ConsoleEngine;
+beforeEach(() => {
+  here = commandFolder();
+  here.write('wiki.runbook.md', wikiRunbook(`## Restore\n${wikiStep('look', 'kind: manual\nconfirm: It is back.')}`));
+  const { node, launcher, runbooks } = findInstallation();
+  engine = openConsoleEngine({
+    dataDir: here.data,
+    clock: systemClock(),
+    nodePath: node,
+    launcher,
+    env: {},
+    runbookDirs: [runbooks, here.folder],
+  });
+});
+afterEach(async () => {
+  await engine.close();
+  here.remove();
+});
+
+const call = <M extends MethodName>(method: M, params: MethodParams<M>) => callEngine(engine, method, params);
+
+async function placesWithExamples(): Promise<string[]> {
+  const { examples, ...home } = await call('home.view', {});
+  const places = {
+    home: [home, examples.systems],
+    drills: await call('drill.calendar', {}),
+    items: await call('finding.plan', {}),
+    contacts: await call('contacts.view', {}),
+    kit: await call('kit.view', {}),
+    outage: await call('outage.view', {}),
+    choosers: (await call('runbook.list', {})).runbooks.filter(({ hidden }) => hidden !== true),
+    'outage show': (await here.run('outage', 'show', '--json')).stdout,
+    'drill due': (await here.run('drill', 'due')).stdout,
+    'finding list': (await here.run('finding', 'list', '--json')).stdout,
+    'kit status': (await here.run('kit', 'status', '--json')).stdout,
+    'runbook list': (await here.run('runbook', 'list')).stdout,
+  };
+  return Object.entries(places).flatMap(([place, said]) =>
+    /akko|ampora|kravn|kredete|veza|first-drill/iu.test(JSON.stringify(said)) ? [place] : [],
+  );
+}
+
+it('counts the examples until the one switch is set, from either side', async () => {
+  expect(await placesWithExamples()).toHaveLength(12);
+  await here.run('examples', 'hide');
+  expect(await placesWithExamples()).toEqual(['runbook list']);
+  const { run } = await call('run.start', { id: 'first-drill', mode: 'tabletop', params: {} });
+  expect((await call('home.view', {})).open_runs.map(({ id }) => id)).toEqual([run]);
+  await call('examples.set', { hidden: false });
+  expect((await here.run('examples', 'status', '--json')).json()).toEqual({ hidden: false });
+});
+
+it('tells own systems from examples, and open action items from gaps that runbooks name', async () => {
+  await call('finding.raise', { runbook: 'wiki-restore', title: 'The key came late', severity: 'low', by: 'Kim Lee' });
+  const { systems, findings } = await call('home.view', {});
+  expect(systems.map(({ system }) => system)).toEqual(['wiki']);
+  expect(findings.filter(({ due }) => due === null).map(({ title }) => title)).toEqual(['The key came late']);
+});
+
+it('hears of a person who is enrolled', async () => {
+  const events: string[] = [];
+  engine.subscribe(({ event }) => events.push(event));
+  await call('people.enroll', { name: 'Kim Lee', roles: ['operator'], passphrase: 'four words of a kind' });
+  expect(events).toContain('home.changed');
+});
+
+it('keeps the measured recovery when a tabletop follows', async () => {
+  const recover = async (mode: Mode): Promise<string> => {
+    const { run } = await call('run.start', { id: 'wiki-restore', mode, params: {} });
+    await call('run.command', { run, command: { do: mode === 'tabletop' ? 'start' : 'confirm', step: 'look' } });
+    await expect.poll(async () => (await call('run.view', { run })).state).toBe('succeeded');
+    return run;
+  };
+  const measured = await recover('rehearsal');
+  await recover('tabletop');
+  expect((await call('home.view', {})).systems[0]?.last_drill?.run).toBe(measured);
+});

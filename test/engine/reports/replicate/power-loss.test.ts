@@ -1,0 +1,91 @@
+/** The laptop loses its power while it copies its record; the bucket keeps what it had been sent. */
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { blobReferencesIn } from '../../../../electron/engine/record/journal/blob-references.ts';
+import { parseEntry } from '../../../../electron/engine/record/journal/event.ts';
+import { blobKey } from '../../../../electron/engine/reports/replicate/layout.ts';
+import { diskFolder } from '../../../support/record/disk-folder.ts';
+import { afterRestart, traceKeeper, type Image, type PowerCuts } from '../../../support/record/power-cuts.ts';
+import { hasStrace } from '../../../support/record/syscall-trace.ts';
+import { startS3StandIn, type S3StandIn } from '../../../support/s3-stand-in.ts';
+
+const TO = 's3://records/laptops';
+const LOCK = { mode: 'COMPLIANCE', until: '2999-01-01T00:00:00Z' };
+
+interface StoredObject {
+  key: string;
+  body: Buffer;
+}
+
+/** In the order in which they came. */
+function objectsAtCut({ said }: Image): StoredObject[] {
+  return said
+    .map((line) => line.split(' '))
+    .flatMap(([word, key, body = '']) =>
+      word === 'request' && key !== undefined ? [{ key, body: Buffer.from(body, 'base64') }] : [],
+    );
+}
+
+/** What somebody who has only the bucket would miss: entries that a checkpoint signs, outputs that an entry names. */
+function findMissing(objects: readonly StoredObject[]): string[] {
+  const entries = objects
+    .filter(({ key }) => key.includes('/journal/'))
+    .flatMap(({ body }) => body.toString().trimEnd().split('\n'))
+    .flatMap((line) => parseEntry(Buffer.from(line)) ?? []);
+  const signed = Math.max(0, ...objects.map(({ key }) => Number(/\/checkpoints\/(\d+)/u.exec(key)?.[1] ?? 0)));
+  return [
+    ...(signed > entries.length ? ['entries'] : []),
+    ...entries
+      .flatMap(({ data }) => [...blobReferencesIn(data)])
+      .filter(({ sha256 }) => !objects.some(({ key }) => key.endsWith(blobKey(sha256))))
+      .map(() => 'an output'),
+  ];
+}
+
+describe.skipIf(!hasStrace)('a copy in a bucket after a power cut', { timeout: 1_200_000 }, () => {
+  let root: string;
+  let cuts: PowerCuts;
+  let store: S3StandIn;
+  beforeAll(async () => {
+    root = diskFolder('blackstart-power-');
+    const outputs = ['first', 'second'].map((name) => join(root, name));
+    for (const file of outputs) writeFileSync(file, `output of ${file}\n`.repeat(50));
+    cuts = traceKeeper(root, 'bucket', [TO, ...outputs]);
+    store = await startS3StandIn();
+  });
+  afterAll(async () => {
+    await store.stop();
+    rmSync(root, { recursive: true });
+  });
+
+  const isCompleted = (image: Image): Promise<void> =>
+    afterRestart(image, async ({ record }) => {
+      const objects = objectsAtCut(image);
+      expect(findMissing(objects)).toEqual([]);
+      store.versions = objects.map((object, at) => ({ ...object, id: `v${at + 1}`, at, lock: LOCK, marker: false }));
+      const done = record.replications().filter(({ state }) => state === 'done').length;
+      expect([image.acknowledged, image.acknowledged + 1], 'an acknowledged copy is lost').toContain(done);
+      const { problems } = await record.replicate({ to: TO, endpoint: store.endpoint });
+      expect(problems, 'the copy is damaged').toEqual([]);
+      expect(findMissing(store.versions)).toEqual([]);
+    });
+
+  it('is of use as it lies, and the next copy completes it: between any two requests, and at any instant', async () => {
+    expect(await cuts.findLoss(4, isCompleted)).toBeNull();
+  });
+
+  it('control: is ahead of a laptop that does not sync, and lacks an output that was not synced', async () => {
+    expect(await cuts.findLossWithoutSyncs(/^data\/(?:journal|checkpoints)/u, isCompleted)).toMatch(
+      /the record here was (?:rolled back|rewritten)/u,
+    );
+    expect(await cuts.findLossWithoutSyncs(/^data\/blobs/u, isCompleted)).toMatch(/the copy is damaged/u);
+  });
+
+  it('control: lacks something when an object comes before those that it needs', async () => {
+    const loss = await cuts.findLoss(0, async (image) => {
+      expect(findMissing(objectsAtCut(image).toReversed().slice(0, 1)), 'the bucket lacks something').toEqual([]);
+    });
+    expect(loss).toMatch(/the bucket lacks something/u);
+  });
+});

@@ -1,0 +1,70 @@
+import { execFileSync } from 'node:child_process';
+import { afterAll, expect, test } from 'vitest';
+import type { BackupProof } from '../../../../electron/contract/prove.ts';
+import { openJournal } from '../../../../electron/engine/record/journal/open-journal.ts';
+import { signProofPage } from '../../../../electron/engine/reports/signed-pages/proof-page.ts';
+import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
+import { signPage } from '../../../../electron/engine/reports/run-report/signed-page.ts';
+import { commandFolder } from '../../../support/command-folder.ts';
+import { SHOP_PROOF } from './shop-proof.ts';
+
+const [here, auditor] = [commandFolder(), commandFolder()];
+const journal = openJournal({ dataDir: here.data, clock: systemClock() });
+const pageOf = (changed: Partial<BackupProof> = {}): string =>
+  signProofPage({ journal, library: { runbooks: () => [] } }, { ...SHOP_PROOF, ...changed });
+const verify = async (page: string) => here.run('report', 'verify', here.write('page.html', page));
+afterAll(() => {
+  journal.close();
+  here.remove();
+  auditor.remove();
+});
+
+test('the page says what was restored and who chose it, and verifies', async () => {
+  const page = pageOf();
+  for (const text of ['3 min 40 s', '1,342', '2 min before the backup', 'from 42 copies', 'copper &#x3C;b>meadow'])
+    expect(page).toContain(text);
+  expect((await verify(page)).stdout).toContain('The page is valid: "The shop backup can be restored"');
+});
+
+test('a page in words that this version never writes verifies', async () => {
+  const page = signPage(journal, 'Older', '<meta name="blackstart-page" content="1">Other words\n');
+  expect((await verify(page)).status).toBe(0);
+});
+
+test.each<[string, (page: string) => string]>([
+  ['a changed number', (page) => page.replace('1,342', '1,343')],
+  ['text after the signature', (page) => `${page}<p>Approved</p>`],
+  ['no signature', (page) => page.slice(0, page.lastIndexOf('<!--'))],
+  ['a damaged signature', (page) => page.replace(/.{8}(.{12} -->\n)$/u, 'AAAAAAAA$1')],
+])('a page with %s is refused', async (_, change) => {
+  expect((await verify(change(pageOf()))).status).toBe(1);
+});
+
+test('another laptop needs the key', async () => {
+  const file = auditor.write('page.html', pageOf());
+  expect((await auditor.run('report', 'verify', file)).stdout).toMatch(/NOT verified.*--trust/su);
+  expect((await auditor.run('report', 'verify', file, '--trust', journal.device.vkey)).status).toBe(0);
+});
+
+test.each<[Partial<BackupProof>, string]>([
+  [{ outcome: 'fail' }, 'failed its test'],
+  [{ outcome: 'unknown' }, 'is not proven'],
+  [{ level: 'intact' }, 'is not proven'],
+])('%o is no success', (changed, words) => {
+  expect(pageOf(changed)).toContain(`<h1>The shop backup ${words}</h1>`);
+});
+
+test('a failed check is never among those that are left out', () => {
+  const checks = Array.from({ length: 30 }, (_, index) => ({ title: `Check ${index}`, ok: index < 29, found: '0' }));
+  expect(pageOf({ checks })).toContain('Check 29');
+});
+
+test('prove writes the page, and never over a backup', async () => {
+  auditor.write('note.txt', 'hello');
+  execFileSync('tar', ['-czf', 'site.tgz', 'note.txt'], { cwd: auditor.folder });
+  expect((await auditor.run('prove', '--page', 'site.tgz', 'site.tgz')).stderr).toContain('ends in .html');
+  const [, written = ''] = /Signed page: (.*)/u.exec((await auditor.run('prove', 'site.tgz')).stdout) ?? [];
+  await auditor.run('report', 'proof', 'last', '-o', 'again.html');
+  for (const file of [written, 'again.html'])
+    expect((await auditor.run('report', 'verify', file)).stdout).toContain('valid: "The site backup can be restored"');
+});
