@@ -1,4 +1,4 @@
-# The product's package. electron/setup/make-package.mjs adds what depends on the machine: runtime, flavour, staged folder.
+# The product's package. scripts/make-package.mjs adds what depends on the machine: runtime, flavour, staged folder.
 appId: app.blackstart.console
 productName: Blackstart
 copyright: Copyright © The Blackstart authors
@@ -32,7 +32,7 @@ linux:
   icon: icon.png
   maintainer: The Blackstart authors
   synopsis: The offline recovery console
-  # The .deb is made by electron/setup/linux-package.ts.
+  # The .deb is made by scripts/linux-package.ts.
   target:
     - dir
     - rpm

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { testFiles } from '../electron/setup/test-files.mjs';
+import { testFiles } from '../scripts/test-files.mjs';
 import { bundledPrograms } from './support/bundled-programs.ts';
 
 /** For the workers: in large pages scrypt, which guards every passphrase in these tests, takes half the time. */

@@ -22,4 +22,4 @@ runs:
         WHICH: ${{ inputs.packages }}
       run: |
         sudo apt-get update
-        node electron/setup/system-packages.mjs "$WHICH" | xargs sudo apt-get install -y --no-install-recommends
+        node scripts/system-packages.mjs "$WHICH" | xargs sudo apt-get install -y --no-install-recommends

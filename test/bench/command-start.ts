@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CLI } from '../../electron/setup/places.mjs';
+import { CLI } from '../../scripts/places.mjs';
 import { median, sayMark } from '../support/bench-figures.ts';
 
 const ROUNDS = 21;

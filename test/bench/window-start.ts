@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { _electron, type Page } from 'playwright';
 import { z } from 'zod';
-import { ensureBuilt } from '../../electron/setup/build.mjs';
+import { ensureBuilt } from '../../scripts/build.mjs';
 import { median, sayMark } from '../support/bench-figures.ts';
 import { runtimeFor } from '../support/electron.ts';
 import { setup as openScreen } from '../support/screen.ts';

@@ -16,8 +16,8 @@ import {
 } from '../../electron/engine/recovery/run/manager/read-runs.ts';
 import { RunIndex } from '../../electron/engine/recovery/run/manager/run-index.ts';
 import { toRunDocument } from '../../electron/contract/run/run-document.ts';
-import { ensureBuilt } from '../../electron/setup/build.mjs';
-import { BUILD } from '../../electron/setup/places.mjs';
+import { ensureBuilt } from '../../scripts/build.mjs';
+import { BUILD } from '../../scripts/places.mjs';
 import { commandFolder, errorOf, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { forgeIndexFile } from '../support/record/index-files.ts';
 import { writeImage } from '../support/record/power-loss.ts';

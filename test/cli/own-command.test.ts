@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { formatOwnCommand, withDataFolder, withOwnCommands } from '../../electron/cli/own-command.ts';
-import { ROOT } from '../../electron/setup/places.mjs';
+import { ROOT } from '../../scripts/places.mjs';
 
 it('names our commands in a text as they can be typed in a checkout', () => {
   const type = (text: string): string => withOwnCommands(text, { env: {}, cwd: join(ROOT, 'docs') });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { SIGNATURE_LABELS } from '../../renderer/src/components/texts.ts';
-import { ROOT } from '../../electron/setup/places.mjs';
+import { ROOT } from '../../scripts/places.mjs';
 import { BOARD, IMPORT, SIGN } from '../../renderer/src/screens/kit/texts.ts';
 import { ENROL } from '../../renderer/src/screens/people/texts.ts';
 import { ADD, ADDED, SUMMARY } from '../../renderer/src/screens/runbooks/texts.ts';

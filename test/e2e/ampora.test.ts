@@ -12,7 +12,7 @@ import { RUNBOOK } from '../../renderer/src/screens/runbooks/texts.ts';
 import { z } from 'zod';
 import { Report } from '../../electron/contract/report.ts';
 import { parseAnswers } from '../../electron/engine/recovery/run/manager/answers.ts';
-import { ROOT } from '../../electron/setup/places.mjs';
+import { ROOT } from '../../scripts/places.mjs';
 import { blackstart, RunAnswer, stepOf, type CommandResult } from '../integration/command-line.ts';
 import { missingForLab, REHEARSAL_PORT, startAmporaLab, TENANTS, type AmporaLab } from '../lab/ampora/ampora-lab.ts';
 import { asLabAccount, giveToLab } from '../lab/lab-account.ts';

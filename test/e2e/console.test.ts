@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { launchConsole, until, type LaunchedConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
-import { ROOT } from '../../electron/setup/places.mjs';
+import { ROOT } from '../../scripts/places.mjs';
 import { DRILLS } from '../../renderer/src/screens/drills/texts.ts';
 import { ACTION_ITEMS } from '../../renderer/src/screens/findings/texts.ts';
 import { BOARD } from '../../renderer/src/screens/kit/texts.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { NEW_RUNBOOK_QUESTIONS } from '../../electron/contract/new-runbook.ts';
-import { ROOT } from '../../electron/setup/places.mjs';
+import { ROOT } from '../../scripts/places.mjs';
 import { EDITOR, NEW } from '../../renderer/src/screens/editor/texts.ts';
 import { ADD } from '../../renderer/src/screens/runbooks/texts.ts';
 import { enterUntil, goAnywhere, pressUntil, tabTo, typeHere } from '../support/drive-console.ts';

@@ -14,7 +14,7 @@ import { openDataFolder } from '../../electron/engine/console/data-folder/open-d
 import { defineBackupSet, setCustody } from '../../electron/engine/escrow/register/custodians.ts';
 import { enrollFromShares, enrollKmsKey, enrollWholeKey } from '../../electron/engine/escrow/register/enroll.ts';
 import { findInstallation } from '../../electron/engine/base/tool/installation.ts';
-import { ROOT } from '../../electron/setup/places.mjs';
+import { ROOT } from '../../scripts/places.mjs';
 import { enterUntil, primaryLabel, signAll, tabTo } from '../support/drive-console.ts';
 import { answerSaveDialogs, launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Locator, Page } from 'playwright';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { ROOT } from '../../electron/setup/places.mjs';
+import { ROOT } from '../../scripts/places.mjs';
 import { blackstart, RunAnswer } from '../integration/command-line.ts';
 import { wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { enterUntil, goAnywhere, tabTo } from '../support/drive-console.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { driveRun, enterUntil, primaryLabel, tabTo } from '../support/drive-console.ts';
 import { launchConsole, until, type LaunchedConsole } from '../support/electron.ts';
-import { ROOT } from '../../electron/setup/places.mjs';
+import { ROOT } from '../../scripts/places.mjs';
 import { TEXTS } from '../support/texts.ts';
 import { CLOCKS } from '../../renderer/src/screens/run/texts.ts';
 import { startFirstDrill } from '../support/start-run.ts';

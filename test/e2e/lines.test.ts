@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { ROOT } from '../../electron/setup/places.mjs';
+import { ROOT } from '../../scripts/places.mjs';
 import { LINE_PANEL, LINES, PROGRESS } from '../../renderer/src/screens/run/lines/texts.ts';
 import { FALLBACK, NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
 import { enterUntil, primaryLabel, typeHere } from '../support/drive-console.ts';

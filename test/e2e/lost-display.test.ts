@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { RecordVerification } from '../../electron/contract/record.ts';
-import { ensureBuilt } from '../../electron/setup/build.mjs';
+import { ensureBuilt } from '../../scripts/build.mjs';
 import { ROOT, blackstart, type CommandResult } from '../integration/command-line.ts';
 import { enterUntil, primaryLabel, stepHeading } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
@@ -84,7 +84,7 @@ describe.runIf(process.platform === 'linux')('npm start, when its display goes a
     const screen = await startScreen();
     const started = spawn(
       process.execPath,
-      [join(ROOT, 'electron', 'setup', 'start.mjs'), `--data-dir=${data}`, '--remote-debugging-port=0'],
+      [join(ROOT, 'scripts', 'start.mjs'), `--data-dir=${data}`, '--remote-debugging-port=0'],
       { cwd: folder, env: { ...process.env, DISPLAY: screen.display }, stdio: ['ignore', 'ignore', 'pipe'] },
     );
     let said = '';

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { ROOT } from '../../electron/setup/places.mjs';
+import { ROOT } from '../../scripts/places.mjs';
 import { enterUntil, pressUntil, primaryLabel, stepHeading, tabTo, typeHere } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
 import { choose, write } from '../support/fill-in.ts';

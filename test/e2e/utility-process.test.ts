@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { findNode } from '../../electron/setup/node.mjs';
+import { findNode } from '../../scripts/node.mjs';
 import { buildUtilityHost, launchConsole, makeShellApp, until, type LaunchedConsole } from '../support/electron.ts';
 
 let shell: Awaited<ReturnType<typeof makeShellApp>>;

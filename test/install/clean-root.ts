@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isNetworkVariable } from '../../electron/contract/network-environment.ts';
-import { CACHE } from '../../electron/setup/places.mjs';
+import { CACHE } from '../../scripts/places.mjs';
 
 export const canMakeRoots = process.platform === 'linux' && process.getuid?.() === 0;
 const PATH = '/home/kim/.local/bin:/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin';

@@ -9,10 +9,10 @@ import {
   signerFromSeed,
 } from '../../electron/engine/base/signed-note/note.ts';
 import { VERSION } from '../../electron/engine/base/platform/version.ts';
-import { checkBundle } from '../../electron/setup/bundle-manifest.ts';
-import { ensureElectron } from '../../electron/setup/electron-runtime.mjs';
-import { makePackage } from '../../electron/setup/package.mjs';
-import { CACHE, ROOT } from '../../electron/setup/places.mjs';
+import { checkBundle } from '../../scripts/bundle-manifest.ts';
+import { ensureElectron } from '../../scripts/electron-runtime.mjs';
+import { makePackage } from '../../scripts/package.mjs';
+import { CACHE, ROOT } from '../../scripts/places.mjs';
 import { canMakeRoots, installWithApt, makeCleanRoot, runFirstDrill, type CleanRoot } from './clean-root.ts';
 
 const seed = generateSeed();

@@ -4,9 +4,9 @@ import { cpSync, existsSync, globSync, mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { VERSION } from '../../electron/engine/base/platform/version.ts';
-import { ensureElectron } from '../../electron/setup/electron-runtime.mjs';
-import { npmCommand } from '../../electron/setup/install.mjs';
-import { ROOT } from '../../electron/setup/places.mjs';
+import { ensureElectron } from '../../scripts/electron-runtime.mjs';
+import { npmCommand } from '../../scripts/install.mjs';
+import { ROOT } from '../../scripts/places.mjs';
 import { canMakeRoots, installWithApt, makeCleanRoot, runFirstDrill, type CleanRoot } from './clean-root.ts';
 
 const git = (...words: string[]): string => execFileSync('git', words, { cwd: ROOT, encoding: 'utf8' });

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { ensureBuilt } from '../../electron/setup/build.mjs';
+import { ensureBuilt } from '../../scripts/build.mjs';
 
 export const ROOT = join(import.meta.dirname, '..', '..');
 export const BLACKSTART = join(ROOT, 'electron', 'cli', 'blackstart');

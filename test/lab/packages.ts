@@ -1,5 +1,5 @@
 /** Debian packages of the lab's units, handled as the tests' own: installed for root, otherwise the line to type. */
-import { installPackages, isDebian, missingPackages } from '../../electron/setup/system-packages.mjs';
+import { installPackages, isDebian, missingPackages } from '../../scripts/system-packages.mjs';
 
 const mayInstall = (): boolean => process.getuid?.() === 0;
 

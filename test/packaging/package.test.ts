@@ -23,8 +23,8 @@ import {
   parseVerifier,
   signerFromSeed,
 } from '../../electron/engine/base/signed-note/note.ts';
-import { checkBundle } from '../../electron/setup/bundle-manifest.ts';
-import { makePackage } from '../../electron/setup/package.mjs';
+import { checkBundle } from '../../scripts/bundle-manifest.ts';
+import { makePackage } from '../../scripts/package.mjs';
 import { buildUtilityHost } from '../support/electron.ts';
 import { openPackagedWindow, startFirstDrill, type PackagedWindow } from '../support/packaged-window.ts';
 import { TEXTS } from '../support/texts.ts';

@@ -4,7 +4,7 @@ import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
-import { ROOT } from '../../electron/setup/places.mjs';
+import { ROOT } from '../../scripts/places.mjs';
 import { callCommand } from '../support/call-command.ts';
 import { backUpTill, INSTALLED, PROOF_VIEWS, PROOFS_ENV, PROOFS_HOME } from './proofs-home.ts';
 import { whatIsGone } from './what-is-gone.ts';

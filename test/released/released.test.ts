@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
-import { ROOT } from '../../electron/setup/places.mjs';
+import { ROOT } from '../../scripts/places.mjs';
 import { callCommand, type Said } from '../support/call-command.ts';
 import { CommandShape, describeCommands } from './describe-commands.ts';
 import { readShown, Shipped } from './shipped.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
 import { z } from 'zod';
-import { ROOT } from '../../electron/setup/places.mjs';
+import { ROOT } from '../../scripts/places.mjs';
 import { renderRunbook, type Places } from '../support/rendered-runbook.tsx';
 import { shippedParts, shippedRunbooks } from '../support/shipped-runbooks.ts';
 

@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
 import { z } from 'zod';
 import { lintDraft } from '../../electron/engine/runbooks/format/lint.ts';
-import { ROOT } from '../../electron/setup/places.mjs';
+import { ROOT } from '../../scripts/places.mjs';
 import { compose, parse, step } from '../engine/runbooks/format/compose.ts';
 import { shellWords } from '../support/shell-words.ts';
 

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
-import { ROOT } from '../../electron/setup/places.mjs';
+import { ROOT } from '../../scripts/places.mjs';
 import { finish, openLab } from '../support/run-lab.ts';
 
 /** Values for parameters that have no default, by name; what is asked at the table is asked of all runbooks alike. */

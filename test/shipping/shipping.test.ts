@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { appLayout } from '../../electron/engine/base/platform/app-layout.ts';
-import { ensureElectron } from '../../electron/setup/electron-runtime.mjs';
-import { makePackage } from '../../electron/setup/package.mjs';
+import { ensureElectron } from '../../scripts/electron-runtime.mjs';
+import { makePackage } from '../../scripts/package.mjs';
 import { openPackagedWindow, startFirstDrill } from '../support/packaged-window.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'blackstart-shipping-'));

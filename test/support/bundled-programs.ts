@@ -6,8 +6,8 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Plugin } from 'vite';
-import { isBuilt } from '../../electron/setup/build.mjs';
-import { BUILD } from '../../electron/setup/places.mjs';
+import { isBuilt } from '../../scripts/build.mjs';
+import { BUILD } from '../../scripts/places.mjs';
 
 const PROGRAM = /new URL\('(?:\.{1,2}\/)+(?:[\w-]+\/)*([\w-]+-(?:child|worker))\.ts', import\.meta\.url\)/gu;
 

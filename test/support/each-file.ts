@@ -1,6 +1,6 @@
 /** Runs before each test file. The files of a worker share its process, and so load the engine once. */
 import { afterAll, afterEach, expect, vi } from 'vitest';
-import { noteFileStart } from '../../electron/setup/stalled.mjs';
+import { noteFileStart } from '../../scripts/stalled.mjs';
 import { takeFaultsOfErrors } from './engine-errors.ts';
 import './property-seed.ts';
 import './scrypt.ts';

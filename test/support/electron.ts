@@ -6,10 +6,10 @@ import { fileURLToPath } from 'node:url';
 import { _electron, type ElectronApplication, type Page } from 'playwright';
 import { build } from 'vite';
 import { vi } from 'vitest';
-import { ensureBuilt } from '../../electron/setup/build.mjs';
-import { ensureElectron } from '../../electron/setup/electron-runtime.mjs';
-import { findNode } from '../../electron/setup/node.mjs';
-import { ROOT } from '../../electron/setup/places.mjs';
+import { ensureBuilt } from '../../scripts/build.mjs';
+import { ensureElectron } from '../../scripts/electron-runtime.mjs';
+import { findNode } from '../../scripts/node.mjs';
+import { ROOT } from '../../scripts/places.mjs';
 import { buildUtilityEngine } from './utility-engine.ts';
 
 export const SHELL_HOST = fileURLToPath(new URL('../fixtures/shell/host.ts', import.meta.url));
@@ -121,7 +121,7 @@ export async function makeShellApp(): Promise<{ folder: string; env: Record<stri
   const folder = mkdtempSync(join(tmpdir(), 'blackstart-shell-'));
   mkdirSync(join(folder, 'build'));
   // by this file the shell knows a checkout
-  cpSync(join(ROOT, 'electron', 'setup', 'blackstart.mjs'), join(folder, 'electron', 'setup', 'blackstart.mjs'));
+  cpSync(join(ROOT, 'scripts', 'blackstart.mjs'), join(folder, 'scripts', 'blackstart.mjs'));
   cpSync(join(ROOT, 'build', 'shell'), join(folder, 'build', 'shell'), { recursive: true });
   cpSync(SHELL_PAGE, join(folder, 'build', 'renderer'), { recursive: true });
   writeFileSync(

@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ROOT } from '../../electron/setup/places.mjs';
-import { withLock } from '../../electron/setup/lock.mjs';
+import { ROOT } from '../../scripts/places.mjs';
+import { withLock } from '../../scripts/lock.mjs';
 
 const MODULES = join(ROOT, 'node_modules');
 const HOME = join(ROOT, '.cache', 'keytar-7.9.0');

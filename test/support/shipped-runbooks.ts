@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { Runbook } from '../../electron/contract/runbook.ts';
 import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
-import { ROOT } from '../../electron/setup/places.mjs';
+import { ROOT } from '../../scripts/places.mjs';
 
 export const SHIPPED = join(ROOT, 'runbooks');
 

@@ -4,9 +4,9 @@
  */
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ensureBuilt } from '../../electron/setup/build.mjs';
-import { withLock } from '../../electron/setup/lock.mjs';
-import { BUILD, ROOT } from '../../electron/setup/places.mjs';
+import { ensureBuilt } from '../../scripts/build.mjs';
+import { withLock } from '../../scripts/lock.mjs';
+import { BUILD, ROOT } from '../../scripts/places.mjs';
 
 const SOURCES = {
   writer: 'test/support/record/writer.ts',
@@ -30,7 +30,7 @@ const OUT = join(BUILD, 'test-programs');
 
 async function bundle(): Promise<void> {
   const { build } = await import('vite');
-  const { default: engine } = await import('../../electron/setup/vite.engine.config.ts');
+  const { default: engine } = await import('../../scripts/vite.engine.config.ts');
   rmSync(OUT, { recursive: true, force: true });
   await build({
     ...engine,

@@ -1,7 +1,7 @@
 /** The rules for texts that people read: whole sentences, the words of the glossary, no inner names, and what to do next. */
 import { z } from 'zod';
 import { ErrorEnvelope } from '../../electron/contract/errors.ts';
-import { RETIRED_TEXTS } from '../../electron/setup/plain-words.mjs';
+import { RETIRED_TEXTS } from '../../scripts/plain-words.mjs';
 
 /** With these a message begins in its middle; any other word in lower case may be a name. */
 const MIDDLE =

@@ -15,10 +15,10 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { build, type Plugin } from 'vite';
-import { ensureBuilt } from '../../electron/setup/build.mjs';
-import { withLock } from '../../electron/setup/lock.mjs';
-import { BUILD, MODULES, ROOT } from '../../electron/setup/places.mjs';
-import engine from '../../electron/setup/vite.engine.config.ts';
+import { ensureBuilt } from '../../scripts/build.mjs';
+import { withLock } from '../../scripts/lock.mjs';
+import { BUILD, MODULES, ROOT } from '../../scripts/places.mjs';
+import engine from '../../scripts/vite.engine.config.ts';
 
 /** As deep as the engine's own folder, so that runbooks and launcher lie where they should. */
 const OUT = join(BUILD, 'utility-engine');

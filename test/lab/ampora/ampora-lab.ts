@@ -19,7 +19,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { takeLock } from '../../../electron/setup/lock.mjs';
+import { takeLock } from '../../../scripts/lock.mjs';
 import { until } from '../daemon.ts';
 import { aimKubectlAt } from '../kubernetes/no-cluster.ts';
 import { asLabAccount, giveToLab } from '../lab-account.ts';

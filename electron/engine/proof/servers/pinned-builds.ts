@@ -1,4 +1,4 @@
-/** The builds of PostgreSQL that can be added: conda-forge's, each package pinned. `setup/pin-servers.mjs` makes the table. */
+/** The builds of PostgreSQL that can be added: conda-forge's, each package pinned. `scripts/pin-servers.mjs` makes the table. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import table from './postgres-packages.json' with { type: 'json' };

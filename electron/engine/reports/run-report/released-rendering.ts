@@ -1,6 +1,6 @@
 /**
  * How each released version of Blackstart wrote reports. A signed report is verified by writing it again from its own data, so a
- * better text or layout today must not make a genuine report look changed. `electron/setup/keep-report-drawing.mjs` makes the files.
+ * better text or layout today must not make a genuine report look changed. `scripts/keep-report-drawing.mjs` makes the files.
  */
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';

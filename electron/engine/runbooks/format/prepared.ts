@@ -1,5 +1,5 @@
 /**
- * Runbooks that were read when the program was built. The build (electron/setup/vite.engine.config.ts) puts those of
+ * Runbooks that were read when the program was built. The build (scripts/vite.engine.config.ts) puts those of
  * `runbooks/` in here, as `prepareRunbooks` gives them; run from its sources, the program knows none and reads each file.
  */
 import type { RunbookReadResult } from './parse.ts';

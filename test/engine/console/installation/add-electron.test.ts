@@ -14,7 +14,7 @@ import {
   findWindowProgram,
 } from '../../../../electron/engine/console/installation/find-window.ts';
 import { findInstallation } from '../../../../electron/engine/base/tool/installation.ts';
-import { MODULES } from '../../../../electron/setup/places.mjs';
+import { MODULES } from '../../../../scripts/places.mjs';
 
 /** Laid out as Electron's download is, in a folder from which it can be fetched. */
 async function standInElectron() {

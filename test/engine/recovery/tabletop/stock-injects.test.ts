@@ -11,7 +11,7 @@ import {
   readStockInjects,
   STOCK_FILE,
 } from '../../../../electron/engine/recovery/tabletop/stock-injects.ts';
-import { ROOT } from '../../../../electron/setup/places.mjs';
+import { ROOT } from '../../../../scripts/places.mjs';
 import { openLab, step } from '../../../support/run-lab.ts';
 
 const shipped = readStockInjects([join(ROOT, 'runbooks')]);

@@ -7,8 +7,8 @@ import { z } from 'zod';
 import { Runbook } from '../../../../electron/contract/runbook.ts';
 import { loadRunbook } from '../../../../electron/engine/runbooks/format/load-runbook.ts';
 import { prepareRunbooks } from '../../../../electron/engine/runbooks/format/prepare-runbooks.ts';
-import { ensureBuilt } from '../../../../electron/setup/build.mjs';
-import { BUILD, ROOT } from '../../../../electron/setup/places.mjs';
+import { ensureBuilt } from '../../../../scripts/build.mjs';
+import { BUILD, ROOT } from '../../../../scripts/places.mjs';
 import { compose, step } from './compose.ts';
 
 const SHIPPED = join(ROOT, 'runbooks/first-drill/first-drill.runbook.md');

@@ -1,0 +1,92 @@
+// Who may import whom, as dependency-cruiser reads it. Paths count from the checkout's root.
+
+/** The engine's rooms from the ground up, each with its folders. A folder imports only those that stand before it. */
+const ROOMS = {
+  base: 'platform signed-note files secrets document tool assertion',
+  record: 'verify journal people credentials outage witnesses action-items',
+  runbooks: 'format kit own-runbooks authoring starters',
+  escrow: '',
+  proof: 'servers readiness prove',
+  recovery: 'incident comms tabletop run/rules run/steps run/manager',
+  reports: 'run-report signed-pages imported-runs replicate',
+  console: 'installation data-folder runbook-from-proof nightly drill home cover year window',
+};
+export const FLOORS = Object.entries(ROOMS).flatMap(([room, folders]) =>
+  folders === '' ? room : folders.split(' ').map((folder) => `${room}/${folder}`),
+);
+
+const CONTRACT = 'electron/contract/';
+const ENGINE = 'electron/engine/';
+const PLATFORM = `${ENGINE}base/platform/`;
+const SHELL = 'electron/[^/]+\\.ts$';
+/** Each part of the house, and what it may import besides itself. */
+const PARTS = {
+  contract: [CONTRACT, []],
+  engine: [ENGINE, [CONTRACT]],
+  cli: ['electron/cli/', [CONTRACT, ENGINE]],
+  scripts: ['(scripts|electron/setup)/', [CONTRACT, ENGINE]],
+  shell: [SHELL, [CONTRACT, PLATFORM]],
+  renderer: ['renderer/', [CONTRACT]],
+};
+
+/** Packages that only one part may use. */
+const PACKAGES = {
+  electron: ['electron', [SHELL, 'scripts/']],
+  processes: ['(execa|@lydell/node-pty)', [`${ENGINE}base/tool/`]],
+  sqlite: ['(@types/)?better-sqlite3', [`${ENGINE}(record/journal|record/verify|proof|console/drill)/`]],
+  s3: ['(@aws-sdk|@smithy)/[^/]+', [`${ENGINE}(proof|reports/replicate)/`]],
+};
+
+const at = (paths) => `^(${paths.join('|')})`;
+const rule = (name, comment, from, to) => ({ name, comment, severity: 'error', from, to });
+
+/** Every module of ours that the rule covers. */
+export const SCOPE = ['electron', 'renderer', 'scripts', 'test'];
+
+export const config = {
+  forbidden: [
+    ...Object.entries(PARTS).map(([name, [part, allowed]]) =>
+      rule(
+        `part-${name}`,
+        `It may import ${allowed.join(' and ') || 'nothing of ours'}.`,
+        { path: at([part]) },
+        { path: '^(electron|renderer|scripts|test)/', pathNot: at([part, ...allowed]) },
+      ),
+    ),
+    ...FLOORS.map((folder, floor) =>
+      rule(
+        `floor-${folder}`,
+        'A folder of the engine imports only folders that stand before it in the list of rooms.',
+        { path: at([`${ENGINE}${folder}/`]) },
+        { path: at([ENGINE]), pathNot: at(FLOORS.slice(0, floor + 1).map((name) => `${ENGINE}${name}/`)) },
+      ),
+    ),
+    rule(
+      'floor-missing',
+      'Each folder of the engine has its place in the list of rooms.',
+      { path: at([ENGINE]), pathNot: at(FLOORS.map((name) => `${ENGINE}${name}/`)) },
+      {},
+    ),
+    rule(
+      'verifier-is-independent',
+      "The verifier shares no code with the journal's writer.",
+      { path: at([`${ENGINE}record/verify/`]) },
+      { path: at([ENGINE]), pathNot: at([`${ENGINE}(record/verify|base/signed-note)/`]) },
+    ),
+    rule(
+      'no-node-in-the-page',
+      'The page runs in a sandbox, and the contract runs in the page.',
+      { path: at([CONTRACT, 'renderer/src/']) },
+      { dependencyTypes: ['core'] },
+    ),
+    ...Object.entries(PACKAGES).map(([name, [packages, allowed]]) =>
+      rule(
+        `package-${name}`,
+        `Only ${allowed.join(' and ')} may use it.`,
+        { path: '^(electron|renderer|scripts)/', pathNot: at(allowed) },
+        { path: `(^|/)node_modules/${packages}/|^${packages}$` }, // resolved, or type-only and native ones that are not
+      ),
+    ),
+    rule('no-circles', 'No order to read them in.', { path: '^(electron|renderer|scripts)/' }, { circular: true }),
+  ],
+};

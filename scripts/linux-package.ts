@@ -1,0 +1,95 @@
+/**
+ * The Debian package, and the files below /usr that it shares with the rpm. dpkg-deb makes it: electron-builder would
+ * download a tool for that, and put the window on the PATH in place of the command line.
+ */
+import { execFileSync } from 'node:child_process';
+import {
+  chmodSync,
+  cpSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { listFiles } from '../electron/engine/base/files/file-access.ts';
+import { appLayout } from '../electron/engine/base/platform/app-layout.ts';
+import { desktopEntry } from '../electron/engine/console/installation/first-install.ts';
+import { ROOT } from './places.mjs';
+
+const PLACE = '/opt/Blackstart';
+const { commandLine } = appLayout('linux');
+
+/** Debian 13 and Ubuntu 24.04 have some under a name with t64; there the old name of ALSA also means an emulation. */
+const DEPENDS = [
+  ...['libasound2', 'libgtk-3-0', 'libatk-bridge2.0-0'].map((name) => `${name}t64 | ${name}`),
+  ...['libnss3', 'libgbm1', 'libxss1', 'libdrm2', 'libx11-xcb1', 'libstdc++6'],
+];
+
+export function laySystemFiles(folder: string, unpacked: string): void {
+  // A home of its own: in the builder's, the command line might hand over to another version.
+  const env = { PATH: process.env['PATH'], HOME: folder };
+  const printed = (...words: string[]): Buffer => execFileSync(join(unpacked, commandLine), words, { env });
+  const files = {
+    'man/man1/blackstart.1.gz': gzipSync(printed('manual'), { level: 9 }),
+    'bash-completion/completions/blackstart': printed('completion', 'bash'),
+    'zsh/vendor-completions/_blackstart': printed('completion', 'zsh'),
+    'fish/vendor_completions.d/blackstart.fish': printed('completion', 'fish'),
+    'applications/blackstart.desktop': desktopEntry('blackstart', 'blackstart'),
+    'icons/hicolor/scalable/apps/blackstart.svg': readFileSync(join(ROOT, 'assets', 'icon.svg')),
+    'doc/blackstart/copyright': readFileSync(join(ROOT, 'LICENSE')),
+  };
+  rmSync(folder, { recursive: true, force: true });
+  for (const [path, content] of Object.entries(files)) {
+    const file = join(folder, 'usr', 'share', path);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, content);
+  }
+  mkdirSync(join(folder, 'usr', 'bin'));
+  symlinkSync(`${PLACE}/${commandLine}`, join(folder, 'usr', 'bin', 'blackstart'));
+}
+
+/** It has no scripts: nothing runs as root, and removing it leaves every home folder alone. */
+export function makeDeb(from: { unpacked: string; systemFiles: string; version: string; out: string }): void {
+  const root = join(from.out, 'deb-root');
+  const architecture = process.arch === 'x64' ? 'amd64' : process.arch;
+  rmSync(root, { recursive: true, force: true });
+  cpSync(from.systemFiles, root, { recursive: true, verbatimSymlinks: true });
+  cpSync(from.unpacked, join(root, PLACE), { recursive: true, verbatimSymlinks: true });
+  const kibibytes = listFiles(root).reduce((sum, { size }) => sum + Math.ceil(size / 1024), 0);
+  mkdirSync(join(root, 'DEBIAN'));
+  writeFileSync(
+    join(root, 'DEBIAN', 'control'),
+    `Package: blackstart
+Version: ${from.version.replace('-', '~')}
+Architecture: ${architecture}
+Maintainer: The Blackstart authors <maintainers@blackstart.invalid>
+Installed-Size: ${kibibytes}
+Depends: ${DEPENDS.join(', ')}
+Recommends: age, openssl, postgresql-client
+Section: admin
+Priority: optional
+Description: offline recovery console
+ Proves that backups restore, leads through a recovery against the clock,
+ and keeps a record that an auditor can verify. It needs no network.
+`,
+  );
+  makeReadableForAll(root);
+  // Chromium's sandbox, where user namespaces are restricted
+  chmodSync(join(root, PLACE, 'chrome-sandbox'), 0o4755);
+  const file = join(from.out, `blackstart_${from.version}_${architecture}.deb`);
+  execFileSync('dpkg-deb', ['--root-owner-group', '-Zzstd', '--build', root, file], { stdio: ['ignore', 2, 2] });
+  rmSync(root, { recursive: true });
+}
+
+/** Whatever the builder's umask was. */
+function makeReadableForAll(root: string): void {
+  for (const name of ['', ...readdirSync(root, { recursive: true, encoding: 'utf8' })]) {
+    const state = lstatSync(join(root, name));
+    if (!state.isSymbolicLink()) chmodSync(join(root, name), (state.mode & 0o100) === 0 ? 0o644 : 0o755);
+  }
+}

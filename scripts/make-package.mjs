@@ -1,0 +1,117 @@
+// Runs electron-builder for one flavour. `make-package.mjs FLAVOUR OUT UNPACKED RUNTIME-AS-JSON TARGET…`; started by package.mjs under the toolchain's Node.
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { build, Platform } from 'electron-builder';
+import { parse } from 'yaml';
+import { parseSigningKey, parseVerifier } from '../electron/engine/base/signed-note/note.ts';
+import { appLayout, PROGRAM_FOLDER } from '../electron/engine/base/platform/app-layout.ts';
+import { signRunbooks } from '../electron/engine/runbooks/format/manifest.ts';
+import { checkBundle, signBundle } from './bundle-manifest.ts';
+import { laySystemFiles, makeDeb } from './linux-package.ts';
+import { ROOT } from './places.mjs';
+import { formatSbom } from './sbom.ts';
+
+const [flavour, out, unpacked, runtimeText, ...targets] = process.argv.slice(2);
+const runtime = JSON.parse(runtimeText);
+const stage = join(out, 'stage');
+const extras = join(out, 'extras');
+const layout = appLayout(process.platform);
+const isWindows = process.platform === 'win32';
+const systemFiles = join(out, 'system-files');
+
+/** The command line: a window program without a display cannot serve as one. */
+function launcherText() {
+  const target = posix.relative(
+    posix.dirname(layout.commandLine),
+    `${layout.resources}/${PROGRAM_FOLDER}/electron/cli/blackstart`,
+  );
+  return isWindows
+    ? `@"%~dp0${target.replaceAll('/', '\\')}.cmd" %*\r\n`
+    : `#!/bin/sh\nexec "$(dirname -- "$(readlink -f -- "$0")")/${target}" "$@"\n`;
+}
+
+function layExtras() {
+  rmSync(extras, { recursive: true, force: true });
+  mkdirSync(join(extras, 'runtime'), { recursive: true });
+  cpSync(process.execPath, join(extras, layout.node));
+  writeFileSync(join(extras, posix.basename(layout.commandLine)), launcherText(), { mode: 0o755 });
+}
+
+/** The key that signs a release: a file in the format of Go's note package. Without one nothing is signed, and that is said. */
+function releaseSigner() {
+  const file = process.env.BLACKSTART_SIGNING_KEY;
+  if (file !== undefined) return parseSigningKey(readFileSync(file, 'utf8'));
+  process.stderr.write('this package is not signed: name a signing key file in BLACKSTART_SIGNING_KEY\n');
+  return null;
+}
+
+/** An older runtime's own default application must not come along. */
+function runtimeFolder() {
+  if (!runtime.fallback) return runtime.dist;
+  const clean = join(out, 'electron');
+  rmSync(clean, { recursive: true, force: true });
+  cpSync(runtime.dist, clean, { recursive: true, dereference: true });
+  rmSync(join(clean, 'resources', 'default_app.asar'), { force: true });
+  return clean;
+}
+
+function configuration() {
+  const config = parse(readFileSync(join(ROOT, 'electron-builder.yml'), 'utf8'));
+  // Electron 25 has no such fuse, and refuses to be asked for it.
+  if (runtime.fallback) delete config.electronFuses.grantFileProtocolExtraPrivileges;
+  const name = posix.basename(layout.commandLine);
+  const launcher = [{ from: join(extras, name), to: name }];
+  const isInResources = posix.dirname(layout.commandLine) === layout.resources;
+  const linux = (file) => join(ROOT, 'assets', 'linux', file);
+  return {
+    ...config,
+    directories: { buildResources: join(ROOT, config.directories.buildResources), output: join(out, 'dist') },
+    electronVersion: runtime.version,
+    electronDist: runtimeFolder(),
+    extraResources: [
+      { from: join(extras, 'runtime'), to: 'runtime' },
+      { from: join(stage, 'unpacked'), to: PROGRAM_FOLDER },
+      // Left out of a folder that is copied, but copied when it is named itself.
+      { from: join(stage, 'unpacked', 'node_modules'), to: join(PROGRAM_FOLDER, 'node_modules') },
+      ...(isInResources ? launcher : []),
+      // The maker of the rpm writes this file after the folder is signed; with the same bytes it changes nothing.
+      ...(process.platform === 'linux' ? [{ from: linux('apparmor-profile'), to: 'apparmor-profile' }] : []),
+    ],
+    extraFiles: isInResources ? [] : launcher,
+    rpm: {
+      ...config.rpm,
+      appArmorProfile: linux('apparmor-profile'),
+      afterInstall: linux('rpm-after-install.sh'),
+      afterRemove: linux('rpm-after-remove.sh'),
+      fpm: [...config.rpm.fpm, `${systemFiles}/usr/=/usr`],
+    },
+  };
+}
+
+if (!existsSync(stage)) throw new Error(`nothing is staged in ${stage}`);
+process.stderr.write(`packaging the ${flavour} flavour with Electron ${runtime.version} …\n`);
+const signer = releaseSigner();
+const { version } = JSON.parse(readFileSync(join(stage, 'asar', 'package.json'), 'utf8'));
+/** Later builds count up: an older set of runbooks must not pass for a newer one. */
+if (signer !== null) signRunbooks(join(stage, 'unpacked', 'runbooks'), [signer], Math.floor(Date.now() / 1000));
+layExtras();
+// The staged folder is the project: from the checkout electron-builder would collect every dependency again.
+const common = { projectDir: join(stage, 'asar'), publish: 'never', config: configuration() };
+await build({ ...common, targets: Platform.current().createTarget(['dir']) });
+// Signed when nothing changes it any more, fuses included; installers are made of the signed folder.
+if (signer !== null)
+  process.stderr.write(`signed ${await signBundle(unpacked, [signer], version)} files as ${signer.name}\n`);
+writeFileSync(
+  join(out, 'dist', `blackstart-${version}-${process.platform}-${process.arch}.cdx.json`),
+  formatSbom(stage, runtime.version),
+);
+if (targets.includes('deb') || targets.includes('rpm')) laySystemFiles(systemFiles, unpacked);
+if (targets.includes('deb')) makeDeb({ unpacked, systemFiles, version, out: join(out, 'dist') });
+// The maker of the rpm writes a menu entry of its own.
+rmSync(join(systemFiles, 'usr', 'share', 'applications'), { recursive: true, force: true });
+const others = targets.filter((target) => target !== 'deb');
+// On macOS electron-builder wants the app itself, not the folder around it.
+const prepackaged = process.platform === 'darwin' ? join(unpacked, layout.resources, '..', '..') : unpacked;
+if (others.length > 0) await build({ ...common, prepackaged, targets: Platform.current().createTarget(others) });
+const changes = signer === null || others.length === 0 ? [] : await checkBundle(unpacked, [parseVerifier(signer.vkey)]);
+if (changes.length > 0) throw new Error(`the packager changed the signed folder: ${changes.join(' ')}`);

@@ -1,0 +1,185 @@
+// `npm test [STAGE or AREA…]`: everything that is checked, in one command. Ends with `N passed, N failed`; a stage that is one yes or no counts as one.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { constants, getPriority, setPriority } from 'node:os';
+import { delimiter, dirname, join } from 'node:path';
+import { ALL, ensureBuilt } from './build.mjs';
+import { closingLines, countsWithSecond, failedFiles, readCounts, withFailures } from './counts.mjs';
+import { ensureElectron } from './electron-runtime.mjs';
+import { ensureInstalled } from './install.mjs';
+import { findNode } from './node.mjs';
+import { CACHE, MODULES, ROOT, say, stop } from './places.mjs';
+import { watchForStalls } from './stalled.mjs';
+import { ensureSystemPackages, FOR_WINDOWS } from './system-packages.mjs';
+import { areaNames, filesOfArea, PORTABLE, portableFiles, quickFiles, SLOW } from './test-files.mjs';
+
+/** Seconds: the longest file takes three minutes on two busy cores. */
+const STALLED = 600;
+
+/** Runs one of our tools under the toolchain's Node, which is also the first `node` that it finds. */
+async function runTool(words, { isUrgent = false, meanwhile = () => undefined } = {}) {
+  const node = findNode();
+  const { NODE_OPTIONS: _, Path: _onWindows, ...env } = process.env;
+  const child = spawn(node, words, {
+    cwd: ROOT,
+    stdio: ['ignore', 'inherit', 'inherit'],
+    env: { ...env, PATH: `${dirname(node)}${delimiter}${process.env.PATH}` },
+  });
+  if (!isUrgent) setPriority(child.pid, Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
+  const ended = new AbortController();
+  void meanwhile(child.pid, ended.signal);
+  const [status] = await once(child, 'exit');
+  ended.abort();
+  return status === 0;
+}
+
+/** A stage that is good when each of its tools is: `[file in node_modules, ...words]`. */
+const tools =
+  (name, ...commands) =>
+  async () => {
+    const ended = await Promise.all(commands.map(([file, ...words]) => runTool([join(MODULES, file), ...words])));
+    const good = ended.every(Boolean);
+    say(`${name}: ${good ? 'good' : 'FAILED'}`);
+    return { passed: good ? 1 : 0, failed: good ? 0 : 1, skipped: 0, flaky: [], failures: good ? [] : [name] };
+  };
+
+const endStalls = (pid, signal) =>
+  process.env.BLACKSTART_LONG_TESTS === undefined && watchForStalls(pid, { limit: STALLED, tell: say, signal });
+
+/** One run of a suite, or of some of its files: vitest's report, null when it wrote none, and whether all was good. */
+async function runVitest(name, { config, hasWindows, takesLong = false }, files = []) {
+  const file = join(CACHE, 'results', `${name}.json`);
+  rmSync(file, { force: true });
+  mkdirSync(dirname(file), { recursive: true });
+  const good = await runTool(
+    [
+      join(MODULES, 'vitest', 'vitest.mjs'),
+      'run',
+      '--config',
+      config,
+      '--reporter=default',
+      '--reporter=json',
+      `--outputFile.json=${file}`,
+      ...files,
+    ],
+    { isUrgent: hasWindows, meanwhile: takesLong ? undefined : endStalls },
+  );
+  return { report: existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : null, good };
+}
+
+/** A window that shares two cores with a build can miss its time once; twice is a fault. */
+const AGAIN = new Set(['e2e', 'packaging']);
+const SUITES = {
+  unit: { config: 'test/vitest.config.ts', built: ['engine', 'shell'] },
+  e2e: { config: 'test/e2e/vitest.config.ts', built: ALL, hasWindows: true },
+  packaging: { config: 'test/packaging/vitest.config.ts', built: ALL, hasWindows: true },
+  shipping: { config: 'test/shipping/vitest.config.ts', built: ALL, hasWindows: true },
+  install: { config: 'test/install/vitest.config.ts', built: ALL, hasWindows: true, takesLong: true },
+};
+
+/** A suite, or some of its files. */
+async function runSuite(name, files = []) {
+  const suite = SUITES[name];
+  await ensureBuilt(suite.built);
+  const { report, good } = await runVitest(name, suite, files);
+  const failed = AGAIN.has(name) ? failedFiles(report) : [];
+  if (failed.length === 0) return withFailures(readCounts(report, good), name, report);
+  say(`${failed.length} of the files failed and are run once more, from their beginning: ${failed.join(', ')}`);
+  const second = await runVitest(`${name}-again`, suite, failed);
+  return withFailures(countsWithSecond(report, second), name, second.report);
+}
+
+/** A file that has not changed is not read again. */
+const cached = (tool) => ['--cache', '--cache-strategy', 'content', '--cache-location', join(CACHE, tool)];
+const ESLINT = 'scripts/eslint.config.mjs';
+
+const STAGES = {
+  types: tools('types', ['typescript-native/bin/tsc', '-b']),
+  lint: tools(
+    'lint',
+    ['prettier/bin/prettier.cjs', '--check', '--log-level', 'warn', ...cached('prettier'), '.'],
+    ['eslint/bin/eslint.js', '--config', ESLINT, '--max-warnings', '0', ...cached('eslint'), '.'],
+    ['oxlint/bin/oxlint', '--type-aware', '--deny-warnings', '.'],
+  ),
+  rule: tools('dependency rule', ['../scripts/dependency-rule.mjs']),
+  ...Object.fromEntries(Object.keys(SUITES).map((name) => [name, () => runSuite(name)])),
+  /** For the inner loop. */
+  quick: async () => {
+    say(`left out: lint, dependency rule, windows, packaging, and the slower unit tests (${SLOW.join(', ')})`);
+    return sum([await STAGES.types(), await runSuite('unit', quickFiles())]);
+  },
+  /** For macOS and Windows. */
+  portable: async () => {
+    say(`only types and the unit tests of ${PORTABLE.join(', ')}`);
+    return sum([await STAGES.types(), await runSuite('unit', portableFiles())]);
+  },
+  /** The same tests at full length: thousands of kills and power cuts instead of dozens. Hours, not minutes. */
+  long: async () => {
+    process.env.BLACKSTART_LONG_TESTS = '1';
+    return sum([await runSuite('unit'), await runSuite('e2e')]);
+  },
+};
+/** Stages that need fewer or other Debian packages than the tests as a whole. */
+const OWN_PACKAGES = { shipping: FOR_WINDOWS, install: [...FOR_WINDOWS, 'debootstrap', 'iproute2'], portable: [] };
+const USUAL = ['types', 'lint', 'rule', 'unit', 'e2e', 'packaging'];
+
+const sum = (all) =>
+  all.reduce(
+    (total, one) => ({
+      passed: total.passed + one.passed,
+      failed: total.failed + one.failed,
+      skipped: total.skipped + one.skipped,
+      flaky: [...total.flaky, ...one.flaky],
+      failures: [...total.failures, ...one.failures],
+    }),
+    { passed: 0, failed: 0, skipped: 0, flaky: [], failures: [] },
+  );
+
+/** @param jobs `[name, work]`; names of stages, or of suites of which only an area runs */
+async function runInTurn(jobs) {
+  const counts = [];
+  for (const [name, work] of jobs) {
+    say(`── ${name}`);
+    counts.push(await work());
+  }
+  return sum(counts);
+}
+
+/** Windows wait for half of their time. The other stages use that time, at a lower priority. */
+async function runJobs(jobs) {
+  const windows = jobs.filter(([name]) => SUITES[name]?.hasWindows);
+  if (windows.length > 0) await ensureBuilt(ALL);
+  return sum(await Promise.all([runInTurn(windows), runInTurn(jobs.filter((job) => !windows.includes(job)))]));
+}
+
+/** The stages that the words name, then the files of their areas: each suite runs its own, once. */
+function jobsFor(words) {
+  const isStage = (word) => Object.hasOwn(STAGES, word);
+  const filesOfSuite = new Map();
+  for (const [suite, files] of words.filter((word) => !isStage(word)).flatMap(requireArea))
+    filesOfSuite.set(suite, [...new Set([...(filesOfSuite.get(suite) ?? []), ...files])]);
+  return [
+    ...words.filter(isStage).map((word) => [word, STAGES[word]]),
+    ...[...filesOfSuite].map(([suite, files]) => [suite, () => runSuite(suite, files)]),
+  ];
+}
+
+function requireArea(word) {
+  const area = filesOfArea(word);
+  if (area.length === 0)
+    stop(
+      `there is neither a stage nor a test called ${word}. Stages: ${Object.keys(STAGES).join(', ')}. ` +
+        `Areas are words in the path of a test, such as ${areaNames().join(', ')}`,
+    );
+  return area;
+}
+
+const words = process.argv.slice(2);
+const jobs = jobsFor(words.length > 0 ? words : USUAL);
+await ensureInstalled();
+for (const [name] of jobs) ensureSystemPackages(OWN_PACKAGES[name]);
+if (jobs.some(([name]) => name === 'long' || SUITES[name]?.hasWindows)) await ensureElectron();
+const counts = await runJobs(jobs);
+process.stdout.write(`${closingLines(counts).join('\n')}\n`);
+process.exitCode = counts.failed === 0 ? 0 : 1;

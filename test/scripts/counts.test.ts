@@ -1,0 +1,84 @@
+import { describe, expect, it } from 'vitest';
+import { closingLines, countsWithSecond, failedFiles, readCounts, withFailures } from '../../scripts/counts.mjs';
+
+const report = (
+  passed: number,
+  failed: number,
+): { numPassedTests: number; numFailedTests: number; numPendingTests: number } => ({
+  numPassedTests: passed,
+  numFailedTests: failed,
+  numPendingTests: 0,
+});
+
+describe('the counts of a test run', () => {
+  it('are what the report says when all is well, or when tests failed', () => {
+    expect(readCounts(report(3, 0), true)).toEqual({ passed: 3, failed: 0, skipped: 0, flaky: [] });
+    expect(readCounts(report(3, 2), false)).toEqual({ passed: 3, failed: 2, skipped: 0, flaky: [] });
+  });
+  it('hold a failure when the run failed outside of its tests', () => {
+    expect(readCounts(report(3, 0), false)).toMatchObject({ passed: 3, failed: 1 });
+  });
+  it('hold a failure when nothing ran, or nothing was written', () => {
+    expect(readCounts(report(0, 0), true)).toMatchObject({ failed: 1 });
+    expect(readCounts(null, true)).toMatchObject({ failed: 1 });
+  });
+});
+
+describe('a run whose failed files are run once more', () => {
+  const file = (name: string, status: string, tests: Record<string, string>) => ({
+    name: `/checkout/test/e2e/${name}.test.ts`,
+    status,
+    assertionResults: Object.entries(tests).map(([fullName, of]) => ({ fullName, status: of })),
+  });
+  const first = {
+    testResults: [
+      file('a', 'passed', { one: 'passed', two: 'skipped' }),
+      file('b', 'failed', { opens: 'passed', closes: 'failed' }),
+    ],
+  };
+  const second = (closes: 'passed' | 'failed') => ({
+    report: {
+      ...report(closes === 'passed' ? 2 : 1, closes === 'passed' ? 0 : 1),
+      testResults: [file('b', closes, { opens: 'passed', closes })],
+    },
+    good: closes === 'passed',
+  });
+
+  it('names them', () => {
+    expect(failedFiles(first)).toEqual(['/checkout/test/e2e/b.test.ts']);
+    expect(failedFiles(null)).toEqual([]);
+  });
+  it('counts apart, and by name, what failed first and passed then', () => {
+    const counts = countsWithSecond(first, second('passed'));
+    expect(counts).toEqual({ passed: 2, failed: 0, skipped: 1, flaky: ['test/e2e/b.test.ts: closes'] });
+    expect(closingLines(counts)).toEqual([
+      'flaky, it failed and passed when it was run again: test/e2e/b.test.ts: closes',
+      '2 passed, 0 failed, 1 skipped, 1 flaky',
+    ]);
+  });
+  it('holds the failure of what failed twice', () => {
+    const counts = countsWithSecond(first, second('failed'));
+    expect(counts).toEqual({ passed: 2, failed: 1, skipped: 1, flaky: [] });
+    expect(closingLines(counts)).toEqual(['2 passed, 1 failed, 1 skipped']);
+  });
+  it('names what failed in its last lines, and the suite where no test did', () => {
+    const again = second('failed');
+    expect(closingLines(withFailures(countsWithSecond(first, again), 'e2e', again.report))).toEqual([
+      'failed: test/e2e/b.test.ts: closes',
+      '2 passed, 1 failed, 1 skipped',
+    ]);
+    expect(withFailures(readCounts(null, false), 'e2e', null).failures).toEqual(['e2e, outside its tests']);
+  });
+  it('names the file when it failed outside of its tests', () => {
+    const before = { testResults: [file('b', 'failed', { opens: 'skipped', closes: 'skipped' })] };
+    expect(countsWithSecond(before, second('passed'))).toEqual({
+      passed: 2,
+      failed: 0,
+      skipped: 0,
+      flaky: ['test/e2e/b.test.ts'],
+    });
+  });
+  it('has failed when the second run wrote nothing', () => {
+    expect(countsWithSecond(first, { report: null, good: false })).toMatchObject({ failed: 1, flaky: [] });
+  });
+});

@@ -1,0 +1,122 @@
+/** The manual is true: links lead somewhere, commands exist, examples are what the engine accepts. */
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
+import type { Command } from 'commander';
+import { describe, expect, it } from 'vitest';
+import { z } from 'zod';
+import { buildProgram } from '../../electron/cli/program.ts';
+import { CheckBlock } from '../../electron/contract/check.ts';
+import { StepBlock } from '../../electron/contract/step.ts';
+import { ESCROW_EVENTS } from '../../electron/engine/escrow/register/events.ts';
+import { parseAnswers } from '../../electron/engine/recovery/run/manager/answers.ts';
+import { FLOORS } from '../../scripts/dependency-rule.config.mjs';
+
+const ROOT = resolve(import.meta.dirname, '..', '..');
+const PAGES = [
+  ...['README.md', 'ARCHITECTURE.md', 'SECURITY.md'].map((name) => join(ROOT, name)),
+  ...globSync(join(ROOT, 'docs', '**', '*.md')).filter((path) => !path.endsWith('.runbook.md')),
+];
+const Package = z.object({ scripts: z.record(z.string(), z.string()) });
+const read = (path: string): string => readFileSync(path, 'utf8');
+const page = (name: string): string => read(join(ROOT, 'docs', name));
+const withoutCode = (text: string): string =>
+  text.replaceAll(/^(`{3,})[^`]*\n[\s\S]*?^\1$/gmu, '').replaceAll(/`[^`\n]*`/gu, '');
+const blocks = (text: string, language: string): string[] =>
+  [...text.matchAll(new RegExp(`^\`\`\`${language}\\n([\\s\\S]*?)^\`\`\`$`, 'gmu'))].map(([, code]) => code ?? '');
+
+/** The anchors that a page has: its headings as GitHub spells them, and those that it names itself. */
+function anchorsOf(text: string): Set<string> {
+  const headings = [...text.replaceAll(/^(`{3,})[^`]*\n[\s\S]*?^\1$/gmu, '').matchAll(/^#+ (.+)$/gmu)].map(
+    ([, title = '']) =>
+      title
+        .toLowerCase()
+        .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
+        .replaceAll(' ', '-'),
+  );
+  return new Set([...headings, ...[...text.matchAll(/<a id="([^"]+)">/gu)].map(([, id = '']) => id)]);
+}
+
+const program = buildProgram(() => Promise.resolve());
+
+/** What is wrong with one command line; null when every word before its arguments is a command and every option exists. */
+function faultOf(line: string): string | null {
+  const words = [...line.matchAll(/"[^"]*"|\S+/gu)].map(([word]) => word);
+  let command: Command = program;
+  for (const word of words) {
+    const next = command.commands.find((one) => one.name() === word || one.aliases().includes(word));
+    if (next === undefined) break;
+    command = next;
+  }
+  if (command === program && !words.includes('--help')) return `there is no command ${words[0] ?? ''}`;
+  const known = [...command.options, ...program.options].flatMap(({ short, long }) => [short, long]);
+  const unknown = words.find((word) => /^--?[a-z]/u.test(word) && word !== '--help' && !known.includes(word));
+  return unknown === undefined ? null : `${command.name()} has no option ${unknown}`;
+}
+
+describe.each(PAGES.map((path) => [relative(ROOT, path), path]))('%s', (_name, path) => {
+  const text = read(path);
+
+  it('has links that lead to a file and a heading that exist', () => {
+    const links = [...withoutCode(text).matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]+))?\)/gu)];
+    const broken = links.filter(([, file = '', anchor]) => {
+      const target = file === '' ? path : resolve(dirname(path), file);
+      return !existsSync(target) || (anchor !== undefined && !anchorsOf(read(target)).has(anchor));
+    });
+    expect(broken.map(([link]) => link)).toEqual([]);
+  });
+
+  it('shows commands and options that exist', () => {
+    const scripts = Object.keys(Package.parse(JSON.parse(read(join(ROOT, 'package.json')))).scripts);
+    const lines = blocks(text, 'sh').flatMap((code) => code.split('\n'));
+    const faults = lines.flatMap((line) => {
+      const command = /(?:npm run -s blackstart --|(?:^|[ (])blackstart) ([^\s#][^#|>)]*)/u.exec(line)?.[1];
+      const script = /^npm (?!install )(?:run (?:-s )?)?([a-z:]+)/u.exec(line)?.[1];
+      if (script !== undefined && !scripts.includes(script)) return [`there is no npm script ${script}`];
+      return command === undefined ? [] : (faultOf(command) ?? []);
+    });
+    expect(faults).toEqual([]);
+  });
+
+  it('names files of the source that exist', () => {
+    const named = [...text.matchAll(/`((?:electron|renderer|test|runbooks|docs)\/[\w./-]+)`/gu)].map(
+      ([, file = '']) => file,
+    );
+    expect(named.filter((file) => !existsSync(join(ROOT, file)))).toEqual([]);
+  });
+
+  it('names modules that exist, as seen from the source, the engine or the page', () => {
+    const named = [...text.matchAll(/`([\w./-]+\.(?:ts|tsx|mjs))`/gu)].map(([, file = '']) => file);
+    const places = ['', 'electron', 'electron/engine', 'renderer/src'].map((folder) => join(ROOT, folder));
+    expect(named.filter((file) => !places.some((place) => existsSync(join(place, file))))).toEqual([]);
+  });
+});
+
+it('the example on the page about writing runbooks is the file that runs', () => {
+  expect(page('writing-runbooks.md')).toContain(`\n${page('examples/wiki/wiki.runbook.md')}\`\`\`\`\n`);
+});
+
+it('the page about writing runbooks names every kind of step and of check', () => {
+  const text = page('writing-runbooks.md');
+  const kinds = [...StepBlock.options, ...CheckBlock.options].map(({ shape }) => shape.kind.value);
+  expect(kinds.filter((kind) => !text.includes(`\`${kind}\``))).toEqual([]);
+});
+
+it('the answers that the manual shows can be given', () => {
+  const shown = [...blocks(page('command-line.md'), 'yaml'), ...blocks(page('exercises.md'), 'yaml')];
+  expect(shown.length).toBeGreaterThan(1);
+  for (const text of shown) expect(() => parseAnswers(text, 'answers.yaml')).not.toThrow();
+});
+
+it('the specification of escrow names every event of it', () => {
+  const text = page('spec/escrow.md');
+  expect(Object.keys(ESCROW_EVENTS).filter((type) => !text.includes(`\`${type}\``))).toEqual([]);
+});
+
+it('the page about the architecture lists the folders of the engine in their order', () => {
+  const rows = [...page('dev/architecture.md').matchAll(/^\| `(\w+)\/` \|[^|]+\|([^|]*)\|$/gmu)];
+  const named = rows.flatMap(([, room = '', cell = '']) => {
+    const folders = [...cell.matchAll(/`([\w/-]+)\/`/gu)].map(([, folder = '']) => `${room}/${folder}`);
+    return folders.length === 0 ? room : folders;
+  });
+  expect(named).toEqual([...FLOORS]);
+});

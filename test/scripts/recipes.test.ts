@@ -1,0 +1,57 @@
+/** Follows the recipes for developers in a copy of the source: what the compiler then asks for is what they name. */
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { MODULES, ROOT } from '../../scripts/places.mjs';
+
+const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
+const recipes = read('docs/dev/recipes.md')
+  .split('\n## ')
+  .slice(1)
+  .map((text) => ({
+    title: text.slice(0, text.indexOf('\n')),
+    example: /^Example: `(\w+)`/mu.exec(text)?.[1] ?? expect.fail('A recipe has no example.'),
+    files: [...text.matchAll(/^\d+\. `([^`]+)`/gmu)].map(([, file = '']) => file),
+  }));
+
+/** The entry with which each recipe begins: the file, what it is put before, and the entry. */
+const ENTRIES = [
+  ['electron/contract/check.ts', "defineKind('power'", "defineKind('tide', {}),"],
+  [
+    'electron/contract/step.ts',
+    "z.strictObject({ kind: z.literal('wait')",
+    "z.strictObject({ kind: z.literal('ring'), ...common }),",
+  ],
+  ['renderer/src/app/route.ts', 'outage: object', 'weather: object;'],
+] as const;
+/** Where the new code itself goes, which no compiler can ask for. */
+const OWN_CODE = /\/probes\/|Screen\.tsx$/u;
+
+it.each(recipes)('$title: the example is in every file that the recipe names', ({ example, files }) => {
+  expect(files.length).toBeGreaterThan(2);
+  expect(files.filter((file) => !new RegExp(`\\b${example}\\b`, 'u').test(read(file)))).toEqual([]);
+});
+
+it('after the first entry of a check, a step and a screen, the compiler asks for just the files of the recipes', () => {
+  const copy = mkdtempSync(join(tmpdir(), 'recipes-'));
+  onTestFinished(() => rmSync(copy, { recursive: true }));
+  for (const name of ['electron', 'renderer', 'package.json'])
+    cpSync(join(ROOT, name), join(copy, name), { recursive: true });
+  symlinkSync(MODULES, join(copy, 'node_modules'), 'junction');
+  for (const [file, before, entry] of ENTRIES)
+    writeFileSync(join(copy, file), read(file).replace(before, `${entry} ${before}`));
+
+  const compiler = join(MODULES, 'typescript-native', 'bin', 'tsc');
+  const { stdout } = spawnSync(process.execPath, [compiler, '-b', 'electron/cli', 'renderer', '--pretty', 'false'], {
+    cwd: copy,
+    encoding: 'utf8',
+  });
+
+  const isEntry = (file: string): boolean => ENTRIES.some(([entry]) => entry === file);
+  const named = recipes.flatMap(({ files }) => (files.some(isEntry) ? files : []));
+  expect(new Set(stdout.match(/^[\w/.-]+(?=\(\d+,\d+\): error)/gmu)), stdout).toEqual(
+    new Set(named.filter((file) => !isEntry(file) && !OWN_CODE.test(file))),
+  );
+});
