@@ -9,7 +9,7 @@ const ROOMS = {
   proof: 'servers readiness prove',
   recovery: 'incident comms tabletop run/rules run/steps run/manager',
   reports: 'run-report signed-pages imported-runs replicate',
-  console: 'installation data-folder runbook-from-proof nightly drill home cover year window',
+  console: 'installation data-folder runbook-from-proof nightly drill home cover year tasks window',
 };
 export const FLOORS = Object.entries(ROOMS).flatMap(([room, folders]) =>
   folders === '' ? room : folders.split(' ').map((folder) => `${room}/${folder}`),
