@@ -8,7 +8,7 @@ const ROOMS = {
   escrow: '',
   proof: 'servers readiness prove',
   recovery: 'incident comms tabletop run/rules run/steps run/manager',
-  reports: 'run-report signed-pages imported-runs replicate',
+  reports: 'signed-pages run-report imported-runs replicate',
   console: 'installation data-folder runbook-from-proof nightly drill home cover year tasks window',
 };
 export const FLOORS = Object.entries(ROOMS).flatMap(([room, folders]) =>

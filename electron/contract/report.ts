@@ -241,6 +241,8 @@ const Integrity = z.object({
   }),
   masked: z.array(z.string()),
   attachments: z.array(AttachmentView),
+  /** Its files must carry a signature over their bytes. Reports of the releases f91b718 and 85f2703 lack this field. */
+  files_signed: z.literal(true).optional(),
 });
 
 export const Report = z.object({

@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RecordMatch } from '../../electron/contract/record.ts';
 import { ReportStatus, ReportVerification } from '../../electron/contract/report-signature.ts';
+import { systemClock } from '../../electron/engine/base/platform/clock.ts';
+import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
 import type { CommandResult } from '../integration/command-line.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 import { PYTHON } from '../support/python.ts';
@@ -105,6 +107,20 @@ describe('a report on the command line', { timeout: 180_000 }, () => {
     expect((await here.run('report', 'verify', 'altered.html')).status).toBe(1);
     expect((await here.run('report', 'verify', 'gone.html')).status).toBe(3);
     expect((await here.run('report', 'verify', 'wiki.runbook.md')).status).toBe(4);
+  });
+
+  it('is the signed file also on standard output, and while a recovery holds the data folder', async () => {
+    const journal = openJournal({ dataDir: here.data, clock: systemClock() });
+    try {
+      for (const format of ['json', 'md', 'csv'])
+        expect((await here.run('report', 'last', '--format', format)).stdout).toBe(
+          readFileSync(file(`report.${format}`), 'utf8'),
+        );
+      expect((await here.run('report', 'last', '-o', 'busy.html', '--json')).json()).toMatchObject({ signed: true });
+      expect((await here.run('report', 'verify', 'busy.html')).status).toBe(0);
+    } finally {
+      journal.close();
+    }
   });
 
   it('holds on another laptop too, which knows its people only when their keys are given', async () => {
@@ -208,6 +224,7 @@ describe('the bundle of another laptop', { timeout: 180_000 }, () => {
     expect((await second.run('report', id, '--format', 'html', '-o', 'theirs.html')).status).toBe(0);
     expect((await here.run('report', 'last', '--format', 'html', '-o', 'ours.html')).status).toBe(0);
     expect(readFileSync(join(second.folder, 'theirs.html')).equals(readFileSync(file('ours.html')))).toBe(true);
+    expect((await second.run('report', 'verify', 'theirs.html')).status).toBe(0);
     expect((await second.run('resume', id)).status).toBe(3);
   });
 

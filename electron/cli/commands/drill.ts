@@ -7,6 +7,7 @@ import { createDrillCalendar, listDrillDates } from '../../engine/console/drill/
 import { renderDrillCalendar } from '../../engine/console/drill/calendar-file.ts';
 import { listDueDrills } from '../../engine/console/drill/due-drills.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
+import { exportReport } from '../../engine/console/tasks/export-report.ts';
 import { runReadinessChecks } from '../../engine/console/data-folder/run-readiness-checks.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
 import { createSecretStore } from '../../engine/base/secrets/secret-store.ts';
@@ -15,7 +16,6 @@ import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
 import { drillScoreCommand } from './drill-score.ts';
 import { CliCommand } from '../cli-command.ts';
-import { renderReport } from '../../engine/reports/run-report/render-report.ts';
 
 export function drillCommand(): CliCommand {
   return new CliCommand('drill')
@@ -57,7 +57,7 @@ async function firstDrill(session: Session, options: { fresh?: boolean; jsonLine
         folder.runs.start({ id: FIRST_DRILL_ID, mode: 'rehearsal', params: {}, operator: 'Robin Vale' }, 'auto'),
     );
     const report = join(folder.dataDir, 'first-drill-report.html');
-    writeReport(report, renderReport(folder.reports.ofRun('last'), 'html'));
+    await exportReport(folder, { run: 'last', format: 'html', path: report });
     session.terminal.progress(`Report: ${report}`);
     return status;
   } finally {

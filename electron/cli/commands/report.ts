@@ -3,8 +3,7 @@ import { HOT_WASH_PARTS, HOT_WASH_QUESTIONS, type RecordedHotWash, HotWash } fro
 import { EngineError } from '../../contract/errors.ts';
 import type { ReportStatus, ReportVerification } from '../../contract/report-signature.ts';
 import { pluralize, formatUtcDateTime } from '../../contract/wording.ts';
-import { writeReport } from '../../engine/reports/run-report/write-report.ts';
-import { readOwnOrImported } from '../own-or-imported.ts';
+import { exportReport } from '../../engine/console/tasks/export-report.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { readPassphrase } from '../passphrase.ts';
@@ -13,7 +12,7 @@ import { ReportFacts } from '../../contract/report-facts.ts';
 import { parseYamlOrThrow } from '../../engine/base/files/read-yaml.ts';
 import { CliCommand } from '../cli-command.ts';
 import { readVerifierKey } from '../signing-keys.ts';
-import { renderReport, type ReportFormat } from '../../engine/reports/run-report/render-report.ts';
+import type { ReportFormat } from '../../engine/reports/run-report/render-report.ts';
 import { reportProofCommand } from './report-proof.ts';
 import { reportYearCommand } from './report-year.ts';
 
@@ -22,6 +21,12 @@ interface Options {
   output?: string;
   revision?: number;
 }
+
+const UNSIGNED_NOTICES = {
+  draft: 'This report is a draft, and nothing in it is signed. To sign it, run: blackstart report sign RUN --as PERSON',
+  'file-missing':
+    'This file will not verify: the signed file cannot be read from the record. To see why, run: blackstart record verify',
+};
 
 export function reportCommand(): CliCommand {
   return new CliCommand('report')
@@ -36,7 +41,7 @@ export function reportCommand(): CliCommand {
     .option('-o, --output <file>', 'file to write; without it, json, csv and md go to standard output')
     .option('--revision <number>', 'number of a signed revision; default: the newest text', readNumber)
     .example('blackstart report last --format html -o report.html')
-    .handle(async ({ terminal, reader, path }, run: string, { format, output, revision }: Options) => {
+    .handle(async ({ io, terminal, reader, path }, run: string, { format, output, revision }: Options) => {
       const isText = format === 'md' || format === 'csv' || format === 'json';
       if (output === undefined && (!isText || terminal.json))
         throw new EngineError('usage', 'The report needs a file to be written to.', { hint: 'Add -o FILE.' });
@@ -44,22 +49,13 @@ export function reportCommand(): CliCommand {
         throw new EngineError('not-found', 'The command line cannot write PDF files.', {
           hint: 'Save the PDF from the window, or write --format html and print that file.',
         });
-      const folder = reader();
-      const report = renderReport(
-        await readOwnOrImported(
-          () => folder.reports.ofRun(run, revision),
-          async () => folder.imported.report(run, revision),
-        ),
-        format,
-      );
-      if (output === undefined) {
-        terminal.line(report.trimEnd());
-        return EXIT.good;
-      }
-      const file = path(output);
-      writeReport(file, report);
-      terminal.document({ path: file });
-      terminal.line(`Written: ${file}`);
+      const file = output === undefined ? undefined : path(output);
+      const { text, unsigned } = await exportReport(reader(), { run, format, revision, path: file });
+      // Not through the terminal, which adapts the commands in a text: every byte is signed.
+      if (file === undefined) io.stdout.write(text);
+      else terminal.line(`Written: ${file}`);
+      terminal.document({ path: file, signed: unsigned === null });
+      if (unsigned !== null && !terminal.json) terminal.progress(UNSIGNED_NOTICES[unsigned]);
       return EXIT.good;
     })
     .addCommand(completeCommand())

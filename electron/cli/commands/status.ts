@@ -1,5 +1,5 @@
 import { toRunDocument } from '../../contract/run/run-document.ts';
-import { readOwnOrImported } from '../own-or-imported.ts';
+import { readOwnOrImported } from '../../engine/console/tasks/own-or-imported.ts';
 import { printLines, printRun } from '../run-text.ts';
 import { CliCommand } from '../cli-command.ts';
 

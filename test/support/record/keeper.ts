@@ -10,7 +10,6 @@ import { addTrustedKey } from '../../../electron/engine/console/data-folder/trus
 import { syncFolder } from '../../../electron/engine/base/files/durable-file.ts';
 import { parseVerifier } from '../../../electron/engine/base/signed-note/note.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
-import { renderReport } from '../../../electron/engine/reports/run-report/render-report.ts';
 import { writeReport } from '../../../electron/engine/reports/run-report/write-report.ts';
 import { startS3StandIn } from '../s3-stand-in.ts';
 
@@ -76,7 +75,7 @@ async function signReport([id = '', passphrase = '', ...roles]: string[]): Promi
   for (const role of roles) {
     await folder.reports.sign(folder.runs.view(live.id), { person: role, role, passphrase });
     say('ack');
-    writeReport(join(disk, 'out', 'report.json'), renderReport(folder.reports.ofRun(live.id), 'json'));
+    writeReport(join(disk, 'out', 'report.json'), folder.reports.fileOfRun(live.id, 'json').text);
     say('ack written');
   }
 }

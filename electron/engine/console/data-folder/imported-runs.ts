@@ -1,11 +1,10 @@
 /** Runs that came from other laptops, as evidence bundles: to read, and to take over. */
 import type { ImportedRun, RecordVerification } from '../../../contract/record.ts';
-import type { Report } from '../../../contract/report.ts';
 import type { RunView } from '../../../contract/run.ts';
 import {
   openImportedRun,
   importBundle,
-  readImportedReport,
+  openImportedRecord,
   listImportedRuns,
   type ImportContext,
   type ImportedRunEntry,
@@ -16,13 +15,15 @@ import type { TakeOverRequest } from '../../recovery/run/manager/take-over.ts';
 import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
 import { readTrustedKeys } from './trusted-keys.ts';
 import type { ReportRecord } from '../../reports/run-report/read-report.ts';
+import { createReportReader, type ReportReader } from './read-reports.ts';
 
 export interface ImportedRuns {
   /** Each is verified now. */
   list(): Promise<ImportedRunEntry[]>;
   view(run: string): Promise<RunView>;
   verification(run: string): Promise<RecordVerification>;
-  report(run: string, revision?: number): Promise<Report>;
+  /** The reports in the bundle of this run. */
+  reports(run: string): Promise<Pick<ReportReader, 'ofRun' | 'fileOfRun'>>;
 }
 
 export interface WritableImportedRuns extends ImportedRuns {
@@ -39,7 +40,10 @@ export function readImportedRuns(record: ReportRecord): ImportedRuns {
     list: async () => listImportedRuns(reader, place),
     view: async (run) => (await openImportedRun(reader, place, run)).view,
     verification: async (run) => (await openImportedRun(reader, place, run)).opened.verification,
-    report: async (run, revision) => readImportedReport(reader, place, run, revision),
+    reports: async (run) => {
+      const opened = await openImportedRecord(reader, place, run);
+      return createReportReader(opened.record, () => opened.view);
+    },
   };
 }
 

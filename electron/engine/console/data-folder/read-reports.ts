@@ -5,13 +5,17 @@ import type { RunView } from '../../../contract/run.ts';
 import { readPeople } from '../../record/people/people.ts';
 import { readReportHistory, type ReportRevision } from '../../reports/run-report/report-history.ts';
 import { readTrustedKeys } from './trusted-keys.ts';
-import { readReport, type ReportRecord } from '../../reports/run-report/read-report.ts';
+import { readReport, withSignatures, type ReportRecord } from '../../reports/run-report/read-report.ts';
+import type { ReportFormat } from '../../reports/run-report/render-report.ts';
+import { readReportFile, type ReportFile } from '../../reports/run-report/report-files.ts';
 import { readReportStatus } from '../../reports/run-report/reports.ts';
 import { verifyReport, type LocalKnowledge } from '../../reports/run-report/verify-report.ts';
 
 export interface ReportReader {
   /** @param revision a number: that one, as it was frozen; default the newest, or a draft when something was recorded since */
   ofRun(run: string, revision?: number): Report;
+  /** The same as a file. */
+  fileOfRun(run: string, format: ReportFormat, revision?: number): ReportFile;
   /** Who has signed, who may, and what nobody has said. */
   statusOfRun(run: string): ReportStatus;
   /** @param trust verifier keys that somebody vouches for. EngineError `refused` when the file is no report */
@@ -21,6 +25,7 @@ export interface ReportReader {
 export function createReportReader(record: ReportRecord, view: (run: string) => RunView): ReportReader {
   return {
     ofRun: (run, revision) => readReport(record, view(run), revision),
+    fileOfRun: (run, format, revision) => readReportFile(record, view(run), format, revision),
     statusOfRun: (run) => readReportStatus(record, view(run), readPeople(record.reader)),
     verify: (bytes, trust = []) => verifyReport(bytes, knownHere(record, trust, view)),
   };
@@ -33,18 +38,29 @@ function knownHere(record: ReportRecord, trust: readonly string[], view: (run: s
     const { id, vkey } = data;
     if (typeof id === 'string' && typeof vkey === 'string') people.set(id, [...(people.get(id) ?? []), vkey]);
   }
-  const issued = [...reader.events({ types: ['report.issued'] })];
+  const events = [...reader.events({ types: ['report.issued', 'report.signed'] })];
+  const runs = new Set(events.flatMap((event) => event.run ?? []));
   const revisionsOf = (run: string): readonly ReportRevision[] =>
     readReportHistory(
-      issued.filter((event) => event.run === run),
+      events.filter((event) => event.run === run),
       () => null,
     ).revisions;
   return {
     people,
     trusted: [...readTrustedKeys(dataDir, device).map(({ vkey }) => vkey), ...trust],
     issued: (run, revision) => revisionsOf(run).find(({ number }) => number === revision)?.sha256 ?? null,
+    findByFile: (sha256) => {
+      for (const run of runs)
+        for (const { number, files } of revisionsOf(run).toReversed()) {
+          const index = files.findLastIndex((one) => one?.md.sha256 === sha256 || one?.csv.sha256 === sha256);
+          if (index < 0) continue;
+          const report = readReport(record, view(run), number);
+          return withSignatures(report, report.approval.signatures.slice(0, index + 1));
+        }
+      return null;
+    },
     *reports() {
-      for (const run of new Set(issued.flatMap((event) => event.run ?? []))) yield readReport(record, view(run));
+      for (const run of runs) yield readReport(record, view(run));
     },
   };
 }

@@ -16,7 +16,6 @@ import { withIndexChecked } from './check-index.ts';
 import type { DataFolderOptions } from './folder-options.ts';
 import type { ReportReader } from './read-reports.ts';
 import { readTrustedKeys } from './trusted-keys.ts';
-import { renderReport } from '../../reports/run-report/render-report.ts';
 
 export interface RecordReader {
   verify(anchors: readonly string[]): Promise<RecordVerification>;
@@ -70,10 +69,9 @@ export function createRecordKeeper(
   return {
     ...reader,
     exportRun: async (run, file) => {
-      const report = reports.ofRun(run);
       const papers = (['html', 'json'] as const).map((format) => ({
         name: `report.${format}`,
-        bytes: Buffer.from(renderReport(report, format)),
+        bytes: Buffer.from(reports.fileOfRun(run, format).text),
       }));
       return exportBundle(journal, { run: runs.resolveId(run), file, reports: papers });
     },

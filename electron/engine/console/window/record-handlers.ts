@@ -8,7 +8,7 @@ import { readPrintedCheckpoint } from '../../record/witnesses/read-paper.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { readNamedFile } from '../../base/files/read-text-file.ts';
 import type { Clock } from '../../base/platform/clock.ts';
-import { writeReport } from '../../reports/run-report/write-report.ts';
+import { exportReport } from '../tasks/export-report.ts';
 import type { Handlers } from './serve-page.ts';
 import { renderReport } from '../../reports/run-report/render-report.ts';
 
@@ -66,7 +66,7 @@ export function recordHandlers(host: RecordHandlerDeps) {
     return folder;
   };
   const report = async (run: string): Promise<Report> =>
-    folderOfRun(run)?.reports.ofRun(run) ?? real.imported.report(run);
+    (folderOfRun(run)?.reports ?? (await real.imported.reports(run))).ofRun(run);
   return {
     'record.verify': async ({ anchors, run }) => {
       const folder = run === undefined ? real : folderOfRun(run);
@@ -87,7 +87,7 @@ export function recordHandlers(host: RecordHandlerDeps) {
     'report.verify': ({ path }) => real.reports.verify(readNamedFile(path, SIZE_LIMITS.picture)),
     'report.html': async ({ run }) => ({ html: renderReport(await report(run), 'html') }),
     'report.write': async ({ run, format, path }) => {
-      writeReport(path, renderReport(await report(run), format));
+      await exportReport(folderOfRun(run) ?? real, { run, format, path });
       return { path };
     },
   } satisfies Partial<Handlers>;

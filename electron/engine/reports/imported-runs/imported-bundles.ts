@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import type { ImportedRun, Person } from '../../../contract/record.ts';
-import type { Report } from '../../../contract/report.ts';
 import type { RunView } from '../../../contract/run.ts';
 import { toRunSummary } from '../../../contract/run/run-document.ts';
 import type { Clock } from '../../base/platform/clock.ts';
@@ -15,7 +14,7 @@ import { toDiskError, syncFolder, renamePatiently } from '../../base/files/durab
 import type { Journal, JournalReader } from '../../record/journal/journal.ts';
 import { hashToWords } from '../../record/journal/hash-to-words.ts';
 import { withoutKeys, readPeople } from '../../record/people/people.ts';
-import { readReport } from '../run-report/read-report.ts';
+import type { ReportRecord } from '../run-report/read-report.ts';
 import { readRunView } from '../../recovery/run/manager/read-runs.ts';
 import { openBundle, type OpenedBundle } from './bundle-reader.ts';
 import { toSentence } from '../../../contract/wording.ts';
@@ -193,20 +192,19 @@ export async function openImportedRun(
   };
 }
 
-/** The report of an imported run, from its own record. */
-export async function readImportedReport(
+/** What the report of an imported run is read from: its own record. */
+export async function openImportedRecord(
   journal: Pick<JournalReader, 'events'>,
   place: ImportContext,
   name: string,
-  revision?: number,
-): Promise<Report> {
+): Promise<{ record: ReportRecord; view: RunView }> {
   const {
     opened: { reader, verification, checkpoint },
     view,
   } = await openImportedRun(journal, place, name);
   const { size, hash } = verification.head;
-  return readReport(
-    {
+  return {
+    record: {
       reader,
       dataDir: place.dataDir,
       clock: place.clock,
@@ -214,6 +212,5 @@ export async function readImportedReport(
       checkpoint: { size, hash, words: hashToWords(hash), note: checkpoint },
     },
     view,
-    revision,
-  );
+  };
 }

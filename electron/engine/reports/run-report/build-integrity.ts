@@ -52,6 +52,7 @@ export function buildIntegrity(
     clock: { ...clockSource(facts, checks), ...clockDrift(events), events: facts.clock },
     masked: Object.keys(runbook.front.secrets ?? {}),
     attachments: view.attachments,
+    files_signed: true,
   };
 }
 

@@ -16,6 +16,9 @@ const Blob = z.object({ sha256: z.string(), size: z.int() });
 export const ReportCompletedEvent = z.object({ by: z.string(), facts: Blob, reason: z.string().nullable() });
 /** `report` is the canonical text of the revision, so its SHA-256 is the digest that is signed. */
 export const ReportIssuedEvent = z.object({ number: z.int(), at: z.string(), report: Blob });
+/** The report in each format, with the signatures up to the one that the event adds. */
+const ReportFiles = z.object({ html: Blob, json: Blob, md: Blob, csv: Blob });
+export type ReportFiles = z.infer<typeof ReportFiles>;
 export const ReportSignedEvent = z.object({
   number: z.int(),
   person: z.string(),
@@ -25,6 +28,7 @@ export const ReportSignedEvent = z.object({
   enrolled_at: z.string(),
   vkey: z.string(),
   note: Blob,
+  files: ReportFiles.optional(),
 });
 
 /** Events that a revision does not grow old by: its own, what becomes of its action items, and the end of the run's key. */
@@ -39,6 +43,8 @@ const OWN: ReadonlySet<string> = new Set([
 export interface ReportRevision extends RevisionSignatures {
   /** Nothing of this run was recorded since it was frozen. */
   current: boolean;
+  /** One for each signature; null for those of the releases that kept no files. */
+  files: (ReportFiles | null)[];
 }
 
 export interface ReportHistory {
@@ -102,13 +108,15 @@ export function formatFact(value: NonNullable<ReportFacts[ReportFactName]>): str
 
 function issue(history: ReportHistory, { data }: JournalEvent): void {
   const { number, report, at } = ReportIssuedEvent.parse(data);
-  history.revisions.push({ number, sha256: report.sha256, issued_at: at, signatures: [], current: true });
+  history.revisions.push({ number, sha256: report.sha256, issued_at: at, signatures: [], files: [], current: true });
 }
 
 function sign(history: ReportHistory, { data }: JournalEvent, readText: (sha256: string) => string | null): void {
-  const { number, note, ...rest } = ReportSignedEvent.parse(data);
+  const { number, note, files = null, ...rest } = ReportSignedEvent.parse(data);
   const signature: ReportSignature = { ...rest, note: readText(note.sha256) ?? '' };
-  history.revisions.find((revision) => revision.number === number)?.signatures.push(signature);
+  const revision = history.revisions.find((one) => one.number === number);
+  revision?.signatures.push(signature);
+  revision?.files.push(files);
 }
 
 export function toRevisionSignatures({ number, sha256, issued_at, signatures }: ReportRevision): RevisionSignatures {

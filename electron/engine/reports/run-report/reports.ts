@@ -12,7 +12,15 @@ import { signNote, toNoteLine } from '../../base/signed-note/note.ts';
 import { personId, revokedRefusal, type EnrolledPerson, type People } from '../../record/people/people.ts';
 import { bytesToSign } from './canonical-report.ts';
 import { toCanonicalJson } from '../../base/files/canonical-json.ts';
-import { draftReport, readReport, readReportedRun, type ReportedRun, type ReportRecord } from './read-report.ts';
+import {
+  draftReport,
+  readReport,
+  readReportedRun,
+  withSignatures,
+  type ReportedRun,
+  type ReportRecord,
+} from './read-report.ts';
+import { storeSignedFiles } from './report-files.ts';
 import { toRevisionSignatures, type ReportRevision } from './report-history.ts';
 import { readRunFacts } from './run-facts.ts';
 import { formatStatement } from './statement.ts';
@@ -106,11 +114,19 @@ export class ReportManager {
     // the device vouches for who was enrolled under that key
     const note = signNote(text, [signer]) + journal.sign(text).slice(text.length + 1);
     const blob = journal.blobs.put(Buffer.from(note));
+    const signatures = [...revision.signatures, { ...said, note, vkey: person.vkey }];
+    const files = storeSignedFiles(journal, withSignatures(this.read(view, revision.number), signatures), at);
     journal.append({
       type: 'report.signed',
       run: view.id,
       actor: `person/${id}`,
-      data: { number: revision.number, ...said, vkey: person.vkey, note: { sha256: blob.sha256, size: blob.size } },
+      data: {
+        number: revision.number,
+        ...said,
+        vkey: person.vkey,
+        note: { sha256: blob.sha256, size: blob.size },
+        files,
+      },
     });
     return this.status(view);
   }
@@ -134,7 +150,7 @@ export class ReportManager {
       actor: 'engine',
       data: { number, at, report: { sha256, size } },
     });
-    return { number, sha256, issued_at: at, signatures: [], current: true };
+    return { number, sha256, issued_at: at, signatures: [], files: [], current: true };
   }
 }
 

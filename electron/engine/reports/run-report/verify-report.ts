@@ -1,17 +1,18 @@
 /**
  * Whether a report is still the one that was signed: its data has the digest that the signatures name, the signatures are
- * those of the people whom it names, and the file around the data is, byte for byte, what that data gives.
+ * those of the people whom it names, and the laptop that it names has signed the bytes of the file.
  */
+import { hash } from 'node:crypto';
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
 import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../../contract/nesting.ts';
 import { Report } from '../../../contract/report.ts';
 import type { ReportSignature, ReportVerification, RevisionSignatures } from '../../../contract/report-signature.ts';
 import { openNote, parseVerifier, splitNote, type Verifier } from '../../base/signed-note/note.ts';
-import { VERSION } from '../../base/platform/version.ts';
 import { reportDigest } from './canonical-report.ts';
 import { EMBEDDED_REPORT_ID } from './html.ts';
-import { genuineTextsOf, isKnownVersion } from './released-rendering.ts';
-import { verifyPage } from './signed-page.ts';
+import { splitSignedFile, type SignableFormat } from './file-signature.ts';
+import { drawAsReleased } from './released-drawings.ts';
+import { ASK_FOR_ORIGINAL, readByteSignature, verifyPage } from '../signed-pages/signed-page.ts';
 import { formatStatement } from './statement.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 
@@ -23,15 +24,16 @@ export interface LocalKnowledge {
   trusted: readonly string[];
   /** Digest of a revision that this record issued, or null. */
   issued(run: string, revision: number): string | null;
-  /** Reports as this record gives them now: for formats that carry no data of their own. */
+  /** The report whose Markdown or CSV file this record names by that digest, or null. */
+  findByFile(sha256: string): Report | null;
+  /** Reports as this record gives them now: for Markdown and CSV of the releases that recorded no digests. */
   reports(): Iterable<Report>;
 }
 
 type Problem = ReportVerification['problems'][number];
-type Format = 'json' | 'html';
 
 interface EmbeddedData {
-  format: Format;
+  format: SignableFormat;
   text: string;
   value: unknown;
 }
@@ -43,6 +45,8 @@ interface EmbeddedData {
 export function verifyReport(bytes: Uint8Array, known: LocalKnowledge): ReportVerification {
   const page = verifyPage(bytes, known.trusted);
   if (page !== null) return page;
+  const recorded = known.findByFile(hash('sha256', bytes));
+  if (recorded !== null) return judge(recorded, null, known);
   const text = decode(bytes);
   const embedded = readEmbeddedData(text);
   if (embedded === null) return ofOtherFormat(text, known);
@@ -107,7 +111,7 @@ function broken(value: unknown, message: string): ReportVerification {
   };
 }
 
-/** Markdown and CSV carry no data: this laptop's record says what they should be. */
+/** Markdown or CSV whose digest is not in the record: only a file of an earlier release can still be genuine. */
 function ofOtherFormat(text: string, known: LocalKnowledge): ReportVerification {
   const isMarkdown = /^# .*\n\n\*\*(?:Met|Not met|Not judged)\. /u.test(text);
   const isCsv = text.startsWith('number,id,title,phase,kind,state,verdict,');
@@ -116,7 +120,7 @@ function ofOtherFormat(text: string, known: LocalKnowledge): ReportVerification 
       hint: 'Give the HTML or JSON file of a report.',
     });
   for (const report of known.reports()) {
-    for (const genuine of genuineTextsOf(report, isMarkdown ? 'md' : 'csv'))
+    for (const genuine of drawAsReleased(report, isMarkdown ? 'md' : 'csv'))
       if (genuine === text) return judge(report, null, known);
   }
   const what = isMarkdown ? 'Markdown' : 'CSV';
@@ -130,8 +134,10 @@ function judge(report: Report, embedded: EmbeddedData | null, known: LocalKnowle
   const problems: Problem[] = [];
   const { approval, identity } = report;
   const sha256 = reportDigest(embedded?.value ?? report);
-  if (embedded !== null) judgeFile(report, embedded, problems);
   const device = deviceOf(report, known);
+  // A draft has no signed file, and `report.unsigned` says so.
+  if (embedded !== null && approval.signatures.length > 0)
+    problems.push(...findFileProblems(report, embedded, device?.verifier ?? null));
   const signatures = judgeSignatures(
     report,
     { number: approval.revision.number, sha256, signatures: approval.signatures },
@@ -152,35 +158,23 @@ function judge(report: Report, embedded: EmbeddedData | null, known: LocalKnowle
   };
 }
 
-function judgeFile(
-  { generated_with: version }: Report,
-  { format, text, value }: EmbeddedData,
-  problems: Problem[],
-): void {
-  if (!isKnownVersion(version)) {
-    problems.push({
-      kind: 'file.other-version',
-      message: `The report was made by Blackstart ${version}, and this one (${VERSION}) does not know how that version wrote reports. Only the data of the report is verified. To verify the page as well, use Blackstart ${version}.`,
-    });
-    return;
+/** @param device the key that the data names: the people's signatures cover it, so nobody can put their own in its place */
+function findFileProblems(report: Report, { format, text, value }: EmbeddedData, device: Verifier | null): Problem[] {
+  const problem = (kind: string, what: string): Problem[] => [{ kind, message: `${what} ${ASK_FOR_ORIGINAL}` }];
+  const changed = problem('file.changed', 'The file was changed after it was signed.');
+  const split = splitSignedFile(format, text);
+  const signed = split === null ? null : readByteSignature(split.note);
+  if (split === null || signed === null) {
+    if (report.integrity.files_signed)
+      return problem('file.unsigned', 'The signature over the bytes of the file is missing or damaged.');
+    return [...drawAsReleased(value, format)].includes(text) ? [] : changed;
   }
-  let changedAt = 0;
-  for (const genuine of genuineTextsOf(value, format)) {
-    if (genuine === text) return;
-    changedAt = Math.max(changedAt, differsAt(genuine, text));
-  }
-  problems.push({
-    kind: 'file.changed',
-    message: `The page was changed after it was written: it differs from its own data at byte ${changedAt}.`,
-  });
-}
-
-/** Counted from 1. */
-function differsAt(one: string, other: string): number {
-  const [a, b] = [Buffer.from(one), Buffer.from(other)];
-  const length = Math.min(a.length, b.length);
-  for (let index = 0; index < length; index += 1) if (a[index] !== b[index]) return index + 1;
-  return length + 1;
+  if (signed.key.vkey !== device?.vkey)
+    return problem(
+      'file.other-key',
+      'The file is signed with another key than that of the laptop that made the report.',
+    );
+  return signed.sha256 === hash('sha256', split.content) ? [] : changed;
 }
 
 function deviceOf({ integrity }: Report, { trusted }: LocalKnowledge): { verifier: Verifier; known: boolean } | null {

@@ -7,7 +7,7 @@ import { qrPicture } from '../../base/document/qr-picture.ts';
 import { REPORT_CSS } from '../../base/document/style.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { VERSION } from '../../base/platform/version.ts';
-import { SIGNED_PAGE_META, signPage } from '../run-report/signed-page.ts';
+import { SIGNED_PAGE_META, signPage } from './signed-page.ts';
 
 const PAPER_CSS = `
 h1,.sub,.finding{overflow-wrap:anywhere} h2{font-size:13px;margin:1rem 0 .3rem} .sub{margin-top:.4rem}

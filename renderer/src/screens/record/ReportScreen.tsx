@@ -1,4 +1,4 @@
-/** The report of a run, exactly as it is saved and printed; nothing in it runs. */
+/** The report of a run, as it is printed; nothing in it runs. A signed one is saved as the file that was signed. */
 import { ReportPage } from '../../app/ReportPage.tsx';
 import type { ScreenProps } from '../../app/route.ts';
 import { useRef } from 'react';

@@ -4,7 +4,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { DataFolder } from '../../../../electron/engine/console/data-folder/open-data-folder.ts';
 import { isFile } from '../../../../electron/engine/base/files/file-access.ts';
 import { attempt } from '../../../../electron/engine/base/platform/attempt.ts';
-import { renderReport } from '../../../../electron/engine/reports/run-report/render-report.ts';
 import { verifyRecord } from '../../../../electron/engine/record/verify/verify-record.ts';
 import { wikiRunbook, wikiStep } from '../../../support/command-folder.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
@@ -29,7 +28,7 @@ async function holdsSignatures(image: Image): Promise<void> {
     expect([image.acknowledged, image.acknowledged + 1], 'an acknowledged signature is lost').toContain(signed);
     for (const role of ROLES.slice(signed))
       await reports.sign(runs.view('last'), { person: role, role, passphrase: PASSPHRASE });
-    expect(countSignatures(folder, () => Buffer.from(renderReport(reports.ofRun('last'), 'json')))).toBe(ROLES.length);
+    expect(countSignatures(folder, () => Buffer.from(reports.fileOfRun('last', 'json').text))).toBe(ROLES.length);
   });
 }
 

@@ -1,5 +1,8 @@
-import { createHash } from 'node:crypto';
+import { createHash, hash } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import fc from 'fast-check';
+import { z } from 'zod';
 import { describe, expect, it } from 'vitest';
 import type { Report } from '../../../../electron/contract/report.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
@@ -12,6 +15,9 @@ import { ReportFacts } from '../../../../electron/contract/report-facts.ts';
 import { parseYamlOrThrow } from '../../../../electron/engine/base/files/read-yaml.ts';
 import { readReport } from '../../../../electron/engine/reports/run-report/read-report.ts';
 import { renderReport } from '../../../../electron/engine/reports/run-report/render-report.ts';
+import { createReportReader, type ReportReader } from '../../../../electron/engine/console/data-folder/read-reports.ts';
+import { generateSigner, signNote, type Signer } from '../../../../electron/engine/base/signed-note/note.ts';
+import { addFileSignature, splitSignedFile } from '../../../../electron/engine/reports/run-report/file-signature.ts';
 import { ReportManager } from '../../../../electron/engine/reports/run-report/reports.ts';
 import { verifyReport, type LocalKnowledge } from '../../../../electron/engine/reports/run-report/verify-report.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
@@ -29,6 +35,7 @@ const PEOPLE = [
 interface Office {
   lab: RunLab;
   reports: ReportManager;
+  reader: ReportReader;
   run: string;
   sign(person: string, role: string, passphrase?: string): Promise<void>;
   report(revision?: number): Report;
@@ -50,6 +57,7 @@ function officeOf(lab: RunLab, run: string): Office {
   return {
     lab,
     reports,
+    reader: createReportReader(record, view),
     run,
     sign: async (person, role, passphrase = PASS) => {
       await reports.sign(view(), { person, role, passphrase });
@@ -58,29 +66,46 @@ function officeOf(lab: RunLab, run: string): Office {
     known: {
       people: new Map([...lab.people.all().values()].map(({ id, vkey }) => [id, [vkey]])),
       trusted: [lab.journal.device.vkey],
-      reports: () => [readReport(record, view())],
+      findByFile: () => null,
+      reports: () => [],
       issued: (_run, number) =>
         reports.status(view()).issued?.number === number ? (reports.status(view()).issued?.sha256 ?? null) : null,
     },
   };
 }
 
-const NOBODY: LocalKnowledge = { people: new Map(), trusted: [], issued: () => null, reports: () => [] };
-const fileOf = (report: Report, format: 'html' | 'json'): Buffer => Buffer.from(renderReport(report, format));
+const NOBODY: LocalKnowledge = {
+  people: new Map(),
+  trusted: [],
+  issued: () => null,
+  findByFile: () => null,
+  reports: () => [],
+};
+const drawFile = (report: Report, format: 'html' | 'json'): Buffer => Buffer.from(renderReport(report, format));
+const kindsOf = (file: string | Buffer, known: LocalKnowledge): string[] =>
+  verifyReport(Buffer.from(file), known).problems.map(({ kind }) => kind);
+
+function signFile(format: 'html' | 'json', content: string, signer: Signer): string {
+  const text = `blackstart/page/v1\ntitle Report\nsha256 ${hash('sha256', content)}\nat 2026-01-01T00:00:00.000Z\nkey ${signer.vkey}\n`;
+  return addFileSignature(format, { content, note: signNote(text, [signer]) });
+}
 
 describe('a report that three people signed', { timeout: 120_000 }, () => {
   let html: Buffer;
   let json: Buffer;
   let known: LocalKnowledge;
   let report: Report;
+  let device: Signer;
   // a lab lives as long as the test that opens it; the files and what is known of them are kept for the others
   it('is signed over a record that holds', async () => {
     const office = await openOffice();
     for (const [name, role] of PEOPLE) await office.sign(name.toLowerCase().replace(' ', '-'), role);
     report = office.report();
     const digest = reportDigest(report);
-    known = { ...office.known, issued: () => digest, reports: () => [report] };
-    [html, json] = [fileOf(report, 'html'), fileOf(report, 'json')];
+    known = { ...office.known, issued: () => digest };
+    device = office.lab.journal.deviceSigner();
+    html = Buffer.from(office.reader.fileOfRun(office.run, 'html').text);
+    json = Buffer.from(office.reader.fileOfRun(office.run, 'json').text);
     expect(await verifyRecord(office.lab.dataDir)).toMatchObject({ ok: true, problems: [] });
   });
 
@@ -93,24 +118,39 @@ describe('a report that three people signed', { timeout: 120_000 }, () => {
   });
 
   it.each(['html', 'json'] as const)('holds as %s, with every signature known', (format) => {
-    const found = verifyReport(fileOf(report, format), known);
+    const found = verifyReport({ html, json }[format], known);
     expect(found).toMatchObject({ ok: true, problems: [], revision: 1, device: { known: true } });
     expect(found.signatures).toHaveLength(3);
     expect(found.signatures.every(({ holds, known: is }) => holds && is)).toBe(true);
   });
 
-  it.each(['md', 'csv'] as const)(
-    'holds as %s against the record that it came from, and not when a letter of it is another',
-    (format) => {
-      const text = renderReport(report, format);
-      const here = { ...known, reports: () => [report] };
-      expect(verifyReport(Buffer.from(text), here).ok).toBe(true);
-      expect(verifyReport(Buffer.from(text.replace('greet', 'great').replace('hello', 'hallo')), here)).toMatchObject({
-        ok: false,
-        problems: [{ kind: 'report.shape' }],
-      });
-    },
-  );
+  it('holds in words that this version never writes', () => {
+    const reworded = renderReport(report, 'html').replaceAll('Signatures of this revision', 'Who signed');
+    expect(reworded).not.toBe(renderReport(report, 'html'));
+    expect(kindsOf(signFile('html', reworded, device), known)).toEqual([]);
+  });
+
+  it.each(['html', 'json'] as const)('does not hold as %s without the signature of its laptop', (format) => {
+    const { content } = splitSignedFile(format, { html, json }[format].toString()) ?? expect.fail('it is not signed');
+    const stranger = generateSigner(device.name);
+    expect(kindsOf(content, known)).toEqual(['file.unsigned']);
+    for (const here of [known, NOBODY, { ...known, trusted: [stranger.vkey] }])
+      expect(kindsOf(signFile(format, content, stranger), here)).toEqual(['file.other-key']);
+  });
+
+  it.each(['html', 'json'] as const)('does not hold as %s when it is dressed as a report of a release', (format) => {
+    const released = z
+      .object({ renderReport: z.custom<typeof renderReport>() })
+      .parse(createRequire(import.meta.url)('../../../../assets/report-drawings/85f2703.cjs'));
+    const { files_signed: _, ...integrity } = report.integrity;
+    expect(kindsOf(released.renderReport({ ...report, integrity }, format), NOBODY)).toContain('signature.other');
+    expect(verifyReport(Buffer.from(released.renderReport(report, format)), NOBODY).ok).toBe(false);
+  });
+
+  it('does not hold with text after the signature, or with its JSON spelled in another way', () => {
+    expect(kindsOf(`${html.toString()}<p>Approved</p>`, known)).toEqual(['file.unsigned']);
+    expect(kindsOf(JSON.stringify(JSON.parse(json.toString())), known)).toEqual(['file.unsigned']);
+  });
 
   it('holds on a laptop that knows nobody, which says that it knows nobody', () => {
     const found = verifyReport(html, NOBODY);
@@ -227,11 +267,16 @@ describe('a report that three people signed', { timeout: 120_000 }, () => {
       },
       'signature.other',
     ],
-  ])('does not hold with %s changed, though the file was drawn anew from it', (_what, change, kind) => {
+  ])('does not hold with %s changed, though the laptop signed a new file of it', (_what, change, kind) => {
     const forged: Report = structuredClone(report);
     change(forged);
     for (const format of ['html', 'json'] as const) {
-      const found = verifyReport(fileOf(forged, format), known);
+      const found = verifyReport(
+        forged.approval.signatures.length === 0
+          ? drawFile(forged, format)
+          : Buffer.from(signFile(format, renderReport(forged, format), device)),
+        known,
+      );
       expect(found.ok).toBe(false);
       expect(found.problems.map((problem) => problem.kind)).toContain(kind);
     }
@@ -270,11 +315,31 @@ describe('a report that three people signed', { timeout: 120_000 }, () => {
       expect.objectContaining({ code: 'refused', hint: expect.stringContaining('PDF') }),
     );
   });
+});
 
-  it('says of one that another version drew that only its data can be judged', () => {
-    const other: Report = { ...report, generated_with: '9.9.9' };
-    const found = verifyReport(Buffer.from(`${JSON.stringify(other)}\n`), NOBODY);
-    expect(found.problems.map(({ kind }) => kind)).toContain('file.other-version');
+describe('the files of a signed report', () => {
+  it.each(['md', 'csv'] as const)('%s holds by its recorded digest, also after another signature', async (format) => {
+    const { reader, run, ...office } = await openOffice();
+    await office.sign('ruth-adeyemi', 'witness');
+    const { text } = reader.fileOfRun(run, format);
+    await office.sign('jonas-weidmann', 'operator');
+    expect(reader.verify(Buffer.from(text))).toMatchObject({ ok: true, run, revision: 1 });
+    expect(reader.verify(Buffer.from(text)).signatures).toHaveLength(format === 'md' ? 1 : 2); // CSV names no signers
+    expect(reader.verify(Buffer.from(text.replace('hello', 'hallo'))).problems).toMatchObject([
+      { kind: 'report.shape' },
+    ]);
+  });
+
+  it('are exported without a new entry, and never called signed when they are not', async () => {
+    const { reader, run, lab, ...office } = await openOffice();
+    expect(reader.fileOfRun(run, 'html').unsigned).toBe('draft');
+    await office.sign('ruth-adeyemi', 'witness');
+    const { size } = lab.journal.head;
+    const { text, unsigned } = reader.fileOfRun(run, 'html');
+    expect([unsigned, lab.journal.head.size]).toEqual([null, size]);
+    writeFileSync(lab.journal.blobs.path(hash('sha256', text)), text.replace('hello', 'hallo'));
+    const again = reader.fileOfRun(run, 'html');
+    expect([again.unsigned, kindsOf(again.text, office.known)]).toEqual(['file-missing', ['file.unsigned']]);
   });
 });
 
@@ -388,7 +453,7 @@ describe('what a person adds', () => {
         },
       ],
     });
-    expect(verifyReport(fileOf(draft, 'html'), office.known).problems.map(({ kind }) => kind)).toEqual([
+    expect(verifyReport(drawFile(draft, 'html'), office.known).problems.map(({ kind }) => kind)).toEqual([
       'report.unsigned',
     ]);
     await office.sign('jonas-weidmann', 'operator');
@@ -397,7 +462,7 @@ describe('what a person adds', () => {
       signatures: [{ role: 'operator' }],
       earlier: [{ number: 1 }],
     });
-    expect(verifyReport(fileOf(office.report(), 'json'), office.known).ok).toBe(true);
+    expect(kindsOf(office.reader.fileOfRun(office.run, 'json').text, office.known)).toEqual([]);
     expect(renderReport(office.report(1), 'json')).toBe(renderReport(first, 'json'));
     expect(() => office.report(3)).toThrow(expect.objectContaining({ code: 'not-found' }));
   });

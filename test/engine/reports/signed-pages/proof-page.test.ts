@@ -4,7 +4,7 @@ import type { BackupProof } from '../../../../electron/contract/prove.ts';
 import { openJournal } from '../../../../electron/engine/record/journal/open-journal.ts';
 import { signProofPage } from '../../../../electron/engine/reports/signed-pages/proof-page.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
-import { signPage } from '../../../../electron/engine/reports/run-report/signed-page.ts';
+import { signPage } from '../../../../electron/engine/reports/signed-pages/signed-page.ts';
 import { commandFolder } from '../../../support/command-folder.ts';
 import { SHOP_PROOF } from './shop-proof.ts';
 

@@ -1,5 +1,5 @@
 /** A run of this laptop before one of the same name that came from another. */
-import { EngineError } from '../contract/errors.ts';
+import { EngineError } from '../../../contract/errors.ts';
 
 /** @param imported asked when `own` knows no such run; when it knows none either, the answer is `own`'s */
 export async function readOwnOrImported<T>(own: () => T, imported: () => Promise<T>): Promise<T> {

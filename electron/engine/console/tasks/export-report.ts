@@ -1,0 +1,26 @@
+/** Exports the report of a run of this laptop, or of an imported one. It only reads the data folder. */
+import type { ReportFormat } from '../../reports/run-report/render-report.ts';
+import type { ReportFile } from '../../reports/run-report/report-files.ts';
+import { writeReport } from '../../reports/run-report/write-report.ts';
+import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
+import { readOwnOrImported } from './own-or-imported.ts';
+
+interface ExportRequest {
+  run: string;
+  format: ReportFormat;
+  revision?: number | undefined;
+  /** Without it, no file is written. */
+  path?: string | undefined;
+}
+
+export async function exportReport(
+  { reports, imported }: Pick<DataFolderReader, 'reports' | 'imported'>,
+  { run, format, revision, path }: ExportRequest,
+): Promise<ReportFile> {
+  const file = await readOwnOrImported(
+    () => reports.fileOfRun(run, format, revision),
+    async () => (await imported.reports(run)).fileOfRun(run, format, revision),
+  );
+  if (path !== undefined) writeReport(path, file.text);
+  return file;
+}

@@ -1,0 +1,93 @@
+/**
+ * A page with this laptop's signature over its bytes, in a comment on its last line. Nothing is drawn again to verify it,
+ * so no later wording can break it.
+ */
+import { hash } from 'node:crypto';
+import { nullIfRefused } from '../../../contract/errors.ts';
+import type { ReportVerification } from '../../../contract/report-signature.ts';
+import type { Journal } from '../../record/journal/journal.ts';
+import { openNote, parseVerifier, splitNote, toNoteLine, type Verifier } from '../../base/signed-note/note.ts';
+
+/** Name of a `meta` element, by which a page is known that has lost its signature. */
+export const SIGNED_PAGE_META = 'blackstart-page';
+
+const OPENING = '<!-- blackstart-signature ';
+const STATEMENT = /^blackstart\/page\/v1\ntitle (.+)\nsha256 ([0-9a-f]{64})\nat (\S+)\nkey (\S+)\n$/u;
+export const ASK_FOR_ORIGINAL = 'Ask for the original file: saving it from a browser or an editor changes it.';
+
+/** What this laptop's key says of some bytes. */
+interface ByteStatement {
+  title: string;
+  sha256: string;
+  at: string;
+}
+
+/** A file taken apart: the bytes that were signed, and the signed note. */
+export interface SignedFile {
+  content: string;
+  note: string;
+}
+
+/** @throws EngineError `waiting` while this laptop's key is locked */
+export function signPage(journal: Journal, title: string, content: string): string {
+  journal.deviceSigner();
+  const data = { title: toNoteLine(title), sha256: hash('sha256', content) };
+  const { wall } = journal.append({ type: 'page.signed', run: null, actor: 'device', data });
+  return addPageSignature({ content, note: signBytes(journal, { ...data, at: wall }) });
+}
+
+export function signBytes(journal: Journal, { title, sha256, at }: ByteStatement): string {
+  return journal.sign(`blackstart/page/v1\ntitle ${title}\nsha256 ${sha256}\nat ${at}\nkey ${journal.device.vkey}\n`);
+}
+
+/** Null unless the note is signed by the key that it names. */
+export function readByteSignature(note: string): (ByteStatement & { key: Verifier }) | null {
+  return nullIfRefused(() => {
+    const [, title = '', sha256 = '', at = '', vkey = ''] = STATEMENT.exec(splitNote(note).text) ?? [];
+    if (Number.isNaN(Date.parse(at))) return null;
+    const key = parseVerifier(vkey);
+    openNote(note, [key]);
+    return { title, sha256, at, key };
+  });
+}
+
+export function addPageSignature({ content, note }: SignedFile): string {
+  return `${content}${OPENING}${Buffer.from(note).toString('base64')} -->\n`;
+}
+
+/** Null unless the signature is the very end of the file: a browser would show whatever follows the comment. */
+export function splitSignedPage(file: string): SignedFile | null {
+  const end = file.lastIndexOf(OPENING);
+  const note = Buffer.from(file.slice(end + OPENING.length).split(' ')[0] ?? '', 'base64').toString('utf8');
+  const signed = { content: file.slice(0, end), note };
+  return addPageSignature(signed) === file ? signed : null;
+}
+
+/** Null for a file of another kind. @param trusted verifier keys */
+export function verifyPage(bytes: Uint8Array, trusted: readonly string[]): ReportVerification | null {
+  // Latin-1 keeps every byte as it is, also where the file is no longer UTF-8.
+  const file = Buffer.from(bytes).toString('latin1');
+  // Only HTML: in a JSON or Markdown report, these words can be part of what somebody wrote.
+  if (!/^\s*</u.test(file) || !file.includes(`<meta name="${SIGNED_PAGE_META}"`)) return null;
+  const split = splitSignedPage(file);
+  const sha256 = hash('sha256', Buffer.from(split?.content ?? file, 'latin1'));
+  const signed = split === null ? null : readByteSignature(split.note);
+  const common = { run: '', revision: 0, sha256, signatures: [] };
+  if (signed === null) {
+    const message = `The signature at the end of the page is missing or damaged. ${ASK_FOR_ORIGINAL}`;
+    return { ...common, ok: false, page: null, device: null, problems: [{ kind: 'signature.wrong', message }] };
+  }
+  const { title, at, key } = signed;
+  const known = trusted.some((vkey) => vkey.trim() === key.vkey);
+  const problems: ReportVerification['problems'] = [];
+  if (signed.sha256 !== sha256)
+    problems.push({ kind: 'file.changed', message: `The page was changed after it was signed. ${ASK_FOR_ORIGINAL}` });
+  // Anybody can change a page and sign it again with a new key of the same name.
+  else if (!known)
+    problems.push({
+      kind: 'signature.unknown-key',
+      message:
+        'The page matches its signature, but the key is not known here. Ask the owner of that laptop for the file keys/device.vkey of its data folder, then add --trust device.vkey.',
+    });
+  return { ...common, ok: problems.length === 0, page: { title, at }, device: { name: key.name, known }, problems };
+}

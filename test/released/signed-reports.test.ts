@@ -1,0 +1,45 @@
+/** The reports that each release signed, in each format: genuine ones verify, altered ones do not, and an export gives the same file. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { z } from 'zod';
+import { ReportVerification } from '../../electron/contract/report-signature.ts';
+import { commandFolder } from '../support/command-folder.ts';
+
+const Runs = z.object({ identity: z.object({ run: z.string() }) });
+
+describe.each(['f91b718', '85f2703'])('a report of %s', (release) => {
+  const here = commandFolder();
+  const read = (name: string): string => readFileSync(join(here.folder, name), 'utf8');
+  const problemsOf = async (text: string): Promise<string[]> => {
+    const said = await here.run('report', 'verify', here.write('checked', text), '--json');
+    const { problems } = ReportVerification.parse(said.json());
+    expect(said.status).toBe(problems.length === 0 ? 0 : 1);
+    return [...new Set(problems.map(({ kind }) => kind))];
+  };
+  beforeAll(() => {
+    const archive = join(import.meta.dirname, release, 'home.tar.gz');
+    execFileSync('tar', ['-xzf', archive, '--one-top-level=home'], { cwd: here.folder });
+    renameSync(join(here.folder, 'home/data'), here.data);
+  });
+  afterAll(() => here.remove());
+
+  it.each([
+    ['html', 'Mara Lind', 'file.changed'],
+    ['json', 'Mara Lind', 'signature.other'],
+    ['json', '  "generated_at"', 'file.changed'],
+    ['md', 'Mara Lind', 'report.shape'],
+    ['csv', 'succeeded', 'report.shape'],
+  ])('verifies as %s, but not with a change at %s', async (format, place, kind) => {
+    const text = read(`home/report.${format}`);
+    expect(await problemsOf(text)).toEqual([]);
+    expect(await problemsOf(text.replace(place, ` ${place}`))).toContain(kind);
+  });
+
+  it.each(['html', 'json', 'md', 'csv'])('verifies when it is exported again as %s', async (format) => {
+    const { run } = Runs.parse(JSON.parse(read('home/report.json'))).identity;
+    await here.run('report', run, '--format', format, '-o', 'again');
+    expect(await problemsOf(read('again'))).toEqual([]);
+  });
+});
