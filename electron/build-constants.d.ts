@@ -1,3 +1,2 @@
-/** Decided when the shell is built (scripts/vite.shell.ts); what they guard is not even present in a bundle where they are false. */
-declare const __EXTERNAL_ENGINE__: boolean;
-declare const __DEV_SERVER__: boolean;
+/** Decided when the shell is built (scripts/vite.shell.ts); what it guards is not even present in the packaged app. */
+declare const __UNPACKAGED__: boolean;

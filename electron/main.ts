@@ -16,7 +16,7 @@ import {
   type Session,
 } from 'electron';
 import { Theme } from './contract/preferences.ts';
-import { configureChromium } from './electron-compat.ts';
+import { configureChromium } from './configure-chromium.ts';
 import { dataDirFromCommandLine, EngineSupervisor, type EngineStatus } from './engine-process.ts';
 import { FAILURE_PAGE_URL, failurePage, RETRY_URL } from './failure-page.ts';
 import { commandLine, handOverToChosenVersion } from './installed-program.ts';
@@ -35,7 +35,7 @@ import {
 import { bringToFront, openConsoleWindow, printTargetOf, setMenu, windowPreferences } from './windows.ts';
 
 /** A live-reloading page, on a developer's machine only; a shipping bundle does not know the variable. */
-const devServer = __DEV_SERVER__ ? (process.env['BLACKSTART_DEV_SERVER'] ?? null) : null;
+const devServer = __UNPACKAGED__ ? (process.env['BLACKSTART_DEV_SERVER'] ?? null) : null;
 
 /** The window's own files lie in the data folder, so that the one-console lock is a lock on that folder. */
 function settleUserData(dataDir: string): void {
@@ -240,8 +240,6 @@ function quitInOrder(console: Console): void {
 
 function start(dataDir: string): void {
   const engine = new EngineSupervisor(dataDir);
-  // At the very top, before Chromium opens sockets that a child would inherit.
-  engine.start();
   const console = new Console(dataDir, engine);
   restrictNavigation(app, (_contents, url) => console.follow(url));
   app.on('second-instance', () => console.show());

@@ -60,9 +60,7 @@ const bridge: ShellBridge = {
   },
   chooseOpen: (question: OpenFileRequest) => ipcRenderer.invoke('choose-open', question),
   chooseSave: (question: SaveFileRequest) => ipcRenderer.invoke('choose-save', question),
-  // The older Electron has no `webUtils`; there a file knows its own path.
-  pathOfFile: (file: File) =>
-    'path' in file && typeof file.path === 'string' ? file.path : webUtils.getPathForFile(file),
+  pathOfFile: (file: File) => webUtils.getPathForFile(file),
   keepTheme: (theme) => ipcRenderer.send('keep-theme', theme),
   printPdf: (document: PrintPdfRequest) => ipcRenderer.invoke('print-pdf', document),
   openParticipants: (question: OpenParticipantsRequest) => ipcRenderer.invoke('open-participants', question),

@@ -98,7 +98,7 @@ async function find(folder: string, address: string, answers: GeneratedPages): P
 
 /** Serves the page's bundle, and nothing else, under `app://blackstart`. */
 export function servePageFiles(session: Session, folder: string, answers: GeneratedPages): void {
-  // Its successor, `protocol.handle`, speaks in Request and Response; Node takes 30 ms to load those, before the page has a byte. Both Electrons have this one.
+  // Its successor, `protocol.handle`, speaks in Request and Response; Node takes 30 ms to load those, before the page has a byte.
   session.protocol.registerBufferProtocol('app', (request, respond) => {
     void find(folder, request.url, answers).then(respond);
   });
@@ -138,7 +138,7 @@ export function restrictNavigation(app: App, mayGo: (contents: WebContents, url:
 
 /** Variables that make a program load or run something else; none reaches the engine. */
 const INJECTING =
-  /^(NODE_(?!EXTRA_CA_CERTS$).*|LD_PRELOAD|LD_LIBRARY_PATH|LD_AUDIT|DYLD_.*|ELECTRON_.*|BLACKSTART_(ENGINE|CHILD)_NODE)$/i;
+  /^(NODE_(?!EXTRA_CA_CERTS$).*|LD_PRELOAD|LD_LIBRARY_PATH|LD_AUDIT|DYLD_.*|ELECTRON_.*|BLACKSTART_\w+_NODE)$/i;
 
 export function withoutInjectingVariables(env: NodeJS.ProcessEnv): Record<string, string> {
   return Object.fromEntries(

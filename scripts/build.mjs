@@ -44,9 +44,9 @@ function* filesOf({ sources, flat }) {
 }
 
 /** Names, sizes and times of the sources: reading them takes milliseconds, hashing the content would not. */
-function stateOf(target, flavour) {
+function stateOf(target, isShipping) {
   const hash = createHash('sha256').update(
-    `${flavour}\0${process.platform}\0${process.env.BLACKSTART_RELEASE_VKEY ?? ''}\0`,
+    `${isShipping}\0${process.platform}\0${process.env.BLACKSTART_RELEASE_VKEY ?? ''}\0`,
   );
   for (const [path, stat] of filesOf(TARGETS[target])) hash.update(`${path}\0${stat.size}\0${stat.mtimeMs}\0`);
   return hash.digest('hex');
@@ -56,13 +56,13 @@ function outputOf(target, out) {
   return join(out, target);
 }
 
-function isFresh(target, { out, flavour }) {
+function isFresh(target, { out, isShipping }) {
   const stamp = join(outputOf(target, out), '.stamp');
-  return existsSync(stamp) && readFileSync(stamp, 'utf8') === stateOf(target, flavour);
+  return existsSync(stamp) && readFileSync(stamp, 'utf8') === stateOf(target, isShipping);
 }
 
-function buildTarget(target, { out, flavour }) {
-  const state = stateOf(target, flavour);
+function buildTarget(target, { out, isShipping }) {
+  const state = stateOf(target, isShipping);
   const final = outputOf(target, out);
   // Of one's own name: a bundler whose command was killed may still be writing.
   for (const name of readdirSync(out))
@@ -82,7 +82,7 @@ function buildTarget(target, { out, flavour }) {
       '--logLevel',
       'warn',
     ];
-    const env = { ...process.env, NODE_ENV: 'production', BLACKSTART_FLAVOUR: flavour };
+    const env = { ...process.env, NODE_ENV: 'production', BLACKSTART_SHIPPING: String(isShipping) };
     const { status, error } = spawnSync(findNode(), words, {
       cwd: ROOT,
       stdio: ['ignore', 2, 2],
@@ -106,15 +106,15 @@ function buildTarget(target, { out, flavour }) {
 
 /** Whether what lies in `build/` is newer than its sources. */
 export function isBuilt(target) {
-  return isFresh(target, { out: BUILD, flavour: 'development' });
+  return isFresh(target, { out: BUILD, isShipping: false });
 }
 
 /**
  * @param {string[]} targets of `ALL`
- * @param {{out?: string, flavour?: 'development' | 'shipping' | 'fallback-test'}} [options] `flavour` decides at build time what the shell can do
+ * @param {{out?: string, isShipping?: boolean}} [options] `isShipping` decides at build time what the shell can do
  */
-export async function ensureBuilt(targets, { out = BUILD, flavour = 'development' } = {}) {
-  const place = { out, flavour };
+export async function ensureBuilt(targets, { out = BUILD, isShipping = false } = {}) {
+  const place = { out, isShipping };
   if (targets.every((target) => isFresh(target, place))) return;
   mkdirSync(out, { recursive: true });
   await withLock('build', () => {

@@ -54,10 +54,36 @@ export function withFailures(counts, suite, report) {
   return { ...counts, failures: counts.failed > 0 && named.length === 0 ? [`${suite}, outside its tests`] : named };
 }
 
-/** The line that a run ends with; what failed or is flaky is named above it. */
-export function closingLines({ passed, failed, skipped, flaky, failures = [] }) {
+/** @param {Counts[]} all @returns {Counts} */
+export function sum(all) {
+  return {
+    passed: all.reduce((total, one) => total + one.passed, 0),
+    failed: all.reduce((total, one) => total + one.failed, 0),
+    skipped: all.reduce((total, one) => total + one.skipped, 0),
+    flaky: all.flatMap((one) => one.flaky),
+    failures: all.flatMap((one) => one.failures ?? []),
+    leftOut: all.flatMap((one) => one.leftOut ?? []),
+  };
+}
+
+/**
+ * Suites that could not run are a failure in CI, and where nothing else ran.
+ * @param {Counts} counts @param {string} why @param {boolean} isCi
+ * @returns {Counts}
+ */
+export function withLeftOut(counts, why, isCi) {
+  if (!counts.leftOut?.length) return counts;
+  const named = { ...counts, leftOut: [`the tests with a window (${counts.leftOut.join(', ')}). ${why}`] };
+  if (!isCi && counts.passed + counts.failed > 0) return named;
+  const failure = isCi ? 'in CI, nothing may be left out' : 'no test ran';
+  return { ...named, failed: counts.failed + 1, failures: [...(counts.failures ?? []), failure] };
+}
+
+/** The line that a run ends with; what was left out, failed or is flaky is named above it. @param {Counts} counts */
+export function closingLines({ passed, failed, skipped, flaky, failures = [], leftOut = [] }) {
   const more = [...(skipped > 0 ? [`${skipped} skipped`] : []), ...(flaky.length > 0 ? [`${flaky.length} flaky`] : [])];
   return [
+    ...leftOut.map((what) => `left out: ${what}`),
     ...failures.map((name) => `failed: ${name}`),
     ...flaky.map((name) => `flaky, it failed and passed when it was run again: ${name}`),
     [`${passed} passed`, `${failed} failed`, ...more].join(', '),

@@ -39,14 +39,10 @@ async function startPageServer() {
 
 function openConsole(runtime, page) {
   const root = process.platform === 'linux' && process.getuid?.() === 0 ? ['--no-sandbox'] : [];
-  const engine = {
-    BLACKSTART_ENGINE_NODE: findNode(),
-    BLACKSTART_ENGINE_FILE: join(ROOT, 'electron', 'engine', 'page', 'engine-host.ts'),
-  };
   return spawn(runtime.executable, [...root, ROOT, ...process.argv.slice(2)], {
     cwd: ROOT,
     stdio: 'inherit',
-    env: { ...process.env, ...engine, BLACKSTART_DEV_SERVER: page },
+    env: { ...process.env, BLACKSTART_CHILD_NODE: findNode(), BLACKSTART_DEV_SERVER: page },
   });
 }
 
@@ -63,7 +59,7 @@ const runtime = await ensureElectron();
 const page = await startPageServer();
 const watcher = watch(join(ROOT, 'electron'), { recursive: true });
 for (let outcome = 'changed'; outcome === 'changed';) {
-  await ensureBuilt(['shell']);
+  await ensureBuilt(['engine', 'shell']);
   const opened = openConsole(runtime, page);
   const end = () => opened.kill();
   process.once('exit', end);

@@ -1,5 +1,5 @@
-// Runs electron-builder for one flavour. `make-package.mjs FLAVOUR OUT UNPACKED RUNTIME-AS-JSON TARGET…`; started by package.mjs under the toolchain's Node.
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+// Runs electron-builder. `make-package.mjs OUT UNPACKED RUNTIME-AS-JSON TARGET…`; started by package.mjs under the toolchain's Node.
+import { cpSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { build, Platform } from 'electron-builder';
 import { parse } from 'yaml';
@@ -11,7 +11,7 @@ import { laySystemFiles, makeDeb } from './linux-package.ts';
 import { ROOT } from './places.mjs';
 import { formatSbom } from './sbom.ts';
 
-const [flavour, out, unpacked, runtimeText, ...targets] = process.argv.slice(2);
+const [out, unpacked, runtimeText, ...targets] = process.argv.slice(2);
 const runtime = JSON.parse(runtimeText);
 const stage = join(out, 'stage');
 const extras = join(out, 'extras');
@@ -45,20 +45,13 @@ function releaseSigner() {
   return null;
 }
 
-/** An older runtime's own default application must not come along. */
-function runtimeFolder() {
-  if (!runtime.fallback) return runtime.dist;
-  const clean = join(out, 'electron');
-  rmSync(clean, { recursive: true, force: true });
-  cpSync(runtime.dist, clean, { recursive: true, dereference: true });
-  rmSync(join(clean, 'resources', 'default_app.asar'), { force: true });
-  return clean;
+/** @param {string} folder */
+function removeDefaultApp(folder) {
+  for (const file of globSync('**/default_app.asar', { cwd: folder })) rmSync(join(folder, file));
 }
 
 function configuration() {
   const config = parse(readFileSync(join(ROOT, 'electron-builder.yml'), 'utf8'));
-  // Electron 25 has no such fuse, and refuses to be asked for it.
-  if (runtime.fallback) delete config.electronFuses.grantFileProtocolExtraPrivileges;
   const name = posix.basename(layout.commandLine);
   const launcher = [{ from: join(extras, name), to: name }];
   const isInResources = posix.dirname(layout.commandLine) === layout.resources;
@@ -67,7 +60,9 @@ function configuration() {
     ...config,
     directories: { buildResources: join(ROOT, config.directories.buildResources), output: join(out, 'dist') },
     electronVersion: runtime.version,
-    electronDist: runtimeFolder(),
+    electronDist: runtime.dist,
+    // electron-builder leaves Electron's default application in a runtime that it did not fetch itself.
+    afterExtract: ({ appOutDir }) => removeDefaultApp(appOutDir),
     extraResources: [
       { from: join(extras, 'runtime'), to: 'runtime' },
       { from: join(stage, 'unpacked'), to: PROGRAM_FOLDER },
@@ -89,7 +84,7 @@ function configuration() {
 }
 
 if (!existsSync(stage)) throw new Error(`nothing is staged in ${stage}`);
-process.stderr.write(`packaging the ${flavour} flavour with Electron ${runtime.version} …\n`);
+process.stderr.write(`packaging with Electron ${runtime.version} …\n`);
 const signer = releaseSigner();
 const { version } = JSON.parse(readFileSync(join(stage, 'asar', 'package.json'), 'utf8'));
 /** Later builds count up: an older set of runbooks must not pass for a newer one. */

@@ -1,4 +1,4 @@
-// `npm run package [-- --flavour fallback-test] [TARGET…]`: an unpacked application in release/, or what the targets name (deb, rpm, AppImage, dmg, nsis).
+// `npm run package [TARGET…]`: an unpacked application in release/, or what the targets name (deb, rpm, AppImage, dmg, nsis).
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -6,22 +6,16 @@ import { ensureBuilt } from './build.mjs';
 import { ensureElectron } from './electron-runtime.mjs';
 import { ensureInstalled } from './install.mjs';
 import { findNode } from './node.mjs';
-import { ROOT, say, stop } from './places.mjs';
+import { ROOT, say } from './places.mjs';
 import { stagePackage } from './stage-package.mjs';
 
-/**
- * @param {'shipping' | 'fallback-test'} flavour
- * @returns {Promise<string>} the unpacked application's folder
- */
-export async function makePackage(flavour, targets = []) {
-  const out = join(ROOT, 'release', flavour);
+/** @param {string[]} targets @returns {Promise<string>} the unpacked application's folder */
+export async function makePackage(targets = []) {
+  const out = join(ROOT, 'release', 'shipping');
   await ensureBuilt(['engine', 'renderer']);
-  await ensureBuilt(['shell'], { out, flavour });
+  await ensureBuilt(['shell'], { out, isShipping: true });
   const runtime = await ensureElectron();
-  if (runtime.fallback && flavour === 'shipping')
-    say(
-      `only Electron ${runtime.version} could be had: this package shows that packaging works, but its engine needs the newer one`,
-    );
+  if (runtime.isStandIn) say('Electron’s own download is out of reach: this package is for tests, do not ship it');
   stagePackage(join(out, 'stage'), join(out, 'shell'));
   const script = fileURLToPath(new URL('./make-package.mjs', import.meta.url));
   // Under a test runner electron-builder would link files instead of copying: a file of two names could be changed from elsewhere.
@@ -32,7 +26,7 @@ export async function makePackage(flavour, targets = []) {
     'dist',
     { linux: `linux${arch}-unpacked`, darwin: `mac${arch}`, win32: `win${arch}-unpacked` }[process.platform] ?? '',
   );
-  const { status } = spawnSync(findNode(), [script, flavour, out, unpacked, JSON.stringify(runtime), ...targets], {
+  const { status } = spawnSync(findNode(), [script, out, unpacked, JSON.stringify(runtime), ...targets], {
     cwd: ROOT,
     stdio: ['ignore', 2, 2],
     env,
@@ -42,10 +36,6 @@ export async function makePackage(flavour, targets = []) {
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  const words = process.argv.slice(2);
-  const at = words.indexOf('--flavour');
-  const flavour = at < 0 ? 'shipping' : words.splice(at, 2)[1];
-  if (flavour !== 'shipping' && flavour !== 'fallback-test') stop('there are two flavours: shipping and fallback-test');
   await ensureInstalled();
-  say(`the application is in ${await makePackage(flavour, words)}`);
+  say(`the application is in ${await makePackage(process.argv.slice(2))}`);
 }

@@ -50,7 +50,7 @@ function stageModules(folder) {
 
 /**
  * Two folders: `asar` for what Electron reads, `unpacked` for what a plain Node reads, which cannot look into an archive.
- * @param {string} shell where the shell's bundle of the wanted flavour lies
+ * @param {string} shell where the shell's bundle for shipping lies
  */
 export function stagePackage(folder, shell) {
   rmSync(folder, { recursive: true, force: true });

@@ -1,4 +1,4 @@
-// `npm start`: the console where there is a display, the First drill in the terminal where there is none.
+// `npm start`: the console where there is a display and an Electron, else the First drill in the terminal.
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { ensureBuilt, ALL } from './build.mjs';
@@ -53,11 +53,11 @@ function sayHowToGoOn(what, args, cwd) {
 const namesOf = (displays) => displays.map(({ name }) => name).join(', ');
 
 async function openConsole(args) {
+  const runtime = await ensureElectron().catch((error) => say(error.message));
+  if (runtime === undefined) return drillInTerminal(args, 'Electron');
   await ensureBuilt(ALL);
-  const runtime = await ensureElectron();
   const { NODE_OPTIONS: _options, ELECTRON_RUN_AS_NODE: _asNode, ...env } = process.env;
   env.BLACKSTART_CHILD_NODE = findNode();
-  if (runtime.fallback) env.BLACKSTART_ENGINE_NODE = findNode();
   const cwd = process.env.INIT_CWD ?? process.cwd();
   const { alive, dead: never } = await askDisplays(displaysOf(env));
   const status = await runChild(runtime.executable, [...sandboxWords(), ROOT, ...args], { cwd, env });
@@ -75,9 +75,9 @@ async function openConsole(args) {
   return status;
 }
 
-async function drillInTerminal(args) {
+async function drillInTerminal(args, missing) {
   await ensureBuilt(['engine']);
-  say('no display here, so the First drill runs in this terminal (with a display, npm start opens the console)');
+  say(`no ${missing} here, so the First drill runs in this terminal (with one, npm start opens the console)`);
   return runChild(findNode(), ['--no-warnings', CLI, 'drill', 'first', ...args], {
     cwd: process.env.INIT_CWD ?? process.cwd(),
   });
@@ -85,4 +85,4 @@ async function drillInTerminal(args) {
 
 await ensureInstalled();
 const args = process.argv.slice(2);
-process.exitCode = hasDisplay() ? await openConsole(args) : await drillInTerminal(args);
+process.exitCode = hasDisplay() ? await openConsole(args) : await drillInTerminal(args, 'display');

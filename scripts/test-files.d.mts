@@ -1,4 +1,4 @@
-type Files = Record<'unit' | 'e2e' | 'packaging', string[]>;
+type Files = Record<'unit' | 'e2e' | 'shipping', string[]>;
 /** Every test file, relative to the checkout, by suite. */
 export function testFiles(root?: string): Files;
 /** Folders whose tests start servers and programs, or check passphrases. */

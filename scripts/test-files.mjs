@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { ROOT } from './places.mjs';
 
 /** Suites with a folder of their own below `test/`; all other folders are the unit tests'. */
-const OWN_FOLDER = ['e2e', 'packaging'];
+const OWN_FOLDER = ['e2e', 'shipping'];
 /** Programs that tests run, and what only its own stage tests. */
-const LEFT_OUT = ['fixtures', 'shipping', 'install'];
+const LEFT_OUT = ['fixtures', 'install'];
 
 const inEngine = (folders) => folders.split(' ').map((folder) => `engine/${folder}`);
 
@@ -28,7 +28,7 @@ export const PORTABLE = [
 
 /** Every test file, relative to the checkout, by suite. */
 export function testFiles(root = ROOT) {
-  const suites = { unit: [], e2e: [], packaging: [] };
+  const suites = { unit: [], e2e: [], shipping: [] };
   for (const entry of readdirSync(join(root, 'test'), { recursive: true })) {
     const path = entry.replaceAll('\\', '/');
     const [folder] = path.split('/');

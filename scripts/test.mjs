@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { ALL, ensureBuilt } from './build.mjs';
-import { closingLines, countsWithSecond, failedFiles, readCounts, withFailures } from './counts.mjs';
+import { closingLines, countsWithSecond, failedFiles, readCounts, sum, withFailures, withLeftOut } from './counts.mjs';
 import { ensureElectron } from './electron-runtime.mjs';
 import { ensureInstalled } from './install.mjs';
 import { findNode } from './node.mjs';
@@ -41,7 +41,7 @@ const tools =
     const ended = await Promise.all(commands.map(([file, ...words]) => runTool([join(MODULES, file), ...words])));
     const good = ended.every(Boolean);
     say(`${name}: ${good ? 'good' : 'FAILED'}`);
-    return { passed: good ? 1 : 0, failed: good ? 0 : 1, skipped: 0, flaky: [], failures: good ? [] : [name] };
+    return { ...sum([]), ...(good ? { passed: 1 } : { failed: 1, failures: [name] }) };
   };
 
 const endStalls = (pid, signal) =>
@@ -69,11 +69,10 @@ async function runVitest(name, { config, hasWindows, takesLong = false }, files 
 }
 
 /** A window that shares two cores with a build can miss its time once; twice is a fault. */
-const AGAIN = new Set(['e2e', 'packaging']);
+const AGAIN = new Set(['e2e', 'shipping']);
 const SUITES = {
   unit: { config: 'test/vitest.config.ts', built: ['engine', 'shell'] },
   e2e: { config: 'test/e2e/vitest.config.ts', built: ALL, hasWindows: true },
-  packaging: { config: 'test/packaging/vitest.config.ts', built: ALL, hasWindows: true },
   shipping: { config: 'test/shipping/vitest.config.ts', built: ALL, hasWindows: true },
   install: { config: 'test/install/vitest.config.ts', built: ALL, hasWindows: true, takesLong: true },
 };
@@ -81,6 +80,7 @@ const SUITES = {
 /** A suite, or some of its files. */
 async function runSuite(name, files = []) {
   const suite = SUITES[name];
+  if (suite.hasWindows && whyNoElectron !== null) return { ...sum([]), leftOut: [name] };
   await ensureBuilt(suite.built);
   const { report, good } = await runVitest(name, suite, files);
   const failed = AGAIN.has(name) ? failedFiles(report) : [];
@@ -106,7 +106,7 @@ const STAGES = {
   ...Object.fromEntries(Object.keys(SUITES).map((name) => [name, () => runSuite(name)])),
   /** For the inner loop. */
   quick: async () => {
-    say(`left out: lint, dependency rule, windows, packaging, and the slower unit tests (${SLOW.join(', ')})`);
+    say(`left out: lint, dependency rule, windows, the packaged app, and the slower unit tests (${SLOW.join(', ')})`);
     return sum([await STAGES.types(), await runSuite('unit', quickFiles())]);
   },
   /** For macOS and Windows. */
@@ -121,20 +121,12 @@ const STAGES = {
   },
 };
 /** Stages that need fewer or other Debian packages than the tests as a whole. */
-const OWN_PACKAGES = { shipping: FOR_WINDOWS, install: [...FOR_WINDOWS, 'debootstrap', 'iproute2'], portable: [] };
-const USUAL = ['types', 'lint', 'rule', 'unit', 'e2e', 'packaging'];
-
-const sum = (all) =>
-  all.reduce(
-    (total, one) => ({
-      passed: total.passed + one.passed,
-      failed: total.failed + one.failed,
-      skipped: total.skipped + one.skipped,
-      flaky: [...total.flaky, ...one.flaky],
-      failures: [...total.failures, ...one.failures],
-    }),
-    { passed: 0, failed: 0, skipped: 0, flaky: [], failures: [] },
-  );
+const OWN_PACKAGES = {
+  shipping: [...FOR_WINDOWS, 'iproute2'],
+  install: [...FOR_WINDOWS, 'debootstrap', 'iproute2'],
+  portable: [],
+};
+const USUAL = ['types', 'lint', 'rule', 'unit', 'e2e', 'shipping'];
 
 /** @param jobs `[name, work]`; names of stages, or of suites of which only an area runs */
 async function runInTurn(jobs) {
@@ -149,7 +141,7 @@ async function runInTurn(jobs) {
 /** Windows wait for half of their time. The other stages use that time, at a lower priority. */
 async function runJobs(jobs) {
   const windows = jobs.filter(([name]) => SUITES[name]?.hasWindows);
-  if (windows.length > 0) await ensureBuilt(ALL);
+  if (windows.length > 0 && whyNoElectron === null) await ensureBuilt(ALL);
   return sum(await Promise.all([runInTurn(windows), runInTurn(jobs.filter((job) => !windows.includes(job)))]));
 }
 
@@ -179,7 +171,13 @@ const words = process.argv.slice(2);
 const jobs = jobsFor(words.length > 0 ? words : USUAL);
 await ensureInstalled();
 for (const [name] of jobs) ensureSystemPackages(OWN_PACKAGES[name]);
-if (jobs.some(([name]) => name === 'long' || SUITES[name]?.hasWindows)) await ensureElectron();
-const counts = await runJobs(jobs);
+const needsElectron = jobs.some(([name]) => name === 'long' || SUITES[name]?.hasWindows);
+const whyNoElectron = needsElectron
+  ? await ensureElectron().then(
+      () => null,
+      (error) => error.message,
+    )
+  : null;
+const counts = withLeftOut(await runJobs(jobs), whyNoElectron ?? '', Boolean(process.env.CI));
 process.stdout.write(`${closingLines(counts).join('\n')}\n`);
 process.exitCode = counts.failed === 0 ? 0 : 1;

@@ -30,7 +30,7 @@ export function pageConfig(name: 'index' | 'participants'): UserConfig {
     resolve: { alias: { '@assets': `${ROOT}assets` } },
     server: { host: '127.0.0.1', strictPort: false },
     build: {
-      target: 'chrome114',
+      target: 'chrome146',
       // A data: URL would need a wider content policy than files beside the page do.
       assetsInlineLimit: 0,
       // The sheets refine each other in the order in which they are written, not in that in which screens are visited.

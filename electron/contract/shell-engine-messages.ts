@@ -1,7 +1,4 @@
-/**
- * What shell and engine process say to each other besides the page's frames. A page's frames travel over a MessagePort
- * handed to the utility process, or, to an external Node, wrapped in `{page, frame}` over its IPC channel.
- */
+/** What shell and engine process say to each other. A page's frames travel over a MessagePort of their own, past the shell. */
 import { z } from 'zod';
 import { ErrorEnvelope } from './errors.ts';
 
@@ -9,11 +6,10 @@ import { ErrorEnvelope } from './errors.ts';
 const PageNumber = z.int().positive();
 
 export const ShellToEngineMessage = z.union([
-  z.strictObject({ page: PageNumber, frame: z.unknown() }),
-  /** `watch`: a page that only listens, to the participants' view of this run. */
-  z.strictObject({ page: PageNumber, state: z.literal('open'), watch: z.string().optional() }),
+  /** Comes with the page's port. `watch`: a page that only listens, to the participants' view of this run. */
+  z.strictObject({ page: PageNumber, state: z.literal('open'), watch: z.string().nullable() }),
   z.strictObject({ page: PageNumber, state: z.literal('closed') }),
-  z.strictObject({ shell: z.strictObject({ end: z.literal(true) }) }),
+  z.strictObject({ end: z.literal(true) }),
 ]);
 export type ShellToEngineMessage = z.infer<typeof ShellToEngineMessage>;
 
@@ -25,12 +21,6 @@ export const ShellNotice = z.union([
   z.strictObject({ keepAwake: z.boolean() }), // a run is under way: no sleep, and no end when the window closes
 ]);
 export type ShellNotice = z.infer<typeof ShellNotice>;
-
-export const EngineToShellMessage = z.union([
-  z.strictObject({ page: PageNumber, frame: z.unknown() }),
-  z.strictObject({ shell: ShellNotice }),
-]);
-export type EngineToShellMessage = z.infer<typeof EngineToShellMessage>;
 
 /** What the engine process is started with, as JSON in its one argument. */
 export const EngineProcessOptions = z.strictObject({

@@ -1,5 +1,5 @@
 /** When something breaks in the window: a damaged backup, an engine that is killed in the middle of a run. */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AxeBuilder } from '@axe-core/playwright';
@@ -9,6 +9,7 @@ import { lockDataFolder } from '../../electron/engine/record/journal/lock.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { driveRun, enterUntil, primaryLabel, stepHeading, typeHere } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
+import { enginePids } from '../support/engine-processes.ts';
 import { TEXTS } from '../support/texts.ts';
 import { CLOCKS } from '../../renderer/src/screens/run/texts.ts';
 import { startFirstDrill } from '../support/start-run.ts';
@@ -34,23 +35,6 @@ afterAll(async () => {
   await opened.close();
   rmSync(dataDir, { recursive: true, force: true });
 });
-
-/** Processes below the window's that run the engine. */
-function enginePids(): number[] {
-  return readdirSync('/proc')
-    .filter((name) => /^\d+$/u.test(name))
-    .map(Number)
-    .filter((pid) => {
-      try {
-        return (
-          readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('engine-host.mjs') &&
-          readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(dataDir)
-        );
-      } catch {
-        return false; // it ended meanwhile
-      }
-    });
-}
 
 describe('a backup that was damaged', () => {
   it('halts the run at the check that found it, with the suspect and its fix on the screen', async () => {
@@ -96,7 +80,7 @@ describe('an engine that is killed', () => {
   it('is missed on the screen, comes back, and the run waits to be resumed', async () => {
     await driveRun(page, { passphrase: '', decide: /Yesterday/u, stopAt: /Approve step/u }, 60_000);
     const heading = await stepHeading(page);
-    const [pid] = enginePids();
+    const [pid] = enginePids(dataDir);
     expect(pid).toBeDefined();
     process.kill(pid ?? 0, 'SIGKILL');
     await page

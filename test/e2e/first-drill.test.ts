@@ -21,7 +21,7 @@ async function picture(name: string): Promise<void> {
 
 beforeAll(async () => {
   mkdirSync(pictures, { recursive: true });
-  opened = await launchConsole({ dataDir, engine: 'utility' });
+  opened = await launchConsole({ dataDir });
   await opened.page.locator('.bar').waitFor();
 });
 afterAll(async () => {

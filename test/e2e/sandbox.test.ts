@@ -40,7 +40,7 @@ it("runs the page in the operating system's sandbox when an ordinary user starts
   const { executable, args, env } = await runtimeFor({
     dataDir: join(home, 'data'),
     app: shell.folder,
-    env: { ...shell.env, HOME: home, XDG_CONFIG_HOME: join(home, '.config'), XDG_RUNTIME_DIR: home, TMPDIR: home },
+    env: { HOME: home, XDG_CONFIG_HOME: join(home, '.config'), XDG_RUNTIME_DIR: home, TMPDIR: home },
   });
   const app = await _electron.launch({
     executablePath: asOrdinaryUser(executable),

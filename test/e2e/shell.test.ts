@@ -7,6 +7,8 @@ import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
+import { findNode } from '../../scripts/node.mjs';
+import { enginePids } from '../support/engine-processes.ts';
 import { launchConsole, makeShellApp, runtimeFor, until, type LaunchedConsole } from '../support/electron.ts';
 
 let shell: Awaited<ReturnType<typeof makeShellApp>>;
@@ -19,7 +21,7 @@ function newDataDir(): string {
 }
 
 async function open(dataDir: string, env: Record<string, string> = {}): Promise<LaunchedConsole> {
-  return launchConsole({ dataDir, app: shell.folder, env: { ...shell.env, ...env } });
+  return launchConsole({ dataDir, app: shell.folder, env });
 }
 
 const greeted = (page: Page): Promise<void> => until(page, 'seen.events.length > 0');
@@ -72,8 +74,19 @@ describe('the window', () => {
   it('gives the engine its data folder and a clean environment', async () => {
     const { options, env } = await about(opened.page);
     expect(options.dataDir).toBe(dataDir);
-    expect(env.filter((name) => /^(NODE_OPTIONS|NODE_REPL|LD_|ELECTRON_|BLACKSTART_ENGINE_NODE)/.test(name))).toEqual(
+    expect(env.filter((name) => /^(NODE_OPTIONS|NODE_REPL|LD_|ELECTRON_|BLACKSTART_CHILD_NODE)/.test(name))).toEqual(
       [],
+    );
+  });
+
+  it('runs the engine in a utility process, and the programs of the engine in a real Node', async () => {
+    const { pid, options } = await about(opened.page);
+    expect(await opened.app.evaluate(({ app }) => app.getAppMetrics())).toContainEqual(
+      expect.objectContaining({ pid, type: 'Utility', name: 'Blackstart engine' }),
+    );
+    expect(options.node).toBe(findNode());
+    expect(await opened.page.evaluate('ask("child", "console.log(process.version, process.versions.electron)")')).toBe(
+      `${process.version} undefined\n`,
     );
   });
 
@@ -253,10 +266,14 @@ describe('the window', () => {
     await expect.poll(() => lines(dataDir).filter((line) => line.endsWith('page closed')).length).toBeGreaterThan(0);
   });
 
-  it('starts a dead engine again and tells the page', async () => {
+  it.each([
+    ['dies', 'die'],
+    ['leaves a failed promise to nobody', 'reject'],
+  ])('starts the engine again when it %s, and tells the page', async (_what, method) => {
     const { pid } = await about(opened.page);
-    await opened.page.evaluate('void ask("die")');
-    await until(opened.page, 'seen.states.join().endsWith("connected,lost,connected")');
+    const states = Number(await opened.page.evaluate('seen.states.length'));
+    await opened.page.evaluate(`void ask("${method}")`);
+    await until(opened.page, `seen.states.slice(${states}).join() === "lost,connected"`);
     expect((await about(opened.page)).pid).not.toBe(pid);
   });
 
@@ -278,7 +295,7 @@ describe('the console of one data folder', () => {
     const { pid } = await about(opened.page);
     await opened.page.close();
     await expect.poll(() => lines(dataDir)).toContain(`${pid} page closed`);
-    const second = await runtimeFor({ dataDir, app: shell.folder, env: shell.env });
+    const second = await runtimeFor({ dataDir, app: shell.folder });
     const again = opened.app.waitForEvent('window');
     const [status] = await once(spawn(second.executable, second.args, { env: second.env, stdio: 'ignore' }), 'exit');
     expect(status).toBe(0);
@@ -295,8 +312,9 @@ describe('the console of one data folder', () => {
     const opened = await open(dataDir);
     await greeted(opened.page);
     const { pid } = await about(opened.page);
+    expect(enginePids(dataDir)).toEqual([pid]);
     opened.app.process().kill('SIGKILL');
-    await expect.poll(() => lines(dataDir).at(-1)).toBe(`${pid} end`);
+    await expect.poll(() => enginePids(dataDir)).toEqual([]);
   });
 
   it('says in plain words when the engine cannot start, and tries again when asked', async () => {

@@ -10,7 +10,6 @@ import {
 } from '../../electron/engine/base/signed-note/note.ts';
 import { VERSION } from '../../electron/engine/base/platform/version.ts';
 import { checkBundle } from '../../scripts/bundle-manifest.ts';
-import { ensureElectron } from '../../scripts/electron-runtime.mjs';
 import { makePackage } from '../../scripts/package.mjs';
 import { CACHE, ROOT } from '../../scripts/places.mjs';
 import { canMakeRoots, installWithApt, makeCleanRoot, runFirstDrill, type CleanRoot } from './clean-root.ts';
@@ -31,7 +30,7 @@ describe.runIf(canMakeRoots)('the Debian package', () => {
     const key = join(CACHE, 'test-signing-key');
     writeFileSync(key, formatSigningKey('release.test', seed));
     vi.stubEnv('BLACKSTART_SIGNING_KEY', key);
-    const unpacked = await makePackage((await ensureElectron()).fallback ? 'fallback-test' : 'shipping', ['deb']);
+    const unpacked = await makePackage(['deb']);
     deb = globSync(join(unpacked, '..', `blackstart_${VERSION}_*.deb`))[0] ?? 'no package was made';
   });
 

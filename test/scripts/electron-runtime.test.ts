@@ -1,23 +1,55 @@
-import { createHash } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+/** `npm test` on a machine that can get no Electron: GitHub is out of reach, and the stand-in is not the pinned file. */
+import { spawnSync } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
-import { checkIntegrity } from '../../scripts/electron-runtime.mjs';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { hasPinnedNode } from '../../scripts/node.mjs';
+import { MODULES, ROOT } from '../../scripts/places.mjs';
 
-const folder = mkdtempSync(join(tmpdir(), 'blackstart-integrity-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const project = mkdtempSync(join(tmpdir(), 'blackstart-no-electron-'));
 
-describe('a fetched archive', () => {
-  const file = join(folder, 'archive.tgz');
-  const integrity = `sha512-${createHash('sha512').update('right').digest('base64')}`;
-
-  it('is taken when it is the pinned one', () => {
-    writeFileSync(file, 'right');
-    expect(() => checkIntegrity(file, integrity)).not.toThrow();
+function runTests(words: string[], ci?: string): { status: number | null; lines: string[] } {
+  const { status, stdout } = spawnSync(process.execPath, [join(project, 'scripts', 'test.mjs'), ...words], {
+    encoding: 'utf8',
+    env: { ...process.env, CI: ci, BLACKSTART_PACKAGES: join(project, 'packages') },
   });
-  it('is refused when a byte differs', () => {
-    writeFileSync(file, 'Right');
-    expect(() => checkIntegrity(file, integrity)).toThrow('is not the pinned file');
+  return { status, lines: stdout.trim().split('\n') };
+}
+
+describe.runIf(hasPinnedNode)('where no Electron can be had', () => {
+  const leftOut = expect.stringMatching(/^left out: the tests with a window \(e2e, shipping\)\. .+ pinned SHA-256/u);
+
+  beforeAll(() => {
+    for (const folder of ['.cache', 'node_modules', 'packages']) mkdirSync(join(project, folder));
+    for (const part of ['scripts', 'package.json', 'package-lock.json'])
+      cpSync(join(ROOT, part), join(project, part), { recursive: true });
+    symlinkSync(join(ROOT, 'electron'), join(project, 'electron'));
+    for (const name of readdirSync(MODULES))
+      if (name !== 'electron') symlinkSync(join(MODULES, name), join(project, 'node_modules', name));
+    writeFileSync(join(project, 'lamp.ts'), 'export const isLit: boolean = true;\n');
+    writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ files: ['lamp.ts'] }));
+    writeFileSync(join(project, '.cache', 'electron-unreachable'), '');
+    writeFileSync(join(project, 'packages', 'pgadmin4-desktop-9.11-h123220d_1.conda'), 'another file');
+  });
+  afterAll(() => rmSync(project, { recursive: true, force: true }));
+
+  it('the rest is tested, and the last lines say what was left out', () => {
+    expect(runTests(['types', 'e2e', 'shipping'])).toEqual({ status: 0, lines: [leftOut, '1 passed, 0 failed'] });
+    expect(existsSync(join(project, '.cache', 'electron-41'))).toBe(false);
+  });
+
+  it('that is a failure in CI', () => {
+    expect(runTests(['types', 'e2e', 'shipping'], 'true')).toEqual({
+      status: 1,
+      lines: [leftOut, expect.stringMatching(/^failed: /u), '1 passed, 1 failed'],
+    });
+  });
+
+  it('and when nothing else was asked for', () => {
+    expect(runTests(['e2e', 'shipping'])).toEqual({
+      status: 1,
+      lines: [leftOut, expect.stringMatching(/^failed: /u), '0 passed, 1 failed'],
+    });
   });
 });

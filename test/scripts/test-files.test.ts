@@ -17,7 +17,7 @@ it('an area is every unit, command line and window test whose path has the word'
   expect(escrow.get('unit')).toEqual(expect.arrayContaining(['test/cli/escrow.test.ts']));
   expect(escrow.get('unit')?.some((file) => file.startsWith('test/engine/escrow/'))).toBe(true);
   expect(escrow.get('e2e')).toEqual(expect.arrayContaining(['test/e2e/escrow.test.ts']));
-  expect(escrow.has('packaging')).toBe(false);
+  expect(escrow.has('shipping')).toBe(false);
   expect(filesOfArea('no-such-thing')).toEqual([]);
 });
 

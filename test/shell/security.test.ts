@@ -48,7 +48,7 @@ describe("the engine's environment", () => {
       ELECTRON_RUN_AS_NODE: '1',
       NODE_PATH: 'x',
       NODE_COMPILE_CACHE: 'x',
-      BLACKSTART_ENGINE_NODE: 'x',
+      BLACKSTART_CHILD_NODE: 'x',
     };
     expect(
       withoutInjectingVariables({

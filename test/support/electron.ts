@@ -10,9 +10,8 @@ import { ensureBuilt } from '../../scripts/build.mjs';
 import { ensureElectron } from '../../scripts/electron-runtime.mjs';
 import { findNode } from '../../scripts/node.mjs';
 import { ROOT } from '../../scripts/places.mjs';
-import { buildUtilityEngine } from './utility-engine.ts';
 
-export const SHELL_HOST = fileURLToPath(new URL('../fixtures/shell/host.ts', import.meta.url));
+const SHELL_HOST = fileURLToPath(new URL('../fixtures/shell/host.ts', import.meta.url));
 const SHELL_PAGE = fileURLToPath(new URL('../fixtures/shell/page', import.meta.url));
 /** The sizes that the screens are drawn for. */
 export const SIZES = [
@@ -26,8 +25,6 @@ export interface ConsoleOptions {
   app?: string;
   env?: Record<string, string>;
   args?: string[];
-  /** `utility`: the engine in Electron's utility process, as in the product, also on a runtime that is too old for the real one. */
-  engine?: 'utility';
   /** Gives the program to start in place of Electron: one that first becomes another user, for example. */
   through?(executable: string): string;
 }
@@ -46,15 +43,11 @@ function inherited(): Record<string, string> {
   );
 }
 
-/** Words and variables that the runtime needs here: root has no Chromium sandbox, an old runtime cannot host the engine. */
+/** Words and variables that the runtime needs here: root has no Chromium sandbox. */
 export async function runtimeFor(
   options: ConsoleOptions,
 ): Promise<{ executable: string; args: string[]; env: Record<string, string> }> {
   const runtime = await ensureElectron();
-  const made =
-    runtime.fallback && options.engine === 'utility' && options.env?.['BLACKSTART_ENGINE_FILE'] === undefined
-      ? { BLACKSTART_ENGINE_FILE: await buildUtilityEngine() }
-      : {};
   const asRoot = process.platform === 'linux' && process.getuid?.() === 0;
   return {
     executable: runtime.executable,
@@ -67,8 +60,6 @@ export async function runtimeFor(
     env: {
       ...inherited(),
       BLACKSTART_CHILD_NODE: findNode(),
-      ...(runtime.fallback && options.engine !== 'utility' ? { BLACKSTART_ENGINE_NODE: findNode() } : {}),
-      ...made,
       ...options.env,
     },
   };
@@ -93,8 +84,7 @@ export async function launchConsole(options: ConsoleOptions): Promise<LaunchedCo
   return { app, page, complaints, close: () => app.close() };
 }
 
-/** The small engine process for the older Electron's Node 18, which starts no module but can import one. */
-export async function buildUtilityHost(folder: string): Promise<string> {
+async function bundleShellHost(folder: string): Promise<void> {
   await build({
     configFile: false,
     root: ROOT,
@@ -103,20 +93,16 @@ export async function buildUtilityHost(folder: string): Promise<string> {
     ssr: { noExternal: true },
     build: {
       ssr: SHELL_HOST,
-      target: 'node18',
       outDir: folder,
       emptyOutDir: false,
       minify: false,
-      rolldownOptions: { output: { entryFileNames: 'host.mjs' } },
+      rolldownOptions: { output: { entryFileNames: 'engine-host.mjs' } },
     },
   });
-  const entry = join(folder, 'host.cjs');
-  writeFileSync(entry, "void import('./host.mjs');\n");
-  return entry;
 }
 
 /** The real shell around a small page and a small engine process, in a folder of its own. */
-export async function makeShellApp(): Promise<{ folder: string; env: Record<string, string>; remove(): void }> {
+export async function makeShellApp(): Promise<{ folder: string; remove(): void }> {
   await ensureBuilt(['shell']);
   const folder = mkdtempSync(join(tmpdir(), 'blackstart-shell-'));
   mkdirSync(join(folder, 'build'));
@@ -124,13 +110,13 @@ export async function makeShellApp(): Promise<{ folder: string; env: Record<stri
   cpSync(join(ROOT, 'scripts', 'blackstart.mjs'), join(folder, 'scripts', 'blackstart.mjs'));
   cpSync(join(ROOT, 'build', 'shell'), join(folder, 'build', 'shell'), { recursive: true });
   cpSync(SHELL_PAGE, join(folder, 'build', 'renderer'), { recursive: true });
+  await bundleShellHost(join(folder, 'build', 'engine'));
   writeFileSync(
     join(folder, 'package.json'),
     JSON.stringify({ name: 'blackstart', version: '0.0.0', main: 'build/shell/main.cjs' }),
   );
   return {
     folder,
-    env: { BLACKSTART_ENGINE_FILE: SHELL_HOST },
     remove: () => rmSync(folder, { recursive: true, force: true }),
   };
 }

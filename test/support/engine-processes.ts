@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** Processes that run the engine over a data folder. */
+/** The utility processes that run the engine over a data folder; Chromium names the window's folder in it to each. */
 export function enginePids(dataDir: string): number[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/u.test(name))
@@ -8,7 +8,7 @@ export function enginePids(dataDir: string): number[] {
     .filter((pid) => {
       try {
         const words = readFileSync(`/proc/${pid}/cmdline`, 'utf8');
-        return words.includes('engine-host.mjs') && words.includes(dataDir);
+        return words.includes('node.mojom.NodeService') && words.includes(dataDir);
       } catch {
         return false; // it ended meanwhile
       }

@@ -1,5 +1,5 @@
 /**
- * Drives a packaged window over Chromium's own protocol. Playwright needs the inspector of Electron's main process, which
+ * Drives a packaged window over Chromium's own protocol. To launch one, Playwright needs the inspector of Electron's main process, which
  * a package has fused off.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
@@ -20,6 +20,8 @@ const Reply = z.looseObject({
 
 export interface PackagedWindow {
   process: ChildProcess;
+  /** Where it speaks that protocol. */
+  address: string;
   /** What it wrote to its standard error. */
   said(): string;
   /** @returns the value of an expression in the page; a promise is awaited; null when no reply came */
@@ -89,10 +91,12 @@ export async function openPackagedWindow(
     await ended;
   };
   try {
-    const socket = new WebSocket(await pageAddress(await debuggingPort(child, said)));
+    const port = await debuggingPort(child, said);
+    const socket = new WebSocket(await pageAddress(port));
     await once(socket, 'open');
     return {
       process: child,
+      address: `http://127.0.0.1:${port}`,
       said,
       evaluate: evaluator(socket),
       close: async () => {

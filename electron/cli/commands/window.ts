@@ -43,7 +43,7 @@ export function windowCommand(): CliCommand {
       // Chromium has no sandbox for root, and refuses to start unless it is told so.
       const asRoot = process.platform === 'linux' && process.getuid?.() === 0 ? ['--no-sandbox'] : [];
       const words = [...asRoot, ...(kind === 'npm' ? [root] : []), `--data-dir=${session.dataDir}`, ...switches];
-      replaceProcess(program, words, kind === 'npm' ? { ...env, BLACKSTART_ENGINE_NODE: node } : env);
+      replaceProcess(program, words, kind === 'npm' ? { ...env, BLACKSTART_CHILD_NODE: node } : env);
     });
 }
 

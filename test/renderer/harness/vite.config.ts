@@ -8,7 +8,7 @@ export default defineConfig({
   plugins: [react()],
   server: { fs: { allow: [fileURLToPath(new URL('../../..', import.meta.url))] } },
   build: {
-    target: 'chrome114',
+    target: 'chrome146',
     outDir: fileURLToPath(new URL('../../../build/harness', import.meta.url)),
     emptyOutDir: true,
   },

@@ -7,28 +7,57 @@ import type { FetchContext } from './fetch-package.ts';
 import { splitPackageName, type PinnedBuild } from './pinned-builds.ts';
 import { runSetupProgram } from './run-setup-program.ts';
 
+export const CONDA_FORGE = ['--override-channels', '--channel', 'conda-forge'];
+
+export interface Conda {
+  name: string;
+  /** @returns what it printed */
+  run(words: string[]): Promise<string>;
+  /** @param packages by name or address @returns the folder with them */
+  download(packages: string[]): Promise<string>;
+}
+
+/** @param work an empty folder @returns null when none is installed */
+export function findConda(work: string, context: FetchContext): Conda | null {
+  const settings = Object.keys(context.env).filter((name) => /^(?:CONDA|MAMBA|XDG_)/u.test(name));
+  const env = toolEnvironment(context.env, settings);
+  // in a shell they are often functions, and these variables name the programs
+  const names = ['micromamba', 'mamba', env['MAMBA_EXE'] ?? '', 'conda', env['CONDA_EXE'] ?? ''];
+  const [program] = names.flatMap((name) => findProgramPath(name, env) ?? []);
+  if (program === undefined) return null;
+  const cache = join(work, 'packages');
+  const run: Conda['run'] = (words) =>
+    runSetupProgram(
+      [program, ...words],
+      { cwd: work, env: { ...env, CONDA_PKGS_DIRS: cache }, signal: context.signal },
+      'Check the network. Or name a mirror of conda-forge, or a folder with the packages: --from ADDRESS-or-FOLDER.',
+    );
+  const download: Conda['download'] = async (packages) => {
+    await run([
+      'create',
+      '--yes',
+      '--quiet',
+      '--download-only',
+      ...CONDA_FORGE,
+      '--prefix',
+      join(work, 'unused'),
+      ...packages,
+    ]);
+    return cache;
+  };
+  return { name: basename(program), run, download };
+}
+
 /** @param work an empty folder @returns the folder with the packages */
 export async function downloadByConda(
   build: PinnedBuild,
   work: string,
   context: FetchContext & { progress(doing: string): void },
 ): Promise<string> {
-  const settings = Object.keys(context.env).filter((name) => /^(?:CONDA|MAMBA|XDG_)/u.test(name));
-  const env = toolEnvironment(context.env, settings);
-  // in a shell they are often functions, and these variables name the programs
-  const names = ['micromamba', 'mamba', env['MAMBA_EXE'] ?? '', 'conda', env['CONDA_EXE'] ?? ''];
-  const [program] = names.flatMap((name) => findProgramPath(name, env) ?? []);
-  if (program === undefined) throw noSource(build);
-  context.progress(`Downloading with ${basename(program)}`);
-  const cache = join(work, 'packages');
-  const specs = build.packages.map(splitPackageName).map((one) => `${one.name}=${one.version}=${one.build}`);
-  const options = ['--yes', '--quiet', '--download-only', '--override-channels', '--channel', 'conda-forge'];
-  await runSetupProgram(
-    [program, 'create', ...options, '--prefix', join(work, 'unused'), ...specs],
-    { cwd: work, env: { ...env, CONDA_PKGS_DIRS: cache }, signal: context.signal },
-    'Check the network. Or name a mirror of conda-forge, or a folder with the packages: --from ADDRESS-or-FOLDER.',
-  );
-  return cache;
+  const conda = findConda(work, context);
+  if (conda === null) throw noSource(build);
+  context.progress(`Downloading with ${conda.name}`);
+  return conda.download(build.packages.map(splitPackageName).map((one) => `${one.name}=${one.version}=${one.build}`));
 }
 
 function noSource({ major }: PinnedBuild): EngineError {

@@ -1,4 +1,4 @@
-/** What differs between the Electrons that the shell runs on (25.1 and 45), and what Chromium must be told on its command line. */
+/** What Chromium must be told on its command line. */
 import { app } from 'electron';
 
 /** Before `ready`, once. */
@@ -24,9 +24,4 @@ export function configureChromium(): void {
 function addTo(list: string, item: string, between: string): void {
   const named = app.commandLine.getSwitchValue(list);
   app.commandLine.appendSwitch(list, named === '' ? item : `${named}${between}${item}`);
-}
-
-/** Electron 25 carries a Node without the Node-API that SQLite's binding needs: there the engine can only run outside. */
-export function canHostEngine(): boolean {
-  return Number(process.versions.napi) >= 10;
 }

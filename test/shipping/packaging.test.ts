@@ -1,4 +1,4 @@
-/** The packaged application: the one flavour that can also run here, on an older Electron. */
+/** The packaged application as it ships, with its fuses set. It is packaged once for all of these tests. */
 import { spawnSync } from 'node:child_process';
 import {
   appendFileSync,
@@ -16,20 +16,27 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getRawHeader } from '@electron/asar';
 import { FuseState, FuseV1Options, getCurrentFuseWire } from '@electron/fuses';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { chromium } from 'playwright';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import {
   formatSigningKey,
   generateSeed,
   parseVerifier,
   signerFromSeed,
 } from '../../electron/engine/base/signed-note/note.ts';
+import { appLayout } from '../../electron/engine/base/platform/app-layout.ts';
+import { CLOCKS } from '../../renderer/src/screens/run/texts.ts';
+import { ensureElectron } from '../../scripts/electron-runtime.mjs';
 import { checkBundle } from '../../scripts/bundle-manifest.ts';
 import { makePackage } from '../../scripts/package.mjs';
-import { buildUtilityHost } from '../support/electron.ts';
-import { openPackagedWindow, startFirstDrill, type PackagedWindow } from '../support/packaged-window.ts';
+import { driveRun } from '../support/drive-console.ts';
+import { enginePids } from '../support/engine-processes.ts';
+import { openPackagedWindow } from '../support/packaged-window.ts';
+import { startFirstDrill } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
 
 const isLinux = process.platform === 'linux';
+const layout = appLayout(process.platform);
 const canCutNetwork = isLinux && process.getuid?.() === 0;
 const home = mkdtempSync(join(tmpdir(), 'blackstart-packaged-'));
 let folder: string;
@@ -37,15 +44,21 @@ let folder: string;
 /** A namespace of its own has no network at all; a laptop without network still has itself. */
 const CUT = ['unshare', '-n', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
 
-/** As on a laptop that was just unpacked: nothing of the checkout in sight, and no network where it can be cut. */
+/** As on a laptop that was just unpacked: nothing of the checkout in sight. */
+const BARE = isLinux
+  ? { PATH: '/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin', HOME: home, LANG: 'C.UTF-8' }
+  : { ...process.env, HOME: home };
+
+/** Without a network, where it can be cut. */
 function runPackaged(words: string[]): { status: number | null; stdout: string; stderr: string } {
-  const program = join(folder, 'blackstart-cli');
+  const program = join(folder, layout.commandLine);
   const [command, ...args] = canCutNetwork ? [...CUT, program, ...words] : [program, ...words];
   return spawnSync(command ?? program, args, {
     encoding: 'utf8',
     cwd: home,
     timeout: 170_000,
-    env: { PATH: '/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin', HOME: home, LANG: 'C.UTF-8' },
+    shell: process.platform === 'win32',
+    env: BARE,
   });
 }
 
@@ -60,7 +73,7 @@ beforeAll(async () => {
   const key = join(home, 'signing-key');
   writeFileSync(key, formatSigningKey(signer.name, seed), { mode: 0o600 });
   process.env['BLACKSTART_SIGNING_KEY'] = key;
-  folder = await makePackage('fallback-test');
+  folder = await makePackage();
 });
 afterAll(() => rmSync(home, { recursive: true, force: true }));
 
@@ -92,6 +105,7 @@ describe.runIf(isLinux)('the package', () => {
     expect(wire[FuseV1Options.RunAsNode]).toBe(FuseState.DISABLE);
     expect(wire[FuseV1Options.EnableNodeOptionsEnvironmentVariable]).toBe(FuseState.DISABLE);
     expect(wire[FuseV1Options.EnableNodeCliInspectArguments]).toBe(FuseState.DISABLE);
+    expect(wire[FuseV1Options.GrantFileProtocolExtraPrivileges]).toBe(FuseState.DISABLE);
     expect(wire[FuseV1Options.OnlyLoadAppFromAsar]).toBe(FuseState.ENABLE);
   });
 
@@ -115,7 +129,7 @@ describe.runIf(isLinux)('the package', () => {
     );
   });
 
-  it('has a list of what it contains: libraries of engine and page, native modules, Node and Electron', () => {
+  it('has a list of what it contains: libraries of engine and page, native modules, Node and Electron', async () => {
     const [file = ''] = globSync(join(folder, '..', '*.cdx.json'));
     const names = ['@aws-sdk/client-s3', 'react', 'better-sqlite3', 'node', 'electron'];
     const list = readFileSync(file, 'utf8');
@@ -123,6 +137,8 @@ describe.runIf(isLinux)('the package', () => {
       bomFormat: 'CycloneDX',
       components: expect.arrayContaining(names.map((name) => expect.objectContaining({ name }))),
     });
+    const { version } = await ensureElectron();
+    expect(JSON.parse(list).components).toContainEqual(expect.objectContaining({ name: 'electron', version }));
     expect(list).not.toContain('vitest');
   });
 
@@ -139,7 +155,9 @@ describe.runIf(isLinux)('the package', () => {
     ]);
     expect({ status, ok: JSON.parse(stdout).ok }).toEqual({ status: 0, ok: true });
   });
+});
 
+describe('the packaged app', () => {
   it('tells its version on the command line, with the network cut', () => {
     const about: unknown = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
     const { status, stdout, stderr } = runPackaged(['--version']);
@@ -156,55 +174,22 @@ describe.runIf(isLinux)('the package', () => {
     });
   });
 
-  it('opens its window, and the page reaches the engine', async () => {
+  it('carries the First drill through in its window, whatever Node the environment names', async () => {
     const dataDir = join(home, 'window');
-    const asRoot = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
-    const env = {
-      PATH: process.env['PATH'],
-      HOME: home,
-      DISPLAY: process.env['DISPLAY'],
-    };
-    const window = await openPackagedWindow(join(folder, 'blackstart'), [...asRoot, `--data-dir=${dataDir}`], env);
+    const asRoot = isLinux && process.getuid?.() === 0 ? ['--no-sandbox'] : [];
+    const env = { ...BARE, DISPLAY: process.env['DISPLAY'], BLACKSTART_CHILD_NODE: '/usr/bin/false' };
+    const window = await openPackagedWindow(join(folder, layout.window), [...asRoot, `--data-dir=${dataDir}`], env);
     onTestFinished(() => window.close());
-    await untilPageSays(window, 'First drill');
-    expect(await window.evaluate('[location.href, typeof require, typeof process].join()')).toBe(
-      'app://blackstart/index.html,undefined,undefined',
-    );
-    await startFirstDrill(window);
-  });
+    const [page] = (await chromium.connectOverCDP(window.address)).contexts().flatMap((context) => context.pages());
+    if (page === undefined) throw new Error(`The app has no page. It said:\n${window.said()}`);
 
-  it('gives an engine in its utility process the Node that it carries', async () => {
-    const dataDir = join(home, 'utility');
-    const asRoot = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
-    const env = {
-      PATH: process.env['PATH'],
-      HOME: home,
-      DISPLAY: process.env['DISPLAY'],
-      BLACKSTART_ENGINE_FILE: await buildUtilityHost(join(home, 'host')),
-      BLACKSTART_TEST_HOST: 'child',
-    };
-    const window = await openPackagedWindow(join(folder, 'blackstart'), [...asRoot, `--data-dir=${dataDir}`], env);
-    onTestFinished(() => window.close());
-    const log = join(dataDir, 'host.log');
-    await vi.waitUntil(
-      () =>
-        existsSync(log) &&
-        readFileSync(log, 'utf8').includes(` child ${join(folder, 'resources', 'runtime', 'node')}\n`),
-      { timeout: 20_000, interval: 100 },
+    await startFirstDrill(page);
+    expect(await page.evaluate('[location.origin, typeof require, typeof process].join()')).toBe(
+      'app://blackstart,undefined,undefined',
     );
-  });
+    expect(isLinux ? enginePids(dataDir).length : 1, 'engines in a utility process').toBe(1);
+    await driveRun(page, { passphrase: 'light the north quay', decide: /Tonight/u }, 240_000);
+    expect(await page.locator('.tl-panel .p-failed').count(), 'steps that failed on the way').toBe(0);
+    expect(await page.locator('.clock.big').textContent()).toContain(CLOCKS.verdict(true, ''));
+  }, 300_000);
 });
-
-/** A page that never says it fails the test with what it says instead, and with what the program complained of. */
-async function untilPageSays(window: PackagedWindow, words: string): Promise<void> {
-  let page: unknown = null;
-  const says = async (): Promise<boolean> =>
-    String(
-      (page = await window.evaluate('[location.href, document.readyState, document.body.innerText].join("\\n")')),
-    ).includes(words);
-  await vi.waitUntil(says, { timeout: 60_000, interval: 100 }).catch(() => {
-    throw new Error(
-      `The page did not say “${words}” within a minute. It says:\n${String(page)}\nThe program:\n${window.said()}`,
-    );
-  });
-}

@@ -1,0 +1,19 @@
+/** What the shell obeys is decided when it is built. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { ensureBuilt } from '../../scripts/build.mjs';
+
+async function variablesKnown(isShipping: boolean): Promise<string[]> {
+  const out = mkdtempSync(join(tmpdir(), 'blackstart-shell-bundle-'));
+  onTestFinished(() => rmSync(out, { recursive: true, force: true }));
+  await ensureBuilt(['shell'], { out, isShipping });
+  const text = readFileSync(join(out, 'shell', 'main.cjs'), 'utf8');
+  return ['BLACKSTART_CHILD_NODE', 'BLACKSTART_DEV_SERVER'].filter((name) => text.includes(name));
+}
+
+it('the shell of the packaged app knows no variable that names a program or a server', async () => {
+  expect(await variablesKnown(false)).toHaveLength(2);
+  expect(await variablesKnown(true)).toEqual([]);
+});
