@@ -68,6 +68,12 @@ export const config = {
       {},
     ),
     rule(
+      'hosts-share-tasks',
+      'What the command line shares with the window belongs in console/tasks.',
+      { path: at(['electron/cli/']) },
+      { path: at([`${ENGINE}console/window/`]) },
+    ),
+    rule(
       'verifier-is-independent',
       "The verifier shares no code with the journal's writer.",
       { path: at([`${ENGINE}record/verify/`]) },

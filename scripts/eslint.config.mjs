@@ -19,6 +19,10 @@ const noCast = {
     "TSAsExpression[typeAnnotation.type!='TSTypeReference'], TSAsExpression > TSTypeReference[typeName.name!='const']",
   message: 'Parse it with zod, or narrow it.',
 };
+const noJournalWrite = {
+  selector: 'MemberExpression[property.name=/^append(All)?$/]',
+  message: 'Only the engine writes the journal. Call a task, which terminal and window then share.',
+};
 
 export default defineConfig([
   {
@@ -111,6 +115,10 @@ export default defineConfig([
   {
     files: ['renderer/src/{app,components,screens,wall}/**/*.tsx'],
     rules: { 'house/texts-in-one-place': 'error' },
+  },
+  {
+    files: ['electron/cli/**/*.ts', 'electron/engine/console/window/*.ts'],
+    rules: { 'no-restricted-syntax': ['error', noDefaultExport, noCast, noJournalWrite] },
   },
   { files: CONFIG_FILES, rules: { 'no-restricted-syntax': 'off' } },
 ]);

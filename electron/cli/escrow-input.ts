@@ -1,6 +1,5 @@
 /** What the escrow commands take: shares and keys from files or standard input, never from the command line itself. */
 import { readSync, statSync } from 'node:fs';
-import { userInfo } from 'node:os';
 import { basename } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
 import type { ShareScheme } from '../contract/escrow.ts';
@@ -13,6 +12,8 @@ import type { SampleTrial } from '../engine/escrow/register/trials.ts';
 import { askHidden } from './prompt.ts';
 import type { Session } from './session.ts';
 import { hintForMissing } from '../engine/base/files/path-hint.ts';
+import { accountName } from '../engine/base/platform/account-name.ts';
+import { readVariable } from './secret-input.ts';
 
 /** Files, or the files of folders that are named. EngineError `not-found` or `refused` */
 export function readShareInputs({ path }: Session, named: readonly string[], scheme: ShareScheme): ShareInput[] {
@@ -79,13 +80,7 @@ async function fromStdin({ io, terminal }: Session, question: string): Promise<U
 
 /** EngineError `usage` for a variable that is not set */
 export function passphraseFromVariable({ io }: Session, variable: string | undefined): Uint8Array | undefined {
-  if (variable === undefined) return undefined;
-  const value = io.env[variable];
-  if (value === undefined)
-    throw new EngineError('usage', `The environment variable ${variable} is not set.`, {
-      hint: `Set ${variable} for this one command. The option takes the name of a variable, not its value.`,
-    });
-  return Buffer.from(value, 'utf8');
+  return variable === undefined ? undefined : Buffer.from(readVariable(io, variable, { mayBeEmpty: true }), 'utf8');
 }
 
 /** EngineError `not-found` for the file, `refused` for what is no known answer */
@@ -97,16 +92,7 @@ export function readKnownAnswers(
   return files.map((file) => readKnownAnswer(session.readText(file), session.path(file), session.io.cwd, of));
 }
 
-export function parseWholeNumber(named: string | undefined, option: string): number | undefined {
-  if (named === undefined) return undefined;
-  if (!/^\d{1,6}$/u.test(named))
-    throw new EngineError('usage', `${option}: "${named}" is not a whole number.`, {
-      hint: 'Give a whole number, such as 3.',
-    });
-  return Number(named);
-}
-
 /** Who does it, for the record. */
 export function actorName(by: string | undefined): string {
-  return by ?? userInfo().username;
+  return by ?? accountName();
 }

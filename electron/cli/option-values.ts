@@ -30,6 +30,14 @@ export function parseTimeOption(option: string, text: string): number {
   throw new EngineError('usage', `${option}: ${read.problem}.`, { hint: TIME_EXAMPLES });
 }
 
+/** A parser for an option. */
+export function wholeNumber(least = 0, most = 999_999): (text: string) => number {
+  return (text) => {
+    if (/^\d+$/u.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
+    throw new InvalidArgumentError(`Give a whole number from ${least} to ${most}.`);
+  };
+}
+
 export function appendParam(text: string, all: Record<string, string> = {}): Record<string, string> {
   const at = text.indexOf('=');
   if (at < 1) throw new InvalidArgumentError('Write a parameter as NAME=VALUE.');

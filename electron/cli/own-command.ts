@@ -29,19 +29,12 @@ export function withOwnCommands(text: string, place: CallerPlace): string {
 }
 
 /** A command that a text suggests must work on the data folder of the command that said it. */
-export function withDataFolder(text: string, argv: readonly string[]): string {
-  const dataDir = namedDataFolder(argv);
+export function withDataFolder(text: string, dataDir: string | undefined): string {
   if (dataDir === undefined) return text;
   return text.replace(
     /(?<=: |")blackstart (?=[a-z])(?!.*--(?:data-dir|help))/gu,
     () => `blackstart --data-dir ${quoteForShell(dataDir)} `,
   );
-}
-
-function namedDataFolder(argv: readonly string[]): string | undefined {
-  const at = argv.findLastIndex((word) => /^--data-dir(?:=|$)/u.test(word));
-  if (at === -1) return undefined;
-  return argv[at] === '--data-dir' ? argv[at + 1] : argv[at]?.slice('--data-dir='.length);
 }
 
 function programWords(env: CallerPlace['env'], cwd: string, launcher: string): string[] {

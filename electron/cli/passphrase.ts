@@ -2,7 +2,7 @@
 import { EngineError } from '../contract/errors.ts';
 import { askHidden } from './prompt.ts';
 import type { Session } from './session.ts';
-import { readNamedSecret, askNewSecret } from './secret-input.ts';
+import { readVariable, readNamedSecret, askNewSecret } from './secret-input.ts';
 import type { ProcessContext } from './terminal.ts';
 
 /** @throws EngineError `usage` for an empty variable, `waiting` when nobody can be asked */
@@ -22,14 +22,7 @@ export async function readNewPassphrase(session: Session, variable: string | und
 }
 
 function given({ io, terminal }: Session, variable: string | undefined): string | null {
-  if (variable !== undefined) {
-    const value = io.env[variable];
-    if (value === undefined || value === '')
-      throw new EngineError('usage', `The environment variable ${variable} is empty or not set.`, {
-        hint: `Set ${variable} for this one command. The option takes the name of a variable, not its value.`,
-      });
-    return value;
-  }
+  if (variable !== undefined) return readVariable(io, variable);
   if (!terminal.interactive)
     throw new EngineError('waiting', 'A passphrase is needed, but there is no terminal to ask in.', {
       hint: 'Put it into an environment variable and name that with --passphrase-env.',

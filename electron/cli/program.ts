@@ -99,7 +99,6 @@ function finish(command: Command, runner: CommandRunner): void {
 /** Runs one command line to its end. Never throws. */
 export async function runCommandLine(io: ProcessContext): Promise<ExitStatus> {
   const json = io.argv.includes('--json') || io.argv.includes('--json-lines');
-  const terminal = createTerminal(io, json);
   let status: ExitStatus = EXIT.good;
   const program = buildProgram(async (command, action) => {
     const session = openSession(io, command.optsWithGlobals());
@@ -130,7 +129,7 @@ export async function runCommandLine(io: ProcessContext): Promise<ExitStatus> {
     if (!(thrown instanceof CommanderError) && io.env['BLACKSTART_DEBUG'] === '1' && thrown instanceof Error)
       io.stderr.write(`${thrown.stack ?? ''}\n`);
     const error = toEnvelope(thrown instanceof CommanderError ? usageError(thrown, program, io.argv) : thrown);
-    terminal.error(error);
+    createTerminal(io, json, program.opts<{ dataDir?: string }>().dataDir).error(error);
     return exitStatusOf(error.code);
   }
 }

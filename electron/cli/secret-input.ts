@@ -26,7 +26,7 @@ export async function readNamedSecret(
 ): Promise<Uint8Array | null> {
   if ([env, file, stdin === true ? 'stdin' : undefined].filter((one) => one !== undefined).length > 1)
     throw new EngineError('usage', `${what} was given in two ways.`, { hint: 'Give only one of them.' });
-  if (env !== undefined) return fromVariable(env, what, io);
+  if (env !== undefined) return Buffer.from(readVariable(io, env), 'utf8');
   if (file !== undefined) return fromFile(path(file), file, what);
   if (stdin === true) return fromStdin(io, what);
   return null;
@@ -53,13 +53,13 @@ export async function askNewSecret(io: ProcessContext, whose: string): Promise<U
   });
 }
 
-function fromVariable(name: string, what: string, { env }: ProcessContext): Uint8Array {
+/** @throws EngineError `usage` for one that is not set */
+export function readVariable({ env }: ProcessContext, name: string, { mayBeEmpty = false } = {}): string {
   const value = env[name];
-  if (value === undefined || value === '')
-    throw new EngineError('usage', `${what}: the environment variable ${name} is not set.`, {
-      hint: `Set ${name} for this one command. The option takes the name of a variable, not its value.`,
-    });
-  return Buffer.from(value, 'utf8');
+  if (value !== undefined && (value !== '' || mayBeEmpty)) return value;
+  throw new EngineError('usage', `The environment variable ${name} is ${value === undefined ? 'not set' : 'empty'}.`, {
+    hint: `Set ${name} for this one command. The option takes the name of a variable, not its value.`,
+  });
 }
 
 function fromFile(path: string, named: string, what: string): Uint8Array {

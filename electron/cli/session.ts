@@ -7,7 +7,7 @@ import { EngineError, describeError } from '../contract/errors.ts';
 import { SIZE_LIMITS } from '../contract/limits.ts';
 import { systemClock } from '../engine/base/platform/clock.ts';
 import { findDataDir } from '../engine/base/platform/data-dir.ts';
-import type { DataFolderOptions } from '../engine/console/data-folder/folder-options.ts';
+import { defaultRunbookDirs, type DataFolderOptions } from '../engine/console/data-folder/folder-options.ts';
 import { openDataFolder, type DataFolder } from '../engine/console/data-folder/open-data-folder.ts';
 import { readDataFolder, type DataFolderReader } from '../engine/console/data-folder/read-data-folder.ts';
 import { readTextFile, readNamedFile } from '../engine/base/files/read-text-file.ts';
@@ -62,11 +62,10 @@ export interface Session {
 
 export function openSession(io: ProcessContext, given: unknown): Session {
   const options = Options.parse(given);
-  const terminal = createTerminal(io, options.json === true || options.jsonLines === true);
+  const terminal = createTerminal(io, options.json === true || options.jsonLines === true, options.dataDir);
   const installation = findInstallation();
   const path = (named: string): string => resolve(io.cwd, named);
   const typedPath = (typed: string): string => path(parseTypedPath(typed, homedir()));
-  const runbookDirs = options.runbooks.length === 0 ? [installation.runbooks] : options.runbooks.map(path);
   const dataDir = findDataDir(options.dataDir === undefined ? undefined : path(options.dataDir), {
     platform: process.platform,
     env: { ...io.env },
@@ -93,7 +92,8 @@ export function openSession(io: ProcessContext, given: unknown): Session {
   let writing: DataFolder | undefined;
   const folderOptions: DataFolderOptions = {
     dataDir,
-    runbookDirs,
+    runbookDirs:
+      options.runbooks.length === 0 ? defaultRunbookDirs(installation.runbooks, dataDir) : options.runbooks.map(path),
     withKit: options.runbooks.length === 0, // folders that are named on the command line are the only ones
     clock: systemClock(),
     nodePath: installation.node,

@@ -10,8 +10,10 @@ import {
   starterFor,
   takesBackup,
 } from '../engine/runbooks/starters/starters.ts';
-import { currentAuthor, saveNewRunbook } from './runbook-file.ts';
+import { saveNewRunbook } from './runbook-file.ts';
 import type { Session } from './session.ts';
+import { isProven } from '../contract/nightly.ts';
+import { currentAuthor } from '../engine/console/tasks/runbooks.ts';
 
 export function printStarters(session: Session): void {
   const starters = listStarters();
@@ -58,8 +60,7 @@ export function copyStarter(
 }
 
 export function offerStarter(session: Session, { backup, tables, outcome }: BackupProof): void {
-  if (outcome !== 'pass' && outcome !== 'warn') return;
-  const starter = starterFor({ engine: backup.engine, tableNames: tables.map(({ name }) => name) });
+  const starter = isProven(outcome) ? starterFor({ backup, tables }) : null;
   if (starter === null) return;
   const place = takesBackup(starter, backup) ? ['--backup', backup.pattern] : [];
   session.terminal.line(

@@ -37,11 +37,12 @@ export interface Terminal {
   error(envelope: ErrorEnvelope): void;
 }
 
-export function createTerminal(io: ProcessContext, json: boolean): Terminal {
+/** @param dataDir as `--data-dir` names it */
+export function createTerminal(io: ProcessContext, json: boolean, dataDir?: string): Terminal {
   const colourful = io.stdout.isTTY && io.env['NO_COLOR'] === undefined;
   const paint = (colour: Colour, text: string): string =>
     colourful ? `\u001b[${CODES[colour]}m${text}\u001b[0m` : text;
-  const typeable = (text: string): string => withOwnCommands(withDataFolder(text, io.argv), io);
+  const typeable = (text: string): string => withOwnCommands(withDataFolder(text, dataDir), io);
   return {
     json,
     interactive: io.stdin.isTTY && io.stderr.isTTY,

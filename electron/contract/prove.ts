@@ -36,7 +36,7 @@ export const RecognisedBackup = z.object({
   source: BackupSource,
   /** What people would call it: "shop". */
   name: z.string(),
-  /** "PostgreSQL 16 dump, 1.2 GB, made 9 hours ago; 41 older copies" */
+  /** "PostgreSQL 16 dump, 1.2 GB, made 9 h ago; 41 older copies" */
   summary: z.string(),
   /** Null while it is encrypted and nothing opens it. */
   engine: BackupEngine.nullable(),
@@ -113,3 +113,11 @@ export const BackupProof = z.object({
   runbook: z.string().nullable(),
 });
 export type BackupProof = z.infer<typeof BackupProof>;
+
+/** What a proof counts: `tables` are its groups, and their `rows` its items. */
+export function unitsOf(engine: BackupEngine | null) {
+  if (engine === 'tar' || engine === 'restic' || engine === 'velero') return { group: 'folder', item: 'file' } as const;
+  return engine === 'mongodump'
+    ? ({ group: 'collection', item: 'document' } as const)
+    : ({ group: 'table', item: 'row' } as const);
+}

@@ -1,5 +1,6 @@
 /** The scalars that runbooks are written in. They stay text, as in the file; they are read where they are used. */
 import { z } from 'zod';
+import { DAY_S } from './wording.ts';
 
 /** Words that mean something to the language underneath; as a key they reach into every object. */
 export const FORBIDDEN_KEYS: ReadonlySet<string> = new Set(['__proto__', 'constructor', 'prototype']);
@@ -90,7 +91,7 @@ export function durationSeconds(text: string): number {
   const match = DURATION.exec(text);
   if (match === null) throw new RangeError(`not a duration: ${text}`);
   const [, days = '0', hours = '0', minutes = '0', seconds = '0'] = match;
-  return Number(days) * 86_400 + Number(hours) * 3_600 + Number(minutes) * 60 + Number(seconds);
+  return Number(days) * DAY_S + Number(hours) * 3_600 + Number(minutes) * 60 + Number(seconds);
 }
 
 const UNITS: Readonly<Record<string, number>> = {

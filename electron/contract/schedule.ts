@@ -3,8 +3,8 @@
  * the clouds make of them. What counts is the longest gap between two copies; what is not understood is never guessed.
  */
 import { Duration, durationSeconds } from './scalars.ts';
+import { DAY_S } from './wording.ts';
 
-const DAY_S = 86_400;
 const WEEKDAYS = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'] as const;
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'] as const;
 const UNITS: readonly (readonly [name: RegExp, seconds: number])[] = [

@@ -1,8 +1,9 @@
 /** Spans of time as people write them, and as Blackstart prints them: `90 min`, `1h30`, `1.5 hours`, `1 h 24 min`, `1:24:07`. */
 import { Duration } from './scalars.ts';
+import { DAY_S } from './wording.ts';
 
 type Unit = 'd' | 'h' | 'm' | 's';
-const SECONDS: Readonly<Record<Unit, number>> = { d: 86_400, h: 3_600, m: 60, s: 1 };
+const SECONDS: Readonly<Record<Unit, number>> = { d: DAY_S, h: 3_600, m: 60, s: 1 };
 const UNITS: readonly (readonly [names: RegExp, unit: Unit, times: number])[] = [
   [/^(?:s|secs?|seconds?|sekunden?)$/u, 's', 1],
   [/^(?:m|mins?|minutes?|minuten?)$/u, 'm', 1],

@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { DAY_PATTERN } from './scalars.ts';
+import { DAY_MS } from './wording.ts';
 
 export type TypedTime = { at: number } | { problem: string };
 
@@ -13,7 +14,6 @@ export const TIME_EXAMPLES = 'Write it like "2026-04-25 14:30 UTC", "14:30 today
 export const DAY_EXAMPLE = 'Write it like 2026-04-25.';
 
 const MINUTE_MS = 60_000;
-const DAY_MS = 86_400_000;
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'] as const;
 const MONTH =
   '(jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?|sept?(?:ember)?|oct(?:ober)?|nov(?:ember)?|dec(?:ember)?)';

@@ -1,6 +1,10 @@
 /** How times and amounts are said to people, the same on the page, in reports and in the terminal. */
 import type { ProofLevel } from './vocabulary.ts';
 
+export const DAY_S = 86_400;
+export const DAY_MS = DAY_S * 1000;
+export const HOUR_MS = 3_600_000;
+
 /** The ids stay in runbooks and JSON. */
 export const PROOF_LEVEL_NAMES: Readonly<Record<ProofLevel, string>> = {
   seen: 'Found',
@@ -14,14 +18,37 @@ export const PROOF_LEVEL_NAMES: Readonly<Record<ProofLevel, string>> = {
 /** `1 h 24 min`, `12 min 30 s`, `45 s`, `3 d 4 h`: at most two units, for sentences. */
 export function formatDuration(seconds: number): string {
   const total = Math.round(Math.abs(seconds));
-  const days = Math.floor(total / 86_400);
-  const hours = Math.floor((total % 86_400) / 3_600);
+  const days = Math.floor(total / DAY_S);
+  const hours = Math.floor((total % DAY_S) / 3_600);
   const minutes = Math.floor((total % 3_600) / 60);
   const rest = total % 60;
   if (days > 0) return hours > 0 ? `${days} d ${hours} h` : `${days} d`;
   if (hours > 0) return minutes > 0 ? `${hours} h ${minutes} min` : `${hours} h`;
   if (minutes > 0) return rest > 0 && minutes < 60 ? `${minutes} min ${rest} s` : `${minutes} min`;
   return `${rest} s`;
+}
+
+/** As `formatDuration`, of something that was timed and may have been very short. */
+export function formatElapsed(milliseconds: number): string {
+  return milliseconds < 1000 ? 'under 1 s' : formatDuration(milliseconds / 1000);
+}
+
+export function formatEstimate(milliseconds: number): string {
+  return `${milliseconds < 1000 ? '' : 'about '}${formatElapsed(milliseconds)}`;
+}
+
+/** `17 h`, `3 d`, `56 min`: one unit, rounded down. */
+export function formatRoughDuration(seconds: number): string {
+  const s = Math.max(0, Math.floor(seconds));
+  if (s >= 2 * DAY_S) return `${Math.floor(s / DAY_S)} d`;
+  if (s >= 2 * 3_600) return `${Math.floor(s / 3_600)} h`;
+  return s >= 60 ? `${Math.floor(s / 60)} min` : `${s} s`;
+}
+
+/** `2 s ago`, `9 h ago`. Two clocks may differ by some minutes. */
+export function formatAgo(instant: string, now: number): string {
+  const seconds = (now - Date.parse(instant)) / 1000;
+  return seconds < -5 * 60 ? 'in the future (check the clocks)' : `${formatRoughDuration(seconds)} ago`;
 }
 
 /** `1 h and 12 s` where rounding would show a missed target as the target itself. */

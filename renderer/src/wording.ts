@@ -1,5 +1,5 @@
 /** How the page says times: UTC first, the local time small; `contract/wording.ts` holds what other outputs say too. */
-import { formatClock, formatDuration, formatMeasured } from '../../electron/contract/wording.ts';
+import { formatRoughDuration, formatClock, formatDuration, formatMeasured } from '../../electron/contract/wording.ts';
 
 export { systemName } from '../../electron/contract/wording.ts';
 
@@ -48,15 +48,6 @@ export function formatStepClock(seconds: number): string {
   return formatClock(Math.max(0, seconds)).replace(/^0:0?/u, '');
 }
 
-/** `17 h`, `3 d`, `56 min`: one unit, rounded down, for columns. */
-export function formatRoughDuration(seconds: number): string {
-  const s = Math.max(0, Math.floor(seconds));
-  if (s >= 2 * 86_400) return `${Math.floor(s / 86_400)} d`;
-  if (s >= 2 * 3_600) return `${Math.floor(s / 3_600)} h`;
-  if (s >= 60) return `${Math.floor(s / 60)} min`;
-  return `${s} s`;
-}
-
 /** `in 4 min`, `3 min late`. */
 export function formatUntilDue(due: string, now: number): string {
   const seconds = (Date.parse(due) - now) / 1000;
@@ -76,11 +67,6 @@ export function formatEvery(interval: string): string {
   const word = UNITS[unit];
   if (word === undefined) return `every ${interval}`;
   return count === '1' ? `every ${word}` : `every ${count} ${word}s`;
-}
-
-/** `2 s ago`. */
-export function formatAgo(instant: string, now: number): string {
-  return `${formatRoughDuration((now - Date.parse(instant)) / 1000)} ago`;
 }
 
 /** `20 min of 2 h`, `20 min, no target`. */

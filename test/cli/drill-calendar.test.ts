@@ -60,7 +60,7 @@ it('says in the lists and in the calendar file that a rehearsal on an emulation 
 it.each(['0', '1.5', 'soon', '4000'])('refuses to look %s days ahead', async (days) => {
   const { status, stderr } = await here.run('drill', 'schedule', '--days', days);
   expect(status).toBe(2);
-  expect(stderr).toContain('a whole number of days, from 1 to 3650');
+  expect(stderr).toContain('a whole number from 1 to 3650');
 });
 
 it('says where the calendar file cannot be written', async () => {

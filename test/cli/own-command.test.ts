@@ -20,14 +20,10 @@ it('names our commands in a text as they can be typed in a checkout', () => {
 
 it('suggests commands for the data folder that was named, and names it once', () => {
   const hint = 'To see all runs, run: blackstart runs';
-  for (const argv of [
-    ['status', '--data-dir', '/my data'],
-    ['--data-dir=/my data', 'status'],
-  ])
-    expect(withDataFolder(hint, argv)).toBe("To see all runs, run: blackstart --data-dir '/my data' runs");
-  expect(withDataFolder(hint, ['status'])).toBe(hint);
+  expect(withDataFolder(hint, '/my data')).toBe("To see all runs, run: blackstart --data-dir '/my data' runs");
+  expect(withDataFolder(hint, undefined)).toBe(hint);
   for (const same of ['Resume it: blackstart resume last --data-dir /d', 'For help, run: blackstart run --help'])
-    expect(withDataFolder(same, ['--data-dir', '/d'])).toBe(same);
+    expect(withDataFolder(same, '/d')).toBe(same);
 });
 
 it('calls a package by its name where that is on the PATH, else by its path', () => {

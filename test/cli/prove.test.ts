@@ -45,7 +45,7 @@ describe('prove', () => {
       ['wiki-files', 'tar'],
     ]);
     expect(status).toBe(0);
-    expect(proof.backup.summary).toMatch(/^SQLite database, \d+ bytes, made \d+ days ago; 1 older copy$/u);
+    expect(proof.backup.summary).toMatch(/^SQLite database, \d+ bytes, made \d+ d ago; 1 older copy$/u);
     expect(proof.backup.pattern).toBe(join(place.folder, 'nas/wiki-[0-9]*.sql'));
     expect(rowsOf(proof)).toEqual({ pages: 2, order: 1, tags: 0 });
     expect(proof.tables.map(({ newest }) => newest?.at)).toEqual([

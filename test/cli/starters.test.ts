@@ -61,7 +61,7 @@ it.each([
   ['postgres-dumpall', ['pages'], undefined],
   ['sqlite', ['pages'], undefined],
 ] as const)('for %s with %j offers %s', (engine, tableNames, name) => {
-  expect(starterFor({ engine, tableNames })?.name).toBe(name);
+  expect(starterFor({ backup: { engine }, tables: tableNames.map((table) => ({ name: table })) })?.name).toBe(name);
 });
 
 it('prove offers the recovery that fits, and gives it no backup that it cannot take', async () => {

@@ -292,9 +292,12 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await dialog().getByLabel('Set ID').waitFor();
     await fill(dialog().getByLabel('Set ID'), 'daily');
     await fill(dialog().getByLabel('Display name'), 'Daily dumps');
-    await fill(dialog().getByLabel(BACKUP_SET.knownAnswer.label), ANSWER.replace('aes-256-gcm', 'aes-255-gcm'));
+    await fill(dialog().getByLabel(BACKUP_SET.knownAnswer.label), ANSWER);
     await fill(dialog().getByLabel('Your name'), BY);
-    await dialog().getByText(BACKUP_SET.needSamples).waitFor();
+    await tabTo(page, dialog().locator('[data-primary]'));
+    await enterUntil(page, () => dialog().getByText('The sample files are missing').isVisible());
+    await look('set-without-samples');
+    await fill(dialog().getByLabel(BACKUP_SET.knownAnswer.label), ANSWER.replace('aes-256-gcm', 'aes-255-gcm'));
     for (const which of ['old', 'new'] as const) {
       await systemChooses(at(`log-${which}.enc`));
       await press(new RegExp(`^Choose the file: ${which === 'old' ? 'Oldest' : 'Newest'}`, 'u'), dialog());

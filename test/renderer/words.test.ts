@@ -9,11 +9,11 @@ import {
   formatHourMinute,
   formatLocalTime,
   formatLongDay,
-  formatRoughDuration,
   formatShortDay,
   formatStepClock,
   formatUntilDue,
 } from '../../renderer/src/wording.ts';
+import { formatRoughDuration } from '../../electron/contract/wording.ts';
 
 const NOW = Date.parse('2026-09-11T09:42:18Z');
 const text = (argv: string[]): string =>

@@ -45,6 +45,7 @@ describe('the dependency rule', () => {
     ['part-engine', 'electron/engine/recovery/run/manager/a.ts', '../../../../main.ts'],
     ['part-engine', 'electron/engine/console/window/a.ts', '../../../../test/a.test.ts'],
     ['part-cli', 'electron/cli/a.ts', '../main.ts'],
+    ['hosts-share-tasks', 'electron/cli/a.ts', '../engine/console/window/serve.ts'],
     ['part-cli', 'electron/cli/a.ts', '../../renderer/src/page.tsx'],
     ['part-renderer', 'renderer/src/a.tsx', '../../electron/engine/record/journal/write.ts'],
     ['no-node-in-the-page', 'renderer/src/a.tsx', 'node:fs'],
@@ -59,7 +60,12 @@ describe('the dependency rule', () => {
     ['package-s3', 'electron/engine/recovery/run/steps/a.ts', '@aws-sdk/client-s3'],
     ['verifier-is-independent', 'electron/engine/record/verify/a.ts', '../../base/files/read.ts'],
   ])('catches a planted breach of %s (%s → %s)', async (rule, file, place) => {
-    for (const file of ['main', 'engine/recovery/run/steps/execute', 'engine/base/files/read'])
+    for (const file of [
+      'main',
+      'engine/recovery/run/steps/execute',
+      'engine/base/files/read',
+      'engine/console/window/serve',
+    ])
       plant(`electron/${file}.ts`, 'export const one = 1;\n');
     plant(file, importOf(place));
     const { read, present, violations } = await checkDependencies(root);

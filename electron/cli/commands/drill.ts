@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { InvalidArgumentError } from 'commander';
 import { describeEmulation, FIRST_DRILL_ID } from '../../contract/drill.ts';
 import { drillEnvironment, openFirstDrill } from '../../engine/console/drill/open-first-drill.ts';
 import { DRILL_TOOLS, runDrillTool } from '../../engine/console/drill/drill-tool.ts';
@@ -9,13 +8,13 @@ import { listDueDrills } from '../../engine/console/drill/due-drills.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import { exportReport } from '../../engine/console/tasks/export-report.ts';
 import { runReadinessChecks } from '../../engine/console/data-folder/run-readiness-checks.ts';
-import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
-import { createSecretStore } from '../../engine/base/secrets/secret-store.ts';
 import { runInTerminal } from '../run-in-terminal.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
 import { drillScoreCommand } from './drill-score.ts';
 import { CliCommand } from '../cli-command.ts';
+import { DAY_MS } from '../../contract/wording.ts';
+import { wholeNumber } from '../option-values.ts';
 
 export function drillCommand(): CliCommand {
   return new CliCommand('drill')
@@ -46,7 +45,9 @@ async function firstDrill(session: Session, options: { fresh?: boolean; jsonLine
         ? 'Created a small sample service with a backup, keys, certificates and an image.'
         : 'The sample service of the drill already exists.',
     );
-    const state = await proveReady(session, folder);
+    const { checks, state } = await runReadinessChecks(folder, folder.library.find(FIRST_DRILL_ID).runbook);
+    for (const { outcome, title, summary } of checks)
+      session.terminal.progress(`  ${outcome === 'pass' ? '✓' : '✕'} ${title}: ${summary}`);
     session.terminal.progress(`Readiness: ${state.toLowerCase().replaceAll('_', ' ')}`);
     const answers = join(session.installation.runbooks, FIRST_DRILL_ID, 'answers.yaml');
     const status = await runInTerminal(
@@ -62,26 +63,6 @@ async function firstDrill(session: Session, options: { fresh?: boolean; jsonLine
     return status;
   } finally {
     await folder.close();
-  }
-}
-
-async function proveReady({ io, installation, terminal }: Session, folder: DataFolder): Promise<string> {
-  const { runbook } = folder.library.find(FIRST_DRILL_ID);
-  const secrets = createSecretStore();
-  try {
-    const report = await runReadinessChecks(folder, {
-      runbook,
-      params: {},
-      secrets,
-      actor: 'engine',
-      env: io.env,
-      launcher: installation.launcher,
-    });
-    for (const check of report.checks)
-      terminal.progress(`  ${check.outcome === 'pass' ? '✓' : '✕'} ${check.title}: ${check.summary}`);
-    return report.state;
-  } finally {
-    secrets.forgetAll();
   }
 }
 
@@ -135,12 +116,10 @@ function emulationNotes(drills: readonly { runbook: string; rehearsal_emulates?:
   );
 }
 
-const DAY_MS = 86_400_000;
-
 function scheduleCommand(): CliCommand {
   return new CliCommand('schedule')
     .description('list the planned drills by date, late ones first')
-    .option('--days <n>', 'number of days to look ahead', wholeDays, 365)
+    .option('--days <n>', 'number of days to look ahead', wholeNumber(1, 3650), 365)
     .option('--ics <file>', 'also write a calendar file')
     .example('blackstart drill schedule --days 90 --ics drills.ics')
     .handle(({ terminal, reader, path }, { days, ics }: { days: number; ics?: string }) => {
@@ -164,13 +143,6 @@ function scheduleCommand(): CliCommand {
       for (const note of emulationNotes([...dates.map(({ drill }) => drill), ...after_events])) terminal.line(note);
       if (ics !== undefined) terminal.line(`Written: ${path(ics)}`);
     });
-}
-
-function wholeDays(text: string): number {
-  const days = Number(text);
-  if (!Number.isInteger(days) || days < 1 || days > 3650)
-    throw new InvalidArgumentError('Give a whole number of days, from 1 to 3650.');
-  return days;
 }
 
 /** The programs that the First drill's steps run. They open no data folder. */

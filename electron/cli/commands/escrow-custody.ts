@@ -13,10 +13,10 @@ import {
   type CustodyChange,
 } from '../../engine/escrow/register/custodians.ts';
 import { parseKnownAnswer } from '../../engine/escrow/register/known-answer-file.ts';
-import { actorName, parseWholeNumber } from '../escrow-input.ts';
+import { actorName } from '../escrow-input.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
-import { BY_OPTION, parseDayOption, parseValue } from '../option-values.ts';
+import { wholeNumber, BY_OPTION, parseDayOption, parseValue } from '../option-values.ts';
 import { CliCommand } from '../cli-command.ts';
 import { Id } from '../../contract/scalars.ts';
 
@@ -29,8 +29,8 @@ export function escrowCustodianCommand(): CliCommand {
 
 interface CustodianOptions {
   key: string;
-  share: string;
-  keyVersion?: string;
+  share: number;
+  keyVersion?: number;
   name?: string;
   role?: string;
   acknowledged?: string;
@@ -45,8 +45,8 @@ function setCustodianCommand(): CliCommand {
   return new CliCommand('set')
     .description('record who holds a share; options that you omit stay unchanged')
     .requiredOption('--key <id>', 'id of the key')
-    .requiredOption('--share <x>', 'number of the share')
-    .option('--key-version <n>', 'version of the key; default: the current one')
+    .requiredOption('--share <x>', 'number of the share', wholeNumber())
+    .option('--key-version <n>', 'version of the key; default: the current one', wholeNumber())
     .option('--name <name>', 'name of the custodian')
     .option('--role <text>', 'role of the custodian')
     .option('--acknowledged <day>', 'day on which the custodian accepted the duty in writing')
@@ -61,7 +61,19 @@ function setCustodianCommand(): CliCommand {
     .handle(
       (
         { terminal, writer },
-        { key, share, keyVersion, name, role, acknowledged, deputy, place, bag, seal, by }: CustodianOptions,
+        {
+          key,
+          share: x,
+          keyVersion: version,
+          name,
+          role,
+          acknowledged,
+          deputy,
+          place,
+          bag,
+          seal,
+          by,
+        }: CustodianOptions,
       ) => {
         const change: CustodyChange = {
           custodian: name,
@@ -72,13 +84,7 @@ function setCustodianCommand(): CliCommand {
           bag,
           seal,
         };
-        const x = parseWholeNumber(share, '--share') ?? 0;
-        const custody = setCustody(
-          writer().escrow.host,
-          { key, version: parseWholeNumber(keyVersion, '--key-version'), x },
-          change,
-          actorName(by),
-        );
+        const custody = setCustody(writer().escrow.host, { key, version, x }, change, actorName(by));
         terminal.document({ key, x, custody });
         terminal.line(
           `Share ${x} of ${key}: ${[custody.custodian, custody.place, custody.bag].filter((part) => part !== null).join(', ')}`,
@@ -129,9 +135,9 @@ export function escrowAwayCommand(): CliCommand {
 
 interface DestroyedOptions {
   key: string;
-  keyVersion?: string;
-  generation: string;
-  share: string[];
+  keyVersion?: number;
+  generation: number;
+  share: number[];
   how: string;
   witness?: string;
   by?: string;
@@ -141,42 +147,48 @@ export function escrowDestroyedCommand(): CliCommand {
   return new CliCommand('destroyed')
     .description('record that old shares were destroyed')
     .requiredOption('--key <id>', 'id of the key')
-    .option('--key-version <n>', 'version of the key; default: the current one')
-    .requiredOption('--generation <n>', 'which split of the key: 1 for the first shares, 2 after the first re-split')
-    .requiredOption('--share <x...>', 'numbers of the destroyed shares')
+    .option('--key-version <n>', 'version of the key; default: the current one', wholeNumber())
+    .requiredOption(
+      '--generation <n>',
+      'which split of the key: 1 for the first shares, 2 after the first re-split',
+      wholeNumber(),
+    )
+    .requiredOption('--share <x...>', 'numbers of the destroyed shares', (x, all: number[] = []) => [
+      ...all,
+      wholeNumber()(x),
+    ])
     .requiredOption('--how <text>', 'how they were destroyed, and the evidence')
     .option('--witness <name>', 'name of a witness')
     .option(...BY_OPTION)
     .example(
       'blackstart escrow destroyed --key ampora-master --generation 1 --share 1 2 3 --how "shredded, DIN 66399 P-7" --witness "Ruth Adeyemi"',
     )
-    .handle(({ terminal, writer }, { key, keyVersion, generation, share, how, witness, by }: DestroyedOptions) => {
-      const shares = share.map((x) => parseWholeNumber(x, '--share') ?? 0);
-      const number = parseWholeNumber(generation, '--generation') ?? 0;
-      recordSharesDestroyed(
-        writer().escrow.host,
-        { key, version: parseWholeNumber(keyVersion, '--key-version'), generation: number, shares },
-        { how, by: actorName(by), witness: witness ?? null },
-      );
-      terminal.document({ key, generation: number, destroyed: shares });
-      terminal.line(`Recorded: shares ${shares.join(', ')} of generation ${number} of ${key} were destroyed.`);
-    });
+    .handle(
+      ({ terminal, writer }, { key, keyVersion, generation, share: shares, how, witness, by }: DestroyedOptions) => {
+        recordSharesDestroyed(
+          writer().escrow.host,
+          { key, version: keyVersion, generation, shares },
+          { how, by: actorName(by), witness: witness ?? null },
+        );
+        terminal.document({ key, generation, destroyed: shares });
+        terminal.line(`Recorded: shares ${shares.join(', ')} of generation ${generation} of ${key} were destroyed.`);
+      },
+    );
 }
 
 export function escrowRetireCommand(): CliCommand {
   return new CliCommand('retire')
     .description('retire a key version that no backup needs any more')
     .requiredOption('--key <id>', 'id of the key')
-    .requiredOption('--key-version <n>', 'version of the key')
+    .requiredOption('--key-version <n>', 'version of the key', wholeNumber())
     .requiredOption('--reason <text>', 'the reason, for the record')
     .option(...BY_OPTION)
     .example('blackstart escrow retire --key ampora-master --key-version 2 --reason "its last backup was deleted"')
     .handle(
       (
         { terminal, writer },
-        { key, keyVersion, reason, by }: { key: string; keyVersion: string; reason: string; by?: string },
+        { key, keyVersion: version, reason, by }: { key: string; keyVersion: number; reason: string; by?: string },
       ) => {
-        const version = parseWholeNumber(keyVersion, '--key-version') ?? 0;
         retireKeyVersion(writer().escrow.host, key, version, reason, actorName(by));
         terminal.document({ key, retired: version });
         terminal.line(`Version ${version} of ${key} is retired.`);

@@ -1,27 +1,23 @@
 /** A key comes into escrow, and in an emergency out of it. */
 import { EngineError } from '../../contract/errors.ts';
-import { EscrowFormat, KeyFormat, ShareScheme } from '../../contract/escrow.ts';
+import { EscrowFormat, ShareScheme } from '../../contract/escrow.ts';
 import { commitmentToWords } from '../../engine/escrow/quorum/ask-quorum.ts';
 import { combineKeyToFile } from '../../engine/escrow/register/combine.ts';
-import {
-  enrollFromShares,
-  enrollKmsKey,
-  enrollWholeKey,
-  type EnrolmentResult,
-  type EnrolmentDetails,
-} from '../../engine/escrow/register/enroll.ts';
-import { actorName, passphraseFromVariable, readKeyInput, readShareInputs, parseWholeNumber } from '../escrow-input.ts';
+import type { EnrolmentResult } from '../../engine/escrow/register/enroll.ts';
+import { actorName, passphraseFromVariable, readKeyInput, readShareInputs } from '../escrow-input.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
 import { CliCommand } from '../cli-command.ts';
-import { parseChoice, parseValue } from '../option-values.ts';
+import { BY_OPTION, wholeNumber, parseChoice, parseValue } from '../option-values.ts';
 import { Period } from '../../contract/scalars.ts';
+import { enrollEscrowKey } from '../../engine/console/tasks/escrow.ts';
+import type { ShareInput } from '../../engine/escrow/quorum/quorum.ts';
 
 interface EnrollOptions {
   key: string;
   scheme: string;
-  threshold?: string;
-  shares?: string;
+  threshold?: number;
+  shares?: number;
   fromDir?: string;
   secretFile?: string;
   diffusion: boolean;
@@ -31,7 +27,7 @@ interface EnrollOptions {
   purpose?: string;
   algorithm?: string;
   fingerprint?: string;
-  witnesses?: string;
+  witnesses?: number;
   rotate?: boolean;
   reshare?: boolean;
   by?: string;
@@ -47,8 +43,8 @@ export function escrowEnrollCommand(): CliCommand {
     .description('register a key: stores hashes of the key and its shares, never the values')
     .requiredOption('--key <id>', 'id of the key, as runbooks name it')
     .requiredOption('--scheme <scheme>', `format of the key or its shares: ${EscrowFormat.options.join(', ')}`)
-    .option('--threshold <t>', 'how many shares are needed to rebuild the key')
-    .option('--shares <n>', 'how many shares exist; default: the number of files')
+    .option('--threshold <t>', 'how many shares are needed to rebuild the key', wholeNumber())
+    .option('--shares <n>', 'how many shares exist; default: the number of files', wholeNumber())
     .option('--from-dir <dir>', 'folder with the share files, one share in each')
     .option('--secret-file <file>', 'file with the whole key, if it was not split; - reads standard input')
     .option('--no-diffusion', 'for ssss: the shares were made with -D')
@@ -61,7 +57,7 @@ export function escrowEnrollCommand(): CliCommand {
     .option('--purpose <text>', 'purpose of the key')
     .option('--algorithm <text>', 'algorithm of the key, for example AES-256')
     .option('--fingerprint <text>', 'public fingerprint, to compare with the one that backups name')
-    .option('--witnesses <n>', 'how many witnesses each verification needs (dual control)')
+    .option('--witnesses <n>', 'how many witnesses each verification needs (dual control)', wholeNumber())
     .option('--every-share <period>', 'how often each share must be checked; default: 6mo')
     .option('--every-quorum <period>', 'how often the key must be rebuilt and tested; default: 1y')
     .option('--rotate', 'replace the enrolled key with a new one')
@@ -69,7 +65,7 @@ export function escrowEnrollCommand(): CliCommand {
     .option('--arn <arn>', 'for kms-wrapped: ARN of the wrapping key')
     .option('--key-version <version>', 'for kms-wrapped: version of the wrapping key')
     .option('--last-unwrapped <time>', 'for kms-wrapped: when the key was last unwrapped online')
-    .option('--by <name>', 'your name, for the record; default: the name of your account')
+    .option(...BY_OPTION)
     .example(
       'blackstart escrow enroll --key ampora-master --scheme vault --threshold 3 --shares 5 --from-dir /media/stick/shares --generated',
     )
@@ -91,88 +87,52 @@ async function enroll(session: Session, options: EnrollOptions): Promise<Enrolme
     throw new EngineError('usage', '--rotate and --reshare cannot be used together.', {
       hint: 'Use --rotate for a new key, and --reshare for new shares of the same key.',
     });
-  const format = parseChoice(EscrowFormat, options.scheme, `Unknown scheme "${options.scheme}".`);
+  const { everyShare, everyQuorum } = options;
+  const scheme = parseChoice(EscrowFormat, options.scheme, `Unknown scheme "${options.scheme}".`);
+  const periods = {
+    ...(everyShare === undefined ? {} : { share: parseValue(Period, '--every-share', everyShare) }),
+    ...(everyQuorum === undefined ? {} : { quorum: parseValue(Period, '--every-quorum', everyQuorum) }),
+  };
   const passphrase = passphraseFromVariable(session, options.passphraseEnv);
-  const details = enrolmentOf(options);
-  const scheme = ShareScheme.safeParse(format);
-  if (scheme.success) return enrollShares(session, options, details, scheme.data, passphrase);
-  if (options.secretFile === undefined)
+  const shares = await readKeyFiles(session, scheme, options);
+  return enrollEscrowKey(session.writer().escrow.host, {
+    ...options,
+    scheme,
+    shares,
+    passphrase,
+    periods,
+    total: options.shares,
+    kms: {
+      arn: options.arn ?? '',
+      keyVersion: options.keyVersion ?? '',
+      lastUnwrappedAt: options.lastUnwrapped ?? null,
+    },
+    by: actorName(options.by),
+    as: options.rotate === true ? 'rotate' : options.reshare === true ? 'reshare' : 'new',
+  });
+}
+
+async function readKeyFiles(
+  session: Session,
+  format: EscrowFormat,
+  { secretFile, fromDir, threshold }: EnrollOptions,
+): Promise<ShareInput[]> {
+  const scheme = ShareScheme.safeParse(format).data;
+  if (scheme === undefined) {
+    if (secretFile !== undefined) return [{ label: secretFile, bytes: await readKeyInput(session, secretFile) }];
     throw new EngineError('usage', `--secret-file is missing: a key held as ${format} is enrolled as one file.`, {
       hint: 'Give the file, or - to read standard input.',
     });
-  const bytes = await readKeyInput(session, options.secretFile);
-  try {
-    const { host } = session.writer().escrow;
-    if (format === 'kms-wrapped')
-      return enrollKmsKey(host, details, bytes, {
-        arn: options.arn ?? '',
-        keyVersion: options.keyVersion ?? '',
-        lastUnwrappedAt: options.lastUnwrapped ?? null,
-      });
-    return await enrollWholeKey(host, details, {
-      format: KeyFormat.parse(format),
-      bytes,
-      ...(passphrase === undefined ? {} : { passphrase }),
-    });
-  } finally {
-    bytes.fill(0);
-    passphrase?.fill(0);
   }
-}
-
-async function enrollShares(
-  session: Session,
-  options: EnrollOptions,
-  details: EnrolmentDetails,
-  scheme: ShareScheme,
-  passphrase: Uint8Array | undefined,
-): Promise<EnrolmentResult> {
-  if (options.fromDir === undefined)
+  if (fromDir === undefined)
     throw new EngineError('usage', '--from-dir is missing: the folder with the share files, one share in each.', {
       hint: 'Add --from-dir FOLDER.',
     });
-  const threshold = parseWholeNumber(options.threshold, '--threshold');
   if (threshold === undefined && (scheme === 'vault' || scheme === 'ssss'))
     throw new EngineError('usage', `--threshold is missing: ${scheme} shares do not say how many of them are needed.`, {
       hint: 'Add --threshold N: the number of shares that rebuild the key.',
     });
-  const shares = readShareInputs(session, [options.fromDir], scheme);
-  try {
-    const set = {
-      scheme,
-      shares,
-      threshold: threshold ?? null,
-      diffusion: options.diffusion,
-      ...(passphrase === undefined ? {} : { passphrase }),
-    };
-    return await enrollFromShares(session.writer().escrow.host, details, {
-      set,
-      total: parseWholeNumber(options.shares, '--shares') ?? shares.length,
-      method: options.generated === true ? 'sha256' : null,
-    });
-  } finally {
-    for (const { bytes } of shares) bytes.fill(0);
-    passphrase?.fill(0);
-  }
-}
-
-function enrolmentOf(options: EnrollOptions): EnrolmentDetails {
-  const { key, title, purpose, algorithm, fingerprint } = options;
-  const periods = {
-    ...(options.everyShare === undefined ? {} : { share: parseValue(Period, '--every-share', options.everyShare) }),
-    ...(options.everyQuorum === undefined ? {} : { quorum: parseValue(Period, '--every-quorum', options.everyQuorum) }),
-  };
-  return {
-    key,
-    title,
-    purpose,
-    algorithm,
-    fingerprint,
-    periods,
-    witnesses: parseWholeNumber(options.witnesses, '--witnesses'),
-    by: actorName(options.by),
-    as: options.rotate === true ? 'rotate' : options.reshare === true ? 'reshare' : 'new',
-  };
+  return readShareInputs(session, [fromDir], scheme);
 }
 
 function printEnrolled({ terminal }: Session, summary: EnrolmentResult, words: string | null): void {
@@ -199,8 +159,8 @@ interface CombineOptions {
   out: string;
   iUnderstand?: boolean;
   key?: string;
-  keyVersion?: string;
-  threshold?: string;
+  keyVersion?: number;
+  threshold?: number;
   diffusion: boolean;
   passphraseEnv?: string;
   by?: string;
@@ -214,11 +174,15 @@ export function escrowCombineCommand(): CliCommand {
     .requiredOption('--out <file>', 'file to write the key to; must not exist yet')
     .option('--i-understand', 'confirm that the key will be readable in that file')
     .option('--key <id>', 'id of the enrolled key; default: the key that the shares belong to')
-    .option('--key-version <n>', 'version of the key')
-    .option('--threshold <t>', 'how many shares are needed, for a key that is not enrolled; default: all that you give')
+    .option('--key-version <n>', 'version of the key', wholeNumber())
+    .option(
+      '--threshold <t>',
+      'how many shares are needed, for a key that is not enrolled; default: all that you give',
+      wholeNumber(),
+    )
     .option('--no-diffusion', 'for ssss: the shares were made with -D')
     .option('--passphrase-env <variable>', 'environment variable with the passphrase of the SLIP-39 shares')
-    .option('--by <name>', 'your name, for the record; default: the name of your account')
+    .option(...BY_OPTION)
     .example(
       'blackstart escrow combine --scheme vault --shares 1.share 3.share 4.share --out /dev/shm/master.key --i-understand',
     )
@@ -240,8 +204,8 @@ async function combine(session: Session, options: CombineOptions) {
       scheme,
       shares,
       key: options.key,
-      version: parseWholeNumber(options.keyVersion, '--key-version'),
-      threshold: parseWholeNumber(options.threshold, '--threshold') ?? null,
+      version: options.keyVersion,
+      threshold: options.threshold ?? null,
       diffusion: options.diffusion,
       passphrase,
       out: session.path(options.out),

@@ -7,11 +7,12 @@ import { renderEscrowDocument } from '../../engine/escrow/register/escrow-docume
 import { quorumSentences, registerForPeople } from '../../engine/escrow/register/quorum-view.ts';
 import { signVerification } from '../../engine/escrow/register/record-verification.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
-import { passphraseFromVariable, parseWholeNumber } from '../escrow-input.ts';
+import { passphraseFromVariable } from '../escrow-input.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
 import type { Colour, Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
+import { wholeNumber } from '../option-values.ts';
 
 export function escrowStatusCommand(): CliCommand {
   return new CliCommand('status')
@@ -103,8 +104,8 @@ function printKey(terminal: Terminal, key: EscrowKeyView): void {
 type Paper = Parameters<typeof renderEscrowDocument>[1];
 interface PaperOptions {
   key?: string;
-  keyVersion?: string;
-  share?: string;
+  keyVersion?: number;
+  share?: number;
   id?: string;
   output?: string;
   by?: string;
@@ -118,8 +119,8 @@ async function writePaper(
 ): Promise<void> {
   const text = renderEscrowDocument((await session.signing()).escrow.host, what, {
     key,
-    version: parseWholeNumber(keyVersion, '--key-version'),
-    x: parseWholeNumber(share, '--share'),
+    version: keyVersion,
+    x: share,
     id,
     format,
   });
@@ -138,7 +139,7 @@ export function escrowExportCommand(): CliCommand {
       'write the hashes of the shares (commitments) to a signed file, with which a custodian can check a share',
     )
     .requiredOption('--key <id>', 'id of the key')
-    .option('--key-version <n>', 'version of the key; default: the current one')
+    .option('--key-version <n>', 'version of the key; default: the current one', wholeNumber())
     .requiredOption('-o, --output <file>', 'file to write; - writes to standard output')
     .example('blackstart escrow export --key ampora-master -o ampora-master.commitments')
     .handle((session, options: PaperOptions) => writePaper(session, 'commitments', options));
@@ -148,8 +149,8 @@ export function escrowCardCommand(): CliCommand {
   return new CliCommand('card')
     .description('write cards to print for the custodians: what they hold, how and when to check it; without secrets')
     .requiredOption('--key <id>', 'id of the key')
-    .option('--key-version <n>', 'its version')
-    .option('--share <x>', 'only for this share; default: all shares')
+    .option('--key-version <n>', 'its version', wholeNumber())
+    .option('--share <x>', 'only for this share; default: all shares', wholeNumber())
     .requiredOption('-o, --output <file>', 'HTML file to write; - writes to standard output')
     .example('blackstart escrow card --key ampora-master --share 2 -o card.html')
     .handle((session, options: PaperOptions) => writePaper(session, 'card', options));

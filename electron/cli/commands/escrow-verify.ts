@@ -1,12 +1,12 @@
 /** Whether shares, a quorum or a whole key are the right ones. */
 import { EngineError } from '../../contract/errors.ts';
 import { VerificationPurpose } from '../../contract/escrow-register.ts';
-import type { ShareScheme } from '../../contract/escrow.ts';
+import { ShareScheme } from '../../contract/escrow.ts';
 import { capitalize } from '../../contract/wording.ts';
 import type { ShareInput } from '../../engine/escrow/quorum/quorum.ts';
 import { requireDualControl } from '../../engine/escrow/register/require-people.ts';
 import { newEscrowRecordId } from '../../engine/escrow/register/enroll.ts';
-import { currentGeneration, isWholeKeyFormat } from '../../engine/escrow/register/register-state.ts';
+import { type RegisteredKey, currentGeneration } from '../../engine/escrow/register/register-state.ts';
 import { inspectNetwork } from '../../engine/escrow/register/network.ts';
 import { signVerification } from '../../engine/escrow/register/record-verification.ts';
 import {
@@ -15,20 +15,16 @@ import {
   requireKeyVersion,
   type EscrowRegisterHost,
 } from '../../engine/escrow/register/register.ts';
-import { trialsOfSet, type SampleTrial } from '../../engine/escrow/register/trials.ts';
+import { trialsOfKey, type SampleTrial } from '../../engine/escrow/register/trials.ts';
 import { verifyKey, type VerificationOutcome } from '../../engine/escrow/register/verify.ts';
 import { personId } from '../../engine/record/people/people.ts';
-import {
-  readKnownAnswers,
-  passphraseFromVariable,
-  readKeyInput,
-  readShareInputs,
-  parseWholeNumber,
-} from '../escrow-input.ts';
+import { readKnownAnswers, passphraseFromVariable, readKeyInput, readShareInputs } from '../escrow-input.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
 import { CliCommand } from '../cli-command.ts';
-import { parseChoice } from '../option-values.ts';
+import { wholeNumber, parseChoice } from '../option-values.ts';
+import { recordCeremonyStart } from '../../engine/escrow/register/ceremony.ts';
+import { readVariable } from '../secret-input.ts';
 
 interface VerifyOptions {
   key: string;
@@ -39,7 +35,7 @@ interface VerifyOptions {
   set?: string;
   sample?: string;
   backups?: boolean;
-  keyVersion?: string;
+  keyVersion?: number;
   purpose: string;
   operator?: string;
   operatorEnv?: string;
@@ -66,7 +62,7 @@ export function escrowVerifyCommand(): CliCommand {
     .option('--set <id>', 'the backup set that the sample belongs to')
     .option('--sample <which>', 'whether the sample is the oldest or the newest backup of that set')
     .option('--backups', 'open the oldest and the newest backup of every registered backup set')
-    .option('--key-version <n>', 'version of the key; default: the version that the shares belong to')
+    .option('--key-version <n>', 'version of the key; default: the version that the shares belong to', wholeNumber())
     .option('--purpose <purpose>', `purpose of the verification: ${VerificationPurpose.options.join(', ')}`, 'routine')
     .option('--operator <person>', 'enrolled person who carries out the verification')
     .option('--operator-env <variable>', 'environment variable with their passphrase, to sign the record')
@@ -87,16 +83,11 @@ export function escrowVerifyCommand(): CliCommand {
 async function verify(session: Session, options: VerifyOptions): Promise<VerificationOutcome> {
   const { host } = (await session.signing()).escrow; // the laptop vouches for the record
   const key = requireKey(host.registerState(), options.key);
-  const version = parseWholeNumber(options.keyVersion, '--key-version');
   const people = namedPeople(session, host, options);
-  const keyVersion = requireKeyVersion(key, version);
-  requireDualControl(
-    host,
-    { operator: people.operator?.id ?? null, witnesses: people.witnesses.map(({ id }) => id) },
-    key,
-    keyVersion,
-  );
-  const { trials, lacks } = trialsFor(session, host, options);
+  const keyVersion = requireKeyVersion(key, options.keyVersion);
+  const present = { operator: people.operator?.id ?? null, witnesses: people.witnesses.map(({ id }) => id) };
+  requireDualControl(host, present, key, keyVersion);
+  const { trials, lacks } = trialsFor(session, key, options);
   const passphrase = passphraseFromVariable(session, options.passphraseEnv);
   const purpose = parseChoice(
     VerificationPurpose,
@@ -109,32 +100,19 @@ async function verify(session: Session, options: VerifyOptions): Promise<Verific
   if (network !== null && !network.off) session.terminal.progress(`${network.words} The record will say so.`);
   const id = newEscrowRecordId(host.clock.now());
   const witnesses = people.witnesses.map(({ id: person, name }) => ({ id: person, name }));
-  // Several shares in one place are a ceremony: its beginning is recorded before the first share is examined.
   if (network !== null)
-    host.journal.append(
-      toEscrowEvent('escrow.ceremony', {
-        id,
-        key: options.key,
-        version: keyVersion.version,
-        generation: currentGeneration(keyVersion).generation,
-        purpose,
-        witnesses: witnesses.map((one) => one.id),
-        by: people.operator?.id ?? 'the command line',
-        goal: 'L3',
-        network: { off: network.off, words: network.words.slice(0, 2000) },
-      }),
-    );
+    recordCeremonyStart(host, keyVersion, { ...present, key: options.key, id, purpose, goal: 'L3', network });
   try {
     const done = await verifyKey(
       host,
       {
         key: options.key,
-        version,
+        version: options.keyVersion,
         brought,
         passphrase,
         trials,
         purpose,
-        operator: people.operator?.id ?? null,
+        operator: present.operator,
         witnesses,
         network,
         id,
@@ -169,36 +147,27 @@ async function readKeyMaterial(
       },
     );
   if (secretFile !== undefined) return { whole: await readKeyInput(session, secretFile) };
-  if (isWholeKeyFormat(scheme))
+  const split = ShareScheme.safeParse(scheme).data;
+  if (split === undefined)
     throw new EngineError(
       'usage',
       `This key was not split into shares (${scheme}). Give the key itself with --secret-file.`,
     );
-  return { shares: readShareInputs(session, shares ?? [], setScheme(scheme)) };
-}
-
-function setScheme(scheme: string): ShareScheme {
-  if (scheme === 'vault' || scheme === 'ssss' || scheme === 'slip39' || scheme === 'horcrux') return scheme;
-  throw new EngineError('usage', `A key held as ${scheme} has no shares.`, {
-    hint: 'To verify the key itself, run: blackstart escrow verify --key KEY --secret-file FILE',
-  });
+  return { shares: readShareInputs(session, shares ?? [], split) };
 }
 
 function trialsFor(
   session: Session,
-  host: EscrowRegisterHost,
-  { key, knownAnswer, set, sample, backups }: VerifyOptions,
+  key: RegisteredKey,
+  { knownAnswer, set, sample, backups }: VerifyOptions,
 ): { trials: SampleTrial[]; lacks: string[] } {
   if (sample !== undefined && sample !== 'oldest' && sample !== 'newest')
     throw new EngineError('usage', '--sample must be oldest or newest.', {
       hint: 'Add --sample oldest or --sample newest.',
     });
   const given = readKnownAnswers(session, knownAnswer, { set: set ?? null, which: sample ?? 'given' });
-  if (backups !== true) return { trials: given, lacks: [] };
-  const found = [...requireKey(host.registerState(), key).sets.values()].map(trialsOfSet);
-  if (found.length === 0)
-    return { trials: given, lacks: ['No backup set was opened, because none is registered for this key'] };
-  return { trials: [...given, ...found.flatMap(({ trials }) => trials)], lacks: found.flatMap(({ lacks }) => lacks) };
+  const { trials, lacks } = backups === true ? trialsOfKey(key) : { trials: [], lacks: [] };
+  return { trials: [...given, ...trials], lacks };
 }
 
 interface Named {
@@ -215,11 +184,7 @@ function namedPeople(
 ): { operator: Named | null; witnesses: Named[] } {
   const named = (who: string, variable: string | undefined, role: Named['role']): Named => {
     const id = host.people.find(who) === null ? personId(who) : who;
-    const passphrase = variable === undefined ? null : (io.env[variable] ?? null);
-    if (variable !== undefined && passphrase === null)
-      throw new EngineError('usage', `The environment variable ${variable} is not set.`, {
-        hint: `Put the passphrase of ${who} into it.`,
-      });
+    const passphrase = variable === undefined ? null : readVariable(io, variable, { mayBeEmpty: true });
     return { id, name: host.people.find(id)?.name ?? who, passphrase, role };
   };
   const witnesses = witness.map((text) => {

@@ -9,6 +9,7 @@ import { EXIT } from '../../contract/exit-codes.ts';
 import type { Terminal } from '../terminal.ts';
 import { parseDayOption } from '../option-values.ts';
 import { CliCommand } from '../cli-command.ts';
+import { findActionItem, readActionItems } from '../../engine/record/action-items/action-items.ts';
 
 export function findingCommand(): CliCommand {
   return new CliCommand('finding')
@@ -53,21 +54,8 @@ function showCommand(): CliCommand {
     .argument('<id>', 'id from "finding list"; write RUNBOOK/ID if two runbooks have the same id')
     .example('blackstart finding show the-key-came-late')
     .handle(({ terminal, reader }, id: string) => {
-      const found = reader()
-        .improvementPlan()
-        .findings.filter((one) => one.id === id || `${one.runbook}/${one.id}` === id);
-      const [only] = found;
-      if (only === undefined)
-        throw new EngineError('not-found', `There is no action item ${id}.`, {
-          hint: 'To see all of them, run: blackstart finding list --all',
-        });
-      if (found.length > 1)
-        throw new EngineError(
-          'usage',
-          `${id} is an action item of ${found.map(({ runbook }) => runbook).join(' and of ')}.`,
-          { hint: `Write it as ${only.runbook}/${id}.` },
-        );
-      printActionItem(terminal, only);
+      const { journal, library } = reader();
+      printActionItem(terminal, findActionItem(readActionItems(journal), library.runbooks(), id, Date.now()));
     });
 }
 

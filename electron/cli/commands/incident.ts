@@ -1,12 +1,10 @@
-import { InvalidArgumentError } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
-import { IncidentReport } from '../../contract/incident.ts';
 import { pluralize, formatDuration, formatUtcDateTime, formatUtcTime } from '../../contract/wording.ts';
 import type { IncidentMember, IncidentMode, IncidentView } from '../../contract/incident-view.ts';
-import { renderIncidentReport } from '../../engine/recovery/incident/incident-report.ts';
-import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import type { Colour, Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
+import { writeIncidentReport } from '../../engine/console/tasks/incident.ts';
+import { wholeNumber } from '../option-values.ts';
 
 const INCIDENT = 'id of the incident, the first characters of it, or "last" for the newest open one';
 
@@ -57,7 +55,7 @@ function addCommand(): CliCommand {
     .argument('<incident>', INCIDENT)
     .argument('<runbook...>', 'ids of runbooks')
     .option('--after <name...>', 'runbooks or systems of the incident that must be back first', [])
-    .option('--place <number>', 'place in the order, from 1; default: the end, or unchanged', readPlace)
+    .option('--place <number>', 'place in the order, from 1; default: the end, or unchanged', wholeNumber(1, 999))
     .requiredOption('--by <name>', 'your name, for the record')
     .example('blackstart incident add last akko-full-cluster --after ampora --by "Priya Raman"')
     .handle(
@@ -70,11 +68,6 @@ function addCommand(): CliCommand {
         printIncident(terminal, writer().incidents.add(incident, { runbooks, ...options }));
       },
     );
-}
-
-function readPlace(text: string): number {
-  if (!/^[1-9]\d{0,2}$/u.test(text)) throw new InvalidArgumentError('Give a whole number from 1.');
-  return Number(text);
 }
 
 function removeCommand(): CliCommand {
@@ -140,13 +133,7 @@ function reportCommand(): CliCommand {
       ) => {
         if (output === undefined)
           throw new EngineError('usage', 'The report needs a file to be written to.', { hint: 'Add -o FILE.' });
-        const report = reader().incidents.report(incident);
-        writeReport(
-          path(output),
-          format === 'html'
-            ? renderIncidentReport(report)
-            : `${JSON.stringify(IncidentReport.parse(report), null, 2)}\n`,
-        );
+        writeIncidentReport(reader().incidents.report(incident), format, path(output));
         terminal.document({ path: path(output) });
         terminal.line(`Written: ${path(output)}`);
       },

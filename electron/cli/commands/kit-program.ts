@@ -1,6 +1,5 @@
 /** Blackstart itself in a kit: packed on one laptop; tried, taken over or given up on another. */
 import { mkdirSync } from 'node:fs';
-import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
 import { toDiskError } from '../../engine/base/files/durable-file.ts';
@@ -28,6 +27,7 @@ import { interruptible } from '../interruptible.ts';
 import { BY_OPTION } from '../option-values.ts';
 import type { Session } from '../session.ts';
 import { requireNameForOlder } from './kit-refresh.ts';
+import { accountName } from '../../engine/base/platform/account-name.ts';
 
 const runningProgram = ({ installation: { root, node } }: Session): Program => ({ version: VERSION, root, node });
 
@@ -51,7 +51,7 @@ export function changeProgram(
     env: io.env,
   };
   return interruptible(['SIGINT', 'SIGTERM'], (signal) =>
-    work({ ...change, by: by ?? userInfo().username, signal, progress: terminal.progress }),
+    work({ ...change, by: by ?? accountName(), signal, progress: terminal.progress }),
   );
 }
 

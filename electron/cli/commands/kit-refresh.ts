@@ -1,5 +1,4 @@
 /** Kits on a stick: signed on one laptop, checked and imported on another. */
-import { userInfo } from 'node:os';
 import { EngineError } from '../../contract/errors.ts';
 import type { InstalledKit, MissingItem, KitImportProgress } from '../../contract/kit.ts';
 import { pluralize, formatBytes, formatDuration } from '../../contract/wording.ts';
@@ -8,7 +7,6 @@ import { readKitFile, requireFilesMatchList } from '../../engine/runbooks/kit/ki
 import { createProgressReporter } from '../../engine/runbooks/kit/import-kit.ts';
 import {
   openKitManifest,
-  existingKitNumber,
   readKitManifestNote,
   refuseKit,
   summariseKit,
@@ -23,7 +21,9 @@ import type { Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { readVerifierKey, readSigner, readVerifiers, printRefusal } from '../signing-keys.ts';
-import { BY_OPTION, requireFolder, TRUST_OPTION } from '../option-values.ts';
+import { wholeNumber, BY_OPTION, requireFolder, TRUST_OPTION } from '../option-values.ts';
+import { accountName } from '../../engine/base/platform/account-name.ts';
+import { nextKitNumber } from '../../engine/runbooks/kit/kits.ts';
 
 export function kitSignCommand(): CliCommand {
   return new CliCommand('sign')
@@ -33,30 +33,27 @@ export function kitSignCommand(): CliCommand {
       'folder with runbooks/, toolbox/, backups/, images/, contacts/SYSTEM/ and anything else that the kit needs',
     )
     .option('--key <file>', 'file with the signing key; default: the key of this laptop')
-    .option('--number <n>', 'number of the kit; default: the next number')
+    .option('--number <n>', 'number of the kit; default: the next number', wholeNumber(1, 999_999_999))
     .example('blackstart kit sign /media/stick/kit --key kit.key')
-    .handle(async (session, folder: string, { key, number }: { key?: string; number?: string }) => {
+    .handle(async (session, folder: string, { key, number }: { key?: string; number?: number }) => {
       const path = requireFolder(session.path(folder));
-      if (number !== undefined && !/^[1-9]\d{0,8}$/u.test(number))
-        throw new EngineError('usage', `--number: "${number}" is not a valid kit number.`, {
-          hint: 'Give a whole number from 1.',
-        });
       const signer = await readSigner(session, key);
-      const given = number === undefined ? nextNumber(session, path) : Number(number);
+      // A key from a file needs no data folder, so nothing is recorded then.
       const kit = await interruptible(['SIGINT', 'SIGTERM'], (signal) =>
-        signKit(path, { signer, number: given, now: Date.now(), signal }),
+        key === undefined
+          ? session.writer().kits.sign(path, accountName(), { number, signal })
+          : signKit(path, {
+              signer,
+              number: number ?? nextKitNumber(session.reader().journal, path),
+              now: Date.now(),
+              signal,
+            }),
       );
       const { name, vkey } = signer;
       session.terminal.document({ kit: summariseKit(kit), signer: vkey });
       session.terminal.line(`Signed kit ${kit.number}: ${amount(kit)}, by ${name}.`);
       session.terminal.line(`A laptop that does not know this key asks you to compare its words: ${keyToWords(vkey)}`);
     });
-}
-
-/** Numbers only grow: past the folder's own, and past that of the kit that is in place here. */
-function nextNumber(session: Session, path: string): number {
-  const reader = session.reader();
-  return Math.max(existingKitNumber(path) ?? 0, reader.kit().imported?.sheet.number ?? 0) + 1;
 }
 
 function amount(kit: SignedKit): string {
@@ -142,7 +139,7 @@ export function importKitFolder(
   return interruptible(['SIGINT', 'SIGTERM'], (signal) =>
     kits.import({
       folder,
-      by: by ?? userInfo().username,
+      by: by ?? accountName(),
       older: allowOlder,
       signal,
       trust: trust.map((text) => readVerifierKey(session, text)),

@@ -1,6 +1,6 @@
 /** One guided import: the signer's key, the kit with its runbooks, the people, PostgreSQL, and Blackstart itself. */
 import { existsSync } from 'node:fs';
-import { homedir, userInfo } from 'node:os';
+import { homedir } from 'node:os';
 import { dirname, delimiter, join } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
@@ -28,6 +28,7 @@ import type { Session } from '../session.ts';
 import { readVerifierKey, readVerifiers } from '../signing-keys.ts';
 import { changeProgram, describeUpdate } from './kit-program.ts';
 import { importKitFolder, printImported } from './kit-refresh.ts';
+import { accountName } from '../../engine/base/platform/account-name.ts';
 
 interface Options {
   trust: string[];
@@ -48,7 +49,7 @@ export function kitSetupCommand(): CliCommand {
     .handle(async (session, named: string, options: Options) => {
       const { terminal } = session;
       const folder = requireFolder(session.path(named));
-      const by = options.by ?? userInfo().username;
+      const by = options.by ?? accountName();
       if (options.trust.length === 0) await agreeOnSigner(session, folder);
       // as in a data folder that the window makes
       if (!existsSync(join(session.dataDir, 'journal.sqlite'))) setExamplesHidden(session.dataDir, true);

@@ -1,6 +1,4 @@
-import { hostname } from 'node:os';
 import type { KitOverview, KitRow, KitRowState } from '../../contract/kit.ts';
-import { buildKitOverview } from '../../engine/runbooks/kit/kit-overview.ts';
 import { pinTools } from '../../engine/runbooks/kit/pins.ts';
 import { withToolbox } from '../../engine/proof/readiness/readiness.ts';
 import { toolEnvironment } from '../../engine/base/tool/environment.ts';
@@ -33,8 +31,7 @@ function statusCommand(): CliCommand {
     .description('show each part of the kit and until when it is good; status 1 if a blocking check has not passed')
     .example('blackstart kit status --json')
     .handle(({ terminal, reader }) => {
-      const folder = reader();
-      const board = buildKitOverview({ ...folder.kit(), laptop: hostname() });
+      const board = reader().kit();
       if (terminal.json) terminal.document({ kit: board });
       else printBoard(terminal, board);
       return board.good_until === null ? EXIT.bad : EXIT.good;

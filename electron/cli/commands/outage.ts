@@ -1,11 +1,11 @@
 import type { OutageView } from '../../contract/outage.ts';
 import { pluralize } from '../../contract/wording.ts';
-import { saveOutageStatus, createOutageView, readOutageStatus } from '../../engine/record/outage/outage.ts';
 import { printDependent } from '../print-dependency.ts';
 import type { Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
 import { toRunDocument } from '../../contract/run/run-document.ts';
 import { printResult } from '../run-text.ts';
+import { markOutage, viewOutage } from '../../engine/console/tasks/outage.ts';
 
 export function outageCommand(): CliCommand {
   return new CliCommand('outage')
@@ -19,10 +19,7 @@ function showCommand(): CliCommand {
   return new CliCommand('show')
     .description('list every service that runbooks depend on, and whether it is up or down')
     .example('blackstart outage show')
-    .handle(({ terminal, reader }) => {
-      const folder = reader();
-      printOutage(terminal, createOutageView(folder.library.inUse.runbooks(), folder.outage()));
-    });
+    .handle(({ terminal, reader }) => printOutage(terminal, viewOutage(reader())));
 }
 
 function markCommand(): CliCommand {
@@ -32,9 +29,7 @@ function markCommand(): CliCommand {
     .requiredOption('--by <name>', 'your name, for the record')
     .example('blackstart outage mark dns identity-provider --by "Priya Raman"')
     .handle(({ terminal, writer }, down: string[], { by }: { by: string }) => {
-      const { journal, library } = writer();
-      saveOutageStatus(journal, library.runbooks(), down, by);
-      printOutage(terminal, createOutageView(library.inUse.runbooks(), readOutageStatus(journal)));
+      printOutage(terminal, markOutage(writer(), down, by));
     });
 }
 

@@ -1,12 +1,9 @@
-import { userInfo } from 'node:os';
 import { InvalidArgumentError } from 'commander';
 import { describeError, EngineError, type ErrorEnvelope, toEnvelope } from '../../contract/errors.ts';
 import { EXIT, exitStatusOf, type ExitStatus } from '../../contract/exit-codes.ts';
 import type { BackupProof, BackupSource } from '../../contract/prove.ts';
 import type { KeptRunbook } from '../../contract/proposed-check.ts';
 import { Size } from '../../contract/scalars.ts';
-import { proveWithKeptChecks } from '../../engine/console/nightly/prove-copy.ts';
-import { attempt } from '../../engine/base/platform/attempt.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import {
@@ -18,10 +15,10 @@ import {
 } from '../prove/open-backup.ts';
 import { checkKeepOptions, keepInTerminal, type KeepOptions, withKeepOptions } from '../prove/keep.ts';
 import {
-  hostOf,
+  printPick,
+  readPickWords,
   type KeepProvingOptions,
   proveNight,
-  provePicked,
   searchSinceWhen,
   withKeepProvingOptions,
 } from '../prove/keep-proving.ts';
@@ -29,6 +26,9 @@ import { printProof, printProofList, withProgressLine } from '../prove/print-pro
 import { parsePageFile, writePages } from '../prove/write-page.ts';
 import type { Session } from '../session.ts';
 import { offerStarter } from '../starters.ts';
+import { accountName } from '../../engine/base/platform/account-name.ts';
+import { isProven } from '../../contract/nightly.ts';
+import { proveBackup } from '../../engine/console/tasks/prove.ts';
 
 interface Options extends SourceOptions, KeepOptions, KeepProvingOptions {
   copy?: string;
@@ -80,8 +80,6 @@ export function proveCommand(): CliCommand {
     });
   return withKeepProvingOptions(command);
 }
-
-const accountName = (): string => attempt(() => userInfo().username) ?? 'unknown';
 
 function parseSize(text: string): string {
   const size = Size.safeParse(text.replace(' ', ''));
@@ -166,13 +164,14 @@ async function proveOne(
   signal: AbortSignal,
 ): Promise<BackupProof> {
   const { terminal } = session;
-  const { copy, fullSize, by = accountName() } = options;
+  const { copy, fullSize, runbook, recordRows, by = accountName() } = options;
   terminal.line(`${terminal.paint('bold', opened.backup.name)}: ${opened.backup.summary}`);
-  const proof =
-    (await provePicked(session, { ...opened, by, fullSize, signal }, options)) ??
-    (await withProgressLine(session, (onProgress) =>
-      proveWithKeptChecks(hostOf(session), { ...opened, by, fullSize, onProgress, signal }, copy),
-    ));
+  const words = readPickWords(session, options);
+  const result = await withProgressLine(session, (onProgress) =>
+    proveBackup(session.writer(), { ...opened, by, copy, words, runbook, recordRows, fullSize, onProgress, signal }),
+  );
+  const { proof } = result;
+  if (words !== undefined) printPick(session, result, recordRows);
   printProof(terminal, proof);
   if (proof.runbook !== null) terminal.line(`  The checks are those of the runbook ${proof.runbook}.`);
   if (proof.outcome === 'fail' && opened.backup.copies.length > 1)
@@ -189,7 +188,7 @@ function conclude(
     ...proofs.map((proof) => proof.outcome),
     ...errors.map(({ error }) => (error.code === 'bad' ? 'fail' : 'unknown')),
   ];
-  const good = outcomes.filter((one) => one === 'pass' || one === 'warn').length;
+  const good = proofs.filter(({ outcome }) => isProven(outcome)).length;
   terminal.document({
     outcome: ['fail', 'unknown', 'warn'].find((worst) => outcomes.some((one) => one === worst)) ?? 'pass',
     proofs,

@@ -1,7 +1,7 @@
 import { BackupEvidence, type CheckResult, type ReadinessReport } from '../../contract/readiness.ts';
 import { EngineError } from '../../contract/errors.ts';
-import { pluralize, formatBytes, formatDuration } from '../../contract/wording.ts';
-import { runReadinessChecks, requireParams } from '../../engine/console/data-folder/run-readiness-checks.ts';
+import { formatElapsed, formatEstimate, pluralize, formatBytes } from '../../contract/wording.ts';
+import { valuesFor, runReadinessChecks } from '../../engine/console/data-folder/run-readiness-checks.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
 import type { Runbook } from '../../contract/runbook.ts';
 import type { ReadinessState } from '../../contract/vocabulary.ts';
@@ -22,6 +22,7 @@ import { isReadyToRun } from '../../engine/recovery/run/manager/start.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { appendParam } from '../option-values.ts';
+import { readGivenParams, requireValidParams } from '../given-params.ts';
 
 interface Options {
   param?: Record<string, string>;
@@ -53,43 +54,43 @@ export function readyCommand(): CliCommand {
 async function runChecks(
   session: Session,
   wanted: string,
-  { param = {}, only, prove, answers: file }: Options,
+  { param, only, prove, answers: file }: Options,
   signal: AbortSignal,
 ): Promise<ReadinessReport> {
-  const { io, installation } = session;
-  const answers = file === undefined ? {} : parseAnswers(session.readText(file), file);
+  const answers: Answers = file === undefined ? {} : parseAnswers(session.readText(file), file);
   const folder = session.writer();
   const { runbook } = folder.library.find(wanted);
   const secrets = createSecretStore();
   try {
-    const wantedChecks = [...only, ...prove];
+    requireBackups(runbook, only, prove);
+    const params = readGivenParams(session, runbook, 'live', param);
+    requireValidParams(
+      valuesFor(folder, runbook, params).questions.filter(({ required, value }) => required && value === null),
+    );
+    const chosen = [...only, ...prove];
     const request = {
-      runbook,
-      params: param,
+      params,
       secrets,
-      actor: 'engine',
-      env: io.env,
-      launcher: installation.launcher,
-      base: io.cwd,
       signal,
-      ...(wantedChecks.length === 0 ? {} : { only: wantedChecks }),
+      only: chosen.length === 0 ? undefined : chosen,
       prove: prove.length > 0,
     };
-    requireBackups(runbook, only, prove);
-    requireParams(folder, request);
     await takeSecrets(session, folder, runbook, answers, secrets);
-    attest(folder, runbook, answers);
-    await runReadinessChecks(folder, request);
+    for (const [check, said] of Object.entries(answers.attestations ?? {}))
+      folder.readiness.attest(runbook, check, said);
+    await runReadinessChecks(folder, runbook, request);
     if (file === undefined && !session.terminal.json) {
       const ran = folder.readiness.view(runbook).checks.filter(({ id }) => request.only?.includes(id) ?? true);
       const again = await askMissingSecrets(session, runbook, ran, secrets);
-      if (again.length > 0) await runReadinessChecks(folder, { ...request, only: again });
+      if (again.length > 0) await runReadinessChecks(folder, runbook, { ...request, only: again });
     }
-    override(folder, runbook, answers);
+    // After the checks, so that what holds by now needs no override.
+    for (const [check, said] of Object.entries(answers.overrides ?? {}))
+      folder.readiness.override(runbook, check, said);
     const find = (id: string): Runbook => folder.library.find(id).runbook;
     const missing_programs = findMissingPrograms(runbook, { ...session.folderOptions, find });
     const report = folder.readiness.view(runbook);
-    const warnings = report.warnings.concat(findWindowProblem(findWindowPlace(io.env)) ?? []);
+    const warnings = report.warnings.concat(findWindowProblem(findWindowPlace(session.io.env)) ?? []);
     return { ...report, warnings, missing_programs };
   } finally {
     secrets.forgetAll();
@@ -172,17 +173,6 @@ function readVariable(env: Session['io']['env'], name: string): Buffer {
   return Buffer.from(value, 'utf8');
 }
 
-function attest(folder: DataFolder, runbook: Runbook, { attestations = {} }: Answers): void {
-  for (const [check, { by, note }] of Object.entries(attestations))
-    folder.readiness.attest(runbook, check, { by, actor: `person/${by}`, note });
-}
-
-/** After the checks, so that what holds by now needs no override. */
-function override(folder: DataFolder, runbook: Runbook, { overrides = {} }: Answers): void {
-  for (const [check, { by, reason }] of Object.entries(overrides))
-    folder.readiness.override(runbook, check, { by, actor: `person/${by}`, reason });
-}
-
 const MARK: Readonly<Record<CheckResult['outcome'], readonly [string, Colour]>> = {
   pass: ['✓', 'green'],
   warn: ['!', 'amber'],
@@ -202,7 +192,7 @@ function fullSizeWords({ evidence }: CheckResult): string | null {
   const { projected_ms: time, full_size: size } = BackupEvidence.safeParse(evidence).data ?? {};
   return time === undefined
     ? null
-    : `Restoring the full size${size === undefined ? '' : ` (${formatBytes(size)})`} would take about ${time < 1000 ? 'a second' : formatDuration(time / 1000)} on this laptop.`;
+    : `Restoring the full size${size === undefined ? '' : ` (${formatBytes(size)})`} would take ${formatEstimate(time)} on this laptop.`;
 }
 
 function printReadiness(
@@ -224,7 +214,7 @@ function printReadiness(
       `  ${terminal.paint(tone, mark)} ${check.title}${check.severity === 'warning' ? ' (warning only)' : ''}`,
     );
     terminal.line(
-      `      ${check.summary}${check.duration_ms === null ? '' : ` (${formatDuration(check.duration_ms / 1000)})`}${check.expired ? ' — expired' : ''}`,
+      `      ${check.summary}${check.duration_ms === null ? '' : ` (${formatElapsed(check.duration_ms)})`}${check.expired ? ' — expired' : ''}`,
     );
     const full = fullSizeWords(check);
     if (full !== null) terminal.line(`      ${full}`);

@@ -7,6 +7,7 @@ import { yearCsv } from '../../engine/console/year/year-csv.ts';
 import { signYearPage, summariseYear } from '../../engine/console/year/year-page.ts';
 import { CliCommand } from '../cli-command.ts';
 import { parseDayOption } from '../option-values.ts';
+import { DAY_MS } from '../../contract/wording.ts';
 
 export function reportYearCommand(): CliCommand {
   return new CliCommand('year')
@@ -48,7 +49,7 @@ function periodOf(year: string | undefined, days: Partial<ReportPeriod>, today: 
     throw new EngineError('usage', 'The period is not clear.', { hint });
   const last = year === undefined ? parseDayOption('--to', days.to ?? today) : `${year}-12-31`;
   const to = last < today ? last : today;
-  const start = new Date(Date.parse(to) + 86_400_000);
+  const start = new Date(Date.parse(to) + DAY_MS);
   start.setUTCFullYear(start.getUTCFullYear() - 1);
   const from =
     year === undefined ? parseDayOption('--from', days.from ?? start.toISOString().slice(0, 10)) : `${year}-01-01`;

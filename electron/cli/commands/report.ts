@@ -1,4 +1,3 @@
-import { InvalidArgumentError } from 'commander';
 import { HOT_WASH_PARTS, HOT_WASH_QUESTIONS, type RecordedHotWash, HotWash } from '../../contract/after-action.ts';
 import { EngineError } from '../../contract/errors.ts';
 import type { ReportStatus, ReportVerification } from '../../contract/report-signature.ts';
@@ -15,6 +14,8 @@ import { readVerifierKey } from '../signing-keys.ts';
 import type { ReportFormat } from '../../engine/reports/run-report/render-report.ts';
 import { reportProofCommand } from './report-proof.ts';
 import { reportYearCommand } from './report-year.ts';
+import { wholeNumber } from '../option-values.ts';
+import { notEndedRefusal } from '../../engine/reports/run-report/reports.ts';
 
 interface Options {
   format: ReportFormat | 'pdf';
@@ -39,7 +40,7 @@ export function reportCommand(): CliCommand {
       'html',
     )
     .option('-o, --output <file>', 'file to write; without it, json, csv and md go to standard output')
-    .option('--revision <number>', 'number of a signed revision; default: the newest text', readNumber)
+    .option('--revision <number>', 'number of a signed revision; default: the newest text', wholeNumber(1))
     .example('blackstart report last --format html -o report.html')
     .handle(async ({ io, terminal, reader, path }, run: string, { format, output, revision }: Options) => {
       const isText = format === 'md' || format === 'csv' || format === 'json';
@@ -64,11 +65,6 @@ export function reportCommand(): CliCommand {
     .addCommand(reportYearCommand())
     .addCommand(signCommand())
     .addCommand(verifyCommand());
-}
-
-function readNumber(text: string): number {
-  if (!/^[1-9]\d{0,5}$/u.test(text)) throw new InvalidArgumentError('Give a whole number from 1.');
-  return Number(text);
 }
 
 function completeCommand(): CliCommand {
@@ -167,6 +163,7 @@ function signCommand(): CliCommand {
     .handle(async (session, run: string, options: { as: string; role?: string; passphraseEnv?: string }) => {
       const { reports, runs, people } = await session.signing();
       const view = runs.view(runs.resolveId(run));
+      if (view.finished_at === null) throw notEndedRefusal(view);
       if (options.role === undefined && people.find(options.as) === null)
         throw new EngineError('refused', `Nobody is enrolled as "${options.as}".`, {
           hint: 'To see the ids, run: blackstart people list',
@@ -184,11 +181,7 @@ function signCommand(): CliCommand {
     });
 }
 
-function onlyRole({ roles, over }: ReportStatus, person: string): string {
-  if (!over)
-    throw new EngineError('refused', 'The report cannot be signed yet: the run has not ended.', {
-      hint: 'Finish or abort the run first.',
-    });
+function onlyRole({ roles }: ReportStatus, person: string): string {
   const open = roles.filter(({ may }) => may.some(({ id }) => id === person));
   const [only] = open;
   if (open.length === 1 && only !== undefined) return only.role;

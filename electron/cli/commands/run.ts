@@ -1,14 +1,13 @@
 import { Option } from 'commander';
-import { EngineError } from '../../contract/errors.ts';
 import type { Mode } from '../../contract/vocabulary.ts';
-import { resolveParams } from '../../engine/runbooks/format/params.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
-import { runbookFolder, type StartRequest } from '../../engine/recovery/run/manager/start.ts';
+import type { StartRequest } from '../../engine/recovery/run/manager/start.ts';
 import { runInTerminal, isInteractiveSession, paceAtTerminal } from '../run-in-terminal.ts';
 import { askBeforeStart } from '../run-in-terminal/before-start.ts';
 import type { Session } from '../session.ts';
 import { CliCommand } from '../cli-command.ts';
 import { appendParam } from '../option-values.ts';
+import { readGivenParams } from '../given-params.ts';
 
 export interface RunOptions {
   mode: Mode;
@@ -58,21 +57,14 @@ export function runCommand(): CliCommand {
     .option('--by <name>', 'your name, if --operator is not given')
     .example('blackstart run ampora-total-loss --mode rehearsal --answers answers.yaml --json')
     .handle(async (session, id: string, options: RunOptions) => {
-      const { param = {}, mode, incident } = options;
+      const { param, mode, incident } = options;
       const folder = await session.signing();
       const { runbook } = folder.library.find(id);
       warnOfOpenIncident(session, folder, runbook.front.id, mode, incident);
-      const builtIns = {
-        runbook_dir: runbookFolder(runbook),
-        data_dir: folder.dataDir,
-        blackstart: session.installation.launcher,
-      };
-      const { questions } = resolveParams(runbook, param, mode, { builtIns, base: session.io.cwd });
-      const params = absoluteParams(questions, param);
       const request: StartRequest = {
         id,
         mode,
-        params,
+        params: readGivenParams(session, runbook, mode, param),
         outage_at: options.outageAt,
         declared_at: options.declaredAt,
         operator: options.operator,
@@ -109,20 +101,4 @@ function warnOfOpenIncident(
     terminal.progress(
       `This run does not belong to the open incident ${open.id}, although ${runbook} is in it. To include a run, start it with --incident ${open.id}.`,
     );
-}
-
-/** Paths that were given relative to the caller's folder, made absolute before the run freezes them. */
-function absoluteParams(
-  questions: readonly { name: string; type: string; value: string | null; problem: string | null }[],
-  given: Readonly<Record<string, string>>,
-): Record<string, string> {
-  const paths = questions.filter(
-    ({ name, type, problem }) => name in given && problem === null && (type === 'file' || type === 'directory'),
-  );
-  const wrong = questions.find(({ name, problem }) => name in given && problem !== null);
-  if (wrong !== undefined)
-    throw new EngineError('usage', `The parameter ${wrong.name}: ${wrong.problem ?? ''}.`, {
-      hint: 'To see the parameters, run: blackstart runbook show ID',
-    });
-  return { ...given, ...Object.fromEntries(paths.map(({ name, value }) => [name, value ?? ''])) };
 }

@@ -1,10 +1,11 @@
 /** A person's own runbooks: added once, and available to every command and to the window from then on. */
-import { userInfo } from 'node:os';
 import type { AddedRunbooks } from '../../contract/added-runbooks.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { pluralize } from '../../contract/wording.ts';
 import { CliCommand } from '../cli-command.ts';
 import { BY_OPTION } from '../option-values.ts';
+import { accountName } from '../../engine/base/platform/account-name.ts';
+import { printFindings } from '../runbook-file.ts';
 
 interface AddOptions {
   link?: boolean;
@@ -26,7 +27,7 @@ export function runbookAddCommand(): CliCommand {
     .option('--sign', 'you have read it and trust its commands: sign it with the key of this laptop')
     .option(...BY_OPTION)
     .example('blackstart runbook add wiki/wiki.runbook.md --sign --by "Kim Lee"')
-    .handle(async (session, named: string, { link, copy, sign = false, by = userInfo().username }: AddOptions) => {
+    .handle(async (session, named: string, { link, copy, sign = false, by = accountName() }: AddOptions) => {
       if (link === true && copy === true)
         throw new EngineError('usage', 'A runbook is either copied or linked.', {
           hint: 'Leave out --copy or --link.',
@@ -34,11 +35,7 @@ export function runbookAddCommand(): CliCommand {
       const { terminal } = session;
       const folder = sign ? await session.signing() : session.writer();
       const { from, runbooks, files, digest, before } = folder.added.plan(session.path(named));
-      for (const { file, findings } of runbooks)
-        for (const { line, column, severity, message, rule, fix } of findings) {
-          terminal.line(`${file}:${line}:${column}: ${severity} ${message} [${rule}]`);
-          if (fix !== '') terminal.line(`    ${fix}`);
-        }
+      for (const { file, findings } of runbooks) printFindings(terminal, file, findings);
       const isLink = link ?? (copy !== true && before?.linked === true);
       const added = await folder.added.add({ path: from, link: isLink, sign, by, digest });
       terminal.document({ added, files, lint: runbooks });
@@ -61,7 +58,7 @@ export function runbookRemoveCommand(): CliCommand {
     .argument('<id>', 'its id, or the file or folder that was added')
     .option(...BY_OPTION)
     .example('blackstart runbook remove wiki-restore')
-    .handle((session, wanted: string, { by = userInfo().username }: { by?: string }) => {
+    .handle((session, wanted: string, { by = accountName() }: { by?: string }) => {
       const { added } = session.writer();
       const all = added.list();
       const owner = all.find(({ runbooks }) => runbooks.some(({ id }) => id === wanted));

@@ -9,7 +9,8 @@ import { decodeTextOrThrow } from '../../engine/base/files/read-text-file.ts';
 import { unreviewedSteps } from '../../engine/runbooks/format/unreviewed.ts';
 import { CliCommand } from '../cli-command.ts';
 import { QuestionCancelled, Questions } from '../run-in-terminal/questions.ts';
-import { currentAuthor, OUT_OPTION, saveNewRunbook } from '../runbook-file.ts';
+import { OUT_OPTION, saveNewRunbook } from '../runbook-file.ts';
+import { importDraft } from '../../engine/console/tasks/runbooks.ts';
 
 export function runbookImportCommand(): CliCommand {
   return new CliCommand('import')
@@ -19,9 +20,7 @@ export function runbookImportCommand(): CliCommand {
     .example('blackstart runbook import restore.sh')
     .handle(async (session, file: string, { out }: { out?: string }) => {
       const { terminal } = session;
-      // Its parsers would slow down the start of every other command.
-      const { importRunbook } = await import('../../engine/runbooks/authoring/import-runbook.ts');
-      const { id, text, format, steps, notes, summary } = importRunbook(session.path(file), currentAuthor());
+      const { id, text, format, steps, notes, summary } = await importDraft(session.path(file));
       const path = saveNewRunbook(session, { id, text }, out);
       const { findings } = checkRunbookText(text, path, new Date());
       terminal.document({ id, path, format, steps, notes, findings });

@@ -2,14 +2,13 @@
 import { homedir } from 'node:os';
 import { EngineError } from '../../contract/errors.ts';
 import { NEW_RUNBOOK_QUESTIONS, NO_ANSWERS, type NewRunbookAnswers } from '../../contract/new-runbook.ts';
-import { findKnownBackup } from '../../engine/runbooks/authoring/known-backup.ts';
-import { writeNewRunbook } from '../../engine/runbooks/authoring/new-runbook.ts';
 import { CliCommand } from '../cli-command.ts';
 import { QuestionCancelled, Questions } from '../run-in-terminal/questions.ts';
-import { currentAuthor, OUT_OPTION, saveNewRunbook } from '../runbook-file.ts';
+import { OUT_OPTION, saveNewRunbook } from '../runbook-file.ts';
 import type { Session } from '../session.ts';
 import { copyStarter, printStarters } from '../starters.ts';
 import { parseTypedPath } from '../../engine/base/files/typed-path.ts';
+import { composeRunbook } from '../../engine/console/tasks/runbooks.ts';
 
 type NewOptions = Partial<NewRunbookAnswers> & { out?: string; from?: string | true };
 
@@ -48,8 +47,7 @@ export function runbookNewCommand(): CliCommand {
       const { terminal } = session;
       const answers = await askMissing(session, options);
       const place = session.path(parseTypedPath(answers.backup, homedir()));
-      const known = await findKnownBackup(place, (at) => session.writer().proofs.recognise({ at }));
-      const written = writeNewRunbook(answers, currentAuthor(), known);
+      const { known, ...written } = await composeRunbook(session.writer, answers, place);
       const path = saveNewRunbook(session, written, options.out);
       terminal.document({ id: written.id, path });
       terminal.line(`Wrote ${path}, a draft.`);

@@ -1,18 +1,18 @@
-import { EngineError } from '../../contract/errors.ts';
 import type { LintReport } from '../../contract/runbook.ts';
 import { pluralize } from '../../contract/wording.ts';
-import { entryError } from '../../engine/runbooks/format/library.ts';
 import { lintPaths } from '../../engine/runbooks/format/lint.ts';
 import { existingManifestVersion, signRunbooks, verifyRunbooks } from '../../engine/runbooks/format/manifest.ts';
-import { buildRunbookSchema } from '../../engine/runbooks/format/schema.ts';
+import { formatRunbookSchema } from '../../engine/runbooks/format/schema.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Terminal } from '../terminal.ts';
-import { parseTimeOption, requireFolder, TRUST_OPTION } from '../option-values.ts';
+import { wholeNumber, parseTimeOption, requireFolder, TRUST_OPTION } from '../option-values.ts';
 import { CliCommand } from '../cli-command.ts';
 import { readSigner, readVerifiers, printRefusal } from '../signing-keys.ts';
 import { runbookAddCommand, runbookRemoveCommand } from './runbook-add.ts';
 import { runbookNewCommand } from './runbook-new.ts';
 import { runbookImportCommand, runbookReviewCommand } from './runbook-import.ts';
+import { summariseRunbook } from '../../engine/console/tasks/runbooks.ts';
+import { printFindings } from '../runbook-file.ts';
 
 export function runbookCommand(): CliCommand {
   return new CliCommand('runbook')
@@ -35,20 +35,7 @@ function listCommand(): CliCommand {
     .description('list the available runbooks')
     .example('blackstart runbook list --json')
     .handle(({ terminal, reader }) => {
-      const entries = reader().library.list();
-      const runbooks = entries.map((entry) => ({
-        id: entry.id,
-        title: entry.runbook?.front.title ?? null,
-        system: entry.runbook?.front.system ?? null,
-        severity: entry.runbook?.front.severity ?? null,
-        ...(entry.runbook?.front.draft === true ? { draft: true } : {}),
-        path: entry.path,
-        sha256: entry.sha256,
-        steps: entry.runbook?.steps.length ?? 0,
-        parts: (entry.runbook?.parts ?? []).map(({ id, title }) => ({ id, title })),
-        signature: entry.signature,
-        error: entryError(entry),
-      }));
+      const runbooks = reader().library.list().map(summariseRunbook);
       terminal.document({ runbooks });
       for (const row of runbooks) {
         const title = `${row.title ?? ''}${row.draft === true ? ' (draft)' : ''}`;
@@ -88,14 +75,7 @@ function lintCommand(): CliCommand {
 }
 
 function printLint(terminal: Terminal, { files, errors, warnings }: LintReport, path: (named: string) => string): void {
-  for (const file of files) {
-    for (const { rule, severity, line, column, message, fix } of file.findings) {
-      terminal.line(
-        `${path(file.path)}:${line}:${column}: ${terminal.paint(severity === 'error' ? 'red' : 'amber', severity)} ${message} [${rule}]`,
-      );
-      if (fix !== '') terminal.line(`    ${fix}`);
-    }
-  }
+  for (const file of files) printFindings(terminal, path(file.path), file.findings);
   if (files.length === 0) terminal.line('No runbook was found. The name of a runbook ends in .runbook.md.');
   terminal.line(
     `${pluralize(files.length, 'file', 'files')}, ${pluralize(errors, 'error', 'errors')}, ${pluralize(warnings, 'warning', 'warnings')}`,
@@ -107,7 +87,7 @@ function schemaCommand(): CliCommand {
     .description('print the JSON Schema of the runbook format')
     .example('blackstart runbook schema > runbook-v1.schema.json')
     .handle(({ io }) => {
-      io.stdout.write(`${JSON.stringify(buildRunbookSchema(), null, 2)}\n`);
+      io.stdout.write(formatRunbookSchema());
     });
 }
 
@@ -138,16 +118,12 @@ function verifyCommand(): CliCommand {
     .description('check that a folder of runbooks is unchanged since it was signed')
     .argument('<dir>', 'the folder of runbooks')
     .repeatableOption(...TRUST_OPTION)
-    .option('--require <n>', 'how many of these keys must have signed', '1')
+    .option('--require <n>', 'how many of these keys must have signed', wholeNumber(1, 99), 1)
     .example('blackstart runbook verify runbooks --require 2')
-    .handle((session, dir: string, { trust, require }: { trust: string[]; require: string }) => {
-      if (!/^[1-9]\d?$/u.test(require))
-        throw new EngineError('usage', `--require: "${require}" is not a number of keys.`, {
-          hint: 'Give a whole number from 1.',
-        });
+    .handle((session, dir: string, { trust, require }: { trust: string[]; require: number }) => {
       const verifiers = readVerifiers(session, trust);
       try {
-        const { version, signers, files } = verifyRunbooks(session.path(dir), verifiers, { require: Number(require) });
+        const { version, signers, files } = verifyRunbooks(session.path(dir), verifiers, { require });
         session.terminal.document({ ok: true, version, signers, files: files.size });
         session.terminal.line(
           `The runbooks are valid: version ${version}, ${pluralize(files.size, 'file', 'files')}, signed by ${signers.join(', ')}.`,

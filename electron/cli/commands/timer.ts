@@ -2,38 +2,20 @@ import { EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { TimerSystem } from '../../contract/nightly.ts';
 import { formatUtcDateTime } from '../../contract/wording.ts';
-import { readLastResult, requireChannels } from '../../engine/console/nightly/deliver-result.ts';
+import { readLastResult } from '../../engine/console/nightly/deliver-result.ts';
 import type { TimerPlan } from '../../engine/console/nightly/timer-files.ts';
-import {
-  detectTimerSystem,
-  isTimerActive,
-  previewTimer,
-  readTimer,
-  removeTimer,
-  setTimer,
-} from '../../engine/console/nightly/timer.ts';
-import { toolEnvironment } from '../../engine/base/tool/environment.ts';
+import { isTimerActive, previewTimer, readTimer, removeTimer } from '../../engine/console/nightly/timer.ts';
 import { CliCommand } from '../cli-command.ts';
 import { quoteForShell } from '../own-command.ts';
-import {
-  channelsOf,
-  formatNightlyOptions,
-  formatOption,
-  withNightlyOptions,
-  type NightlyOptions,
-} from '../prove/nightly-options.ts';
+import { withNightlyOptions } from '../prove/nightly-options.ts';
 import { isGoodNight, printNight } from '../prove/print-night.ts';
 import type { Session } from '../session.ts';
+import { composeTimer, resolveChannels, setNightlyTimer, type TimerRequest } from '../../engine/console/tasks/timer.ts';
 
-interface SetOptions extends NightlyOptions {
-  at: string;
-  system?: TimerSystem;
+interface SetOptions extends TimerRequest {
   print?: boolean;
-  runbooks: string[];
   devicePassphraseEnv?: string;
-  devicePassphraseFile?: string;
   vaultPassphraseEnv?: string;
-  vaultPassphraseFile?: string;
 }
 
 const OVERDUE_MS = 48 * 3_600_000;
@@ -72,16 +54,23 @@ export function timerCommand(): CliCommand {
 }
 
 async function setUp(session: Session, options: SetOptions): Promise<void> {
-  const { terminal, folderOptions: host } = session;
-  const argv = nightlyCommand(session, options);
-  const job = { at: options.at, argv, path: toolEnvironment(host.env, [])['PATH'] ?? '' };
-  const timer = { system: options.system ?? (await detectTimerSystem(host)), job };
-  if (options.print === true) return printPlan(session, previewTimer(host, timer));
-  requireChannels(host, channelsOf(session, options));
-  const { files, note } = await setTimer(host, timer);
-  terminal.document({ timer, files: files.map(({ path }) => path) });
-  terminal.line(`The timer is set (${timer.system}). Every day at ${job.at} it runs this command. Try it once now:`);
-  terminal.line(`  ${formatCommand(argv)}`);
+  const { terminal, path, folderOptions: host } = session;
+  if (options.devicePassphraseEnv !== undefined || options.vaultPassphraseEnv !== undefined)
+    throw new EngineError('usage', 'A timer does not have the variables of your shell.', {
+      hint: 'Use --device-passphrase-file or --vault-passphrase-file.',
+    });
+  const request = {
+    ...options,
+    ...resolveChannels(options, path),
+    runbooks: (options.runbooks ?? []).map(path),
+    devicePassphraseFile: options.devicePassphraseFile && path(options.devicePassphraseFile),
+    vaultPassphraseFile: options.vaultPassphraseFile && path(options.vaultPassphraseFile),
+  };
+  if (options.print === true) return printPlan(session, previewTimer(host, await composeTimer(host, request)));
+  const { system, job, files, note } = await setNightlyTimer(host, request);
+  terminal.document({ timer: { system, job }, files: files.map((file) => file.path) });
+  terminal.line(`The timer is set (${system}). Every day at ${job.at} it runs this command. Try it once now:`);
+  terminal.line(`  ${formatCommand(job.argv)}`);
   terminal.line(note);
   terminal.line('Close the window of Blackstart for the night: it locks the data folder.');
   terminal.line(
@@ -90,25 +79,6 @@ async function setUp(session: Session, options: SetOptions): Promise<void> {
   if (options.mail.length === 0 && options.webhookFile === undefined && options.prometheus === undefined)
     terminal.line(terminal.paint('amber', 'Nobody is notified. Add --mail, --webhook-file or --prometheus.'));
   terminal.line(`To remove it, run: ${session.command(['timer', 'remove'])}`);
-}
-
-function nightlyCommand(session: Session, options: SetOptions): string[] {
-  if (options.devicePassphraseEnv !== undefined || options.vaultPassphraseEnv !== undefined)
-    throw new EngineError('usage', 'A timer does not have the variables of your shell.', {
-      hint: 'Use --device-passphrase-file or --vault-passphrase-file.',
-    });
-  const pathOption = (flag: string, named: string | undefined): string[] =>
-    formatOption(flag, named && session.path(named));
-  return [
-    session.installation.launcher,
-    'prove',
-    '--all',
-    ...formatNightlyOptions(session, options),
-    ...pathOption('--data-dir', session.dataDir),
-    ...options.runbooks.flatMap((folder) => pathOption('--runbooks', folder)),
-    ...pathOption('--device-passphrase-file', options.devicePassphraseFile),
-    ...pathOption('--vault-passphrase-file', options.vaultPassphraseFile),
-  ];
 }
 
 const formatCommand = (argv: readonly string[]): string => argv.map(quoteForShell).join(' ');

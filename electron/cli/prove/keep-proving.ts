@@ -3,24 +3,23 @@ import { describeError, EngineError, toEnvelope } from '../../contract/errors.ts
 import { EXIT, exitStatusOf, type ExitStatus } from '../../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
 import type { NightlyResult } from '../../contract/nightly.ts';
-import type { BackupProof } from '../../contract/prove.ts';
 import { formatUtcDateTime, pluralize } from '../../contract/wording.ts';
 import { isPng } from '../../engine/record/witnesses/png.ts';
 import { readQrCode } from '../../engine/record/witnesses/read-paper.ts';
-import { proveAuditorPick } from '../../engine/console/nightly/auditor-pick.ts';
+import type { AuditorPick } from '../../engine/console/nightly/auditor-pick.ts';
 import { deliverResult } from '../../engine/console/nightly/deliver-result.ts';
-import type { ProvingHost } from '../../engine/console/nightly/own-backups.ts';
 import { nightWithoutProof, proveAll } from '../../engine/console/nightly/prove-all.ts';
-import type { CopiesRequest } from '../../engine/console/nightly/prove-copy.ts';
-import { findSinceWhen } from '../../engine/console/nightly/since-when.ts';
 import type { CliCommand } from '../cli-command.ts';
 import { quoteForShell } from '../own-command.ts';
 import type { Session } from '../session.ts';
-import { channelsOf, parseCount, withNightlyOptions, type NightlyOptions } from './nightly-options.ts';
+import { withNightlyOptions } from './nightly-options.ts';
 import { openBackup, sourceOf, type SourceOptions } from './open-backup.ts';
 import { isGoodNight, outcomeSign, printNight } from './print-night.ts';
 import { CLEAR_LINE, withProgressLine } from './print-proof.ts';
 import { quoteWord } from '../quote-word.ts';
+import { findSinceWhen } from '../../engine/console/tasks/prove.ts';
+import { resolveChannels, type NightlyOptions } from '../../engine/console/tasks/timer.ts';
+import { wholeNumber } from '../option-values.ts';
 
 export interface KeepProvingOptions extends NightlyOptions, SourceOptions {
   all?: boolean;
@@ -65,7 +64,11 @@ export function withKeepProvingOptions(command: CliCommand): CliCommand {
   return withNightlyOptions(command)
     .optionsGroup('Older copies:')
     .option('--since-when', 'search the copies for the first broken one')
-    .option('--cross-checks <count>', 'copies to restore after the search, to test its answer (default: 2)', parseCount)
+    .option(
+      '--cross-checks <count>',
+      'copies to restore after the search, to test its answer (default: 2)',
+      wholeNumber(),
+    )
     .option('--pick <words>', 'a random seed, for example from an auditor; it selects the copy and the rows to test')
     .option('--pick-qr <picture>', 'the same with a PNG picture of a QR code')
     .option('--record-rows', 'put the content of the picked rows into the record, for good')
@@ -93,16 +96,13 @@ function refuseIgnoredOptions(command: CliCommand): void {
     refuse('--since-when takes one path. Put a pattern in quotes.');
 }
 
-export const hostOf = (session: Session): ProvingHost => ({ ...session.folderOptions, folder: session.writer() });
-
 export async function proveNight(session: Session, options: Options, signal: AbortSignal): Promise<ExitStatus> {
   const { terminal, folderOptions } = session;
-  const channels = channelsOf(session, options);
+  const channels = resolveChannels(options, session.path);
   let result: NightlyResult;
   let failure: ExitStatus = EXIT.bad;
   try {
-    await session.signing();
-    result = await proveAll(hostOf(session), {
+    result = await proveAll(await session.signing(), {
       ...options,
       signal,
       onBackup: ({ runbook, check }) => terminal.progress(`  Proving ${runbook.front.id}, ${check.id} …`),
@@ -140,7 +140,7 @@ export async function searchSinceWhen(
   const { name, summary, copies, other_stanzas: stanzas = [] } = opened.backup;
   terminal.line(`${terminal.paint('bold', name)}: ${summary}`);
   const search = await withProgressLine(session, (onProgress) =>
-    findSinceWhen(hostOf(session), {
+    findSinceWhen(session.writer(), {
       ...options,
       ...opened,
       signal,
@@ -172,19 +172,16 @@ export async function searchSinceWhen(
   return search.answer === 'not-broken' ? EXIT.good : EXIT.bad;
 }
 
-/** @returns null when no auditor picks */
-export async function provePicked(
-  session: Session,
-  request: CopiesRequest,
-  options: KeepProvingOptions,
-): Promise<BackupProof | null> {
-  const { terminal } = session;
-  const { pick, pickQr, runbook, recordRows = false } = options;
-  const words = pickQr === undefined ? pick : readPicture(session, pickQr);
-  if (words === undefined) return null;
-  const { proof, rows, earlier } = await withProgressLine(session, (onProgress) =>
-    proveAuditorPick(hostOf(session), { ...request, words, runbook, recordRows, onProgress }),
-  );
+export function readPickWords(session: Session, { pick, pickQr }: KeepProvingOptions): string | undefined {
+  if (pickQr === undefined) return pick;
+  const bytes = session.read(pickQr, SIZE_LIMITS.picture);
+  if (isPng(bytes)) return readQrCode(bytes);
+  throw new EngineError('refused', `The file ${pickQr} is not a PNG picture.`, {
+    hint: 'Save the picture as PNG, or give the text of the code with --pick.',
+  });
+}
+
+export function printPick({ terminal }: Session, { proof, rows, earlier }: AuditorPick, recordRows = false): void {
   const { among, draw, words: used = '' } = proof.choice;
   terminal.line(
     `The words "${used}" pick copy ${draw?.position ?? 0} of ${among}, counted from the oldest: ${proof.copy.name}`,
@@ -204,13 +201,4 @@ export async function provePicked(
       recordRows ? 'These rows are in the record:' : 'These rows are shown here only, and are not recorded:',
     );
   for (const { title, text } of rows) terminal.line(`  ${title}\n      ${text}`);
-  return proof;
-}
-
-function readPicture(session: Session, file: string): string {
-  const bytes = session.read(file, SIZE_LIMITS.picture);
-  if (isPng(bytes)) return readQrCode(bytes);
-  throw new EngineError('refused', `The file ${file} is not a PNG picture.`, {
-    hint: 'Save the picture as PNG, or give the text of the code with --pick.',
-  });
 }

@@ -3,15 +3,17 @@ import { InvalidArgumentError } from 'commander';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import type { KeptRunbook, KnownSecret, ProposedCheck } from '../../contract/proposed-check.ts';
 import type { BackupProof } from '../../contract/prove.ts';
-import { formatDuration, formatUtcDateTime } from '../../contract/wording.ts';
-import { canKeep, keepProof, type KeepRequest } from '../../engine/console/runbook-from-proof/keep-proof.ts';
-import { proposeChecks } from '../../engine/console/runbook-from-proof/propose-checks.ts';
+import { formatElapsed, formatUtcDateTime } from '../../contract/wording.ts';
+import { keepProof, type KeepRequest } from '../../engine/console/runbook-from-proof/keep-proof.ts';
+import { proposeRowCount, proposeChecks } from '../../engine/console/runbook-from-proof/propose-checks.ts';
 import type { CliCommand } from '../cli-command.ts';
 import { isInteractiveSession } from '../run-in-terminal.ts';
 import { QuestionCancelled } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
 import { askWhatToKeep, type KeepChoice } from './ask-what-to-keep.ts';
 import { withProgressLine } from './print-proof.ts';
+import { isProven } from '../../contract/nightly.ts';
+import { requireTable } from '../../engine/console/tasks/prove.ts';
 
 type Pair = [name: string, value: string];
 
@@ -87,7 +89,7 @@ export async function keepInTerminal(
   options: KeepOptions,
 ): Promise<KeptRunbook | null> {
   const { proof, signal } = proven;
-  if (options.save === false || proof.choice.by === 'auditor' || !canKeep(proof)) return null;
+  if (options.save === false || proof.choice.by === 'auditor' || !isProven(proof.outcome)) return null;
   let choice = choiceOf(session, proof, options);
   if (options.save === true) return save(session, { ...proven, ...choice });
   if (proof.runbook !== null) return null;
@@ -110,22 +112,10 @@ export async function keepInTerminal(
 function choiceOf({ path }: Session, proof: BackupProof, options: KeepOptions): KeepChoice {
   const { name = proof.backup.name, into = '.', minRows = [], planted, appKey, rehearse } = options;
   const proposed = proposeChecks(proof);
-  const own = minRows.map(([table, limit]): ProposedCheck => {
-    const found = proof.tables.find((one) => one.name === table)?.rows;
-    if (found === undefined)
-      throw new EngineError('usage', `The backup has no table ${table}.`, {
-        hint: 'Write its name as the proof lists it.',
-      });
-    return {
-      id: `rows:${table}`,
-      kind: 'rows',
-      table,
-      unit: proposed[0]?.unit ?? 'row',
-      limit: Math.max(1, Number(limit)),
-      ticked: Number(limit) > 0,
-      found,
-    };
-  });
+  const own = minRows.map(([table, limit]): ProposedCheck => ({
+    ...proposeRowCount(proof, requireTable(proof, table), Math.max(1, Number(limit))),
+    ticked: Number(limit) > 0,
+  }));
   const knownSecret: KnownSecret | undefined =
     (planted && { place: planted[0], value: planted[1] }) ??
     (appKey && { place: appKey[0], key_file: path(appKey[1]) });
@@ -175,7 +165,7 @@ function printKept(
   for (const { title, tried, took_ms } of steps)
     terminal.line(
       tried
-        ? `  ${good} ${title} (${formatDuration(Math.max(1, (took_ms ?? 0) / 1000))})`
+        ? `  ${good} ${title} (${formatElapsed(took_ms ?? 0)})`
         : `  ${terminal.paint('amber', '? Untried:')} ${title}`,
     );
   terminal.line(untried ?? 'The commands of these steps have just worked on this laptop.');

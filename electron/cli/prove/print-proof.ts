@@ -1,15 +1,22 @@
 /** A proof in the terminal: one line of progress while it runs, then what came back. */
-import type { BackupProof, ProofProgress } from '../../contract/prove.ts';
+import { unitsOf, type BackupProof, type ProofProgress } from '../../contract/prove.ts';
 import { BackupEvidence } from '../../contract/readiness.ts';
-import { capitalize, formatBytes, formatDuration, formatUtcDateTime } from '../../contract/wording.ts';
-import { formatAgo } from '../../engine/proof/prove/describe-backup.ts';
+import {
+  formatEstimate,
+  formatAgo,
+  formatElapsed,
+  capitalize,
+  formatBytes,
+  formatDuration,
+  formatUtcDateTime,
+} from '../../contract/wording.ts';
 import type { Session } from '../session.ts';
 import type { Colour, Terminal } from '../terminal.ts';
 
 const TABLES_SHOWN = 20;
 /** A log gets a line this often. */
 const LOG_MS = 10_000;
-export /** Of a shorter restore, much is the start of the server. */
+/** Of a shorter restore, much is the start of the server. */
 const SHORT_SAMPLE_MS = 10_000;
 export const CLEAR_LINE = '\r\u001b[K';
 
@@ -50,7 +57,7 @@ function formatProgress(
   return [
     `  ${formatDuration(elapsedMs / 1000)}: ${capitalize(doing)}`,
     ...(done === null || total === null || done >= total ? [] : [`${Math.floor((100 * done) / total)}%`]),
-    ...(left === null ? [] : [`about ${formatTime(left)} left`]),
+    ...(left === null ? [] : [`${formatEstimate(left)} left`]),
     ...tables
       .filter((table) => !table.is_done)
       .slice(-1)
@@ -68,7 +75,7 @@ export function printProof(terminal: Terminal, proof: BackupProof): void {
     .toSorted((a, b) => Date.parse(b.at) - Date.parse(a.at));
   const ended = Date.parse(proof.ended_at);
   if (newest !== undefined)
-    terminal.line(`  Newest entry: ${formatAgo(Date.parse(newest.at), ended)} (${newest.name}, ${newest.column}).`);
+    terminal.line(`  Newest entry: ${formatAgo(newest.at, ended)} (${newest.name}, ${newest.column}).`);
   const {
     size = 0,
     restore_ms: took,
@@ -77,21 +84,21 @@ export function printProof(terminal: Terminal, proof: BackupProof): void {
   } = BackupEvidence.parse(proof.evidence);
   if (took !== undefined) {
     terminal.line(
-      `  Restoring ${full === size ? 'the full ' : ''}${formatBytes(size)} took ${formatTime(took)}; the whole proof took ${formatTime(ended - Date.parse(proof.started_at))}.`,
+      `  Restoring ${full === size ? 'the full ' : ''}${formatBytes(size)} took ${formatElapsed(took)}; the whole proof took ${formatElapsed(ended - Date.parse(proof.started_at))}.`,
     );
     if (full !== size)
       terminal.line(
-        `  At this speed, the full size (${formatBytes(full)}) would take about ${formatTime(projected)}.${took < SHORT_SAMPLE_MS ? ' A sample this small overstates the time.' : ''}`,
+        `  At this speed, the full size (${formatBytes(full)}) would take ${formatEstimate(projected)}.${took < SHORT_SAMPLE_MS ? ' A sample this small overstates the time.' : ''}`,
       );
   }
   terminal.line(`  Recorded as proof ${proof.id}.${took === undefined ? '' : ' The restored data is removed.'}`);
 }
 
-function printTables(terminal: Terminal, { tables }: BackupProof): void {
+function printTables(terminal: Terminal, { tables, backup }: BackupProof): void {
   if (tables.length === 0) return;
-  const isFiles = tables.every(({ query }) => /^count .*\*$/u.test(query));
+  const { group, item } = unitsOf(backup.engine);
   const lines = [
-    isFiles ? ['Folder', 'Files', 'Newest file'] : ['Table', 'Rows', 'Newest entry'],
+    [capitalize(group), capitalize(`${item}s`), item === 'file' ? 'Newest file' : 'Newest entry'],
     ...tables
       .slice(0, TABLES_SHOWN)
       .map(({ name, rows, newest }) => [
@@ -118,8 +125,4 @@ export function printProofList(terminal: Terminal, proofs: readonly BackupProof[
     terminal.line(
       `${id}  ${formatUtcDateTime(at)}  ${terminal.paint(...VERDICTS[outcome])}: ${backup.name}, ${copy.name}`,
     );
-}
-
-function formatTime(milliseconds: number): string {
-  return formatDuration(Math.max(1, milliseconds / 1000));
 }

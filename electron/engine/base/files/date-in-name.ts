@@ -1,4 +1,5 @@
 /** The time that a backup's name states, in the spellings that scripts give it. */
+import { DAY_MS } from '../../../contract/wording.ts';
 
 export interface TimeInName {
   /** Milliseconds since 1970; read in this laptop's time zone where the name has none. */
@@ -9,7 +10,6 @@ export interface TimeInName {
   local: boolean;
 }
 
-const DAY_MS = 86_400_000;
 const YEAR = String.raw`(?<year>(?:19|20)\d\d)`;
 const MONTH = String.raw`(?<month>0[1-9]|1[0-2])`;
 const DAY = String.raw`(?<day>0[1-9]|[12]\d|3[01])`;

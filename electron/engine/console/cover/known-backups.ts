@@ -6,6 +6,7 @@ import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
 import { isRestoredLevel } from '../../proof/readiness/backup/ladder.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
 import { textAt } from './foreign-yaml.ts';
+import { DAY_MS } from '../../../contract/wording.ts';
 
 /** A monthly backup is the rarest that still covers a running system. */
 const OLDEST_DAYS = 35;
@@ -62,7 +63,7 @@ export function listKnownBackups(
   }
   const all = [...[...latest.values()].map(ofProof), ...checks.filter(({ kind }) => kind === 'backup').map(ofCheck)];
   return all.map((backup) => {
-    const days = Math.floor((now - Date.parse(backup.madeAt)) / 86_400_000);
+    const days = Math.floor((now - Date.parse(backup.madeAt)) / DAY_MS);
     const later = all.find(
       (other) =>
         other.fault === FAILED &&

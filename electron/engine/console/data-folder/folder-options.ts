@@ -1,4 +1,6 @@
 /** How a data folder is opened, to read or to write. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import type { CheckProgress, ReadinessReport } from '../../../contract/readiness.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { CredentialsOptions } from '../../record/credentials/credentials.ts';
@@ -21,4 +23,9 @@ export interface DataFolderOptions {
   /** See `CredentialsOptions`. */
   askVaultPassphrase?: CredentialsOptions['askVaultPassphrase'];
   keyrings?: CredentialsOptions['libraries'];
+}
+
+/** The shipped runbooks, and those that a person has put into the data folder. */
+export function defaultRunbookDirs(shipped: string, dataDir: string): string[] {
+  return [shipped, ...[join(dataDir, 'runbooks')].filter((own) => existsSync(own))];
 }

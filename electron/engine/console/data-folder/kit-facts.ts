@@ -1,32 +1,35 @@
 /** What the kit board and an import of a kit need to know of a data folder. */
+import { hostname } from 'node:os';
+import type { KitOverview } from '../../../contract/kit.ts';
 import type { ReadinessReport } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { JournalReader } from '../../record/journal/journal.ts';
 import { hashToWords } from '../../record/journal/hash-to-words.ts';
-import type { KitOverviewSources } from '../../runbooks/kit/kit-overview.ts';
-import type { InstalledKitSources } from '../../runbooks/kit/kits.ts';
+import { buildKitOverview } from '../../runbooks/kit/kit-overview.ts';
+import { viewInstalledKit, type InstalledKitSources } from '../../runbooks/kit/kits.ts';
 import { readPinnedTools } from '../../runbooks/kit/pins.ts';
 import { findWindowPlace } from '../installation/find-window.ts';
 import { listProgramRows } from '../installation/program-rows.ts';
 import { readProofs } from '../../proof/prove/read-proofs.ts';
 import { listNeededServers } from '../../proof/readiness/needed-servers.ts';
 import { withToolbox } from '../../proof/readiness/readiness.ts';
-import type { LibraryEntry } from '../../runbooks/format/library.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import type { DataFolderOptions } from './folder-options.ts';
-import { readTrustedKeys } from './trusted-keys.ts';
+import { readDeviceVkey, readTrustedKeys } from './trusted-keys.ts';
+import type { RunbookLibrary } from './runbook-library.ts';
 
-export function collectKitFacts(
-  entries: readonly LibraryEntry[],
+/** The kit board. */
+export function viewKit(
+  options: DataFolderOptions,
+  { journal, library }: { journal: JournalReader; library: RunbookLibrary },
   readiness: (runbook: Runbook) => ReadinessReport,
-  journal: Pick<JournalReader, 'events' | 'head' | 'blobs'>,
-  now: number,
-  { imported, place }: { imported: KitOverviewSources['imported']; place: Pick<DataFolderOptions, 'dataDir' | 'env'> },
-): Omit<KitOverviewSources, 'laptop'> {
+): KitOverview {
   const { size, hash } = journal.head;
-  const runbooks = entries.flatMap(({ runbook, signature }) =>
-    runbook === null ? [] : [{ runbook, signature, report: readiness(runbook) }],
-  );
+  const runbooks = library.inUse
+    .list()
+    .flatMap(({ runbook, signature }) =>
+      runbook === null ? [] : [{ runbook, signature, report: readiness(runbook) }],
+    );
   // of each backup, the newest copy that named its server
   const proofs = readProofs(journal)
     .filter(({ evidence }) => 'dumped_from' in evidence)
@@ -37,18 +40,20 @@ export function collectKitFacts(
       report.checks.map(({ evidence }) => ({ name: runbook.front.system, evidence })),
     ),
   ];
-  const { dataDir, env } = place;
-  return {
-    now,
+  const { dataDir, env, clock } = options;
+  const place = kitPlaceFacts(options, journal, readDeviceVkey(dataDir));
+  return buildKitOverview({
+    laptop: hostname(),
+    now: clock.now(),
     runbooks,
-    software: [
-      ...listProgramRows(journal, dataDir, findWindowPlace(env)),
-      ...listNeededServers(backups, { dataDir, env: withToolbox(toolEnvironment(env, []), dataDir) }),
-    ],
+    software: [...listProgramRows(journal, dataDir, findWindowPlace(env)), ...listNeededServers(backups, place)],
     pins: [...readPinnedTools(journal).values()],
-    imported,
+    imported: viewInstalledKit(
+      place,
+      runbooks.map(({ runbook }) => runbook),
+    ),
     words: size === 0 ? null : hashToWords(hash),
-  };
+  });
 }
 
 export function kitPlaceFacts(

@@ -34,7 +34,7 @@ import { ReportManager } from '../../reports/run-report/reports.ts';
 
 export interface DataFolder {
   readonly dataDir: string;
-  readonly env: DataFolderOptions['env'];
+  readonly options: DataFolderOptions;
   readonly journal: Journal;
   readonly library: RunbookLibrary;
   readonly added: AddedRunbookManager;
@@ -146,7 +146,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     readiness,
     proofs: new BackupProofs({ clock, runTool, journal, dataDir, nodePath, env, keychain: credentials }),
     kits,
-    env: options.env,
+    options,
     runs,
     incidents,
     reports: Object.assign(new ReportManager(source, people), reportReader),

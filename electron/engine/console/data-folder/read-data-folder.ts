@@ -21,8 +21,6 @@ import { createIncidentReader, type IncidentReader } from '../../recovery/incide
 import type { JournalReader } from '../../record/journal/journal.ts';
 import { inspectDeviceKey } from '../../record/journal/inspect-device-key.ts';
 import { openJournalReader } from '../../record/journal/read-journal.ts';
-import type { KitOverviewSources } from '../../runbooks/kit/kit-overview.ts';
-import { viewInstalledKit } from '../../runbooks/kit/kits.ts';
 import type { OutageStatus } from '../../record/outage/outage-status.ts';
 import { readOutageStatus } from '../../record/outage/outage.ts';
 import { withoutKeys, readPeople } from '../../record/people/people.ts';
@@ -40,11 +38,12 @@ import {
 import { createCredentials, type Credentials } from '../../record/credentials/credentials.ts';
 import type { DataFolderOptions } from './folder-options.ts';
 import { readImportedRuns, type ImportedRuns } from './imported-runs.ts';
-import { collectKitFacts, kitPlaceFacts } from './kit-facts.ts';
+import { viewKit } from './kit-facts.ts';
 import { createReportReader, type ReportReader } from './read-reports.ts';
 import { createRecordReader, type RecordReader } from './record-keeper.ts';
 import { openLibrary, type RunbookLibrary } from './runbook-library.ts';
 import { readDeviceVkey } from './trusted-keys.ts';
+import type { KitOverview } from '../../../contract/kit.ts';
 
 export interface DataFolderReader {
   readonly dataDir: string;
@@ -65,7 +64,7 @@ export interface DataFolderReader {
     view: Omit<EscrowView, 'ceremony'>;
     record(id: string): VerificationRecord;
   };
-  kit(): Omit<KitOverviewSources, 'laptop'>;
+  kit(): KitOverview;
   readiness(runbook: Runbook): ReadinessReport;
   improvementPlan(): ImprovementPlan;
   /** Null before the first start. `locked` is the answer of its guards now. */
@@ -114,15 +113,7 @@ export function readDataFolder(options: DataFolderOptions): DataFolderReader {
         record: (id) => readVerificationRecord(registerState, reader, id),
       };
     },
-    kit: () => {
-      const entries = library.inUse.list();
-      const runbooks = entries.flatMap(({ runbook }) => runbook ?? []);
-      const inPlace = viewInstalledKit(kitPlaceFacts(options, reader, device), runbooks);
-      return collectKitFacts(entries, readinessJudge(reader, clock.now()), reader, clock.now(), {
-        imported: inPlace,
-        place: options,
-      });
-    },
+    kit: () => viewKit(options, { journal: reader, library }, readinessJudge(reader, clock.now())),
     readiness: (runbook) => readinessJudge(reader, clock.now())(runbook),
     improvementPlan: () => createImprovementPlan(readActionItems(reader), library.inUse.runbooks(), clock.now()),
     credentials,

@@ -13,22 +13,14 @@ import { proxyPasswordSecrets } from '../../base/secrets/proxy-secrets.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
+import { createSecretStore } from '../../base/secrets/secret-store.ts';
+import type { CheckOptions } from '../../proof/readiness/readiness.ts';
 
-export interface CheckRequest {
-  runbook: Runbook;
-  params: Readonly<Record<string, string>>;
-  only?: readonly string[] | undefined;
-  /** See `CheckOptions`. */
-  prove?: boolean | undefined;
-  /** See `ProbeContext`. */
-  hidesData?: boolean | undefined;
+export interface CheckRequest extends Pick<CheckOptions, 'only' | 'prove' | 'hidesData' | 'signal'> {
+  /** Relative paths start at the folder of the runbook. */
+  params?: Readonly<Record<string, string>> | undefined;
   /** Holds what a person gave; sources of the runbook fill the rest. The caller forgets it. */
-  secrets: SecretStore;
-  actor: string;
-  env: Readonly<Record<string, string | undefined>>;
-  launcher: string;
-  base?: string;
-  signal?: AbortSignal;
+  secrets?: SecretStore;
 }
 
 /** Values that are known, and the questions that are open. */
@@ -37,41 +29,34 @@ interface Values {
   questions: readonly ParamQuestion[];
 }
 
-export async function runReadinessChecks(folder: DataFolder, request: CheckRequest): Promise<ReadinessReport> {
-  const { runbook, secrets, only, prove, actor, signal } = request;
-  const values = valuesFor(folder, request);
-  await fetchSecrets(folder, runbook, values.known, secrets, request.env);
-  return folder.readiness.check(runbook, {
-    ...(only === undefined ? {} : { only }),
-    ...(prove === undefined ? {} : { prove }),
-    hidesData: request.hidesData,
-    fill: (block) => fillCheck(block, values),
-    secrets,
-    redactor: createRedactor([...secrets.all(), ...proxyPasswordSecrets(request.env)]),
-    actor,
-    ...(signal === undefined ? {} : { signal }),
-  });
-}
-
-/** @throws EngineError `usage` for an unknown parameter, a wrong value, or a required one that is missing */
-export function requireParams(folder: DataFolder, request: CheckRequest): void {
-  const { questions } = valuesFor(folder, request);
-  const wrong = questions.find(
-    ({ name, problem, required, value }) =>
-      problem !== null && (name in request.params || (required && value === null)),
-  );
-  if (wrong !== undefined)
-    throw new EngineError('usage', `The value of the parameter ${wrong.name} is invalid: ${wrong.problem ?? ''}.`, {
-      hint: `Add --param ${wrong.name}=VALUE (${wrong.prompt}).`,
-    });
-}
-
-export function valuesFor(
+export function runReadinessChecks(
   folder: DataFolder,
-  { runbook, params, launcher, base }: Pick<CheckRequest, 'runbook' | 'params' | 'launcher' | 'base'>,
-): Values {
-  const builtIns = { runbook_dir: runbookFolder(runbook), data_dir: folder.dataDir, blackstart: launcher };
-  const { questions } = resolveParams(runbook, params, 'live', { builtIns, ...(base === undefined ? {} : { base }) });
+  runbook: Runbook,
+  request: CheckRequest = {},
+): Promise<ReadinessReport> {
+  return withRunbookSecrets(
+    folder,
+    runbook,
+    (secrets) => {
+      const values = valuesFor(folder, runbook, request.params);
+      return folder.readiness.check(runbook, {
+        ...request,
+        fill: (block) => fillCheck(block, values),
+        secrets,
+        redactor: createRedactor([...secrets.all(), ...proxyPasswordSecrets(folder.options.env)]),
+      });
+    },
+    request,
+  );
+}
+
+export function builtInsOf({ dataDir, options }: DataFolder, runbook: Runbook): Record<string, string> {
+  return { runbook_dir: runbookFolder(runbook), data_dir: dataDir, blackstart: options.launcher };
+}
+
+export function valuesFor(folder: DataFolder, runbook: Runbook, params: CheckRequest['params'] = {}): Values {
+  const builtIns = builtInsOf(folder, runbook);
+  const { questions } = resolveParams(runbook, params, 'live', { builtIns });
   const known = Object.fromEntries(
     questions.flatMap(({ name, value, problem }) => (value === null || problem !== null ? [] : [[name, value]])),
   );
@@ -94,18 +79,33 @@ export function fillCheck(block: CheckBlock, { known, questions }: Values): Chec
 }
 
 /** From the sources that the runbook names, in their order; what is not there stays missing, and its checks say so. */
-export async function fetchSecrets(
-  { credentials, escrow }: DataFolder,
+export async function withRunbookSecrets<T>(
+  folder: DataFolder,
+  runbook: Runbook | undefined,
+  work: (secrets: SecretStore) => Promise<T>,
+  given: Pick<CheckRequest, 'params' | 'secrets'> = {},
+): Promise<T> {
+  const secrets = given.secrets ?? createSecretStore();
+  try {
+    if (runbook !== undefined)
+      await fetchSecrets(folder, runbook, valuesFor(folder, runbook, given.params).known, secrets);
+    return await work(secrets);
+  } finally {
+    if (given.secrets === undefined) secrets.forgetAll();
+  }
+}
+
+async function fetchSecrets(
+  { credentials, escrow, options }: DataFolder,
   runbook: Runbook,
   values: Readonly<Record<string, string>>,
   store: SecretStore,
-  processEnv: CheckRequest['env'],
 ): Promise<void> {
   const context = {
     store,
     dead: [],
     folder: runbookFolder(runbook),
-    processEnv,
+    processEnv: options.env,
     keychain: credentials,
     escrow: {
       access: escrow.access,

@@ -4,6 +4,7 @@ import { withParts } from '../../../contract/runbook-parts.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
+import { DAY_MS } from '../../../contract/wording.ts';
 
 type Drill = NonNullable<Runbook['front']['drills']>[number];
 
@@ -18,8 +19,6 @@ export interface DueDrill {
   overdueDays: number;
   rehearsal_emulates?: string;
 }
-
-const DAY_MS = 86_400_000;
 
 /** Which modes of a run count as holding a drill of this kind. A live recovery proves at least as much as a rehearsal. */
 const COUNTS_AS: Readonly<Record<Drill['kind'], readonly RunSummary['mode'][]>> = {

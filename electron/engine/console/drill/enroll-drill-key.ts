@@ -6,8 +6,8 @@ import { defineBackupSet, setShareFolder, retireKeyVersion, setCustody } from '.
 import { enrollFromShares } from '../../escrow/register/enroll.ts';
 import { readShareFiles, shareFilesIn } from '../../escrow/register/escrow-access.ts';
 import { currentVersion, currentGeneration } from '../../escrow/register/register-state.ts';
-import type { EscrowRegisterHost } from '../../escrow/register/register.ts';
-import { trialsOfSet } from '../../escrow/register/trials.ts';
+import { requireKey, type EscrowRegisterHost } from '../../escrow/register/register.ts';
+import { trialsOfKey } from '../../escrow/register/trials.ts';
 import { verifyKey } from '../../escrow/register/verify.ts';
 import { FIRST_DRILL_CUSTODIANS, FIRST_DRILL_THRESHOLD, MATERIAL_ID_FILE, SHARES_FOLDER } from './first-drill.ts';
 
@@ -62,7 +62,7 @@ async function proveOnCanary(
   shares: ReturnType<typeof readShareFiles>,
 ): Promise<void> {
   const canary = join(material, 'kit', 'canary.txt');
-  const set = defineBackupSet(
+  defineBackupSet(
     host,
     FIRST_DRILL_KEY,
     {
@@ -82,7 +82,7 @@ async function proveOnCanary(
     },
     BY,
   );
-  const { trials } = trialsOfSet(set);
+  const { trials } = trialsOfKey(requireKey(host.registerState(), FIRST_DRILL_KEY));
   await verifyKey(host, {
     key: FIRST_DRILL_KEY,
     brought: { shares },

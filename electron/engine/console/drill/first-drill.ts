@@ -11,6 +11,7 @@ import { writeOciLayout } from './oci-layout.ts';
 import { sealValue } from './seal-value.ts';
 import { renamePatiently, syncFile, syncFolder } from '../../base/files/durable-file.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
+import { DAY_MS } from '../../../contract/wording.ts';
 
 /** The people of the drill. Their passphrases stand in the runbook for everybody to read: they protect nothing. */
 export const FIRST_DRILL_PEOPLE = [
@@ -30,7 +31,6 @@ export function firstDrillDataDir(dataDir: string): string {
 
 /** Age after which an undamaged set is made again: the fictional service has gone on running since. */
 const KEEP_MS = 12 * 3_600_000;
-const DAY_MS = 24 * 3_600_000;
 const CERTIFICATE_DAYS = 365;
 const FOLDER = 'lanterns';
 

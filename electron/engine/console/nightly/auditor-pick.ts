@@ -7,8 +7,10 @@ import { CopyChoice, type BackupProof, type CountedTable, type RecognisedBackup 
 import type { RestoredQuery } from '../../proof/prove/count-tables.ts';
 import { PROOF_STARTED } from '../../proof/prove/read-proofs.ts';
 import { InconclusiveError, QueryFailed } from '../../proof/readiness/probe.ts';
-import { findOwnBackup, withRunbookSecrets, type ProvingHost } from './own-backups.ts';
+import { findOwnBackup } from './own-backups.ts';
 import { proveCopy, type CopiesRequest } from './prove-copy.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';
 
 const ROWS = 3;
 const LONGEST_WORDS = 200;
@@ -51,7 +53,7 @@ export function normalizeWords(given: string): string {
   });
 }
 
-export async function proveAuditorPick(host: ProvingHost, request: PickRequest): Promise<AuditorPick> {
+export async function proveAuditorPick(folder: DataFolder, request: PickRequest): Promise<AuditorPick> {
   const { backup, recordRows = false } = request;
   const words = normalizeWords(request.words);
   const among = backup.copies.length;
@@ -59,10 +61,10 @@ export async function proveAuditorPick(host: ProvingHost, request: PickRequest):
   const copy = backup.copies[among - position];
   if (copy === undefined)
     throw new EngineError('refused', 'No copy of this backup can be listed.', { hint: 'Give the key that opens it.' });
-  const own = findOwnBackup(host, backup, request.runbook);
-  const earlier = listEarlierPicks(host, backup);
+  const own = findOwnBackup(folder, backup, request.runbook);
+  const earlier = listEarlierPicks(folder, backup);
   const list = backup.copies.map(({ name }) => `${name}\n`).reverse();
-  const { sha256, size } = host.folder.journal.blobs.put(Buffer.from(list.join('')));
+  const { sha256, size } = folder.journal.blobs.put(Buffer.from(list.join('')));
   const choice: CopyChoice = {
     by: 'auditor',
     words,
@@ -82,8 +84,8 @@ export async function proveAuditorPick(host: ProvingHost, request: PickRequest):
       is_sample: true,
     }));
   };
-  const proof = await withRunbookSecrets(host, own?.runbook, (secrets) =>
-    proveCopy(host, own, { ...request, copy, choice, secrets, whileRestored }, 'lowered'),
+  const proof = await withRunbookSecrets(folder, own?.runbook, (secrets) =>
+    proveCopy(folder, own, { ...request, copy, choice, secrets, whileRestored }, 'lowered'),
   );
   return { proof, rows, earlier };
 }
@@ -91,7 +93,7 @@ export async function proveAuditorPick(host: ProvingHost, request: PickRequest):
 const Started = z.object({ id: z.string(), name: z.string(), at: z.string(), copy: z.string(), choice: CopyChoice });
 
 /** By their starts, so that stopping a try does not hide it; by names too, so that moving the folder does not. */
-function listEarlierPicks({ folder }: ProvingHost, backup: RecognisedBackup): AuditorPick['earlier'] {
+function listEarlierPicks(folder: DataFolder, backup: RecognisedBackup): AuditorPick['earlier'] {
   const outcomes = new Map(folder.proofs.list().map(({ id, outcome }) => [id, outcome]));
   return [...folder.journal.events({ types: [PROOF_STARTED] })].flatMap(({ data, wall }) => {
     const started = Started.safeParse(data).data;

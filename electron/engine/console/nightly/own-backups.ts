@@ -5,16 +5,11 @@ import type { CheckBlock } from '../../../contract/check.ts';
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
 import type { BackupProof, DatedCopy } from '../../../contract/prove.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import type { DataFolderOptions } from '../data-folder/folder-options.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
-import { fetchSecrets, fillCheck, valuesFor } from '../data-folder/run-readiness-checks.ts';
+import { fillCheck, valuesFor } from '../data-folder/run-readiness-checks.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
 import type { LibraryEntry } from '../../runbooks/format/library.ts';
-import { createSecretStore } from '../../base/secrets/secret-store.ts';
-import type { SecretStore } from '../../base/secrets/secret.ts';
-
-export type ProvingHost = Pick<DataFolderOptions, 'env' | 'launcher' | 'clock'> & { folder: DataFolder };
 
 export interface OwnBackup {
   runbook: Runbook;
@@ -22,16 +17,16 @@ export interface OwnBackup {
   check: Extract<CheckBlock, { kind: 'backup' }>;
 }
 
-export function listOwnEntries({ folder }: ProvingHost): LibraryEntry[] {
+export function listOwnEntries(folder: DataFolder): LibraryEntry[] {
   return folder.library.list().filter((entry) => !isExample(entry));
 }
 
-export function backupsOf({ folder, launcher }: ProvingHost, runbook: Runbook | null): OwnBackup[] {
+export function backupsOf(folder: DataFolder, runbook: Runbook | null): OwnBackup[] {
   if (runbook === null) return [];
   const absolute = (path: string): string =>
     /^[a-z][a-z\d]+:/u.test(path) ? path : resolve(runbookFolder(runbook), path).replaceAll(sep, '/');
   return runbook.checks.flatMap(({ block }) => {
-    const check = nullIfRefused(() => fillCheck(block, valuesFor(folder, { runbook, params: {}, launcher }))) ?? block;
+    const check = nullIfRefused(() => fillCheck(block, valuesFor(folder, runbook))) ?? block;
     if (check.kind !== 'backup') return [];
     const { at, sums, credentials, restore } = check;
     const paths = {
@@ -61,12 +56,12 @@ export function coversBackup(
 
 /** @param wanted id or path of a runbook; its only backup check also serves a backup in another place */
 export function findOwnBackup(
-  host: ProvingHost,
+  folder: DataFolder,
   backup: BackupProof['backup'] & { copies: readonly DatedCopy[] },
   wanted: string | undefined,
 ): OwnBackup | null {
-  const entries = wanted === undefined ? listOwnEntries(host) : [host.folder.library.find(wanted)];
-  const all = entries.flatMap(({ runbook }) => backupsOf(host, runbook));
+  const entries = wanted === undefined ? listOwnEntries(folder) : [folder.library.find(wanted)];
+  const all = entries.flatMap(({ runbook }) => backupsOf(folder, runbook));
   const [strictest] = all
     .filter((one) => coversBackup(one, backup, backup.copies[0]))
     .sort((a, b) => (b.check.assert?.length ?? 0) - (a.check.assert?.length ?? 0));
@@ -75,20 +70,4 @@ export function findOwnBackup(
   throw new EngineError('usage', `The runbook ${wanted} has no check of this backup.`, {
     hint: 'Name another runbook, or leave out --runbook.',
   });
-}
-
-/** From the sources that the runbook names; what is not there stays missing. */
-export async function withRunbookSecrets<T>(
-  { folder, env, launcher }: ProvingHost,
-  runbook: Runbook | undefined,
-  work: (secrets: SecretStore) => Promise<T>,
-): Promise<T> {
-  const secrets = createSecretStore();
-  try {
-    if (runbook !== undefined)
-      await fetchSecrets(folder, runbook, valuesFor(folder, { runbook, params: {}, launcher }).known, secrets, env);
-    return await work(secrets);
-  } finally {
-    secrets.forgetAll();
-  }
 }

@@ -4,22 +4,14 @@ import { hostname } from 'node:os';
 import { describeError } from '../../../contract/errors.ts';
 import { isProven, type NightlyItem, type NightlyResult } from '../../../contract/nightly.ts';
 import { BackupFault, type ProbeResult } from '../../../contract/readiness.ts';
-import { pluralize } from '../../../contract/wording.ts';
-import { runReadinessChecks } from '../data-folder/run-readiness-checks.ts';
+import { DAY_MS, pluralize } from '../../../contract/wording.ts';
+import { withRunbookSecrets, runReadinessChecks } from '../data-folder/run-readiness-checks.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import { unknown, warn } from '../../proof/readiness/probe.ts';
-import { createSecretStore } from '../../base/secrets/secret-store.ts';
-import {
-  backupsOf,
-  coversBackup,
-  listOwnEntries,
-  withRunbookSecrets,
-  type OwnBackup,
-  type ProvingHost,
-} from './own-backups.ts';
+import { backupsOf, coversBackup, listOwnEntries, type OwnBackup } from './own-backups.ts';
 import { proveCopy } from './prove-copy.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
 
-const DAY_MS = 86_400_000;
 const OLDER_EVERY_DAYS = 7;
 /** More than a weekly job leaves between two copies. */
 const STALE_DAYS = 8;
@@ -35,18 +27,18 @@ export interface NightRequest {
 }
 
 /** One at a time, so that the disk needs room for one restore only. What cannot be tried is `unknown`. */
-export async function proveAll(host: ProvingHost, request: NightRequest): Promise<NightlyResult> {
+export async function proveAll(folder: DataFolder, request: NightRequest): Promise<NightlyResult> {
   const { skip = [] } = request;
   const items: NightlyItem[] = [];
   const known: OwnBackup[] = [];
   const skipped: string[] = [];
-  for (const { path, runbook, error, signature } of listOwnEntries(host)) {
+  for (const { path, runbook, error, signature } of listOwnEntries(folder)) {
     if (runbook === null) items.push(toItem(path, null, unknown('runbook-invalid', describeError(error))));
-    for (const own of backupsOf(host, runbook)) {
+    for (const own of backupsOf(folder, runbook)) {
       known.push(own);
       const [id, check] = [own.runbook.front.id, own.check.id];
       if (skip.includes(id) || skip.includes(`${id}/${check}`)) skipped.push(`${id}/${check} (skipped with --skip)`);
-      else if (signature.state !== 'altered') items.push(...(await proveBackup(host, own, request)));
+      else if (signature.state !== 'altered') items.push(...(await proveBackup(folder, own, request)));
       else
         items.push(
           toItem(
@@ -60,11 +52,11 @@ export async function proveAll(host: ProvingHost, request: NightRequest): Promis
         );
     }
   }
-  const loose = host.folder.proofs
+  const loose = folder.proofs
     .list()
     .filter(({ backup, copy }) => !known.some((own) => coversBackup(own, backup, copy)))
     .map(({ backup }) => `${backup.pattern} (no runbook checks it)`);
-  return { ...summarize(host.clock, items), not_included: [...skipped, ...new Set(loose)] };
+  return { ...summarize(folder.options.clock, items), not_included: [...skipped, ...new Set(loose)] };
 }
 
 /** For a night that could not begin or go on: it has to reach a person too. */
@@ -98,22 +90,22 @@ function summarize(clock: Clock, backups: NightlyItem[]): NightlyResult {
   return { ...empty, outcome: worst, summary: `${counts.join(' and ')} proven.`, backups };
 }
 
-async function proveBackup(host: ProvingHost, own: OwnBackup, request: NightRequest): Promise<NightlyItem[]> {
+async function proveBackup(folder: DataFolder, own: OwnBackup, request: NightRequest): Promise<NightlyItem[]> {
   request.onBackup?.(own);
   const items: NightlyItem[] = [];
   for (const [copy, prove] of [
     ['newest', proveNewest],
     ['older', proveOlder],
   ] as const) {
-    const start = host.clock.uptime();
+    const start = folder.options.clock.uptime();
     const result = request.signal.aborted
       ? unknown('cancelled', 'The proof was cancelled.')
-      : await prove(host, own, request).catch((thrown: unknown) => unknown('not-started', describeError(thrown)));
+      : await prove(folder, own, request).catch((thrown: unknown) => unknown('not-started', describeError(thrown)));
     if (result === null) break;
     items.push({
       ...toItem(own.runbook.front.id, own.check.id, result),
       copy,
-      duration_ms: host.clock.uptime() - start,
+      duration_ms: folder.options.clock.uptime() - start,
     });
     if (!isProven(result.outcome)) break;
   }
@@ -122,24 +114,16 @@ async function proveBackup(host: ProvingHost, own: OwnBackup, request: NightRequ
 
 /** As a check of the runbook, so that its readiness shows the result. */
 async function proveNewest(
-  { folder, env, launcher }: ProvingHost,
+  folder: DataFolder,
   { runbook, check }: OwnBackup,
   { signal }: NightRequest,
 ): Promise<ProbeResult> {
-  const secrets = createSecretStore();
-  const request = {
-    runbook,
-    params: {},
+  const { checks } = await runReadinessChecks(folder, runbook, {
     only: [check.id],
     prove: true,
     hidesData: true,
-    secrets,
-    actor: 'engine',
-    env,
-    launcher,
     signal,
-  };
-  const { checks } = await runReadinessChecks(folder, request).finally(() => secrets.forgetAll());
+  });
   const result = checks.find(({ id }) => id === check.id);
   if (result === undefined || result.outcome === 'overridden') return unknown('fault', 'The check gave no result.');
   const advice = result.evidence['reason'] === 'secret-missing' ? howToStoreSecret({ runbook, check }) : '';
@@ -172,24 +156,24 @@ function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check']): ProbeR
 }
 
 /** @returns null when none is due, or there is none */
-async function proveOlder(host: ProvingHost, own: OwnBackup, request: NightRequest): Promise<ProbeResult | null> {
+async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightRequest): Promise<ProbeResult | null> {
   const { by, signal, olderEvery = OLDER_EVERY_DAYS } = request;
   if (olderEvery === 0) return null;
   // Half a day less: last week's proof ended a little later in the night than this one begins.
-  const since = host.clock.now() - (olderEvery - 0.5) * DAY_MS;
-  const last = host.folder.proofs
+  const since = folder.options.clock.now() - (olderEvery - 0.5) * DAY_MS;
+  const last = folder.proofs
     .list()
     .findLast(({ choice, backup, copy }) => choice.by === 'chance' && coversBackup(own, backup, copy));
   if (last !== undefined && isProven(last.outcome) && Date.parse(last.ended_at) > since) return null;
-  return withRunbookSecrets(host, own.runbook, async (secrets) => {
+  return withRunbookSecrets(folder, own.runbook, async (secrets) => {
     const { at, endpoint, credentials, database, stanza, cipher } = own.check;
     const access = { secrets, signal, passphrase: cipher && secrets.get(cipher.secret)?.bytes() };
-    const backup = await host.folder.proofs.recognise({ at, endpoint, credentials, database, stanza }, access);
+    const backup = await folder.proofs.recognise({ at, endpoint, credentials, database, stanza }, access);
     if (backup.copies.length === 0) return unknown('not-started', backup.summary);
     const among = backup.copies.length - 1;
     const copy = among === 0 ? undefined : backup.copies[1 + randomInt(among)];
     if (copy === undefined) return null;
-    return proveCopy(host, own, { ...access, backup, copy, by, choice: { by: 'chance', among } }, 'lowered');
+    return proveCopy(folder, own, { ...access, backup, copy, by, choice: { by: 'chance', among } }, 'lowered');
   });
 }
 

@@ -4,7 +4,9 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import type { BackupProof, DatedCopy } from '../../../contract/prove.ts';
 import type { ProofRequest } from '../../proof/prove/proofs.ts';
 import { SQL_DIALECTS } from '../../proof/prove/sql-dialects.ts';
-import { coversBackup, findOwnBackup, withRunbookSecrets, type OwnBackup, type ProvingHost } from './own-backups.ts';
+import { coversBackup, findOwnBackup, type OwnBackup } from './own-backups.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';
 
 const LOWERED = ' (for the newest copy; this older one needs only 1)';
 /** Recorded proofs have this text or an earlier one. */
@@ -20,20 +22,20 @@ export type CopiesRequest = Pick<
 
 /** With the checks of its runbook, if it has one: a second try must not pass by asking less. */
 export async function proveWithKeptChecks(
-  host: ProvingHost,
+  folder: DataFolder,
   request: CopiesRequest,
   name: string | undefined,
 ): Promise<BackupProof> {
   const { copies } = request.backup;
-  const own = findOwnBackup(host, request.backup, undefined);
+  const own = findOwnBackup(folder, request.backup, undefined);
   const copy = copies.find((one) => name === undefined || one.name === name);
-  if (own === null || copy === undefined) return host.folder.proofs.prove({ ...request, copy: name });
+  if (own === null || copy === undefined) return folder.proofs.prove({ ...request, copy: name });
   const { max_age, rpo, sha256 } = own.check;
   const isNewest = name === undefined && !isSingledOut(own, request.backup);
   const check = isNewest ? { max_age, rpo, sha256 } : {};
   const choice = { by: isNewest ? 'newest' : 'person', among: copies.length } as const;
-  return withRunbookSecrets(host, own.runbook, (secrets) =>
-    proveCopy(host, own, { ...request, copy, choice, check, secrets }, 'lowered'),
+  return withRunbookSecrets(folder, own.runbook, (secrets) =>
+    proveCopy(folder, own, { ...request, copy, choice, check, secrets }, 'lowered'),
   );
 }
 
@@ -44,7 +46,7 @@ function isSingledOut({ check }: OwnBackup, { source, copies }: CopiesRequest['b
 
 /** @param minimums `lowered`: an older copy may have fewer rows than today's checks ask for, but not none */
 export function proveCopy(
-  { folder }: ProvingHost,
+  folder: DataFolder,
   own: OwnBackup | null,
   request: ProofRequest & { copy: DatedCopy },
   minimums: 'same' | 'lowered',

@@ -4,7 +4,6 @@ import { basename, resolve } from 'node:path';
 import { formatCommand } from '../../../contract/describe-assertion.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { holdsNow, type KeptRunbook } from '../../../contract/proposed-check.ts';
-import type { BackupProof } from '../../../contract/prove.ts';
 import { shorten, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { saveRunbook } from '../../runbooks/authoring/save-runbook.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
@@ -19,6 +18,7 @@ import { notRehearsed, type Rehearsed, rehearseDraft } from './rehearse-draft.ts
 import type { PlannedStep, RestorePlan } from './restore-plan.ts';
 import { type ChecksRequest, tryChecks } from './try-checks.ts';
 import { CHECK_ID, PLANNERS, type RunbookContent, writeRunbook } from './write-runbook.ts';
+import { isProven } from '../../../contract/nightly.ts';
 
 export interface KeepRequest extends ChecksRequest {
   name: string;
@@ -29,10 +29,6 @@ export interface KeepRequest extends ChecksRequest {
   /** False leaves every command untried. */
   rehearse?: boolean | undefined;
   onStage?: ((stage: string) => void) | undefined;
-}
-
-export function canKeep({ outcome }: BackupProof): boolean {
-  return outcome === 'pass' || outcome === 'warn';
 }
 
 /** @throws EngineError `refused` when the file or the id is taken */
@@ -56,7 +52,7 @@ export function placeRunbook(
 export async function keepProof(folder: DataFolder, request: KeepRequest): Promise<KeptRunbook> {
   const { by = request.proof.by, into } = request;
   const { engine, source } = request.proof.backup;
-  if (engine === null || !canKeep(request.proof))
+  if (engine === null || !isProven(request.proof.outcome))
     throw new EngineError('refused', 'This backup is not proven, so no runbook is saved.', {
       hint: 'Prove a copy that restores.',
     });
@@ -109,7 +105,7 @@ export async function keepProof(folder: DataFolder, request: KeepRequest): Promi
       took_ms: worked.get(step.id) ?? null,
     })),
     proof: tried.proof,
-    good_until: canKeep(tried.proof) ? (result?.expires_at ?? null) : null,
+    good_until: isProven(tried.proof.outcome) ? (result?.expires_at ?? null) : null,
   };
 }
 

@@ -1,22 +1,21 @@
 /** Checks from the numbers of one proof, with room for ordinary change: one that fails on a quiet weekend is soon ignored. */
 import type { QueryAssertion } from '../../../contract/assertion.ts';
-import type { BackupEngine } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { describeCheck, type ProposedCheck } from '../../../contract/proposed-check.ts';
-import type { BackupProof, CountedTable } from '../../../contract/prove.ts';
+import { unitsOf, type BackupProof, type CountedTable } from '../../../contract/prove.ts';
 import { SQL_DIALECTS } from '../../proof/prove/sql-dialects.ts';
+import { HOUR_MS } from '../../../contract/wording.ts';
 
-const HOUR_MS = 3_600_000;
 const MOST_COUNTED = 3;
 const MOST_NOT_EMPTY = 4;
 const MOST_UNTICKED = 3;
 /** Tables that are emptied in ordinary use, or that are full in a database without data. */
 const SAYS_LITTLE = /(?<![a-z])(?:sessions?|caches?|te?mp|queues?|jobs?|locks?|tokens?|logs?|migrations?)$/iu;
-const UNITS: Partial<Record<BackupEngine, ProposedCheck['unit']>> = {
-  tar: 'file',
-  restic: 'file',
-  mongodump: 'document',
-};
+
+export function proposeRowCount({ backup }: BackupProof, { name, rows }: CountedTable, limit: number): ProposedCheck {
+  const unit = unitsOf(backup.engine).item;
+  return { id: `rows:${name}`, kind: 'rows', table: name, unit, limit, found: rows, ticked: true };
+}
 
 export function proposeChecks(proof: BackupProof): ProposedCheck[] {
   const { engine } = proof.backup;
@@ -25,15 +24,6 @@ export function proposeChecks(proof: BackupProof): ProposedCheck[] {
   const filled = tables.filter(({ rows }) => rows > 0);
   const telling = filled.filter(({ name }) => !SAYS_LITTLE.test(name));
   const main = telling.length > 0 ? telling : filled;
-  const rows = ({ name, rows: found }: CountedTable, limit: number, ticked = true): ProposedCheck => ({
-    id: `rows:${name}`,
-    kind: 'rows',
-    table: name,
-    unit: UNITS[engine] ?? 'row',
-    limit,
-    found,
-    ticked,
-  });
   const count = tables.length;
   const all: ProposedCheck = {
     id: 'tables',
@@ -45,18 +35,18 @@ export function proposeChecks(proof: BackupProof): ProposedCheck[] {
     ticked: true,
   };
   return [
-    ...main.slice(0, MOST_COUNTED).map((table) => rows(table, lowerLimit(table.rows))),
+    ...main.slice(0, MOST_COUNTED).map((table) => proposeRowCount(proof, table, lowerLimit(table.rows))),
     // Files may rest for months in a healthy backup.
     ...proposeEntryAge(main, Date.parse(proof.copy.made_at)).map((check) =>
-      UNITS[engine] === 'file' ? { ...check, ticked: false } : check,
+      unitsOf(engine).item === 'file' ? { ...check, ticked: false } : check,
     ),
     ...(SQL_DIALECTS[engine] === undefined ? [] : [all]),
-    ...main.slice(MOST_COUNTED, MOST_COUNTED + MOST_NOT_EMPTY).map((table) => rows(table, 1)),
+    ...main.slice(MOST_COUNTED, MOST_COUNTED + MOST_NOT_EMPTY).map((table) => proposeRowCount(proof, table, 1)),
     proposeCopyAge(proof),
     ...tables
       .filter((table) => !main.includes(table))
       .slice(0, MOST_UNTICKED)
-      .map((table) => rows(table, 1, false)),
+      .map((table) => ({ ...proposeRowCount(proof, table, 1), ticked: false })),
   ];
 }
 

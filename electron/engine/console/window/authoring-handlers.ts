@@ -1,32 +1,27 @@
 /** The page's calls that write, import and edit a runbook. */
 import { hash } from 'node:crypto';
-import { userInfo } from 'node:os';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { checkRunbookText, markReviewed } from '../../runbooks/authoring/edit-runbook.ts';
-import { findKnownBackup } from '../../runbooks/authoring/known-backup.ts';
-import { writeNewRunbook } from '../../runbooks/authoring/new-runbook.ts';
 import { saveRunbook } from '../../runbooks/authoring/save-runbook.ts';
 import { needsImport } from '../../runbooks/own-runbooks/needs-import.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { readTextFile } from '../../base/files/read-text-file.ts';
 import type { Handlers } from './serve-page.ts';
+import { composeRunbook, importDraft } from '../tasks/runbooks.ts';
 
-export function authoringHandlers({ added, proofs }: DataFolder, changed: () => void) {
-  const author = () => ({ owner: userInfo().username, now: new Date() });
+export function authoringHandlers(folder: DataFolder, changed: () => void) {
   return {
     'runbook.compose': async (answers) => {
       // Not before the next answer: a half-typed path names folders that nobody meant.
       const place = answers.onto === '' ? '' : answers.backup.trim();
-      const known = await findKnownBackup(place, (at) => proofs.recognise({ at }));
-      const { text } = writeNewRunbook(answers, author(), known);
+      const { text } = await composeRunbook(() => folder, answers, place);
       return { text, ...checkRunbookText(text, null, new Date()) };
     },
     'runbook.identify': ({ path }) => ({ needs_import: needsImport(path) }),
     'runbook.open': async (request) => {
-      const path = added.originalOf(request.path);
+      const path = folder.added.originalOf(request.path);
       if (needsImport(path)) {
-        const { importRunbook } = await import('../../runbooks/authoring/import-runbook.ts');
-        const { text, format, notes } = importRunbook(path, author());
+        const { text, format, notes } = await importDraft(path);
         return { text, file: null, imported: { format, notes } };
       }
       const { text, bytes } = readTextFile(path, { largest: SIZE_LIMITS.runbook });

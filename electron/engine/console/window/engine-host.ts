@@ -13,10 +13,10 @@ import { openConsoleEngine, type ConsoleEngine } from './page-engine.ts';
 import { servePage } from './serve-page.ts';
 import { serveParticipants } from './serve-participants.ts';
 import { setExamplesHidden } from '../../runbooks/format/examples.ts';
+import { defaultRunbookDirs } from '../data-folder/folder-options.ts';
 
 function open(channel: ShellChannel, { dataDir, node }: EngineProcessOptions): ConsoleEngine {
   const installation = findInstallation(node);
-  const own = join(dataDir, 'runbooks');
   const awake = new Set<string>();
   // Only a laptop that begins here: a data folder that is in use keeps showing what it showed.
   if (!existsSync(join(dataDir, 'journal.sqlite'))) setExamplesHidden(dataDir, true);
@@ -26,7 +26,7 @@ function open(channel: ShellChannel, { dataDir, node }: EngineProcessOptions): C
     nodePath: installation.node,
     launcher: installation.launcher,
     env: process.env,
-    runbookDirs: existsSync(own) ? [installation.runbooks, own] : [installation.runbooks],
+    runbookDirs: defaultRunbookDirs(installation.runbooks, dataDir),
     inhibitSleep: (run) => {
       awake.add(run);
       channel.notifyShell({ keepAwake: true });

@@ -1,6 +1,5 @@
 /** The window's side of the register: its methods, and the one ceremony that may be under way. */
 import type { CeremonyView, EscrowView } from '../../../contract/escrow-register.ts';
-import { KeyFormat, ShareScheme, type EscrowFormat } from '../../../contract/escrow.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { METHODS } from '../../../contract/methods.ts';
 import { Ceremony } from '../../escrow/register/ceremony.ts';
@@ -13,15 +12,15 @@ import {
   revokeCustodian,
   setCustody,
 } from '../../escrow/register/custodians.ts';
-import { enrollFromShares, enrollWholeKey } from '../../escrow/register/enroll.ts';
 import { parseKnownAnswer } from '../../escrow/register/known-answer-file.ts';
 import { inspectNetwork } from '../../escrow/register/network.ts';
 import { renderCustodianCards, renderEscrowDocument, renderReportOf } from '../../escrow/register/escrow-documents.ts';
 import { registerForPeople } from '../../escrow/register/quorum-view.ts';
 import { readVerificationRecord, viewEscrowRegister, type EscrowRegisterHost } from '../../escrow/register/register.ts';
 import { viewSampleFiles } from '../../escrow/register/trials.ts';
-import { writeFileDurably } from '../../base/files/durable-file.ts';
 import type { Handlers } from './serve-page.ts';
+import { enrollEscrowKey } from '../tasks/escrow.ts';
+import { writeReport } from '../../reports/run-report/write-report.ts';
 
 export type KeyTarget = { run: string; step: string } | { runbook: string; secret: string };
 
@@ -83,35 +82,8 @@ export class EscrowHandlers {
       'escrow.view': () => this.view(),
       'escrow.record': ({ id }) => readVerificationRecord(host.registerState(), host.journal, id),
       'escrow.network': () => inspectNetwork(host.clock.now()),
-      'escrow.enroll': async ({
-        scheme,
-        threshold,
-        total,
-        shares,
-        no_diffusion,
-        generated,
-        passphrase,
-        custodians,
-        ...said
-      }) => {
-        const split = ShareScheme.safeParse(scheme);
-        const unlocked = passphrase === undefined ? {} : { passphrase };
-        try {
-          const enrolled = split.success
-            ? await enrollFromShares(host, said, {
-                set: { scheme: split.data, shares, threshold, diffusion: no_diffusion !== true, ...unlocked },
-                total,
-                method: generated === true ? 'sha256' : null,
-              })
-            : await enrollWholeKey(host, said, { ...wholeKeyOf(scheme, shares), ...unlocked });
-          const { key, version } = enrolled;
-          for (const [label, custodian] of custodians ?? [])
-            for (const { x } of split.success ? enrolled.shares.filter(({ file }) => file === label) : [{ x: 1 }])
-              setCustody(host, { key, version, x }, { custodian }, said.by);
-        } finally {
-          for (const { bytes } of shares) bytes.fill(0);
-          passphrase?.fill(0);
-        }
+      'escrow.enroll': async ({ no_diffusion, ...request }) => {
+        await enrollEscrowKey(host, { ...request, diffusion: no_diffusion !== true });
         return this.#publishView();
       },
       'escrow.custody': after(
@@ -203,28 +175,10 @@ export class EscrowHandlers {
     return {
       'escrow.card': (which) => ({ html: renderCustodianCards(host, which) }),
       'escrow.report': ({ id }) => ({ html: renderReportOf(host, id, 'html') }),
-      'escrow.write': ({ what, path, key, id, ...which }) => {
-        writeFileDurably(path, renderEscrowDocument(host, what, { ...which, key, id }), 0o644);
+      'escrow.write': ({ what, path, ...which }) => {
+        writeReport(path, renderEscrowDocument(host, what, which));
         return { path };
       },
     } satisfies Partial<Handlers>;
   }
-}
-
-/** EngineError `refused` for a format that has no bytes to read here, `usage` for several files */
-function wholeKeyOf(
-  scheme: EscrowFormat,
-  files: readonly { bytes: Uint8Array }[],
-): { format: KeyFormat; bytes: Uint8Array } {
-  const format = KeyFormat.safeParse(scheme);
-  if (!format.success || format.data === 'kms-wrapped')
-    throw new EngineError('refused', `A key held as ${scheme} can only be enrolled on the command line.`, {
-      hint: 'For help, run: blackstart escrow enroll --help',
-    });
-  const [file] = files;
-  if (file === undefined || files.length > 1)
-    throw new EngineError('usage', `A key held as ${scheme} is one file; ${files.length} were given.`, {
-      hint: 'Choose the file of the key.',
-    });
-  return { format: format.data, bytes: file.bytes };
 }

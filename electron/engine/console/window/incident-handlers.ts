@@ -1,11 +1,10 @@
 /** The page's calls about incidents, and the one by which a run of another laptop is taken over. They live in the laptop's own record. */
 import { EngineError } from '../../../contract/errors.ts';
-import { IncidentReport } from '../../../contract/incident.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
 import { renderIncidentReport } from '../../recovery/incident/incident-report.ts';
-import { writeReport } from '../../reports/run-report/write-report.ts';
 import type { Handlers } from './serve-page.ts';
+import { writeIncidentReport } from '../tasks/incident.ts';
 
 /** @param changed called after each word about an incident */
 export function incidentHandlers(
@@ -31,11 +30,7 @@ export function incidentHandlers(
     'incident.close': ({ id, ...what }) => said(incidents.close(id, what)),
     'incident.report': ({ id }) => ({ html: renderIncidentReport(incidents.report(id)) }),
     'incident.write': ({ id, format, path }) => {
-      const report = incidents.report(id);
-      writeReport(
-        path,
-        format === 'html' ? renderIncidentReport(report) : `${JSON.stringify(IncidentReport.parse(report), null, 2)}\n`,
-      );
+      writeIncidentReport(incidents.report(id), format, path);
       return { path };
     },
     'run.takeover': async ({ run, ...request }) => ({

@@ -1,11 +1,8 @@
 /** The page's calls about the break-glass kit: its board, a look at one that is offered, its import. */
-import { hostname } from 'node:os';
 import { EngineError } from '../../../contract/errors.ts';
-import type { KitOverview, InstalledKit } from '../../../contract/kit.ts';
-import type { Clock } from '../../base/platform/clock.ts';
-import { collectKitFacts } from '../data-folder/kit-facts.ts';
+import type { InstalledKit } from '../../../contract/kit.ts';
+import { viewKit } from '../data-folder/kit-facts.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
-import { buildKitOverview } from '../../runbooks/kit/kit-overview.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
 import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
 
@@ -58,30 +55,20 @@ class KitImport {
   }
 }
 
-function board(folders: RealAndDrillFolders, clock: Clock): KitOverview {
-  const { library, journal, kits } = folders.real;
-  const facts = collectKitFacts(
-    library.inUse.list(),
-    (runbook) => folders.ofRunbook(runbook.front.id).readiness.view(runbook),
-    journal,
-    clock.now(),
-    { imported: kits.inPlace(), place: folders.real },
-  );
-  return buildKitOverview({ ...facts, laptop: hostname() });
-}
-
 /** @returns the answers, and what ends an import that is under way */
-export function kitHandlers(folders: RealAndDrillFolders, clock: Clock, say: EventPublisher) {
+export function kitHandlers(folders: RealAndDrillFolders, say: EventPublisher) {
+  const { real } = folders;
   const importing = new KitImport(folders, say);
   return {
     importing,
     handlers: {
-      'kit.view': () => board(folders, clock),
-      'kit.look': async ({ folder, trust }) => folders.real.kits.plan(folder, trust === undefined ? [] : [trust]),
+      'kit.view': () =>
+        viewKit(real.options, real, (runbook) => folders.ofRunbook(runbook.front.id).readiness.view(runbook)),
+      'kit.look': async ({ folder, trust }) => real.kits.plan(folder, trust === undefined ? [] : [trust]),
       'kit.import': async ({ folder, by, trust, older }) =>
         importing.import({ folder, by, older, trust: trust === undefined ? [] : [trust] }),
       'kit.sign': async ({ folder, by }) => {
-        await folders.real.kits.sign(folder, by);
+        await real.kits.sign(folder, by);
         return {};
       },
       'kit.cancel': () => {

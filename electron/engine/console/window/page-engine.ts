@@ -4,9 +4,9 @@
  */
 import { statfs } from 'node:fs/promises';
 import { hostname } from 'node:os';
-import { EngineError, describeError } from '../../../contract/errors.ts';
+import { basename } from 'node:path';
+import { describeError } from '../../../contract/errors.ts';
 import type { EngineEvent } from '../../../contract/methods.ts';
-import type { OutageView } from '../../../contract/outage.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { ParticipantsView } from '../../../contract/tabletop/view.ts';
 import { viewParticipants } from '../../../contract/tabletop/view-exercise.ts';
@@ -19,11 +19,11 @@ import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
 import { EscrowHandlers, type KeyTarget } from './escrow-handlers.ts';
 import { decodeTextOrThrow } from '../../base/files/read-text-file.ts';
 import { createHomeView } from '../home/home-view.ts';
-import { saveOutageStatus, createOutageView, readOutageStatus } from '../../record/outage/outage.ts';
+import { readOutageStatus } from '../../record/outage/outage.ts';
 import { hasProvenBackup } from '../../proof/prove/read-proofs.ts';
 import { createSecretCache } from '../../proof/readiness/secret-cache.ts';
 import { lintPaths } from '../../runbooks/format/lint.ts';
-import { entryError, type LibraryEntry } from '../../runbooks/format/library.ts';
+import type { LibraryEntry } from '../../runbooks/format/library.ts';
 import { VERSION } from '../../base/platform/version.ts';
 import { addedRunbookHandlers } from './added-runbook-handlers.ts';
 import { authoringHandlers } from './authoring-handlers.ts';
@@ -34,7 +34,7 @@ import { incidentHandlers } from './incident-handlers.ts';
 import { kitHandlers } from './kit-handlers.ts';
 import { proveHandlers } from './prove-handlers.ts';
 import { timerHandlers } from './timer-handlers.ts';
-import { readinessHandlers } from './readiness-handlers.ts';
+import { keepSecret, readinessHandlers } from './readiness-handlers.ts';
 import { recordHandlers } from './record-handlers.ts';
 import { peopleHandlers, runHandlers } from './run-handlers.ts';
 import { createPageRunView } from './resume-run.ts';
@@ -48,6 +48,8 @@ import {
   setExamplesHidden,
   withoutHiddenExamples,
 } from '../../runbooks/format/examples.ts';
+import { markOutage, viewOutage } from '../tasks/outage.ts';
+import { summariseRunbook } from '../tasks/runbooks.ts';
 
 /** @throws EngineError as `openDataFolder` does */
 export function openConsoleEngine(options: DataFolderOptions): ConsoleEngine {
@@ -97,8 +99,8 @@ export class ConsoleEngine implements PageEngine {
       (view) => this.#publisher.emitWithHomeChange({ event: 'escrow.changed', view }),
     );
     this.#stopSurvivorWatch = watchSurvivors(() => this.#folders.liveRuns());
-    this.#kit = kitHandlers(this.#folders, this.#options.clock, this.#publisher);
-    this.#prove = proveHandlers({ ...this.#options, folder: this.#folders.real }, this.#publisher);
+    this.#kit = kitHandlers(this.#folders, this.#publisher);
+    this.#prove = proveHandlers(this.#folders.real, this.#publisher);
     this.handlers = this.#createHandlers();
     void this.#unlockAtStart();
   }
@@ -154,7 +156,7 @@ export class ConsoleEngine implements PageEngine {
       ...runHandlers(folders, runbookDirs),
       ...peopleHandlers(folders, changedHome),
       ...this.#escrow.handlers,
-      ...readinessHandlers({ folders, secrets: this.#secrets, options: this.#options, publisher: this.#publisher }),
+      ...readinessHandlers({ folders, secrets: this.#secrets, publisher: this.#publisher }),
       ...recordHandlers({
         real,
         clock,
@@ -187,11 +189,6 @@ export class ConsoleEngine implements PageEngine {
     });
   }
 
-  #outage(): OutageView {
-    const { library, journal } = this.#folders.real;
-    return createOutageView(library.inUse.runbooks(), readOutageStatus(journal));
-  }
-
   #createReadHandlers() {
     const { real } = this.#folders;
     return {
@@ -220,13 +217,12 @@ export class ConsoleEngine implements PageEngine {
       },
       'runbook.lint': ({ id }) =>
         lintPaths([this.#folders.findRunbook(id).path], { at: new Date(this.#options.clock.now()) }),
-      'outage.view': () => this.#outage(),
+      'outage.view': () => viewOutage(real),
       'outage.mark': ({ dead, by }) => {
-        const runbooks = this.#folders.listRunbooks();
-        saveOutageStatus(real.journal, runbooks, dead, by);
-        for (const runbook of runbooks) this.#publishReadiness(runbook);
+        const view = markOutage(real, dead, by);
+        for (const runbook of real.library.runbooks()) this.#publishReadiness(runbook);
         this.#publisher.emit({ event: 'home.changed' });
-        return this.#outage();
+        return view;
       },
       'drill.prepare': async () => {
         const { folder, made } = await this.#folders.openDrill();
@@ -256,12 +252,7 @@ export class ConsoleEngine implements PageEngine {
         .runs.executeCommand(to.run, { do: 'secret', step: to.step, value: Uint8Array.from(key) }, { source });
       return;
     }
-    const spec = this.#folders.findRunbook(to.runbook).runbook.front.secrets?.[to.secret];
-    if (spec === undefined)
-      throw new EngineError('not-found', `The runbook ${to.runbook} has no secret ${to.secret}.`, {
-        hint: 'Choose a secret of this runbook.',
-      });
-    this.#secrets.keep(to.runbook, to.secret, spec, key, source);
+    keepSecret(this.#secrets, this.#folders.findRunbook(to.runbook).runbook, to.secret, key, source);
   }
 
   /** By the keyring, which may answer late or never; nothing waits for it. */
@@ -339,23 +330,17 @@ export class ConsoleEngine implements PageEngine {
 }
 
 function runbookRow(entry: LibraryEntry, hidesExamples: boolean) {
-  const { runbook, path, sha256, signature } = entry;
-  const name = path.split(/[/\\]/u).at(-1) ?? path;
+  const row = summariseRunbook(entry);
+  const name = basename(entry.path);
   return {
-    id: entry.id ?? name,
-    title: runbook?.front.title ?? name,
-    system: runbook?.front.system ?? '',
-    sha256,
-    severity: runbook?.front.severity ?? '',
-    scenario: runbook?.front.scenario ?? '',
-    ...(runbook?.front.draft === true ? { draft: true } : {}),
+    ...row,
+    id: row.id ?? name,
+    title: row.title ?? name,
+    system: row.system ?? '',
+    severity: row.severity ?? '',
+    scenario: entry.runbook?.front.scenario ?? '',
     example: isExample(entry),
-    parts: (runbook?.parts ?? []).map(({ id, title }) => ({ id, title })),
     hidden: hidesExamples && isExample(entry),
-    path,
-    rto: runbook?.front.targets?.rto ?? null,
-    steps: runbook?.steps.length ?? 0,
-    signature,
-    error: entryError(entry),
+    rto: entry.runbook?.front.targets?.rto ?? null,
   };
 }

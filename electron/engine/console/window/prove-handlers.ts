@@ -1,67 +1,33 @@
 /** The page's calls that prove a backup, and that keep, search and print what a proof found. */
-import { homedir, userInfo } from 'node:os';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { EngineError } from '../../../contract/errors.ts';
-import type { CopySearch } from '../../../contract/nightly.ts';
+import { isProven } from '../../../contract/nightly.ts';
 import type { KeptRunbook } from '../../../contract/proposed-check.ts';
 import type { ProofView } from '../../../contract/prove-methods.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { saveRunbook } from '../../runbooks/authoring/save-runbook.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
-import { canKeep, keepProof, placeRunbook } from '../runbook-from-proof/keep-proof.ts';
+import { keepProof, placeRunbook } from '../runbook-from-proof/keep-proof.ts';
 import { proposeChecks } from '../runbook-from-proof/propose-checks.ts';
-import { normalizeWords, proveAuditorPick } from '../nightly/auditor-pick.ts';
-import type { ProvingHost } from '../nightly/own-backups.ts';
-import { proveWithKeptChecks } from '../nightly/prove-copy.ts';
-import { searchCopies } from '../nightly/search-copies.ts';
-import { findSinceWhen } from '../nightly/since-when.ts';
+import { normalizeWords } from '../nightly/auditor-pick.ts';
 import { signProofPage } from '../../reports/signed-pages/proof-page.ts';
-import { attempt } from '../../base/platform/attempt.ts';
 import { writeReport } from '../../reports/run-report/write-report.ts';
 import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
 import { personaliseStarter, readStarter, starterFor, takesBackup } from '../../runbooks/starters/starters.ts';
 import { BackupOpener, resolveTypedPath } from './backup-opener.ts';
-import { ProveWorker, type ProveTask } from './prove-worker.ts';
+import { ProveWorker } from './prove-worker.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
+import { findSinceWhen, proveBackup, requireTable } from '../tasks/prove.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { accountName } from '../../base/platform/account-name.ts';
 
 function isRunbook(path: string): boolean {
   if (/\.(?:md|markdown|html?|sh|ya?ml)$/iu.test(path)) return true;
   return [path, join(path, 'runbooks')].flatMap(namesInFolder).some((name) => name.endsWith(RUNBOOK_SUFFIX));
 }
 
-function fittingStarter({ backup, tables }: BackupProof): ProofView['starter'] {
-  return starterFor({ engine: backup.engine, tableNames: tables.map(({ name }) => name) });
-}
-
-/** @param table asks only whether this one has rows; null asks the checks of the runbook */
-async function searchOlderCopies(
-  host: ProvingHost,
-  task: ProveTask,
-  { by, tables }: BackupProof,
-  table: string | null,
-): Promise<CopySearch> {
-  let restores = 0;
-  const onChecked = (): void => task.onStage(`Restore ${(restores += 1)} of the search`);
-  onChecked();
-  if (table === null) return findSinceWhen(host, { ...task, by, onChecked });
-  const query = tables.find(({ name }) => name === table)?.query;
-  if (query === undefined)
-    throw new EngineError('not-found', `The backup has no table ${table}.`, {
-      hint: 'Choose a table that was counted.',
-    });
-  const { copies } = task.backup;
-  const assert = [{ title: `${table} is not empty`, query, number: { min: 1 } }];
-  return searchCopies({
-    copies,
-    onChecked,
-    signal: task.signal,
-    prove: (copy) =>
-      host.folder.proofs.prove({ ...task, by, copy, assert, choice: { by: 'search', among: copies.length } }),
-  });
-}
-
-export function proveHandlers(host: ProvingHost, publisher: EventPublisher) {
-  const { folder, clock } = host;
+export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
+  const { clock } = folder.options;
   const { proofs, library } = folder;
   const opener = new BackupOpener(proofs);
   const worker = new ProveWorker(opener, clock, publisher);
@@ -77,18 +43,15 @@ export function proveHandlers(host: ProvingHost, publisher: EventPublisher) {
     'prove.is-runbook': ({ path }) => isRunbook(path),
     'prove.recognise': async ({ source, passphrase }) => ({
       backup: await opener.recognise(source, passphrase),
-      by: attempt(() => userInfo().username) ?? '',
+      by: accountName(),
     }),
     'prove.start': ({ source, name, by, copy, words: typed, full_size: fullSize }) => {
       const words = typed && normalizeWords(typed);
       worker.start({ task: 'restore', name, source, proof: null }, async (task) => {
-        if (words !== undefined) {
-          const { proof, rows } = await proveAuditorPick(host, { ...task, by, words, fullSize });
-          pickedRows.set(proof.id, rows);
-          return proof.id;
-        }
-        task.onStage(copy ?? task.backup.copies[0]?.name ?? name);
-        return (await proveWithKeptChecks(host, { ...task, by, fullSize }, copy)).id;
+        if (words === undefined) task.onStage(copy ?? task.backup.copies[0]?.name ?? name);
+        const { proof, rows } = await proveBackup(folder, { ...task, by, copy, words, fullSize });
+        pickedRows.set(proof.id, rows);
+        return proof.id;
       });
       return {};
     },
@@ -107,7 +70,11 @@ export function proveHandlers(host: ProvingHost, publisher: EventPublisher) {
     'prove.search': ({ id, table }) => {
       const proof = proofs.get(id);
       worker.start({ task: 'search', ...about(proof) }, async (task) => {
-        searches.set(id, { ...(await searchOlderCopies(host, task, proof, table)), table });
+        let restores = 0;
+        const onChecked = (): void => task.onStage(`Restore ${(restores += 1)} of the search`);
+        onChecked();
+        const emptied = table === null ? undefined : requireTable(proof, table);
+        searches.set(id, { ...(await findSinceWhen(folder, { ...task, by: proof.by, onChecked }, emptied)), table });
         return id;
       });
       return {};
@@ -133,12 +100,12 @@ export function proveHandlers(host: ProvingHost, publisher: EventPublisher) {
       return {
         proof,
         runbook,
-        proposed: canKeep(proof) ? proposeChecks(proof) : [],
+        proposed: isProven(proof.outcome) ? proposeChecks(proof) : [],
         folder: join(homedir(), 'runbooks'),
         kept: runbook === null ? null : (kept.get(id) ?? null),
         search: searches.get(id) ?? null,
         picked_rows: pickedRows.get(id) ?? [],
-        starter: fittingStarter(proof),
+        starter: starterFor(proof),
       };
     },
     'prove.page': ({ id }) => {

@@ -2,9 +2,7 @@
 import { EngineError, describeError } from '../../../contract/errors.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { runReadinessChecks, type CheckRequest } from '../data-folder/run-readiness-checks.ts';
-import type { DataFolderOptions } from '../data-folder/folder-options.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
-import type { People } from '../../record/people/people.ts';
 import type { SecretCache } from '../../proof/readiness/secret-cache.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
 import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
@@ -12,7 +10,6 @@ import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
 export interface ReadinessHandlerDeps {
   folders: RealAndDrillFolders;
   secrets: SecretCache;
-  options: Pick<DataFolderOptions, 'env' | 'launcher'>;
   publisher: EventPublisher;
 }
 
@@ -25,7 +22,7 @@ export function readinessHandlers(host: ReadinessHandlerDeps) {
     'readiness.start': async ({ id, only, prove, params }) => {
       const folder = await folders.openForWrite(id);
       const runbook = runbookOf(id);
-      void check(host, folder, runbook, { only, prove, params: params ?? {} });
+      void check(host, folder, runbook, { only, prove, params });
       return { started: only ?? runbook.checks.map((one) => one.id) };
     },
     'readiness.cancel': ({ id }) => {
@@ -33,21 +30,16 @@ export function readinessHandlers(host: ReadinessHandlerDeps) {
       return {};
     },
     'readiness.override': async ({ id, check: of, by, reason }) =>
-      (await use(id)).override(runbookOf(id), of, { by, actor: `person/${by}`, reason }),
-    'readiness.attest': async ({ id, check: of, by, note }) =>
-      (await use(id)).attest(runbookOf(id), of, {
-        by,
-        actor: `person/${by}`,
-        note,
-        ...rolesOf(folders.real.people, by),
-      }),
+      (await use(id)).override(runbookOf(id), of, { by, reason }),
+    'readiness.attest': async ({ id, check: of, by, note }) => (await use(id)).attest(runbookOf(id), of, { by, note }),
     'readiness.secret': ({ id, secret, value }) => {
-      const spec = runbookOf(id).front.secrets?.[secret];
-      if (spec === undefined)
-        throw new EngineError('not-found', `The runbook ${id} has no secret ${secret}.`, {
-          hint: 'Choose a secret of this runbook.',
-        });
-      secrets.keep(id, secret, spec, typeof value === 'string' ? Buffer.from(value, 'utf8') : value, 'prompt');
+      keepSecret(
+        secrets,
+        runbookOf(id),
+        secret,
+        typeof value === 'string' ? Buffer.from(value, 'utf8') : value,
+        'prompt',
+      );
       return { held: secrets.names(id) };
     },
     'readiness.secrets': ({ id }) => ({ held: secrets.names(id) }),
@@ -60,21 +52,14 @@ export function readinessHandlers(host: ReadinessHandlerDeps) {
 
 /** Results come as events; what goes wrong around the checks is reported as a notice. */
 async function check(
-  { secrets, options: { env, launcher }, publisher }: ReadinessHandlerDeps,
+  { secrets, publisher }: ReadinessHandlerDeps,
   folder: DataFolder,
   runbook: Runbook,
   wanted: Pick<CheckRequest, 'only' | 'prove' | 'params'>,
 ): Promise<void> {
   const held = secrets.storeForCheck(runbook.front.id);
   try {
-    const report = await runReadinessChecks(folder, {
-      ...wanted,
-      runbook,
-      secrets: held,
-      actor: 'engine',
-      env,
-      launcher,
-    });
+    const report = await runReadinessChecks(folder, runbook, { ...wanted, secrets: held });
     publisher.emitWithHomeChange({ event: 'readiness.changed', report });
   } catch (thrown) {
     publisher.emit({ event: 'notice', level: 'attention', text: describeError(thrown) });
@@ -83,8 +68,18 @@ async function check(
   }
 }
 
-/** Of somebody who is enrolled under that name; of others nothing is known. */
-function rolesOf(people: People, name: string): { roles?: string[] } {
-  const person = people.list().find((one) => one.name === name.trim() && one.revoked_at === null);
-  return person === undefined ? {} : { roles: person.roles };
+/** Holds a secret for the checks of a runbook. */
+export function keepSecret(
+  cache: SecretCache,
+  { front }: Runbook,
+  name: string,
+  value: Uint8Array,
+  source: string,
+): void {
+  const spec = front.secrets?.[name];
+  if (spec === undefined)
+    throw new EngineError('not-found', `The runbook ${front.id} has no secret ${name}.`, {
+      hint: 'Choose a secret of this runbook.',
+    });
+  cache.keep(front.id, name, spec, value, source);
 }

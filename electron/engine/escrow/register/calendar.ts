@@ -3,9 +3,10 @@ import { createHash } from 'node:crypto';
 import ical, { ICalAlarmType, ICalCalendarMethod } from 'ical-generator';
 import type { DueVerification } from '../../../contract/escrow-register.ts';
 import { formatCalendar } from '../../base/files/calendar-text.ts';
+import { DAY_S } from '../../../contract/wording.ts';
 
 /** A week's notice. */
-const NOTICE_S = 7 * 86_400;
+const NOTICE_S = 7 * DAY_S;
 
 /** All-day events, one a thing that is due; the same thing keeps its id, so that a later file moves it instead of doubling it. */
 export function escrowCalendar(due: readonly DueVerification[], now: number): string {

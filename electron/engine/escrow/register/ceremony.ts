@@ -24,12 +24,34 @@ import { inspectNetwork } from './network.ts';
 import { requireDualControl } from './require-people.ts';
 import { recordVerification, signVerification, type VerificationFindings } from './record-verification.ts';
 import { toEscrowEvent, requireKey, requireKeyVersion, type EscrowRegisterHost } from './register.ts';
-import { trialsOfSet, type SampleTrial } from './trials.ts';
+import { trialsOfKey, type SampleTrial } from './trials.ts';
 import { examineEnrolledKey, requireVerifiableOffline, toShareSet, wholeKeyResult } from './verify.ts';
+import type { NewEvent } from '../../record/journal/journal.ts';
 
 /** Shares that nobody touches for so long are overwritten. */
 const IDLE_MS = 60 * 60_000;
 const PHOTO_BYTES = 20 * 1024 * 1024;
+
+/** Several shares in one place are a ceremony: its beginning is recorded before the first share is examined. */
+export function recordCeremonyStart(
+  { journal }: EscrowRegisterHost,
+  version: KeyVersion,
+  { id, key, purpose, goal, witnesses, operator, network }: CeremonyRequest & { id: string; network: NetworkStatus },
+  before: readonly NewEvent[] = [],
+): void {
+  const started = toEscrowEvent('escrow.ceremony', {
+    id,
+    key,
+    version: version.version,
+    generation: currentGeneration(version).generation,
+    purpose,
+    goal,
+    witnesses: [...witnesses],
+    by: operator ?? 'nobody named',
+    network: { off: network.off, words: network.words.slice(0, 2000) },
+  });
+  journal.appendAll([...before, started]);
+}
 
 export class Ceremony {
   readonly id: string;
@@ -83,20 +105,7 @@ export class Ceremony {
         reason: 'Blackstart ended before the ceremony did',
       }),
     );
-    host.journal.appendAll([
-      ...interrupted,
-      toEscrowEvent('escrow.ceremony', {
-        id: this.id,
-        key: request.key,
-        version: this.#version.version,
-        generation: generation.generation,
-        purpose: request.purpose,
-        goal: request.goal,
-        witnesses: [...request.witnesses],
-        by: request.operator ?? 'nobody named',
-        network: { off: this.#network.off, words: this.#network.words.slice(0, 2000) },
-      }),
-    ]);
+    recordCeremonyStart(host, this.#version, { ...request, id: this.id, network: this.#network }, interrupted);
     for (const x of [...generation.shares.keys()].sort((a, b) => a - b)) this.#steps.set(x, { ...UNTOUCHED });
     this.#watchIdle();
   }
@@ -243,17 +252,7 @@ export class Ceremony {
   }
 
   #trials(): { trials: SampleTrial[]; lacks: string[] } {
-    if (this.#request.goal !== 'L4') return { trials: [], lacks: [] };
-    const found = [...this.#key.sets.values()].map(trialsOfSet);
-    return {
-      trials: found.flatMap(({ trials }) => trials),
-      lacks: [
-        ...found.flatMap(({ lacks }) => lacks),
-        ...(this.#key.sets.size === 0
-          ? ['No set of backups is defined for this key, so no backup was opened with it']
-          : []),
-      ],
-    };
+    return this.#request.goal === 'L4' ? trialsOfKey(this.#key) : { trials: [], lacks: [] };
   }
 
   /** Writes the record. EngineError `refused` when nothing was looked at yet, or a quorum was promised and not proven. */

@@ -1,5 +1,5 @@
 /** What of an escrowed key has to be looked at again, and by when. Pure. */
-import { capitalize } from '../../../contract/wording.ts';
+import { DAY_MS, capitalize } from '../../../contract/wording.ts';
 import type { DueVerification } from '../../../contract/escrow-register.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
@@ -14,7 +14,6 @@ import {
   type EscrowRegisterState,
 } from './register-state.ts';
 
-const DAY_MS = 86_400_000;
 /** After a rotation, a resharing or a change of custodian there are so many days to prove quorum and backups again. */
 const GRACE_DAYS = 30;
 /** A drill that used the key owes a proof on a backup at once: by the end of the next day. */

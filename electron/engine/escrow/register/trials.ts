@@ -10,6 +10,7 @@ import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { loadTrial } from '../quorum/ask-quorum.ts';
 import type { KnownAnswerWithSamples } from '../quorum/quorum.ts';
 import type { RegisteredBackupSet } from './events.ts';
+import type { RegisteredKey } from './register-state.ts';
 
 /** One sample with the way in which it is sealed. */
 export interface SampleTrial {
@@ -45,16 +46,20 @@ export function toSampleTrial(
   return { ...of, answer, name: basename(answer.file), path: resolve(answer.file) };
 }
 
-/** Oldest and newest sample of a set, and what of it cannot be looked at here. */
-export function trialsOfSet(set: RegisteredBackupSet): { trials: SampleTrial[]; lacks: string[] } {
-  const look = viewSampleFiles(set);
-  const trials = WHICH.flatMap((which): SampleTrial[] => {
-    const file = look[which];
-    return file === null
-      ? []
-      : [{ set: set.id, which, name: basename(file.path), answer: set.answer, path: file.path }];
-  });
-  return { trials, lacks: look.lacks };
+/** The oldest and the newest sample of each backup set of a key, and what of them cannot be looked at here. */
+export function trialsOfKey({ sets }: RegisteredKey): { trials: SampleTrial[]; lacks: string[] } {
+  if (sets.size === 0)
+    return { trials: [], lacks: ['No backup set was opened, because none is registered for this key'] };
+  const looks = [...sets.values()].map((set) => ({ set, look: viewSampleFiles(set) }));
+  const trials = looks.flatMap(({ set, look }) =>
+    WHICH.flatMap((which): SampleTrial[] => {
+      const file = look[which];
+      return file === null
+        ? []
+        : [{ set: set.id, which, name: basename(file.path), answer: set.answer, path: file.path }];
+    }),
+  );
+  return { trials, lacks: looks.flatMap(({ look }) => look.lacks) };
 }
 
 const WHICH = ['oldest', 'newest'] as const;

@@ -1,7 +1,7 @@
 /** What came back: counts the restored copy, and puts every question to it. Only counts and dates leave this file. */
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
-import type { BackupProof, CountedTable } from '../../../contract/prove.ts';
+import { unitsOf, type BackupProof, type CountedTable } from '../../../contract/prove.ts';
 import { formatBytes, pluralize } from '../../../contract/wording.ts';
 import { judgeQueryAssertion } from '../../base/assertion/judge.ts';
 import { describeAnswer } from '../readiness/backup/describe-answer.ts';
@@ -95,7 +95,7 @@ export class RestoredContent {
     if (engine === 'mongodump') await countCollections(query, onCounted);
     else if (dialect === undefined) throw new QueryFailed(`Blackstart has no queries for ${engine}`);
     else await countTables(dialect, query, madeMs, onCounted);
-    const [table, row] = engine === 'mongodump' ? ['collection', 'document'] : ['table', 'row'];
+    const { group: table, item: row } = unitsOf(engine);
     const total = this.tables.reduce((sum, { rows }) => sum + rows, 0);
     this.isEmpty = this.tables.every(({ name, rows }) => rows === 0 || BOOKKEEPING.test(name));
     this.amount = `${countOf(this.tables.length, table, `${table}s`)} with ${this.isEmpty && total > 0 ? 'no rows except those of migrations' : countOf(total, row, `${row}s`)}`;

@@ -63,17 +63,15 @@ export interface ReadinessDeps {
 
 export interface CheckOptions {
   /** Only these checks; default all. */
-  only?: readonly string[];
+  only?: readonly string[] | undefined;
   /** Backups are proven as far as the runbook can judge them, also where their check would be content with less. */
-  prove?: boolean;
+  prove?: boolean | undefined;
   /** See `ProbeContext`. */
   hidesData?: boolean | undefined;
   /** Puts parameter values into the templates of a check; an EngineError makes that check unknown. */
   fill: (block: CheckBlock) => CheckBlock;
   secrets: SecretStore;
   redactor: Redactor;
-  /** `person/ID`, `engine` or `device`. */
-  actor: string;
   signal?: AbortSignal;
   /** Names that are marked as down, of a run; default what is marked on this laptop. A check that needs one of them is unknown. */
   dead?: readonly string[];
@@ -81,11 +79,6 @@ export interface CheckOptions {
 
 /** The checks under way. */
 type CheckRun = CheckOptions & { signal: AbortSignal; lastClock: LastClockReading | null };
-
-export interface PersonStatement {
-  by: string;
-  actor: string;
-}
 
 export function createReadinessChecks(deps: ReadinessDeps): ReadinessChecks {
   return new ReadinessChecks(deps);
@@ -175,18 +168,18 @@ export class ReadinessChecks {
     this.#running.get(runbookId)?.abort(new DOMException('cancelled', 'AbortError'));
   }
 
-  override(runbook: Runbook, check: string, word: PersonStatement & { reason: string }): ReadinessReport {
+  override(runbook: Runbook, check: string, word: { by: string; reason: string }): ReadinessReport {
     const block = findCheck(runbook, check);
     const [by, reason] = [
       required(word.by, 'The name of the person who overrides'),
       required(word.reason, 'The reason'),
     ];
-    this.#append(runbook, block, 'readiness.override', word.actor, { by, reason });
+    this.#append(runbook, block, 'readiness.override', `person/${by}`, { by, reason });
     return this.#changed(runbook);
   }
 
   /** Passes an `attest` check on a person's word. EngineError `refused` when the check asks for somebody else's. */
-  attest(runbook: Runbook, check: string, word: PersonStatement & { note: string }): ReadinessReport {
+  attest(runbook: Runbook, check: string, word: { by: string; note: string }): ReadinessReport {
     const block = findCheck(runbook, check);
     if (block.kind !== 'attest')
       throw new EngineError(
@@ -201,9 +194,9 @@ export class ReadinessChecks {
         hint: 'To see who is enrolled and with which roles, run: blackstart people list',
       });
     const note = block.evidence === undefined ? word.note : required(word.note, 'The evidence');
-    this.#append(runbook, block, 'attestation', word.actor, { by, note });
+    this.#append(runbook, block, 'attestation', `person/${by}`, { by, note });
     const summary = `${by} confirms: ${block.statement}`.slice(0, SUMMARY_CHARACTERS);
-    this.#append(runbook, block, 'check.result', word.actor, {
+    this.#append(runbook, block, 'check.result', `person/${by}`, {
       outcome: 'pass',
       summary,
       evidence: { by, note, ...(block.by === undefined ? {} : { asked: block.by }) },
@@ -220,12 +213,12 @@ export class ReadinessChecks {
   }
 
   async #checkOne(runbook: Runbook, block: CheckBlock, run: CheckRun): Promise<void> {
-    this.#append(runbook, block, 'check.started', run.actor, { kind: block.kind });
+    this.#append(runbook, block, 'check.started', 'engine', { kind: block.kind });
     const start = this.#deps.clock.uptime();
     const finding = await this.#probe(runbook, block, run);
     const duration = Math.max(0, Math.round(this.#deps.clock.uptime() - start));
     const summary = finding.summary.slice(0, SUMMARY_CHARACTERS);
-    this.#append(runbook, block, 'check.result', run.actor, {
+    this.#append(runbook, block, 'check.result', 'engine', {
       outcome: finding.outcome,
       summary,
       evidence: this.#storable(finding.evidence),

@@ -3,11 +3,10 @@ import type { ProbeOf } from '../../../contract/check.ts';
 import type { Evidence } from '../../../contract/readiness.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import { parseSchedule } from '../../../contract/schedule.ts';
-import { formatDuration } from '../../../contract/wording.ts';
+import { DAY_S, formatDuration } from '../../../contract/wording.ts';
 import { formatPeriod } from './age.ts';
 
 type Keeps = NonNullable<ProbeOf<'backup'>['keeps']>;
-const DAY_S = 86_400;
 /** A copy may come late by its own run time: a quarter of the interval, at least ten minutes. */
 const lateness = (interval: number): number => Math.max(600, interval / 4);
 

@@ -71,6 +71,32 @@ export function listRunbookActionItems(recorded: ActionItemHistory, runbook: Run
     .sort(compareByDueDate);
 }
 
+/** @param wanted an id, or `RUNBOOK/ID` */
+export function findActionItem(
+  recorded: ActionItemHistory,
+  runbooks: readonly Runbook[],
+  wanted: string,
+  now: number,
+): ActionItem {
+  const all = listActionItems(recorded, wanted.includes('/') ? withParts(runbooks) : runbooks, now);
+  const found = all.filter(({ id, runbook }) => id === wanted || `${runbook}/${id}` === wanted);
+  const [only] = found;
+  if (only === undefined)
+    throw new EngineError('not-found', `There is no action item ${wanted}.`, {
+      hint: suggestion(
+        wanted,
+        all.map(({ id }) => id),
+      ),
+    });
+  if (found.length > 1)
+    throw new EngineError(
+      'usage',
+      `${wanted} is an action item of ${found.map(({ runbook }) => runbook).join(' and of ')}.`,
+      { hint: `Write it as ${only.runbook}/${only.id}.` },
+    );
+  return only;
+}
+
 export class ActionItems {
   readonly #host: ActionItemsDeps;
   #recorded: ActionItemHistory = emptyHistory();
@@ -220,24 +246,7 @@ export class ActionItems {
   }
 
   #find(wanted: string): ActionItem {
-    const runbooks = this.#host.runbooks();
-    const all = this.plan(wanted.includes('/') ? withParts(runbooks) : runbooks).findings;
-    const found = all.filter(({ id, runbook }) => id === wanted || `${runbook}/${id}` === wanted);
-    const [only] = found;
-    if (only === undefined)
-      throw new EngineError('not-found', `There is no action item ${wanted}.`, {
-        hint: suggestion(
-          wanted,
-          all.map(({ id }) => id),
-        ),
-      });
-    if (found.length > 1)
-      throw new EngineError(
-        'usage',
-        `${wanted} is an action item of ${found.map(({ runbook }) => runbook).join(' and of ')}.`,
-        { hint: `Write it as ${only.runbook}/${only.id}.` },
-      );
-    return only;
+    return findActionItem(this.#readNewEvents(), this.#host.runbooks(), wanted, this.#host.clock.now());
   }
 
   #runbook(named: string | undefined): Runbook {
@@ -300,7 +309,7 @@ export class ActionItems {
 
 function suggestion(typed: string, known: readonly string[]): string {
   const meant = closestWord(typed, known);
-  return meant === null ? 'To see all action items, run: blackstart finding list' : `Did you mean ${meant}?`;
+  return meant === null ? 'To see all action items, run: blackstart finding list --all' : `Did you mean ${meant}?`;
 }
 
 /** Closing what is severe, unproven, takes a reason of its own. */

@@ -13,6 +13,7 @@ import { ReportFacts } from '../../../contract/report-facts.ts';
 import { withParts } from '../../../contract/runbook-parts.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { JournalEvent } from '../journal/journal.ts';
+import { DAY_MS } from '../../../contract/wording.ts';
 
 export const ITEM_RAISED = 'finding.raised';
 export const ITEM_CHANGED = 'finding.changed';
@@ -131,8 +132,6 @@ function fromReport(recorded: ActionItemHistory, { data, run, wall }: JournalEve
     );
   }
 }
-
-const DAY_MS = 86_400_000;
 
 /** An action item is late from the day after its date on, in UTC. */
 function overdueDays(due: string | null, now: number): number {

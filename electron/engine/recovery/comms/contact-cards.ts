@@ -12,8 +12,7 @@ import {
   findContactProblem,
   DEFAULT_VERIFICATION_DAYS,
 } from '../../record/people/read-contacts.ts';
-
-const DAY_MS = 86_400_000;
+import { DAY_MS, DAY_S } from '../../../contract/wording.ts';
 
 /** `contacts.yaml#executives` in the folder of its runbook. */
 function placeOf(people: string, folder: string): { path: string; group: string | null } {
@@ -24,7 +23,7 @@ function placeOf(people: string, folder: string): { path: string; group: string 
 /** Days that a verification holds: what the runbook's own check of its contacts allows. */
 export function maxVerificationDays({ checks }: Pick<Runbook, 'checks'>): number {
   const ages = checks.flatMap(({ block }) =>
-    block.kind === 'contacts' && block.max_age !== undefined ? [durationSeconds(block.max_age) / 86_400] : [],
+    block.kind === 'contacts' && block.max_age !== undefined ? [durationSeconds(block.max_age) / DAY_S] : [],
   );
   return ages.length === 0 ? DEFAULT_VERIFICATION_DAYS : Math.floor(Math.min(...ages));
 }

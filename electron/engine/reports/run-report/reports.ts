@@ -172,10 +172,7 @@ function refuseSameWitness({ people = [] }: ReportFacts, { events }: ReportedRun
 function signRefusal(run: ReportedRun, person: EnrolledPerson | null, role: string): EngineError | null {
   const { view, history } = run;
   const roles = rolesOf(run);
-  if (view.finished_at === null)
-    return new EngineError('refused', `The report cannot be signed yet: run ${view.id} is ${view.state}.`, {
-      hint: 'End the run first.',
-    });
+  if (view.finished_at === null) return notEndedRefusal(view);
   if (!roles.includes(role))
     return new EngineError('refused', `The role ${role} cannot sign this report.`, {
       hint: `These roles can sign it: ${roles.join(', ')}.`,
@@ -282,4 +279,10 @@ function openFields({ history, runbook, events }: ReportedRun): string[] {
   return REPORT_FACT_NAMES.filter((name) => history.facts[name] === undefined && known[name] !== true).map(
     (name) => REPORT_FACT_FIELDS[name],
   );
+}
+
+export function notEndedRefusal({ id, state }: RunView): EngineError {
+  return new EngineError('refused', `The report cannot be signed yet: run ${id} is ${state}.`, {
+    hint: 'End the run first.',
+  });
 }

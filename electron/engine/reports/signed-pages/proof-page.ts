@@ -1,7 +1,7 @@
 /** One signed sheet about one restore: what was restored, when, what was counted, how long it took. */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
-import type { BackupProof } from '../../../contract/prove.ts';
+import { unitsOf, type BackupProof } from '../../../contract/prove.ts';
 import { BackupEvidence } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { optionalSeconds } from '../../../contract/scalars.ts';
@@ -132,12 +132,7 @@ function checksSection(proof: BackupProof): Element[] {
 
 function tablesSection({ tables, checks, backup }: BackupProof): Element[] {
   if (tables.length === 0) return [];
-  const [group, unit] =
-    backup.engine === 'tar' || backup.engine === 'restic'
-      ? ['folder', 'file']
-      : backup.engine === 'mongodump'
-        ? ['collection', 'document']
-        : ['table', 'row'];
+  const { group, item: unit } = unitsOf(backup.engine);
   const rows = tables
     .toSorted((a, b) => b.rows - a.rows)
     .slice(0, MOST_ROWS - Math.min(checks.length, MOST_CHECKS))

@@ -12,6 +12,7 @@ import { importKit, olderKitReason, freeSpaceFor, type KitImportHost, type KitIm
 import { installedKitImport, kitProblem, openInstalledKit, runbooksOfSignedKit } from './judge-kit.ts';
 import { requireFilesMatchList } from './kit-files.ts';
 import {
+  type SignedKit,
   existingKitNumber,
   openKitManifest,
   parseKitManifest,
@@ -103,6 +104,11 @@ export async function planKit(
   };
 }
 
+/** Numbers only grow: past the folder's own, and past that of the kit that is in place here. */
+export function nextKitNumber(journal: InstalledKitSources['journal'], folder: string): number {
+  return Math.max(existingKitNumber(folder) ?? 0, readKitState(journal).inPlace?.number ?? 0) + 1;
+}
+
 export interface KitManager {
   /** @param trust a verifier key that a person vouches for, besides those that are trusted here */
   plan(folder: string, trust?: readonly string[]): Promise<KitImportPlan>;
@@ -111,8 +117,7 @@ export interface KitManager {
     request: Omit<KitImportRequest, 'verifiers'> & { trust?: readonly string[] | undefined },
   ): Promise<InstalledKit>;
   /** With this laptop's key and the next number. @throws EngineError as `signKit` does, `waiting` while the key is locked */
-  sign(folder: string, by: string): Promise<void>;
-  inPlace(): InstalledKit | null;
+  sign(folder: string, by: string, options?: { number?: number | undefined; signal?: AbortSignal }): Promise<SignedKit>;
 }
 
 export interface KitsDeps extends InstalledKitSources, KitImportHost {
@@ -129,17 +134,14 @@ export function createKitManager(deps: KitsDeps): KitManager {
     ...deps.verifiers,
     ...trust.map((vkey) => parseVerifier(vkey)),
   ];
-  const inPlace = (): InstalledKit | null => viewInstalledKit(deps, deps.runbooks());
   return {
-    inPlace,
     plan: async (folder, trust) =>
       planKit({ ...deps, verifiers: withTrust(trust) }, resolve(folder), deps.runbookDirs, deps.library()),
-    sign: async (folder, by) => {
+    sign: async (folder, by, { number = nextKitNumber(deps.journal, folder), ...watch } = {}) => {
       const { journal, clock } = deps;
       const signer = journal.deviceSigner();
-      const number = Math.max(existingKitNumber(folder) ?? 0, readKitState(journal).inPlace?.number ?? 0) + 1;
       journal.append({ type: 'kit.signing', run: null, actor: 'engine', data: { folder, number, by } });
-      await signKit(folder, { signer, number, now: clock.now() });
+      return signKit(folder, { ...watch, signer, number, now: clock.now() });
     },
     import: async ({ trust, ...request }) => {
       if (busy)
@@ -152,7 +154,7 @@ export function createKitManager(deps: KitsDeps): KitManager {
       } finally {
         busy = false;
       }
-      const placed = inPlace();
+      const placed = viewInstalledKit(deps, deps.runbooks());
       if (placed === null) throw new EngineError('internal', 'The import did not finish: the kit is not available.');
       return placed;
     },

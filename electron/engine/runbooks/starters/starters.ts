@@ -90,12 +90,15 @@ const SIGNS: readonly { name: string; engines: readonly BackupEngine[]; tables: 
   { name: 'postgres', engines: ['postgres-custom', 'postgres-plain'], tables: [] },
 ];
 
-/** @param backup `tableNames` of an archive are its folders */
-export function starterFor(backup: { engine: BackupEngine | null; tableNames: readonly string[] }): Starter | null {
+/** The tables of an archive are its folders. */
+export function starterFor(proof: {
+  backup: { engine: BackupEngine | null };
+  tables: readonly { name: string }[];
+}): Starter | null {
   const found = SIGNS.find(
     ({ engines, tables }) =>
-      engines.some((engine) => engine === backup.engine) &&
-      tables.every((table) => backup.tableNames.some((name) => table.test(name))),
+      engines.some((engine) => engine === proof.backup.engine) &&
+      tables.every((table) => proof.tables.some(({ name }) => table.test(name))),
   );
   return listStarters().find(({ name }) => name === found?.name) ?? null;
 }

@@ -6,7 +6,7 @@ import {
   type TriggeredDrill,
 } from '../../../../electron/contract/drill.ts';
 import type { DrillKind, Mode } from '../../../../electron/contract/vocabulary.ts';
-import { formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
+import { DAY_MS, formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { MODE_LABELS } from '../../mode-labels.ts';
@@ -30,7 +30,6 @@ export const DRILLS = {
 };
 
 const NO_BREAK = '\u00a0';
-const DAY_MS = 86_400_000;
 export const DRILL_KINDS: Readonly<Record<DrillKind, { word: string; mode: Mode | null }>> = {
   rehearsal: { word: 'Rehearsal', mode: 'rehearsal' },
   'restore-test': { word: 'Restore test', mode: 'rehearsal' },

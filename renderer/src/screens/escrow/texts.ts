@@ -10,7 +10,7 @@ import type {
 } from '../../../../electron/contract/escrow-register.ts';
 import type { EscrowLevel } from '../../../../electron/contract/escrow.ts';
 import type { ProofStrength } from '../../../../electron/contract/known-answer.ts';
-import { pluralize, toSentence } from '../../../../electron/contract/wording.ts';
+import { DAY_MS, pluralize, toSentence } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatShortDay } from '../../wording.ts';
@@ -175,8 +175,6 @@ export const REFUSED_SHARE = {
   shareInWords: 'a share in words',
   shareInGroups: 'a share in groups',
 };
-
-const DAY_MS = 86_400_000;
 
 export const PURPOSE_LABELS: Readonly<Record<VerificationPurpose, string>> = {
   routine: 'Routine verification',

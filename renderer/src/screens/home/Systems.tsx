@@ -1,5 +1,5 @@
 import type { SystemRow } from '../../../../electron/contract/home.ts';
-import { PROOF_LEVEL_NAMES } from '../../../../electron/contract/wording.ts';
+import { DAY_MS, PROOF_LEVEL_NAMES } from '../../../../electron/contract/wording.ts';
 import { ScreenLink } from '../../components/Buttons.tsx';
 import { ProofLevelMeter, Meter } from '../../components/Measures.tsx';
 import { StatusWord, Flag } from '../../components/StatusLabels.tsx';
@@ -56,7 +56,7 @@ function Drill({ drill, now }: { drill: SystemRow['last_drill']; now: number }) 
 
 function Due({ due, now }: { due: SystemRow['next_due']; now: number }) {
   if (due === null) return <span className="t3">{SYSTEMS.nothingDue}</span>;
-  const days = Math.max(0, Math.round((Date.parse(due.at) - now) / 86_400_000));
+  const days = Math.max(0, Math.round((Date.parse(due.at) - now) / DAY_MS));
   return due.overdue_days > 0 ? (
     <>
       <Flag tone="amber">{SYSTEMS.late(due.overdue_days)}</Flag>

@@ -1,9 +1,9 @@
 /** The texts of Home. Its headline comes from the engine. */
 import type { HomeView, SystemRow } from '../../../../electron/contract/home.ts';
-import { formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
+import { formatAgo, formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
-import { formatAgainstTarget, formatAgo, formatMinutes, formatShortDay, systemName } from '../../wording.ts';
+import { formatAgainstTarget, formatMinutes, formatShortDay, systemName } from '../../wording.ts';
 
 export const HOME = {
   loading: { title: 'Home', detail: 'Loading your systems.' },

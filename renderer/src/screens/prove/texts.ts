@@ -1,11 +1,16 @@
 /** The texts of "Prove a backup". What a backup is, and how its restore ended, comes from the engine. */
 import type { KeptStep, ProposedCheck } from '../../../../electron/contract/proposed-check.ts';
 import type { ProveActivity, TimerView } from '../../../../electron/contract/prove-methods.ts';
-import type { BackupProof, DatedCopy, RecognisedBackup } from '../../../../electron/contract/prove.ts';
 import {
+  unitsOf,
+  type BackupProof,
+  type DatedCopy,
+  type RecognisedBackup,
+} from '../../../../electron/contract/prove.ts';
+import {
+  formatElapsed,
   capitalize,
   formatBytes,
-  formatDuration,
   pluralize,
   toSentence,
 } from '../../../../electron/contract/wording.ts';
@@ -18,10 +23,9 @@ type Engine = RecognisedBackup['engine'];
 
 export const formatCount = (count: number): string => count.toLocaleString('en-US');
 export const formatMoment = (at: string): string => `${formatShortDay(at, Date.now())} ${formatHourMinute(at)}`;
-const formatTook = (ms: number): string => (ms < 1000 ? 'less than 1 s' : formatDuration(ms / 1000));
 const named = (name: string): string => escapeInvisible(capitalize(name));
 const sentence = (text: string): string => escapeInvisible(toSentence(text));
-const holdsFiles = (engine: Engine): boolean => engine === 'tar' || engine === 'restic' || engine === 'velero';
+const holdsFiles = (engine: Engine): boolean => unitsOf(engine).item === 'file';
 
 export function proofStatus({ outcome, level }: Pick<BackupProof, 'outcome' | 'level'>): StatusLabel {
   if (outcome === 'fail') return { shape: 'failed', tone: 'red', word: 'Failed' };
@@ -167,12 +171,8 @@ export const STOP = {
 export const TABLES = {
   label: 'What came back',
   columns: (engine: Engine) => {
-    const [group, item] = holdsFiles(engine)
-      ? ['Folder', 'Files']
-      : engine === 'mongodump'
-        ? ['Collection', 'Documents']
-        : ['Table', 'Rows'];
-    return [group, { numeric: item }, { numeric: 'Newest entry, UTC' }];
+    const { group, item } = unitsOf(engine);
+    return [capitalize(group), { numeric: capitalize(`${item}s`) }, { numeric: 'Newest entry, UTC' }];
   },
   empty: 'empty',
   noDate: 'no date',
@@ -185,7 +185,7 @@ export const RESULT = {
     const took = evidence['restore_ms'];
     const good =
       until === null
-        ? `was restored${typeof took === 'number' ? ` in ${formatTook(took)}` : ''}`
+        ? `was restored${typeof took === 'number' ? ` in ${formatElapsed(took)}` : ''}`
         : `is proven until ${formatMoment(until)} UTC`;
     const verdict = outcome === 'fail' ? 'failed the test' : isRestored ? good : 'could not be proven on this laptop';
     return { title: `${named(backup.name)} ${verdict}`, detail: sentence(summary) };
@@ -246,7 +246,7 @@ export const KEPT = {
   title: (title: string) => `Runbook: ${escapeInvisible(title)}`,
   draft: { shape: 'needs', tone: 'amber', word: 'Draft: add RTO, RPO and approvers' } as const,
   open: 'Open runbook',
-  took: ({ tried, took_ms }: KeptStep) => (!tried ? 'not tried' : took_ms === null ? 'worked' : formatTook(took_ms)),
+  took: ({ tried, took_ms }: KeptStep) => (!tried ? 'not tried' : took_ms === null ? 'worked' : formatElapsed(took_ms)),
   worked: 'These commands have just worked on this laptop.',
   saved: 'Saved as',
   rehearse: 'Rehearse it…',

@@ -3,6 +3,8 @@ import type { ReactNode } from 'react';
 import type { CheckProgress, CheckResult, Evidence, ReadinessReport } from '../../../../electron/contract/readiness.ts';
 import type { ProofLevel } from '../../../../electron/contract/vocabulary.ts';
 import {
+  formatAgo,
+  formatRoughDuration,
   capitalize,
   formatBytes,
   formatDuration,
@@ -11,7 +13,7 @@ import {
 } from '../../../../electron/contract/wording.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { rich } from '../../rich.ts';
-import { formatAgo, formatDayTime, formatRoughDuration } from '../../wording.ts';
+import { formatDayTime } from '../../wording.ts';
 import { FORM } from '../../components/texts.ts';
 
 /** The head of the screen, and the notices under it. */
@@ -87,7 +89,8 @@ export function validFor(check: CheckResult, now: number): string {
   if (check.outcome === 'overridden') return 'overridden';
   if (check.expires_at === null) return '–';
   const left = Date.parse(check.expires_at) - now;
-  return left > 0 && !check.expired ? formatRoughDuration(left / 1000) : `expired ${formatAgo(check.expires_at, now)}`;
+  if (left <= 0) return `expired ${formatAgo(check.expires_at, now)}`;
+  return check.expired ? 'expired' : formatRoughDuration(left / 1000);
 }
 
 /** How far a backup is proven, and how fast it is restored. */

@@ -1,10 +1,9 @@
 import { useRef } from 'react';
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
-import { formatBytes } from '../../../../electron/contract/wording.ts';
+import { formatAgo, formatBytes } from '../../../../electron/contract/wording.ts';
 import { TerminalOutput } from '../../components/TerminalOutput.tsx';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { useNow } from '../../use-now.ts';
-import { formatAgo } from '../../wording.ts';
 import type { RunDialog } from './dialogs/RunDialogs.tsx';
 import { OUTPUT } from './texts.ts';
 import { useKeystrokes, useOutput } from './use-run.ts';

@@ -1,12 +1,12 @@
 /** The clocks: time left first, since it is what decides. */
 import type { CSSProperties } from 'react';
 import type { RunView } from '../../../../electron/contract/run.ts';
-import { formatClock, formatDuration } from '../../../../electron/contract/wording.ts';
+import { formatRoughDuration, formatClock, formatDuration } from '../../../../electron/contract/wording.ts';
 import { Clock } from '../../components/Clock.tsx';
 import { LegendKey } from '../../components/Measures.tsx';
 import { useNow } from '../../use-now.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
-import { formatHourMinute, parseMillis, formatRoughDuration } from '../../wording.ts';
+import { formatHourMinute, parseMillis } from '../../wording.ts';
 import { dueNotifications, DUE_SOON_S } from './comms/due-notifications.ts';
 import { formatDueTime } from './comms/texts.ts';
 import { type RunClocks, runClocks } from './run-clocks.ts';

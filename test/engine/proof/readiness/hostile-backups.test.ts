@@ -113,7 +113,6 @@ async function judge(
     fill: (block) => block,
     secrets: store,
     redactor: createRedactor(store.all()),
-    actor: 'engine',
   });
 }
 

@@ -58,7 +58,6 @@ const run = (more: Partial<CheckOptions> = {}): CheckOptions => ({
   fill: (block) => block,
   secrets: createSecretStore(),
   redactor: createRedactor([]),
-  actor: 'engine',
   ...more,
 });
 const outcomes = (report: ReadinessReport): Record<string, CheckOutcome> =>
@@ -100,7 +99,7 @@ describe('the state of a runbook', () => {
 
   it('is ready once every blocker holds, the attested one included', async () => {
     expect((await readiness.check(runbook, run())).state).toBe('NEEDS_VERIFICATION');
-    const report = readiness.attest(runbook, 'sealed', { by: 'Ada', actor: 'person/ada', note: 'seal 4711' });
+    const report = readiness.attest(runbook, 'sealed', { by: 'Ada', note: 'seal 4711' });
     expect(report.state).toBe('READY');
     expect(report.checks[0]).toMatchObject({
       outcome: 'pass',
@@ -121,12 +120,12 @@ describe('the state of a runbook', () => {
 
   it('does not depend on warnings that fail', async () => {
     rmSync(join(folder, 'notes.txt'));
-    readiness.attest(runbook, 'sealed', { by: 'Ada', actor: 'person/ada', note: 'seal 4711' });
+    readiness.attest(runbook, 'sealed', { by: 'Ada', note: 'seal 4711' });
     expect((await readiness.check(runbook, run())).state).toBe('READY');
   });
 
   it('goes back to needing verification when a result expires', async () => {
-    readiness.attest(runbook, 'sealed', { by: 'Ada', actor: 'person/ada', note: 'seal 4711' });
+    readiness.attest(runbook, 'sealed', { by: 'Ada', note: 'seal 4711' });
     await readiness.check(runbook, run());
     clock.pass(86_400_000 - 1);
     expect(readiness.view(runbook).state).toBe('READY');
@@ -138,7 +137,7 @@ describe('the state of a runbook', () => {
   });
 
   it('goes back to needing verification when the runbook is edited, and returns with the old bytes', async () => {
-    readiness.attest(runbook, 'sealed', { by: 'Ada', actor: 'person/ada', note: 'seal 4711' });
+    readiness.attest(runbook, 'sealed', { by: 'Ada', note: 'seal 4711' });
     await readiness.check(runbook, run());
     const edited = write(`${CHECKS}\nOne more word.\n`);
     expect(readiness.view(edited).state).toBe('NEEDS_VERIFICATION');
@@ -146,7 +145,7 @@ describe('the state of a runbook', () => {
   });
 
   it('does not trust results from a clock that was ahead', async () => {
-    readiness.attest(runbook, 'sealed', { by: 'Ada', actor: 'person/ada', note: 'seal 4711' });
+    readiness.attest(runbook, 'sealed', { by: 'Ada', note: 'seal 4711' });
     await readiness.check(runbook, run());
     clock.setWall(clock.now() - 3_600_000);
     expect(readiness.view(runbook).state).toBe('NEEDS_VERIFICATION');
@@ -193,14 +192,13 @@ describe('the state of a runbook', () => {
 describe('an override', () => {
   beforeEach(async () => {
     rmSync(join(folder, 'kit.txt'));
-    readiness.attest(runbook, 'sealed', { by: 'Ada', actor: 'person/ada', note: 'seal 4711' });
+    readiness.attest(runbook, 'sealed', { by: 'Ada', note: 'seal 4711' });
     await readiness.check(runbook, run());
   });
 
   it('lets a failed blocker pass, with who and why, until the next result', async () => {
     const report = readiness.override(runbook, 'kit', {
       by: 'Ada',
-      actor: 'person/ada',
       reason: 'The rope is in the other bag.',
     });
     expect(report.state).toBe('READY_WITH_OVERRIDES');
@@ -213,7 +211,7 @@ describe('an override', () => {
   });
 
   it('expires with the check', () => {
-    readiness.override(runbook, 'kit', { by: 'Ada', actor: 'person/ada', reason: 'The rope is in the other bag.' });
+    readiness.override(runbook, 'kit', { by: 'Ada', reason: 'The rope is in the other bag.' });
     clock.pass(86_400_000);
     expect(readiness.view(runbook).state).toBe('NEEDS_VERIFICATION');
   });
@@ -223,20 +221,18 @@ describe('an override', () => {
     ['  ', 'a reason'],
     ['Ada', ' '],
   ])('needs a name and a reason', (by, reason) => {
-    expect(() => readiness.override(runbook, 'kit', { by, actor: 'person/ada', reason })).toThrow('missing');
+    expect(() => readiness.override(runbook, 'kit', { by, reason })).toThrow('missing');
     expect(readiness.view(runbook).state).toBe('NOT_READY');
   });
 
   it('of a check that does not exist is refused with the ones that do', () => {
-    expect(() => readiness.override(runbook, 'rope', { by: 'Ada', actor: 'person/ada', reason: 'x' })).toThrow(
-      'has no check "rope"',
-    );
+    expect(() => readiness.override(runbook, 'rope', { by: 'Ada', reason: 'x' })).toThrow('has no check "rope"');
   });
 });
 
 describe('an attestation', () => {
   it('is not wiped by running the checks, until it expires', async () => {
-    readiness.attest(runbook, 'sealed', { by: 'Ada', actor: 'person/ada', note: 'seal 4711' });
+    readiness.attest(runbook, 'sealed', { by: 'Ada', note: 'seal 4711' });
     await readiness.check(runbook, run());
     expect(outcomes(readiness.view(runbook))['sealed']).toBe('pass');
     clock.pass(30 * 86_400_000);
@@ -251,7 +247,7 @@ describe('an attestation', () => {
     const asking = write(
       '```yaml check\n{ id: sealed, title: Sealed, kind: attest, statement: It is sealed., by: [custodian], severity: blocker, expires: 30d }\n```\n',
     );
-    const word = { by: 'Ada', actor: 'person/ada', note: '' };
+    const word = { by: 'Ada', note: '' };
     expect(() => readiness.attest(asking, 'sealed', word)).toThrow('may be attested by custodian; Ada is operator');
     expect(() => readiness.attest(asking, 'sealed', { ...word, by: 'Kim' })).toThrow('Kim is not enrolled');
     expect(readiness.view(asking).checks[0]?.outcome).toBe('unknown');
@@ -265,11 +261,9 @@ describe('an attestation', () => {
   });
 
   it('needs a person, its evidence, and a check of its kind', () => {
-    expect(() => readiness.attest(runbook, 'sealed', { by: '', actor: 'person/ada', note: 'x' })).toThrow('missing');
-    expect(() => readiness.attest(runbook, 'sealed', { by: 'Ada', actor: 'person/ada', note: ' ' })).toThrow('missing');
-    expect(() => readiness.attest(runbook, 'kit', { by: 'Ada', actor: 'person/ada', note: 'x' })).toThrow(
-      'cannot be confirmed by a person',
-    );
+    expect(() => readiness.attest(runbook, 'sealed', { by: '', note: 'x' })).toThrow('missing');
+    expect(() => readiness.attest(runbook, 'sealed', { by: 'Ada', note: ' ' })).toThrow('missing');
+    expect(() => readiness.attest(runbook, 'kit', { by: 'Ada', note: 'x' })).toThrow('cannot be confirmed by a person');
   });
 });
 

@@ -59,7 +59,6 @@ async function checkKit(): Promise<void> {
     fill: (block) => block,
     secrets: createSecretStore(),
     redactor: createRedactor([]),
-    actor: 'engine',
   });
 }
 
@@ -96,7 +95,6 @@ describe('the outage switchboard', () => {
   it('lets an override stand: somebody answers for it', () => {
     data.readiness.override(book(), 'kit', {
       by: 'Priya Raman',
-      actor: 'person/priya-raman',
       reason: 'It lies on the table.',
     });
     saveOutageStatus(data.journal, [book()], ['store'], 'Priya Raman');

@@ -57,7 +57,6 @@ async function check(tool: string): Promise<{ outcome: string; summary: string }
     fill: (block) => block,
     secrets: createSecretStore(),
     redactor: createRedactor([]),
-    actor: 'engine',
   });
   return report.checks[0];
 }

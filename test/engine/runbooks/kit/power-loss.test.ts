@@ -15,6 +15,7 @@ import {
   type PowerCuts,
 } from '../../../support/record/power-cuts.ts';
 import { hasStrace } from '../../../support/record/syscall-trace.ts';
+import { viewKit } from '../../../../electron/engine/console/data-folder/kit-facts.ts';
 
 describe.skipIf(!hasStrace)('a kit import after a power cut at any instant', { timeout: 1_200_000 }, () => {
   const signer = generateSigner('kit-maker');
@@ -35,13 +36,17 @@ describe.skipIf(!hasStrace)('a kit import after a power cut at any instant', { t
   afterAll(() => rmSync(root, { recursive: true }));
 
   const holdsKit = (image: Image): Promise<void> =>
-    afterRestart(image, ({ dataDir, journal, kits }) => {
+    afterRestart(image, (folder) => {
+      const { dataDir, journal, options, readiness } = folder;
       const { inPlace, open } = readKitState(journal);
       const number = inPlace?.number ?? 0;
       expect([image.acknowledged, image.acknowledged + 1], 'an acknowledged import is lost').toContain(number);
       expect({ open, leftovers: leftoverKits(dataDir) }).toEqual({ open: null, leftovers: [] });
       if (number === 0) return;
-      expect(kits.inPlace()?.problem, 'the kit is damaged').toBeNull();
+      expect(
+        viewKit(options, folder, (runbook) => readiness.view(runbook)).imported?.problem,
+        'the kit is damaged',
+      ).toBeNull();
       expect(readFiles(kitRoot(dataDir)), 'the kit is damaged').toEqual(readFiles(stickOf(number)));
       expect(readTrustedKeys(dataDir, null).map(({ vkey }) => vkey)).toContain(signer.vkey);
     });

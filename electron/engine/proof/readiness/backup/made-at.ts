@@ -1,5 +1,6 @@
 /** When a backup was made: as it says itself, else as its name says, else by its file's time, which a copy may have changed. */
 import { parseTimeInName } from '../../../base/files/date-in-name.ts';
+import { HOUR_MS } from '../../../../contract/wording.ts';
 
 /** What a backup states of its own time. */
 export interface StatedBackupTime {
@@ -20,7 +21,6 @@ export interface BackupTime {
   isOtherThanFile: boolean;
 }
 
-const HOUR_MS = 3_600_000;
 /** From the end of a dump to the last write of its file, and back for coarse times. */
 const SLACK_MS = 120_000;
 /** Clocks on Earth are at most so far behind UTC, and so far ahead of it. */

@@ -12,9 +12,10 @@ import { type ProbeContext, InconclusiveError } from '../probe.ts';
 import { toS3Fault, isBrokenConnection, throwS3Fault } from './s3-faults.ts';
 import type { ObjectHead, S3Store } from './s3-store.ts';
 import { renamePatiently } from '../../../base/files/durable-file.ts';
+import { DAY_MS } from '../../../../contract/wording.ts';
 
 const PARKED = 'fetched-in-part';
-const KEEP_MS = 86_400_000;
+const KEEP_MS = DAY_MS;
 /** Below this, fetching again is quicker than keeping. */
 const WORTH_KEEPING = 1024 * 1024;
 /** Tries in a row without a single byte. */

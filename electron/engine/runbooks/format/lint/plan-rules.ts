@@ -11,6 +11,7 @@ import { backTooEarly } from './message-rules.ts';
 import { sequenceRules } from './sequence-rules.ts';
 import { waysThrough } from './ways.ts';
 import { findPlaceholder } from './shell-rules.ts';
+import { DAY_S } from '../../../../contract/wording.ts';
 
 /** Seconds from the start until service is back, when every step takes its budget. */
 function recoverySeconds(steps: readonly Step[], executed: ReadonlySet<Step>): number {
@@ -94,7 +95,7 @@ function withSameIds(steps: readonly Step[], executed: ReadonlySet<Step>): Set<S
 
 export function formatRunbookDuration(seconds: number): string {
   const parts = [
-    [86_400, 'd'],
+    [DAY_S, 'd'],
     [3_600, 'h'],
     [60, 'm'],
     [1, 's'],

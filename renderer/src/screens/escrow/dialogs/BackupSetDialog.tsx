@@ -164,15 +164,7 @@ export function BackupSetDialog({ keyId, set, ...dialog }: SetDialogProps) {
         newest: emptyToNull(samples.form.newest),
         by: form.by.trim(),
       }}
-      missing={firstMissing(
-        [id, BACKUP_SET.needId],
-        [answer.text, BACKUP_SET.needAnswer],
-        [
-          samples.form.samples.trim() !== '' || (samples.form.oldest !== '' && samples.form.newest !== ''),
-          BACKUP_SET.needSamples,
-        ],
-        [form.by, FORM.needName],
-      )}
+      missing={firstMissing([id, BACKUP_SET.needId], [answer.text, BACKUP_SET.needAnswer], [form.by, FORM.needName])}
       {...dialog}
     >
       <div className="two-fields">

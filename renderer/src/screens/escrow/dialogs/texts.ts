@@ -105,7 +105,6 @@ export const BACKUP_SET = {
   },
   set: 'the set',
   needId: 'Enter the ID of the set.',
-  needSamples: 'Enter a file pattern, or choose the oldest and the newest backup.',
   needAnswer: 'Describe how the backups are encrypted.',
   saveBackupSet: 'Save backup set',
 };

@@ -1,8 +1,8 @@
 /** The texts of a run with `pace: lines`. People read "stage": a line is also a line of a file or of an output. */
 import { LINE_STATUS_LABELS, type LineStatus } from '../../../../../electron/contract/run/lines.ts';
-import { pluralize } from '../../../../../electron/contract/wording.ts';
+import { formatRoughDuration, pluralize } from '../../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../../components/texts.ts';
-import { formatRoughDuration, formatStepClock } from '../../../wording.ts';
+import { formatStepClock } from '../../../wording.ts';
 
 const LOOKS: Readonly<Record<LineStatus, Omit<StatusLabel, 'word'>>> = {
   pending: { shape: 'pending', tone: 'grey' },

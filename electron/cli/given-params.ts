@@ -1,0 +1,32 @@
+import { EngineError } from '../contract/errors.ts';
+import type { Runbook } from '../contract/runbook.ts';
+import type { Mode } from '../contract/vocabulary.ts';
+import { builtInsOf } from '../engine/console/data-folder/run-readiness-checks.ts';
+import { resolveParams } from '../engine/runbooks/format/params.ts';
+import type { Session } from './session.ts';
+import type { ParamQuestion } from '../contract/run-methods.ts';
+
+/**
+ * The values of `--param`, with paths made absolute. Only these start at the caller's folder: a default or a pattern starts at the
+ * runbook's, as in the window.
+ */
+export function readGivenParams(
+  { writer, io }: Session,
+  runbook: Runbook,
+  mode: Mode,
+  given: Readonly<Record<string, string>> = {},
+): Record<string, string> {
+  const { questions } = resolveParams(runbook, given, mode, { builtIns: builtInsOf(writer(), runbook), base: io.cwd });
+  const named = questions.filter(({ name }) => name in given);
+  requireValidParams(named);
+  const paths = named.filter(({ type }) => type === 'file' || type === 'directory');
+  return { ...given, ...Object.fromEntries(paths.map(({ name, value }) => [name, value ?? ''])) };
+}
+
+export function requireValidParams(questions: readonly ParamQuestion[]): void {
+  const wrong = questions.find(({ problem }) => problem !== null);
+  if (wrong !== undefined)
+    throw new EngineError('usage', `The value of the parameter ${wrong.name} is invalid: ${wrong.problem ?? ''}.`, {
+      hint: `Add --param ${wrong.name}=VALUE (${wrong.prompt}).`,
+    });
+}

@@ -1,0 +1,65 @@
+/** Proving a backup, and searching its older copies. Every restore is recorded as a proof. */
+import { EngineError } from '../../../contract/errors.ts';
+import type { CopySearch } from '../../../contract/nightly.ts';
+import type { BackupProof, CountedTable } from '../../../contract/prove.ts';
+import { judgeAge } from '../../proof/readiness/age.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';
+import { proveAuditorPick, type AuditorPick, type PickRequest } from '../nightly/auditor-pick.ts';
+import { findOwnBackup } from '../nightly/own-backups.ts';
+import { proveCopy, proveWithKeptChecks, type CopiesRequest } from '../nightly/prove-copy.ts';
+import { searchCopies, type SearchRequest } from '../nightly/search-copies.ts';
+
+export interface ProveRequest extends Omit<PickRequest, 'words'> {
+  /** An auditor's words choose the copy; else `copy` names it; else it is the newest. */
+  words?: string | undefined;
+  copy?: string | undefined;
+}
+
+export async function proveBackup(folder: DataFolder, { words, copy, ...request }: ProveRequest): Promise<AuditorPick> {
+  if (words !== undefined) return proveAuditorPick(folder, { ...request, words });
+  return { proof: await proveWithKeptChecks(folder, request, copy), rows: [], earlier: [] };
+}
+
+export function requireTable({ tables }: BackupProof, name: string): CountedTable {
+  const table = tables.find((one) => one.name === name);
+  if (table !== undefined) return table;
+  throw new EngineError('usage', `The backup has no table ${name}.`, { hint: 'Write its name as the proof lists it.' });
+}
+
+/** @param table asks only whether this one has rows, and not the checks of the backup's runbook */
+export async function findSinceWhen(
+  folder: DataFolder,
+  request: CopiesRequest & Pick<SearchRequest, 'crossChecks' | 'onChecked'>,
+  table?: CountedTable,
+): Promise<CopySearch & { runbook: string | null }> {
+  const { copies, source, engine } = request.backup;
+  const [newest] = copies;
+  if (newest === undefined || copies.length === 1)
+    throw new EngineError('usage', `There are no older copies at ${source.at}.`, {
+      hint: 'Name the folder that holds the copies.',
+    });
+  const own = table === undefined ? findOwnBackup(folder, request.backup, request.runbook) : null;
+  const assert = table && [{ title: `${table.name} is not empty`, query: table.query, number: { min: 1 } }];
+  const choice = { by: 'search' as const, among: copies.length };
+  const search = await withRunbookSecrets(folder, own?.runbook, (secrets) =>
+    searchCopies({
+      ...request,
+      copies,
+      engine,
+      prove: (copy) => proveCopy(folder, own, { ...request, copy, choice, secrets, assert }, 'same'),
+    }),
+  );
+  const found = { ...search, runbook: own?.runbook.front.id ?? null };
+  // A job that has stopped leaves only good copies.
+  for (const limit of [own?.check.max_age, own?.check.rpo]) {
+    const age = judgeAge(newest.name, Date.parse(newest.made_at), folder.options.clock.now(), limit);
+    if (found.answer === 'not-broken' && !age.ok && age.reason === 'too-old')
+      return {
+        ...found,
+        answer: 'broken',
+        summary: `The newest copy is good, but no copy came after it. ${age.summary}`,
+      };
+  }
+  return found;
+}

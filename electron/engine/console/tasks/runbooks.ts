@@ -1,0 +1,40 @@
+/** Drafts of runbooks, and the list of those that are here. */
+import type { NewRunbookAnswers } from '../../../contract/new-runbook.ts';
+import { accountName } from '../../base/platform/account-name.ts';
+import { findKnownBackup } from '../../runbooks/authoring/known-backup.ts';
+import { writeNewRunbook } from '../../runbooks/authoring/new-runbook.ts';
+import type { Author } from '../../runbooks/authoring/runbook-text.ts';
+import { entryError, type LibraryEntry } from '../../runbooks/format/library.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+
+export const currentAuthor = (): Author => ({ owner: accountName(), now: new Date() });
+
+/** @param open is called only if something lies at `backupPath` */
+export async function composeRunbook(open: () => DataFolder, answers: NewRunbookAnswers, backupPath: string) {
+  const known = await findKnownBackup(backupPath, (at) => open().proofs.recognise({ at }));
+  return { ...writeNewRunbook(answers, currentAuthor(), known), known };
+}
+
+export async function importDraft(path: string) {
+  // Its parsers would slow down every start.
+  const { importRunbook } = await import('../../runbooks/authoring/import-runbook.ts');
+  return importRunbook(path, currentAuthor());
+}
+
+/** What cannot be read of a broken runbook is null. */
+export function summariseRunbook(entry: LibraryEntry) {
+  const { id, runbook, path, sha256, signature } = entry;
+  return {
+    id,
+    title: runbook?.front.title ?? null,
+    system: runbook?.front.system ?? null,
+    severity: runbook?.front.severity ?? null,
+    ...(runbook?.front.draft === true ? { draft: true } : {}),
+    path,
+    sha256,
+    steps: runbook?.steps.length ?? 0,
+    parts: (runbook?.parts ?? []).map((part) => ({ id: part.id, title: part.title })),
+    signature,
+    error: entryError(entry),
+  };
+}
