@@ -39,6 +39,13 @@ const Text = z.string().nullable();
 /** Of a person's knowledge; null when nobody said it. */
 const Said = z.array(z.string()).nullable();
 
+/** `simulated`: in a tabletop exercise. `other-laptop`: given before a takeover, and its key is in that laptop's bundle. */
+export const ApprovalSignature = z.discriminatedUnion('state', [
+  z.object({ state: z.literal('valid'), note: z.string(), vkey: z.string() }),
+  z.object({ state: z.enum(['invalid', 'simulated', 'other-laptop']) }),
+]);
+export type ApprovalSignature = z.infer<typeof ApprovalSignature>;
+
 export const ReportStep = z.object({
   number: z.int(),
   id: StepPath,
@@ -57,7 +64,8 @@ export const ReportStep = z.object({
   tool_s: z.number(),
   human_s: z.number(), // waited for people
   executor: Text,
-  approvers: z.array(ApprovalView),
+  /** A refusal has no signature, and neither have the reports of the releases f91b718 and 85f2703. */
+  approvers: z.array(ApprovalView.extend({ signature: ApprovalSignature.optional() })),
   commands: z.array(z.array(z.string())), // resolved and masked
   /** Of a step with a table: what stands for each `‹COLUMN›` of its commands. */
   rows: z.array(z.object({ values: z.record(z.string(), z.string()), done: z.boolean() })).optional(),

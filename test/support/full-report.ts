@@ -5,6 +5,7 @@ import type { EscrowedKey, Report } from '../../electron/contract/report.ts';
 import type { ReportFacts } from '../../electron/contract/report-facts.ts';
 import type { JournalEvent } from '../../electron/engine/record/journal/journal.ts';
 import { generateSigner } from '../../electron/engine/base/signed-note/note.ts';
+import { signApproval } from '../../electron/engine/record/people/people.ts';
 import { withSignatures } from '../../electron/engine/reports/run-report/read-report.ts';
 import { runView, smallRunbook, stepView } from './run-view.ts';
 import { buildReport, type ReportSources } from '../../electron/engine/reports/run-report/build-report.ts';
@@ -133,7 +134,11 @@ export const ESCROW: EscrowedKey = {
   result: 'opened 3 of 3 samples',
 };
 
+const HELENA = generateSigner('person/helena-brandt');
+const APPROVAL = { step: 'restore', person: 'helena-brandt', role: 'vp-engineering', shown: SHA('5'), at: AT(0, 6) };
+
 const blobs = new Map<string, string>([
+  [SHA('6'), signApproval({ ...APPROVAL, run: runView({}).id }, HELENA)],
   [SHA('1'), 'The lights are out.'],
   [SHA('2'), JSON.stringify(FACTS)],
   [SHA('3'), JSON.stringify({ retention: '7 years' })],
@@ -211,8 +216,8 @@ const EVENTS: JournalEvent[] = [
       name: 'Helena Brandt',
       role: 'vp-engineering',
       unattended: false,
-      statement: null,
-      signature: null,
+      statement: { sha256: SHA('5'), size: 1 },
+      signature: { sha256: SHA('6'), size: 1 },
     },
     'person/helena-brandt',
   ),
@@ -266,7 +271,7 @@ export function sourcesOf(more: Partial<ReportSources> = {}): ReportSources {
               by: 'helena-brandt',
               name: 'Helena Brandt',
               role: 'vp-engineering',
-              at: AT(1),
+              at: AT(0, 6),
               verdict: 'approved',
               unattended: false,
             },
@@ -326,6 +331,14 @@ export function sourcesOf(more: Partial<ReportSources> = {}): ReportSources {
     readiness: READINESS,
     events: EVENTS,
     people: [],
+    enrolments: [
+      event(0, 'person.enrolled', {
+        id: 'helena-brandt',
+        name: 'Helena Brandt',
+        roles: ['vp-engineering'],
+        vkey: HELENA.vkey,
+      }),
+    ],
     readText: (sha256) => blobs.get(sha256) ?? null,
     record: {
       entries: 42,

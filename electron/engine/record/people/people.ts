@@ -267,17 +267,9 @@ export interface ApprovalStatement {
 }
 
 /** A signed note: `blackstart/approval/v1`, then one `name value` line a field. */
-export function signApproval(statement: ApprovalStatement, signer: Signer): string {
-  return signNote(approvalText(statement), [signer]);
-}
-
-function approvalText({ run, step, person, role, shown, at }: ApprovalStatement): string {
-  return `blackstart/approval/v1\nrun ${run}\nstep ${step}\nperson ${person}\nrole ${role}\nshown ${shown}\nat ${at}\n`;
-}
-
-/** True when the note says exactly this and carries the person's signature. */
-export function verifyApproval(note: string, statement: ApprovalStatement, vkey: string): boolean {
-  return noteSays(note, approvalText(statement), vkey);
+export function signApproval({ run, step, person, role, shown, at }: ApprovalStatement, signer: Signer): string {
+  const text = `blackstart/approval/v1\nrun ${run}\nstep ${step}\nperson ${person}\nrole ${role}\nshown ${shown}\nat ${at}\n`;
+  return signNote(text, [signer]);
 }
 
 /** What both operators of a handover sign: who hands which run to whom, with which words. */

@@ -1,4 +1,5 @@
 /** Walks the entries of a record one by one and holds each against the one before it. */
+import { ApprovalReader } from './approvals.ts';
 import type { Problems } from './problems.ts';
 import { checkSignature, readPublicKey, readSignedText, type PublicKey } from './signed-text.ts';
 import { isRecord, readStrictJson } from './strict-json.ts';
@@ -40,6 +41,7 @@ export interface NamedBlob {
 export class EntryReader {
   readonly tree = new MerkleTree();
   readonly runKeys: RunKeySpan[] = [];
+  readonly approvals = new ApprovalReader();
   readonly blobs = new Map<string, NamedBlob>();
   /** Sequence numbers of `record.checkpoint` entries. */
   readonly journaledCheckpoints: number[] = [];
@@ -113,6 +115,7 @@ export class EntryReader {
       );
     if (this.#before !== null) this.#judgeClocks(this.#before, event);
     this.#collect(seq, event);
+    this.approvals.take(event);
   }
 
   #judgeClocks(before: ReadEvent, event: ReadEvent): void {

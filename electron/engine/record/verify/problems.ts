@@ -35,6 +35,7 @@ export type ProblemKind =
   | 'key.uncertified'
   | 'key.before-start'
   | 'key.after-end'
+  | 'approval.signature'
   | 'blob.missing'
   | 'blob.size'
   | 'blob.digest'

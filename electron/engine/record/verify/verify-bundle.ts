@@ -3,6 +3,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import type { BundleVerification } from '../../../contract/record.ts';
+import { APPROVAL_NOTE_BYTES } from './approvals.ts';
 import { BundleFiles, DEFAULT_LIMITS, type BundleLimits } from './bundle-files.ts';
 import { checkStatement, readCheckpoint, type CheckpointStatement } from './checkpoint-files.ts';
 import { EntryReader } from './entry-reader.ts';
@@ -70,6 +71,7 @@ async function judgeBundle(
   const shown = await readFiles(files, manifest, reader, problems);
   if (checkpoint !== null) judgeCheckpoint(checkpoint, device, reader, problems);
   judgeReferences(manifest, reader, problems);
+  await reader.approvals.check(async (sha256) => files.read(`outputs/${sha256}`, APPROVAL_NOTE_BYTES), problems);
   return {
     ok: problems.list.length === 0,
     entries: reader.tree.size,

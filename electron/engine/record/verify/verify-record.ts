@@ -5,8 +5,10 @@
 import { EngineError } from '../../../contract/errors.ts';
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { RecordVerification } from '../../../contract/record.ts';
+import { APPROVAL_NOTE_BYTES } from './approvals.ts';
 import { checkStatement, readAnchors, readCheckpoints } from './checkpoint-files.ts';
 import { copyDatabase, readRows } from './database-copy.ts';
 import { EntryReader, type NamedBlob } from './entry-reader.ts';
@@ -39,6 +41,7 @@ export async function verifyRecord(
   const newest = Math.max(0, ...statements.filter(({ source }) => source === 'checkpoint').map(({ size }) => size));
   judgeMissing(dataDir, newest, reader, problems);
   for (const blob of reader.blobs.values()) await judgeBlob(dataDir, blob, problems);
+  await reader.approvals.check(async (sha256) => readApprovalNote(blobPath(dataDir, sha256)), problems);
   return {
     ok: problems.list.length === 0,
     entries: reader.tree.size,
@@ -168,8 +171,16 @@ function judgeMissing(dataDir: string, newest: number, reader: EntryReader, prob
   }
 }
 
+const blobPath = (dataDir: string, sha256: string): string => join(dataDir, 'blobs', sha256.slice(0, 2), sha256);
+
+async function readApprovalNote(path: string): Promise<Buffer | null> {
+  return existsSync(path) && statSync(path).isFile() && statSync(path).size <= APPROVAL_NOTE_BYTES
+    ? readFile(path)
+    : null;
+}
+
 async function judgeBlob(dataDir: string, { sha256, size, seq }: NamedBlob, problems: Problems): Promise<void> {
-  const path = join(dataDir, 'blobs', sha256.slice(0, 2), sha256);
+  const path = blobPath(dataDir, sha256);
   if (!existsSync(path) || !statSync(path).isFile()) {
     problems.add('blob.missing', seq, `The output ${sha256} of entry ${seq} is missing.`);
     return;

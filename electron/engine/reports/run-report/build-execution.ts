@@ -4,6 +4,7 @@ import type { RunView, StepView } from '../../../contract/run.ts';
 import { isLineStep, linesOfRun, type LineStatus } from '../../../contract/run/lines.ts';
 import { formatUtcTime } from '../../../contract/wording.ts';
 import { clockSetBackMs } from '../../../contract/run/clock-reading.ts';
+import type { CheckedApproval } from './build-approvals.ts';
 import type { RunFacts } from './run-facts.ts';
 
 /** Wall milliseconds at which a step was to begin and end, by step, as the plan stood when the run began. */
@@ -16,8 +17,20 @@ export function buildExecution(
   facts: RunFacts,
   plan: PlannedTimes,
   versions: ToolVersions,
+  approvals: readonly CheckedApproval[],
 ): ReportStep[] {
-  return view.steps.map((step) => reportStep(step, view, facts, plan, versions));
+  return view.steps.map((step) => ({
+    ...reportStep(step, view, facts, plan, versions),
+    approvers: listApprovers(step, approvals),
+  }));
+}
+
+function listApprovers({ id, approvals }: StepView, checked: readonly CheckedApproval[]): ReportStep['approvers'] {
+  return approvals.map((one) => {
+    if (one.verdict === 'refused') return one;
+    const found = checked.findLast(({ step, by, at }) => step === id && by === one.by && at === one.at);
+    return { ...one, signature: found?.signature ?? { state: 'invalid' } };
+  });
 }
 
 function reportStep(
@@ -26,7 +39,7 @@ function reportStep(
   facts: RunFacts,
   plan: PlannedTimes,
   versions: ToolVersions,
-): ReportStep {
+): Omit<ReportStep, 'approvers'> {
   const window = plan.get(step.id);
   const iso = (wall: number | undefined): string | null => (wall === undefined ? null : new Date(wall).toISOString());
   return {
@@ -46,7 +59,6 @@ function reportStep(
     tool_s: step.tool_s,
     human_s: step.human_s,
     executor: step.attempts === 0 && step.started_at === null ? null : executorOf(step, view, facts),
-    approvers: step.approvals,
     commands: step.commands,
     ...(step.rows === undefined ? {} : { rows: step.rows.map(({ values, done }) => ({ values, done })) }),
     tools: (facts.tools.get(step.id) ?? []).map(({ program, sha256 }) => ({

@@ -13,6 +13,7 @@ import type { JournalEvent } from '../../record/journal/journal.ts';
 import { backupRows, foundBackups, buildReconciliation } from './build-data.ts';
 import { programBaseName, buildExecution, buildLines, listNotExecuted, type PlannedTimes } from './build-execution.ts';
 import { buildIntegrity, type RecordFacts } from './build-integrity.ts';
+import { checkApprovals, type CheckedApproval } from './build-approvals.ts';
 import { buildHandovers } from './build-handovers.ts';
 import { buildNotProven, type StepBlocks } from './build-not-proven.ts';
 import { buildPeople } from './build-people.ts';
@@ -33,6 +34,8 @@ export interface ReportSources {
   /** Those of the run that it goes on with, on another laptop. */
   before?: readonly JournalEvent[];
   people: readonly Person[];
+  /** Every `person.enrolled` and `person.revoked` of the record. */
+  enrolments: readonly JournalEvent[];
   /** The text of a blob, null when it is missing. */
   readText: (sha256: string) => string | null;
   record: RecordFacts;
@@ -53,7 +56,8 @@ export function buildReport(sources: ReportSources): Report {
   const facts = readRunFacts([...(sources.before ?? []), ...events], readText);
   const history = readReportHistory(events, readText);
   const checks = sources.readiness?.checks ?? [];
-  const execution = buildExecution(view, facts, sources.plan ?? new Map(), toolVersions(checks));
+  const approvals = checkApprovals(sources);
+  const execution = buildExecution(view, facts, sources.plan ?? new Map(), toolVersions(checks), approvals);
   const gaps = buildNotProven(view, sources.blocks ?? new Map(runbook.steps.map(({ id, block }) => [id, block])));
   const results = buildResults(view, facts, history, gaps.not_proven?.length ?? 0);
   const spans = closedSpans(view, events);
@@ -85,7 +89,7 @@ export function buildReport(sources: ReportSources): Report {
     escrow: escrowGroup(sources, facts),
     approval: approval(sources, runbook, history),
     integrity: buildIntegrity(sources.record, view, runbook, facts, events, checks),
-    deviations: deviations(view, facts),
+    deviations: deviations(view, facts, approvals),
     notes: view.notes,
     timeline: {
       spans,
@@ -368,8 +372,21 @@ function missedWindows({ steps }: RunView): Report['deviations'] {
   );
 }
 
-function deviations(view: RunView, facts: RunFacts): Report['deviations'] {
+function deviations(view: RunView, facts: RunFacts, approvals: readonly CheckedApproval[]): Report['deviations'] {
   const titles = new Map(view.steps.map(({ id, number, title }) => [id, `${number} ${title}`]));
-  const said = facts.deviations.map(({ at, step, what, who }) => ({ at, step: titles.get(step) ?? step, what, who }));
+  const invalid = approvals
+    .filter(({ signature }) => signature.state === 'invalid')
+    .map(({ at, step, by }) => ({
+      at,
+      step,
+      what: 'Approval without a valid signature',
+      who: facts.names.get(by) ?? by,
+    }));
+  const said = [...facts.deviations, ...invalid].map(({ at, step, what, who }) => ({
+    at,
+    step: titles.get(step) ?? step,
+    what,
+    who,
+  }));
   return [...said, ...missedWindows(view)].sort((one, other) => compareCodeUnits(one.at ?? '', other.at ?? ''));
 }

@@ -19,7 +19,10 @@ const COLUMNS: Readonly<Record<string, (step: ReportStep) => string | number | n
   tool_s: (step) => step.tool_s,
   human_s: (step) => step.human_s,
   executor: (step) => step.executor,
-  approvers: (step) => step.approvers.map(({ name, role }) => `${name} (${role})`).join('; '),
+  approvers: (step) =>
+    step.approvers
+      .map(({ name, role, signature }) => `${name} (${role})${signature?.state === 'invalid' ? ', NOT VALID' : ''}`)
+      .join('; '),
   tools: (step) =>
     step.tools
       .map(({ program, version, sha256 }) =>

@@ -12,6 +12,12 @@ import {
 } from '../../base/document/block.ts';
 import { shownSteps } from './shown-steps.ts';
 
+const SIGNATURE_WORDS = {
+  valid: 'signature verified',
+  simulated: 'simulated and not signed',
+  'other-laptop': 'signature not verified here: its key is in the bundle of the other laptop',
+};
+
 const VERDICT: Readonly<Record<ReportStep['verdict'], StatusMark>> = {
   pass: statusMark('good', '✓ pass'),
   fail: statusMark('bad', '× fail'),
@@ -168,10 +174,7 @@ function stepDetail(step: ReportStep): ReportBlock[] {
       ? []
       : [['Output', `${formatBytes(step.output.size)}, SHA-256 ${step.output.sha256}`] satisfies [string, ReportCell]]),
     ...(step.said === undefined ? [] : [['Last output', step.said] satisfies [string, ReportCell]]),
-    ...step.approvers.map(({ name, role, at, verdict, unattended, reason }): [string, ReportCell] => [
-      'Approval',
-      `${verdict} by ${name} (${role}) at ${formatUtcTime(at)}${unattended ? ', unattended' : ''}${reason === undefined ? '' : `: “${reason}”`}`,
-    ]),
+    ...step.approvers.map((one): [string, ReportCell] => ['Approval', approvalCell(one)]),
   ];
   return [
     { kind: 'title', text: `${step.number} ${step.title}` },
@@ -193,4 +196,12 @@ function stepDetail(step: ReportStep): ReportBlock[] {
           },
         ]),
   ];
+}
+
+function approvalCell(approver: ReportStep['approvers'][number]): ReportCell {
+  const { name, role, at, verdict, unattended, reason, signature } = approver;
+  const who = `${name} (${role}) at ${formatUtcTime(at)}`;
+  if (signature?.state === 'invalid') return statusMark('bad', `× Not valid: no valid signature of ${who}`);
+  const checked = signature === undefined ? '' : `, ${SIGNATURE_WORDS[signature.state]}`;
+  return `${verdict} by ${who}${unattended ? ', unattended' : ''}${checked}${reason === undefined ? '' : `: “${reason}”`}`;
 }

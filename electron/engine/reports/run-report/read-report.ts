@@ -128,6 +128,7 @@ export function draftReport(record: ReportRecord, { view, runbook, events }: Rep
     events: [...events, ...clockEventsDuring(reader, events)].sort((a, b) => a.seq - b.seq),
     before: takenEvents(reader, created),
     people: withoutKeys(readPeople(reader)),
+    enrolments: [...reader.events({ types: ['person.enrolled', 'person.revoked'] })],
     readText: (sha256) => readBlobText(reader.blobs, sha256),
     record: recordFacts(record, events),
     plan: planOf(view.id, created, reader),

@@ -5,9 +5,10 @@
 import { hash } from 'node:crypto';
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
 import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../../contract/nesting.ts';
-import { Report } from '../../../contract/report.ts';
+import { Report, type ReportStep } from '../../../contract/report.ts';
 import type { ReportSignature, ReportVerification, RevisionSignatures } from '../../../contract/report-signature.ts';
 import { openNote, parseVerifier, splitNote, type Verifier } from '../../base/signed-note/note.ts';
+import { isApprovalSigned } from '../../record/verify/approvals.ts';
 import { reportDigest } from './canonical-report.ts';
 import { EMBEDDED_REPORT_ID } from './html.ts';
 import { splitSignedFile, type SignableFormat } from './file-signature.ts';
@@ -147,6 +148,7 @@ function judge(report: Report, embedded: EmbeddedData | null, known: LocalKnowle
   );
   for (const earlier of approval.earlier) judgeSignatures(report, earlier, device?.verifier ?? null, known, problems);
   judgeApproval(report, sha256, known, problems);
+  problems.push(...findInvalidApprovals(report, known));
   return {
     ok: problems.length === 0,
     run: identity.run,
@@ -175,6 +177,29 @@ function findFileProblems(report: Report, { format, text, value }: EmbeddedData,
       'The file is signed with another key than that of the laptop that made the report.',
     );
   return signed.sha256 === hash('sha256', split.content) ? [] : changed;
+}
+
+/** Reports of the releases f91b718 and 85f2703 do not carry the notes; `record verify` checks theirs. */
+function findInvalidApprovals(
+  { execution, identity, integrity, taken_over }: Report,
+  known: LocalKnowledge,
+): Problem[] {
+  const holds = (step: string, { by, role, signature }: ReportStep['approvers'][number]): boolean => {
+    if (signature === undefined) return integrity.files_signed !== true;
+    if (signature.state === 'simulated') return identity.type === 'tabletop';
+    if (signature.state === 'other-laptop') return taken_over !== undefined;
+    if (signature.state !== 'valid' || known.people.get(by)?.includes(signature.vkey) === false) return false;
+    const claim = { run: identity.run, step, person: by, role, shown: null };
+    return isApprovalSigned(claim, Buffer.from(signature.note), signature.vkey);
+  };
+  return execution.flatMap(({ id, approvers }) =>
+    approvers
+      .filter((one) => one.verdict === 'approved' && !holds(id, one))
+      .map(({ name }) => ({
+        kind: 'approval.signature',
+        message: `The approval of step ${id} by ${name} has no valid signature.`,
+      })),
+  );
 }
 
 function deviceOf({ integrity }: Report, { trusted }: LocalKnowledge): { verifier: Verifier; known: boolean } | null {

@@ -7,7 +7,6 @@ import type { Clock } from '../../../../electron/engine/base/platform/clock.ts';
 import type { Journal } from '../../../../electron/engine/record/journal/journal.ts';
 import { openJournal } from '../../../../electron/engine/record/journal/open-journal.ts';
 import {
-  verifyApproval,
   createPeople,
   mayApprove,
   personId,
@@ -15,6 +14,7 @@ import {
   signApproval,
   type People,
 } from '../../../../electron/engine/record/people/people.ts';
+import { isApprovalSigned } from '../../../../electron/engine/record/verify/approvals.ts';
 import { PYTHON } from '../../../support/python.ts';
 
 const HOUR = 3_600_000;
@@ -226,8 +226,8 @@ describe('a signed approval', () => {
   it('holds for exactly what was said, by whom it was said', async () => {
     const { vkey } = await people.enroll(helena);
     const note = signApproval(statement, await people.unlock('helena-brandt', helena.passphrase));
-    expect(verifyApproval(note, statement, vkey)).toBe(true);
-    expect(verifyApproval(note, { ...statement, step: 'another-step' }, vkey)).toBe(false);
-    expect(verifyApproval(note, statement, (await people.enroll(jonas)).vkey)).toBe(false);
+    expect(isApprovalSigned(statement, Buffer.from(note), vkey)).toBe(true);
+    expect(isApprovalSigned({ ...statement, step: 'another-step' }, Buffer.from(note), vkey)).toBe(false);
+    expect(isApprovalSigned(statement, Buffer.from(note), (await people.enroll(jonas)).vkey)).toBe(false);
   });
 });

@@ -2,10 +2,10 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { z } from 'zod';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { openJournal } from '../../../../electron/engine/record/journal/open-journal.ts';
-import { verifyApproval, createPeople, type People } from '../../../../electron/engine/record/people/people.ts';
+import { createPeople, type People } from '../../../../electron/engine/record/people/people.ts';
+import { verifyRecordInChild } from '../../../../electron/engine/record/verify/verify-in-child.ts';
 import type { LiveRun } from '../../../../electron/engine/recovery/run/manager/live-run.ts';
 import { readRunFacts } from '../../../../electron/engine/reports/run-report/run-facts.ts';
 import { finish, openLab, step, type LabOptions, type RunLab } from '../../../support/run-lab.ts';
@@ -18,7 +18,6 @@ const drop = step(
   'kind: run\nrun: [touch, "{{run_dir}}/dropped"]\npoint_of_no_return: true\napprove: { by: [vp, dba], quorum: 2 }',
 );
 const gate = step('gate', 'kind: approve\nby: [vp]') + step('after', 'kind: run\nrun: ["true"]');
-const Blob = z.object({ sha256: z.string() });
 const roles = 'roles:\n  operator: { min: 1 }\n  vp: { approves: true }\n  dba: { approves: true }';
 
 /** A folder in which four people are enrolled; sealing their keys is slow on purpose, so it is done once. */
@@ -79,18 +78,7 @@ describe('an approval', () => {
     await live.whenIdle();
     expect(live.view()).toMatchObject({ state: 'succeeded', steps: [{ state: 'succeeded' }] });
     expect(live.view().steps[0]?.human_s).toBeGreaterThan(0);
-    const [first] = lab.events(live.id, 'step.approved');
-    const signature = lab.journal.blobs.read(Blob.parse(first?.data['signature']).sha256);
-    const shown = Blob.parse(first?.data['statement']).sha256;
-    const note = Buffer.from(signature).toString();
-    const at = /^at (.*)$/mu.exec(note)?.[1] ?? '';
-    expect(
-      verifyApproval(
-        note,
-        { run: live.id, step: 'drop', person: 'vera-vice', role: 'vp', shown, at },
-        lab.people.find('vera-vice')?.vkey ?? '',
-      ),
-    ).toBe(true);
+    expect((await verifyRecordInChild(lab.dataDir, { anchors: [] }, process.execPath)).problems).toEqual([]);
   });
 
   it('is followed by a checkpoint', async () => {

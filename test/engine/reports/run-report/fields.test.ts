@@ -67,7 +67,12 @@ const FIELDS: readonly (readonly [string, string, string, string])[] = [
   ['7 Execution', 'actual start', 'execution.0.started_at', '01:13:00'],
   ['7 Execution', 'actual end', 'execution.0.finished_at', '01:13:40'],
   ['7 Execution', 'executor', 'execution.0.executor', 'Jonas Weidmann'],
-  ['7 Execution', 'approver', 'execution.0.approvers.0.name', 'approved by Helena Brandt (vp-engineering) at 01:13:00'],
+  [
+    '7 Execution',
+    'approver',
+    'execution.0.approvers.0.name',
+    'approved by Helena Brandt (vp-engineering) at 01:12:06, signature verified',
+  ],
   ['7 Execution', 'resolved command, masked', 'execution.0.commands.0.2', '‹secret pg_password, 12 bytes›'],
   ['7 Execution', 'tool version', 'execution.0.tools.0.version', 'version 2.53'],
   ['7 Execution', 'tool digest', 'execution.0.tools.0.sha256', '7'.repeat(64)],

@@ -15,6 +15,7 @@ function report(view: Partial<RunView> = {}, events: JournalEvent[] = []): Repor
     readiness: null,
     events,
     people: [],
+    enrolments: [],
     readText: () => null,
     record: {
       entries: 42,
