@@ -1,5 +1,5 @@
 /** What the escrow commands take: shares and keys from files or standard input, never from the command line itself. */
-import { readSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
 import type { ShareScheme } from '../contract/escrow.ts';
@@ -13,7 +13,7 @@ import { askHidden } from './prompt.ts';
 import type { Session } from './session.ts';
 import { hintForMissing } from '../engine/base/files/path-hint.ts';
 import { accountName } from '../engine/base/platform/account-name.ts';
-import { readVariable } from './secret-input.ts';
+import { readStdinSecret, readVariable } from './secret-input.ts';
 
 /** Files, or the files of folders that are named. EngineError `not-found` or `refused` */
 export function readShareInputs({ path }: Session, named: readonly string[], scheme: ShareScheme): ShareInput[] {
@@ -57,25 +57,7 @@ export async function readKeyInput(session: Session, named: string): Promise<Uin
 
 async function fromStdin({ io, terminal }: Session, question: string): Promise<Uint8Array> {
   if (terminal.interactive) return Buffer.from(await askHidden(io, question), 'utf8');
-  const bytes = Buffer.alloc(SIZE_LIMITS.secret + 1);
-  let length = 0;
-  try {
-    for (let read = -1; read !== 0 && length < bytes.length; length += read)
-      read = readSync(0, bytes, length, bytes.length - length, null);
-  } catch (cause) {
-    if (!(cause instanceof Error && 'code' in cause && cause.code === 'EOF'))
-      throw new EngineError('not-found', 'Standard input cannot be read.', {
-        hint: 'Give the name of the file instead.',
-        cause,
-      });
-  }
-  if (length > SIZE_LIMITS.secret)
-    throw new EngineError('refused', 'Standard input holds more than 1 MiB. That is too large for a share or a key.', {
-      hint: 'Check which file you piped in.',
-    });
-  if (length === 0)
-    throw new EngineError('refused', 'Standard input is empty.', { hint: 'Pipe the file in, or give its name.' });
-  return Uint8Array.from(bytes.subarray(0, length));
+  return readStdinSecret(io, 'Standard input', SIZE_LIMITS.secret);
 }
 
 /** EngineError `usage` for a variable that is not set */

@@ -28,7 +28,7 @@ export async function readNamedSecret(
     throw new EngineError('usage', `${what} was given in two ways.`, { hint: 'Give only one of them.' });
   if (env !== undefined) return Buffer.from(readVariable(io, env), 'utf8');
   if (file !== undefined) return fromFile(path(file), file, what);
-  if (stdin === true) return fromStdin(io, what);
+  if (stdin === true) return readStdinSecret(io, what, SIZE_LIMITS.short);
   return null;
 }
 
@@ -89,14 +89,14 @@ function readWhole(file: number, what: string): Uint8Array {
   return taken(held, size, what);
 }
 
-async function fromStdin({ stdin }: ProcessContext, what: string): Promise<Uint8Array> {
-  const held = Buffer.alloc(SIZE_LIMITS.short + 1);
+export async function readStdinSecret({ stdin }: ProcessContext, what: string, largest: number): Promise<Uint8Array> {
+  const held = Buffer.alloc(largest + 1);
   let size = 0;
   for await (const chunk of stdin) {
     const bytes = Buffer.isBuffer(chunk) ? chunk : Buffer.from(String(chunk));
     size += bytes.copy(held, Math.min(size, held.length));
     bytes.fill(0);
-    if (size > SIZE_LIMITS.short) break;
+    if (size > largest) break;
   }
   return taken(held, size, what);
 }
@@ -104,8 +104,8 @@ async function fromStdin({ stdin }: ProcessContext, what: string): Promise<Uint8
 function taken(held: Buffer, size: number, what: string): Uint8Array {
   const value = Uint8Array.from(held.subarray(0, size));
   held.fill(0);
-  if (size > SIZE_LIMITS.short)
-    throw new EngineError('refused', `${what} has more than ${SIZE_LIMITS.short} bytes.`, {
+  if (size === held.length)
+    throw new EngineError('refused', `${what} has more than ${held.length - 1} bytes.`, {
       hint: 'Keys and passphrases are small. Check that you named the right file.',
     });
   if (size === 0)

@@ -95,3 +95,13 @@ export const KeyProof = z.object({
   sample_sha256: z.string().nullable(), // of the first sample, as stored
 });
 export type KeyProof = z.infer<typeof KeyProof>;
+
+/** A public key may stand in the answer itself. Null for a command, and for an answer that names no sample. */
+export function sampleOf(answer: KnownAnswer): { file: string } | { inline: string } | null {
+  if (answer.kind === 'command') return null;
+  if (answer.file !== undefined) return { file: answer.file };
+  if (answer.kind !== 'public-key-match' || answer.public === undefined) return null;
+  return answer.public.includes('-----BEGIN') || answer.public.startsWith('{')
+    ? { inline: answer.public }
+    : { file: answer.public };
+}

@@ -155,3 +155,9 @@ export function describeFallback(
 ): string {
   return manual ?? run?.join(' ') ?? titleOf(step) ?? step;
 }
+
+/** The commands that a step itself runs, with their templates. */
+export function ownPrograms(block: StepBlock): string[][] {
+  if (block.kind === 'run') return block.pipe ?? (block.run === undefined ? [] : [block.run]);
+  return block.kind === 'secret' && block.run !== undefined ? [block.run] : [];
+}

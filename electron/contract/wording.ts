@@ -66,6 +66,13 @@ export function formatClock(seconds: number): string {
   return seconds < 0 ? `−${text}` : text;
 }
 
+/** RFC 3339 in UTC, of milliseconds since 1970. */
+export function iso(wall: number): string;
+export function iso(wall: number | null): string | null;
+export function iso(wall: number | null): string | null {
+  return wall === null ? null : new Date(wall).toISOString();
+}
+
 /** `14:32:07` of an RFC 3339 time, in UTC. */
 export function formatUtcTime(instant: string): string {
   return new Date(instant).toISOString().slice(11, 19);
@@ -73,8 +80,7 @@ export function formatUtcTime(instant: string): string {
 
 /** `2026-04-25 14:32:07 UTC`. */
 export function formatUtcDateTime(instant: string): string {
-  const iso = new Date(instant).toISOString();
-  return `${iso.slice(0, 10)} ${iso.slice(11, 19)} UTC`;
+  return `${new Date(instant).toISOString().slice(0, 10)} ${formatUtcTime(instant)} UTC`;
 }
 
 /** `305 GB`, `1.4 MB`, `812 bytes`: decimal units, as disks are sold. */

@@ -88,22 +88,22 @@ function dueCommand(): CliCommand {
       const runbooks = library.inUse.runbooks();
       const due = listDueDrills(runbooks, runs.summaries(), Date.now());
       terminal.document({
-        drills: due.map(({ runbook, title, kind, at, last, overdueDays, rehearsal_emulates }) => ({
+        drills: due.map(({ runbook, title, kind, at, last, overdue_days, rehearsal_emulates }) => ({
           runbook,
           title,
           kind,
           at,
           last,
-          overdue_days: overdueDays,
+          overdue_days,
           rehearsal_emulates,
         })),
       });
       for (const drill of due)
         terminal.line(
-          `${drill.at.slice(0, 10)}  ${drill.overdueDays > 0 ? terminal.paint('red', `${drill.overdueDays} days late`) : 'not due yet'}  ${drill.runbook}: ${drill.title}`,
+          `${drill.at.slice(0, 10)}  ${drill.overdue_days > 0 ? terminal.paint('red', `${drill.overdue_days} days late`) : 'not due yet'}  ${drill.runbook}: ${drill.title}`,
         );
       for (const note of emulationNotes(due)) terminal.line(note);
-      return due.some(({ overdueDays }) => overdueDays > 0) ? EXIT.bad : EXIT.good;
+      return due.some(({ overdue_days }) => overdue_days > 0) ? EXIT.bad : EXIT.good;
     });
 }
 

@@ -1,10 +1,5 @@
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
-import { readDeviceKey, deviceKeyPath } from '../../engine/record/journal/device-key.ts';
-import { openWrappedKey, type KeyOpenResult } from '../../engine/record/journal/wrap-device-key.ts';
 import { toActorId } from '../../engine/record/people/people.ts';
-import { createSystemKeychain } from '../../engine/base/secrets/keychain.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
 import { CliCommand } from '../cli-command.ts';
@@ -95,22 +90,5 @@ async function protect(session: Session, { keyring, by }: ProtectOptions, byPass
     });
   } finally {
     current?.fill(0);
-  }
-}
-
-/** Without the record being opened: for a damaged one. Undefined for a key that is not wrapped. */
-export async function unlockDeviceKey({ dataDir, devicePassphrase }: Session): Promise<KeyOpenResult | undefined> {
-  const folder = join(dataDir, 'keys');
-  if (!existsSync(deviceKeyPath(folder))) return undefined;
-  const { wrapped, identity } = readDeviceKey(folder);
-  if (wrapped === null) return undefined;
-  const opened = await openWrappedKey(wrapped, { keyring: createSystemKeychain() });
-  if (opened.kind === 'open' || !identity.guards.includes('passphrase')) return opened;
-  const passphrase = await devicePassphrase();
-  if (passphrase === null) return opened;
-  try {
-    return await openWrappedKey(wrapped, { passphrase });
-  } finally {
-    passphrase.fill(0);
   }
 }

@@ -15,12 +15,14 @@ import { verifyRecordInChild } from '../../engine/record/verify/verify-in-child.
 import { EXIT } from '../../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { readPassphrase } from '../passphrase.ts';
-import { recordKeyCommand, unlockDeviceKey, recordProtectKeyCommand } from './record-key.ts';
+import { recordKeyCommand, recordProtectKeyCommand } from './record-key.ts';
 import type { Session } from '../session.ts';
 import type { Terminal } from '../terminal.ts';
 import type { RecordMatch, RecordVerification } from '../../contract/record.ts';
 import { CliCommand } from '../cli-command.ts';
 import { readVerifierKey } from '../signing-keys.ts';
+import { openDeviceKey } from '../../engine/record/journal/inspect-device-key.ts';
+import { createSystemKeychain } from '../../engine/base/secrets/keychain.ts';
 
 export function recordCommand(): CliCommand {
   return new CliCommand('record')
@@ -107,7 +109,7 @@ async function recordAcceptedDamage(session: Session, reason: string, by: string
     clock: systemClock(),
     actor: `person/${personId(by)}`,
     reason,
-    openedKey: await unlockDeviceKey(session),
+    openedKey: await openDeviceKey(join(dataDir, 'keys'), createSystemKeychain(), session.devicePassphrase),
   });
   terminal.progress(`The damage is accepted and recorded: ${found}. You can use the record again.`);
 }

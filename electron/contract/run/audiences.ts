@@ -2,7 +2,7 @@
 import type { AudienceView, ChannelView } from '../run.ts';
 import type { Audience } from '../runbook.ts';
 import { durationSeconds } from '../scalars.ts';
-import { pluralize, formatDuration } from '../wording.ts';
+import { iso, pluralize, formatDuration } from '../wording.ts';
 import { audienceDueAt, runClockAt, outageStart } from './cadence.ts';
 import type { Forecast } from './forecast.ts';
 import { type MessageDraft, draftMessage } from './messages.ts';
@@ -141,8 +141,4 @@ export function describeLateness(seconds: number | null): string | null {
   return -seconds < 60
     ? 'due now'
     : `overdue by ${-seconds < 3600 ? pluralize(Math.floor(-seconds / 60), 'minute', 'minutes') : formatDuration(60 * Math.floor(-seconds / 60))}`;
-}
-
-function iso(wall: number): string {
-  return new Date(wall).toISOString();
 }

@@ -2,7 +2,7 @@
 import type { FrontMatter } from '../front-matter.ts';
 import type { RunView, StepStatus } from '../run.ts';
 import { durationSeconds } from '../scalars.ts';
-import { formatDuration, formatUtcDateTime, formatUtcTime } from '../wording.ts';
+import { iso, formatDuration, formatUtcDateTime, formatUtcTime } from '../wording.ts';
 import type { Audience } from '../runbook.ts';
 import { markTabletopDraft, markExerciseMessage } from '../tabletop/mask-contacts.ts';
 import { audienceDueAt, outageStart } from './cadence.ts';
@@ -25,10 +25,6 @@ export function messageSchedule(run: RunState, isWanted: (audience: Audience) =>
     const next = isWanted(audience) ? audienceDueAt(run, audience) : null;
     return next === null ? done : [...done, { audience: audience.id, due_at: iso(next), sent_at: null, channel: null }];
   });
-}
-
-function iso(wall: number): string {
-  return new Date(wall).toISOString();
 }
 
 /** The moment at which a message is drafted. */

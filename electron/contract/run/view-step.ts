@@ -4,7 +4,7 @@ import type { Audience } from '../runbook.ts';
 import type { RunStepDocument, TimelineSpan, StepView } from '../run.ts';
 import { durationSeconds } from '../scalars.ts';
 import { symptomRelevance, type ObservedFault } from '../suspect.ts';
-import { describeFallback } from '../step.ts';
+import { ownPrograms, describeFallback } from '../step.ts';
 import { stepTimeWindow } from './step-time-window.ts';
 import { wholeSeconds, stepClockMs } from './clocks.ts';
 import { type BlobReference, BlobSchemas } from './events.ts';
@@ -24,6 +24,7 @@ import type { Forecast } from './forecast.ts';
 import { attestationOf, runbookOf } from './plan.ts';
 import { viewChannels, draftMessageFor } from './audiences.ts';
 import { maskContacts } from '../tabletop/mask-contacts.ts';
+import { iso } from '../wording.ts';
 
 export interface RunViewSources {
   now: ClockReading;
@@ -57,10 +58,6 @@ export interface RunViewSources {
   /** When a running step last printed something, RFC 3339. */
   lastOutput?(step: StepState): string | null;
   checkpointWords?: string | null;
-}
-
-export function iso(wall: number): string {
-  return new Date(wall).toISOString();
 }
 
 export function toSpan({ what, step, attempt, from, to }: TimeInterval): TimelineSpan {
@@ -274,15 +271,11 @@ function otherWayOf(run: RunState, { plan }: StepState, fill: (text: string) => 
 
 function whatRuns(step: StepState, sources: RunViewSources): Pick<StepView, 'commands' | 'rows' | 'env'> {
   return {
-    commands: parsed(step.commands, sources, BlobSchemas.commands) ?? sources.preview?.(step) ?? rawCommands(step),
+    commands:
+      parsed(step.commands, sources, BlobSchemas.commands) ?? sources.preview?.(step) ?? ownPrograms(step.plan.block),
     ...sources.rows?.(step),
     env: { ...sources.environment?.(step) },
   };
-}
-
-function rawCommands({ plan: { block } }: StepState): string[][] {
-  if (block.kind === 'run') return block.pipe ?? (block.run === undefined ? [] : [block.run]);
-  return block.kind === 'secret' && block.run !== undefined ? [block.run] : [];
 }
 
 /** Causes that the runbook names for this step, with what this run's checks say for and against them; those that a backup's fault speaks for first. */

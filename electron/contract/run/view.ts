@@ -1,11 +1,11 @@
 /** What others see of a run: the stable document of the command line, and the richer view of the page. */
 import type { RunDocument, RunView } from '../run.ts';
 import { durationSeconds } from '../scalars.ts';
-import { formatUtcTime } from '../wording.ts';
+import { iso, formatUtcTime } from '../wording.ts';
 import { stepTimeWindow } from './step-time-window.ts';
 import { measureRpo, measureRto, runClockMs, wholeSeconds } from './clocks.ts';
 import { HandoverNotes } from './events.ts';
-import { type RunState, type StepState, type TimeInterval } from './state.ts';
+import type { RunState, StepState, TimeInterval } from './state.ts';
 import type { ClockReading } from './clock-reading.ts';
 import { type Forecast, forecastRun } from './forecast.ts';
 import { viewAudiences } from './audiences.ts';
@@ -14,7 +14,7 @@ import { messageSchedule } from './messages.ts';
 import type { RunSummary } from './summary.ts';
 import type { RunStatus } from '../vocabulary.ts';
 import { viewExercise } from '../tabletop/view-exercise.ts';
-import { type RunViewSources, iso, toSpan, viewStep, fillAtRoot } from './view-step.ts';
+import { type RunViewSources, toSpan, viewStep, fillAtRoot } from './view-step.ts';
 
 export function runStatusOf(run: RunState, isOwned: boolean): RunStatus {
   if (run.finished !== null) return run.finished.state;

@@ -7,6 +7,8 @@ import type { GlyphShape, GlyphTone } from './Glyph.tsx';
 
 /** What many forms say. */
 export const FORM = {
+  browse: 'Choose…',
+  browseFor: (label: string) => `Choose… ${label}`,
   needName: 'Enter your name.',
   needReason: 'Enter a reason.',
   reasonHint: 'This is recorded. In this field, Ctrl Enter confirms.',

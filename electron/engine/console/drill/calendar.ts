@@ -4,7 +4,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { addPeriod, optionalSeconds } from '../../../contract/scalars.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
-import { emulationOf, findDueDrill, findLastDrill, isEmulatedRun } from './due-drills.ts';
+import { describeDrill, listDueDrills, findLastDrill, isEmulatedRun } from './due-drills.ts';
 import { withParts } from '../../../contract/runbook-parts.ts';
 
 type History = NonNullable<Runbook['front']['history']>[number];
@@ -15,16 +15,8 @@ export function createDrillCalendar(
   now: number,
 ): DrillCalendar {
   const all = withParts(runbooks);
-  const drills = all.flatMap((runbook) =>
-    (runbook.front.drills ?? []).flatMap((drill) => owedDrill(runbook, drill, runs, now) ?? []),
-  );
   return {
-    drills: drills.sort(
-      (a, b) =>
-        compareCodeUnits(a.at, b.at) ||
-        compareCodeUnits(a.runbook, b.runbook) ||
-        compareCodeUnits(a.title.toLowerCase(), b.title.toLowerCase()),
-    ),
+    drills: listDueDrills(runbooks, runs, now),
     after_events: all.flatMap((runbook) => eventDrills(runbook, runs)),
     results: all.flatMap((runbook) => results(runbook, runs)).sort((a, b) => compareCodeUnits(b.at, a.at)),
   };
@@ -55,53 +47,16 @@ function datesOf(drill: ScheduledDrill, now: number, until: number): DrillDate[]
   return dates;
 }
 
-function named({ front }: Runbook): { runbook: string; runbook_title: string; system: string } {
-  return { runbook: front.id, runbook_title: front.title, system: front.system };
-}
-
-function owedDrill(
-  runbook: Runbook,
-  drill: NonNullable<Runbook['front']['drills']>[number],
-  runs: readonly RunSummary[],
-  now: number,
-): ScheduledDrill | null {
-  const due = findDueDrill(runbook, drill, runs, now);
-  if (due === null || drill.every === undefined) return null;
-  return {
-    ...named(runbook),
-    title: drill.title,
-    kind: drill.kind,
-    every: drill.every,
-    at: due.at,
-    last: due.last,
-    overdue_days: due.overdueDays,
-    duration_s: optionalSeconds(drill.duration),
-    scope: drill.scope ?? null,
-    objective: drill.objective ?? null,
-    success: drill.success ?? [],
-    ...emulationOf(runbook, drill),
-  };
-}
-
 function eventDrills(runbook: Runbook, runs: readonly RunSummary[]): TriggeredDrill[] {
   return (runbook.front.drills ?? []).flatMap((drill) =>
     drill.after === undefined
       ? []
-      : [
-          {
-            ...named(runbook),
-            title: drill.title,
-            kind: drill.kind,
-            after: drill.after,
-            last: findLastDrill(runbook, drill, runs),
-            ...emulationOf(runbook, drill),
-          },
-        ],
+      : { ...describeDrill(runbook, drill, findLastDrill(runbook, drill, runs)), after: drill.after },
   );
 }
 
 function results(runbook: Runbook, runs: readonly RunSummary[]): DrillResult[] {
-  const { runbook: id, runbook_title } = named(runbook);
+  const { id, title: runbook_title } = runbook.front;
   const held = runs.flatMap((run) =>
     run.runbook.id === id && run.state === 'succeeded' && run.finished_at !== null
       ? [ofRun(run, run.finished_at, runbook)]

@@ -1,24 +1,13 @@
 /** Which drills are due, by the runbooks' `drills` and the runs that were finished. Pure. */
 import type { Runbook } from '../../../contract/runbook.ts';
 import { withParts } from '../../../contract/runbook-parts.ts';
-import { addPeriod } from '../../../contract/scalars.ts';
+import { optionalSeconds, addPeriod } from '../../../contract/scalars.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
+import type { ScheduledDrill } from '../../../contract/drill.ts';
 
 type Drill = NonNullable<Runbook['front']['drills']>[number];
-
-export interface DueDrill {
-  runbook: string;
-  title: string;
-  kind: Drill['kind'];
-  at: string; // RFC 3339 UTC
-  /** When it was last held: a finished run, a test in the runbook's history, or null. */
-  last: string | null;
-  /** Whole days past the due date; 0 when it is not due yet. */
-  overdueDays: number;
-  rehearsal_emulates?: string;
-}
 
 /** Which modes of a run count as holding a drill of this kind. A live recovery proves at least as much as a rehearsal. */
 const COUNTS_AS: Readonly<Record<Drill['kind'], readonly RunSummary['mode'][]>> = {
@@ -28,10 +17,11 @@ const COUNTS_AS: Readonly<Record<Drill['kind'], readonly RunSummary['mode'][]>> 
   escrow: [], // proved by escrow verifications, not by runs
 };
 
-/** Why a rehearsal does not count as this drill, as it otherwise would; empty when there is no such reason. */
-export function emulationOf({ front }: Runbook, { kind }: Drill): { rehearsal_emulates?: string } {
-  const { rehearsal_emulates } = front;
-  return rehearsal_emulates !== undefined && COUNTS_AS[kind].includes('rehearsal') ? { rehearsal_emulates } : {};
+/** `rehearsal_emulates` says why a rehearsal does not count as this drill, as it otherwise would. */
+export function describeDrill({ front }: Runbook, { title, kind }: Drill, last: string | null) {
+  const { id: runbook, title: runbook_title, system, rehearsal_emulates } = front;
+  const isEmulated = rehearsal_emulates !== undefined && COUNTS_AS[kind].includes('rehearsal');
+  return { runbook, runbook_title, system, title, kind, last, ...(isEmulated ? { rehearsal_emulates } : {}) };
 }
 
 export function isEmulatedRun({ front }: Runbook, run: RunSummary): boolean {
@@ -39,7 +29,11 @@ export function isEmulatedRun({ front }: Runbook, run: RunSummary): boolean {
 }
 
 /** Every drill with a period, the most overdue first. Drills without one (`after: EVENT`) are not on the calendar. */
-export function listDueDrills(runbooks: readonly Runbook[], runs: readonly RunSummary[], now: number): DueDrill[] {
+export function listDueDrills(
+  runbooks: readonly Runbook[],
+  runs: readonly RunSummary[],
+  now: number,
+): ScheduledDrill[] {
   return withParts(runbooks)
     .flatMap((runbook) =>
       (runbook.front.drills ?? []).flatMap((drill) => findDueDrill(runbook, drill, runs, now) ?? []),
@@ -53,25 +47,21 @@ export function listDueDrills(runbooks: readonly Runbook[], runs: readonly RunSu
 }
 
 /** @returns null for a drill without a period */
-export function findDueDrill(
-  runbook: Runbook,
-  drill: Drill,
-  runs: readonly RunSummary[],
-  now: number,
-): DueDrill | null {
+function findDueDrill(runbook: Runbook, drill: Drill, runs: readonly RunSummary[], now: number): ScheduledDrill | null {
   if (drill.every === undefined) return null;
   const last = findLastDrill(runbook, drill, runs);
   // a drill that was never held is due one period after the runbook was reviewed
   const from = last ?? `${runbook.front.reviewed}T00:00:00.000Z`;
   const at = addPeriod(new Date(from), drill.every);
   return {
-    runbook: runbook.front.id,
-    title: drill.title,
-    kind: drill.kind,
+    ...describeDrill(runbook, drill, last),
+    every: drill.every,
     at: at.toISOString(),
-    last,
-    overdueDays: Math.max(0, Math.floor((now - at.getTime()) / DAY_MS)),
-    ...emulationOf(runbook, drill),
+    overdue_days: Math.max(0, Math.floor((now - at.getTime()) / DAY_MS)),
+    duration_s: optionalSeconds(drill.duration),
+    scope: drill.scope ?? null,
+    objective: drill.objective ?? null,
+    success: drill.success ?? [],
   };
 }
 

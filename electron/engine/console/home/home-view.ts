@@ -11,9 +11,8 @@ import type { IncidentView } from '../../../contract/incident-view.ts';
 import { isRehearsed, mostUrgentWork, type HomeView, type SystemRow } from '../../../contract/home.ts';
 import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summary.ts';
 import { withParts } from '../../../contract/runbook-parts.ts';
-import type { DueDrill } from '../drill/due-drills.ts';
 import { blocksRecovery } from '../../record/outage/dependencies.ts';
-import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
+import { type ScheduledDrill, FIRST_DRILL_ID } from '../../../contract/drill.ts';
 
 export interface HomeFacts {
   /** Without the examples, where those are hidden. */
@@ -23,7 +22,7 @@ export interface HomeFacts {
   readiness: ReadonlyMap<string, ReadinessReport>;
   /** Newest first. Of those that are over, only the last of each runbook, mode and result need be there. */
   runs: readonly RunSummary[];
-  drills: readonly DueDrill[];
+  drills: readonly ScheduledDrill[];
   kit: HomeView['kit'];
   /** Names of those who are enrolled now. */
   people: readonly string[];
@@ -60,12 +59,12 @@ export function createHomeView(facts: HomeFacts): HomeView {
     },
     dead: [...facts.dead],
     kit: facts.kit,
-    drills: facts.drills.map(({ title, runbook, kind, at, overdueDays }) => ({
+    drills: facts.drills.map(({ title, runbook, kind, at, overdue_days }) => ({
       title,
       runbook,
       kind,
       at,
-      overdue_days: overdueDays,
+      overdue_days,
     })),
     findings: facts.findings
       .filter((item) => !item.closed && !isKnownGap(item))
@@ -266,9 +265,9 @@ function lastDrill(runbooks: readonly Runbook[], runs: readonly RunSummary[]): S
   };
 }
 
-function nextDue(ids: readonly string[], drills: readonly DueDrill[]): SystemRow['next_due'] {
+function nextDue(ids: readonly string[], drills: readonly ScheduledDrill[]): SystemRow['next_due'] {
   const next = drills.filter(({ runbook }) => ids.includes(runbook)).sort((a, b) => compareCodeUnits(a.at, b.at))[0];
   return next === undefined
     ? null
-    : { title: next.title, at: next.at, overdue_days: next.overdueDays, runbook: next.runbook };
+    : { title: next.title, at: next.at, overdue_days: next.overdue_days, runbook: next.runbook };
 }

@@ -3,7 +3,7 @@ import { globSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { SampleProof, SampleFilesView } from '../../../contract/escrow-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import type { KeyProof, KnownAnswer } from '../../../contract/known-answer.ts';
+import { sampleOf, type KeyProof, type KnownAnswer } from '../../../contract/known-answer.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
@@ -33,17 +33,13 @@ export function toSampleTrial(
   of: Pick<SampleTrial, 'set' | 'which'> = { set: null, which: 'given' },
 ): SampleTrial {
   if (answer.kind === 'command') return { ...of, answer, name: basename(answer.run[0] ?? 'command'), path: null };
-  if (answer.kind === 'public-key-match' && answer.file === undefined && answer.public !== undefined) {
-    const inline = answer.public.includes('-----BEGIN') || answer.public.startsWith('{');
-    return inline
-      ? { ...of, answer, name: 'the public key', path: null }
-      : { ...of, answer, name: basename(answer.public), path: resolve(answer.public) };
-  }
-  if (answer.file === undefined)
+  const sample = sampleOf(answer);
+  if (sample === null)
     throw new EngineError('refused', 'The known answer has no sample.', {
       hint: 'Add `file:` with the path of a file that the key must open.',
     });
-  return { ...of, answer, name: basename(answer.file), path: resolve(answer.file) };
+  if ('inline' in sample) return { ...of, answer, name: 'the public key', path: null };
+  return { ...of, answer, name: basename(sample.file), path: resolve(sample.file) };
 }
 
 /** The oldest and the newest sample of each backup set of a key, and what of them cannot be looked at here. */

@@ -5,6 +5,7 @@ import type { IncidentMember, IncidentRun, IncidentView, MemberState } from '../
 import { findCriticalPath, scheduleNodes, type NodeTimes, type PathNode } from './critical-path.ts';
 import type { IncidentRecord, MemberRecord } from './read-incidents.ts';
 import { isFinalRunStatus, isFinalStepStatus } from '../../../contract/run/final-status.ts';
+import { iso } from '../../../contract/wording.ts';
 
 interface MemberProgress {
   member: MemberRecord;
@@ -116,12 +117,6 @@ function viewMember(
     earlier: runs.filter(({ id }) => id !== run?.id).map(({ id }) => id),
     despite: run?.incident?.despite ?? null,
   };
-}
-
-function iso(wall: number): string;
-function iso(wall: number | null): string | null;
-function iso(wall: number | null): string | null {
-  return wall === null ? null : new Date(wall).toISOString();
 }
 
 function viewRunOf(run: RunView): IncidentRun {

@@ -1,6 +1,6 @@
 import { Card } from '../../components/Card.tsx';
 import { PassphraseField, TextField } from '../../components/Fields.tsx';
-import { PathField } from './PathField.tsx';
+import { PathField } from '../../components/PathField.tsx';
 import { ACCESS, CHOOSE } from './texts.ts';
 import type { BackupAccess } from './use-backup.ts';
 

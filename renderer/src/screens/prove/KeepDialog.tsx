@@ -5,7 +5,7 @@ import { CheckField, PassphraseField, TextField, usePassphrase } from '../../com
 import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
 import { emptyToNull, useForm } from '../../components/use-form.ts';
 import { useAction, useEngine } from '../../engine-context.ts';
-import { PathField } from './PathField.tsx';
+import { PathField } from '../../components/PathField.tsx';
 import { KEEP } from './texts.ts';
 import { useReopening } from './use-reopening.tsx';
 

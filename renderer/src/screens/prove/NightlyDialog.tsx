@@ -6,7 +6,7 @@ import { useForm } from '../../components/use-form.ts';
 import { useCall } from '../../engine-context.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import type { TimerView } from '../../../../electron/contract/prove-methods.ts';
-import { PathField } from './PathField.tsx';
+import { PathField } from '../../components/PathField.tsx';
 import { NIGHTLY } from './texts.ts';
 
 export function NightlyDialog({

@@ -46,8 +46,6 @@ export const CHOOSE = {
   address: 'Path or address of the backup',
   example: '/mnt/nas/backups or s3://bucket/folder/',
   open: 'Open backup',
-  browse: 'Choose…',
-  browseFor: (label: string) => `Choose… ${label}`,
 };
 
 export const EARLIER = {

@@ -26,7 +26,14 @@ describe('when a drill is due', () => {
         kind: 'rehearsal',
         at: '2026-04-30T00:00:00.000Z',
         last: null,
-        overdueDays: 0,
+        overdue_days: 0,
+        runbook_title: paperRunbook('a', {}).front.title,
+        system: paperRunbook('a', {}).front.system,
+        every: '3mo',
+        duration_s: null,
+        scope: null,
+        objective: null,
+        success: [],
       },
     ]);
   });
@@ -41,7 +48,7 @@ describe('when a drill is due', () => {
     ).toMatchObject({
       at: '2026-08-10T12:00:00.000Z',
       last: '2026-05-10T12:00:00.000Z',
-      overdueDays: 3,
+      overdue_days: 3,
     });
   });
 

@@ -1,11 +1,11 @@
 /** `known-answer`: a candidate secret opens the stored sample. */
 import { basename } from 'node:path';
-import type { KeyProof, KnownAnswer } from '../../../../contract/known-answer.ts';
+import { sampleOf, type KeyProof } from '../../../../contract/known-answer.ts';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { proveKnownAnswer, readSample, toSample } from '../../../escrow/proof/known-answer.ts';
 import { proveByCommand } from '../prove-by-command.ts';
 import { proveByGpg } from '../prove-by-gpg.ts';
-import { type ProbeContext, type ProbeRunner, fail, pass, unknown } from '../probe.ts';
+import { type ProbeRunner, fail, pass, unknown } from '../probe.ts';
 
 /** Unknown without secret, sample or proof; fails when the key is refused. */
 export const probeKnownAnswer: ProbeRunner<'known-answer'> = async (probe, context) => {
@@ -14,7 +14,8 @@ export const probeKnownAnswer: ProbeRunner<'known-answer'> = async (probe, conte
     return unknown('secret-missing', `The secret ${probe.secret} is not available, so it was not tried.`, {
       secret: probe.secret,
     });
-  const sample = samplePath(probe.answer, context);
+  const named = sampleOf(probe.answer);
+  const sample = named && ('file' in named ? context.resolve(named.file) : PUBLIC_KEY_IN_LINE);
   const evidence: Evidence = {
     secret: probe.secret,
     kind: probe.answer.kind,
@@ -22,14 +23,15 @@ export const probeKnownAnswer: ProbeRunner<'known-answer'> = async (probe, conte
   };
   if (probe.answer.kind === 'command')
     return verdict(await proveByCommand(probe.answer, secret.bytes(), context), probe.secret, 'the command', evidence);
-  if (sample === null) return unknown('refused', 'The check names no sample. Add `file` to its `answer`.', evidence);
+  if (named === null || sample === null)
+    return unknown('refused', 'The check names no sample. Add `file` to its `answer`.', evidence);
   if (probe.answer.kind === 'openpgp')
     return verdict(await proveByGpg(secret.bytes(), sample, context), probe.secret, basename(sample), evidence);
   const proof = await proveKnownAnswer(
     {
       answer: probe.answer,
       secret: secret.bytes(),
-      samples: [sample === PUBLIC_KEY_IN_LINE ? inlinePublic(probe.answer) : readSample(sample, probe.answer)],
+      samples: ['inline' in named ? toSample(Buffer.from(named.inline)) : readSample(sample, probe.answer)],
       now: context.clock.now(),
     },
     { nodePath: context.nodePath, signal: context.signal },
@@ -38,21 +40,6 @@ export const probeKnownAnswer: ProbeRunner<'known-answer'> = async (probe, conte
 };
 
 const PUBLIC_KEY_IN_LINE = '(in the runbook)';
-
-/** Null when the answer names none. */
-function samplePath(answer: KnownAnswer, context: ProbeContext): string | null {
-  if (answer.kind === 'command') return null;
-  if (answer.kind === 'public-key-match' && answer.file === undefined && answer.public !== undefined) {
-    return answer.public.includes('-----BEGIN') || answer.public.startsWith('{')
-      ? PUBLIC_KEY_IN_LINE
-      : context.resolve(answer.public);
-  }
-  return answer.file === undefined ? null : context.resolve(answer.file);
-}
-
-function inlinePublic(answer: KnownAnswer): ReturnType<typeof toSample> {
-  return toSample(Buffer.from(answer.kind === 'public-key-match' ? (answer.public ?? '') : '', 'utf8'));
-}
 
 function verdict(proof: KeyProof, secret: string, sample: string, about: Evidence): ProbeResult {
   const evidence: Evidence = {

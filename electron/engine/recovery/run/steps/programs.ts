@@ -4,7 +4,7 @@ import { isAbsolute, join, resolve } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import type { RunState, StepState } from '../../../../contract/run/state.ts';
-import type { StepBlock, StepOf } from '../../../../contract/step.ts';
+import { ownPrograms, type StepBlock, type StepOf } from '../../../../contract/step.ts';
 import { secretNameIn, variablesIn } from '../../../runbooks/format/template.ts';
 import { secretForEnvironment } from '../../../record/credentials/secret-file.ts';
 import { decodeText } from '../../../base/files/decode-text.ts';
@@ -29,11 +29,6 @@ export function selectPrograms(runState: RunState, step: StepState): SelectedPro
   if (block.alternate?.run !== undefined && downWithAlternate(runState, step).length > 0)
     return { stages: [block.alternate.run], alternate: true };
   return { stages: ownPrograms(block), alternate: false };
-}
-
-function ownPrograms(block: StepBlock): readonly (readonly string[])[] {
-  if (block.kind === 'run') return block.pipe ?? (block.run === undefined ? [] : [block.run]);
-  return block.kind === 'secret' && block.run !== undefined ? [block.run] : [];
 }
 
 type Programmed = StepOf<'run'> | StepOf<'secret'>;

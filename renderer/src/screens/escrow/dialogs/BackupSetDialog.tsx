@@ -3,22 +3,22 @@ import { useState } from 'react';
 import { EngineError } from '../../../../../electron/contract/errors.ts';
 import type { BackupSetView, SampleFilesView } from '../../../../../electron/contract/escrow-register.ts';
 import { formatBytes, capitalize } from '../../../../../electron/contract/wording.ts';
-import { Button } from '../../../components/Buttons.tsx';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
-import { TextArea, TextField, type TextFieldProps } from '../../../components/Fields.tsx';
+import { TextArea, TextField } from '../../../components/Fields.tsx';
 import { FileButton } from '../../../components/FileButton.tsx';
 import { firstMissing } from '../../../components/FormDialog.tsx';
 import { NameField } from '../../../components/NameField.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { FORM } from '../../../components/texts.ts';
 import { useForm, emptyToNull } from '../../../components/use-form.ts';
-import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
+import { useAction, useQuery } from '../../../engine-context.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
 import { useNow } from '../../../use-now.ts';
 import { formatShortDay } from '../../../wording.ts';
 import { describeShareLikeIn } from '../share-like.ts';
 import { RegisterActionDialog, type RegisterDialogProps } from './RegisterDialogs.tsx';
 import { BACKUP_SET, REMOVE_SET } from './texts.ts';
+import { PathField } from '../../../components/PathField.tsx';
 
 /** As the parser has it: no known answer is larger. */
 const LARGEST = 64 * 1024;
@@ -64,22 +64,6 @@ function Today({ title, of }: { title: string; of: Samples }) {
         </div>
       ))}
     </Notice>
-  );
-}
-
-function PathField({ label, onPick, ...text }: TextFieldProps & { onPick(path: string): void }) {
-  const { dialogs } = useEngine();
-  const choose = useAction(async () => {
-    const path = await dialogs.chooseOpen({ title: label, kinds: [] });
-    if (path !== null) onPick(path);
-  });
-  return (
-    <div className="with-button" data-holds="path">
-      <TextField label={label} mono {...text} problem={choose.error?.message ?? null} />
-      <Button tall label={BACKUP_SET.chooseFile(label)} onPress={choose.run}>
-        {BACKUP_SET.choose}
-      </Button>
-    </div>
   );
 }
 

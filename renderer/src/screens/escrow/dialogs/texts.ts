@@ -85,8 +85,6 @@ export const BACKUP_SET = {
   found: (files: number | null) =>
     `Backups found now${files === null ? '' : `, of ${pluralize(files, 'file', 'files')}`}:`,
   none: 'none.',
-  chooseFile: (label: string) => `Choose the file: ${label}`,
-  choose: 'Choose…',
   fileAdvice: { hint: 'Choose the file with the `answer:` mapping.' },
   tooLarge: (file: string) => `${file} is larger than 64 KiB.`,
   looksSecret: (file: string, looksLike: string) => `${file} looks like ${looksLike}, so it was not loaded.`,
