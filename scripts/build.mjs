@@ -27,6 +27,8 @@ const TARGETS = {
 /** A bundle takes seconds; on a machine that is busy with something else, a minute. */
 const BUILD_MS = 10 * 60 * 1000;
 const EVERY_TARGET = ['package-lock.json', 'package.json', 'scripts', 'electron/tsconfig.base.json'];
+/** @typedef {keyof typeof TARGETS} Target */
+/** @type {Target[]} */
 export const ALL = Object.keys(TARGETS);
 
 function* filesUnder(path) {
@@ -104,13 +106,13 @@ function buildTarget(target, { out, isShipping }) {
   if (target === 'engine') rmSync(join(out, 'compiled'), { recursive: true, force: true }); // what Node compiled of the former one
 }
 
-/** Whether what lies in `build/` is newer than its sources. */
+/** Whether what lies in `build/` is newer than its sources. @param {Target} target */
 export function isBuilt(target) {
   return isFresh(target, { out: BUILD, isShipping: false });
 }
 
 /**
- * @param {string[]} targets of `ALL`
+ * @param {Target[]} targets
  * @param {{out?: string, isShipping?: boolean}} [options] `isShipping` decides at build time what the shell can do
  */
 export async function ensureBuilt(targets, { out = BUILD, isShipping = false } = {}) {

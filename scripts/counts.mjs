@@ -1,7 +1,14 @@
 /**
+ * @typedef {{passed: number, failed: number, skipped: number, flaky: string[], failures?: string[], leftOut?: string[]}} Counts
+ * @typedef {{numPassedTests: number, numFailedTests: number, numPendingTests: number}} Totals of vitest's JSON report
+ * @typedef {{testResults: {name: string, status: string, assertionResults: {status: string, fullName: string}[]}[]}} Files of that report
+ */
+
+/**
  * What a test run amounts to. A run that wrote no counts, failed outside of its tests, or ran no test has failed.
- * @param report vitest's JSON report, or null when it wrote none
- * @param good whether the run's exit status was 0
+ * @param {Totals | null} report null when it wrote none
+ * @param {boolean} good whether the run's exit status was 0
+ * @returns {Counts}
  */
 export function readCounts(report, good) {
   const {
@@ -13,7 +20,7 @@ export function readCounts(report, good) {
   return { passed, failed: failed + (broken ? 1 : 0), skipped, flaky: [] };
 }
 
-/** The files of a run in which something failed. @param report vitest's JSON report */
+/** The files of a run in which something failed. @param {Files | null} report */
 export function failedFiles(report) {
   return (report?.testResults ?? []).filter(({ status }) => status === 'failed').map(({ name }) => name);
 }
@@ -30,6 +37,7 @@ function namesOf(report, outcome) {
 /**
  * The counts of a run whose failed files were run once more from their beginning: what the second run says of them counts.
  * What failed first and then passed is flaky, and counted apart.
+ * @param {Files} report @param {{report: Files & Totals | null, good: boolean}} second @returns {Counts}
  */
 export function countsWithSecond(report, second) {
   const again = readCounts(second.report, second.good);
@@ -48,7 +56,10 @@ export function countsWithSecond(report, second) {
   };
 }
 
-/** The counts of a suite with the names of what failed: in the output of two lanes they are hard to find. */
+/**
+ * The counts of a suite with the names of what failed: in the output of two lanes they are hard to find.
+ * @param {Counts} counts @param {string} suite @param {Files | null} report
+ */
 export function withFailures(counts, suite, report) {
   const named = namesOf(report, 'failed');
   return { ...counts, failures: counts.failed > 0 && named.length === 0 ? [`${suite}, outside its tests`] : named };

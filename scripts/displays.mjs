@@ -38,7 +38,7 @@ function answers({ address, hello }, patience) {
   });
 }
 
-/** @returns {{name: string}[]} the displays that the environment names */
+/** @param {NodeJS.ProcessEnv} env @returns {{name: string}[]} the displays that it names */
 export function displaysOf({ DISPLAY, WAYLAND_DISPLAY, XDG_RUNTIME_DIR }) {
   return [
     ...(DISPLAY ? x11Display(DISPLAY) : []),
@@ -46,7 +46,7 @@ export function displaysOf({ DISPLAY, WAYLAND_DISPLAY, XDG_RUNTIME_DIR }) {
   ];
 }
 
-/** Parts displays into those that answer and those that do not. @param patience milliseconds */
+/** Parts displays into those that answer and those that do not. @param {{name: string}[]} displays @param patience milliseconds */
 export async function askDisplays(displays, patience = PATIENCE_MS) {
   const alive = await Promise.all(displays.map((display) => answers(display, patience)));
   return { alive: displays.filter((_, index) => alive[index]), dead: displays.filter((_, index) => !alive[index]) };

@@ -87,7 +87,7 @@ export default defineConfig([
       'no-control-regex': 'off',
     },
   },
-  { files: ['**/*.d.mts', '**/*.d.ts'], rules: { '@typescript-eslint/no-unused-vars': 'off' } },
+  { files: ['**/*.d.ts'], rules: { '@typescript-eslint/no-unused-vars': 'off' } },
   {
     files: ['{electron,scripts}/**/*.{ts,mjs}'],
     rules: { 'max-lines': lines(500), 'max-lines-per-function': lines(130) },

@@ -27,7 +27,12 @@ function isStamped() {
   return existsSync(STAMP) && readFileSync(STAMP, 'utf8') === wanted();
 }
 
-/** Whether npm's own note of what it installed (written when it finished) already matches the lockfile. */
+/** @typedef {{packages: Record<string, {version?: string, integrity?: string, optional?: boolean}>}} Lock */
+
+/**
+ * Whether npm's own note of what it installed (written when it finished) already matches the lockfile.
+ * @param {Lock} lock @param {Lock} installed
+ */
 export function matchesLockfile(lock, installed) {
   return Object.entries(lock.packages).every(([path, entry]) => {
     if (path === '') return true;
@@ -48,7 +53,7 @@ function isInPlace() {
   }
 }
 
-/** npm as it runs us, or npm from the path. */
+/** npm as it runs us, or npm from the path. @param {string[]} args @returns {[string, string[]]} */
 export function npmCommand(args) {
   const own = process.env.npm_execpath;
   return own?.endsWith('.js')

@@ -71,7 +71,7 @@ function breakLock(file) {
   rmdirSync(guard);
 }
 
-/** Waits for the named lock; one that a dead process left is taken over. @returns what releases it */
+/** Waits for the named lock; one that a dead process left is taken over. @param {string} name @returns what releases it */
 export async function takeLock(name) {
   mkdirSync(CACHE, { recursive: true });
   const file = join(CACHE, `${name}.lock`);
@@ -93,7 +93,7 @@ export async function takeLock(name) {
   return release;
 }
 
-/** Runs `work` while holding the named lock. */
+/** Runs `work` while holding the named lock. @template T @param {string} name @param {() => T | Promise<T>} work */
 export async function withLock(name, work) {
   const release = await takeLock(name);
   try {

@@ -9,12 +9,15 @@ export const MODULES = join(ROOT, 'node_modules');
 /** The command line as built; `npm run blackstart` and the terminal's First drill run it. */
 export const CLI = join(BUILD, 'engine', 'blackstart.mjs');
 
-/** Progress and complaints go to stderr: stdout belongs to the command that was asked for. */
+/** Progress and complaints go to stderr: stdout belongs to the command that was asked for. @param {string} text */
 export function say(text) {
   process.stderr.write(`blackstart: ${text}\n`);
 }
 
-/** Ends with a message instead of a stack trace: what is missing is the machine's state, not a fault in the code. */
+/**
+ * Ends with a message instead of a stack trace: what is missing is the machine's state, not a fault in the code.
+ * @param {string} text @returns {never}
+ */
 export function stop(text) {
   say(text);
   process.exit(1);

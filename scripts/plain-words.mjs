@@ -19,7 +19,7 @@ const RETIRED_NAMES = {
   shelf: 'an index',
   told: 'notified',
 };
-/** In texts: whole words or phrases. */
+/** In texts: whole words or phrases. @type {[RegExp, string][]} */
 export const RETIRED_TEXTS = [
   [/\blifelines?\b/iu, 'dependency'],
   [/\bleans? on\b/iu, 'depends on'],
@@ -43,6 +43,7 @@ function isFieldName(node) {
   return pattern.type === 'Property' && pattern.shorthand;
 }
 
+/** @type {import('eslint').Rule.RuleModule} */
 export const plainWords = {
   meta: {
     type: 'suggestion',

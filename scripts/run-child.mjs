@@ -4,7 +4,10 @@ import { constants } from 'node:os';
 
 const FORWARDED = ['SIGTERM', 'SIGHUP', 'SIGINT'];
 
-/** @returns {Promise<number>} the exit status; 128+n after signal n */
+/**
+ * @param {string} program @param {string[]} words @param {import('node:child_process').SpawnOptions} options
+ * @returns {Promise<number>} the exit status; 128+n after signal n
+ */
 export function runChild(program, words, options = {}) {
   return new Promise((resolve, reject) => {
     const child = spawn(program, words, { stdio: 'inherit', ...options });

@@ -79,7 +79,10 @@ export function endStalled(pid, { limit, tell, seen }) {
   }
 }
 
-/** Looks until the signal comes. Only Linux tells who started whom; elsewhere a stalled run stands still. */
+/**
+ * Looks until the signal comes. Only Linux tells who started whom; elsewhere a stalled run stands still.
+ * @param {number} pid @param {{limit: number, tell: (line: string) => void, signal: AbortSignal}} options
+ */
 export async function watchForStalls(pid, { limit, tell, signal }) {
   if (process.platform !== 'linux') return;
   const seen = new Set();

@@ -51,7 +51,8 @@ export function isDebian() {
 
 /**
  * Debian 13 and Ubuntu 24.04 have some libraries under their name with `t64`.
- * @param known the names that count, such as those that are installed
+ * @param {string} name
+ * @param {ReadonlySet<string>} known the names that count, such as those that are installed
  */
 export function nameHere(name, known) {
   return [`${name}t64`, name].find((one) => known.has(one)) ?? null;
@@ -65,7 +66,7 @@ function namesToInstall(names) {
   return names.map((name) => nameHere(name, offered) ?? name);
 }
 
-/** Those of the packages that are not installed. */
+/** Those of the packages that are not installed. @param {readonly string[]} names */
 export function missingPackages(names) {
   const lines = wordsOf('dpkg-query', ['-W', '-f', '${db:Status-Status} ${Package}\n']).split('\n');
   const present = new Set(lines.filter((line) => line.startsWith('installed ')).map((line) => line.split(' ')[1]));
@@ -79,7 +80,7 @@ function apt(words) {
   );
 }
 
-/** Root only. Whether they are installed now. */
+/** Root only. Whether they are installed now. @param {readonly string[]} names */
 export function installPackages(names) {
   say(`installing Debian packages: ${names.join(' ')}`);
   const install = () =>
@@ -87,7 +88,10 @@ export function installPackages(names) {
   return install() || (apt(['update']) && install());
 }
 
-/** Installs what is missing when we may; otherwise says how, and ends with a status that is not 0. */
+/**
+ * Installs what is missing when we may; otherwise says how, and ends with a status that is not 0.
+ * @param {readonly string[]} names
+ */
 export function ensureSystemPackages(names = [...PACKAGES, ...KUBECTL]) {
   if (!isDebian()) return;
   const missing = missingPackages(names);

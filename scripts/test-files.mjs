@@ -26,7 +26,7 @@ export const PORTABLE = [
   ),
 ];
 
-/** Every test file, relative to the checkout, by suite. */
+/** Every test file, relative to the checkout, by suite. @returns {Record<'unit' | 'e2e' | 'shipping', string[]>} */
 export function testFiles(root = ROOT) {
   const suites = { unit: [], e2e: [], shipping: [] };
   for (const entry of readdirSync(join(root, 'test'), { recursive: true })) {
@@ -48,7 +48,10 @@ export function portableFiles({ unit } = testFiles()) {
   return unit.filter((file) => PORTABLE.some((folder) => file.startsWith(`test/${folder}/`)));
 }
 
-/** The files of an area by suite: those whose path has the word. */
+/**
+ * The files of an area by suite: those whose path has the word.
+ * @param {string} word @returns {[suite: string, files: string[]][]}
+ */
 export function filesOfArea(word, suites = testFiles()) {
   return Object.entries(suites)
     .map(([suite, files]) => [suite, files.filter((file) => file.slice('test/'.length).includes(word.toLowerCase()))])

@@ -17,6 +17,7 @@ function isRead(node) {
   return name.name !== 'kbd' && !attributes.some(({ value }) => value?.value === 'mono');
 }
 
+/** @type {import('eslint').Rule.RuleModule} */
 export const textsInOnePlace = {
   meta: { type: 'suggestion', schema: [], messages: { words: 'Move these words to the texts.ts of this folder.' } },
   create(context) {

@@ -1,1 +1,0 @@
-export function makePackage(targets?: string[]): Promise<string>;
