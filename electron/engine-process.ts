@@ -31,7 +31,8 @@ function startTimeoutMs(): number {
 function forkEngine(options: EngineProcessOptions): UtilityProcess {
   return utilityProcess.fork(join(programRoot(), 'build', 'engine', 'engine-host.mjs'), [JSON.stringify(options)], {
     serviceName: 'Blackstart engine',
-    env: withoutInjectingVariables(process.env),
+    // Electron would take every file named *.asar for a folder, also one in a backup.
+    env: { ...withoutInjectingVariables(process.env), ELECTRON_NO_ASAR: '1' },
     stdio: 'inherit',
   });
 }

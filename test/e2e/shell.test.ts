@@ -1,9 +1,11 @@
 /** The real shell in a real window, with a small page and a small engine process behind it. */
 import { spawn } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createPackage } from '@electron/asar';
 import type { Page } from 'playwright';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
@@ -74,9 +76,9 @@ describe('the window', () => {
   it('gives the engine its data folder and a clean environment', async () => {
     const { options, env } = await about(opened.page);
     expect(options.dataDir).toBe(dataDir);
-    expect(env.filter((name) => /^(NODE_OPTIONS|NODE_REPL|LD_|ELECTRON_|BLACKSTART_CHILD_NODE)/.test(name))).toEqual(
-      [],
-    );
+    expect(env.filter((name) => /^(NODE_OPTIONS|NODE_REPL|LD_|ELECTRON_|BLACKSTART_CHILD_NODE)/.test(name))).toEqual([
+      'ELECTRON_NO_ASAR',
+    ]);
   });
 
   it('runs the engine in a utility process, and the programs of the engine in a real Node', async () => {
@@ -89,6 +91,17 @@ describe('the window', () => {
       `${process.version} undefined\n`,
     );
   });
+
+  it.each(['sha256', 'sha3-256', 'sha3-512', 'blake2b512', 'blake2s256'])(
+    'has an engine that computes %s as the command line does, also of an archive in Electron’s own format',
+    async (algorithm) => {
+      const archive = join(dataDir, 'backup.asar');
+      await createPackage(join(shell.folder, 'scripts'), archive);
+      expect(await opened.page.evaluate(`ask("digest", "backup.asar ${algorithm}")`)).toBe(
+        hash(algorithm, readFileSync(archive)),
+      );
+    },
+  );
 
   it.runIf(process.platform === 'linux')(
     'hands the engine none of Chromium’s own sockets and pipes, over which both have hung',

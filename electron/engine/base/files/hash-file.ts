@@ -7,6 +7,7 @@ import { Worker } from 'node:worker_threads';
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import { withFile } from './file-access.ts';
+import { isBuiltInHash, startHash } from './start-hash.ts';
 
 /** Below this, starting a thread takes longer than hashing. */
 const IN_PLACE_BYTES = 16 * 1024 * 1024;
@@ -39,13 +40,16 @@ export async function hashFile(path: string, options: HashOptions = {}): Promise
 export async function digestFile(path: string, algorithm: string, options: HashOptions = {}): Promise<FileDigest> {
   options.signal?.throwIfAborted();
   const size = options.size ?? statSync(path).size;
-  if (size > IN_PLACE_BYTES) return digestInWorker(path, algorithm, size, options);
+  if (size > (isBuiltInHash(algorithm) ? IN_PLACE_BYTES : SMALL_FILE_BYTES))
+    return digestInWorker(path, algorithm, size, options);
   if (performance.now() - turnBegan > TURN_MS) {
     await nextTurn();
     turnBegan = performance.now();
   }
+  const slowHash = isBuiltInHash(algorithm) ? null : await startHash(algorithm);
   const bytes = readSmallFile(path, size) ?? (await readFile(path, { signal: options.signal }));
-  const digest = hash(algorithm, bytes, 'hex');
+  const digest =
+    slowHash === null ? hash(algorithm, bytes, 'hex') : Buffer.from(slowHash.update(bytes).digest()).toString('hex');
   options.onProgress?.(bytes.length, size);
   return { digest, size: bytes.length };
 }

@@ -1,13 +1,13 @@
 /** Hashes one file in a thread of its own, so that two files use two cores and the engine stays free. */
-import { createHash } from 'node:crypto';
 import { parentPort, workerData } from 'node:worker_threads';
 import { z } from 'zod';
 import { readChunks } from './file-access.ts';
+import { startHash } from './start-hash.ts';
 
 const TELL_BYTES = 64 * 1024 * 1024;
 
 const { path, algorithm } = z.object({ path: z.string(), algorithm: z.string() }).parse(workerData);
-const hash = createHash(algorithm);
+const hash = await startHash(algorithm);
 let done = 0;
 let reportedAt = 0;
 for (const chunk of readChunks(path)) {
@@ -18,4 +18,4 @@ for (const chunk of readChunks(path)) {
     parentPort?.postMessage({ done });
   }
 }
-parentPort?.postMessage({ done, digest: hash.digest('hex') });
+parentPort?.postMessage({ done, digest: Buffer.from(hash.digest()).toString('hex') });

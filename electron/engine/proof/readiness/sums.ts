@@ -1,5 +1,4 @@
 /** Files of checksums, whichever program wrote them; which of their lines is about a file, and whether the file holds to it. */
-import { getHashes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
@@ -17,7 +16,6 @@ export interface ChecksumEntry extends Omit<WrittenChecksum, 'name'> {
 /** Algorithms with which a forger can make another file of the same checksum. They still show damage. */
 const WEAK: ReadonlySet<ChecksumAlgorithm> = new Set<ChecksumAlgorithm>(['md5', 'sha1']);
 const REPORT_EVERY = 200;
-const COMPUTABLE: ReadonlySet<string> = new Set(getHashes());
 const SPOKEN: Record<ChecksumAlgorithm, string> = {
   md5: 'MD5',
   sha1: 'SHA-1',
@@ -106,11 +104,6 @@ export async function matchesChecksum(
   options: HashOptions & { known?: string },
 ): Promise<boolean> {
   for (const algorithm of entry.algorithms) {
-    if (!COMPUTABLE.has(algorithm))
-      throw new InconclusiveError(
-        'unsupported',
-        `This laptop cannot compute ${SPOKEN[algorithm]} checksums. Record the SHA-256 of the file instead.`,
-      );
     const digest =
       algorithm === 'sha256' && options.known !== undefined
         ? options.known
