@@ -5,7 +5,7 @@ import { ensureBuilt, ALL } from './build.mjs';
 import { askDisplays, displaysOf } from './displays.mjs';
 import { ensureElectron } from './electron-runtime.mjs';
 import { ensureInstalled } from './install.mjs';
-import { findNode } from './node.mjs';
+import { findNode, READ_TYPESCRIPT } from './node.mjs';
 import { CLI, ROOT, say } from './places.mjs';
 import { runChild } from './run-child.mjs';
 
@@ -24,7 +24,7 @@ const COMMAND = 'npm run -s blackstart --';
 /** @returns the runs that are not over, each with the command that goes on with it; null when the record could not be read */
 function waysOn(args, cwd) {
   const named = args.find((word) => word.startsWith('--data-dir='))?.slice('--data-dir='.length);
-  const { status, stdout } = spawnSync(findNode(), ['--no-warnings', OPEN_RUNS, ...(named ? [named] : [])], {
+  const { status, stdout } = spawnSync(findNode(), [...READ_TYPESCRIPT, OPEN_RUNS, ...(named ? [named] : [])], {
     cwd,
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'ignore'],

@@ -23,7 +23,7 @@ export default defineConfig({
     execArgv: [
       '--min-semi-space-size=16',
       '--initial-old-space-size=768',
-      '--external-memory-accounted-in-global-limit',
+      ...(Number.parseInt(process.versions.node) >= 24 ? ['--external-memory-accounted-in-global-limit'] : []),
     ],
   },
 });

@@ -46,11 +46,11 @@ jobs:
       - run: npm test -- portable
 
   shipping:
-    name: The app on the Electron that ships (${{ matrix.os }})
+    name: The packaged app (${{ matrix.os }})
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-24.04, macos-15, windows-2025]
+        os: [macos-15, windows-2025] # on Linux it is part of npm test
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:

@@ -114,8 +114,9 @@ describe('an interrupted set-up', () => {
 describe("the host's Node", () => {
   it.each([
     ['20.20.2', false],
-    ['22.11.9', false],
-    ['22.12.0', true],
+    ['22.14.0', false],
+    ['22.15.0', true],
+    ['23.5.0', false],
     ['24.0.0', true],
   ])('%s is recent enough: %s', (version, expected) => {
     expect(isRecentEnough(version)).toBe(expected);

@@ -47,10 +47,7 @@ export function withNodeLauncher(
   { launcher, node }: Pick<Installation, 'launcher' | 'node'>,
 ): RunTool {
   if (!/\.cmd$/iu.test(launcher)) return runTool;
-  const beside = join(dirname(launcher), 'main.ts');
-  const program = existsSync(beside)
-    ? beside
-    : join(dirname(launcher), '..', '..', 'build', 'engine', 'blackstart.mjs');
+  const program = join(dirname(launcher), '..', '..', 'build', 'engine', 'blackstart.mjs');
   return (request) =>
     runTool({
       ...request,

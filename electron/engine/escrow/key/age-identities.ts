@@ -1,4 +1,5 @@
 /** age: identity files, and identity files that age itself sealed with a passphrase (`age -p`). */
+import { hash } from 'node:crypto';
 import { armor, Decrypter, identityToRecipient } from 'age-encryption';
 import { nonEmptyLines } from '../../base/files/characters.ts';
 import { removeFinalNewline } from '../../base/files/final-newline.ts';
@@ -42,14 +43,17 @@ async function fromFile(bytes: Buffer): Promise<OpenedKey | string> {
   if (recipients.length === 0) return 'the file contains no age identity';
   const damaged = recipients.indexOf(null);
   if (damaged >= 0) return `identity ${damaged + 1} is damaged: its checksum is wrong`;
+  const [recipient] = recipients;
+  const isPostQuantum = recipient?.startsWith('age1pq1') === true;
   const material = Buffer.from(identities.join('\n'));
   return {
     material,
     secret: Buffer.from(text),
     facts: {
       bytes: text.length,
-      algorithm: identities[0]?.startsWith('AGE-SECRET-KEY-PQ') === true ? 'ML-KEM-768 + X25519' : 'X25519',
-      fingerprint: recipients[0] ?? null,
+      algorithm: isPostQuantum ? 'ML-KEM-768 + X25519' : 'X25519',
+      // A post-quantum recipient has two thousand characters.
+      fingerprint: isPostQuantum ? `sha256:${hash('sha256', recipient)}` : (recipient ?? null),
     },
     authentic: true,
   };

@@ -2,14 +2,12 @@
  * Private keys in PKCS#8, PKCS#1 or SEC1, as PEM or DER, locked or not, and as JWK. The commitment covers the public key (SPKI);
  * that the private half is there and fits is shown by using it.
  */
-import {
+import crypto, {
   type KeyObject,
   createHash,
   createPrivateKey,
   createPublicKey,
-  decapsulate,
   diffieHellman,
-  encapsulate,
   generateKeyPairSync,
   privateDecrypt,
   publicEncrypt,
@@ -33,10 +31,22 @@ const Secret = z.union([Oct, Asymmetric]);
 const PublicHalf = z.looseObject({ kty: z.enum(['RSA', 'EC', 'OKP', 'AKP']) });
 const KeySet = z.looseObject({ keys: z.array(z.unknown()) });
 
+/** Node 22 takes such a key for a damaged one. */
+const KNOWS_POST_QUANTUM = 'decapsulate' in crypto;
+const NEEDS_NEWER_NODE = 'this is a post-quantum key, which needs Node 24.7 or newer, so it was not checked';
+
+/** By the identifier of ML-KEM, ML-DSA or SLH-DSA at the start of PKCS#8, in PEM or DER. */
+function isPostQuantum(bytes: Buffer): boolean {
+  const base64 = /-----BEGIN PRIVATE KEY-----([^-]{48})/u.exec(bytes.toString('latin1', 0, 4096))?.[1];
+  const der = base64 === undefined ? bytes : Buffer.from(base64, 'base64');
+  return /060960864801650304(?:04|031)/u.test(der.toString('hex', 0, 24));
+}
+
 export function openPkcs8({ bytes, passphrase }: KeyInput): OpenedKey | string {
   const text = bytes.toString('latin1', 0, 4096);
   const locked = text.includes('BEGIN ENCRYPTED PRIVATE KEY') || text.includes('Proc-Type: 4,ENCRYPTED');
   if (locked && passphrase === null) return 'the key is locked: its passphrase is needed';
+  if (!KNOWS_POST_QUANTUM && isPostQuantum(bytes)) return NEEDS_NEWER_NODE;
   const unlock = passphrase === null ? {} : { passphrase: Buffer.from(removeFinalNewline(passphrase)) };
   if (isOpensshKey(text)) {
     const key = readOpensshKey(bytes.toString('latin1'));
@@ -84,6 +94,7 @@ export function openJwk({ bytes }: KeyInput): OpenedKey | string {
     return PublicHalf.safeParse(json).success
       ? 'this is a public JWK, not the private one, which has a number "d"'
       : 'the file is not a JWK with a private key';
+  if (!KNOWS_POST_QUANTUM && jwk.kty === 'AKP') return NEEDS_NEWER_NODE;
   const key = attempt(() => createPrivateKey({ key: jwk, format: 'jwk' }));
   return key === null ? 'the JWK is damaged: its numbers do not make a key' : openKeyObject(key);
 }
@@ -138,8 +149,8 @@ function fits(key: KeyObject, open: KeyObject): boolean | null {
     case 'ml-kem-768':
     case 'ml-kem-1024':
       return attempt(() => {
-        const { sharedKey, ciphertext } = encapsulate(open);
-        return decapsulate(key, ciphertext).equals(sharedKey);
+        const { sharedKey, ciphertext } = crypto.encapsulate(open);
+        return crypto.decapsulate(key, ciphertext).equals(sharedKey);
       });
     default: {
       // A key for RSA-PSS may be bound to one digest.

@@ -7,8 +7,8 @@ import { tryReadText } from '../../base/files/file-access.ts';
 /** @param env of the tools, so that a program and the check that looks at the same server agree */
 export async function readTrustedAuthorities(env: Readonly<Record<string, string | undefined>>): Promise<string[]> {
   const tls = await import('node:tls');
-  // Node 22.15 and newer. SSL_CERT_FILE and SSL_CERT_DIR are read there as OpenSSL reads them.
-  const system = 'getCACertificates' in tls ? tls.getCACertificates('system') : [];
+  // SSL_CERT_FILE and SSL_CERT_DIR are read there as OpenSSL reads them.
+  const system = tls.getCACertificates('system');
   const named = [env['NODE_EXTRA_CA_CERTS'], env['SSL_CERT_FILE']].flatMap((path) =>
     path === undefined ? [] : certificatesIn(path),
   );

@@ -10,15 +10,18 @@ import type { ToolOutcome } from '../../../../electron/engine/base/tool/tool.ts'
 
 const runTool = createRunTool();
 
-/** A launcher for Windows with a program beside it, as in a checkout, or where the bundle lies, as in a package. */
-function laidOut(program: string): string {
+/** A launcher for Windows with a program where the bundle lies. */
+function laidOut(): string {
   const folder = mkdtempSync(join(tmpdir(), 'installation-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   mkdirSync(join(folder, 'electron', 'cli'), { recursive: true });
   mkdirSync(join(folder, 'build', 'engine'), { recursive: true });
   const launcher = join(folder, 'electron', 'cli', 'blackstart.cmd');
   writeFileSync(launcher, readFileSync(findInstallation(undefined, 'win32').launcher), { mode: 0o755 });
-  writeFileSync(join(folder, program), 'console.log(JSON.stringify(process.argv.slice(2)));');
+  writeFileSync(
+    join(folder, 'build', 'engine', 'blackstart.mjs'),
+    'console.log(JSON.stringify(process.argv.slice(2)));',
+  );
   return launcher;
 }
 
@@ -59,18 +62,15 @@ describe('the launcher of this installation', () => {
       expect(text).toContain(part);
   });
 
-  it.each(['electron/cli/main.ts', 'build/engine/blackstart.mjs'])(
-    'is started by steps as Node and %s, its arguments untouched',
-    async (program) => {
-      const launcher = laidOut(program);
-      const outcome = await start(launcher, [launcher, 'drill', 'a & b', '%PATH%']);
-      expect(outcome, outcome.reason ?? '').toMatchObject({ ok: true });
-      expect(JSON.parse(outcome.stdout.text)).toEqual(['drill', 'a & b', '%PATH%']);
-    },
-  );
+  it('is started by steps as Node and the bundle, its arguments untouched', async () => {
+    const launcher = laidOut();
+    const outcome = await start(launcher, [launcher, 'drill', 'a & b', '%PATH%']);
+    expect(outcome, outcome.reason ?? '').toMatchObject({ ok: true });
+    expect(JSON.parse(outcome.stdout.text)).toEqual(['drill', 'a & b', '%PATH%']);
+  });
 
   it('leaves every other program as it is', async () => {
-    const launcher = laidOut('electron/cli/main.ts');
+    const launcher = laidOut();
     expect((await start(launcher, ['echo', launcher])).stdout.text).toBe(`${launcher}\n`);
     expect(withNodeLauncher(runTool, findInstallation(undefined, 'linux'))).toBe(runTool);
   });
