@@ -2,7 +2,7 @@
 import { formatDuration, formatUtcDateTime, formatUtcTime } from '../../../contract/wording.ts';
 import type { Attribution } from '../../../contract/report-facts.ts';
 
-export type ReportTone = 'good' | 'bad' | 'care' | 'quiet' | 'sim';
+type ReportTone = 'good' | 'bad' | 'care' | 'quiet' | 'sim';
 /** A word that carries a state: shape and word, so that it reads without colour. */
 export interface StatusMark {
   tone: ReportTone;
@@ -36,8 +36,10 @@ export interface ReportPart {
 
 export const NOT_RECORDED = 'not recorded';
 
-export function statusMark(tone: ReportTone, text: string): StatusMark {
-  return { tone, text };
+const SHAPES: Readonly<Record<ReportTone, string>> = { good: '✓', bad: '×', care: '!', quiet: '', sim: '⬡' };
+
+export function statusMark(tone: ReportTone, words: string, shape = SHAPES[tone]): StatusMark {
+  return { tone, text: `${shape} ${words}`.trim() };
 }
 
 /** A list as one cell: "none" when it is empty, null when nobody said. */

@@ -19,8 +19,3 @@ export function htmlPage(page: { title: string; css: string; meta?: Element[] },
   ]);
   return `<!doctype html>\n${toHtml(h('html', { lang: 'en' }, [head, h('body', body)]))}\n`;
 }
-
-export function tableHead(labels: readonly string[]): Element {
-  const cells = labels.map((label) => h('th', label));
-  return h('thead', h('tr', cells));
-}

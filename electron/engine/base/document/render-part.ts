@@ -1,9 +1,8 @@
 /** Draws the parts of a report or paper as a tree of HTML, so that text can never become markup. */
 import type { Element, ElementContent } from 'hast';
 import { h } from 'hastscript';
-import { NOT_RECORDED, type ReportBlock, type ReportCell, type ReportPart } from './block.ts';
+import { NOT_RECORDED, type ReportBlock, type ReportCell, type ReportPart, type StatusMark } from './block.ts';
 import { qrPicture } from './qr-picture.ts';
-import { tableHead } from './html-page.ts';
 
 /** Cells of at most so many characters (numbers, times) never break. */
 const SHORT = 11;
@@ -28,7 +27,9 @@ function blockOf(block: ReportBlock): Element {
     case 'pairs':
       return renderPairs(block.rows);
     case 'table':
-      return tableOf(block);
+      return block.rows.length === 0
+        ? h('p.quiet', block.none)
+        : renderTable(block.head, block.rows, block.steps === true ? 'log' : undefined, block.groups);
     case 'command':
       return h('pre', block.stages.map((argv) => argv.map(quoted).join(' ')).join('\n  | '));
     case 'code':
@@ -38,16 +39,30 @@ function blockOf(block: ReportBlock): Element {
   }
 }
 
-function tableOf({ head, rows, none, steps, groups = [] }: ReportBlock & { kind: 'table' }): Element {
-  if (rows.length === 0) return h('p', { class: 'quiet' }, none);
+/** A cell of a page that exists only as HTML may also be an element. */
+export type TableCell = ReportCell | Element;
+
+/** @param groups indexes of the rows that head the rows below them */
+export function renderTable(
+  head: readonly string[],
+  rows: readonly (readonly TableCell[])[],
+  className?: string,
+  groups: readonly number[] = [],
+): Element {
+  const labels = head.map((label) => h('th', label));
   const body = rows.map((row, index) =>
     h('tr', { class: groups.includes(index) ? 'group' : undefined }, row.map(cellOf)),
   );
-  return h('table', { class: steps === true ? 'log' : undefined }, [tableHead(head), h('tbody', body)]);
+  return h('table', { class: className }, [h('thead', h('tr', labels)), h('tbody', body)]);
 }
 
-function cellOf(value: ReportCell): Element {
-  return h('td', { class: typeof value === 'object' ? undefined : cellClass(String(value)) }, valueOf(value));
+export function renderStatus({ tone, text }: StatusMark): Element {
+  return h('span', { class: tone }, text);
+}
+
+function cellOf(value: TableCell): Element {
+  if (typeof value !== 'object') return h('td', { class: cellClass(String(value)) }, valueOf(value));
+  return h('td', value !== null && 'tagName' in value ? [value] : valueOf(value));
 }
 
 function cellClass(text: string): string | undefined {
@@ -58,7 +73,7 @@ function cellClass(text: string): string | undefined {
 
 function valueOf(value: ReportCell): ElementContent[] {
   if (value === null) return [h('span', { class: 'missing' }, NOT_RECORDED)];
-  if (typeof value === 'object') return [h('span', { class: value.tone }, value.text)];
+  if (typeof value === 'object') return [renderStatus(value)];
   return [{ type: 'text', value: String(value) }];
 }
 

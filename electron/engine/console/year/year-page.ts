@@ -4,9 +4,10 @@ import { h } from 'hastscript';
 import { capitalize, pluralize } from '../../../contract/wording.ts';
 import type { RecordedTest, TestKind, YearReport } from '../../../contract/year.ts';
 import { statusMark } from '../../base/document/block.ts';
+import { renderStatus, renderTable, type TableCell } from '../../base/document/render-part.ts';
 import { sheetHeader } from '../../base/document/sheet.ts';
 import type { Journal } from '../../record/journal/journal.ts';
-import { section, signPaper, status, table } from '../../reports/signed-pages/paper.ts';
+import { section, signPaper } from '../../reports/signed-pages/paper.ts';
 import { groupBy } from '../../proof/prove/group-by.ts';
 import { dayOf, isCounted, REQUIRED_KINDS } from './build-year.ts';
 import { EDITIONS, NO_CLAIM, TEST_NAMES } from './requirements.ts';
@@ -40,16 +41,16 @@ export function signYearPage(journal: Journal, year: YearReport): string {
     same.map(({ system }) => system).join(', '),
     text,
   ]);
-  const gapTable = (rows: string[][]): Element => table('gaps', ['System', 'What is missing'], rows);
+  const gapTable = (rows: string[][]): Element => renderTable(['System', 'What is missing'], rows, 'gaps');
   const moreGaps = gaps.slice(MOST_GAPS);
   const body = [
     sheetHeader(title, summariseYear(year)),
     h('p.finding', NO_CLAIM),
     section('Requirements and tests', [
-      table(
-        'clauses',
+      renderTable(
         ['Test', 'Asked for by', 'In this period'],
         REQUIRED_KINDS.map((kind) => requirementRow(year, kind)),
+        'clauses',
       ),
       h('p.quiet.editions', EDITIONS),
     ]),
@@ -72,7 +73,7 @@ export function signYearPage(journal: Journal, year: YearReport): string {
   return signPaper(journal, { title, body, appendix, css: CSS });
 }
 
-function requirementRow({ requirements, tests, gaps }: YearReport, kind: TestKind): (string | Element)[] {
+function requirementRow({ requirements, tests, gaps }: YearReport, kind: TestKind): TableCell[] {
   const clauses = requirements
     .filter((one) => one.kind === kind)
     .map(({ framework, clause, asks }) => h('p', [h('b', `${framework} ${clause}`), ` ${asks}`]));
@@ -81,7 +82,7 @@ function requirementRow({ requirements, tests, gaps }: YearReport, kind: TestKin
   const open = gaps.filter((gap) => gap.kind === kind).length;
   const found = [
     h('p', [
-      status(
+      renderStatus(
         open === 0
           ? statusMark('good', 'Each system at least once')
           : statusMark('bad', pluralize(open, 'gap', 'gaps')),
@@ -111,17 +112,17 @@ function monthTable({ from, to, tests }: YearReport): Element {
       const { length } = tests.filter(
         (test) => isCounted(test) && test.kind === kind && test.result === result && test.at.startsWith(column),
       );
-      return length === 0 ? [] : status(statusMark(TONES[result], String(length)));
+      return length === 0 ? [] : renderStatus(statusMark(TONES[result], String(length)));
     });
     return marks.length === 0 ? h('span.quiet', '–') : h('div', marks);
   };
   const labels = isByYear
     ? columns
     : columns.map((month) => new Date(month).toLocaleString('en-US', { month: 'short', timeZone: 'UTC' }));
-  return table(
-    'months',
+  return renderTable(
     ['Test', ...labels],
     REQUIRED_KINDS.map((kind) => [capitalize(TEST_NAMES[kind]), ...columns.map((column) => cell(kind, column))]),
+    'months',
   );
 }
 
@@ -143,11 +144,11 @@ function testList(title: string, tests: readonly RecordedTest[]): Element[] {
         test.system,
         h('div', what),
         test.by,
-        test.not_counted ?? status(statusMark(TONES[test.result], test.result)),
+        test.not_counted ?? statusMark(TONES[test.result], test.result),
       ],
     ];
   });
   return rows.length === 0
     ? []
-    : [section(title, [table('tests', ['Day (UTC)', 'System', 'Test', 'By', 'Result'], rows)])];
+    : [section(title, [renderTable(['Day (UTC)', 'System', 'Test', 'By', 'Result'], rows, 'tests')])];
 }

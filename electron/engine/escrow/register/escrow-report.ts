@@ -137,7 +137,7 @@ function proofsPart({ agreement, quorum, proofs }: VerificationRecord): ReportPa
         rows: proofs.map((proof): ReportCell[] => [
           proof.set ?? '–',
           `${proof.which}: ${proof.name}`,
-          proof.verdict === 'opens' ? statusMark('good', '✓ opens') : statusMark('bad', `× ${proof.verdict}`),
+          proof.verdict === 'opens' ? statusMark('good', 'opens') : statusMark('bad', `${proof.verdict}`),
           proof.strength,
           proof.detail,
           proof.sample_sha256 ?? '–',
@@ -202,7 +202,7 @@ function peoplePart(record: VerificationRecord, signatures: Signatures): ReportP
           name,
           role,
           formatUtcDateTime(at),
-          holds ? statusMark('good', '✓ valid') : statusMark('bad', '× not valid'),
+          holds ? statusMark('good', 'valid') : statusMark('bad', 'not valid'),
         ]),
         none: 'Nobody has signed.',
       },
@@ -216,9 +216,9 @@ function shareCells(share: VerifiedShare, current: number): ReportCell[] {
   return [
     `${slot ?? 'not known'}${generation === null || generation === current ? '' : `, from split ${generation}`}`,
     result === 'match'
-      ? statusMark('good', '✓ match')
+      ? statusMark('good', 'match')
       : WRONG.has(result)
-        ? statusMark('bad', `× ${result.replaceAll('-', ' ')}`)
+        ? statusMark('bad', `${result.replaceAll('-', ' ')}`)
         : statusMark('quiet', result.replaceAll('-', ' ')),
     detail,
     custodianOf(share),

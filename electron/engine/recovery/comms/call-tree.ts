@@ -4,12 +4,14 @@ import { h } from 'hastscript';
 import type { ContactBook, ContactCard } from '../../../contract/comms.ts';
 import { formatUtcDateTime, capitalize } from '../../../contract/wording.ts';
 import { REPORT_CSS } from '../../base/document/style.ts';
-import { htmlPage, tableHead } from '../../base/document/html-page.ts';
+import { statusMark, type ReportCell } from '../../base/document/block.ts';
+import { htmlPage } from '../../base/document/html-page.ts';
+import { renderStatus, renderTable, type TableCell } from '../../base/document/render-part.ts';
 
 const OWN = `
 h2{margin-top:1.1rem} .from{margin:0 0 .2rem} .group{break-inside:avoid} .group h3{margin:.8rem 0 .1rem;font-size:13px}
 .tell{margin:0;padding-left:1.1rem} .tell li{margin:1px 0}
-.box{display:inline-block;width:11px;height:11px;border:1.5px solid var(--t1);border-radius:2px;vertical-align:-1px} td.way{white-space:nowrap;font-weight:550} td.mail{overflow-wrap:anywhere} td.blank{min-width:5rem}
+.box{display:inline-block;width:11px;height:11px;border:1.5px solid var(--t1);border-radius:2px;vertical-align:-1px} td:nth-child(3),td:nth-child(4){white-space:nowrap;font-weight:550} td:nth-child(5){overflow-wrap:anywhere} td:last-child{min-width:5rem} td .bad{white-space:normal}
 `;
 
 export function renderCallTree(books: readonly ContactBook[], at: Date): string {
@@ -38,7 +40,7 @@ function bookOf({ system, path, runbooks, groups, problem, max_age_days: days }:
       { class: 'quiet from' },
       `For ${runbooks.map(({ title }) => title).join('; ')}. ${path}; an entry must be verified every ${days} days.`,
     ),
-    ...(problem === null ? [] : [h('p', h('span', { class: 'bad' }, `× ${problem}`))]),
+    ...(problem === null ? [] : [h('p', renderStatus(statusMark('bad', problem)))]),
     ...groups.map((group) =>
       h('section', { class: 'group' }, [h('h3', groupTitle(group)), ...tellOf(group), peopleTable(group.people)]),
     ),
@@ -75,34 +77,30 @@ function tellOf({ audiences }: Group): Element[] {
 }
 
 function peopleTable(people: readonly ContactCard[]): Element {
-  if (people.length === 0) return h('p', h('span', { class: 'bad' }, '× This group is empty.'));
+  if (people.length === 0) return h('p', renderStatus(statusMark('bad', 'This group is empty.')));
   const head = ['', 'Name', 'Phone', 'SMS', 'Mail', 'Verified', 'Reached at'];
-  return h('table', [tableHead(head), h('tbody', people.map(rowOf))]);
+  return renderTable(head, people.map(rowOf));
 }
 
-function rowOf(card: ContactCard): Element {
+function rowOf(card: ContactCard): TableCell[] {
   const what = [card.role, card.organisation].filter((part) => part !== null).join(', ');
-  return h('tr', [
-    h('td', h('span', { class: 'box' })),
-    h('td', [
+  return [
+    h('span', { class: 'box' }),
+    h('span', [
       h('b', card.name),
       ...(what === '' ? [] : [h('br'), what]),
-      ...(card.problem === null ? [] : [h('br'), h('span', { class: 'bad' }, `× ${card.problem}`)]),
+      ...(card.problem === null ? [] : [h('br'), renderStatus(statusMark('bad', card.problem))]),
     ]),
-    h('td', { class: 'way' }, card.phone ?? '–'),
-    h('td', { class: 'way' }, card.sms === card.phone && card.sms !== null ? 'same' : (card.sms ?? '–')),
-    h('td', { class: 'mail' }, card.email ?? '–'),
-    h('td', verifiedWords(card)),
-    h('td', { class: 'blank' }, ''),
-  ]);
+    card.phone ?? '–',
+    card.sms === card.phone && card.sms !== null ? 'same' : (card.sms ?? '–'),
+    card.email ?? '–',
+    verifiedWords(card),
+    '',
+  ];
 }
 
-function verifiedWords({ verified, stale, age_days: age }: ContactCard): string | Element {
-  if (verified === null) return h('span', { class: 'care' }, '! never');
+function verifiedWords({ verified, stale, age_days: age }: ContactCard): ReportCell {
+  if (verified === null) return statusMark('care', 'never');
   if (!stale) return verified;
-  return h(
-    'span',
-    { class: 'care' },
-    age !== null && age < 0 ? `! ${verified}, in the future` : `! ${verified}, too old`,
-  );
+  return statusMark('care', age !== null && age < 0 ? `${verified}, in the future` : `${verified}, too old`);
 }

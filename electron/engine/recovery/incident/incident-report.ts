@@ -105,12 +105,10 @@ function systemsTable(members: readonly IncidentMember[]): ReportBlock {
 }
 
 function resultOf({ met, state, target_s }: IncidentMember): ReportCell {
-  if (met !== null) return met ? statusMark('good', '✓ met') : statusMark('bad', '× missed');
+  if (met !== null) return met ? statusMark('good', 'met') : statusMark('bad', 'missed');
   if (state === 'recovered') return statusMark('quiet', target_s === null ? 'back, no target' : 'back');
-  return statusMark(
-    'care',
-    { blocked: '! waits', ready: '! not started', open: '! running', ended: '× run ended' }[state],
-  );
+  if (state === 'ended') return statusMark('care', 'run ended', '×');
+  return statusMark('care', { blocked: 'waits', ready: 'not started', open: 'running' }[state]);
 }
 
 function pathTable(critical: readonly CriticalPathPart[]): ReportBlock {

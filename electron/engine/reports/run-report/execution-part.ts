@@ -19,19 +19,19 @@ const SIGNATURE_WORDS = {
 };
 
 const VERDICT: Readonly<Record<ReportStep['verdict'], StatusMark>> = {
-  pass: statusMark('good', '✓ pass'),
-  fail: statusMark('bad', '× fail'),
-  'not executed': statusMark('care', '– not executed'),
-  simulated: statusMark('sim', '⬡ simulated'),
+  pass: statusMark('good', 'pass'),
+  fail: statusMark('bad', 'fail'),
+  'not executed': statusMark('care', 'not executed', '–'),
+  simulated: statusMark('sim', 'simulated'),
   open: statusMark('quiet', '○ open'),
 };
 
 const LINE_STATE: Readonly<Record<ReportLine['state'], StatusMark>> = {
-  done: statusMark('good', '✓ done'),
-  'partly done': statusMark('care', '! partly done'),
+  done: statusMark('good', 'done'),
+  'partly done': statusMark('care', 'partly done'),
   simulated: VERDICT.simulated,
-  failed: statusMark('bad', '× failed'),
-  'not run': statusMark('care', '– not run'),
+  failed: statusMark('bad', 'failed'),
+  'not run': statusMark('care', 'not run', '–'),
   'not needed': statusMark('quiet', '– not needed'),
   open: VERDICT.open,
 };
@@ -188,7 +188,7 @@ function stepDetail(step: ReportStep): ReportBlock[] {
             kind: 'table' as const,
             head: ['', 'Expected', 'Actual'],
             rows: step.assertions.map(({ ok, expected, actual }) => [
-              ok ? statusMark('good', '✓') : statusMark('bad', '×'),
+              ok ? statusMark('good', '') : statusMark('bad', ''),
               expected,
               actual,
             ]),
@@ -201,7 +201,7 @@ function stepDetail(step: ReportStep): ReportBlock[] {
 function approvalCell(approver: ReportStep['approvers'][number]): ReportCell {
   const { name, role, at, verdict, unattended, reason, signature } = approver;
   const who = `${name} (${role}) at ${formatUtcTime(at)}`;
-  if (signature?.state === 'invalid') return statusMark('bad', `× Not valid: no valid signature of ${who}`);
+  if (signature?.state === 'invalid') return statusMark('bad', `Not valid: no valid signature of ${who}`);
   const checked = signature === undefined ? '' : `, ${SIGNATURE_WORDS[signature.state]}`;
   return `${verdict} by ${who}${unattended ? ', unattended' : ''}${checked}${reason === undefined ? '' : `: “${reason}”`}`;
 }

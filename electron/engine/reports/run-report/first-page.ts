@@ -9,13 +9,12 @@ import {
   formatUtcTime,
   pluralize,
 } from '../../../contract/wording.ts';
-import type { ReportTone } from '../../base/document/block.ts';
+import { statusMark, type StatusMark } from '../../base/document/block.ts';
 import { REPORT_TYPE_TITLES } from './parts.ts';
 import { qrPicture } from '../../base/document/qr-picture.ts';
 import { timelinePicture } from './timeline.ts';
 import { roleTitle } from './trust-parts.ts';
-import { tableHead } from '../../base/document/html-page.ts';
-import { renderPairs } from '../../base/document/render-part.ts';
+import { renderPairs, renderStatus, renderTable } from '../../base/document/render-part.ts';
 import { sheetHeader, verdictLine } from '../../base/document/sheet.ts';
 
 /** So that everything fits on one sheet; the rest is counted and stands in its part. */
@@ -76,10 +75,6 @@ function heading(text: string): Element {
   return h('h2', { class: 'small' }, text);
 }
 
-function tone(name: ReportTone, text: string): Element {
-  return h('span', { class: name }, text);
-}
-
 function measured({ achieved_s: achieved, target_s: target }: Report['results']['rto']): string {
   return achieved === null ? '–' : formatMeasured(achieved, target);
 }
@@ -88,8 +83,8 @@ function resultBoxes({ results, execution }: Report): Element {
   const asserted = execution.flatMap(({ assertions }) => assertions);
   const failed = execution.filter(({ verdict }) => verdict === 'fail').length;
   const held = asserted.filter(({ ok }) => ok).length;
-  const box = (label: string, value: string, line: Element): Element =>
-    h('div', [h('div', { class: 'label' }, label), h('div', { class: 'value' }, value), line]);
+  const box = (label: string, value: string, mark: StatusMark): Element =>
+    h('div', [h('div', { class: 'label' }, label), h('div', { class: 'value' }, value), renderStatus(mark)]);
   const target = (seconds: number | null): string =>
     seconds === null ? 'no target' : `target ${formatDuration(seconds)}`;
   return h('div', { class: 'results' }, [
@@ -99,27 +94,26 @@ function resultBoxes({ results, execution }: Report): Element {
       'Results that were checked',
       asserted.length === 0 ? '–' : `${held} of ${asserted.length} correct`,
       failed > 0
-        ? tone(
+        ? statusMark(
             'bad',
-            `× ${held === asserted.length && held > 0 ? 'But ' : ''}${pluralize(failed, 'step', 'steps')} failed; see part 7`,
+            `${held === asserted.length && held > 0 ? 'But ' : ''}${pluralize(failed, 'step', 'steps')} failed; see part 7`,
           )
         : asserted.length > 0 && held === asserted.length
-          ? tone('good', '✓ All passed')
-          : tone(
-              asserted.length === 0 ? 'quiet' : 'bad',
-              asserted.length === 0 ? '– none checked' : '× Not all passed',
-            ),
+          ? statusMark('good', 'All passed')
+          : asserted.length === 0
+            ? statusMark('quiet', '– none checked')
+            : statusMark('bad', 'Not all passed'),
     ),
   ]);
 }
 
-function judged({ target_s: target, achieved_s: achieved, met }: Report['results']['rto']): Element {
-  if (met === null) return tone('quiet', achieved === null ? '– not measured' : '– no target');
+function judged({ target_s: target, achieved_s: achieved, met }: Report['results']['rto']): StatusMark {
+  if (met === null) return statusMark('quiet', achieved === null ? '– not measured' : '– no target');
   const gap =
     target === null || achieved === null
       ? ''
       : `, ${formatDuration(target - achieved)} ${met ? 'under the target' : 'over the target'}`;
-  return met ? tone('good', `✓ Met${gap}`) : tone('bad', `× Not met${gap}`);
+  return met ? statusMark('good', `Met${gap}`) : statusMark('bad', `Not met${gap}`);
 }
 
 function legend(clocks: Report['results']['clocks'], injects: number): Element {
@@ -236,11 +230,8 @@ function shortTable(
   where: string,
 ): Element[] {
   if (rows.length === 0) return [h('p', { class: 'nothing' }, [h('strong', `${title}: `), none])];
-  const cell = (text: string): Element => h('td', { class: text.length <= 8 ? 'short' : undefined }, text);
-  const body = rows.slice(0, FEW).map((row) => h('tr', row.map(cell)));
-  const table = h('table', [tableHead(head), h('tbody', body)]);
   const more = rows.length <= FEW ? [] : [h('p', { class: 'quiet' }, `${rows.length - FEW} more in ${where}.`)];
-  return [heading(title), table, ...more];
+  return [heading(title), renderTable(head, rows.slice(0, FEW)), ...more];
 }
 
 /** At the foot: who signed, and the checkpoint that this sheet can be held against. */

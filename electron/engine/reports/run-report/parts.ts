@@ -160,11 +160,11 @@ function activation({ activation: a, said }: Report): ReportBlock[] {
 }
 
 const OUTCOME: Readonly<Record<Report['readiness']['checks'][number]['outcome'], StatusMark>> = {
-  pass: statusMark('good', '✓ passed'),
-  warn: statusMark('care', '! warning'),
-  fail: statusMark('bad', '× failed'),
-  unknown: statusMark('care', '? unknown'),
-  overridden: statusMark('care', '/ overridden'),
+  pass: statusMark('good', 'passed'),
+  warn: statusMark('care', 'warning'),
+  fail: statusMark('bad', 'failed'),
+  unknown: statusMark('care', 'unknown', '?'),
+  overridden: statusMark('care', 'overridden', '/'),
 };
 
 function readiness({ readiness: { state, at, checks } }: Report): ReportBlock[] {
@@ -225,7 +225,7 @@ function data({ data: d, said }: Report): ReportBlock[] {
       kind: 'table',
       head: ['', 'What', 'Expected', 'Found'],
       rows: d.reconciliation.map((r) => [
-        r.ok ? statusMark('good', '✓') : statusMark('bad', '×'),
+        r.ok ? statusMark('good', '') : statusMark('bad', ''),
         r.what,
         r.expected,
         r.actual,
@@ -251,7 +251,7 @@ function communications({ communications: { messages, tried = [], regulator: r }
         m.audience,
         [m.channel ?? '–', ...(m.passed_over ?? [])].join('; '),
         formatReportTime(m.due_at),
-        m.sent_at === null ? statusMark('care', '! not sent') : lateness(m.due_at, m.sent_at),
+        m.sent_at === null ? statusMark('care', 'not sent') : lateness(m.due_at, m.sent_at),
         m.text.trim() === '' ? '–' : m.text.trim(),
         m.reached === '' ? '–' : m.reached,
       ]),
@@ -344,8 +344,8 @@ function escrow({ escrow: keys, data: d }: Report): ReportBlock[] {
         key.commitment === null
           ? null
           : key.commitment === 'match'
-            ? statusMark('good', '✓ match')
-            : statusMark('bad', '× no match'),
+            ? statusMark('good', 'match')
+            : statusMark('bad', 'no match'),
       ],
       [
         'Quorum',

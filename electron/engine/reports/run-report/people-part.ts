@@ -12,9 +12,7 @@ function handoverBlocks(handovers: NonNullable<Report['handovers']>): ReportBloc
       ['Concerns', one.worries],
       [
         'Signed by both',
-        one.signed
-          ? statusMark('good', '✓ both signatures are valid')
-          : statusMark('bad', '× a signature is not valid'),
+        one.signed ? statusMark('good', 'both signatures are valid') : statusMark('bad', 'a signature is not valid'),
       ],
     ]),
   ]);

@@ -13,8 +13,8 @@ export function targetMark(met: boolean | null): StatusMark {
   return met === null
     ? statusMark('quiet', '– not judged')
     : met
-      ? statusMark('good', '✓ met')
-      : statusMark('bad', '× not met');
+      ? statusMark('good', 'met')
+      : statusMark('bad', 'not met');
 }
 
 export function results({ results: r, said }: Report): ReportBlock[] {

@@ -38,7 +38,7 @@ export function approvalPart({ approval: a, activation, said }: Report): ReportB
       [
         'Sign-off by compliance',
         a.compliance === null
-          ? statusMark('care', '! not given')
+          ? statusMark('care', 'not given')
           : `${a.compliance.name}, ${formatReportDateTime(a.compliance.at) ?? ''}`,
       ],
       ['Runbook reviewed', a.reviewed],
@@ -100,8 +100,8 @@ export function integrityPart({ integrity: i }: Report): ReportBlock[] {
         i.verified === null
           ? 'not by this report; verify it with the evidence bundle'
           : i.verified
-            ? statusMark('good', '✓ every entry')
-            : statusMark('bad', '× no; for details, run: blackstart record verify'),
+            ? statusMark('good', 'every entry')
+            : statusMark('bad', 'no; for details, run: blackstart record verify'),
       ],
       ...(i.device_key === undefined
         ? []

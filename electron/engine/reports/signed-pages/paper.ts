@@ -1,8 +1,7 @@
 /** What the signed pages share: their look, and the foot that ties them to the record. */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
-import type { ReportTone, StatusMark } from '../../base/document/block.ts';
-import { htmlPage, tableHead, VIEWPORT } from '../../base/document/html-page.ts';
+import { htmlPage, VIEWPORT } from '../../base/document/html-page.ts';
 import { qrPicture } from '../../base/document/qr-picture.ts';
 import { REPORT_CSS } from '../../base/document/style.ts';
 import type { Journal } from '../../record/journal/journal.ts';
@@ -20,7 +19,6 @@ table,.results .value{font-variant-numeric:normal} dd{white-space:pre-line}
 .target i{display:block;height:100%;min-width:2px;background:var(--t1)}
 .seal{align-items:flex-end} .seal .by-hand{width:13rem} .foot .small{overflow-wrap:anywhere}
 `;
-const SHAPES: Readonly<Record<ReportTone, string>> = { good: '✓ ', bad: '× ', care: '! ', quiet: '', sim: '' };
 
 export interface Paper {
   title: string;
@@ -49,19 +47,4 @@ export function signPaper(journal: Journal, { title, body, css = '', appendix = 
 
 export function section(title: string, content: readonly Element[]): Element {
   return h('section', [h('h2', title), ...content]);
-}
-
-/** With a shape, for print without colour. */
-export function status({ tone, text }: StatusMark): Element {
-  return h('span', { class: tone }, SHAPES[tone] + text);
-}
-
-export function table(kind: string, head: readonly string[], rows: readonly (string | Element)[][]): Element {
-  const body = rows.map((row) =>
-    h(
-      'tr',
-      row.map((cell) => h('td', [cell])),
-    ),
-  );
-  return h('table', { class: kind }, [tableHead(head), h('tbody', body)]);
 }

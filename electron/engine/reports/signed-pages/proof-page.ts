@@ -13,11 +13,11 @@ import {
   pluralize,
 } from '../../../contract/wording.ts';
 import { statusMark, type StatusMark } from '../../base/document/block.ts';
-import { renderPairs } from '../../base/document/render-part.ts';
+import { renderPairs, renderStatus, renderTable } from '../../base/document/render-part.ts';
 import { sheetHeader } from '../../base/document/sheet.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { isRestoredLevel } from '../../proof/readiness/backup/ladder.ts';
-import { section, signPaper, status, table } from './paper.ts';
+import { section, signPaper } from './paper.ts';
 
 /** Of checks and tables together; more do not fit on the sheet. */
 const MOST_ROWS = 10;
@@ -62,7 +62,7 @@ function headline({ backup, outcome, level, checks }: BackupProof): string {
 }
 
 function result(label: string, value: string, mark: StatusMark): Element {
-  return h('div', [h('div.label', label), h('div.value', value), status(mark)]);
+  return h('div', [h('div.label', label), h('div.value', value), renderStatus(mark)]);
 }
 
 /** In seconds. `full` includes the download, and is projected where a sample was restored. */
@@ -120,11 +120,11 @@ function checksSection(proof: BackupProof): Element[] {
     .map(({ title, found, ok }) => [
       shorten(title, 64),
       /^\d{1,15}$/u.test(found) ? formatCount(Number(found)) : shorten(found, 36),
-      status(ok ? statusMark('good', 'Passed') : statusMark('bad', 'Failed')),
+      ok ? statusMark('good', 'Passed') : statusMark('bad', 'Failed'),
     ]);
   return [
     section('Counted against expected', [
-      table('counts', ['Expected', 'Found', 'Result'], rows),
+      renderTable(['Expected', 'Found', 'Result'], rows, 'counts'),
       ...more(checks.length - rows.length),
     ]),
   ];
@@ -146,7 +146,7 @@ function tablesSection({ tables, checks, backup }: BackupProof): Element[] {
   const title = `What came back: ${formatCount(total)} ${unit}${total === 1 ? '' : 's'} in ${pluralize(tables.length, group, `${group}s`)}${empty === 0 ? '' : `, ${empty} of them empty`}`;
   return [
     section(unit === 'file' ? `${title} (hidden files are not counted)` : title, [
-      table('counts', ['Name', `Number of ${unit}s`, 'Newest date'], rows),
+      renderTable(['Name', `Number of ${unit}s`, 'Newest date'], rows, 'counts'),
       ...more(tables.length - rows.length),
     ]),
   ];
