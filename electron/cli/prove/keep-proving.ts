@@ -4,7 +4,7 @@ import { EXIT, exitStatusOf, type ExitStatus } from '../../contract/exit-codes.t
 import { SIZE_LIMITS } from '../../contract/limits.ts';
 import type { NightlyResult } from '../../contract/nightly.ts';
 import { formatUtcDateTime, pluralize } from '../../contract/wording.ts';
-import { isPng } from '../../engine/record/witnesses/png.ts';
+import { isPng } from '../../engine/record/witnesses/read-png.ts';
 import { readQrCode } from '../../engine/record/witnesses/read-paper.ts';
 import type { AuditorPick } from '../../engine/console/nightly/auditor-pick.ts';
 import { deliverResult } from '../../engine/console/nightly/deliver-result.ts';

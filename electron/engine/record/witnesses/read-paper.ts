@@ -2,7 +2,7 @@
 import decodeQR from 'qr/decode.js';
 import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
-import { isPng, readPng } from './png.ts';
+import { isPng, readPng } from './read-png.ts';
 
 /** @throws EngineError `refused` when it is neither, or when no code is found in the picture */
 export function readPrintedCheckpoint(bytes: Uint8Array): string {
