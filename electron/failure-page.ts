@@ -27,17 +27,6 @@ ${body}
 /** @param command how the command line is called on this machine */
 export function failurePage(error: ErrorEnvelope, dataDir: string, command: string): string {
   const message = `<p role="alert">${escapeHtml(error.message)}</p>${error.hint === undefined ? '' : `<p>${escapeHtml(error.hint)}</p>`}`;
-  if (error.code === 'locked') {
-    return page(
-      'waiting for another Blackstart',
-      `<h1>This window waits for another Blackstart</h1>
-${message}
-<p>This window opens by itself as soon as the folder is free. You need not do anything here.</p>
-<p>A recovery that runs in a terminal continues there. To see its status, run this in a second terminal:</p>
-<pre>${escapeHtml(command)} status last</pre>
-<a href="${RETRY_URL}" autofocus>Look again now</a>`,
-    );
-  }
   return page(
     'the engine did not start',
     `<h1>The engine did not start</h1>

@@ -49,6 +49,11 @@ export interface Session {
   /** The data folder to write; holds the lock until the command ends. */
   writer(): DataFolder;
   /**
+   * For proofs and checks, which can take hours and only append: from now on `writer` does not keep the lock. They still do
+   * not begin while a run or another command holds it.
+   */
+  shareFolder(): void;
+  /**
    * The same with this laptop's key unlocked as far as it can be: for commands that sign. What stays locked is reported on stderr and
    * holds nothing up; only what cannot be without a signature fails, with `waiting`.
    */
@@ -110,7 +115,13 @@ export function openSession(io: ProcessContext, given: unknown): Session {
     open.push(opened);
     return opened;
   };
-  const writer = (): DataFolder => (writing ??= keep(openDataFolder(folderOptions)));
+  let isShared = false;
+  const openWriter = (): DataFolder => {
+    const folder = keep(openDataFolder({ ...folderOptions, isShared }));
+    folder.journal.lock.tryHold('moment')?.();
+    return folder;
+  };
+  const writer = (): DataFolder => (writing ??= openWriter());
   const devicePassphrase = async (): Promise<Uint8Array | null> =>
     (await readNamedSecret(device, 'The passphrase of this laptop’s key', caller)) ??
     askSecret(io, 'Passphrase of this laptop’s key (Enter to skip): ');
@@ -129,6 +140,9 @@ export function openSession(io: ProcessContext, given: unknown): Session {
     readText: (named) => readTextFile(path(named), { largest: SIZE_LIMITS.text, name: named, pipes: true }).text,
     reader: () => keep(readDataFolder(folderOptions)),
     writer,
+    shareFolder: () => {
+      isShared = true;
+    },
     close: async () => {
       for (const opened of open.reverse()) await opened.close();
     },

@@ -222,6 +222,8 @@ export const EngineEvent = z.discriminatedUnion('event', [
   z.object({ event: z.literal('prove.changed') }),
   z.object({ event: z.literal('home.changed') }),
   z.object({ event: z.literal('runbooks.changed') }),
+  /** A command or the timer has changed the data folder. */
+  z.object({ event: z.literal('folder.changed') }),
   /** The register or the ceremony changed. */
   z.object({ event: z.literal('escrow.changed'), view: EscrowView }),
   z.object({ event: z.literal('kit.progress'), progress: KitImportProgress }),

@@ -280,6 +280,7 @@ export const RunView = RunDocument.extend({
   checkpoint_words: z.string().nullable(),
   exercise: ExerciseView.optional(), // of a tabletop
   resumable: z.boolean().optional(), // it is not over and nobody works on it: the person who acts next takes it up
+  in_terminal: z.boolean().optional(), // a command works on it, and the window only watches
   /** Absent while the runbook is as it was. Resume with `runbook: 'new'` takes the edited text over. */
   edited: EditedRunbook.optional(),
 });

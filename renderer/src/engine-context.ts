@@ -61,10 +61,17 @@ export interface Query<T> {
   reload(): void;
 }
 
+/** What a command or the timer does never repeats these: they take long, have an effect, or fill a form that is being edited. */
+const ASKED_ONCE: ReadonlySet<MethodName> = new Set<MethodName>([
+  ...(['record.verify', 'record.imported', 'kit.look', 'prove.recognise', 'prove.dismiss', 'prove.page'] as const),
+  ...(['report.html', 'escrow.card', 'escrow.report', 'escrow.samples', 'escrow.network', 'incident.report'] as const),
+  ...(['runbook.open', 'runbook.look', 'runbook.identify', 'run.output', 'run.hot-wash'] as const),
+]);
+
 type Answer<T> = { of: string; result: T | null; error: ErrorEnvelope | null };
 
 /**
- * Calls when connected, when the parameters change and on `reload`; the former result stays on screen meanwhile, except
+ * Calls when connected, when the parameters or the data folder change, and on `reload`; the former result stays on screen meanwhile, except
  * that another question's answer is never shown. With `params` null nothing is asked.
  * @param known the answer to the first question, where it is there already; it is asked all the same once it is outdated
  */
@@ -101,6 +108,7 @@ export function useQuery<M extends MethodName>(
       },
     );
   });
+  useEngineEvents(({ event }) => event === 'folder.changed' && !ASKED_ONCE.has(method) && reload());
   useEffect(() => {
     if (of === null || state !== 'connected') return undefined;
     let stale = false;

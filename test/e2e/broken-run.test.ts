@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { AxeBuilder } from '@axe-core/playwright';
 import type { Page } from 'playwright';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { lockDataFolder } from '../../electron/engine/record/journal/lock.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { driveRun, enterUntil, primaryLabel, stepHeading, typeHere } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
@@ -21,14 +20,8 @@ let page: Page;
 
 beforeAll(async () => {
   mkdirSync(pictures, { recursive: true });
-  // A command in a terminal has the folder when the window opens: it waits, and comes up by itself.
-  const terminal = lockDataFolder(dataDir);
   opened = await launchConsole({ dataDir });
   page = opened.page;
-  await page.getByText('This window waits for another Blackstart').waitFor();
-  await page.getByText(`process ${process.pid}`).waitFor();
-  await page.screenshot({ path: join(pictures, 'waiting.png') });
-  terminal.release();
   await page.getByRole('heading', { name: TEXTS.nothingSetUp }).waitFor();
 });
 afterAll(async () => {

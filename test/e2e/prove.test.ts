@@ -22,6 +22,7 @@ import {
   STOP,
   TABLES,
 } from '../../renderer/src/screens/prove/texts.ts';
+import { blackstart } from '../integration/command-line.ts';
 import { enterUntil } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
@@ -201,15 +202,23 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await button(CHOSEN.start).click();
     await page.locator('.restore-progress').getByText('Restoring').waitFor({ timeout: 90_000 });
     await look('restoring');
+    // The window is open and restores. Commands and the night work all the same.
+    const place = { env: { PATH: process.env['PATH'] ?? '', BLACKSTART_DATA: at('data') }, cwd: folder };
+    expect((await blackstart(['prove', at('1.db'), '--no-save'], place)).status).toBe(0);
+    expect((await blackstart(['prove', '--all', '--json'], place)).json()).toMatchObject({
+      backups: [{ runbook: 'shop-restore' }],
+    });
     await button(STOP.open).click();
     await page.getByRole('dialog').getByRole('button', { name: STOP.submit }).click();
     await heading(STOP.stopped.title).waitFor();
     expect(readdirSync(at('data', 'scratch'))).toEqual([]);
     await sideBar().click();
-    const newest = page.getByRole('region', { name: EARLIER.title }).locator('tbody tr').first();
-    expect(await newest.innerText()).toMatch(/slow\.sql\s+Not proven/u);
+    const stopped = page.getByRole('row', { name: /slow\.sql/u });
+    expect(await stopped.innerText()).toMatch(/slow\.sql\s+Not proven/u);
     await look('earlier');
-    await newest.getByRole('button').click();
+    expect((await blackstart(['prove', at('2.db'), '--no-save'], place)).status).toBe(0);
+    await page.getByRole('region', { name: EARLIER.title }).getByText('2.db').waitFor();
+    await stopped.getByRole('button').click();
     await page.getByText(RESULT.unknown).waitFor();
     await look('unknown');
     expect(opened.complaints).toEqual([]);

@@ -13,16 +13,6 @@ describe('the page for an engine that does not start', () => {
     expect(page).toContain('blackstart-cli resume last');
     expect(page).toContain(`href="${RETRY_URL}"`);
   });
-  it('says of a folder that somebody else holds that the window waits', () => {
-    const waiting = failurePage(
-      { code: 'locked', message: 'Another Blackstart ("blackstart run", process 7) holds the data folder.' },
-      '/data',
-      'blackstart-cli',
-    );
-    expect(waiting).toContain('opens by itself');
-    expect(waiting).toContain('process 7');
-    expect(waiting).not.toContain('did not start');
-  });
   it('shows hostile text as text', () => {
     expect(page).not.toContain('<script');
     expect(page).toContain('&lt;script&gt;alert(1)&lt;/script&gt; &amp; more.');

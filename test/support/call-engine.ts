@@ -4,10 +4,10 @@ import type { ConsoleEngine } from '../../electron/engine/console/window/page-en
 import { callHandler } from '../../electron/engine/console/window/serve-page.ts';
 
 export async function callEngine<M extends MethodName>(
-  engine: Pick<ConsoleEngine, 'handlers'>,
+  engine: Pick<ConsoleEngine, 'handlers' | 'around'>,
   method: M,
   params: MethodParams<M>,
 ): Promise<MethodResult<M>> {
   const schemas: { [K in MethodName]: { result: { parse(value: unknown): MethodResult<K> } } } = METHODS;
-  return schemas[method].result.parse(await callHandler(engine.handlers, method, params));
+  return schemas[method].result.parse(await callHandler(engine.handlers, method, params, engine.around));
 }

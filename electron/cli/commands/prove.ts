@@ -71,6 +71,7 @@ export function proveCommand(): CliCommand {
         throw new EngineError('usage', '--all and --since-when write no page.', {
           hint: 'Leave out --page. Afterwards, run: blackstart report proof ID -o FILE.html',
         });
+      session.shareFolder();
       return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) => {
         const named = { ...options, by: options.by ?? accountName() };
         if (options.all === true) return proveNight(session, named, signal);

@@ -44,6 +44,7 @@ export function readyCommand(): CliCommand {
     .option('--answers <file>', 'YAML file with attestations, overrides and secrets, so that nobody is asked')
     .example('blackstart ready ampora-total-loss --only newest-backup --json')
     .handle(async (session, wanted: string, options: Options) => {
+      session.shareFolder();
       const report = await interruptible(['SIGINT'], (signal) => runChecks(session, wanted, options, signal));
       if (session.terminal.json) session.terminal.document(report);
       else printReadiness(session.terminal, report);

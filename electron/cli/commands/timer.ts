@@ -72,7 +72,6 @@ async function setUp(session: Session, options: SetOptions): Promise<void> {
   terminal.line(`The timer is set (${system}). Every day at ${job.at} it runs this command. Try it once now:`);
   terminal.line(`  ${formatCommand(job.argv)}`);
   terminal.line(note);
-  terminal.line('Close the window of Blackstart for the night: it locks the data folder.');
   terminal.line(
     'The timer does not have the variables of your shell. Keep keys and passphrases in files or the keyring.',
   );

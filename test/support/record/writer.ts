@@ -13,6 +13,9 @@ import type { Journal, JournalEvent, NewEvent } from '../../../electron/engine/r
 import { openJournal } from '../../../electron/engine/record/journal/open-journal.ts';
 
 const [, , dataDir = '', steps = '10', effectKib = '64'] = process.argv;
+/** With WRITER_SHARES it writes beside other processes, each with a run of its own. */
+const isShared = 'WRITER_SHARES' in process.env;
+const RUN = isShared ? `r${process.pid}` : 'r1';
 const OPEN_ATTEMPTS = 50;
 /** Exit status where the disk never let the journal be opened: each refusal was said. */
 const NEVER_OPENED = 3;
@@ -34,7 +37,7 @@ function attempt<T>(act: () => T): T | null {
 
 function open(): Journal {
   for (let tries = 0; tries < OPEN_ATTEMPTS; tries += 1) {
-    const journal = attempt(() => openJournal({ dataDir, clock: systemClock() }));
+    const journal = attempt(() => openJournal({ dataDir, clock: systemClock(), isShared }));
     if (journal !== null) return journal;
   }
   process.exit(NEVER_OPENED);
@@ -47,7 +50,7 @@ function acknowledge(events: readonly JournalEvent[] | null): void {
 function said(type: NewEvent['type'], step: number): NewEvent {
   return {
     type,
-    run: 'r1',
+    run: RUN,
     actor: 'engine',
     data: { step, text: 'restore the database from the newest backup; '.repeat(step % 5) },
   };
@@ -70,7 +73,7 @@ function haveEffect(kib: number): void {
 }
 
 let journal = open();
-attempt(() => journal.startRunKey('r1'));
+attempt(() => journal.startRunKey(RUN));
 for (let step = 0; step < Number(steps); step += 1) {
   acknowledge(attempt(() => journal.appendAll([said('step.intent', step)])));
   if (Number(effectKib) > 0) haveEffect(Number(effectKib));
@@ -83,8 +86,8 @@ for (let step = 0; step < Number(steps); step += 1) {
   if (step % 11 === 7) {
     attempt(() => journal.close());
     journal = open();
-    attempt(() => journal.startRunKey('r1'));
+    attempt(() => journal.startRunKey(RUN));
   }
 }
-attempt(() => journal.endRunKey('r1'));
+attempt(() => journal.endRunKey(RUN));
 attempt(() => journal.close());

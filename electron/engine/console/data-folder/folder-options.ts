@@ -17,6 +17,8 @@ export interface DataFolderOptions {
   withKit?: boolean;
   /** Folder that the caller's relative paths start from. */
   base?: string;
+  /** Opens it to write without holding its lock; see `DataFolder.exclusively`. */
+  isShared?: boolean;
   onProgress?: (progress: CheckProgress) => void;
   onReadiness?: (report: ReadinessReport) => void;
   inhibitSleep?: (run: string) => () => void;

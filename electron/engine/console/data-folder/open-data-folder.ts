@@ -1,4 +1,5 @@
-/** A data folder opened to write: one process at a time. Each domain has its own object, over one journal. */
+/** A data folder opened to write. Each domain has its own object, over one journal. */
+import { attempt } from '../../base/platform/attempt.ts';
 import { createRunTool } from '../../base/tool/run-tool.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import { openEscrowRegister, type EscrowRegister } from '../../escrow/register/open-escrow.ts';
@@ -29,7 +30,13 @@ import { openImportedRuns, type WritableImportedRuns } from './imported-runs.ts'
 import { kitPlaceFacts } from './kit-facts.ts';
 import { createReportReader, type ReportReader } from './read-reports.ts';
 import { createRecordKeeper, type RecordKeeper } from './record-keeper.ts';
-import { acceptNewestVersion, libraryOptions, openLibrary, type RunbookLibrary } from './runbook-library.ts';
+import {
+  acceptNewestVersion,
+  libraryOptions,
+  openLibrary,
+  type RunbookLibrary,
+  withCurrentTrust,
+} from './runbook-library.ts';
 import { ReportManager } from '../../reports/run-report/reports.ts';
 
 export interface DataFolder {
@@ -51,16 +58,25 @@ export interface DataFolder {
   readonly actionItems: ActionItems;
   readonly record: RecordKeeper;
   readonly imported: WritableImportedRuns;
+  /**
+   * Holds the lock while `work` runs. In a shared folder everything needs this but proofs, checks and reading. A run that
+   * `work` starts keeps the lock until it ends. EngineError `locked` while a command or a run of another process holds it.
+   */
+  exclusively<T>(work: () => T | Promise<T>): Promise<T>;
   close(): Promise<void>;
 }
 
 /** @throws EngineError `locked`, `refused`, `bad` or `disk`, as `openJournal` does */
 export function openDataFolder(options: DataFolderOptions): DataFolder {
   const { dataDir, clock, nodePath, env } = options;
-  const journal = openJournal({ dataDir, clock });
-  recoverImport(journal, dataDir);
-  recoverKeyChange(journal, dataDir);
-  recoverCopies(journal, dataDir);
+  const journal = openJournal(options);
+  journal.lock.onTaken(() => {
+    recoverImport(journal, dataDir);
+    recoverKeyChange(journal, dataDir);
+    recoverCopies(journal, dataDir);
+  });
+  // After a crash a shared folder is mended now, if the lock is free. Else its holder has done that.
+  attempt(() => journal.lock.tryHold('moment')?.());
   const device = journal.device.vkey;
   const credentials = createCredentials({
     dataDir,
@@ -115,16 +131,19 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     faults: (runbook) => backupFaultsOf(readiness.view(runbook)),
     ...(options.inhibitSleep === undefined ? {} : { inhibitSleep: options.inhibitSleep }),
   });
-  const trust = libraryOptions(dataDir, journal, device);
-  const addedSources = { ...trust, journal, dataDir, clock };
-  const kits = createKitManager({
-    ...kitPlaceFacts(options, journal, device),
-    journal,
-    clock,
-    runbookDirs: options.runbookDirs,
-    library: () => ({ ...trust, added: listAddedEntries(addedSources) }),
-    runbooks: () => library.inUse.runbooks(),
-  });
+  const kits = createKitManager(
+    withCurrentTrust({
+      ...kitPlaceFacts(options, journal, device),
+      journal,
+      clock,
+      runbookDirs: options.runbookDirs,
+      library: () => {
+        const trust = libraryOptions(dataDir, journal, device);
+        return { ...trust, added: listAddedEntries({ ...trust, journal, dataDir }) };
+      },
+      runbooks: () => library.inUse.runbooks(),
+    }),
+  );
   const incidents = createIncidents({
     journal,
     clock,
@@ -138,7 +157,9 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     dataDir,
     journal,
     library,
-    added: new AddedRunbookManager({ ...addedSources, available: () => library.list(), runs: () => runs.summaries() }),
+    added: new AddedRunbookManager(
+      withCurrentTrust({ journal, dataDir, clock, available: () => library.list(), runs: () => runs.summaries() }),
+    ),
     people,
     credentials,
     deviceKey: keepDeviceKey(dataDir, journal, credentials),
@@ -153,6 +174,14 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     actionItems: findings,
     record: createRecordKeeper(options, { journal, people, runs, reports: reportReader, credentials }),
     imported: openImportedRuns(journal, source, runs),
+    exclusively: async (work) => {
+      const release = await journal.lock.holdWhenFree('moment');
+      try {
+        return await work();
+      } finally {
+        release();
+      }
+    },
     close: async () => {
       try {
         await runs.close();

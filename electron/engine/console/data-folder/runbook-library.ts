@@ -33,12 +33,14 @@ export function openLibrary(
   device: string | null,
 ): RunbookLibrary {
   const { dataDir, runbookDirs, base, withKit = true } = folder;
-  const fixed = libraryOptions(dataDir, journal, device);
-  const options = (): LibraryOptions => ({
-    ...fixed,
-    added: withKit ? listAddedEntries({ ...fixed, journal, dataDir }) : [],
-    kit: withKit ? judgeKitRunbooks(dataDir, readKitState(journal), fixed.verifiers ?? []) : null,
-  });
+  const options = (): LibraryOptions => {
+    const trust = libraryOptions(dataDir, journal, device);
+    return {
+      ...trust,
+      added: withKit ? listAddedEntries({ ...trust, journal, dataDir }) : [],
+      kit: withKit ? judgeKitRunbooks(dataDir, readKitState(journal), trust.verifiers) : null,
+    };
+  };
   const list = (): LibraryEntry[] => listRunbooks(runbookDirs, options());
   const listInUse = (): LibraryEntry[] => withoutHiddenExamples(dataDir, list());
   return {
@@ -63,8 +65,22 @@ export function libraryOptions(
   dataDir: string,
   journal: Pick<JournalReader, 'events'>,
   device: string | null,
-): LibraryOptions {
+): Required<Pick<LibraryOptions, 'verifiers' | 'verify'>> {
   return { verifiers: readTrustedKeys(dataDir, device), verify: { minimumVersion: acceptedVersion(journal) } };
+}
+
+/** The same as members of `deps` that are read at each use: a command may add a key while the window is open. */
+export function withCurrentTrust<Deps extends { dataDir: string; journal: Journal }>(deps: Deps) {
+  const trust = () => libraryOptions(deps.dataDir, deps.journal, deps.journal.device.vkey);
+  return {
+    ...deps,
+    get verifiers() {
+      return trust().verifiers;
+    },
+    get verify() {
+      return trust().verify;
+    },
+  };
 }
 
 const ACCEPTED = 'runbooks.accepted';

@@ -21,24 +21,32 @@ export interface OpenedDrill {
  *   the real roster
  */
 export async function openFirstDrill(real: DataFolderOptions, fresh = false): Promise<OpenedDrill> {
-  const dataDir = firstDrillDataDir(real.dataDir);
-  const folder = openDataFolder({ ...real, dataDir });
+  const folder = openDataFolder({ ...real, dataDir: firstDrillDataDir(real.dataDir) });
   try {
-    const runbookDir = dirname(folder.library.find(FIRST_DRILL_ID).path);
-    const made = await prepareDrillMaterial({
-      dataDir,
-      runbookDir,
-      now: real.clock.now(),
-      makeDatabase: async (request) => makeDatabase(real.nodePath, request),
-      fresh,
-    });
-    await enrollPeople(folder);
-    await enrollDrillKey(folder.escrow.host, join(dataDir, 'lanterns'));
-    return { folder, made };
+    return { folder, made: await prepareFirstDrill(folder, real, fresh) };
   } catch (thrown) {
     await folder.close();
     throw thrown;
   }
+}
+
+/** Only for the holder of the folder's lock. @returns whether material was made */
+export async function prepareFirstDrill(
+  folder: DataFolder,
+  { clock, nodePath }: DataFolderOptions,
+  fresh = false,
+): Promise<boolean> {
+  const { dataDir } = folder;
+  const made = await prepareDrillMaterial({
+    dataDir,
+    runbookDir: dirname(folder.library.find(FIRST_DRILL_ID).path),
+    now: clock.now(),
+    makeDatabase: async (request) => makeDatabase(nodePath, request),
+    fresh,
+  });
+  await enrollPeople(folder);
+  await enrollDrillKey(folder.escrow.host, join(dataDir, 'lanterns'));
+  return made;
 }
 
 const CHILD = fileURLToPath(new URL('./make-database-child.ts', import.meta.url));

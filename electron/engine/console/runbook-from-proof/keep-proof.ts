@@ -82,13 +82,17 @@ export async function keepProof(folder: DataFolder, request: KeepRequest): Promi
   };
   const plan = PLANNERS[engine](content);
   requireValid(writeRunbook(content, plan, new Set(), null), path);
-  const { worked, untried, rehearsal } = await rehearsePlan(folder, request, content, plan, basename(path));
+  const { worked, untried, rehearsal } = await folder.exclusively(() =>
+    rehearsePlan(folder, request, content, plan, basename(path)),
+  );
   if (request.signal?.aborted === true)
     throw new EngineError('refused', 'It was stopped, and nothing was saved.', {
       hint: 'Save again when you have the time.',
     });
-  saveRunbook(path, writeRunbook(content, plan, new Set(worked.keys()), untried), null);
-  await folder.added.add({ path, digest: folder.added.plan(path).digest, link: true, sign: false, by });
+  await folder.exclusively(async () => {
+    saveRunbook(path, writeRunbook(content, plan, new Set(worked.keys()), untried), null);
+    await folder.added.add({ path, digest: folder.added.plan(path).digest, link: true, sign: false, by });
+  });
   const { runbook } = folder.library.find(path);
   const [result] = folder.readiness.recordProof(runbook, CHECK_ID, tried.proof).checks;
   return {

@@ -41,6 +41,9 @@ import { createPageRunView } from './resume-run.ts';
 import { RunPublisher } from './run-publisher.ts';
 import type { Handlers, PageEngine, EventPublisher } from './serve-page.ts';
 import { RealAndDrillFolders } from './real-and-drill-folders.ts';
+import { findFolderToLock } from './folder-to-lock.ts';
+import { watchOthers } from './watch-others.ts';
+import { attempt } from '../../base/platform/attempt.ts';
 import { watchSurvivors } from './watch-survivors.ts';
 import {
   areExamplesHidden,
@@ -70,6 +73,7 @@ export class ConsoleEngine implements PageEngine {
   };
   readonly #runPublisher: RunPublisher;
   readonly #stopSurvivorWatch: () => void;
+  readonly #stopOthersWatch: () => void;
   readonly #secrets = createSecretCache();
   readonly #escrow: EscrowHandlers;
   readonly #kit: ReturnType<typeof kitHandlers>;
@@ -80,6 +84,7 @@ export class ConsoleEngine implements PageEngine {
   constructor(options: DataFolderOptions) {
     this.#options = {
       ...options,
+      isShared: true,
       onProgress: (progress) => this.#publisher.emit({ event: 'readiness.progress', progress }),
       onReadiness: (report) => this.#publisher.emitWithHomeChange({ event: 'readiness.changed', report }),
     };
@@ -99,11 +104,19 @@ export class ConsoleEngine implements PageEngine {
       (view) => this.#publisher.emitWithHomeChange({ event: 'escrow.changed', view }),
     );
     this.#stopSurvivorWatch = watchSurvivors(() => this.#folders.liveRuns());
+    this.#stopOthersWatch = watchOthers(this.#folders, this.#publisher);
     this.#kit = kitHandlers(this.#folders, this.#publisher);
     this.#prove = proveHandlers(this.#folders.real, this.#publisher);
     this.handlers = this.#createHandlers();
     void this.#unlockAtStart();
   }
+
+  readonly around: PageEngine['around'] = async (method, params, answer) => {
+    // A record that cannot be followed is reported by the watch; the call may be the one that verifies it.
+    attempt(() => this.#folders.catchUp());
+    const folder = await findFolderToLock(this.#folders, method, params);
+    return folder === null ? answer() : folder.exclusively(answer);
+  };
 
   async greeting(): Promise<Greeting> {
     return { event: 'greeting', home: await this.#home() };
@@ -132,6 +145,7 @@ export class ConsoleEngine implements PageEngine {
     this.#closing.abort();
     this.#runPublisher.close();
     this.#stopSurvivorWatch();
+    this.#stopOthersWatch();
     this.#secrets.forgetAll();
     this.#escrow.close();
     this.#prove.forget();

@@ -9,7 +9,7 @@ import type { DataFolderOptions } from '../data-folder/folder-options.ts';
 import { openDataFolder, type DataFolder } from '../data-folder/open-data-folder.ts';
 import { firstDrillDataDir } from '../drill/first-drill.ts';
 import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
-import { openFirstDrill, type OpenedDrill } from '../drill/open-first-drill.ts';
+import { prepareFirstDrill, type OpenedDrill } from '../drill/open-first-drill.ts';
 import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
 import type { LibraryEntry } from '../../runbooks/format/library.ts';
 
@@ -17,6 +17,8 @@ export class RealAndDrillFolders {
   readonly real: DataFolder;
   readonly #options: DataFolderOptions;
   readonly #opened: (folder: DataFolder) => void;
+  /** How many entries other processes have appended since the window opened. */
+  entriesOfOthers = 0;
   #drill: DataFolder | null = null;
   #openingDrill: Promise<OpenedDrill> | null = null;
 
@@ -27,15 +29,18 @@ export class RealAndDrillFolders {
   constructor(options: DataFolderOptions, opened: (folder: DataFolder) => void) {
     this.#options = options;
     this.#opened = opened;
-    this.real = openDataFolder(options);
-    opened(this.real);
+    this.real = this.#open(options.dataDir);
   }
 
   all(): DataFolder[] {
     const dataDir = firstDrillDataDir(this.#options.dataDir);
-    if (this.#drill === null && this.#openingDrill === null && existsSync(join(dataDir, 'journal.sqlite')))
-      this.#openFreeDrill(dataDir);
+    if (existsSync(join(dataDir, 'journal.sqlite'))) this.#drill ??= this.#open(dataDir);
     return this.#drill === null ? [this.real] : [this.real, this.#drill];
+  }
+
+  /** Reads what other processes have appended. */
+  catchUp(): void {
+    for (const { journal } of this.all()) journal.catchUp();
   }
 
   /** The First drill's folder, its material made; opened once, however many ask for it at the same time. */
@@ -104,25 +109,15 @@ export class RealAndDrillFolders {
     await this.real.close();
   }
 
-  /** While a terminal works on the drill, its folder is left out; everything else goes on. */
-  #openFreeDrill(dataDir: string): void {
-    try {
-      this.#adopt(openDataFolder({ ...this.#options, dataDir }));
-    } catch (thrown) {
-      if (!(thrown instanceof EngineError) || thrown.code !== 'locked') throw thrown;
-    }
-  }
-
-  #adopt(folder: DataFolder): DataFolder {
-    this.#drill = folder;
+  #open(dataDir: string): DataFolder {
+    const folder = openDataFolder({ ...this.#options, dataDir });
+    folder.journal.subscribeToOthers((events) => (this.entriesOfOthers += events.length));
     this.#opened(folder);
     return folder;
   }
 
   async #makeDrill(): Promise<OpenedDrill> {
-    await this.#drill?.close();
-    this.#drill = null;
-    const { folder, made } = await openFirstDrill(this.#options);
-    return { folder: this.#adopt(folder), made };
+    const folder = (this.#drill ??= this.#open(firstDrillDataDir(this.#options.dataDir)));
+    return { folder, made: await folder.exclusively(() => prepareFirstDrill(folder, this.#options)) };
   }
 }

@@ -6,7 +6,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { RunView } from '../../../contract/run.ts';
 import type { RunManager } from '../../recovery/run/manager/run-manager.ts';
 
-type ResumableRuns = Pick<RunManager, 'view' | 'live' | 'resume'>;
+type ResumableRuns = Pick<RunManager, 'view' | 'live' | 'resume' | 'isActiveElsewhere'>;
 
 export function isResumable(
   runs: Pick<RunManager, 'live'>,
@@ -17,7 +17,8 @@ export function isResumable(
 
 export function createPageRunView(runs: ResumableRuns, run: string): RunView {
   const view = runs.view(run);
-  return isResumable(runs, view) ? { ...view, resumable: true } : view;
+  if (!isResumable(runs, view)) return view;
+  return runs.isActiveElsewhere(view.id) ? { ...view, in_terminal: true } : { ...view, resumable: true };
 }
 
 /**

@@ -17,6 +17,8 @@ export type Handlers = { readonly [M in MethodName]: (params: Params[M]) => Resu
 /** What a page can reach. */
 export interface PageEngine {
   readonly handlers: Handlers;
+  /** Runs the handler of a call: up to date with other processes, and under the lock if it needs that. */
+  readonly around: (method: MethodName, params: object, answer: () => unknown) => Promise<unknown>;
   /** What a page is told before it asks. */
   greeting(): Promise<Greeting>;
   subscribe(listener: (event: EngineEvent) => void): () => void;
@@ -41,11 +43,12 @@ export async function callHandler<M extends MethodName>(
   handlers: Pick<Handlers, M>,
   method: M,
   raw: unknown,
+  around: PageEngine['around'] = async (_method, _params, answer) => answer(),
 ): Promise<unknown> {
   const schemas: { [N in MethodName]: { params: z.ZodType<Params[N]> } } = METHODS;
   const handler: Handlers[M] = handlers[method];
   const read = schemas[method].params.safeParse(raw);
-  if (read.success) return handler(read.data);
+  if (read.success) return around(method, read.data, () => handler(read.data));
   const issue = read.error.issues[0];
   throw new EngineError('usage', `Invalid parameters (${[issue?.path.join('.'), issue?.message].join(' ').trim()}).`, {
     hint: 'Correct what you entered, then try again.',
@@ -74,7 +77,7 @@ export function servePage(port: Port, closed: AbortSignal, engine: PageEngine): 
       return;
     }
     inFlight += 1;
-    void reply(engine.handlers, method, params)
+    void reply(engine, method, params)
       .then(
         (result) => post({ id, result }),
         (thrown: unknown) => post({ id, error: toEnvelope(thrown) }),
@@ -91,12 +94,12 @@ export function servePage(port: Port, closed: AbortSignal, engine: PageEngine): 
   closed.addEventListener('abort', stop, { once: true });
 }
 
-async function reply(handlers: Handlers, method: string, params: unknown): Promise<unknown> {
+async function reply(engine: PageEngine, method: string, params: unknown): Promise<unknown> {
   if (!isMethod(method))
     throw new EngineError('not-found', `There is no method "${method.slice(0, 64)}".`, {
       hint: 'Close the window and open it again.',
     });
-  return callHandler(handlers, method, params);
+  return callHandler(engine.handlers, method, params, engine.around);
 }
 
 /** Collects events for one frame; of several views of the same thing only the newest travels. */
@@ -139,6 +142,7 @@ function keyOf(event: EngineEvent, place: number): string {
     case 'prove.changed':
     case 'home.changed':
     case 'runbooks.changed':
+    case 'folder.changed':
     case 'greeting':
     case 'kit.progress':
     case 'replication.progress':

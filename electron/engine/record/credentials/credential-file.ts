@@ -164,8 +164,9 @@ export class CredentialFile implements WritableKeychain {
     }
     if (this.#passphrase === null) return false;
     const version = credentialFileVersion(this.path);
-    if (version !== null && version !== this.#version) await this.#load(this.#passphrase);
-    return true;
+    // If another process has changed the passphrase, the new one has to be given here too.
+    if (version !== null && version !== this.#version && !(await this.#tryLoad(this.#passphrase))) this.lock();
+    return this.#passphrase !== null;
   }
 
   /** @returns the spelling that opened it @param passphrase is overwritten */
@@ -178,10 +179,6 @@ export class CredentialFile implements WritableKeychain {
     } finally {
       for (const spelling of spellings) spelling.fill(0);
     }
-  }
-
-  async #load(passphrase: Uint8Array): Promise<void> {
-    if (!(await this.#tryLoad(passphrase))) throw otherPassphrase(this.path);
   }
 
   /** False for another passphrase. */

@@ -35,7 +35,7 @@ export class CheckpointFolder {
   readonly #folder: string;
   #headFile: number | null = null;
 
-  /** Only for the holder of the data folder's lock: clears what a crash left half-written. */
+  /** Only in a turn of appending: clears what a crash left half-written. */
   constructor(folder: string) {
     createPrivateFolder(folder);
     this.#folder = folder;

@@ -4,6 +4,7 @@ import type { OutputSink, StoredOutput } from '../../base/tool/tool.ts';
 import type { Signer } from '../../base/signed-note/note.ts';
 import type { KeyOpenResult } from './wrap-device-key.ts';
 import type { EventType } from './event-types.ts';
+import type { FolderLock } from './lock.ts';
 import type { DeviceIdentity } from './device-identity.ts';
 
 /** JSON with integers only, as the canonical form allows. */
@@ -81,10 +82,13 @@ export interface JournalReader {
   close(): void;
 }
 
-/** The journal with the right to write. One process holds it at a time. */
+/** The journal with the right to append. It shows what other processes append from its next append or `catchUp` on. */
 export interface Journal extends JournalReader {
   readonly blobs: BlobStore;
   readonly device: DeviceIdentity;
+  readonly lock: FolderLock;
+  /** Reads what other processes have appended. EngineError `bad` when that does not follow what is known here. */
+  catchUp(): void;
   /** Durable when it returns. EngineError `disk` when the disk refused; then nothing was acknowledged. */
   append(event: NewEvent): JournalEvent;
   /** Several events in one transaction: all of them or none. */
@@ -98,6 +102,8 @@ export interface Journal extends JournalReader {
   checkIndex(): void;
   /** Called after each acknowledged append, in order of seq. Returns the unsubscriber. */
   subscribe(listener: (events: readonly JournalEvent[]) => void): () => void;
+  /** The same for the entries of other processes, when they are read. */
+  subscribeToOthers(listener: (events: readonly JournalEvent[]) => void): () => void;
   /**
    * Journals `record.checkpoint`, signs the Merkle root that includes it (with every living run key as well), writes and
    * fsyncs `checkpoints/SIZE.note`. `hash` in hex. EngineError `waiting` while the device key is locked: then `device.locked`

@@ -11,13 +11,13 @@ import { CheckpointFolder, formatCheckpoint, type TreeHead } from './checkpoints
 import { EntryTable, type EntryRow } from './database.ts';
 import { EntryIndex } from './entry-index.ts';
 import { makeRunKey } from './device-key.ts';
-import { toDiskError, syncFolder, createPrivateFolder, withDiskErrors } from '../../base/files/durable-file.ts';
+import { toDiskError, syncFolder, withDiskErrors } from '../../base/files/durable-file.ts';
 import { buildEntry, clockChangeEvent, parseEntry, type JournalEntry, deviceEvent } from './event.ts';
 import { DeviceKeyHolder } from './device-key-holder.ts';
 import type { BlobStore, EventFilter, Journal, JournalEvent, NewEvent } from './journal.ts';
 import type { DeviceIdentity } from './device-identity.ts';
 import { EventListeners } from './listeners.ts';
-import { lockDataFolder, type DataFolderLock } from './lock.ts';
+import { FolderLock } from './lock.ts';
 import { leafHash } from './merkle.ts';
 import type { KeyOpenResult } from './wrap-device-key.ts';
 import { selectEvents } from './select-events.ts';
@@ -29,8 +29,8 @@ const CHECKPOINT_EVERY_MS = 15 * 60 * 1000;
 export interface OpenJournalOptions {
   dataDir: string;
   clock: Clock;
-  /** The lock when the caller holds it already; else the journal takes it and frees it at close. */
-  lock?: DataFolderLock;
+  /** Without the lock of the data folder, which is else held until the journal is closed. */
+  isShared?: boolean | undefined;
   /** Go on with a record that does not match its checkpoint. Journaled as `record.damaged`; verification keeps saying so. */
   acceptDamage?: { actor: string; reason: string };
   /** A wrapped device key that was opened before; else it stays locked until `unlockDevice`. */
@@ -40,17 +40,16 @@ export interface OpenJournalOptions {
 /**
  * Opens the data folder's journal for writing, and makes folder, device key and journal at first start.
  *
- * @throws EngineError `locked` when another process writes, `refused` for a database that is not ours, `bad` when its end is
+ * @throws EngineError `locked` when another process holds the lock, `refused` for a database that is not ours, `bad` when its end is
  *   not the one that was signed, `disk` when the disk fails
  */
 export function openJournal(options: OpenJournalOptions): Journal {
-  const { dataDir } = options;
-  withDiskErrors('opening the data folder', () => createPrivateFolder(dataDir));
-  const lock = options.lock ?? lockDataFolder(dataDir);
+  const lock = new FolderLock(options.dataDir);
   try {
-    return withDiskErrors('opening the journal', () => new RecordJournal(options, lock));
+    if (options.isShared !== true) lock.hold('command');
+    return withDiskErrors('opening the journal', () => lock.inTurn(() => new RecordJournal(options, lock)));
   } catch (thrown) {
-    if (options.lock === undefined) lock.release();
+    lock.close();
     throw thrown;
   }
 }
@@ -58,6 +57,7 @@ export function openJournal(options: OpenJournalOptions): Journal {
 class RecordJournal implements Journal {
   readonly blobs: BlobStore;
   readonly index: EntryIndex;
+  readonly lock: FolderLock;
   readonly #path: string;
   readonly #clock: Clock;
   readonly #key: DeviceKeyHolder;
@@ -67,18 +67,20 @@ class RecordJournal implements Journal {
   #lockRecorded: boolean | null = null;
   readonly #folder: CheckpointFolder;
   readonly #runKeys = new Map<string, Signer>();
-  readonly #freeLock: () => void;
   readonly #listeners = new EventListeners();
+  readonly #listenersToOthers = new EventListeners();
   #table: EntryTable | null;
   #chain: JournalChain;
   #isClosed = false;
   #checkpointedUp: number;
 
-  constructor({ dataDir, clock, acceptDamage, openedKey, lock: given }: OpenJournalOptions, lock: DataFolderLock) {
+  constructor({ dataDir, clock, acceptDamage, openedKey }: OpenJournalOptions, lock: FolderLock) {
     this.#clock = clock;
-    this.#freeLock = given === undefined ? () => lock.release() : () => undefined;
+    this.lock = lock;
     this.#key = new DeviceKeyHolder(join(dataDir, 'keys'), openedKey);
-    this.blobs = openBlobStore(join(dataDir, 'blobs'));
+    const blobs = openBlobStore(join(dataDir, 'blobs'));
+    // In a turn, because a process that gets the lock removes unfinished blobs.
+    this.blobs = { ...blobs, put: (bytes) => lock.inTurn(() => blobs.put(bytes)) };
     this.#folder = new CheckpointFolder(join(dataDir, 'checkpoints'));
     this.#path = join(dataDir, 'journal.sqlite');
     this.index = new EntryIndex(dataDir, () => this.#usableTable());
@@ -88,7 +90,10 @@ class RecordJournal implements Journal {
       this.#chain = readChain(this.#table, this.#folder, parseVerifier(this.device.vkey));
       this.#refuseOrAcceptDamage(acceptDamage);
       this.#begin();
-      removeUnfinishedBlobs(join(dataDir, 'blobs'));
+      lock.onTaken(() => {
+        this.#readOthers();
+        removeUnfinishedBlobs(join(dataDir, 'blobs'));
+      });
     } catch (thrown) {
       this.#table.close();
       throw thrown;
@@ -111,13 +116,25 @@ class RecordJournal implements Journal {
 
   appendAll(events: readonly NewEvent[]): JournalEvent[] {
     if (events.length === 0) return [];
-    const written = this.#commit(events);
-    this.#catchUpCheckpoints();
-    return written;
+    return this.lock.inTurn(() => {
+      const written = this.#commit(events);
+      this.#catchUpCheckpoints();
+      return written;
+    });
+  }
+
+  catchUp(): void {
+    this.#readOthers();
+    // A process whose key is locked has left entries unsigned.
+    if (this.#lockRecorded === true && this.#key.signer !== null) this.#recordUnlock('another process');
   }
 
   *events(filter: EventFilter = {}): IterableIterator<JournalEvent> {
-    yield* selectEvents(this.#usableTable(), this.index, filter);
+    const table = this.#usableTable();
+    yield* selectEvents(table, this.index, {
+      ...filter,
+      until: Math.min(filter.until ?? Infinity, this.#chain.position.seq),
+    });
   }
 
   rows(until: number): IterableIterator<EntryRow> {
@@ -132,13 +149,19 @@ class RecordJournal implements Journal {
     return this.#listeners.add(listener);
   }
 
+  subscribeToOthers(listener: (events: readonly JournalEvent[]) => void): () => void {
+    return this.#listenersToOthers.add(listener);
+  }
+
   checkpoint(reason: string): { note: string; size: number; hash: string; words: string } {
     if (this.#key.signer === null) this.#recordLock(reason);
     this.#key.requireSigner();
-    this.#commit([deviceEvent('record.checkpoint', { reason })]);
-    const head = this.head;
-    this.#chain.unsigned.push(head);
-    return { note: this.#signPending(), ...head, words: hashToWords(head.hash) };
+    return this.lock.inTurn(() => {
+      this.#commit([deviceEvent('record.checkpoint', { reason })]);
+      const head = this.head;
+      this.#chain.unsigned.push(head);
+      return { note: this.#signPending(), ...head, words: hashToWords(head.hash) };
+    });
   }
 
   startRunKey(run: string): void {
@@ -176,11 +199,17 @@ class RecordJournal implements Journal {
 
   unlockDeviceKey(opened: KeyOpenResult): void {
     if (!this.#key.unlock(opened)) return;
-    this.#signPending();
+    this.lock.inTurn(() => {
+      this.#readOthers();
+      this.#signPending();
+    });
     for (const run of this.#waitingRuns) this.startRunKey(run);
     this.#waitingRuns.clear();
-    if (!this.#isLockRecorded()) return;
-    this.append(deviceEvent('device.unlocked', { by: opened.kind === 'open' ? opened.by : '' }));
+    if (this.#isLockRecorded()) this.#recordUnlock(opened.kind === 'open' ? opened.by : '');
+  }
+
+  #recordUnlock(by: string): void {
+    this.append(deviceEvent('device.unlocked', { by }));
     this.#lockRecorded = false;
     this.checkpoint('the device key was unlocked');
   }
@@ -207,7 +236,7 @@ class RecordJournal implements Journal {
       this.#folder.close();
     } finally {
       this.#table = null;
-      this.#freeLock();
+      this.lock.close();
     }
   }
 
@@ -256,15 +285,31 @@ class RecordJournal implements Journal {
   }
 
   #commit(events: readonly NewEvent[]): JournalEvent[] {
-    const table = this.#usableTable();
-    const entries = this.#build(events);
-    try {
-      table.insertAll(entries);
-    } catch (thrown) {
-      this.#recoverFailedCommit(table, entries, thrown);
-    }
+    return this.lock.inTurn(() => {
+      this.#readOthers();
+      const table = this.#usableTable();
+      const entries = this.#build(events);
+      try {
+        table.insertAll(entries);
+      } catch (thrown) {
+        this.#recoverFailedCommit(table, entries, thrown);
+      }
+      this.#advance(entries);
+      this.#noteHead();
+      this.#listeners.deliver(entries.map((entry) => entry.event));
+      return entries.slice(-events.length).map((entry) => entry.event);
+    });
+  }
+
+  #readOthers(): void {
+    const entries = this.#unseenEntries(this.#usableTable());
     this.#advance(entries);
-    return entries.slice(-events.length).map((entry) => entry.event);
+    const events = entries.map(({ event }) => event);
+    for (const { type } of events) {
+      if (type === 'device.protected') this.#key.reload();
+      if (type === 'device.locked' || type === 'device.unlocked') this.#lockRecorded = type === 'device.locked';
+    }
+    this.#listenersToOthers.deliver(events);
   }
 
   #build(events: readonly NewEvent[]): JournalEntry[] {
@@ -290,8 +335,6 @@ class RecordJournal implements Journal {
       this.#chain.position = { seq: event.seq, leaf };
       this.#chain.last = event;
     }
-    this.#noteHead();
-    this.#listeners.deliver(entries.map((entry) => entry.event));
   }
 
   /** A hint; that it could not be written takes nothing from what is durable already. */
@@ -357,6 +400,7 @@ class RecordJournal implements Journal {
           });
         this.#table = table;
         this.#advance(found);
+        this.#listeners.deliver(found.map((entry) => entry.event));
         return table;
       } catch (thrown) {
         table.close();
@@ -366,13 +410,15 @@ class RecordJournal implements Journal {
   }
 
   #unseenEntries(table: EntryTable): JournalEntry[] {
-    return [...table.rows(this.#chain.position.seq)].map(({ seq, bytes }) => {
+    let before = this.#chain.position;
+    return [...table.rows(before.seq)].map(({ seq, bytes }) => {
       const event = parseEntry(bytes);
-      if (event?.seq !== seq)
-        throw new EngineError('bad', `Entry ${seq} of the journal cannot be read.`, {
+      if (event?.seq !== seq || seq !== before.seq + 1 || event.prev !== before.leaf)
+        throw new EngineError('bad', `Entry ${seq} of the journal does not follow the one before it.`, {
           hint: 'Run "blackstart record verify".',
         });
-      return { event, bytes, leaf: leafHash(bytes) };
+      before = { seq, leaf: leafHash(bytes) };
+      return { event, bytes, leaf: before.leaf };
     });
   }
 

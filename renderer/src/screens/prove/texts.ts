@@ -269,7 +269,7 @@ export const STARTER = {
 
 export const NIGHTLY = {
   title: 'Prove your backups every night',
-  what: 'The timer of this laptop restores and checks the backups of all your runbooks. Leave the laptop on. Quit Blackstart for the night: the timer cannot run while Blackstart is open.',
+  what: 'The timer of this laptop restores and checks the backups of all your runbooks. Leave the laptop on. The window may stay open.',
   at: 'Time of day, local',
   mail: { label: 'Mail the result to', hint: 'Optional. It is sent by the sendmail of this laptop.' },
   webhook: 'File with the address of a webhook, optional',

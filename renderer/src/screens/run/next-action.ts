@@ -22,6 +22,7 @@ function identity(step: StepView): string {
 
 export function nextAction(view: RunView, step: StepView | null): NextAction {
   if (isFinalRunStatus(view.state)) return { kind: 'report', id: `report ${view.id}`, label: NEXT_ACTION.openReport };
+  if (view.in_terminal === true) return { kind: 'none', why: NEXT_ACTION.inTerminal };
   if (view.state === 'interrupted') return resumeAction(view);
   const action = step === null ? null : (stepAction(view, step) ?? actionOnOtherStep(view, step));
   if (action !== null && action.kind !== 'none') return action;

@@ -188,6 +188,7 @@ export const LEFT_RUNNING = {
 /** The main button, or why there is none. */
 export const NEXT_ACTION = {
   openReport: 'Open the report',
+  inTerminal: 'This run is under way in a terminal. Answer its questions there; the window follows it.',
   aboutToEnd: 'Nothing is left to do. The run is about to end.',
   resume: (isLive: boolean) => (isLive ? 'Resume the run…' : 'Resume the run'),
   reviewAndRun: 'Review and run…',

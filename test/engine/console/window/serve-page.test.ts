@@ -39,6 +39,7 @@ function connect(given: Partial<Handlers> = {}, greeting: () => Promise<Greeting
   const engine = {
     handlers: allHandlers(given),
     greeting,
+    around: async (_method: string, _params: object, answer: () => unknown) => answer(),
     subscribe: (listener: (event: EngineEvent) => void) => {
       listeners.add(listener);
       return () => listeners.delete(listener);

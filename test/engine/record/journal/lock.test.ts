@@ -1,17 +1,24 @@
+import Database from 'better-sqlite3';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { EngineError } from '../../../../electron/contract/errors.ts';
-import { lockDataFolder } from '../../../../electron/engine/record/journal/lock.ts';
+import { FolderLock, type LockPurpose } from '../../../../electron/engine/record/journal/lock.ts';
 
 let dir: string;
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), 'blackstart-lock-'));
 });
 afterEach(() => rmSync(dir, { recursive: true }));
+
+function lockDataFolder(folder: string, purpose: LockPurpose = 'command'): { release(): void } {
+  const lock = new FolderLock(folder);
+  onTestFinished(() => lock.close());
+  return { release: lock.hold(purpose) };
+}
 
 function refusal(): EngineError {
   try {
@@ -45,7 +52,7 @@ describe('the lock on a data folder', () => {
       [
         '--input-type=module',
         '-e',
-        `import { lockDataFolder } from ${JSON.stringify(module)}; lockDataFolder(${JSON.stringify(dir)}); console.log('held'); setInterval(() => 0, 1e6);`,
+        `import { FolderLock } from ${JSON.stringify(module)}; (globalThis.lock = new FolderLock(${JSON.stringify(dir)})).hold('run'); console.log('held'); setInterval(() => 0, 1e6);`,
       ],
       { stdio: ['ignore', 'pipe', 'inherit'] },
     );
@@ -54,6 +61,31 @@ describe('the lock on a data folder', () => {
     holder.kill('SIGKILL');
     await once(holder, 'exit');
     lockDataFolder(dir).release();
+  });
+
+  it('is waited for while it is held for a moment, and refused as soon as a run holds it', async () => {
+    const [window, command] = [new FolderLock(dir), new FolderLock(dir)];
+    onTestFinished(() => [window, command].forEach((lock) => lock.close()));
+    const endMoment = window.hold('moment');
+    expect(command.tryHold('command')).toBeNull();
+    const endRun = window.hold('run');
+    expect(() => command.tryHold('command')).toThrow(expect.objectContaining({ code: 'locked' }));
+    endRun();
+    const waiting = command.holdWhenFree('command');
+    expect(command.isHeld).toBe(false);
+    endMoment();
+    await waiting;
+    expect([window.isHeld, command.isHeld]).toEqual([false, true]);
+  });
+
+  it('keeps out a released version, which expects to write alone, and stays out while one writes', () => {
+    const released = new Database(join(dir, 'lock'), { timeout: 0 });
+    onTestFinished(() => void released.close());
+    const window = new FolderLock(dir);
+    expect(() => released.exec('BEGIN EXCLUSIVE')).toThrow(expect.objectContaining({ code: 'SQLITE_BUSY' }));
+    window.close();
+    released.exec('BEGIN EXCLUSIVE');
+    expect(refusal().code).toBe('locked');
   });
 
   it('refuses a lock file that something else wrote', () => {

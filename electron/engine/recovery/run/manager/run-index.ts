@@ -106,6 +106,12 @@ export class RunIndex {
     return [...this.#select().latest, ...this.#openStates().map(summariseOpen)];
   }
 
+  /** Readable runs that are not over, oldest first. */
+  openIds(): string[] {
+    this.#catchUp();
+    return [...this.#open];
+  }
+
   /** Readable runs that belong to an incident, oldest first. */
   incidentIds(): readonly string[] {
     this.#catchUp();

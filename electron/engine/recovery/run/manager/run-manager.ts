@@ -55,6 +55,7 @@ import { createScratchResources } from './scratch-resources.ts';
 import { createRunId } from '../../../record/journal/run-id.ts';
 import { parseIncidentTimes } from '../../incident/incident-times.ts';
 import { runbooksIn } from '../../../../contract/run/snapshot.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
 import type { Clock } from '../../../base/platform/clock.ts';
 import type { RunTool } from '../../../base/tool/tool.ts';
 import { isAtWork } from './edited-runbook.ts';
@@ -117,7 +118,8 @@ export class RunManager {
   readonly #recentOutput = new RecentOutput();
   /** Views of runs that are over: nothing about them changes any more. */
   readonly #finishedViews = new Map<string, RunView>();
-  readonly #sleepInhibitors = new Map<string, () => void>();
+  /** For each run under way: what lets go of the data folder's lock, and lets the laptop sleep again. */
+  readonly #releases = new Map<string, () => void>();
   /** Two who ask for the same run get the same one. */
   readonly #resuming = new Map<string, Promise<LiveRun>>();
   readonly #edits: RunbookEditTracker;
@@ -127,6 +129,13 @@ export class RunManager {
     this.#index = new RunIndex(given.journal);
     this.#edits = new RunbookEditTracker(this.#sources(), given.clock);
     removeLeftoverSecretFiles(given.dataDir); // of a process that was killed
+    given.journal.subscribeToOthers((events) => {
+      for (const [run, event] of new Map(events.map((one) => [one.run, one]))) {
+        if (run === null) continue;
+        this.#finishedViews.delete(run);
+        if (attempt(() => this.stateOf(run)) !== null) this.#notify({ kind: 'event', run, event });
+      }
+    });
   }
 
   prepare(request: StartRequest): StartPreparation {
@@ -316,16 +325,19 @@ export class RunManager {
       await takeUp();
     } catch (thrown) {
       live.release();
-      this.#sleepInhibitors.get(live.id)?.();
-      this.#sleepInhibitors.delete(live.id);
+      this.#releases.get(live.id)?.();
+      this.#releases.delete(live.id);
       throw thrown;
     }
   }
 
   /** Scratch resources first; without them a rehearsal has nothing to work on. */
   async #startLiveRun(live: LiveRun): Promise<void> {
-    const { inhibitSleep } = this.#deps;
-    if (inhibitSleep !== undefined) this.#sleepInhibitors.set(live.id, inhibitSleep(live.id));
+    const [unlock, allowSleep] = [this.#deps.journal.lock.hold('run'), this.#deps.inhibitSleep?.(live.id)];
+    this.#releases.set(live.id, () => {
+      unlock();
+      allowSleep?.();
+    });
     if (live.runState.mode === 'rehearsal') {
       try {
         const renewed = await live.scratchResources.start(live);
@@ -373,8 +385,8 @@ export class RunManager {
 
   #event(run: string, event: JournalEvent): void {
     if (event.type === 'run.finished' || event.type === 'run.parked') {
-      this.#sleepInhibitors.get(run)?.();
-      this.#sleepInhibitors.delete(run);
+      this.#releases.get(run)?.();
+      this.#releases.delete(run);
     }
     const { step, purpose, output } = event.data;
     // A service goes on after its result, which names no output: what it says stays available here.
@@ -426,9 +438,18 @@ export class RunManager {
     return summariseRun(runState, {
       now,
       forecast: forecastLongestWay(runState, now),
-      alive:
-        this.live(run) !== null || (!this.#wasReleased(run, runState) && isOwnedByLivingProcess(runState, now.boot)),
+      alive: this.live(run) !== null || this.isActiveElsewhere(run),
     });
+  }
+
+  idsActiveElsewhere(): string[] {
+    return this.#index.openIds().filter((run) => this.isActiveElsewhere(run));
+  }
+
+  /** Whether another process works on it now. */
+  isActiveElsewhere(run: string): boolean {
+    const runState = this.stateOf(run);
+    return !this.#wasReleased(run, runState) && isOwnedByLivingProcess(runState, this.#deps.clock.bootId());
   }
 
   /** This process owned it and does not any more. */

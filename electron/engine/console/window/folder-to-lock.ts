@@ -1,0 +1,38 @@
+/** Which calls of the page need the lock of a data folder. The window holds it only for these, and while a run is under way. */
+import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
+import type { MethodName } from '../../../contract/methods.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
+
+/** These only read, keep something in memory, write outside the data folder, or append what depends on no earlier entry. */
+const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
+  ...(['app.info', 'app.echo', 'home.view', 'examples.set', 'drill.calendar', 'drill.prepare'] as const),
+  ...(['runbook.list', 'runbook.get', 'runbook.lint', 'runbook.added', 'runbook.look', 'runbook.compose'] as const),
+  ...(['runbook.identify', 'runbook.open', 'runbook.check', 'runbook.review', 'runbook.save'] as const),
+  ...(['readiness.view', 'readiness.start', 'readiness.cancel'] as const),
+  ...(['readiness.secret', 'readiness.secrets', 'readiness.forget'] as const),
+  ...(['prove.is-runbook', 'prove.recognise', 'prove.start', 'prove.keep', 'prove.search', 'prove.stop'] as const),
+  ...(['prove.activity', 'prove.dismiss', 'prove.list', 'prove.get', 'prove.page', 'prove.write'] as const),
+  ...(['prove.starter', 'timer.view', 'timer.set', 'timer.remove'] as const),
+  ...(['escrow.view', 'escrow.record', 'escrow.network', 'escrow.samples', 'escrow.ceremony.abort'] as const),
+  ...(['escrow.card', 'escrow.write', 'escrow.report'] as const),
+  ...(['kit.view', 'kit.look', 'kit.sign', 'kit.cancel', 'outage.view', 'finding.plan'] as const),
+  ...(['device.view', 'device.unlock', 'credentials.view', 'credentials.unlock'] as const),
+  ...(['comms.contacts', 'comms.write', 'contacts.view', 'contacts.tree', 'people.list', 'people.roles'] as const),
+  ...(['record.verify', 'record.checkpoint', 'record.export', 'record.match', 'record.imported'] as const),
+  ...(['record.replications', 'record.replicate', 'record.replicate.stop'] as const),
+  ...(['report.status', 'report.verify', 'report.html', 'report.write'] as const),
+  ...(['run.prepare', 'run.list', 'run.view', 'run.output', 'run.hot-wash', 'tabletop.stock'] as const),
+  ...(['incident.list', 'incident.view', 'incident.report', 'incident.write'] as const),
+]);
+
+/** @returns the folder whose lock the call needs: that of its run or runbook, else the laptop's own; null when it needs none */
+export async function findFolderToLock(
+  folders: RealAndDrillFolders,
+  method: MethodName,
+  params: object,
+): Promise<DataFolder | null> {
+  if (WITHOUT_LOCK.has(method)) return null;
+  if ('run' in params && typeof params.run === 'string') return folders.findRun(params.run) ?? folders.real;
+  return 'id' in params && params.id === FIRST_DRILL_ID ? folders.openForWrite(FIRST_DRILL_ID) : folders.real;
+}

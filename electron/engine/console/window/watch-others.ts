@@ -1,0 +1,32 @@
+/** Notices what commands and the timer do to the data folders while the window is open. */
+import { statSync } from 'node:fs';
+import { describeError } from '../../../contract/errors.ts';
+import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
+import type { EventPublisher } from './serve-page.ts';
+
+const LOOK_MS = 1_000;
+
+/** @returns what ends the watch */
+export function watchOthers(folders: RealAndDrillFolders, publisher: EventPublisher): () => void {
+  // The timer's files and the choice of examples are not in the journal. A run whose process was killed leaves no entry.
+  const readState = (): string =>
+    JSON.stringify([
+      statSync(folders.real.dataDir).mtimeMs,
+      folders.entriesOfOthers,
+      folders.all().map(({ runs }) => runs.idsActiveElsewhere()),
+    ]);
+  let [state, reported] = [readState(), ''];
+  const timer = setInterval(() => {
+    try {
+      folders.catchUp();
+      const before = state;
+      state = readState();
+      if (state !== before) publisher.emit({ event: 'folder.changed' });
+    } catch (thrown) {
+      const text = describeError(thrown);
+      if (text !== reported) publisher.emit({ event: 'notice', level: 'alarm', text });
+      reported = text;
+    }
+  }, LOOK_MS).unref();
+  return () => clearInterval(timer);
+}
