@@ -15,9 +15,7 @@ export async function askMissingSecrets(
 ): Promise<string[]> {
   const again = new Set<string>();
   for (const [name, spec] of Object.entries(front.secrets ?? {})) {
-    const waiting = checks.filter(
-      ({ evidence, summary }) => evidence['reason'] === 'secret-missing' && summary.includes(`secret ${name} `),
-    );
+    const waiting = checks.filter(({ evidence }) => evidence['missing_secret'] === name);
     if (waiting.length === 0 || !spec.sources.includes('prompt')) continue;
     const [place] = spec.sources.flatMap((source) =>
       source !== 'prompt' && 'keychain' in source ? source.keychain : [],

@@ -18,6 +18,14 @@ export const ErrorCode = z.enum([
 ]);
 export type ErrorCode = z.infer<typeof ErrorCode>;
 
+/** Which error it is, where a caller does something else than show it. Nobody decides by a message. */
+export const ErrorReason = z.enum([
+  'not-signed', // the folder has no manifest
+  'not-a-kit', // its manifest signs runbooks only
+  'unknown-signer', // no key that this laptop knows signed it
+]);
+export type ErrorReason = z.infer<typeof ErrorReason>;
+
 /** Where in an input the fault lies; line and column count from 1. */
 export const SourceLocation = z.object({
   file: z.string().optional(),
@@ -29,6 +37,7 @@ export type SourceLocation = z.infer<typeof SourceLocation>;
 /** How an error crosses a boundary: error objects lose their class between processes. */
 export const ErrorEnvelope = z.object({
   code: ErrorCode,
+  reason: ErrorReason.optional(),
   message: z.string(),
   hint: z.string().optional(),
   at: SourceLocation.optional(),
@@ -38,13 +47,19 @@ export type ErrorEnvelope = z.infer<typeof ErrorEnvelope>;
 export class EngineError extends Error {
   override readonly name = 'EngineError';
   readonly code: ErrorCode;
+  readonly reason: ErrorReason | undefined;
   readonly hint: string | undefined;
   readonly at: SourceLocation | undefined;
 
   /** @param detail.hint what to do about it, one sentence */
-  constructor(code: ErrorCode, message: string, detail: Pick<ErrorEnvelope, 'hint' | 'at'> & { cause?: unknown } = {}) {
+  constructor(
+    code: ErrorCode,
+    message: string,
+    detail: Pick<ErrorEnvelope, 'reason' | 'hint' | 'at'> & { cause?: unknown } = {},
+  ) {
     super(message, { cause: detail.cause });
     this.code = code;
+    this.reason = detail.reason;
     this.hint = detail.hint;
     this.at = detail.at;
   }
@@ -52,6 +67,7 @@ export class EngineError extends Error {
   toEnvelope(): ErrorEnvelope {
     return {
       code: this.code,
+      ...(this.reason === undefined ? {} : { reason: this.reason }),
       message: this.message,
       ...(this.hint === undefined ? {} : { hint: this.hint }),
       ...(this.at === undefined ? {} : { at: this.at }),

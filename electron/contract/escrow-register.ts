@@ -39,6 +39,9 @@ export const Custody = z.object({
 });
 export type Custody = z.infer<typeof Custody>;
 
+/** Recorded as the purpose or the algorithm of a key when none was given. */
+export const NOT_STATED = 'not stated';
+
 /** One thing that has to be done again, and by when. */
 export const DueVerification = z.object({
   key: z.string(),
@@ -46,7 +49,7 @@ export const DueVerification = z.object({
   /** A share's number for L1, null for what concerns the whole key. */
   x: z.int().nullable(),
   level: EscrowLevel,
-  what: z.string(), // one sentence part: "Share 2, Mei Tanaka: compare it with its commitment"
+  what: z.string(), // one sentence part: "Share 2, Mei Tanaka: check that it is unchanged"
   at: Instant,
   overdue: z.boolean(),
   days: z.int(), // until then; negative when it is late

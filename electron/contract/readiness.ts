@@ -22,6 +22,7 @@ export const BackupFault = z.enum([
   'wrong-content',
   'too-old',
   'archived',
+  'unproven', // nothing was found wrong with it, but what would prove the level is not there, such as its checksum
 ]);
 export type BackupFault = z.infer<typeof BackupFault>;
 

@@ -163,6 +163,8 @@ export const StepView = RunStepDocument.extend({
   typed_secrets: z.array(z.string()).optional(),
   /** Programs that this laptop did not have at the last try. */
   missing: z.array(z.string()),
+  /** The folders in which the first of them was looked for, if no file there has its name. */
+  searched: z.array(z.string()).optional(),
   /** The step's own alternative in words, and what has to be down for it; null when it has none. */
   other_way: z.object({ when_dead: z.array(z.string()), words: z.string() }).nullable(),
   simulated: z.boolean(),

@@ -16,6 +16,7 @@ const SPOKEN: Readonly<Record<BackupFault, RegExp>> = {
   'wrong-content': /content|rows?\b|wrong (?:database|dump|system)|lost|fewer|other (?:database|system)/iu,
   archived: /archiv|glacier|cold|\btiers?\b|lifecycle/iu,
   'too-old': /\bold|late|stale|age|stopped|behind|outdated/iu,
+  unproven: /checksum|sums?\b|unproven|not proven/iu,
 };
 /** A name says it most plainly, then the cause, then what is seen. */
 const WEIGHT = { id: 4, cause: 2, see: 1 } as const;

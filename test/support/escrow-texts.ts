@@ -3,7 +3,7 @@ import type { CeremonyGoal, GOALS } from '../../renderer/src/screens/escrow/dial
 import { coverageLabel } from '../../renderer/src/screens/escrow/texts.ts';
 
 /** Begins the cell of a backup set that the key opens. */
-export const KEY_OPENS = new RegExp(`^${coverageLabel({ level: 'L4', state: 'good', words: '' }).word}`, 'u');
+export const KEY_OPENS = new RegExp(`^${coverageLabel({ level: 'L4', state: 'good', samples: [] }).word}`, 'u');
 
 export function goalLabel(goals: typeof GOALS, goal: CeremonyGoal): string {
   return goals.find(({ value }) => value === goal)?.label ?? goal;

@@ -4,7 +4,7 @@ import type { EscrowKeyView, EscrowView } from '../../contract/escrow-register.t
 import { pluralize } from '../../contract/wording.ts';
 import { inspectNetwork } from '../../engine/escrow/register/network.ts';
 import { renderEscrowDocument } from '../../engine/escrow/register/escrow-documents.ts';
-import { quorumSentences, registerForPeople } from '../../engine/escrow/register/quorum-view.ts';
+import { quorumSentences } from '../../engine/escrow/register/quorum-view.ts';
 import { signVerification } from '../../engine/escrow/register/record-verification.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import { passphraseFromVariable } from '../escrow-input.ts';
@@ -13,6 +13,7 @@ import type { Session } from '../session.ts';
 import type { Colour, Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
 import { wholeNumber } from '../option-values.ts';
+import { registerForPeople } from '../../engine/escrow/register/view-register.ts';
 
 export function escrowStatusCommand(): CliCommand {
   return new CliCommand('status')

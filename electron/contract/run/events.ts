@@ -146,7 +146,13 @@ export const RunEventBody = z.discriminatedUnion('type', [
     what: z.string(), // one line: the program, the probe, the wait
     argv: CommandTexts.nullable(), // masked; null when it is long and lies in `commands`, or when nothing runs
     commands: Blob.nullable(), // JSON string[][], masked
-    tools: z.array(z.object({ program: z.string().nullable(), sha256: z.string().nullable() })),
+    tools: z.array(
+      z.object({
+        program: z.string().nullable(),
+        sha256: z.string().nullable(),
+        searched: z.array(z.string()).optional(),
+      }),
+    ),
     alternate: z.boolean(),
     marker: z.string(),
   }),

@@ -128,6 +128,9 @@ function templateOf({ runState, step, audience }: MessageContext): Message {
 /** Names that are filled later, whatever the runbook says. */
 const FILLED_LATER = /^(?:runbook_dir|run_dir|data_dir|blackstart|scratch\..+)$/u;
 
+/** Stands in a draft until a person writes the value. */
+export const unknownValueMark = (name: string): string => `‹${name}: not known›`;
+
 /** One pass: a value is never filled again, here or later, so a `{{` in it is doubled. */
 function fillMoment(text: string, moment: MessageContext): MessageDraft {
   const own = valuesInScope(moment.runState, moment.step?.plan.scope ?? '');
@@ -138,7 +141,7 @@ function fillMoment(text: string, moment: MessageContext): MessageDraft {
     const word = Object.hasOwn(words, name) ? words[name] : undefined;
     if (word !== undefined) return word(moment).trim().replaceAll('{{', '{{{{');
     unknown.add(name);
-    return `‹${name}: not known›`;
+    return unknownValueMark(name);
   });
   return { draft, unknown: [...unknown] };
 }

@@ -243,6 +243,7 @@ function intends(run: RunState, step: StepState, data: RunEventOf<'step.intent'>
     step.commands = kept(data.argv, data.commands) ?? step.commands;
     const names = data.what.split(' | ');
     step.missing = data.tools.flatMap(({ program }, stage) => (program === null ? (names[stage] ?? []) : []));
+    step.searched = data.tools.find(({ program }) => program === null)?.searched;
   }
   step.effect = {
     attempt: data.attempt,

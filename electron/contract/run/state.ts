@@ -79,6 +79,7 @@ export interface StepState {
   commands: InlineOrBlob<string[][]> | null;
   rowsDone: readonly string[];
   missing: readonly string[]; // programs that this laptop did not have at the last try
+  searched?: readonly string[] | undefined; // where the first of them was looked for, if no file has its name
   captures: Readonly<Record<string, string>>;
   approvals: StepApproval[];
   quietSince: ClockReading | null;

@@ -147,6 +147,7 @@ export function viewStep(run: RunState, step: StepState, given: StepSources): St
     ...whatRuns(step, sources),
     ...typedSecrets(step, sources),
     missing: [...step.missing],
+    ...(step.searched === undefined ? {} : { searched: [...step.searched] }),
     other_way: otherWayOf(run, step, fill),
     simulated: step.simulated || isAboutToBeSimulated(run, step, sources),
     expected: (plan.block.verify ?? []).map(

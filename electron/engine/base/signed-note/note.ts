@@ -301,9 +301,10 @@ function requireSigners(signedBy: readonly NoteSignature[], needed: number, line
   const keys = new Set(signedBy.map((signature) => signature.publicKey)).size;
   if (keys >= needed) return;
   if (keys === 0)
-    refuse(
+    throw new EngineError(
+      'refused',
       `No known key signed this. It is signed as ${lines.map((line) => line.name).join(', ')}, with a key that this laptop does not know.`,
-      'Add the signer to the trusted keys if you trust it.',
+      { reason: 'unknown-signer', hint: 'Add the signer to the trusted keys if you trust it.' },
     );
   refuse(
     `${needed} trusted signatures are needed, and there are ${keys}.`,

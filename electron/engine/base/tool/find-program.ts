@@ -5,7 +5,8 @@ import { isFile } from '../files/file-access.ts';
 import { attempt } from '../platform/attempt.ts';
 import { pathFolders } from './environment.ts';
 
-export type FoundProgram = { path: string } | { problem: string };
+/** `searched`: the folders of the PATH, when none of them has a file of that name. */
+export type FoundProgram = { path: string } | { problem: string; searched?: string[] };
 
 /**
  * A bare name is looked up on the PATH of `env` alone, never in `cwd`. A name with a slash is a path and is taken as it is.
@@ -48,8 +49,9 @@ function onPath(
       return { problem: batchFile(name) };
   }
   if (problem !== null) return problem;
-  const where = folders.length === 0 ? 'the PATH is empty' : `looked in ${[...new Set(folders)].join(', ')}`;
-  return { problem: `${name} was not found: ${where}. Install it, or write its whole path.` };
+  const searched = [...new Set(folders)];
+  const where = folders.length === 0 ? 'the PATH is empty' : `looked in ${searched.join(', ')}`;
+  return { problem: `${name} was not found: ${where}. Install it, or write its whole path.`, searched };
 }
 
 /** Windows starts only these files itself; any other would be handed to a shell. */

@@ -22,6 +22,7 @@ export interface KnownBackup {
   provenAt: string;
   /** Why it does not count; completes "The backup NAME …". */
   fault: string | null;
+  hasFailed: boolean;
   proof?: BackupProof;
 }
 
@@ -66,9 +67,7 @@ export function listKnownBackups(
     const days = Math.floor((now - Date.parse(backup.madeAt)) / DAY_MS);
     const later = all.find(
       (other) =>
-        other.fault === FAILED &&
-        other.provenAt > backup.provenAt &&
-        (isCopyOf(other, backup) || isCopyOf(backup, other)),
+        other.hasFailed && other.provenAt > backup.provenAt && (isCopyOf(other, backup) || isCopyOf(backup, other)),
     );
     return {
       ...backup,
@@ -80,8 +79,6 @@ export function listKnownBackups(
   });
 }
 
-const FAILED = 'failed its last test';
-
 /** A proof and a runbook's check can be about the same backup, each with another night's copy. */
 function isCopyOf(copy: KnownBackup, { path, proof }: KnownBackup): boolean {
   return (
@@ -91,7 +88,7 @@ function isCopyOf(copy: KnownBackup, { path, proof }: KnownBackup): boolean {
 }
 
 function faultOf(outcome: string, level: unknown, engine: string | null): string | null {
-  if (outcome === 'fail') return FAILED;
+  if (outcome === 'fail') return 'failed its last test';
   // The objects of Velero are read and compared, but applied to no cluster.
   return (outcome === 'pass' || outcome === 'warn') && (isRestoredLevel(level) || engine === 'velero')
     ? null
@@ -109,6 +106,7 @@ function ofProof(proof: BackupProof): KnownBackup {
     madeAt: copy.made_at,
     provenAt: ended_at,
     fault: faultOf(outcome, level, backup.engine),
+    hasFailed: outcome === 'fail',
     proof,
   };
 }
@@ -122,6 +120,7 @@ function ofCheck({ name, engine, evidence, checked_at, outcome, expired }: Known
     madeAt: textAt(evidence, 'made_at') ?? checked_at ?? '',
     provenAt: checked_at ?? '',
     fault: faultOf(outcome, evidence['level'], engine) ?? (expired ? 'has an expired result' : null),
+    hasFailed: outcome === 'fail',
   };
 }
 

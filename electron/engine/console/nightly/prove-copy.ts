@@ -9,8 +9,8 @@ import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';
 
 const LOWERED = ' (for the newest copy; this older one needs only 1)';
-/** Recorded proofs have this text or an earlier one. */
-const ANY_LOWERED = / \((?:older copy|for the newest copy)[^)]*\)$/u;
+/** Recorded proofs have the title with this ending, so it stays as it is. */
+const withoutLowered = (title: string): string => (title.endsWith(LOWERED) ? title.slice(0, -LOWERED.length) : title);
 
 /** What the search and the auditor's pick take. `runbook` is its id or path; default the one that checks this backup. */
 export type CopiesRequest = Pick<
@@ -92,8 +92,8 @@ function findLaterChecks(
   if (made.toISOString().slice(0, 10) > own.runbook.front.reviewed) return [];
   const passed = proofs
     .filter((proof) => Date.parse(proof.copy.made_at) <= made.getTime() && coversBackup(own, proof.backup, proof.copy))
-    .flatMap(({ checks }) => checks.filter(({ ok }) => ok).map(({ title }) => title.replace(ANY_LOWERED, '')));
-  return asked.filter(({ query, title = query }) => !passed.includes(title.replace(ANY_LOWERED, '')));
+    .flatMap(({ checks }) => checks.filter(({ ok }) => ok).map(({ title }) => withoutLowered(title)));
+  return asked.filter(({ query, title = query }) => !passed.includes(withoutLowered(title)));
 }
 
 /** Quoted text is matched too, so that it is passed over as a whole. */

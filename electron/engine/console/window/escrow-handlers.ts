@@ -15,12 +15,12 @@ import {
 import { parseKnownAnswer } from '../../escrow/register/known-answer-file.ts';
 import { inspectNetwork } from '../../escrow/register/network.ts';
 import { renderCustodianCards, renderEscrowDocument, renderReportOf } from '../../escrow/register/escrow-documents.ts';
-import { registerForPeople } from '../../escrow/register/quorum-view.ts';
 import { readVerificationRecord, viewEscrowRegister, type EscrowRegisterHost } from '../../escrow/register/register.ts';
 import { viewSampleFiles } from '../../escrow/register/trials.ts';
 import type { Handlers } from './serve-page.ts';
 import { enrollEscrowKey } from '../tasks/escrow.ts';
 import { writeReport } from '../../reports/run-report/write-report.ts';
+import { registerForPeople } from '../../escrow/register/view-register.ts';
 
 export type KeyTarget = { run: string; step: string } | { runbook: string; secret: string };
 

@@ -67,7 +67,7 @@ function sharesDue(register: EscrowRegisterState, version: KeyVersion): Item[] {
             version: version.version,
             x: share.x,
             level: isWholeKeyFormat(currentGeneration(version).enrolled.scheme) ? 'L3' : 'L1',
-            what: `${capitalize(share.slot)}${who}: compare it with its commitment`,
+            what: `${capitalize(share.slot)}${who}: check that it is unchanged`,
             at,
           },
         ];
@@ -88,7 +88,7 @@ function quorumDue(version: KeyVersion): Item[] {
       version: version.version,
       x: null,
       level: 'L3',
-      what: `Version ${version.version}: rebuild the key from a quorum and compare it${reasonOf(version, version.quorumAt)}`,
+      what: `Version ${version.version}: rebuild the key from its shares${reasonOf(version, version.quorumAt)}`,
       at,
     },
   ];

@@ -8,7 +8,7 @@ import type {
   ShareCommitment,
   CommitmentMethod,
 } from '../../../contract/escrow.ts';
-import { EscrowKeyId } from '../../../contract/escrow-register.ts';
+import { EscrowKeyId, NOT_STATED } from '../../../contract/escrow-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { NewEvent } from '../../record/journal/journal.ts';
 import { enrollKey, enrollShares, proveKey, describeKmsKey } from '../quorum/ask-quorum.ts';
@@ -224,8 +224,8 @@ function write(
     why,
     ...what,
     title: details.title ?? before?.title ?? details.key,
-    purpose: details.purpose ?? last?.enrolled.purpose ?? 'not stated',
-    algorithm: details.algorithm ?? facts?.algorithm ?? last?.enrolled.algorithm ?? 'not stated',
+    purpose: details.purpose ?? last?.enrolled.purpose ?? NOT_STATED,
+    algorithm: details.algorithm ?? facts?.algorithm ?? last?.enrolled.algorithm ?? NOT_STATED,
     fingerprint:
       details.fingerprint ?? facts?.fingerprint ?? (why === 'resharing' ? (last?.enrolled.fingerprint ?? null) : null),
     witnesses: details.witnesses ?? before?.witnesses ?? 0,

@@ -5,7 +5,6 @@ import type {
   ShareRow,
   ShareState,
   EscrowKeyView,
-  EscrowView,
 } from '../../../contract/escrow-register.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { commitmentToWords } from '../quorum/ask-quorum.ts';
@@ -120,36 +119,11 @@ export function quorumSentences({ threshold, total, ...shares }: QuorumView): st
   return `${counts} You can still recover if ${pluralize(verified - threshold, 'share is', 'shares are')} lost`;
 }
 
-/** An alarm or a reason of these keys as people get it: with sentences where JSON has the `words` of a quorum. */
-export function withQuorumSentences(text: string, keys: readonly EscrowKeyView[]): string {
-  const quorums = keys.flatMap(({ versions }) => versions.map(({ quorum }) => quorum));
-  const quorum = quorums.find(({ words }) => ` ${text}`.includes(` ${words}`));
-  return quorum === undefined ? text : text.replace(quorum.words, quorumSentences(quorum));
-}
-
-/** For alarms whose released words name no next step. */
-const NEXT_STEPS: Readonly<Partial<Record<EscrowAlarm['kind'], string>>> = {
-  'share-wrong': '. Verify it again. If it still fails, re-split or replace the key',
-  'never-proven': '. Add a backup set if there is none, then verify the key on it',
-  'not-destroyed': '. Destroy the old shares, then record their destruction',
-};
-
-function plainTask(released: string): string {
-  return released
-    .replace('compare it with its commitment', 'check that it is unchanged')
-    .replace('from a quorum and compare it', 'from its shares');
-}
-
-/** The register for the window and the terminal. */
-export function registerForPeople<View extends Pick<EscrowView, 'keys' | 'detail'>>(view: View): View {
-  const plain = (text: string): string => withQuorumSentences(text, view.keys);
-  const keys = view.keys.map((key) => ({
-    ...key,
-    why: plain(key.why),
-    due: key.due.map((item) => ({ ...item, what: plainTask(item.what) })),
-    alarms: key.alarms.map((alarm) => ({ ...alarm, words: `${plain(alarm.words)}${NEXT_STEPS[alarm.kind] ?? ''}` })),
-  }));
-  return { ...view, keys, detail: plain(view.detail) };
+/** An alarm as people get it: with sentences where JSON has the `words` of a quorum. */
+export function describeAlarm({ kind, version, words }: EscrowAlarm, { versions }: EscrowKeyView): string {
+  const quorum = versions.find((one) => one.version === version)?.quorum;
+  const isOfQuorum = kind === 'too-few' || kind === 'exactly-enough';
+  return isOfQuorum && quorum !== undefined ? `Version ${version}: ${quorumSentences(quorum)}` : words;
 }
 
 /** n over k, at most 2^53 - 1. */

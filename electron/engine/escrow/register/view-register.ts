@@ -21,7 +21,7 @@ import {
   type EscrowRegisterState,
 } from './register-state.ts';
 import { coverageMatrix, rotationAlarms, backupSetsOf } from './coverage-matrix.ts';
-import { quorumView, shareRows } from './quorum-view.ts';
+import { quorumView, shareRows, describeAlarm, quorumSentences } from './quorum-view.ts';
 
 /** Without the ceremony, which lives in the engine, and with signatures judged by the caller. */
 export function escrowView(
@@ -41,6 +41,28 @@ export function escrowView(
     combines: combinesOf(register),
     away,
   };
+}
+
+/** For alarms whose released words name no next step. */
+const NEXT_STEPS: Readonly<Partial<Record<EscrowAlarm['kind'], string>>> = {
+  'share-wrong': '. Verify it again. If it still fails, re-split or replace the key',
+  'never-proven': '. Add a backup set if there is none, then verify the key on it',
+  'not-destroyed': '. Destroy the old shares, then record their destruction',
+};
+
+/** The register for the window and the terminal. */
+export function registerForPeople<View extends Pick<EscrowView, 'keys' | 'detail'>>(view: View): View {
+  const keys = view.keys.map((key) => {
+    const [first] = key.alarms;
+    const current = key.versions.find(({ state }) => state === 'current');
+    const calm = current === undefined ? key.why : `${quorumSentences(current.quorum)}.`;
+    const alarms = key.alarms.map((alarm) => ({
+      ...alarm,
+      words: `${describeAlarm(alarm, key)}${NEXT_STEPS[alarm.kind] ?? ''}`,
+    }));
+    return { ...key, alarms, why: first === undefined ? calm : describeAlarm(first, key) };
+  });
+  return { ...view, keys, detail: headline(keys).detail };
 }
 
 function combinesOf({ combines }: EscrowRegisterState): EscrowView['combines'] {

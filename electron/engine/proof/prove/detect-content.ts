@@ -9,6 +9,7 @@ import { readOrDescribeFault } from '../readiness/backup/read-compressed.ts';
 import { ArchiveBytes } from '../readiness/postgres-dump/archive-bytes.ts';
 import { readArchiveHead } from '../readiness/postgres-dump/archive-head.ts';
 import type { ProbeContext } from '../readiness/probe.ts';
+import type { FoundFault } from '../readiness/backup/fault.ts';
 
 const HEAD_BYTES = 64 * 1024;
 const TAR_HEADER_BYTES = 512;
@@ -22,7 +23,7 @@ export interface DetectedContent {
   /** By the clock of the machine that made it. */
   madeMs?: number | undefined;
   /** Why it is certainly no usable backup. */
-  fault?: string | undefined;
+  fault?: FoundFault | undefined;
   /** For a backup that is known, but not read. */
   advice?: string;
 }
@@ -58,21 +59,21 @@ export async function detectContent(path: string, context: ProbeContext): Promis
     context.signal,
     'backup',
   );
-  if (typeof read === 'string') return faultyContent(read);
+  if ('fault' in read) return faultyContent(read);
   const { head, layers } = read;
   const engine = detectEngine(head);
   if (engine === null) {
     const [, title, advice = ''] = NOT_READ.find(([mark]) => mark.test(head.toString('latin1'))) ?? [];
     if (title !== undefined) return { ...UNKNOWN_CONTENT, title, advice, layers };
-    const fault = await detectOtherContent(path, 'tar', context);
-    return { ...(fault === null || fault.includes('`cipher`') ? UNKNOWN_CONTENT : faultyContent(fault)), layers };
+    const other = await detectOtherContent(path, 'tar', context);
+    return { ...(other === null || other.fault === 'wrong-key' ? UNKNOWN_CONTENT : faultyContent(other)), layers };
   }
   const { server, madeMs } = await readOrigin(engine, head);
   const version = /^\d+(?:\.\d+)*/u.exec(server)?.[0] ?? null;
   return { engine, version, layers, madeMs, title: backupTitle(engine, server) };
 }
 
-export function faultyContent(fault: string): DetectedContent {
+export function faultyContent(fault: FoundFault): DetectedContent {
   return { ...UNKNOWN_CONTENT, title: 'Empty or damaged file', fault };
 }
 

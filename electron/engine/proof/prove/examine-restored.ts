@@ -4,7 +4,7 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import { unitsOf, type BackupProof, type CountedTable } from '../../../contract/prove.ts';
 import { formatBytes, pluralize } from '../../../contract/wording.ts';
 import { judgeQueryAssertion } from '../../base/assertion/judge.ts';
-import { describeAnswer } from '../readiness/backup/describe-answer.ts';
+import { describeAnswer, faultOfAnswer } from '../readiness/backup/describe-answer.ts';
 import { levelFailed, levelProven, type LevelResult } from '../readiness/backup/ladder.ts';
 import { InconclusiveError, type ProbeContext, QueryFailed } from '../readiness/probe.ts';
 import { queryFaultWithoutValues } from '../readiness/without-values.ts';
@@ -14,6 +14,8 @@ import { countTables, type RestoredQuery } from './count-tables.ts';
 import { countOf } from './describe-backup.ts';
 import { SQL_DIALECTS } from './sql-dialects.ts';
 import type { ProgressTracker } from './track-progress.ts';
+import type { BackupFault } from '../../../contract/readiness.ts';
+import { faultEmpty } from '../readiness/backup/fault.ts';
 
 export type ProofCheck = BackupProof['checks'][number];
 
@@ -44,6 +46,8 @@ export class RestoredContent {
   isOnlyRoles = false;
   /** Dumps and database files among restored files. */
   unopened: string[] = [];
+  /** Of the first check that failed. */
+  #fault: BackupFault | undefined;
   readonly #context: ProbeContext;
   readonly #progress: ProgressTracker;
 
@@ -66,7 +70,7 @@ export class RestoredContent {
       if (!(thrown instanceof QueryFailed)) throw thrown;
       throw new InconclusiveError(
         'not-counted',
-        `The backup restores, but its rows cannot be counted: ${queryFaultWithoutValues(thrown.message)}.`,
+        `The backup restores, but its rows cannot be counted: ${queryFaultWithoutValues(thrown)}.`,
       );
     }
     this.isOnlyRoles = engine === 'postgres-dumpall' && this.tables.length === 0 && /globals|roles/iu.test(copy.name);
@@ -77,11 +81,14 @@ export class RestoredContent {
     if (this.isEmpty && !this.isOnlyRoles)
       return levelFailed(
         'counting',
-        `it restores, but it is empty: ${this.amount}. Check what the backup job reads, and its options`,
+        faultEmpty(`it restores, but it is empty: ${this.amount}. Check what the backup job reads, and its options`),
       );
     const failed = this.checks.find(({ ok }) => !ok);
     if (failed !== undefined)
-      return levelFailed(failed.title, `it restores, but fails the check "${failed.title}": found ${failed.found}`);
+      return levelFailed(failed.title, {
+        fault: this.#fault ?? 'wrong-content',
+        detail: `it restores, but fails the check "${failed.title}": found ${failed.found}`,
+      });
     const asked = this.checks.filter(({ is_sample }) => is_sample !== true).length;
     return asked === 0 ? null : levelProven(pluralize(asked, 'query', 'queries'), 'every check passes');
   }
@@ -114,10 +121,12 @@ export class RestoredContent {
     try {
       const answer = await query(assertion.query);
       const { ok } = await judgeQueryAssertion(assertion, answer, this.#context.redactor, madeMs);
+      if (!ok) this.#fault ??= faultOfAnswer(answer);
       return { title, ok, found: this.#context.redactor.text(describeAnswer(assertion, answer, ok)) };
     } catch (thrown) {
       if (!(thrown instanceof QueryFailed)) throw thrown;
-      return { title, ok: false, found: `an error: ${queryFaultWithoutValues(thrown.message)}` };
+      this.#fault ??= faultOfAnswer(thrown);
+      return { title, ok: false, found: `an error: ${queryFaultWithoutValues(thrown)}` };
     }
   }
 }

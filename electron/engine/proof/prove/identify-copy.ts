@@ -11,6 +11,7 @@ import { backupTitle, type DetectedContent, detectContent, faultyContent, UNKNOW
 import type { FoundCopy } from './find-copies.ts';
 import type { Place } from './place.ts';
 import { BACKUP_SECRET } from './proof-context.ts';
+import { faultCutOff, faultEmpty } from '../readiness/backup/fault.ts';
 
 /** More than a block of any compression that is read. */
 const BEGINNING_BYTES = 6 * 1024 * 1024;
@@ -45,10 +46,10 @@ export async function identifyCopy(copy: FoundCopy, place: Place, context: Probe
     const contents = folder.marks.find((mark) => mark.endsWith('/toc.dat'));
     if (contents !== undefined) return identifyCopy({ ...file, at: contents }, place, context);
     if (folder.engine === 'postgres-custom')
-      return faultyContent('the dump is cut off: its table of contents (toc.dat) is missing');
+      return faultyContent(faultCutOff('the dump is cut off: its table of contents (toc.dat) is missing'));
     return { ...UNKNOWN_CONTENT, engine: folder.engine, title: backupTitle(folder.engine) };
   }
-  if (copy.size === 0) return faultyContent('the backup is empty: 0 bytes');
+  if (copy.size === 0) return faultyContent(faultEmpty('the backup is empty: 0 bytes'));
   if (place.isLocal && detectEncryption(copy.at) === null) return detectContent(copy.at, context);
   const found = await identifyBeginning(copy, BEGINNING_BYTES, place, context);
   // a zip and a text form can only be read as a whole
@@ -83,7 +84,7 @@ function identifyBeginning(
       const isEmpty = (statSync(to, { throwIfNoEntry: false })?.size ?? 0) === 0;
       if (isEmpty && opened.ok !== true) continue;
       const inside = isEmpty
-        ? faultyContent('the backup is empty: nothing was encrypted into the file')
+        ? faultyContent(faultEmpty('the backup is empty: nothing was encrypted into the file'))
         : await detectContent(to, context);
       // with a wrong passphrase or wrong options, openssl gives noise
       if (program !== 'openssl' || isEmpty || inside.engine !== null || detectCompression(firstBytes(to)) !== null)
@@ -93,7 +94,7 @@ function identifyBeginning(
     const isText = /^(?:-----|U2Fs)/u.test(firstBytes(from).toString('latin1'));
     return {
       ...closed,
-      fault: `the ${needs} does not open it${otherwise}, or the file is damaged`,
+      fault: { fault: 'wrong-key', detail: `the ${needs} does not open it${otherwise}, or the file is damaged` },
       isWrongKey: !isText,
     };
   });

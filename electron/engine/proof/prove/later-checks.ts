@@ -1,11 +1,10 @@
 /** A copy that is older than a check may lack the table or the planted value that it asks for, and still be sound. */
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
-import { QueryFailed, warn } from '../readiness/probe.ts';
+import { QueryFailed, warn, NoSuchFile } from '../readiness/probe.ts';
 import type { RestoredQuery } from './count-tables.ts';
+import { isNoSuchObject } from '../readiness/without-values.ts';
 
-const NO_SUCH_OBJECT =
-  /^(?:(?:relation|column|schema) .+ does not exist|no such (?:table|column): |the backup has no file |ERROR (?:1146|1054)\b)/u;
 /** Of a folder, a collection or one value. An SQL table that is there and empty is a fault on any day. */
 const COUNTS_PRESENCE = /^count |\bWHERE\s+(?:[\w.]|"[^"]*"|`[^`]*`)+\s*=\s*(?:'(?:[^']|'')*'|\d+)[\s;]*$/iu;
 
@@ -16,7 +15,7 @@ export async function isSubjectAbsent({ query, number, stdout }: QueryAssertion,
     if (answer === '') return COUNTS_PRESENCE.test(query) && stdout?.equals !== '';
     return answer === '0' && (number?.min ?? number?.equals ?? 0) > 0 && COUNTS_PRESENCE.test(query);
   } catch (thrown) {
-    if (thrown instanceof QueryFailed) return NO_SUCH_OBJECT.test(thrown.message);
+    if (thrown instanceof QueryFailed) return thrown instanceof NoSuchFile || isNoSuchObject(thrown);
     throw thrown;
   }
 }

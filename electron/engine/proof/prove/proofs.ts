@@ -10,6 +10,7 @@ import { type BackupAccess, type ProofDeps, removeLeftoverData, withProofContext
 import { findProof, PROOF_ENDED, PROOF_STARTED, readProofs } from './read-proofs.ts';
 import { recogniseBackup } from './recognise.ts';
 import { type ProofRequest, restoreCopy } from './restore-copy.ts';
+import { BY_FILE_TIME } from '../readiness/backup/made-at.ts';
 
 export type { ProofRequest } from './restore-copy.ts';
 
@@ -77,7 +78,7 @@ export class BackupProofs {
       copy: {
         ...copy,
         size: size ?? copy.size,
-        made_at: datedBy === "its file's time" ? copy.made_at : (madeAt ?? copy.made_at),
+        made_at: datedBy === BY_FILE_TIME ? copy.made_at : (madeAt ?? copy.made_at),
       },
       choice,
       by,

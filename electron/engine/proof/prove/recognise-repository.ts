@@ -55,8 +55,7 @@ export async function recogniseRepository(
   );
   const { reason, fault, postgres, size } = evidence;
   if (outcome === 'unknown') throw new InconclusiveError(typeof reason === 'string' ? reason : 'fault', summary);
-  if (isEncrypted && (fault === 'wrong-key' || summary.includes('the passphrase is wrong')))
-    return { ...closed, summary: `${title}: the passphrase does not open it` };
+  if (isEncrypted && fault === 'wrong-key') return { ...closed, summary: `${title}: the passphrase does not open it` };
   if (listed.length === 0) throw new EngineError('bad', summary, { hint: 'Look at the job that writes this backup.' });
   const { own, stanzas } = splitSeries(listed);
   const copies = own.map((copy, index) => ({

@@ -4,8 +4,6 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import type { BackupProof, CopyChoice, DatedCopy, ProofProgress, RecognisedBackup } from '../../../contract/prove.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import { toSentence } from '../../../contract/wording.ts';
-import { withFaultKind } from '../readiness/backup/name-fault.ts';
-import { withoutFileContent } from '../readiness/backup/without-file-content.ts';
 import { type BackupObserver, type BackupProbe, fail, type ProbeContext, unknown } from '../readiness/probe.ts';
 import { findingOf, runProbe } from '../readiness/run-probe.ts';
 import { forPeople } from './count-tables.ts';
@@ -18,6 +16,7 @@ import { BACKUP_SECRET, type BackupAccess, probeFor } from './proof-context.ts';
 import { isRepository } from './recognise-repository.ts';
 import { KINDS_READ } from './recognise.ts';
 import { trackProgress } from './track-progress.ts';
+import { backupFailed, faultDamaged } from '../readiness/backup/fault.ts';
 
 export interface ProofRequest extends BackupAccess, RestoredQuestions {
   backup: RecognisedBackup;
@@ -53,6 +52,7 @@ export async function restoreCopy(
   const databases: string[] = [];
   const leftOut: QueryAssertion[] = [];
   const observe = (engine: BackupEngine): BackupObserver => ({
+    began: progress.begin,
     loading: (table, isDone) => progress.table(forPeople(table), isDone),
     chooseDatabase(names) {
       databases.push(...names);
@@ -69,9 +69,14 @@ export async function restoreCopy(
   const found =
     'outcome' in probe
       ? probe
-      : await runProbe(probe, { ...context, progress: progress.report, observer: observe(probe.engine) });
+      : await runProbe(probe, {
+          ...context,
+          hidesData: true,
+          progress: progress.report,
+          observer: observe(probe.engine),
+        });
   return {
-    ...withoutFileContent(warnOfLeftOut(describeResult(found, content, databases), leftOut)),
+    ...warnOfLeftOut(describeResult(found, content, databases), leftOut),
     tables: content.tables,
     checks: content.checks,
     database: databases[0],
@@ -102,30 +107,28 @@ async function buildProbe(
     const [series] = await findSeries(at, place);
     return series === undefined ? null : identifyCopy(series.newest, place, context);
   });
-  if (kind === null) return fail(`There is no backup at ${at}.`, { path: at, level: null, fault: 'missing' });
+  if (kind === null) return backupFailed('missing', `There is no backup at ${at}.`, { path: at, level: null });
   if (kind.engine !== null) return probeOf(kind.engine, at, kind.cipher);
   const seen = { path: at, size: copy.size, level: 'seen' };
   if (kind.needs !== undefined && kind.fault === undefined)
     return unknown('secret-missing', `${copy.name} is encrypted, and its ${kind.needs} is missing.`, seen);
-  const detail =
+  const found =
     kind.fault ??
     (backup.engine === null || kind.advice !== undefined
       ? null
-      : 'it is damaged: it does not begin as the other copies do');
-  if (detail === null)
+      : faultDamaged('it is damaged: it does not begin as the other copies do'));
+  if (found === null)
     return unknown('unsupported', `${copy.name} was not restored. ${kind.advice ?? KINDS_READ}`, seen);
-  const failed = fail(`${copy.name}: ${toSentence(detail)}`, {
+  const { fault, detail } = found;
+  return backupFailed(fault, `${copy.name}: ${toSentence(detail)}`, {
     ...seen,
     rungs: [{ level: 'listed', ok: false, by: 'the first bytes', detail }],
   });
-  return kind.needs === undefined
-    ? withFaultKind(failed)
-    : { ...failed, evidence: { ...failed.evidence, fault: 'wrong-key' } };
 }
 
 function describeResult(
   found: ProbeResult,
-  { amount, isEmpty, isOnlyRoles, unopened }: RestoredContent,
+  { amount, isOnlyRoles, unopened }: RestoredContent,
   databases: readonly string[],
 ): ProbeResult {
   const [counted = '', ...others] = databases;
@@ -136,15 +139,10 @@ function describeResult(
           `Only the database ${counted} was counted; ${others.join(', ')} ${others.length === 1 ? 'was' : 'were'} restored too.`,
         ];
   const evidence = { ...found.evidence, ...(others.length === 0 ? {} : { databases: [...databases] }) };
-  if (found.outcome === 'unknown')
-    return { ...found, summary: found.summary.replace('The check was cancelled', 'The proof was cancelled') };
-  if (found.outcome === 'fail')
-    return fail([found.summary, ...uncounted].join(' '), isEmpty ? { ...evidence, fault: 'empty' } : evidence);
-  const summary = [
-    found.summary.replace(' (intact could not be proven)', ''),
-    `${amount} came back.`,
-    ...uncounted,
-  ].join(' ');
+  if (found.evidence['reason'] === 'cancelled') return { ...found, summary: 'The proof was cancelled.' };
+  if (found.outcome === 'unknown') return found;
+  if (found.outcome === 'fail') return fail([found.summary, ...uncounted].join(' '), evidence);
+  const summary = [found.summary, `${amount} came back.`, ...uncounted].join(' ');
   if (unopened[0] === undefined) return { outcome: isOnlyRoles ? 'warn' : found.outcome, summary, evidence };
   const names = `${unopened[0]}${unopened.length === 1 ? '' : ` and ${unopened.length - 1} more`}`;
   return {

@@ -5,15 +5,10 @@ import type { Clock } from '../../base/platform/clock.ts';
 import type { ProbeContext } from '../readiness/probe.ts';
 
 const EVERY_MS = 100;
-const LEVELS: readonly [RegExp, ProofLevel][] = [
-  [/^(?:reading every pack|verifying)/u, 'intact'],
-  [/^(?:reading|decrypting|opening)/u, 'listed'],
-  [/^(?:starting|restoring|replaying|checking the integrity)/u, 'restored'],
-  [/^(?:counting|checking the restored)/u, 'asserted'],
-  [/^trying the key/u, 'key-proven'],
-];
 
 export interface ProgressTracker {
+  /** What is reported next belongs to this proof level. */
+  begin: (level: ProofLevel) => void;
   report: ProbeContext['progress'];
   table(name: string, isDone: boolean, rows?: number): void;
 }
@@ -25,6 +20,7 @@ export function trackProgress(
   const start = clock.uptime();
   const tables = new Map<string, ProofProgress['tables'][number]>();
   let stage: { doing: string; level: ProofLevel; since: number } = { doing: '', level: 'seen', since: start };
+  let level: ProofLevel = 'seen';
   let bytes: { done: number; total: number } | null = null;
   let sentAt = -Infinity;
   const send = (): void => {
@@ -47,19 +43,12 @@ export function trackProgress(
     });
   };
   return {
+    begin: (next) => void (level = next),
     report(said, done, total, unit) {
       // a restore reads the file once more
-      const doing =
-        stage.level === 'restored' && said.startsWith('reading')
-          ? stage.doing
-          : said.replace(/^fetching .*/su, 'fetching the backup');
+      const doing = stage.level === 'restored' && unit === 'bytes' ? stage.doing : said;
       if (doing !== stage.doing || done === total) sentAt = -Infinity;
-      if (doing !== stage.doing)
-        stage = {
-          doing,
-          level: LEVELS.find(([words]) => words.test(doing))?.[1] ?? stage.level,
-          since: clock.uptime(),
-        };
+      if (doing !== stage.doing) stage = { doing, level, since: clock.uptime() };
       bytes = unit === 'bytes' && done !== undefined && total !== undefined ? { done, total } : null;
       send();
     },

@@ -1,13 +1,14 @@
 /** What a probe is given and what it gives back. A probe examines one thing and changes nothing. */
 import type { CheckKind, ProbeOf } from '../../../contract/check.ts';
 import type { EscrowKeyView } from '../../../contract/escrow-register.ts';
-import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
+import type { BackupFault, Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { Keychain } from '../../base/secrets/keychain.ts';
 import type { SecretStore, SecretHandle } from '../../base/secrets/secret.ts';
 import type { Redactor } from '../../base/secrets/redactor.ts';
 import type { RunTool } from '../../base/tool/tool.ts';
 import type { StoredCredentials } from './s3/credential-lookup.ts';
+import type { ProofLevel } from '../../../contract/vocabulary.ts';
 
 /** A person's word for an `attest` check. */
 export interface Attestation {
@@ -31,9 +32,20 @@ export interface RepositoryCopy {
   series: readonly string[];
 }
 
+/** One proof level: it holds, it cannot be proven here (`ok: null`), or it failed, with the code of its fault. */
+export type LevelResult = {
+  /** What proves it: "sha256 in SHA256SUMS", "pg_restore --list". */
+  by: string;
+  detail: string;
+  /** What a person should know although the proof level holds, as a sentence without its full stop. */
+  warning?: string | undefined;
+} & ({ ok: true | null } | { ok: false; fault: BackupFault; detailWithData?: string });
+
 /** For a caller that wants to know more of a backup than the result of its check. */
 export interface BackupObserver {
   listed?(copies: readonly RepositoryCopy[]): void;
+  /** The work on this proof level begins. */
+  began?(level: ProofLevel): void;
   /** The rows of a table begin to load, or are loaded. */
   loading?(table: string, isDone: boolean): void;
   /** @param names of several restored databases, the largest first @returns the one that takes the queries */
@@ -42,10 +54,7 @@ export interface BackupObserver {
    * Judges the restored copy, in place of the check's `assert`.
    * @param folder where restored files lie @returns the proof level `asserted`, or null when nothing was asked
    */
-  judge?(
-    query: (sql: string) => Promise<string>,
-    folder: string | undefined,
-  ): Promise<{ ok: boolean | null; by: string; detail: string } | null>;
+  judge?(query: (sql: string) => Promise<string>, folder: string | undefined): Promise<LevelResult | null>;
 }
 
 export interface ProbeContext {
@@ -109,6 +118,9 @@ export class QueryFailed extends Error {
   override readonly name = 'QueryFailed';
 }
 
+/** A query of a folder names a file that the copy does not have. The message quotes only that name. */
+export class NoSuchFile extends QueryFailed {}
+
 /** Thrown where a probe cannot tell: the scheduler turns it into `unknown` with this reason. */
 export class InconclusiveError extends Error {
   override readonly name = 'InconclusiveError';
@@ -126,7 +138,10 @@ export class InconclusiveError extends Error {
 export function requireSecret({ secrets }: ProbeContext, name: string, so: string, evidence?: Evidence): SecretHandle {
   const secret = secrets.get(name);
   if (secret !== null) return secret;
-  throw new InconclusiveError('secret-missing', `The secret ${name} is not available, so ${so}.`, evidence);
+  throw new InconclusiveError('secret-missing', `The secret ${name} is not available, so ${so}.`, {
+    ...evidence,
+    missing_secret: name,
+  });
 }
 
 /** Reasons that lie with this laptop, its network, its credentials or this version of Blackstart. */

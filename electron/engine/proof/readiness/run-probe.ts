@@ -3,7 +3,6 @@ import { type CheckBlock, type CheckKind, Probe, type ProbeOf } from '../../../c
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import { errorCode, errorMessage } from '../../base/platform/attempt.ts';
-import { withoutFileContent } from './backup/without-file-content.ts';
 import { type ProbeContext, InconclusiveError, unknown, isNotTheBackupsFault } from './probe.ts';
 import { PROBES } from './probe-table.ts';
 import { withStoredCredentials } from './s3/stored-credentials.ts';
@@ -28,8 +27,7 @@ export function probeOf(block: CheckBlock): Probe {
 /** The finding is masked with the context's redactor, and with what the keyring or the credential file gave for it. */
 export async function runProbe(probe: Probe, given: ProbeContext): Promise<ProbeResult> {
   return withStoredCredentials(probe, given, async (context) => {
-    const found = await runOrUnknown(probe, context);
-    const finding = context.hidesData === true ? withoutFileContent(found) : found;
+    const finding = await runOrUnknown(probe, context);
     return { ...finding, summary: context.redactor.text(finding.summary), evidence: masked(finding.evidence, context) };
   });
 }

@@ -1,4 +1,5 @@
 /** A server's message quotes the row that it refuses. The record and its readers get the place and the cause, never the row. */
+import { NoSuchFile, type QueryFailed } from './probe.ts';
 
 /** Up to where a value could begin. A value can hold quotes itself, so nothing after that is safe. */
 function beforeValue(message: string): string {
@@ -36,10 +37,16 @@ export function mysqlMessageWithoutValues(complaint: string): string {
 }
 
 /** Of any server, about a query on restored data. */
-export function queryFaultWithoutValues(message: string): string {
-  return /^(?:(?:relation|column) \S+ does not exist$|no such (?:table|column): |the backup has no file )/u.test(
-    message,
-  )
-    ? message
-    : mysqlMessageWithoutValues(message);
+export function queryFaultWithoutValues(fault: QueryFailed): string {
+  const namesOnly = /^(?:(?:relation|column) \S+ does not exist$|no such (?:table|column): )/u;
+  return fault instanceof NoSuchFile || namesOnly.test(fault.message)
+    ? fault.message
+    : mysqlMessageWithoutValues(fault.message);
+}
+
+/** In the words of PostgreSQL, SQLite and MariaDB: the copy has no such table or column. */
+export function isNoSuchObject(fault: QueryFailed): boolean {
+  return /^(?:(?:relation|column|schema) .+ does not exist|no such (?:table|column): |ERROR (?:1146|1054)\b)/u.test(
+    fault.message,
+  );
 }

@@ -104,13 +104,18 @@ function includedLines(fence: Fence, readBeside: ReadBeside, whole: WholeText): 
   return outline.lines.map((text, index) => ({ text, line: fence.line, within: { file, line: index + 1 } }));
 }
 
+/** In a message: another line of the whole text. `placeFinding` writes it out as its author sees it. */
+export const lineMark = (line: number): string => `\0${line}\0`;
+const LINE_MARK = /\0(\d+)\0/gu;
+
 /** A finding about the whole text, at the place where its author will look for it. */
 export function placeFinding(finding: LintFinding, origins: readonly LineOrigin[]): LintFinding {
+  const message = finding.message.replace(
+    LINE_MARK,
+    (_mark, number: string) => `line ${describeLine(origins[Number(number) - 1]) ?? number}`,
+  );
   const origin = origins[finding.line - 1];
-  if (origin === undefined) return finding;
-  const message = finding.rule.startsWith('duplicate-')
-    ? finding.message.replace(/(?<=line )\d+/u, (number) => describeLine(origins[Number(number) - 1]) ?? number)
-    : finding.message;
+  if (origin === undefined) return { ...finding, message };
   const { line, within } = origin;
   return within === undefined
     ? { ...finding, line, message }

@@ -54,13 +54,12 @@ export function parseKitManifest(text: string): KitManifest {
   const made_at = DATE.exec(dateLine)?.[1];
   const made_with = /^made-with (\S{1,64})$/u.exec(withLine)?.[1];
   const runbooks = /^runbooks (-|[1-9]\d{0,14})$/u.exec(runbooksLine)?.[1];
-  if (header !== HEADER)
-    refuseKit(
-      header === 'blackstart/runbooks/v1'
-        ? 'This folder contains signed runbooks, but it is not a kit.'
-        : `The manifest does not begin with "${HEADER}".`,
-      NOT_A_KIT,
-    );
+  if (header === 'blackstart/runbooks/v1')
+    throw new EngineError('refused', 'This folder contains signed runbooks, but it is not a kit.', {
+      reason: 'not-a-kit',
+      hint: NOT_A_KIT,
+    });
+  if (header !== HEADER) refuseKit(`The manifest does not begin with "${HEADER}".`, NOT_A_KIT);
   if (
     number === undefined ||
     made_at === undefined ||
@@ -91,6 +90,7 @@ export function readKitManifestNote(folder: string): string {
   const note = readManifestNote(folder);
   if (note !== null) return note;
   throw new EngineError('not-found', `${folder} is not signed: it has no ${MANIFEST_FILE}.`, {
+    reason: 'not-signed',
     hint: NOT_A_KIT,
   });
 }

@@ -1,10 +1,11 @@
 /** Key version against backup set: the answer to whether what the custodians hold opens what is kept. */
-import type {
-  BackupSetView,
-  EscrowAlarm,
-  EscrowKeyView,
-  KeyVersionView,
-  CoverageCell,
+import {
+  type BackupSetView,
+  type EscrowAlarm,
+  type EscrowKeyView,
+  type KeyVersionView,
+  type CoverageCell,
+  NOT_STATED,
 } from '../../../../electron/contract/escrow-register.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
@@ -117,7 +118,7 @@ export function CoverageMatrix({ view, chosen, onChoose, onEnroll, onSet }: Matr
         {newest !== undefined && (
           <span className="t3 s12 cut">
             {[newest.algorithm, newest.purpose]
-              .filter((text) => text !== 'not stated')
+              .filter((text) => text !== NOT_STATED)
               .map(escapeInvisible)
               .join(', ')}
           </span>

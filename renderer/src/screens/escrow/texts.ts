@@ -206,14 +206,18 @@ const REACHED: Readonly<Record<EscrowLevel, string>> = {
 };
 
 /** The word says what was proven, so that nobody reads a tick as more than it is. */
-export function coverageLabel({ level, state, words }: Pick<CoverageCell, 'level' | 'state' | 'words'>): StatusLabel {
+export function coverageLabel({
+  level,
+  state,
+  samples,
+}: Pick<CoverageCell, 'level' | 'state' | 'samples'>): StatusLabel {
   switch (state) {
     case 'good':
       return { word: level === null ? 'Proven' : REACHED[level], shape: 'sensed', tone: 'green' };
     case 'warning':
       return { word: level === null ? 'Not proven' : 'Partly proven', shape: 'needs', tone: 'amber' };
     case 'bad':
-      return words.startsWith('overdue')
+      return samples.every(({ opens }) => opens !== false)
         ? { word: 'Test is overdue', shape: 'stale', tone: 'red' }
         : { word: 'Does not open', shape: 'failed', tone: 'red' };
     case 'none':

@@ -172,9 +172,8 @@ function Import({ folder, by, signing, onClose }: { folder: string; by: string; 
     );
   });
   // Signing is never offered for a kit that was changed after it was signed.
-  if (look.error?.message.endsWith('it has no MANIFEST.') === true) return signing;
-  if (look.error?.message.endsWith('it is not a kit.') === true)
-    return <OnlyRunbooks folder={folder} onClose={onClose} />;
+  if (look.error?.reason === 'not-signed') return signing;
+  if (look.error?.reason === 'not-a-kit') return <OnlyRunbooks folder={folder} onClose={onClose} />;
   if (placed !== null) return <Result kit={placed} onClose={onClose} />;
   if (bring.busy) {
     return (
@@ -195,7 +194,7 @@ function Import({ folder, by, signing, onClose }: { folder: string; by: string; 
     );
   }
   // a key that does not read is asked for again
-  const isStranger = look.error !== null && (trust !== null || /^No known key/u.test(look.error.message));
+  const isStranger = look.error !== null && (trust !== null || look.error.reason === 'unknown-signer');
   return (
     <DialogBox
       wide

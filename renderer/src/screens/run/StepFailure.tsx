@@ -3,7 +3,6 @@ import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { Prose } from '../../components/Prose.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { escapeInvisible } from '../../escape-invisible.ts';
-import { describeSearchedFolders } from './missing-programs.ts';
 import { Assertions } from './Assertions.tsx';
 import { StepFallback } from './StepFallback.tsx';
 import { sortSuspects, type RankedSuspect } from './suspects.ts';
@@ -58,7 +57,7 @@ function MissingPrograms({ step }: { step: StepView }) {
 }
 
 export function StepFailure({ run, view, step }: { run: RunSession; view: RunView; step: StepView }) {
-  const looked = describeSearchedFolders(step);
+  const looked = step.searched === undefined ? null : FAILURE.lookedIn(step.searched);
   const verdict = looked === null ? describeStepResult(step).verdict : `${describeMissingPrograms(step.missing)}.`;
   const words = programErrorText(step);
   const suspects = sortSuspects(step.suspects);

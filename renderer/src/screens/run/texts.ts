@@ -153,6 +153,8 @@ export const FAILURE = {
   byHand: (key: ReactNode) =>
     rich`Done by hand ${key}: run the exact command on another machine, then paste its output here.`,
   searchedFolders: 'Folders that were searched',
+  lookedIn: (folders: readonly string[]) =>
+    folders.length === 0 ? 'The PATH is empty.' : `Looked in ${folders.join(', ')}.`,
   stillRunning: (count: number) =>
     count === 1 ? 'A process of this step still runs:' : `${count} processes of this step still run:`,
   process: (what: string, pid: number) => `${what} (process ${pid})`,

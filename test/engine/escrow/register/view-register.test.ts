@@ -187,7 +187,7 @@ describe('a key that is held whole', () => {
 
   it('is due as one item, and is off the list when it was brought whole, also by the command line', () => {
     expect(ofWhole('2026-02-01T00:00:00Z')?.due.filter(({ level }) => level === 'L3')).toMatchObject([
-      { x: 1, what: 'The whole key: compare it with its commitment', at: '2026-07-10T09:00:00.000Z' },
+      { x: 1, what: 'The whole key: check that it is unchanged', at: '2026-07-10T09:00:00.000Z' },
     ]);
     brought('2026-08-01T09:00:00.000Z', true);
     expect(ofWhole('2026-08-02T00:00:00Z')?.due.find(({ x }) => x === 1)).toMatchObject({

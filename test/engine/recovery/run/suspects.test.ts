@@ -223,7 +223,7 @@ describe('what a backup check found', () => {
 
 it('a fault is read from what data programs say, and of other programs nothing is made of finding nothing', () => {
   const found = (program: string): unknown =>
-    diagnoseBackupFault([[program]], [], { endedWell: true, reason: 'expected at least 1, found 0' });
+    diagnoseBackupFault([[program]], [], { endedWell: true, reason: 'expected at least 1, found 0', measured: '0' });
   expect(found('curl')).toBeNull();
   expect(found('psql')).toEqual({ kind: 'empty', words: 'expected at least 1, found 0' });
   expect(

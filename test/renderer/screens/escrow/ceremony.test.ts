@@ -286,15 +286,23 @@ describe('the words of the register', () => {
   });
 
   it('tell an overdue proof from one that failed', () => {
-    expect(coverageLabel({ level: 'L4', state: 'bad', words: 'overdue: opened newest, too long ago' }).shape).toBe(
-      'stale',
-    );
-    expect(coverageLabel({ level: 'L4', state: 'bad', words: 'opens oldest, does not open newest' })).toMatchObject({
+    const opened = { which: 'newest', opens: true, at: '2020-01-01T00:00:00Z', strength: 'authenticated' } as const;
+    expect(coverageLabel({ level: 'L4', state: 'bad', samples: [opened] }).shape).toBe('stale');
+    expect(
+      coverageLabel({
+        level: 'L4',
+        state: 'bad',
+        samples: [
+          { ...opened, which: 'oldest' },
+          { ...opened, opens: false },
+        ],
+      }),
+    ).toMatchObject({
       word: 'Does not open',
       shape: 'failed',
     });
-    expect(coverageLabel({ level: 'L4', state: 'good', words: '' }).word).toBe('The key opens it');
-    expect(coverageLabel({ level: null, state: 'none', words: '' }).tone).toBe('grey');
+    expect(coverageLabel({ level: 'L4', state: 'good', samples: [] }).word).toBe('The key opens it');
+    expect(coverageLabel({ level: null, state: 'none', samples: [] }).tone).toBe('grey');
   });
 
   it('say late in days, and never a green word for a share that was not seen', () => {

@@ -4,7 +4,6 @@ import { eligibleApprovers, missingApprovals } from '../../../../electron/contra
 import { runClocks } from '../../../../renderer/src/screens/run/run-clocks.ts';
 import { phaseRows } from '../../../../renderer/src/screens/run/step-list.ts';
 import { sortSuspects } from '../../../../renderer/src/screens/run/suspects.ts';
-import { describeSearchedFolders } from '../../../../renderer/src/screens/run/missing-programs.ts';
 import { describeStepResult } from '../../../../renderer/src/screens/run/texts.ts';
 import { runView, stepView } from '../../../support/run-view.ts';
 
@@ -123,26 +122,6 @@ describe('a verdict', () => {
     const step = { kind: 'run', assertions: [], exit_codes: [], attempts: 1 };
     expect(describeStepResult({ ...step, missing: [] }).how).toBe('The command did not finish.');
     expect(describeStepResult({ ...step, missing: ['kubectl'] }).how).toBe('The command did not start.');
-  });
-});
-
-describe('a program that is not here', () => {
-  it('is named in short, with the folders apart', () => {
-    const reason = 'read-gauge was not found: looked in /kit/toolbox, /usr/bin. Install it, or write its whole path.';
-    expect(describeSearchedFolders({ missing: ['read-gauge'], reason })).toBe('Looked in /kit/toolbox, /usr/bin.');
-    expect(
-      describeSearchedFolders({
-        missing: ['read-gauge'],
-        reason: 'read-gauge was not found: the PATH is empty. Install it, or write its whole path.',
-      }),
-    ).toBe('The PATH is empty.');
-    expect(
-      describeSearchedFolders({
-        missing: ['read-gauge'],
-        reason: '/usr/bin/read-gauge is not executable. Set its x bit.',
-      }),
-    ).toBeNull();
-    expect(describeSearchedFolders({ missing: [], reason })).toBeNull();
   });
 });
 

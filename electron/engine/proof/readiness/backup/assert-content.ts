@@ -5,9 +5,10 @@ import { judgeQueryAssertion } from '../../../base/assertion/judge.ts';
 import { proveKnownAnswer, toSample } from '../../../escrow/proof/known-answer.ts';
 import { QueryFailed, type ProbeContext, type BackupProbe } from '../probe.ts';
 import { queryFaultWithoutValues } from '../without-values.ts';
-import { describeAnswer } from './describe-answer.ts';
+import { describeAnswer, faultOfAnswer } from './describe-answer.ts';
 import { levelFailed, levelProven, levelUnprovable, type LevelResult } from './ladder.ts';
 import type { RestoredBackup } from './reader.ts';
+import { faultUnproven, NOT_SHOWN } from './fault.ts';
 
 /** Of what was found, as many as a line can say. */
 const MOST_SAID = 3;
@@ -32,20 +33,26 @@ export async function checkContentAssertions(
     context.progress('checking the restored data', index, assertions.length, 'items');
     const name = assertion.title ?? assertion.query;
     const answer = await answerOrFault(query, assertion.query);
-    if ('fault' in answer) {
+    if (answer instanceof QueryFailed) {
       Object.assign(evidence, captures);
-      const fault = context.hidesData === true ? queryFaultWithoutValues(answer.fault) : answer.fault;
-      return levelFailed(name, `the query failed: ${fault}`);
+      return levelFailed(name, {
+        fault: faultOfAnswer(answer),
+        detail: `the query failed: ${queryFaultWithoutValues(answer)}`,
+        detailWithData: `the query failed: ${answer.message}`,
+      });
     }
-    const verdict = await judgeQueryAssertion(assertion, answer.text, context.redactor, madeAtMs);
+    const verdict = await judgeQueryAssertion(assertion, answer, context.redactor, madeAtMs);
     const isHidden = context.hidesData === true || FILE_CONTENT.test(assertion.query);
-    const actual = isHidden ? describeAnswer(assertion, answer.text, verdict.ok) : verdict.actual;
+    const actual = isHidden ? describeAnswer(assertion, answer, verdict.ok) : verdict.actual;
     if (!verdict.ok) {
       Object.assign(evidence, { asserted: index, captures });
-      return levelFailed(name, `${name}: expected ${verdict.expected}, found ${actual}`);
+      return levelFailed(name, {
+        fault: faultOfAnswer(answer),
+        detail: `${name}: expected ${verdict.expected}, found ${actual}`,
+      });
     }
     found.push(`${name}: ${actual}`);
-    if (assertion.capture !== undefined && context.hidesData !== true) captures[assertion.capture.name] = answer.text;
+    if (assertion.capture !== undefined && context.hidesData !== true) captures[assertion.capture.name] = answer;
   }
   evidence['asserted'] = assertions.length;
   if (Object.keys(captures).length > 0) evidence['captures'] = captures;
@@ -70,10 +77,14 @@ export async function proveKeyOnContent(
     return levelUnprovable('known answer', `the secret ${key.secret} is not available`);
   }
   const answer = await answerOrFault(query, key.query);
-  if ('fault' in answer) return levelFailed('known answer', `the query for an encrypted value failed: ${answer.fault}`);
-  const values = answer.text.split('\n').filter((value) => value !== '' && value !== '\\N');
+  if (answer instanceof QueryFailed)
+    return levelFailed('known answer', {
+      ...faultUnproven(`the query for an encrypted value failed: ${NOT_SHOWN}`),
+      detailWithData: `the query for an encrypted value failed: ${answer.message}`,
+    });
+  const values = answer.split('\n').filter((value) => value !== '' && value !== '\\N');
   if (values.length === 0)
-    return levelFailed('known answer', 'the query found no encrypted value, so the key was not tried');
+    return levelFailed('known answer', faultUnproven('the query found no encrypted value, so the key was not tried'));
   context.progress('trying the key on an encrypted value');
   const samples = values.slice(0, MOST_SAMPLES).map((value) => toSample(Buffer.from(value, 'utf8')));
   const proof = await proveKnownAnswer(
@@ -85,17 +96,20 @@ export async function proveKeyOnContent(
     case 'opens':
       return levelProven(`known answer, ${proof.strength}`, proof.detail);
     case 'refused':
-      return levelFailed('known answer', `the key ${key.secret} does not open this backup: ${proof.detail}`);
+      return levelFailed('known answer', {
+        fault: 'wrong-key',
+        detail: `the key ${key.secret} does not open this backup: ${proof.detail}`,
+      });
     case 'cannot-tell':
       return levelUnprovable('known answer', proof.detail);
   }
 }
 
-async function answerOrFault(query: Query, sql: string): Promise<{ text: string } | { fault: string }> {
+async function answerOrFault(query: Query, sql: string): Promise<string | QueryFailed> {
   try {
-    return { text: await query(sql) };
+    return await query(sql);
   } catch (thrown) {
-    if (thrown instanceof QueryFailed) return { fault: thrown.message };
+    if (thrown instanceof QueryFailed) return thrown;
     throw thrown;
   }
 }

@@ -1,11 +1,12 @@
 /** BSON as far as a dump is judged by it: where a document ends, whether its elements are whole, and the plain values at its top. Source: bsonspec.org, version 1.1. */
+import { FaultError } from './fault.ts';
 
 /** The server's own limit is 16 MiB; entries of the oplog may be larger. */
 const MOST_BYTES = 48 * 1024 * 1024;
 const LEAST_BYTES = 5;
 const MOST_DEPTH = 200;
 
-export class BsonFault extends Error {
+export class BsonFault extends FaultError {
   override readonly name = 'BsonFault';
 }
 
@@ -13,7 +14,7 @@ export type BsonValue = string | bigint | boolean | null;
 
 /** @returns the document's length @throws BsonFault when no document can have it */
 export function documentLength(bytes: Buffer, at = 0): number {
-  if (bytes.length < at + 4) throw new BsonFault('a document is cut off');
+  if (bytes.length < at + 4) throw new BsonFault('a document is cut off', 'cut-off');
   const length = bytes.readInt32LE(at);
   if (length < LEAST_BYTES || length > MOST_BYTES) throw new BsonFault(`a document says that it has ${length} bytes`);
   return length;
@@ -74,7 +75,7 @@ function sizeOf(type: number, bytes: Buffer, at: number, end: number, depth: num
 }
 
 function lengthAt(bytes: Buffer, at: number, end: number, least: number): number {
-  if (at + 4 > end) throw new BsonFault('an element is cut off');
+  if (at + 4 > end) throw new BsonFault('an element is cut off', 'cut-off');
   const length = bytes.readInt32LE(at);
   if (length < least || at + length > end) throw new BsonFault('an element is larger than its document');
   return length;
@@ -154,6 +155,6 @@ export class DocumentStream {
 
   /** @throws BsonFault when it ended inside a document */
   end(): void {
-    if (this.#rest.length > 0) throw new BsonFault('it ends inside a document');
+    if (this.#rest.length > 0) throw new BsonFault('it ends inside a document', 'cut-off');
   }
 }

@@ -5,6 +5,7 @@ import type { ProbeContext } from '../probe.ts';
 import { ContentFault } from './content/content-fault.ts';
 import { ByteSource } from './content/byte-source.ts';
 import { openContent } from './content/open-content.ts';
+import { faultDamaged, faultEmpty, faultQuotingFile, type FoundFault } from './fault.ts';
 
 const HEAD_BYTES = 4096;
 /** Of a message, as much as a summary can take. */
@@ -49,27 +50,35 @@ export async function detectOtherContent(
   path: string,
   engine: BackupEngine,
   context: ProbeContext,
-): Promise<string | null> {
+): Promise<FoundFault | null> {
   const head = await headOf(path, context);
   if (head === null) return null;
   const { bytes, isAll, isWrapped } = head;
   if (bytes.length === 0)
     return isWrapped
-      ? 'the backup is empty: nothing was compressed into the file. This happens when the program before `| gzip` fails'
+      ? faultEmpty(
+          'the backup is empty: nothing was compressed into the file. This happens when the program before `| gzip` fails',
+        )
       : null;
   const encoding = wideText(bytes);
   if (encoding !== null)
-    return `the file is text in ${encoding}, which no database can read. PowerShell writes this with \`>\`. Let the program write the file itself (pg_dump -f, mysqldump --result-file)`;
+    return faultDamaged(
+      `the file is text in ${encoding}, which no database can read. PowerShell writes this with \`>\`. Let the program write the file itself (pg_dump -f, mysqldump --result-file)`,
+    );
   const text = bytes.toString('latin1');
   const seal = SEALS.find(([mark]) => mark.test(text));
-  if (seal !== undefined) return seal[1];
+  if (seal !== undefined) return { fault: 'wrong-key', detail: seal[1] };
   const kind = KINDS.find(({ mark }) => mark.test(text));
   if (kind !== undefined)
     return kind.engines.includes(engine)
       ? null
-      : `the file is ${kind.name}: the check needs the engine ${kind.engines[0] ?? engine}, not ${engine}`;
+      : faultDamaged(
+          `the file is ${kind.name}: the check needs the engine ${kind.engines[0] ?? engine}, not ${engine}`,
+        );
   const message = messageIn(bytes.toString('utf8'), isAll);
-  return message === null ? null : `the file contains a message instead of a backup: "${message.slice(0, MESSAGE)}"`;
+  return message === null
+    ? null
+    : faultQuotingFile('the file contains a message instead of a backup:', message.slice(0, MESSAGE));
 }
 
 /** Null when it cannot be opened so far: that was said already. */

@@ -14,6 +14,7 @@ import {
 } from '../sums.ts';
 import type { FetchedBackup } from './found-backup.ts';
 import { levelFailed, levelProven, type LevelResult } from './ladder.ts';
+import { faultDamaged, faultUnproven } from './fault.ts';
 
 type Sums = Pick<ProbeOf<'backup'>, 'sums' | 'sha256'>;
 
@@ -27,16 +28,22 @@ export async function judgeFileSums(
   const sha256 = fetched.sha256 ?? (await hashWithProgress(fetched.path, context));
   evidence['sha256'] = sha256;
   if (probe.sha256 !== undefined && normalizeDigest(probe.sha256) !== sha256)
-    return levelFailed('sha256', 'the backup was changed or is damaged: its SHA-256 is not the recorded one');
+    return levelFailed(
+      'sha256',
+      faultDamaged('the backup was changed or is damaged: its SHA-256 is not the recorded one'),
+    );
   if (probe.sums === undefined)
     return probe.sha256 === undefined ? null : levelProven('sha256', 'its SHA-256 is the recorded one');
   const sums = basename(probe.sums);
   const by = `sums ${sums}`;
   const listed = findChecksum(readChecksumFile(context.resolve(probe.sums)), fetched.path, sha256);
-  if (listed === null) return levelFailed(by, `${sums} has no checksum for ${basename(fetched.path)}`); // a fault, not a gap
+  if (listed === null) return levelFailed(by, faultUnproven(`${sums} has no checksum for ${basename(fetched.path)}`)); // a fault, not a gap
   const algorithm = formatAlgorithm(listed);
   if (!(await matchesChecksum(listed, fetched.path, { signal: context.signal, known: sha256 })))
-    return levelFailed(by, `the backup was changed or is damaged: its ${algorithm} is not the one in ${sums}`);
+    return levelFailed(
+      by,
+      faultDamaged(`the backup was changed or is damaged: its ${algorithm} is not the one in ${sums}`),
+    );
   const weakness = probe.sha256 === undefined ? describeWeakness(listed) : null;
   return { ...levelProven(by, `its ${algorithm} is the recorded one`), warning: weakness ?? undefined };
 }

@@ -15,7 +15,7 @@ import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../../../contract/nesti
 import { resolveJsonPointer } from '../../../base/assertion/json-pointer.ts';
 import { type FoundFile, listFiles, readChunks } from '../../../base/files/file-access.ts';
 import { parseJson } from '../../../base/platform/attempt.ts';
-import { QueryFailed } from '../probe.ts';
+import { QueryFailed, NoSuchFile } from '../probe.ts';
 
 const ANSWER_BYTES = 16 * 1024 * 1024;
 const VERBS = ['count', 'size', 'files', 'newest', 'read', 'sha256', 'json'] as const;
@@ -64,12 +64,12 @@ function matching(folder: string, pattern: string): FileFound[] {
 
 function only(folder: string, name: string): FileFound {
   const found = listFilesForQuery(folder).find((file) => file.name === name);
-  if (found === undefined) throw new QueryFailed(`the backup has no file ${name}`);
+  if (found === undefined) throw new NoSuchFile(`the backup has no file ${name}`);
   return found;
 }
 
 function newest(files: readonly FileFound[], pattern: string): string {
-  if (files.length === 0) throw new QueryFailed(`the backup has no file ${pattern}`);
+  if (files.length === 0) throw new NoSuchFile(`the backup has no file ${pattern}`);
   return new Date(files.reduce((latest, file) => Math.max(latest, file.mtimeMs), -Infinity)).toISOString();
 }
 
@@ -90,7 +90,7 @@ function pointed(folder: string, words: string): string {
       'json needs a pattern and a pointer, for example: json resources/secrets/**/*.json /data/password',
     );
   const files = matching(folder, pattern);
-  if (files.length === 0) throw new QueryFailed(`the backup has no file ${pattern}`);
+  if (files.length === 0) throw new NoSuchFile(`the backup has no file ${pattern}`);
   return files
     .map((file) => {
       const json = parseJson(content(file));

@@ -6,6 +6,7 @@ import { type ProbeContext, InconclusiveError } from '../probe.ts';
 import { matchesChecksum, readChecksumFile, formatAlgorithm, reportChecking } from '../sums.ts';
 import { levelFailed, levelProven, type LevelResult } from './ladder.ts';
 import { pathBelow } from '../../../base/platform/paths.ts';
+import { faultDamaged, faultUnproven } from './fault.ts';
 
 /** Null when no checksum was given. The sums may lie in the folder itself or beside it; a file that they do not list is a fault. */
 export async function judgeFolderSums(
@@ -28,16 +29,21 @@ export async function judgeFolderSums(
     const name = relative(folder, file.path);
     reportChecking(context, { name, size: file.size }, index, files.length);
     const wanted = listed.get(file.path);
-    if (wanted === undefined) return levelFailed(by, `${basename(sums)} has no checksum for ${name}`);
+    if (wanted === undefined) return levelFailed(by, faultUnproven(`${basename(sums)} has no checksum for ${name}`));
     if (!(await matchesChecksum(wanted, file.path, { signal: context.signal, size: file.size })))
       return levelFailed(
         by,
-        `${name} was changed or is damaged: its ${formatAlgorithm(wanted)} is not the one in ${basename(sums)}`,
+        faultDamaged(
+          `${name} was changed or is damaged: its ${formatAlgorithm(wanted)} is not the one in ${basename(sums)}`,
+        ),
       );
     listed.delete(file.path);
   }
   const missing = [...listed.keys()].find((path) => pathBelow(folder, path) !== null);
   if (missing !== undefined)
-    return levelFailed(by, `${relative(folder, missing)} is missing, although ${basename(sums)} lists it`);
+    return levelFailed(
+      by,
+      faultDamaged(`${relative(folder, missing)} is missing, although ${basename(sums)} lists it`),
+    );
   return levelProven(by, `the SHA-256 of all ${files.length} files is the recorded one`);
 }

@@ -3,7 +3,7 @@ import { mkdirSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { ageSeconds } from '../age.ts';
-import { type ProbeContext, fail, type BackupProbe } from '../probe.ts';
+import { type ProbeContext, type BackupProbe } from '../probe.ts';
 import { type S3Address, readS3Address, writeS3Address } from '../s3/s3-address.ts';
 import { archiveStateNow, findArchived, describeArchived } from '../s3/s3-archive.ts';
 import { compareWithStore } from '../s3/s3-checksum.ts';
@@ -21,6 +21,7 @@ import { proveBackupFile } from './prove-backup-file.ts';
 import type { BackupReader } from './reader.ts';
 import { hasUnfinishedName } from '../../../base/files/unfinished.ts';
 import { requireStorableName } from '../system-limits.ts';
+import { backupFailed } from './fault.ts';
 
 export async function proveS3Backup(
   probe: BackupProbe,
@@ -37,7 +38,8 @@ export async function proveS3Backup(
       backupOf(object.key) === object.key ? madeAt(object) : object.modifiedMs;
     const listing = await listMatchingObjects(store, address, context, backupOf, timeOf);
     const gone = await deletedSince(store, address, listing, backupOf);
-    if (gone !== null || listing.newest === null) return fail(gone ?? `There is no backup at ${probe.at}.`, evidence);
+    if (gone !== null) return backupFailed('deleted', gone, evidence);
+    if (listing.newest === null) return backupFailed('missing', `There is no backup at ${probe.at}.`, evidence);
     const prefix =
       listing.newest.key === address.key ? address.key : (backupOf(listing.newest.key) ?? listing.newest.key);
     const now = context.clock.now();
@@ -45,22 +47,27 @@ export async function proveS3Backup(
       const objects = await listObjectsBelow(store, prefix, context);
       const found = await findArchived(store, objects, now);
       if (found !== null)
-        return fail(
+        return backupFailed(
+          'archived',
           describeArchived(basename(prefix) || store.bucket, found.archived, { bucket: store.bucket, key: found.key }),
           { ...evidence, level: 'seen', archive: found.archived.tier },
         );
       return prove(foundFolder(store, prefix, objects, listing, context));
     }
     const head = await store.head(listing.newest.key);
-    if (head === null) return fail(`There is no backup at ${probe.at}.`, evidence);
+    if (head === null) return backupFailed('missing', `There is no backup at ${probe.at}.`, evidence);
     const archived = archiveStateNow(head, now);
     if (archived !== null)
-      return fail(describeArchived(basename(head.key), archived, { bucket: store.bucket, key: head.key }), {
-        ...evidence,
-        level: 'seen',
-        archive: archived.tier,
-        storage_class: head.storageClass,
-      });
+      return backupFailed(
+        'archived',
+        describeArchived(basename(head.key), archived, { bucket: store.bucket, key: head.key }),
+        {
+          ...evidence,
+          level: 'seen',
+          archive: archived.tier,
+          storage_class: head.storageClass,
+        },
+      );
     return prove(foundObject(store, head, listing.times, reader.beside ?? [], context));
   });
 }

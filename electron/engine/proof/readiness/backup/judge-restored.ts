@@ -4,13 +4,14 @@ import { sizeBytes } from '../../../../contract/scalars.ts';
 import { formatDuration, formatUtcDateTime } from '../../../../contract/wording.ts';
 import { findDatabaseFiles } from './find-database-files.ts';
 import { ageSeconds, judgeAge, formatPeriod } from '../age.ts';
-import { type ProbeContext, InconclusiveError, fail, unknown, warn, type BackupProbe } from '../probe.ts';
+import { type ProbeContext, InconclusiveError, unknown, warn, type BackupProbe } from '../probe.ts';
 import { judgeCopySchedule } from '../schedule.ts';
 import { checkContentAssertions, proveKeyOnContent } from './assert-content.ts';
 import { listFilesForQuery } from './folder-query.ts';
 import type { ProofLadder } from './ladder.ts';
 import type { BackupTime } from './made-at.ts';
 import type { RestoredBackup } from './reader.ts';
+import { backupFailed } from './fault.ts';
 
 export interface ProofInProgress {
   probe: BackupProbe;
@@ -26,6 +27,7 @@ export async function judgeRestored(
   folder?: string,
 ): Promise<void> {
   const { probe, context, ladder, evidence } = parts;
+  context.observer?.began?.('asserted');
   // an observer counts the files itself
   if (folder !== undefined && context.observer?.judge === undefined) {
     const { length } = findDatabaseFiles(listFilesForQuery(folder));
@@ -39,12 +41,13 @@ export async function judgeRestored(
     if (!ladder.set('asserted', asserted)) return;
   }
   if (probe.key === undefined) return;
+  context.observer?.began?.('key-proven');
   const proven = await proveKeyOnContent(probe.key, query, context, evidence);
   if (ladder.wants('key-proven') && 'key_missing' in evidence)
     throw new InconclusiveError(
       'secret-missing',
       `The secret ${probe.key.secret} is not available, so the key was not tried on the backup.`,
-      { ...evidence, level: ladder.level, rungs: ladder.rungs },
+      { ...evidence, level: ladder.level, rungs: ladder.rungs, missing_secret: probe.key.secret },
     );
   ladder.set('key-proven', proven);
 }
@@ -98,7 +101,8 @@ export function applyMaxAge(finding: ProbeResult, about: BackupAgeContext): Prob
     if (age === undefined || age.ok) continue;
     if (age.reason === 'from-the-future') return unknown('clock', `${age.summary}${source}`, finding.evidence);
     return madeAt === undefined || least?.ok === false
-      ? fail(
+      ? backupFailed(
+          'too-old',
           `${age.summary}${until < now ? ' The age is that at the start of the outage.' : ''}${source}`,
           finding.evidence,
         )

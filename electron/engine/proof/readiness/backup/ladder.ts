@@ -7,8 +7,8 @@
 import { toSentence } from '../../../../contract/wording.ts';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { ProofLevel } from '../../../../contract/vocabulary.ts';
-import type { Clock } from '../../../base/platform/clock.ts';
-import { fail, pass, warn, type BackupProbe } from '../probe.ts';
+import { pass, warn, type BackupProbe, type LevelResult, type ProbeContext } from '../probe.ts';
+import { backupFailed, type FoundFault } from './fault.ts';
 
 export const PROOF_LEVELS = ProofLevel.options;
 
@@ -17,17 +17,11 @@ export function isRestoredLevel(level: unknown): boolean {
   return level === 'restored' || level === 'asserted' || level === 'key-proven';
 }
 
-export interface LevelResult {
-  ok: boolean | null;
-  /** What proves it: "sha256 in SHA256SUMS", "pg_restore --list". */
-  by: string;
-  detail: string;
-  /** What a person should know although the proof level holds, as a sentence without its full stop. */
-  warning?: string | undefined;
-}
+export type { LevelResult };
+export type FailedLevel = LevelResult & { ok: false };
 
 export const levelProven = (by: string, detail: string): LevelResult => ({ ok: true, by, detail });
-export const levelFailed = (by: string, detail: string): LevelResult => ({ ok: false, by, detail });
+export const levelFailed = (by: string, found: FoundFault): FailedLevel => ({ ...found, ok: false, by });
 export const levelUnprovable = (by: string, detail: string): LevelResult => ({ ok: null, by, detail });
 
 /** The evidence of a backup that was not even seen. */
@@ -45,28 +39,31 @@ const LEVEL_WORDS: Readonly<Record<ProofLevel, string>> = {
   'key-proven': 'restored as a test, its content is as expected, and the key opens it',
 };
 
+type LadderContext = Pick<ProbeContext, 'clock' | 'hidesData' | 'observer'>;
+
 export class ProofLadder {
   readonly wanted: ProofLevel;
   readonly #results = new Map<ProofLevel, LevelResult & { ms: number }>();
-  readonly #clock: Pick<Clock, 'uptime'>;
+  readonly #context: LadderContext;
   #since: number;
 
-  constructor(wanted: ProofLevel, clock: Pick<Clock, 'uptime'>) {
+  constructor(wanted: ProofLevel, context: LadderContext) {
     this.wanted = wanted;
-    this.#clock = clock;
-    this.#since = clock.uptime();
+    this.#context = context;
+    this.#since = context.clock.uptime();
   }
 
   /** The time since the proof level before counts for this one. @returns whether the proof may go on */
   set(level: ProofLevel, result: LevelResult): boolean {
-    const now = this.#clock.uptime();
-    this.#results.set(level, { ...result, ms: Math.round(now - this.#since) });
+    const now = this.#context.clock.uptime();
+    const withData = result.ok === false && this.#context.hidesData !== true ? result.detailWithData : undefined;
+    this.#results.set(level, { ...result, detail: withData ?? result.detail, ms: Math.round(now - this.#since) });
     this.#since = now;
     return result.ok !== false;
   }
 
-  fail(level: ProofLevel, by: string, detail: string): void {
-    this.set(level, levelFailed(by, detail));
+  fail(level: ProofLevel, by: string, found: FoundFault): void {
+    this.set(level, levelFailed(by, found));
   }
 
   /** Takes back this level and all above it. */
@@ -107,7 +104,7 @@ export class ProofLadder {
     const level = this.level;
     const found: Evidence = { ...evidence, level, wanted: this.wanted, rungs: this.rungs };
     const failed = PROOF_LEVELS.map((one) => this.#results.get(one)).find((result) => result?.ok === false);
-    if (failed !== undefined) return fail(`${name}: ${toSentence(failed.detail)}`, found);
+    if (failed !== undefined) return backupFailed(failed.fault, `${name}: ${toSentence(failed.detail)}`, found);
     const reached = level !== null && PROOF_LEVELS.indexOf(level) >= PROOF_LEVELS.indexOf(this.wanted);
     const warnings = [...this.#results.values()].flatMap(({ warning }) =>
       warning === undefined ? [] : [toSentence(warning)],
@@ -118,7 +115,8 @@ export class ProofLadder {
         found,
       );
     const short = this.#results.get(this.wanted);
-    return fail(
+    return backupFailed(
+      level === null ? 'missing' : 'unproven',
       `${name} is ${level === null ? 'not there' : LEVEL_WORDS[level]}, but not ${this.wanted}: ${toSentence(short?.detail ?? 'the proof was not reached')}`,
       found,
     );
@@ -127,6 +125,8 @@ export class ProofLadder {
   /** What could not be proven on the way, for the summary of a pass. */
   #notes(): string {
     const missing = PROOF_LEVELS.filter((one) => this.#results.get(one)?.ok === null);
-    return missing.length === 0 ? '' : ` (${missing.join(' and ')} could not be proven)`;
+    // A proof that counts what came back shows its levels itself, and few backups have a checksum.
+    const isUsual = this.#context.observer?.judge !== undefined && missing.every((one) => one === 'intact');
+    return missing.length === 0 || isUsual ? '' : ` (${missing.join(' and ')} could not be proven)`;
   }
 }

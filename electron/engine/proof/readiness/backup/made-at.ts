@@ -2,6 +2,9 @@
 import { parseTimeInName } from '../../../base/files/date-in-name.ts';
 import { HOUR_MS } from '../../../../contract/wording.ts';
 
+/** As `dated_by` in the evidence says it. */
+export const BY_FILE_TIME = "its file's time";
+
 /** What a backup states of its own time. */
 export interface StatedBackupTime {
   at: number; // milliseconds since 1970
@@ -38,7 +41,7 @@ type Decision = Omit<BackupTime, 'isOtherThanFile'>;
 
 function decide({ name, fileMs, stated }: Parameters<typeof dateBackup>[0]): Decision {
   if (stated !== undefined) return { ...possibleTimes(stated, fileMs), by: stated.by, source: 'content' };
-  return byName(name, fileMs) ?? { at: fileMs, atLatest: fileMs, by: "its file's time", source: 'file' };
+  return byName(name, fileMs) ?? { at: fileMs, atLatest: fileMs, by: BY_FILE_TIME, source: 'file' };
 }
 
 /**

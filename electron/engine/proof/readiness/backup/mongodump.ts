@@ -15,6 +15,7 @@ import { type CollectionReading, type MongoReading, MongoArchive } from './read-
 import { dataFileNames, parseMongoMetadata, type MongoMetadata } from './mongo-metadata.ts';
 import { intactByCompression, readOrDescribeFault, readCompressed, type CompressionFacts } from './read-compressed.ts';
 import { type BackupReader, type BackupInspection, notListed } from './reader.ts';
+import { faultDamaged, faultEmpty, type FoundFault, prefixFault } from './fault.ts';
 
 const PART = /\.(?:bson|metadata\.json)(?:\.gz)?$/u;
 /** Metadata are a few kilobytes; a file of gigabytes is none. */
@@ -62,7 +63,7 @@ async function inspectArchive(path: string, context: ProbeContext): Promise<Back
     const wrapped = await readCompressed(path, { take: (chunk) => archive.push(chunk) }, context);
     return { wrapped, reading: archive.end() };
   }, context);
-  if (typeof read === 'string') return notListed(read);
+  if ('fault' in read) return notListed(read);
   const { wrapped, reading } = read;
   return listedOf(reading, () =>
     reading.checksummed
@@ -77,15 +78,17 @@ async function inspectFolder(path: string, context: ProbeContext): Promise<Backu
   for (const file of files) {
     const name = relative(path, file.path).replaceAll('\\', '/');
     if (!/\.bson(?:\.gz)?$/u.test(name)) {
-      const metadata = await readDump(() => readMetadata(file.path, context), context);
-      if (typeof metadata === 'string') return notListed(`${name}: ${metadata}`);
+      const read = await readDump(async () => ({ metadata: await readMetadata(file.path, context) }), context);
+      if ('fault' in read) return notListed(prefixFault(name, read));
       const collection = basename(name).replace(/\.metadata\.json(?:\.gz)?$/u, '');
-      const places = dataFileNames(collection, metadata).flatMap((one) =>
+      const places = dataFileNames(collection, read.metadata).flatMap((one) =>
         ['.bson', '.bson.gz'].map((end) => join(dirname(file.path), `${one}${end}`)),
       );
       if (places.length > 0 && !places.some((place) => existsSync(place)))
         return notListed(
-          `the dump is incomplete: the documents of ${name.replace(/\.metadata.*$/u, '').replace('/', '.')} are missing`,
+          faultDamaged(
+            `the dump is incomplete: the documents of ${name.replace(/\.metadata.*$/u, '').replace('/', '.')} are missing`,
+          ),
           'metadata',
         );
       continue;
@@ -94,9 +97,9 @@ async function inspectFolder(path: string, context: ProbeContext): Promise<Backu
       !BARE.test(name) &&
       !['', '.gz'].some((end) => existsSync(file.path.replace(/\.bson(?:\.gz)?$/u, `.metadata.json${end}`)))
     )
-      return notListed(`${name} has no file with its metadata: the dump is incomplete`, 'metadata');
+      return notListed(faultDamaged(`${name} has no file with its metadata: the dump is incomplete`), 'metadata');
     const read = await readDump(() => readCollection(file.path, file.size, context), context);
-    if (typeof read === 'string') return notListed(`${name}: ${read}`);
+    if ('fault' in read) return notListed(prefixFault(name, read));
     reading.collections.set(name.replace(/\.bson(?:\.gz)?$/u, '').replace('/', '.'), read.collection);
     if (!read.wrapped.checksummed && file.size > 0) reading.checksummed = false;
   }
@@ -119,8 +122,10 @@ function listedOf(reading: MongoReading, intact: () => NonNullable<BackupInspect
     judged: 'structure and checksums only',
   };
   const counted = pluralize(collections.length, 'collection', 'collections');
-  if (collections.length === 0) return { ...notListed('the dump is empty: it contains no collection'), evidence };
-  if (documents === 0) return { ...notListed(`the dump is empty: ${counted} without a document`), evidence };
+  if (collections.length === 0)
+    return { ...notListed(faultEmpty('the dump is empty: it contains no collection')), evidence };
+  if (documents === 0)
+    return { ...notListed(faultEmpty(`the dump is empty: ${counted} without a document`)), evidence };
   const listed = levelProven('every document read', `${counted} with ${pluralize(documents, 'document', 'documents')}`);
   return { listed, intact: intact(), evidence, dumpedFrom: { name: 'MongoDB', series: mongoSeries(reading.version) } };
 }
@@ -156,14 +161,12 @@ async function readMetadata(path: string, context: ProbeContext): Promise<MongoM
   return metadata;
 }
 
-async function readDump<T>(read: () => Promise<T>, context: ProbeContext): Promise<T | string> {
+async function readDump<T>(read: () => Promise<T>, context: ProbeContext): Promise<T | FoundFault> {
   try {
     return await readOrDescribeFault(read, context.signal);
   } catch (thrown) {
     if (thrown instanceof BsonFault)
-      return /cut off|ends inside/u.test(thrown.message)
-        ? `the dump is cut off: ${thrown.message}`
-        : `the dump is damaged: ${thrown.message}`;
+      return prefixFault(`the dump is ${thrown.fault === 'cut-off' ? 'cut off' : 'damaged'}`, thrown);
     throw thrown;
   }
 }

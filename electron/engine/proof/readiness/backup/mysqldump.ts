@@ -22,6 +22,7 @@ import {
   RestoreFailed,
   notListed,
 } from './reader.ts';
+import { faultCutOff, faultDamaged, faultEmpty, type FoundFault } from './fault.ts';
 
 /** Takes what names no database itself. */
 const OWN_DATABASE = 'blackstart_scratch';
@@ -30,7 +31,7 @@ export const mysqldump: BackupReader = {
   /** Reads it all once: a cut or a damage shows before a server is started for it. */
   async inspect(path, context): Promise<BackupInspection> {
     const reading = await readOrDescribeFault(() => readMysqlDump(path, null, context), context.signal);
-    if (typeof reading === 'string') return notListed(reading);
+    if ('fault' in reading) return notListed(reading);
     const madeAt = timeOf(reading.parts);
     const fault = faultOf(reading);
     if (fault !== null) return { ...notListed(fault), ...madeAt };
@@ -164,7 +165,7 @@ async function chooseDatabase(
       `The dump contains several databases (${names.join(', ')}). Name one of them in the check, with \`database\`.`,
     );
   const [only] = names;
-  if (only === undefined) throw new RestoreFailed('it created no table and no database');
+  if (only === undefined) throw new RestoreFailed('it created no table and no database', 'empty');
   return only;
 }
 
@@ -175,19 +176,23 @@ async function largestFirst(scratch: ScratchMariaDb, names: readonly string[]): 
 }
 
 /** What a reader to the end can hold against the dump; null when nothing. */
-function faultOf({ parts, tables, inserts, message, endsInside }: MysqlReading): string | null {
+function faultOf({ parts, tables, inserts, message, endsInside }: MysqlReading): FoundFault | null {
   const isWhole = parts.length > 0 && parts.every(({ complete }) => complete);
   if (message !== null && !isWhole)
-    return `the dump is cut off: mysqldump stopped, and says why in line ${message.line}: ${message.text}`;
+    return faultCutOff(`the dump is cut off: mysqldump stopped, and says why in line ${message.line}: ${message.text}`);
   if (parts.length === 0 && tables === 0 && inserts === 0)
-    return 'the file is not a dump of mysqldump or mariadb-dump: its first lines are different';
+    return faultDamaged('the file is not a dump of mysqldump or mariadb-dump: its first lines are different');
   const cut = parts.findIndex(({ complete }) => !complete);
   const which = parts.length === 1 ? 'the dump' : `part ${cut + 1} of the ${parts.length} dumps in this file`;
   if (cut >= 0)
-    return `${which} is cut off: the ${parts[cut]?.hasComments === true ? 'line' : 'statements'} with which mysqldump ends a dump ${parts[cut]?.hasComments === true ? 'is' : 'are'} missing`;
-  if (endsInside) return 'the dump is cut off: what follows its last line ends inside a statement';
+    return faultCutOff(
+      `${which} is cut off: the ${parts[cut]?.hasComments === true ? 'line' : 'statements'} with which mysqldump ends a dump ${parts[cut]?.hasComments === true ? 'is' : 'are'} missing`,
+    );
+  if (endsInside) return faultCutOff('the dump is cut off: what follows its last line ends inside a statement');
   if (message !== null)
-    return `the dump is damaged: line ${message.line} is a message of mysqldump, not SQL (${message.text}). Delete that line, and make dumps without \`2>&1\``;
-  if (tables === 0 && inserts === 0) return 'the dump is empty: it has no table and no row';
+    return faultDamaged(
+      `the dump is damaged: line ${message.line} is a message of mysqldump, not SQL (${message.text}). Delete that line, and make dumps without \`2>&1\``,
+    );
+  if (tables === 0 && inserts === 0) return faultEmpty('the dump is empty: it has no table and no row');
   return null;
 }

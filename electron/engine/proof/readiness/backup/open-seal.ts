@@ -40,7 +40,7 @@ export async function decryptSealedBackup(
     );
   return fault === null
     ? levelProven(answer.kind, 'opened')
-    : levelFailed(answer.kind, `${fault} (tried with the secret ${name})`);
+    : levelFailed(answer.kind, { fault: 'wrong-key', detail: `${fault} (tried with the secret ${name})` });
 }
 
 /** A private key NAME that has a passphrase takes it from the secret NAME_passphrase. @returns why it did not open, or null */

@@ -1,7 +1,8 @@
 /** `pgbackrest info --output=json`, read for what a check needs. */
 import { z } from 'zod';
 import { parseJson } from '../../../base/platform/attempt.ts';
-import type { RepositoryCopy } from '../probe.ts';
+import type { BackupProbe, RepositoryCopy } from '../probe.ts';
+import { faultDamaged, faultEmpty, faultUnproven, type FoundFault } from './fault.ts';
 
 const Status = z.object({ code: z.int(), message: z.string() });
 const Backup = z.object({
@@ -38,31 +39,32 @@ export interface RepositoryInfo {
 
 const UNREADABLE = 'its index cannot be read: the passphrase is wrong or missing, or the index is damaged';
 
-/** @param set label of the wanted backup, default the newest; @returns why there is none, in words */
+/** `restore.set` is the label of the wanted backup, default the newest. */
 export function parsePgBackRestInfo(
   text: string,
-  stanza: string | undefined,
-  set: string | undefined,
-): RepositoryInfo | string {
+  { stanza, restore, cipher }: BackupProbe,
+): RepositoryInfo | FoundFault {
+  const set = restore?.set;
+  const unreadable: FoundFault = { fault: cipher === undefined ? 'damaged' : 'wrong-key', detail: UNREADABLE };
   const json = parseJson(text);
-  if (json === undefined) return UNREADABLE; // a message in it can quote bytes that JSON does not allow
+  if (json === undefined) return unreadable; // a message in it can quote bytes that JSON does not allow
   const stanzas = Info.parse(json);
   const names = stanzas.map((one) => one.name).join(', ');
   const found =
     stanza === undefined ? (stanzas.length === 1 ? stanzas[0] : undefined) : stanzas.find((one) => one.name === stanza);
   if (found === undefined)
     return stanzas.length > 1
-      ? `the repository has several stanzas (${names}): name one of them in the check, with \`stanza\``
-      : 'the repository contains no stanza';
+      ? faultUnproven(`the repository has several stanzas (${names}): name one of them in the check, with \`stanza\``)
+      : faultEmpty('the repository contains no stanza');
   // with a wrong passphrase the index decrypts to noise, which the message then quotes
   if (found.repo.some((one) => /FormatError|CryptoError|unable to flush|cipher/iu.test(one.status.message)))
-    return UNREADABLE;
+    return unreadable;
   if (found.backup.length === 0)
-    return `the stanza ${found.name} contains no backup that can be read (${found.status.message})`;
-  if (found.status.code !== 0) return `the stanza ${found.name} has a problem: ${found.status.message}`;
+    return faultEmpty(`the stanza ${found.name} contains no backup that can be read (${found.status.message})`);
+  if (found.status.code !== 0) return faultDamaged(`the stanza ${found.name} has a problem: ${found.status.message}`);
   const backup = set === undefined ? found.backup.at(-1) : found.backup.find((one) => one.label === set);
-  if (backup === undefined) return `the repository contains no backup ${set ?? ''}`;
-  if (backup.error === true) return `the backup ${backup.label} was taken with page checksum errors`;
+  if (backup === undefined) return { fault: 'missing', detail: `the repository contains no backup ${set ?? ''}` };
+  if (backup.error === true) return faultDamaged(`the backup ${backup.label} was taken with page checksum errors`);
   const version = found.db.find((one) => one.id === backup.database.id)?.version ?? '';
   return {
     stanza: found.name,

@@ -17,7 +17,7 @@ import {
   type ScratchPostgres,
 } from '../postgres/scratch-postgres.ts';
 import { startPostgresServer, clientEnv } from '../postgres/server.ts';
-import { type ProbeContext, InconclusiveError, QueryFailed, fail, type BackupProbe, requireSecret } from '../probe.ts';
+import { type ProbeContext, InconclusiveError, QueryFailed, type BackupProbe, requireSecret } from '../probe.ts';
 import { RestoreFailed } from './reader.ts';
 import { lastErrorLine, runProgram, requireProgram } from '../run-program.ts';
 import { levelFailed, levelProven, ProofLadder, type LevelResult, nothingProven } from './ladder.ts';
@@ -25,6 +25,7 @@ import { applyMaxAge, judgeRestored, recordRestoreRate, type ProofInProgress } f
 import { parsePgBackRestInfo, type RepositoryInfo } from './pgbackrest-info.ts';
 import { requirePgBackRestVersion, type CallPgBackRest } from './pgbackrest-version.ts';
 import { withFreeSpace } from './with-free-space.ts';
+import { backupFailed, faultDamaged, type FoundFault } from './fault.ts';
 
 /** Replaying a day of write-ahead log takes hours on a laptop. */
 const RECOVERY_MS = 6 * 3_600_000;
@@ -40,12 +41,13 @@ interface Repository extends ProofInProgress {
 /** Everything that the repository's programs write goes into a scratch folder, which is removed at the end. */
 export async function probePgBackRest(probe: BackupProbe, context: ProbeContext): Promise<ProbeResult> {
   const path = context.resolve(probe.at);
-  if (!isFolder(path)) return fail(`There is no pgBackRest repository at ${path}.`, nothingProven(probe, path));
+  if (!isFolder(path))
+    return backupFailed('missing', `There is no pgBackRest repository at ${path}.`, nothingProven(probe, path));
   removeLeftoverScratchFolders(context.scratchDir);
   const account = serverAccount();
   const folder = makeScratchFolder(account, context.scratchDir);
   try {
-    const ladder = new ProofLadder(probe.level, context.clock);
+    const ladder = new ProofLadder(probe.level, context);
     return await proveRepository(withProgram({ probe, context, ladder, evidence: { path }, path, account, folder }));
   } finally {
     folder.remove();
@@ -56,7 +58,7 @@ export async function probePgBackRest(probe: BackupProbe, context: ProbeContext)
 async function proveRepository(repository: Repository): Promise<ProbeResult> {
   const { probe, context, path, ladder, evidence } = repository;
   const info = await askInfo(repository);
-  if (typeof info === 'string') {
+  if ('fault' in info) {
     ladder.set('seen', levelFailed('pgbackrest info', info));
     await requirePgBackRestVersion(path, repository.call);
     return ladder.finding(`The repository ${basename(path)}`, evidence);
@@ -85,8 +87,8 @@ async function proveRepository(repository: Repository): Promise<ProbeResult> {
   });
 }
 
-/** @returns what is wrong with the repository, in words @throws InconclusiveError when this account may not read it */
-async function askInfo({ call, probe, account }: Repository): Promise<RepositoryInfo | string> {
+/** @throws InconclusiveError when this account may not read it */
+async function askInfo({ call, probe, account }: Repository): Promise<RepositoryInfo | FoundFault> {
   const outcome = await call('info', ['--output=json'], probe.stanza);
   if (!outcome.ok && /Permission denied/u.test(`${outcome.stderr.text}${outcome.stdout.text}`)) {
     throw new InconclusiveError(
@@ -94,16 +96,20 @@ async function askInfo({ call, probe, account }: Repository): Promise<Repository
       `The repository cannot be read${account === null ? '' : ` by the account ${account.name}, under which PostgreSQL's programs run here`}: ${lastErrorLine(outcome)}.`,
     );
   }
-  if (!outcome.ok) return `the repository cannot be read: ${lastErrorLine(outcome)}`;
-  return parsePgBackRestInfo(outcome.stdout.text, probe.stanza, probe.restore?.set);
+  if (!outcome.ok) return faultDamaged(`the repository cannot be read: ${lastErrorLine(outcome)}`);
+  return parsePgBackRestInfo(outcome.stdout.text, probe);
 }
 
 /** The command reports its findings as text and ends with 0 either way. */
 async function verify({ call, context }: Repository, info: RepositoryInfo): Promise<LevelResult> {
+  context.observer?.began?.('intact');
   context.progress('verifying every file of the repository');
   const outcome = await call('verify', ['--output=text', '--verbose'], info.stanza);
   if (!outcome.ok)
-    return levelFailed('pgbackrest verify', `the repository cannot be verified: ${lastErrorLine(outcome)}`);
+    return levelFailed(
+      'pgbackrest verify',
+      faultDamaged(`the repository cannot be verified: ${lastErrorLine(outcome)}`),
+    );
   const text = outcome.stdout.text;
   if (/^status: ok$/mu.test(text) && /total valid files: [1-9]/u.test(text))
     return levelProven('pgbackrest verify', 'the checksum of every file and WAL segment is correct');
@@ -112,7 +118,9 @@ async function verify({ call, context }: Repository, info: RepositoryInfo): Prom
   );
   return levelFailed(
     'pgbackrest verify',
-    `the repository is damaged: ${faults.length === 0 ? 'verify does not call it ok' : `files ${faults.join(', ')}`}`,
+    faultDamaged(
+      `the repository is damaged: ${faults.length === 0 ? 'verify does not call it ok' : `files ${faults.join(', ')}`}`,
+    ),
   );
 }
 
@@ -128,7 +136,7 @@ async function restoreAndJudge(repository: Repository, info: RepositoryInfo): Pr
       throw new InconclusiveError(thrown.code, describeError(thrown), { ...repository.evidence, level: ladder.level });
     const isRefused = thrown instanceof RestoreFailed || thrown instanceof QueryFailed;
     if (!isRefused && !(thrown instanceof EngineError && thrown.code === 'bad')) throw thrown;
-    return ladder.fail('restored', 'pgbackrest restore', `it cannot be restored: ${thrown.message}`);
+    return ladder.fail('restored', 'pgbackrest restore', faultDamaged(`it cannot be restored: ${thrown.message}`));
   }
   try {
     recordRestoreRate(repository, start, info.size);
@@ -145,6 +153,7 @@ async function restore(repository: Repository, info: RepositoryInfo): Promise<Sc
   const { probe, context, account, folder, call } = repository;
   const programs = withinReach(requirePostgres(context.env, info.major), account, folder);
   const target = probe.restore?.target;
+  context.observer?.began?.('restored');
   context.progress('restoring into a scratch server');
   const outcome = await call(
     'restore',

@@ -34,6 +34,7 @@ import {
   describeContentFault,
   type CompressionFacts,
 } from './read-compressed.ts';
+import { faultCutOff, faultDamaged, faultEmpty, faultQuotingFile, type FoundFault } from './fault.ts';
 
 /** Of one database, or of a whole server with its roles. */
 export type DumpScope = 'database' | 'cluster';
@@ -51,7 +52,7 @@ const PARALLEL_FROM_BYTES = 4 * 1024 * 1024;
 type Opened =
   | { archive: Archive; wrapped: CompressionFacts }
   | { items: DumpItems; notes: SqlDumpNotes; wrapped: CompressionFacts }
-  | { fault: string };
+  | FoundFault;
 
 const readerOf = (scope: DumpScope): BackupReader => ({
   inspect: (path, context) => inspectDump(path, scope, context),
@@ -85,7 +86,7 @@ async function previewArchive(path: string, context: ProbeContext): Promise<Back
   file?.destroy();
   if (archive === null) return null;
   const found = inspectArchive(archive, { wrapping: 'none', checksummed: false });
-  return typeof found === 'string' ? null : found;
+  return 'fault' in found ? null : found;
 }
 
 /** Reads it all once: a cut or a damage shows before a server is started for it. */
@@ -94,15 +95,15 @@ export async function inspectDump(path: string, of: DumpScope, context: ProbeCon
     try {
       return await inspectOpened(await openAny(path, context), of);
     } catch (thrown) {
-      if (thrown instanceof DumpDamaged) return thrown.message;
+      if (thrown instanceof DumpDamaged) return thrown;
       throw thrown;
     }
   }, context.signal);
-  return typeof found === 'string' ? notListed(found) : found;
+  return 'fault' in found ? notListed(found) : found;
 }
 
-async function inspectOpened(opened: Opened, of: DumpScope): Promise<BackupInspection | string> {
-  if ('fault' in opened) return opened.fault;
+async function inspectOpened(opened: Opened, of: DumpScope): Promise<BackupInspection | FoundFault> {
+  if ('fault' in opened) return opened;
   const items = 'archive' in opened ? opened.archive.items : opened.items;
   await readToEnd(items);
   if ('archive' in opened) return inspectArchive(opened.archive, opened.wrapped);
@@ -136,20 +137,27 @@ function listedBy({ statements, dumps, hasDatabase, hasLastKey }: SqlDumpNotes):
 }
 
 /** What a reader to the end can hold against a dump in SQL; null when nothing. */
-function faultOf({ command, cutOff, dumps, statements, hasDatabase }: SqlDumpNotes, of: DumpScope): string | null {
+function faultOf({ command, cutOff, dumps, statements, hasDatabase }: SqlDumpNotes, of: DumpScope): FoundFault | null {
   if (command !== null)
-    return `line ${command.line} contains the psql command "${command.text}", which could run programs; pg_dump never writes such a line`;
+    return faultQuotingFile(
+      `line ${command.line} contains the psql command`,
+      command.text,
+      ', which could run programs; pg_dump never writes such a line',
+    );
   const isOfServer = dumps.some(({ writer }) => writer === 'pg_dumpall');
   if (of === 'cluster' && !isOfServer)
-    return 'the file is not a dump of pg_dumpall: its first lines are different. For a dump of one database, use the engine postgres-plain';
-  if (cutOff !== null) return `the dump is cut off: ${cutOff}`;
-  if (of === 'database' && isOfServer && !hasDatabase) return `the file contains no database, ${ONLY_GLOBALS}`;
-  return statements === 0 ? 'the dump is empty: it contains no statement' : null;
+    return faultDamaged(
+      'the file is not a dump of pg_dumpall: its first lines are different. For a dump of one database, use the engine postgres-plain',
+    );
+  if (cutOff !== null) return faultCutOff(`the dump is cut off: ${cutOff}`);
+  if (of === 'database' && isOfServer && !hasDatabase)
+    return faultEmpty(`the file contains no database, ${ONLY_GLOBALS}`);
+  return statements === 0 ? faultEmpty('the dump is empty: it contains no statement') : null;
 }
 
-function inspectArchive({ format, head, entries }: Archive, wrapped: CompressionFacts): BackupInspection | string {
+function inspectArchive({ format, head, entries }: Archive, wrapped: CompressionFacts): BackupInspection | FoundFault {
   if (entries.every(({ type }) => ['ENCODING', 'STDSTRINGS', 'SEARCHPATH', 'DATABASE'].includes(type)))
-    return 'the dump is empty: its table of contents lists nothing';
+    return faultEmpty('the dump is empty: its table of contents lists nothing');
   return {
     listed: levelProven(
       'reading to the end',
@@ -188,7 +196,7 @@ async function openAny(path: string, context: ProbeContext): Promise<Opened> {
   if (isFolder) {
     const archive = await openArchive(path, null, context, jobsFor(path));
     return archive === null
-      ? { fault: 'the folder is not a dump of pg_dump: it has no table of contents (toc.dat)' }
+      ? faultDamaged('the folder is not a dump of pg_dump: it has no table of contents (toc.dat)')
       : { archive, wrapped: { wrapping: 'none', checksummed: false } };
   }
   const wrapped = await openContent(path, context); // whether all is checksummed is known at its end
@@ -198,7 +206,7 @@ async function openAny(path: string, context: ProbeContext): Promise<Opened> {
     if (archive !== null) return { archive, wrapped };
   }
   const fault = faultInBeginning(head);
-  if (fault !== null) return { fault };
+  if (fault !== null) return fault;
   const notes = new SqlDumpNotes();
   return { items: readSqlDump(all, notes), notes, wrapped };
 }
@@ -222,7 +230,7 @@ export async function restoreAnyDump(
   try {
     context.progress('restoring into a scratch server');
     const opened = await openAny(path, context);
-    if ('fault' in opened) throw new RestoreFailed(opened.fault);
+    if ('fault' in opened) throw new RestoreFailed(opened.detail, opened.fault);
     const restored = await restoreDump(
       reportTables('archive' in opened ? opened.archive.items : opened.items, context.observer),
       scratch,
@@ -243,8 +251,13 @@ export async function restoreAnyDump(
     const log = scratch.log();
     await scratch.stop();
     context.signal.throwIfAborted();
-    if (thrown instanceof DumpDamaged) throw new RestoreFailed(thrown.message);
-    if (thrown instanceof ContentFault) throw new RestoreFailed(describeContentFault(thrown, 'dump'));
+    const found =
+      thrown instanceof ContentFault
+        ? describeContentFault(thrown, 'dump')
+        : thrown instanceof DumpDamaged
+          ? thrown
+          : null;
+    if (found !== null) throw new RestoreFailed(found.detail, found.fault);
     if (thrown instanceof ConnectionLost)
       throw (
         postgresLaptopFault(log) ??

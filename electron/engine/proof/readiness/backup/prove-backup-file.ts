@@ -22,6 +22,7 @@ import { decryptSealedBackup, proofBySeal } from './open-seal.ts';
 import { intactByCompression, readOrDescribeFault, withUnpackedFile } from './read-compressed.ts';
 import { type BackupReader, type BackupInspection, type RestoredBackup, RestoreFailed } from './reader.ts';
 import { withFreeSpace } from './with-free-space.ts';
+import { faultEmpty, faultUnproven, prefixFault } from './fault.ts';
 
 export interface FileProofResult {
   finding: ProbeResult;
@@ -41,9 +42,9 @@ export async function proveBackupFile(
 ): Promise<FileProofResult> {
   const { name, evidence } = found;
   const dating: Dating = { found, next, madeAt: found.madeAt, isOlderThanNext: false };
-  const ladder = new ProofLadder(probe.level, context.clock);
+  const ladder = new ProofLadder(probe.level, context);
   if (found.size === 0) {
-    ladder.set('seen', levelFailed('size', 'the backup is empty: 0 bytes'));
+    ladder.set('seen', levelFailed('size', faultEmpty('the backup is empty: 0 bytes')));
     return { finding: ladder.finding(name, evidence), ...dating };
   }
   ladder.set('seen', levelProven('size and time', `${found.size} bytes`));
@@ -92,7 +93,7 @@ async function proveFetched(parts: FileProof, fetched: FetchedBackup): Promise<v
     : await judgeFileSums(probe, fetched, evidence, context);
   const proof = outside ?? fetched.proof;
   const failed = [outside, fetched.proof].find((result) => result?.ok === false);
-  if (failed != null) return ladder.fail('intact', failed.by, failed.detail);
+  if (failed != null) return ladder.fail('intact', failed.by, failed);
   if (fetched.folder && probe.cipher !== undefined)
     throw new InconclusiveError(
       'refused',
@@ -110,12 +111,13 @@ interface LocalFileProof extends FileProof {
 async function decryptAndProve(parts: LocalFileProof): Promise<void> {
   const { probe, context, ladder } = parts;
   if (!ladder.wants('listed')) return;
+  context.observer?.began?.('listed');
   const { cipher } = probe;
   if (cipher === undefined) return unpackAndProve(parts);
   const folder = createPrivateTemporaryFolder(context.scratchDir, Number(parts.evidence['size']));
   return removeAfter(folder, async () => {
     const opened = await decryptSealedBackup(cipher, parts.path, join(folder, 'backup'), context);
-    if (opened.ok === false) return ladder.fail('listed', opened.by, opened.detail);
+    if (opened.ok === false) return ladder.fail('listed', opened.by, opened);
     await unpackAndProve({
       ...parts,
       path: join(folder, 'backup'),
@@ -152,7 +154,7 @@ async function inspectAndProve(parts: LocalFileProof): Promise<void> {
     const { listed } = await inspectOrName(parts);
     if (listed.ok === false) {
       ladder.withdraw('listed');
-      return ladder.fail('listed', listed.by, listed.detail);
+      return ladder.fail('listed', listed.by, listed);
     }
   }
   if (attempt.status === 'rejected') throw attempt.reason;
@@ -191,13 +193,14 @@ function noteTime(dating: Dating, { madeAt: stated }: BackupInspection): void {
 /** The restored copy is stopped in any case. A fault of this laptop ends as unknown, with the levels proven so far. */
 async function restoreAndJudge(parts: LocalFileProof, bytes: number, { dumpedFrom }: BackupInspection): Promise<void> {
   const { probe, reader, path, context, ladder } = parts;
+  context.observer?.began?.('restored');
   const start = context.clock.uptime();
   let restored: RestoredBackup;
   try {
     restored = await reader.restore(path, context, { database: probe.database, dumpedFrom });
   } catch (thrown) {
     if (thrown instanceof RestoreFailed)
-      return ladder.fail('restored', 'restore', `it cannot be restored: ${thrown.message}`);
+      return ladder.fail('restored', 'restore', prefixFault('it cannot be restored', thrown));
     if (thrown instanceof EngineError && thrown.code === 'not-found')
       throw new InconclusiveError(thrown.code, describeError(thrown), soFar(parts));
     if (!(thrown instanceof InconclusiveError)) throw thrown;
@@ -224,7 +227,10 @@ function setInspection(ladder: ProofLadder, inspection: BackupInspection, outsid
   if (inspection.intact?.ok === false) return ladder.set('intact', inspection.intact);
   if (ladder.wants('intact') || outside !== null) {
     const inside = inspection.intact;
-    ladder.set('intact', outside ?? inside ?? levelFailed('the format', 'its content could not be checked'));
+    ladder.set(
+      'intact',
+      outside ?? inside ?? levelFailed('the format', faultUnproven('its content could not be checked')),
+    );
   }
   return true;
 }

@@ -1,14 +1,14 @@
 /** Of several copies the newest whole one is judged: one that is still being written, or was only copied last, is passed over. */
 import { basename } from 'node:path';
 import type { ProbeResult } from '../../../../contract/readiness.ts';
-import { type ProbeContext, fail, type BackupProbe } from '../probe.ts';
+import { type ProbeContext, type BackupProbe } from '../probe.ts';
 import { nothingProven } from './ladder.ts';
 import { proveBackupFile, type FileProofResult } from './prove-backup-file.ts';
 import { type FoundBackup, findLocalBackups } from './found-backup.ts';
-import { withFaultKind } from './name-fault.ts';
 import { type BackupCopy, findUnfinishedCopies } from './pick-backup.ts';
 import type { BackupReader } from './reader.ts';
 import { isBeingWritten } from '../../../base/files/unfinished.ts';
+import { backupFailed } from './fault.ts';
 
 /** @param at an absolute path or a pattern */
 export async function proveNewestBackup(
@@ -44,7 +44,7 @@ function newestFirst(copies: readonly FoundBackup[]): FoundBackup[] {
 
 /** What is cut off, and was written to only now, is no backup yet. The wall clock of the files decides, not that of the check. */
 function isUnderWay(found: FoundBackup, { finding }: FileProofResult): boolean {
-  const fault = withFaultKind(finding).evidence['fault'];
+  const fault = finding.evidence['fault'];
   return (
     (fault === 'cut-off' || fault === 'empty') &&
     typeof found.evidence['path'] === 'string' &&
@@ -64,7 +64,7 @@ function nothing(at: string, probe: BackupProbe, [unfinished]: readonly BackupCo
     unfinished === undefined
       ? ''
       : ` ${basename(unfinished.path)} is not finished: by its name, it is still being written, or writing was stopped.`;
-  return fail(`There is no backup at ${at}.${why}`, nothingProven(probe, at));
+  return backupFailed('missing', `There is no backup at ${at}.${why}`, nothingProven(probe, at));
 }
 
 function withPassedOver(finding: ProbeResult, names: readonly string[]): ProbeResult {

@@ -10,6 +10,7 @@ import { ContentFault } from './content/content-fault.ts';
 import { type UnpackedContent, openContent } from './content/open-content.ts';
 import { levelProven, levelUnprovable, type LevelResult } from './ladder.ts';
 import { withFreeSpace } from './with-free-space.ts';
+import { faultCutOff, faultDamaged, faultEmpty, type FoundFault } from './fault.ts';
 
 export type CompressionFacts = Pick<UnpackedContent, 'wrapping' | 'checksummed'>;
 
@@ -76,7 +77,7 @@ export async function readOrDescribeFault<T>(
   read: () => Promise<T>,
   signal: AbortSignal,
   what = 'dump',
-): Promise<T | string> {
+): Promise<T | FoundFault> {
   try {
     return await read();
   } catch (thrown) {
@@ -86,13 +87,15 @@ export async function readOrDescribeFault<T>(
   }
 }
 
-export function describeContentFault({ kind, message }: ContentFault, what: string): string {
+export function describeContentFault({ kind, message }: ContentFault, what: string): FoundFault {
   switch (kind) {
     case 'cut-off':
-      return `the compressed ${what} is cut off: it ends in the middle`;
+      return faultCutOff(`the compressed ${what} is cut off: it ends in the middle`);
     case 'followed':
-      return `the compressed ${what} is damaged: there are extra bytes after its end`;
+      return faultDamaged(`the compressed ${what} is damaged: there are extra bytes after its end`);
     case 'damaged':
-      return `the compressed ${what} is damaged: ${message}`;
+      return faultDamaged(`the compressed ${what} is damaged: ${message}`);
+    case 'empty':
+      return faultEmpty(message);
   }
 }

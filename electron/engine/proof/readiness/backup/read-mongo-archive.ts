@@ -50,12 +50,12 @@ export class MongoArchive {
   /** @throws BsonFault when it is cut off, or a checksum does not hold */
   end(): MongoReading {
     this.#stream.end();
-    if (this.#place !== 'segment') throw new BsonFault('it is cut off: it ends before its collections do');
+    if (this.#place !== 'segment') throw new BsonFault('it is cut off: it ends before its collections do', 'cut-off');
     const hasEnded = (name: string): boolean => (this.#namespaces.get(name)?.said ?? null) !== null;
     const open =
       [...this.#namespaces.keys()].find((name) => !hasEnded(name)) ??
       this.#announced.find((names) => names.length > 0 && !names.some(hasEnded))?.at(-1);
-    if (open !== undefined) throw new BsonFault(`it is cut off: the end of ${open} is missing`);
+    if (open !== undefined) throw new BsonFault(`it is cut off: the end of ${open} is missing`, 'cut-off');
     const sums = [...this.#namespaces.values()].filter(({ documents }) => documents > 0);
     const none = sums.every(({ said }) => said === 0n);
     const wrong = none

@@ -3,6 +3,7 @@ import type { Evidence } from '../../../../contract/readiness.ts';
 import type { ProbeContext } from '../probe.ts';
 import { type LevelResult, levelFailed } from './ladder.ts';
 import type { StatedBackupTime } from './made-at.ts';
+import { FaultError, type FoundFault } from './fault.ts';
 
 export interface ServerVersion {
   name: 'PostgreSQL' | 'MariaDB' | 'MySQL' | 'MongoDB';
@@ -29,8 +30,8 @@ export interface BackupInspection {
 }
 
 /** A backup that fails at the proof level `listed`. */
-export function notListed(detail: string, by = 'reading to the end'): BackupInspection {
-  return { listed: levelFailed(by, detail), intact: null };
+export function notListed(found: FoundFault, by = 'reading to the end'): BackupInspection {
+  return { listed: levelFailed(by, found), intact: null };
 }
 
 /** A restored copy that takes queries; `stop` removes it without a trace. */
@@ -65,6 +66,6 @@ export interface BackupReader {
   restore(path: string, context: ProbeContext, options: RestoreOptions): Promise<RestoredBackup>;
 }
 
-export class RestoreFailed extends Error {
+export class RestoreFailed extends FaultError {
   override readonly name = 'RestoreFailed';
 }

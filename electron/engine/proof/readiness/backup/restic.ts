@@ -10,7 +10,6 @@ import { ageSeconds } from '../age.ts';
 import {
   type ProbeContext,
   InconclusiveError,
-  fail,
   type BackupProbe,
   type RepositoryCopy,
   requireSecret,
@@ -28,9 +27,10 @@ import {
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import { listFilesForQuery, queryFolder } from './folder-query.ts';
 import { applyMaxAge, judgeRestored, recordRestoreRate, type ProofInProgress } from './judge-restored.ts';
-import { levelFailed, levelProven, ProofLadder, type LevelResult, nothingProven } from './ladder.ts';
+import { levelFailed, levelProven, ProofLadder, type LevelResult, nothingProven, type FailedLevel } from './ladder.ts';
 import { withFreeSpace } from './with-free-space.ts';
 import { fileSystemLimit } from '../system-limits.ts';
+import { backupFailed, faultDamaged, faultEmpty, prefixFault } from './fault.ts';
 
 const Snapshots = z
   .array(
@@ -65,7 +65,7 @@ export async function probeRestic(probe: BackupProbe, context: ProbeContext): Pr
   return withS3(probe, address, context, evidence, async (store) => {
     const prefix = address.key.replace(/\/+$/u, '');
     const config = await store.head(prefix === '' ? 'config' : `${prefix}/config`);
-    if (config === null) return fail(`There is no restic repository at ${probe.at}.`, evidence);
+    if (config === null) return backupFailed('missing', `There is no restic repository at ${probe.at}.`, evidence);
     const finding = await unlockAndProve(probe, context, {
       repository: `s3:${store.endpoint ?? 'https://s3.amazonaws.com'}/${store.bucket}${prefix === '' ? '' : `/${prefix}`}`,
       env: storeEnv(store),
@@ -78,9 +78,14 @@ export async function probeRestic(probe: BackupProbe, context: ProbeContext): Pr
 async function probeHere(probe: BackupProbe, context: ProbeContext): Promise<ProbeResult> {
   const path = context.resolve(probe.at);
   const config = statSync(join(path, 'config'), { throwIfNoEntry: false });
-  if (config === undefined) return fail(`There is no restic repository at ${path}.`, nothingProven(probe, path));
+  if (config === undefined)
+    return backupFailed('missing', `There is no restic repository at ${path}.`, nothingProven(probe, path));
   if (config.size === 0)
-    return fail(`The restic repository at ${path} is damaged: its file config is empty.`, nothingProven(probe, path));
+    return backupFailed(
+      'damaged',
+      `The restic repository at ${path} is damaged: its file config is empty.`,
+      nothingProven(probe, path),
+    );
   return unlockAndProve({ ...probe, at: path }, context, { repository: path, env: {}, options: [] });
 }
 
@@ -131,7 +136,7 @@ async function unlockAndProve(probe: BackupProbe, context: ProbeContext, place: 
     const env = { ...place.env, TMPDIR: scratch, LC_ALL: 'C' };
     const call: Repository['call'] = (host, ...args) =>
       runProgram(host, { argv: [program, ...always, ...place.options, ...args], cwd: scratch, env });
-    const ladder = new ProofLadder(probe.level, context.clock);
+    const ladder = new ProofLadder(probe.level, context);
     return await proveRepository({ probe, context, ladder, evidence: { path: probe.at }, scratch, call });
   } finally {
     removeRestoredFolder(scratch);
@@ -152,12 +157,13 @@ async function proveRepository(repository: Repository): Promise<ProbeResult> {
   const [newest] = snapshots;
   const series = probe.stanza === undefined ? '' : ` of ${probe.stanza}`;
   if (newest === undefined)
-    return endWith(levelFailed('restic snapshots', `the repository contains no snapshot${series}`));
+    return endWith(levelFailed('restic snapshots', faultEmpty(`the repository contains no snapshot${series}`)));
   const stats = await askStats(repository, newest);
   if ('ok' in stats) return endWith(stats);
   Object.assign(evidence, evidenceOf(newest, snapshots, stats.total_size, context.clock.now()));
   const detail = `snapshot ${newest.id.slice(0, 8)} of ${newest.hostname}, ${formatBytes(stats.total_size)}`;
-  if (stats.total_size === 0) ladder.fail('listed', 'restic stats', 'the snapshot is empty: it has 0 bytes');
+  if (stats.total_size === 0)
+    ladder.fail('listed', 'restic stats', faultEmpty('the snapshot is empty: it has 0 bytes'));
   else ladder.set('listed', levelProven('restic snapshots', detail));
   if (!ladder.isBroken && ladder.wants('intact')) ladder.set('intact', await check(repository));
   if (!ladder.isBroken && ladder.wants('restored')) {
@@ -209,6 +215,7 @@ function evidenceOf(newest: Snapshot, snapshots: readonly Snapshot[], size: numb
 
 /** Newest first, of the series and the snapshot that the check names. */
 async function askSnapshots({ call, probe, context }: Repository): Promise<Snapshot[] | LevelResult> {
+  context.observer?.began?.('listed');
   context.progress('opening the repository');
   const outcome = await call(context, 'snapshots', '--json');
   if (!outcome.ok) return refused(outcome, `the password in the secret ${probe.cipher?.secret ?? ''} does not open it`);
@@ -236,6 +243,7 @@ async function askStats({ call, context }: Repository, { id }: Snapshot): Promis
 
 /** Reads and authenticates every byte of every pack. */
 async function check({ call, context }: Repository): Promise<LevelResult> {
+  context.observer?.began?.('intact');
   context.progress('reading every pack of the repository');
   const outcome = await call(context, 'check', '--read-data');
   return outcome.ok
@@ -244,9 +252,9 @@ async function check({ call, context }: Repository): Promise<LevelResult> {
 }
 
 /** What restic refuses is the repository's fault, unless the network, the disk or an account of this laptop is to blame. */
-function refused(outcome: ToolOutcome, wrongPassword: string, by = 'restic'): LevelResult {
+function refused(outcome: ToolOutcome, wrongPassword: string, by = 'restic'): FailedLevel {
   const text = `${outcome.stderr.text}\n${outcome.stdout.text}`;
-  if (/wrong password|no key found/iu.test(text)) return levelFailed(by, wrongPassword);
+  if (/wrong password|no key found/iu.test(text)) return levelFailed(by, { fault: 'wrong-key', detail: wrongPassword });
   if (/no space left|disk quota/iu.test(text))
     throw new InconclusiveError(
       'no-space',
@@ -269,7 +277,7 @@ function refused(outcome: ToolOutcome, wrongPassword: string, by = 'restic'): Le
       'denied',
       `The repository cannot be read, because access is denied: ${lastErrorLine(outcome)}.`,
     );
-  return levelFailed(by, `the repository is damaged: ${faultLine(outcome)}`);
+  return levelFailed(by, faultDamaged(`the repository is damaged: ${faultLine(outcome)}`));
 }
 
 function faultLine(outcome: ToolOutcome): string {
@@ -296,20 +304,22 @@ async function restoreAndJudge(repository: Repository, newest: Snapshot): Promis
   const { ladder, evidence, context, call, scratch } = repository;
   const target = join(scratch, 'restored');
   mkdirSync(target, { mode: 0o700 });
+  context.observer?.began?.('restored');
   context.progress('restoring into a folder');
   const start = context.clock.uptime();
   const outcome = await call(context, 'restore', newest.id, '--target', target, '--verify');
   const forbidden = outcome.ok ? [] : forbiddenPaths(outcome);
   if (forbidden === null) {
-    const { detail } = refused(outcome, 'it cannot be opened');
+    const found = refused(outcome, 'it cannot be opened');
     const limit = DAMAGED_DATA.test(outcome.stderr.text) ? null : fileSystemLimit(faultLine(outcome));
     if (limit !== null) throw limit;
-    return ladder.fail('restored', 'restic restore', `it cannot be restored: ${detail}`);
+    return ladder.fail('restored', 'restic restore', prefixFault('it cannot be restored', found));
   }
   if (process.getuid?.() !== 0) makeAccessibleToOwner(target);
   const files = listFilesForQuery(target).length;
   recordRestoreRate(repository, start, Number(evidence['size']));
-  if (files === 0) return ladder.fail('restored', 'restic restore', 'the snapshot is empty: it contains no file');
+  if (files === 0)
+    return ladder.fail('restored', 'restic restore', faultEmpty('the snapshot is empty: it contains no file'));
   const detail = `${pluralize(files, 'file', 'files')} into a folder, each compared with the repository`;
   const result = levelProven('restic restore --verify', detail);
   if (forbidden[0] !== undefined)

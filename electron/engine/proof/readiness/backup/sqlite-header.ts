@@ -2,6 +2,7 @@
 import { existsSync, fstatSync, openSync, readSync } from 'node:fs';
 import { withFile } from '../../../base/files/file-access.ts';
 import { InconclusiveError } from '../probe.ts';
+import { faultCutOff, faultDamaged, type FoundFault } from './fault.ts';
 
 const MAGIC = 'SQLite format 3\0';
 const HEADER_BYTES = 100;
@@ -15,16 +16,17 @@ const SAMPLE_BYTES = 16 * 1024;
 const NEWEST_READ_VERSION = 2;
 
 /**
- * @returns why it is no whole database, in words, or null
+ * @returns why it is no whole database, or null
  * @throws InconclusiveError `encrypted` or `unsupported` when this laptop cannot read it, whole or not
  */
-export function checkSqliteHeader(path: string): string | null {
+export function checkSqliteHeader(path: string): FoundFault | null {
   const { bytes, size } = firstBytes(path);
   const isSqlite = bytes.toString('latin1', 0, MAGIC.length) === MAGIC;
-  if (bytes.every((byte) => byte === 0)) return 'the file contains only zeros: it was created, but never written';
+  if (bytes.every((byte) => byte === 0))
+    return faultDamaged('the file contains only zeros: it was created, but never written');
   if (!(isSqlite && ROOT_PAGES.has(bytes[HEADER_BYTES] ?? 0)) && looksEncrypted(bytes.subarray(HEADER_BYTES), size))
     throw new InconclusiveError('encrypted', ENCRYPTED);
-  if (!isSqlite) return 'the file is not an SQLite database: it does not begin with "SQLite format 3"';
+  if (!isSqlite) return faultDamaged('the file is not an SQLite database: it does not begin with "SQLite format 3"');
   if ((bytes[19] ?? 0) > NEWEST_READ_VERSION)
     throw new InconclusiveError(
       'unsupported',
@@ -34,13 +36,13 @@ export function checkSqliteHeader(path: string): string | null {
 }
 
 /** The count in the header is valid only if the last writer knew it: then two counters are the same. */
-function missingPages(header: Buffer, size: number): string | null {
+function missingPages(header: Buffer, size: number): FoundFault | null {
   const written = header.readUInt16BE(16);
   const pageSize = written === 1 ? 65_536 : written;
   const pages = header.readUInt32BE(24) === header.readUInt32BE(92) ? header.readUInt32BE(28) : 0;
   return size >= pages * pageSize
     ? null
-    : `the file is cut off: it has ${Math.floor(size / pageSize)} of ${pages} database pages`;
+    : faultCutOff(`the file is cut off: it has ${Math.floor(size / pageSize)} of ${pages} database pages`);
 }
 
 /** Ciphers leave whole pages in which every byte is equally frequent (chi-squared, 255 degrees of freedom; 400 is beyond chance). */

@@ -11,6 +11,7 @@ import { copySqliteFiles } from './sqlite-copy.ts';
 import { checkSqliteHeader } from './sqlite-header.ts';
 import { type SqliteQuestion, SqliteAnswer } from './sqlite-protocol.ts';
 import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
+import { faultDamaged, faultEmpty } from './fault.ts';
 
 /** An integrity check reads the whole database. */
 const CHILD_MS = 30 * 60_000;
@@ -28,8 +29,9 @@ export const sqlite: BackupReader = {
     if (fault !== null) return notListed(fault, 'header');
     return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
       const answer = await ask({ ask: 'list', path: copySqliteFiles(path, folder) }, context);
-      if (answer.said !== 'list') return notListed(`its schema cannot be read: ${faultText(answer)}`, 'schema');
-      if (answer.tables === 0) return notListed('the database is empty: it has no table', 'schema');
+      if (answer.said !== 'list')
+        return notListed(faultDamaged(`its schema cannot be read: ${faultText(answer)}`), 'schema');
+      if (answer.tables === 0) return notListed(faultEmpty('the database is empty: it has no table'), 'schema');
       return {
         listed: levelProven('schema and page count', `${answer.tables} tables`),
         intact: levelUnprovable('the format', 'not tested: no checksum was saved with this backup'),

@@ -3,15 +3,18 @@
  * Sources: POSIX.1-2017 "pax Interchange Format", GNU tar manual "Storing Sparse Files" and "Basic Tar Format".
  */
 import type { ByteSource } from './content/byte-source.ts';
+import { FaultError } from './fault.ts';
 
 const BLOCK = 512;
 /** Long names and pax records are kilobytes. */
 const MOST_HEADER = 16 * 1024 * 1024;
 
 /** The archive itself is not as tar writes it. */
-export class TarFault extends Error {
+export class TarFault extends FaultError {
   override readonly name = 'TarFault';
 }
+
+const cutOff = (): TarFault => new TarFault('it ends inside a member', 'cut-off');
 
 export interface Member {
   name: string;
@@ -143,7 +146,7 @@ function typeOf(flag: string, name: string): Member['type'] {
 async function skipMaps(source: ByteSource, header: Buffer): Promise<void> {
   for (let more = header[482] !== 0; more;) {
     const block = await takeBlock(source);
-    if (block === null) throw new TarFault('Unexpected end of data');
+    if (block === null) throw cutOff();
     more = block[504] !== 0;
   }
 }
@@ -152,12 +155,12 @@ async function passContent(source: ByteSource, size: number, take: ((chunk: Buff
   let left = size;
   while (left > 0) {
     const chunk = await source.next();
-    if (chunk === null) throw new TarFault('Unexpected end of data');
+    if (chunk === null) throw cutOff();
     take?.(chunk.subarray(0, left));
     source.giveBack(chunk.subarray(left));
     left -= Math.min(left, chunk.length);
   }
-  if (!(await source.skip((BLOCK - (size % BLOCK)) % BLOCK))) throw new TarFault('Unexpected end of data');
+  if (!(await source.skip((BLOCK - (size % BLOCK)) % BLOCK))) throw cutOff();
 }
 
 async function takeContent(source: ByteSource, size: number): Promise<Buffer> {
@@ -170,7 +173,7 @@ async function takeContent(source: ByteSource, size: number): Promise<Buffer> {
 async function takeBlock(source: ByteSource): Promise<Buffer | null> {
   const block = await source.peek(BLOCK);
   if (block.length === 0) return null;
-  if (block.length < BLOCK) throw new TarFault('Unexpected end of data');
+  if (block.length < BLOCK) throw cutOff();
   await source.skip(BLOCK);
   return block;
 }

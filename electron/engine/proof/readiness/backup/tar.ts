@@ -20,11 +20,12 @@ import { type MemberReader, type TarReading, readTar, TarFault } from './read-ta
 import { type BackupReader, type BackupInspection, type RestoredBackup, RestoreFailed, notListed } from './reader.ts';
 import { fileSystemLimit } from '../system-limits.ts';
 import { toSlashes } from '../../../base/platform/paths.ts';
+import { faultCutOff, faultDamaged, faultEmpty, type FoundFault, prefixFault } from './fault.ts';
 
 export const tar: BackupReader = {
   async inspect(path, context): Promise<BackupInspection> {
     const reading = await readTarOrFault(path, context);
-    if (typeof reading === 'string') return notListed(reading);
+    if ('fault' in reading) return notListed(reading);
     const fault = describeTarFault(reading);
     if (fault !== null) return notListed(fault);
     const size = bytesOf(reading);
@@ -117,29 +118,33 @@ function compare(target: string, { files }: TarReading): void {
     );
 }
 
-/** @returns in words what is wrong with the archive */
 export async function readTarOrFault(
   path: string,
   context: ProbeContext,
   member?: MemberReader,
-): Promise<TarReading | string> {
+): Promise<TarReading | FoundFault> {
   try {
     return await readOrDescribeFault(() => readTar(path, context, member), context.signal, 'archive');
   } catch (thrown) {
     if (!(thrown instanceof TarFault)) throw thrown;
-    return /Unexpected end/u.test(thrown.message)
-      ? 'the archive is cut off: it ends inside a member'
-      : `the archive is damaged, or not a tar archive: ${thrown.message}`;
+    return prefixFault(
+      `the archive is ${thrown.fault === 'cut-off' ? 'cut off' : 'damaged, or not a tar archive'}`,
+      thrown,
+    );
   }
 }
 
-export function describeTarFault({ members, files, unsafe, ended }: TarReading): string | null {
+export function describeTarFault({ members, files, unsafe, ended }: TarReading): FoundFault | null {
   if (unsafe !== null)
-    return `its member "${unsafe.slice(0, 80)}" would be written outside the target folder; tar does not create such members by itself`;
-  if (members === 0) return 'the archive is empty: it has no member';
-  if (!ended) return 'the archive is cut off: the empty blocks with which tar ends one are missing';
+    return faultDamaged(
+      `its member "${unsafe.slice(0, 80)}" would be written outside the target folder; tar does not create such members by itself`,
+    );
+  if (members === 0) return faultEmpty('the archive is empty: it has no member');
+  if (!ended) return faultCutOff('the archive is cut off: the empty blocks with which tar ends one are missing');
   if (files.size === 0)
-    return `the archive contains no file, only ${members} ${members === 1 ? 'folder or link' : 'folders or links'}`;
+    return faultEmpty(
+      `the archive contains no file, only ${members} ${members === 1 ? 'folder or link' : 'folders or links'}`,
+    );
   return null;
 }
 

@@ -23,6 +23,7 @@ import type { TarReading } from './read-tar.ts';
 import { readCompressed, readOrDescribeFault } from './read-compressed.ts';
 import { type BackupReader, type BackupInspection, type RestoredBackup, notListed } from './reader.ts';
 import { readTarOrFault, tar, describeTarFault } from './tar.ts';
+import { faultDamaged, faultEmpty, type FoundFault, prefixFault } from './fault.ts';
 
 const RECORD = 'velero-backup.json';
 /** One object of Kubernetes; etcd itself takes no more than 1.5 MiB. */
@@ -83,9 +84,11 @@ export const velero: BackupReader = {
 
 async function inspectFolder(path: string, context: ProbeContext): Promise<BackupInspection> {
   const record = recordOf(path);
-  if (record === null) return notListed(`${RECORD} is damaged: it is not a Backup object of Velero`, RECORD);
+  if (record === null)
+    return notListed(faultDamaged(`${RECORD} is damaged: it is not a Backup object of Velero`), RECORD);
   const fault =
-    phaseFault(record) ?? (existsSync(tarballIn(path)) ? null : `the tarball ${basename(tarballIn(path))} is missing`);
+    phaseFault(record) ??
+    (existsSync(tarballIn(path)) ? null : faultDamaged(`the tarball ${basename(tarballIn(path))} is missing`));
   if (fault !== null) return { ...notListed(fault, RECORD), evidence: evidenceOf(record) };
   const damaged = await damagedFile(path, context);
   if (damaged !== null) return { ...notListed(damaged), evidence: evidenceOf(record) };
@@ -96,23 +99,24 @@ async function inspectFolder(path: string, context: ProbeContext): Promise<Backu
 /** @param promised keys as `objectKey` makes them, or null when there is no list */
 async function inspectTarball(
   path: string,
-  promised: Set<string> | string | null,
+  promised: Set<string> | FoundFault | null,
   context: ProbeContext,
 ): Promise<BackupInspection> {
-  if (typeof promised === 'string') return notListed(promised, 'resource list');
+  if (promised !== null && 'fault' in promised) return notListed(promised, 'resource list');
   const objects = new Objects();
   const reading = await readTarOrFault(path, context, (name, size) => objects.member(name, size));
-  const fault =
-    typeof reading === 'string'
-      ? reading
-      : (describeTarFault(reading) ?? objects.end() ?? shortfall(objects, promised));
-  if (typeof reading === 'string' || fault !== null) return notListed(fault ?? '');
+  if ('fault' in reading) return notListed(reading);
+  const fault = describeTarFault(reading) ?? objects.end() ?? shortfall(objects, promised);
+  if (fault !== null) return notListed(fault);
   const list = promised === null ? '' : ', among them all that its resource list names';
   return {
     listed: levelProven('every object read', `${objects.keys.size} objects of Kubernetes${list}`),
     intact: sealed(reading)
       ? levelProven('gzip checksum', 'the checksum inside every gzip file is correct')
-      : levelFailed('gzip checksum', 'the tarball is not compressed, unlike those of Velero, so it has no checksum'),
+      : levelFailed(
+          'gzip checksum',
+          faultDamaged('the tarball is not compressed, unlike those of Velero, so it has no checksum'),
+        ),
     restoredSize: [...reading.files.values()].reduce((sum, size) => sum + size, 0),
     evidence: { objects: objects.keys.size, namespaces: objects.namespaces.size },
   };
@@ -125,13 +129,13 @@ class Objects {
   readonly keys = new Set<string>();
   readonly namespaces = new Set<string>();
   #open: { name: string; chunks: Buffer[] } | null = null;
-  #fault: string | null = null;
+  #fault: FoundFault | null = null;
 
   member(name: string, size: number): ((chunk: Buffer) => void) | null {
     this.#close();
     if (!/^resources\/.+\.json$/u.test(name)) return null;
     if (size > OBJECT_BYTES) {
-      this.#fault ??= `${name} is too large for an object of Kubernetes`;
+      this.#fault ??= faultDamaged(`${name} is too large for an object of Kubernetes`);
       return null;
     }
     const open = { name, chunks: new Array<Buffer>() };
@@ -140,9 +144,9 @@ class Objects {
   }
 
   /** @returns what is wrong with the first object that is none */
-  end(): string | null {
+  end(): FoundFault | null {
     this.#close();
-    return this.#fault ?? (this.keys.size === 0 ? 'the backup is empty: it contains no object' : null);
+    return this.#fault ?? (this.keys.size === 0 ? faultEmpty('the backup is empty: it contains no object') : null);
   }
 
   #close(): void {
@@ -150,7 +154,7 @@ class Objects {
     const { name, chunks } = this.#open;
     this.#open = null;
     const object = KubernetesObject.safeParse(parseJson(Buffer.concat(chunks).toString('utf8')));
-    if (!object.success) this.#fault ??= `${name} is damaged: it is not a Kubernetes object`;
+    if (!object.success) this.#fault ??= faultDamaged(`${name} is damaged: it is not a Kubernetes object`);
     else {
       const { apiVersion, kind, metadata } = object.data;
       const prefix = metadata.namespace === undefined ? '' : `${metadata.namespace}/`;
@@ -162,35 +166,39 @@ class Objects {
 
 const objectKey = (type: string, name: string): string => `${type} ${name}`;
 
-function shortfall({ keys }: Objects, promised: Set<string> | null): string | null {
+function shortfall({ keys }: Objects, promised: Set<string> | null): FoundFault | null {
   const missing = [...(promised ?? [])].filter((key) => !keys.has(key));
   return missing[0] === undefined
     ? null
-    : `${missing[0]} is in the resource list, but not in the tarball${missing.length === 1 ? '' : ` (and ${missing.length - 1} more)`}`;
+    : faultDamaged(
+        `${missing[0]} is in the resource list, but not in the tarball${missing.length === 1 ? '' : ` (and ${missing.length - 1} more)`}`,
+      );
 }
 
-/** Null when Velero wrote none (before version 1.1); a string says what is wrong with it. */
-function resourceList(path: string): Set<string> | string | null {
+/** Null when Velero wrote none (before version 1.1). */
+function resourceList(path: string): Set<string> | FoundFault | null {
   const file = join(path, `${basename(tarballIn(path), '.tar.gz')}-resource-list.json.gz`);
   if (!existsSync(file)) return null;
   const list = ResourceList.safeParse(parseJson(unpacked(file)));
-  if (!list.success) return `${basename(file)} is damaged: it is not a list of resources`;
+  if (!list.success) return faultDamaged(`${basename(file)} is damaged: it is not a list of resources`);
   return new Set(Object.entries(list.data).flatMap(([type, names]) => names.map((name) => objectKey(type, name))));
 }
 
-async function damagedFile(path: string, context: ProbeContext): Promise<string | null> {
+async function damagedFile(path: string, context: ProbeContext): Promise<FoundFault | null> {
   for (const name of readdirSync(path).filter((one) => one.endsWith('.gz') && join(path, one) !== tarballIn(path))) {
     const read = await readOrDescribeFault(() => readCompressed(join(path, name), {}, context), context.signal, 'file');
-    if (typeof read === 'string') return `${name}: ${read}`;
-    if (read.wrapping !== 'gzip') return `${name} is damaged: it is not a gzip file`;
+    if ('fault' in read) return prefixFault(name, read);
+    if (read.wrapping !== 'gzip') return faultDamaged(`${name} is damaged: it is not a gzip file`);
   }
   return null;
 }
 
-function phaseFault({ status }: Backup): string | null {
+function phaseFault({ status }: Backup): FoundFault | null {
   if (status.phase === 'Completed') return null;
   const errors = status.errors === undefined ? '' : `, with ${status.errors} errors`;
-  return `Velero did not complete it: its phase is ${status.phase ?? 'not set'}${errors}${status.failureReason === undefined ? '' : ` (${status.failureReason.slice(0, 100)})`}`;
+  return faultDamaged(
+    `Velero did not complete it: its phase is ${status.phase ?? 'not set'}${errors}${status.failureReason === undefined ? '' : ` (${status.failureReason.slice(0, 100)})`}`,
+  );
 }
 
 function evidenceOf({ metadata, status }: Backup): Evidence {

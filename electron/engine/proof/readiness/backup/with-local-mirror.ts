@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { serverAccount } from '../postgres/account.ts';
-import { type ProbeContext, fail, type BackupProbe } from '../probe.ts';
+import { type ProbeContext, type BackupProbe } from '../probe.ts';
 import { readS3Address } from '../s3/s3-address.ts';
 import { findArchived, describeArchived } from '../s3/s3-archive.ts';
 import { listObjectsBelow, mirrorObjects } from '../s3/s3-mirror.ts';
@@ -14,6 +14,7 @@ import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary
 import { PROOF_LEVELS, nothingProven } from './ladder.ts';
 import { probePgBackRest } from './pgbackrest.ts';
 import { withFreeSpace } from './with-free-space.ts';
+import { backupFailed } from './fault.ts';
 
 /** Up to `listed` an index is enough; of the rest only the names are needed. */
 const INDEX = /(?:\.info(?:\.copy)?|backup\.manifest(?:\.copy)?|backup\.history\/.*)$/u;
@@ -33,10 +34,12 @@ async function judgeMirrored(
 ): Promise<ProbeResult> {
   const place: Evidence = { path: probe.at, endpoint: store.endpoint, credentials: store.source };
   const objects = await listObjectsBelow(store, prefix, context);
-  if (objects.length === 0) return fail(`There is no backup at ${probe.at}.`, { ...place, ...nothingProven(probe) });
+  if (objects.length === 0)
+    return backupFailed('missing', `There is no backup at ${probe.at}.`, { ...place, ...nothingProven(probe) });
   const found = await findArchived(store, objects, context.clock.now());
   if (found !== null)
-    return fail(
+    return backupFailed(
+      'archived',
       describeArchived(`The backup at ${probe.at}`, found.archived, { bucket: store.bucket, key: found.key }),
       { ...place, ...nothingProven(probe), level: 'seen', archive: found.archived.tier },
     );
@@ -62,7 +65,7 @@ async function judgeMirrored(
       store_checksums: proof.detail,
     };
     if (proof.ok === false)
-      return fail(`The backup at ${probe.at}: ${proof.detail}.`, {
+      return backupFailed(proof.fault, `The backup at ${probe.at}: ${proof.detail}.`, {
         ...place,
         ...fetched,
         level: 'seen',

@@ -86,7 +86,7 @@ export async function* folderBlocks(
     const path = join(folder, `${name}${ending}`);
     opened.add(`${name}${ending}`);
     if (endsEarly(path, compression, isCopy))
-      throw new DumpDamaged(`the dump is cut off: its file ${name}${ending} with ${of} has no end`);
+      throw new DumpDamaged(`the dump is cut off: its file ${name}${ending} with ${of} has no end`, 'cut-off');
     yield* unpackBlock(buffersOf(createReadStream(path, { highWaterMark: 256 * 1024 })), compression, of, context);
   };
   for (const entry of entries) {
@@ -129,11 +129,9 @@ async function* tellTarDamage<T>(read: AsyncIterable<T>): AsyncGenerator<T> {
     yield* read;
   } catch (thrown) {
     if (!(thrown instanceof Error) || thrown.constructor !== Error || 'code' in thrown) throw thrown;
-    throw new DumpDamaged(
-      /end of data/iu.test(thrown.message)
-        ? 'the dump is cut off: it ends in the middle of a file'
-        : 'the dump cannot be read to its end: the tar around its files is damaged',
-    );
+    throw /end of data/iu.test(thrown.message)
+      ? new DumpDamaged('the dump is cut off: it ends in the middle of a file', 'cut-off')
+      : new DumpDamaged('the dump cannot be read to its end: the tar around its files is damaged');
   }
 }
 
@@ -181,7 +179,7 @@ async function* readTar(
   const missing = [...listed].find((name) => !seen.has(name));
   // pg_dump writes the script for psql last
   if (missing !== undefined || !seen.has('restore.sql'))
-    throw new DumpDamaged(`the dump is cut off: ${missing ?? 'its last file, restore.sql,'} is missing`);
+    throw new DumpDamaged(`the dump is cut off: ${missing ?? 'its last file, restore.sql,'} is missing`, 'cut-off');
 }
 
 /** One line a large object: its number and its file. */

@@ -25,7 +25,7 @@ export class ArchiveBytes {
 
   async take(count: number): Promise<Buffer> {
     if (this.#bytes.length - this.#at < count && !(await this.#fill(count)))
-      throw new DumpDamaged('the dump is cut off: it ends in the middle');
+      throw new DumpDamaged('the dump is cut off: it ends in the middle', 'cut-off');
     this.#at += count;
     return this.#bytes.subarray(this.#at - count, this.#at);
   }

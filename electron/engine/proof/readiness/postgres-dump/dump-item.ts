@@ -1,4 +1,5 @@
 /** What every kind of PostgreSQL dump comes to when it is read: one order of things for the restore. */
+import { FaultError } from '../backup/fault.ts';
 export type DumpItem =
   /** The version of the server that the dump was made of, as it states it. */
   | { type: 'written-by'; major: number }
@@ -37,6 +38,6 @@ export function majorVersion(text: string): number | null {
 }
 
 /** The dump itself is at fault; `message` goes on a sentence about it. */
-export class DumpDamaged extends Error {
+export class DumpDamaged extends FaultError {
   override readonly name = 'DumpDamaged';
 }

@@ -32,7 +32,7 @@ export function explainRefusal(refusal: StatementRefusal): InconclusiveError | R
   if (code === STAND_IN_CALLED)
     return new InconclusiveError(
       'extension-missing',
-      `The restore needs ${message.replace(/ was called.*$/su, '')}, which a check does not run (${place}). To prove the dump, restore it on a separate server.`,
+      `The restore needs ${message}, which a check does not run (${place}). To prove the dump, restore it on a separate server.`,
     );
   if (code === '42501')
     return new InconclusiveError(

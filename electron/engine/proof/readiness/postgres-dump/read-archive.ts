@@ -180,9 +180,10 @@ async function* readItems(
     else await block.skip?.();
   }
   const [missing] = [...open].filter(({ type }) => type !== 'BLOBS');
-  if (missing !== undefined) throw new DumpDamaged(`the dump is cut off: the data of ${missing.name} are missing`);
+  if (missing !== undefined)
+    throw new DumpDamaged(`the dump is cut off: the data of ${missing.name} are missing`, 'cut-off');
   const [oid] = openObjects;
-  if (oid !== undefined) throw new DumpDamaged(`the dump is cut off: the large object ${oid} is missing`);
+  if (oid !== undefined) throw new DumpDamaged(`the dump is cut off: the large object ${oid} is missing`, 'cut-off');
   yield* statements.upTo(entries.length);
   yield* statements.last();
 }

@@ -82,7 +82,7 @@ class DumpRestore {
     await this.#flush();
     await this.#finishParallelWork();
     if (this.#cluster.session.isInTransaction)
-      throw new RestoreFailed('the dump is cut off: it begins a transaction and never ends it');
+      throw new RestoreFailed('the dump is cut off: it begins a transaction and never ends it', 'cut-off');
     return { filled: [...this.#runner.filled], leftOut: this.#runner.leftOut };
   }
 

@@ -4,7 +4,7 @@
  */
 import type { SqlWord } from './sql-words.ts';
 
-/** SQLSTATE of a stand-in that was called; no class of PostgreSQL begins with it. */
+/** SQLSTATE of a stand-in that was called; no class of PostgreSQL begins with it. Its message names what it stands for. */
 export const STAND_IN_CALLED = 'BS001';
 
 /** The language of a function, or null where it has none of its own (`BEGIN ATOMIC`). */
@@ -20,7 +20,7 @@ export function standInFunction(sql: string, words: readonly SqlWord[]): string 
   const last = words[body + 2]?.value === ',' ? words[body + 3] : words[body + 1]; // C names a file and a symbol
   const first = words[body + 1];
   if (language === null || first === undefined || last === undefined || body < 0) return sql;
-  const raise = `$blackstart$ BEGIN RAISE EXCEPTION USING ERRCODE = '${STAND_IN_CALLED}', MESSAGE = 'a function in the language ${language.value.replace(/[^\w]/gu, '')} was called'; END $blackstart$`;
+  const raise = `$blackstart$ BEGIN RAISE EXCEPTION USING ERRCODE = '${STAND_IN_CALLED}', MESSAGE = 'a function in the language ${language.value.replace(/[^\w]/gu, '')}'; END $blackstart$`;
   const changes = [
     { word: language, by: 'plpgsql', to: language.end },
     { word: first, by: raise, to: last.end },

@@ -63,7 +63,7 @@ async function* throughStream(chunks: AsyncIterable<Buffer>, stream: Duplex): As
 function asDamage(thrown: unknown, of: string): unknown {
   const code = errorCode(thrown);
   if (code === 'Z_BUF_ERROR' || (thrown instanceof ContentFault && thrown.kind === 'cut-off'))
-    return new DumpDamaged(`the dump cannot be read to its end: ${of} ends in the middle`);
+    return new DumpDamaged(`the dump cannot be read to its end: ${of} ends in the middle`, 'cut-off');
   if (code.startsWith('Z_') || code.startsWith('ZSTD_') || thrown instanceof ContentFault)
     return new DumpDamaged(`the dump cannot be read to its end: ${of} is damaged`);
   return thrown;

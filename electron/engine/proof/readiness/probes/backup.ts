@@ -3,7 +3,6 @@ import type { BackupEngine } from '../../../../contract/check.ts';
 import { postgresCustom, postgresPlain, postgresDumpall } from '../backup/postgres-dump.ts';
 import { proveNewestBackup } from '../backup/prove-newest-backup.ts';
 import { proveS3Backup } from '../backup/found-in-s3.ts';
-import { withFaultKind } from '../backup/name-fault.ts';
 import { mongodump } from '../backup/mongodump.ts';
 import { mysqldump } from '../backup/mysqldump.ts';
 import { probePgBackRest } from '../backup/pgbackrest.ts';
@@ -17,10 +16,7 @@ import { type ProbeRunner, unknown, type BackupProbe } from '../probe.ts';
 import { isS3Address } from '../s3/s3-address.ts';
 
 /** Refuses what makes no sense or is not supported before anything is read; everything else is said by the ladder. */
-export const probeBackup: ProbeRunner<'backup'> = async (probe, context) =>
-  withFaultKind(await probeEngine(probe, context));
-
-const probeEngine: ProbeRunner<'backup'> = async (probe, context) => {
+export const probeBackup: ProbeRunner<'backup'> = async (probe, context) => {
   const senseless = senselessLevel(probe);
   if (senseless !== null) return unknown('refused', senseless);
   // restic has an S3 client of its own, and speaks to other places as well

@@ -39,7 +39,7 @@ export const probeClock: ProbeRunner<'clock'> = async (probe, context) => {
       `The clock is ${formatDuration(liar.skew_s)} ${liar.skew_s > 0 ? 'ahead of' : 'behind'} ${liar.name}; at most ${formatDuration(limit)} is allowed.`,
       evidence,
     );
-  const independent = witnesses.filter((witness) => witness.name !== JOURNAL);
+  const independent = witnesses.filter((witness) => !isRecordAsWitness(witness.name));
   if (independent.length === 0)
     return unknown(
       'no-source',
@@ -50,6 +50,11 @@ export const probeClock: ProbeRunner<'clock'> = async (probe, context) => {
 };
 
 const JOURNAL = 'the last entry of the record';
+
+/** The record was written by this clock, so it is no outside source. Stored results have either name. */
+export function isRecordAsWitness(name: string): boolean {
+  return name === JOURNAL || name === 'the record since it was written';
+}
 
 /** Seconds that the wall clock is behind the newest entry; null when it is not. Small corrections are let pass. */
 function behindJournal({ lastClock, clock }: ProbeContext): number | null {

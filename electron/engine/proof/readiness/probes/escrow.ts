@@ -3,7 +3,7 @@ import { ESCROW_LEVEL_MEANINGS, EscrowLevel } from '../../../../contract/escrow.
 import type { EscrowKeyView, KeyVersionView } from '../../../../contract/escrow-register.ts';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { toSentence, pluralize } from '../../../../contract/wording.ts';
-import { withQuorumSentences, quorumSentences } from '../../../escrow/register/quorum-view.ts';
+import { quorumSentences, describeAlarm } from '../../../escrow/register/quorum-view.ts';
 import { type ProbeRunner, fail, pass, unknown, warn } from '../probe.ts';
 
 const LADDER = EscrowLevel.options;
@@ -23,7 +23,7 @@ export const probeEscrow: ProbeRunner<'escrow'> = async (probe, context) => {
     });
   const evidence = evidenceOf(view, current);
   const alarm = view.alarms.find(({ severity }) => severity === 'bad');
-  if (alarm !== undefined) return fail(toSentence(withQuorumSentences(alarm.words, [view])), evidence);
+  if (alarm !== undefined) return fail(toSentence(describeAlarm(alarm, view)), evidence);
   const wanted = probe.quorum ?? 1;
   if (current.quorum.quorums < wanted)
     return fail(
@@ -53,7 +53,7 @@ function judgeLevel(
         `For the key ${view.key}, it is proven that ${ESCROW_LEVEL_MEANINGS[reached]}. ${quorumSentences(current.quorum)}.`,
         said,
       )
-    : warn(toSentence(withQuorumSentences(warning.words, [view])), said);
+    : warn(toSentence(describeAlarm(warning, view)), said);
 }
 
 /** The highest level that is in date: of the samples where there are any, else of the quorum and the shares. */

@@ -12,6 +12,7 @@ export const probeKnownAnswer: ProbeRunner<'known-answer'> = async (probe, conte
   const secret = context.secrets.get(probe.secret);
   if (secret === null)
     return unknown('secret-missing', `The secret ${probe.secret} is not available, so it was not tried.`, {
+      missing_secret: probe.secret,
       secret: probe.secret,
     });
   const named = sampleOf(probe.answer);

@@ -6,6 +6,7 @@ import type { ProbeContext } from '../probe.ts';
 import { computeS3Digests } from './s3-digest.ts';
 import { type Digests, type DigestQuestion, DigestMessage } from './s3-digest-protocol.ts';
 import type { ObjectHead, S3Store } from './s3-store.ts';
+import { faultDamaged } from '../backup/fault.ts';
 
 const MIB = 1024 * 1024;
 /** Below this, starting a thread takes longer than reading. */
@@ -30,7 +31,7 @@ export async function compareWithStore(
 
 function judge(head: ObjectHead, digests: Digests, certain: boolean): LevelResult {
   if (digests.size !== head.size)
-    return levelFailed('size', `${digests.size} bytes were fetched of an object of ${head.size}`);
+    return levelFailed('size', faultDamaged(`${digests.size} bytes were fetched of an object of ${head.size}`));
   const [first] = head.checksums;
   if (first !== undefined) {
     const wrong = head.checksums.find(
@@ -43,7 +44,7 @@ function judge(head: ObjectHead, digests: Digests, certain: boolean): LevelResul
       ? levelProven(`S3 ${first.algorithm}`, 'it is what the store recorded when the object was written')
       : levelFailed(
           `S3 ${wrong.algorithm}`,
-          `the object is damaged: its ${wrong.algorithm} is not the one that the store recorded`,
+          faultDamaged(`the object is damaged: its ${wrong.algorithm} is not the one that the store recorded`),
         );
   }
   return judgeEtag(head, digests, certain);
@@ -59,14 +60,20 @@ function judgeEtag(head: ObjectHead, digests: Digests, certain: boolean): LevelR
     if (digests.etags.some((one) => one.etag === etag))
       return levelProven('S3 etag', 'the MD5 of its parts is what the store recorded');
     return certain && head.encryption === null
-      ? levelFailed('S3 etag', 'the object is damaged: the MD5 of its parts is not the one that the store recorded')
+      ? levelFailed(
+          'S3 etag',
+          faultDamaged('the object is damaged: the MD5 of its parts is not the one that the store recorded'),
+        )
       : mismatch('the store has only a checksum of parts, and does not say how large they are');
   }
   if (!/^[0-9a-f]{32}$/u.test(etag)) return mismatch('the store keeps no checksum of the content');
   if (digests.whole['MD5'] === etag)
     return levelProven('S3 etag (MD5)', 'it is what the store recorded when the object was written');
   return head.encryption === null
-    ? levelFailed('S3 etag (MD5)', 'the object is damaged: its MD5 is not the one that the store recorded')
+    ? levelFailed(
+        'S3 etag (MD5)',
+        faultDamaged('the object is damaged: its MD5 is not the one that the store recorded'),
+      )
     : mismatch('the etag is not the MD5 of the content, which is normal with encryption');
 }
 

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { createWriteStream, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { namesInFolder } from '../../../base/files/file-access.ts';
@@ -107,7 +107,7 @@ async function stream(
     transform(chunk: Buffer, _encoding, next) {
       alarm.refresh();
       done += chunk.length;
-      context.progress(`fetching ${basename(head.key)}`, done, head.size, 'bytes');
+      context.progress('fetching the backup', done, head.size, 'bytes');
       next(null, chunk);
     },
   });

@@ -7,6 +7,7 @@ import { compareWithStore } from './s3-checksum.ts';
 import { fetchObject } from './s3-fetch.ts';
 import type { S3Store, StoredObject } from './s3-store.ts';
 import { requireStorableName } from '../system-limits.ts';
+import { prefixFault } from '../backup/fault.ts';
 
 /** Small files spend their time waiting for the store. */
 const AT_ONCE = 8;
@@ -46,13 +47,13 @@ export async function mirrorObjects(
   let wrong: LevelResult | null = null;
   const work = async (): Promise<void> => {
     for (let object = waiting.shift(); object !== undefined && wrong === null; object = waiting.shift()) {
-      context.progress(`fetching ${object.key}`, objects.length - waiting.length, objects.length, 'items');
+      context.progress('fetching the backup', objects.length - waiting.length, objects.length, 'items');
       const path = join(to, safeName(object.key.slice(folder.length)));
       makeFolders(dirname(path), to, open);
       const result =
         choose(object.key) === 'name' || object.size === 0 ? null : await fetchOne(store, object, path, context);
       if (result === null) writeFileSync(path, '');
-      else if (result.ok === false) wrong ??= levelFailed(result.by, `${object.key}: ${result.detail}`);
+      else if (result.ok === false) wrong ??= levelFailed(result.by, prefixFault(object.key, result));
       else proofs.push(result);
       if (open) chmodSync(path, 0o644);
       utimesSync(path, object.modifiedMs / 1000, object.modifiedMs / 1000);

@@ -1,10 +1,11 @@
 /** A store that is open while something is judged in it, and closed whatever comes of that. */
 import type { ProbeOf } from '../../../../contract/check.ts';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
-import { type ProbeContext, InconclusiveError, fail } from '../probe.ts';
+import { type ProbeContext, InconclusiveError } from '../probe.ts';
 import type { S3Address } from './s3-address.ts';
 import { NoSuchBucket } from './s3-faults.ts';
 import { type S3Store, openS3 } from './s3-store.ts';
+import { backupFailed } from '../backup/fault.ts';
 
 type OpensStore = Pick<ProbeOf<'backup' | 's3-object'>, 'endpoint' | 'credentials'>;
 
@@ -22,7 +23,11 @@ export async function withS3(
     return await work(store);
   } catch (thrown) {
     if (thrown instanceof NoSuchBucket)
-      return fail(`There is no bucket ${bucket} in ${store.where.replace(/^The/u, 'the')}.`, evidence);
+      return backupFailed(
+        'missing',
+        `There is no bucket ${bucket} in ${store.where.replace(/^The/u, 'the')}.`,
+        evidence,
+      );
     if (thrown instanceof InconclusiveError)
       throw new InconclusiveError(thrown.reason, thrown.message, { ...evidence, ...thrown.evidence });
     throw thrown;

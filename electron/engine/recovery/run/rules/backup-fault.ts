@@ -33,7 +33,7 @@ const DATA_PROGRAMS: ReadonlySet<string> = new Set([
   'restic',
   'pgbackrest',
 ]);
-const NOTHING = /found (?:0|"0?"|nothing)(?: \(and|$)/u;
+const NOTHING: ReadonlySet<string | undefined> = new Set(['0', '"0"', '""']);
 
 /** The end of what was printed: a restore that fails says why last. */
 const TAIL = 64 * 1024;
@@ -41,15 +41,16 @@ const TAIL = 64 * 1024;
 /**
  * @param texts what the step's programs printed, masked
  * @param reason why the step failed; only where its programs ended well is that about what they found
+ * @param measured the value of the first assertion that failed
  */
 export function diagnoseBackupFault(
   stages: readonly (readonly string[])[],
   texts: readonly string[],
-  { endedWell, reason }: { endedWell: boolean; reason: string | null },
+  { endedWell, reason, measured }: { endedWell: boolean; reason: string | null; measured?: string | undefined },
 ): ObservedFault | null {
   if (endedWell)
     return reason !== null &&
-      NOTHING.test(reason) &&
+      NOTHING.has(measured) &&
       stages.some((argv) => programsStartedBy(argv).some(({ program }) => DATA_PROGRAMS.has(program)))
       ? { kind: 'empty', words: reason.slice(0, 500) }
       : null;

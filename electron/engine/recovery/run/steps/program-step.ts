@@ -124,9 +124,10 @@ function identify(
   name: string,
   env: Readonly<Record<string, string>>,
   cwd: string,
-): { program: string | null; sha256: string | null } {
+): { program: string | null; sha256: string | null; searched?: string[] } {
   const found = findProgram(name, env, cwd);
-  if ('problem' in found) return { program: null, sha256: null };
+  if ('problem' in found)
+    return { program: null, sha256: null, ...(found.searched === undefined ? {} : { searched: found.searched }) };
   const { size, mtimeMs, ino } = statSync(found.path);
   if (size > HASH_BYTES) return { program: found.path, sha256: null };
   const key = `${found.path} ${ino} ${size} ${mtimeMs}`;
@@ -286,7 +287,7 @@ export async function judgeProgram(
       reason,
       captures: captured.values,
       duration_ms,
-      ...faultIn(prepared, outcome, reason),
+      ...faultIn(prepared, outcome, reason, signal.aborted ? undefined : failedAssertions(results)[0]?.actual),
     },
   };
 }
@@ -295,8 +296,9 @@ function faultIn(
   { shown }: PreparedProgram,
   { ok, how, stdout, stderr }: ToolOutcome,
   reason: string | null,
+  measured?: string,
 ): Pick<ResultData, 'fault'> {
   if (reason === null || how !== 'exited') return {};
-  const fault = diagnoseBackupFault(shown, [stderr.text, stdout.text], { endedWell: ok, reason });
+  const fault = diagnoseBackupFault(shown, [stderr.text, stdout.text], { endedWell: ok, reason, measured });
   return fault === null ? {} : { fault };
 }

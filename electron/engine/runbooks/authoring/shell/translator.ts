@@ -92,7 +92,9 @@ export class ShellTranslator {
   translate(piece: CommandPiece, later: string): Translated[] {
     this.#enter(piece);
     const isScript = piece.runsIn === 'script';
-    const typed = isScript ? { text: piece.text, hasOutput: false, doubt: null } : removePrompts(piece.text);
+    const typed = isScript
+      ? { text: piece.text, hasOutput: false, doubt: null, host: undefined }
+      : removePrompts(piece.text);
     const text = isScript ? typed.text : markBlanks(typed.text);
     const script = parse(text);
     const doubt = piece.byHand ?? typed.doubt ?? findDoubt(text, script);
@@ -109,7 +111,7 @@ export class ShellTranslator {
       line: piece.line,
     };
     if (/(?:^|\s)(?:\\q|quit;?)\s*$/u.test(text) && this.#sessions.at(-1)?.endsWithExit === true) this.#sessions.pop();
-    else if (carriesOver(piece, script) || typed.doubt?.startsWith('The prompt') === true)
+    else if (carriesOver(piece, script) || typed.host !== undefined)
       this.leaveToPerson('It depends on commands that were typed by hand. Use the same terminal.');
     return [result];
   }

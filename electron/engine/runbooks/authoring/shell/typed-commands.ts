@@ -17,8 +17,13 @@ export function unmarkBlanks(text: string): string {
   return text.replace(BLANK, (_all, name: string) => `<${name.replaceAll('·', ' ')}>`);
 }
 
-/** Lines keep their numbers. `doubt` says why the commands cannot be taken as they are. */
-export function removePrompts(block: string): { text: string; hasOutput: boolean; doubt: string | null } {
+/** Lines keep their numbers. `doubt` says why the commands cannot be taken as they are; `host` is what a prompt names. */
+export function removePrompts(block: string): {
+  text: string;
+  hasOutput: boolean;
+  doubt: string | null;
+  host?: string | undefined;
+} {
   const lines = block.split('\n');
   const prompts = lines.map((line) => PROMPT.exec(line)?.groups).filter((groups) => groups !== undefined);
   if (prompts.length === 0) {
@@ -53,5 +58,5 @@ export function removePrompts(block: string): { text: string; hasOutput: boolean
       : isMixed
         ? 'Commands and output cannot be told apart here.'
         : null;
-  return { text, hasOutput: output.length > 0, doubt };
+  return { text, hasOutput: output.length > 0, doubt, host };
 }

@@ -2,6 +2,7 @@
 import type { LintFinding } from '../../../../contract/runbook.ts';
 import type { RunbookDraft, FieldLocator } from '../draft.ts';
 import { type TextPosition, errorAt } from '../../../base/files/lint-finding.ts';
+import { lineMark } from '../includes.ts';
 
 /** Ids of steps, checks, audiences, injects and symptoms share one space. */
 export function checkUniqueIds(draft: RunbookDraft): LintFinding[] {
@@ -48,7 +49,7 @@ export function repeated(all: readonly { id: string; at: TextPosition }[], what:
             errorAt(
               at,
               `duplicate-${what}`,
-              `The ${what} ${id} is already used in line ${earlier.line}.`,
+              `The ${what} ${id} is already used in ${lineMark(earlier.line)}.`,
               `Choose another ${what}. Every ${what} in a file must be different.`,
             ),
           ];
@@ -67,7 +68,7 @@ export function checkUniqueNames(draft: RunbookDraft): LintFinding[] {
         errorAt(
           at,
           'duplicate-name',
-          `${name} is ${meaning} here and ${earlier.meaning} on line ${earlier.line}.`,
+          `${name} is ${meaning} here and ${earlier.meaning} on ${lineMark(earlier.line)}.`,
           'Choose another name.',
         ),
       );

@@ -59,10 +59,7 @@ function Network({ look, onAgain }: { look: NetworkStatus | null; onAgain(): voi
       <b className="med">{START_CEREMONY.network(look.off)}</b> {!look.off && START_CEREMONY.unplug}
       <details className="s12 t2">
         <summary>{START_CEREMONY.details}</summary>
-        {START_CEREMONY.networkDetails(
-          escapeInvisible(look.words.replace(/^The network is (?:off|ON): /u, '')),
-          escapeInvisible(look.how),
-        )}
+        {START_CEREMONY.networkDetails(escapeInvisible(look.words), escapeInvisible(look.how))}
       </details>
       {!look.off && (
         <div className="gap-top">

@@ -15,6 +15,7 @@ import { formatHourMinute } from '../../../wording.ts';
 import { channelKindOf, type NotificationDraft, reachableContacts } from './notification-draft.ts';
 import './comms.css';
 import { CONTACT, NOTIFY } from './texts.ts';
+import { unknownValueMark } from '../../../../../electron/contract/run/messages.ts';
 
 export function NotifyForm({ notification, lead }: { notification: NotificationDraft; lead: boolean }) {
   return (
@@ -31,7 +32,7 @@ export function NotifyForm({ notification, lead }: { notification: NotificationD
 
 function MessageFields({ notification, lead }: { notification: NotificationDraft; lead: boolean }) {
   const { view, subject, text, isOld } = notification;
-  const unknown = notification.unknown.filter((name) => `${subject} ${text}`.includes(`‹${name}: not known›`));
+  const unknown = notification.unknown.filter((name) => `${subject} ${text}`.includes(unknownValueMark(name)));
   return (
     <div className="stack loose">
       {view.mode !== 'live' && (

@@ -83,7 +83,7 @@ function onlyBackup(files: readonly Entry[]): Entry {
   const backups = files.filter(({ fileName }) => !isCompanionFile(fileName));
   const candidates = backups.length === 0 ? files : backups;
   const [only] = candidates;
-  if (only === undefined) throw new ContentFault('damaged', 'the zip is empty: it contains no file');
+  if (only === undefined) throw new ContentFault('empty', 'the zip is empty: it contains no file');
   if (candidates.length > 1)
     throw new InconclusiveError(
       'refused',
