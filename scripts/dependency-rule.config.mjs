@@ -2,7 +2,7 @@
 
 /** The engine's rooms from the ground up, each with its folders. A folder imports only those that stand before it. */
 const ROOMS = {
-  base: 'platform signed-note files secrets document tool assertion',
+  base: 'platform signed-note files secrets document shell tool assertion',
   record: 'verify journal people credentials outage witnesses action-items',
   runbooks: 'format kit own-runbooks authoring starters',
   escrow: '',

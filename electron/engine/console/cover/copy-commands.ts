@@ -1,7 +1,7 @@
 /** What the usual backup programs read and write, by their arguments. */
 import { posix } from 'node:path';
 import type { StartedProgram } from '../../runbooks/format/commands.ts';
-import { readArguments } from './shell-pipelines.ts';
+import { readArguments } from './read-arguments.ts';
 
 export interface Dump {
   /** Null: all of the server. */

@@ -11,12 +11,15 @@ import {
 import { readDump, readFileCopy, type Dump } from './copy-commands.ts';
 import { tryReadDeploymentFile } from './foreign-yaml.ts';
 import type { Inventory } from './inventory.ts';
-import { familyOf, isSecretVariable } from './recognise.ts';
-import { readArguments, readPipelines } from './shell-pipelines.ts';
+import { familyOf, isSecretVariable, expandVariables } from './recognise.ts';
+import { readArguments } from './read-arguments.ts';
+import { type Expand, readShell } from '../../base/shell/read-shell.ts';
 
 const JOB = /^[ \t]*(?:@[a-z]+|(?:[\d*][\d*,/~-]*[ \t]+){3}[\w*,/-]+[ \t]+[\w*,/#-]+)[ \t]+(\S.*)$/mu;
 const SECRET_FILE_OPTIONS = '--password-file --passphrase-file --defaults-file --defaults-extra-file';
 const SYSTEM_PROGRAM = /^\/(?:usr\/|snap\/)?(?:s?bin|lib|libexec|share)\//u;
+const DATE = /^(?:\$\(|`)\s*(?:[\w/]*\/)?date\b/u;
+const DECLARES = /^(?:export|local|readonly)$/u;
 const MOST_NESTING = 4;
 
 interface Shell {
@@ -86,13 +89,20 @@ function localPath(shell: Shell, written: string | null | undefined): string | n
 }
 
 function readScript(shell: Shell, script: string, outerOutput: string | null): void {
-  for (const { commands, output } of readPipelines(script, shell.variables))
-    for (const words of commands) {
-      const first = words.findIndex((word) => !ASSIGNMENT.test(word));
-      for (const word of first < 0 ? words : words.slice(0, first))
-        assign(shell, word.slice(0, word.indexOf('=')), word.slice(word.indexOf('=') + 1));
-      if (first >= 0) readCommand(shell, words, output ?? outerOutput);
-    }
+  // The output of `date` becomes `*`, so that a dated name is a pattern.
+  const expand: Expand = ({ type, text }) =>
+    type !== 'CommandExpansion' ? expandVariables(text, shell.variables) : DATE.test(text) ? '*' : '$…';
+  for (const command of readShell(script, expand)) {
+    // A guess must not count as a backup job.
+    if (command.found === 'guessed')
+      shell.inventory.notes.add(`${shell.where} has text that is not valid shell. What it copies is not known.`);
+    if (command.found !== 'written') continue;
+    const words = command.words.slice(DECLARES.test(command.words[0] ?? '') ? 1 : 0);
+    const first = words.findIndex((word) => !ASSIGNMENT.test(word));
+    for (const word of first < 0 ? words : words.slice(0, first))
+      assign(shell, word.slice(0, word.indexOf('=')), word.slice(word.indexOf('=') + 1));
+    if (first >= 0) readCommand(shell, words, command.output ?? outerOutput);
+  }
 }
 
 function readCommand(shell: Shell, words: readonly string[], output: string | null): void {

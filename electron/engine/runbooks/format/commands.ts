@@ -2,6 +2,7 @@
 import type { StepBlock } from '../../../contract/step.ts';
 import { rowsOf } from './table-rows.ts';
 import type { FieldPath } from '../../base/files/lint-finding.ts';
+import { guessCommands, readShell } from '../../base/shell/read-shell.ts';
 
 export interface StartedProgram {
   /** Without folder and `.exe`. */
@@ -11,6 +12,8 @@ export interface StartedProgram {
   index: number;
   /** Wrappers around it, outermost first, e.g. `kubectl exec`. */
   inside: readonly string[];
+  /** What a script gives it to read, such as a here-document. */
+  input?: string | undefined;
 }
 
 /** Options of a wrapper that take the next word as their value; `words` are the operands before the inner command. */
@@ -64,19 +67,8 @@ export function isLocalWrapper(wrapper: string): boolean {
   return Object.hasOwn(WRAPPERS, wrapper) && wrapper !== 'chroot';
 }
 
-const SHELLS: ReadonlySet<string> = new Set([
-  'sh',
-  'bash',
-  'dash',
-  'zsh',
-  'ksh',
-  'ash',
-  'busybox',
-  'fish',
-  'pwsh',
-  'powershell',
-  'cmd',
-]);
+const OTHER_LANGUAGES: ReadonlySet<string> = new Set(['fish', 'pwsh', 'powershell', 'cmd']);
+const SHELLS: ReadonlySet<string> = new Set(['sh', 'bash', 'dash', 'zsh', 'ksh', 'ash', 'busybox', ...OTHER_LANGUAGES]);
 
 export function programBaseName(word: string): string {
   return (word.split(/[/\\]/u).at(-1) ?? word).replace(/\.exe$/iu, '').toLowerCase();
@@ -91,29 +83,36 @@ export const ASSIGNMENT = /^[A-Za-z_]\w*=/u;
 
 /** Every program that a command line starts, the outermost first. Assignments in front are passed over: the program behind them is meant. */
 export function programsStartedBy(argv: readonly string[]): StartedProgram[] {
-  const first = argv.findIndex((word) => !ASSIGNMENT.test(word));
-  return collect(argv, Math.max(0, first), [], 0);
+  return collect(argv, programIndex(argv), []);
 }
 
-function collect(argv: readonly string[], index: number, inside: readonly string[], depth: number): StartedProgram[] {
+const programIndex = (argv: readonly string[]): number =>
+  Math.max(
+    0,
+    argv.findIndex((word) => !ASSIGNMENT.test(word)),
+  );
+
+function collect(argv: readonly string[], index: number, inside: readonly string[], input?: string): StartedProgram[] {
   const word = argv[index];
-  if (word === undefined || depth > 8) return [];
+  if (word === undefined || inside.length > 8) return [];
   const program = programBaseName(word);
   const args = argv.slice(index + 1);
-  const here: StartedProgram = { program, args, index, inside };
-  const script = inlineShellScript(program, args) ?? remoteScript(program, argv, index);
-  if (script !== null)
-    return [
-      here,
-      ...scriptCommands(script).flatMap((words) =>
-        collect(words, 0, [...inside, program], depth + 1).map((inner) => ({ ...inner, index })),
-      ),
-    ];
+  const here: StartedProgram = { program, args, index, inside, ...(input === undefined ? {} : { input }) };
+  const given =
+    program === 'eval' ? args.join(' ') : (inlineShellScript(program, args) ?? remoteScript(program, argv, index));
+  const script = given ?? (isShell(program) || program === 'ssh' ? (input ?? null) : null);
+  if (script !== null) {
+    const commands = OTHER_LANGUAGES.has(program) ? guessCommands(script) : [...readShell(script)];
+    const started = commands.flatMap(({ words, input: own }) =>
+      collect(words, programIndex(words), [...inside, program], own ?? (given === null ? undefined : input)),
+    );
+    return [here, ...started.map((inner) => ({ ...inner, index }))];
+  }
   const inner = innerIndex(program, argv, index);
   if (inner === null) return [here];
   const name =
     program === 'kubectl' || program === 'docker' || program === 'podman' ? `${program} ${firstWord(args)}` : program;
-  return [here, ...collect(argv, inner, [...inside, name], depth + 1)];
+  return [here, ...collect(argv, inner, [...inside, name], input)];
 }
 
 function firstWord(args: readonly string[]): string {
@@ -199,20 +198,6 @@ export function isReadByShell({ program, args, inside }: StartedProgram): boolea
   return (
     inlineShellScript(program, args) !== null ||
     inside.some((wrapper) => isShell(wrapper) || wrapper === 'su' || wrapper === 'ssh')
-  );
-}
-
-/** A rough reading of a script, good enough to recognise programs; nothing is ever run from it. */
-function scriptCommands(script: string): string[][] {
-  return script
-    .split(/\n|;|&&|\|\|?|&|\$\(|`/u)
-    .map(splitWords)
-    .filter((words) => words.length > 0);
-}
-
-function splitWords(text: string): string[] {
-  return [...text.matchAll(/"((?:[^"\\]|\\.)*)"|'([^']*)'|([^\s"'()]+)/gu)].map(
-    (match) => match[1] ?? match[2] ?? match[3] ?? '',
   );
 }
 
@@ -329,7 +314,7 @@ const READING_WORDS: ReadonlySet<string> = new Set([
 
 /** What a command destroys, in a few words; null when it is not known to destroy anything. */
 export function destructiveEffect(command: StartedProgram): string | null {
-  const { program, args } = command;
+  const { program, args, input = '' } = command;
   if (isDryRun(program, args)) return null;
   const words = args.filter((arg) => !arg.startsWith('-'));
   if (
@@ -340,7 +325,9 @@ export function destructiveEffect(command: StartedProgram): string | null {
   )
     return 'redis-cli failover cannot be taken back';
   if (SQL_CLIENTS.includes(program))
-    return args.some((arg) => SQL_DESTRUCTIVE.test(withoutStrings(arg))) ? 'it drops or deletes data' : null;
+    return [...args, input].some((arg) => SQL_DESTRUCTIVE.test(withoutStrings(arg)))
+      ? 'it drops or deletes data'
+      : null;
   if (changesDns(program, words)) return 'it changes DNS';
   if (program === 'aws') {
     const [service = '', operation = ''] = args.filter(

@@ -1,0 +1,93 @@
+/** The commands in a shell script, in the order in which they are written. Nothing is ever run. */
+import { type Command, forEachChild, parse, type Redirection, type SyntaxNode, type Word, type WordPart } from 'unbash';
+import { attempt } from '../platform/attempt.ts';
+
+export interface ShellCommand {
+  /** Without quotes. Assignments before the program are among them. */
+  words: string[];
+  /** The file to which `>` sends its output, or that of its pipe. */
+  output: string | null;
+  /** The text that it or its pipe reads from a here-document or from `echo`. */
+  input: string | null;
+  /** `nested`: inside `$( )` or a here-document, which a shell may read later. `guessed`: in text that is not valid shell. */
+  found: 'written' | 'nested' | 'guessed';
+}
+
+/** What stands in a word for `$NAME`, `$(command)` or a pattern. */
+export type Expand = (part: WordPart) => string;
+type Surroundings = Omit<ShellCommand, 'words'> & { expand: Expand };
+
+/**
+ * One by one, so that what a command teaches the caller counts for the next. Text that is not valid shell is never passed
+ * over: every piece of it that could be a command is given as `guessed`.
+ */
+export function* readShell(script: string, expand: Expand = ({ text }) => text): Generator<ShellCommand> {
+  const tree = attempt(() => parse(script));
+  if (tree === null) yield* guessCommands(script);
+  else yield* commandsIn(tree, script, { expand, output: null, input: null, found: 'written' });
+}
+
+function* commandsIn(node: SyntaxNode, script: string, outer: Surroundings): Generator<ShellCommand> {
+  let around = outer;
+  if (node.type === 'Script' && (node.errors ?? []).length > 0) {
+    around = { ...outer, found: 'guessed' };
+    yield* guessCommands(node.source ?? script.slice(node.pos, node.end));
+  }
+  if (node.type === 'HereDocBody')
+    for (const command of guessCommands(node.text)) yield { ...command, found: 'nested' };
+  if (/^(?:CommandExpansion|ArithmeticCommandExpansion|ProcessSubstitution)$/u.test(node.type))
+    around = { ...outer, output: null, input: null, found: outer.found === 'written' ? 'nested' : outer.found };
+  if (node.type === 'Pipeline' || node.type === 'Command' || node.type === 'Redirected')
+    around = withRedirections(node.type === 'Pipeline' ? node.commands : [node], outer);
+  if (node.type === 'Command') {
+    const { expand, ...facts } = around;
+    yield { ...facts, words: wordsOf(node, expand) };
+  }
+  const children: SyntaxNode[] = [];
+  forEachChild(node, (child) => void children.push(child));
+  for (const child of children) yield* commandsIn(child, script, around);
+}
+
+function withRedirections(pipe: readonly SyntaxNode[], outer: Surroundings): Surroundings {
+  const around = { ...outer };
+  const [first] = pipe;
+  if (pipe.length > 1 && first?.type === 'Command' && /^(?:echo|printf)$/u.test(first.name?.value ?? ''))
+    around.input = first.args.map((word) => spell(word, outer.expand)).join('\n');
+  for (const one of pipe.flatMap((node): readonly Redirection[] => ('redirects' in node ? node.redirects : []))) {
+    if (one.type === 'HereDoc') around.input = one.body.text;
+    else if (one.target === undefined) continue;
+    else if (one.type === 'HereString') around.input = spell(one.target, outer.expand);
+    else if (
+      /^&?>[>|]?$/u.test(one.operator) &&
+      (one.descriptor?.type !== 'FileDescriptor' || one.descriptor.value === 1)
+    )
+      around.output = spell(one.target, outer.expand);
+  }
+  return around;
+}
+
+function wordsOf({ prefix, name, args }: Command, expand: Expand): string[] {
+  const assignments = prefix.filter((one) => one.type === 'Assignment');
+  return [...assignments, ...(name === undefined ? [] : [name]), ...args].map((word) => spell(word, expand));
+}
+
+function spell(node: Command['args'][number] | Word | WordPart, expand: Expand): string {
+  if (node.type === 'Assignment')
+    return node.value.type === 'Word' ? `${node.name}=${spell(node.value, expand)}` : `${node.name}=`;
+  if (node.type === 'Word') return node.parts?.map((part) => spell(part, expand)).join('') ?? node.value;
+  if (node.type === 'DoubleQuoted') return node.parts.map((part) => spell(part, expand)).join('');
+  return node.type === 'Literal' || node.type === 'SingleQuoted' || node.type === 'AnsiCQuoted'
+    ? node.value
+    : expand(node);
+}
+
+/** For text in another language, or with a fault: a command may begin after any operator, also inside quotes. */
+export function guessCommands(text: string): ShellCommand[] {
+  return text.split(/[\n;&|`]|\$\(/u).map((piece) => {
+    const words = [...piece.matchAll(/"([^"]*)"|'([^']*)'|[^\s"'()]+/gu)].map(
+      ([bare, double, single]) => double ?? single ?? bare,
+    );
+    while (/^(?:if|then|elif|else|while|until|do|[{!])$/u.test(words[0] ?? '')) words.shift();
+    return { words, output: null, input: null, found: 'guessed' };
+  });
+}
