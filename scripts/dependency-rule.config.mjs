@@ -37,6 +37,15 @@ const PACKAGES = {
   s3: ['(@aws-sdk|@smithy)/[^/]+', [`${ENGINE}(proof|reports/replicate)/`]],
 };
 
+/** The files outside `base/tool/` that start a program themselves, each with its reason. */
+const STARTS_PROGRAMS = {
+  'record/verify/verify-in-child.ts': 'The verifier shares no code with the rest of the engine.',
+  'escrow/child/call-key-child.ts':
+    'Keys pass through its pipes: they must not be masked, and their bytes are wiped afterwards.',
+  'proof/readiness/scratch-server.ts':
+    'A server runs until it is stopped by a signal of its own, and writes straight to its log.',
+};
+
 const at = (paths) => `^(${paths.join('|')})`;
 const rule = (name, comment, from, to) => ({ name, comment, severity: 'error', from, to });
 
@@ -92,6 +101,18 @@ export const config = {
         { path: '^(electron|renderer|scripts)/', pathNot: at(allowed) },
         { path: `(^|/)node_modules/${packages}/|^${packages}$` }, // resolved, or type-only and native ones that are not
       ),
+    ),
+    rule(
+      'starts-programs',
+      'Programs are started through base/tool/.',
+      { path: '^electron/', pathNot: at(['base/tool/', ...Object.keys(STARTS_PROGRAMS)].map((path) => ENGINE + path)) },
+      { path: '^(node:)?child_process$' },
+    ),
+    rule(
+      'screens-by-table',
+      'The frame of the window knows screens only through its table.',
+      { path: '^renderer/src/app/', pathNot: '^renderer/src/app/screens\\.tsx$' },
+      { path: '^renderer/src/screens/.*Screen\\.tsx$' },
     ),
     rule('no-circles', 'No order to read them in.', { path: '^(electron|renderer|scripts)/' }, { circular: true }),
   ],

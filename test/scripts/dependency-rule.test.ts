@@ -56,6 +56,9 @@ describe('the dependency rule', () => {
     ['package-electron', 'electron/engine/console/window/a.ts', 'electron'],
     ['package-processes', 'electron/engine/recovery/run/steps/a.ts', 'execa'],
     ['package-processes', 'electron/engine/recovery/run/steps/a.ts', '@lydell/node-pty'],
+    ['starts-programs', 'electron/engine/escrow/child/a.ts', 'node:child_process'],
+    ['starts-programs', 'electron/cli/a.ts', 'child_process'],
+    ['screens-by-table', 'renderer/src/app/a.tsx', '../screens/home/HomeScreen.tsx'],
     ['package-sqlite', 'electron/engine/recovery/run/steps/a.ts', 'better-sqlite3'],
     ['package-s3', 'electron/engine/recovery/run/steps/a.ts', '@aws-sdk/client-s3'],
     ['verifier-is-independent', 'electron/engine/record/verify/a.ts', '../../base/files/read.ts'],
@@ -67,6 +70,7 @@ describe('the dependency rule', () => {
       'engine/console/window/serve',
     ])
       plant(`electron/${file}.ts`, 'export const one = 1;\n');
+    plant('renderer/src/screens/home/HomeScreen.tsx', 'export const one = 1;\n');
     plant(file, importOf(place));
     const { read, present, violations } = await checkDependencies(root);
     expect(read).toBe(present);

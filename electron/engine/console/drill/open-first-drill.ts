@@ -1,5 +1,4 @@
 /** The First drill ready to run: its material made, its people enrolled, its data folder open. */
-import { execFile } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { EngineError } from '../../../contract/errors.ts';
@@ -9,6 +8,8 @@ import { enrollDrillKey } from './enroll-drill-key.ts';
 import { FIRST_DRILL_PEOPLE, firstDrillDataDir, prepareDrillMaterial } from './first-drill.ts';
 import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
 import { toSentence } from '../../../contract/wording.ts';
+import { runQuietly } from '../../base/tool/run-quietly.ts';
+import { toolEnvironment } from '../../base/tool/environment.ts';
 
 export interface OpenedDrill {
   folder: DataFolder;
@@ -55,20 +56,14 @@ async function makeDatabase(
   node: string,
   { file, until, masterKeyFile }: { file: string; until: number; masterKeyFile: string },
 ): Promise<void> {
-  await new Promise<void>((resolve, reject) => {
-    const args = ['--no-warnings', CHILD, file, String(until), masterKeyFile];
-    execFile(node, args, { windowsHide: true }, (error, _stdout, stderr) => {
-      if (error === null) resolve();
-      else
-        reject(
-          new EngineError(
-            'internal',
-            `The drill's database could not be made: ${toSentence(stderr.trim() || error.message)}`,
-            { cause: error },
-          ),
-        );
-    });
+  const argv = [node, '--no-warnings', CHILD, file, String(until), masterKeyFile];
+  const { problem } = await runQuietly(argv, {
+    cwd: process.cwd(),
+    env: toolEnvironment(process.env, []),
+    marker: 'drill/database',
   });
+  if (problem !== null)
+    throw new EngineError('internal', `The drill's database could not be made: ${toSentence(problem)}`);
 }
 
 async function enrollPeople({ people }: DataFolder): Promise<void> {

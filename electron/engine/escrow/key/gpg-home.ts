@@ -1,13 +1,12 @@
 /** gpg in a home folder of its own, for one question. Runs only in the escrow child, which waits for it. */
-import { spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createPrivateTemporaryFolder } from '../../base/tool/temporary-folder.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
+import { runBlocking } from '../../base/tool/run-blocking.ts';
 
 const GPG_MS = 10 * 60_000;
-const OUTPUT_BYTES = 64 * 1024 * 1024;
 
 export interface TemporaryGpgHome {
   /** Private, in memory where there is one. */
@@ -25,17 +24,16 @@ export function openGpgHome(programs: string): TemporaryGpgHome | null {
   const folder = createPrivateTemporaryFolder(tmpdir(), 1024 * 1024);
   const home = join(folder, 'h');
   mkdirSync(home, { mode: 0o700 });
-  const run = (program: string, args: readonly string[], stdin: Uint8Array): { ok: boolean; lines: string } => {
-    const { status, stdout } = spawnSync(program, args, {
-      input: stdin,
+  const run = (program: string, args: readonly string[], input: Uint8Array): { ok: boolean; lines: string } => {
+    const env = { LC_ALL: 'C', GNUPGHOME: home, PATH: programs };
+    const { status, stdout } = runBlocking([program, ...args], {
+      input,
       cwd: folder,
-      env: { LC_ALL: 'C', GNUPGHOME: home, PATH: programs },
-      timeout: GPG_MS,
-      windowsHide: true,
-      maxBuffer: OUTPUT_BYTES,
-      stdio: ['pipe', 'pipe', 'ignore'],
+      env,
+      timeoutMs: GPG_MS,
+      keepsOutput: true,
     });
-    return { ok: status === 0, lines: stdout === null ? '' : stdout.toString('utf8') };
+    return { ok: status === 0, lines: stdout };
   };
   return {
     folder,

@@ -2,7 +2,6 @@
  * Known answers that another program judges (restic, borg, kopia, pgBackRest), where the key is: in the escrow child. The secret
  * goes to standard input or into a 0600 file in memory. A command that accepts a random secret as well proves nothing.
  */
-import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,12 +11,12 @@ import { findProgramPath } from '../../base/tool/find-program.ts';
 import { createPrivateTemporaryFolder } from '../../base/tool/temporary-folder.ts';
 import { type SampleVerdict, sampleOpened, sampleRefused, sampleUndecided } from './judge-plain.ts';
 import type { ProofContext } from './proof-context.ts';
+import { runBlocking } from '../../base/tool/run-blocking.ts';
 
 export type CommandAnswer = Extract<KnownAnswer, { kind: 'command' }>;
 
 export const SECRET_FILE = /\{\{\s*secret_file(?::[a-z][a-z0-9_]{0,63})?\s*\}\}/gu;
 export const COMMAND_MS = 10 * 60_000;
-const OUTPUT_BYTES = 256 * 1024 * 1024;
 
 /** @param run starts the command with a secret; null when it accepts it, else what that says of the secret */
 export async function judgeCommand(
@@ -48,19 +47,13 @@ function accepts(answer: CommandAnswer, program: string, secret: Uint8Array, con
   try {
     const file = join(folder, 'secret');
     writeFileSync(file, secret, { mode: 0o600, flag: 'wx' });
-    const { status } = spawnSync(
-      program,
-      answer.run.slice(1).map((argument) => argument.replace(SECRET_FILE, () => file)),
-      {
-        input: answer.stdin === 'secret' ? secret : Buffer.alloc(0),
-        cwd: folder,
-        env: { PATH: context.programs, LC_ALL: 'C', HOME: folder },
-        timeout: COMMAND_MS,
-        windowsHide: true,
-        maxBuffer: OUTPUT_BYTES,
-        stdio: ['pipe', 'ignore', 'ignore'],
-      },
-    );
+    const args = answer.run.slice(1).map((argument) => argument.replace(SECRET_FILE, () => file));
+    const { status } = runBlocking([program, ...args], {
+      input: answer.stdin === 'secret' ? secret : Buffer.alloc(0),
+      cwd: folder,
+      env: { PATH: context.programs, LC_ALL: 'C', HOME: folder },
+      timeoutMs: COMMAND_MS,
+    });
     return status !== null && answer.ok_exit_codes.includes(status);
   } finally {
     rmSync(folder, { recursive: true, force: true });

@@ -14,7 +14,7 @@ import { openContent } from './content/open-content.ts';
 import { queryFolder, listFilesForQuery } from './folder-query.ts';
 import { levelProven } from './ladder.ts';
 import { ByteSource } from './content/byte-source.ts';
-import { feedProgram } from './content/pipe-through.ts';
+import { feedProgram } from '../../../base/tool/pipe-through.ts';
 import { intactByCompression, readOrDescribeFault } from './read-compressed.ts';
 import { type MemberReader, type TarReading, readTar, TarFault } from './read-tar.ts';
 import { type BackupReader, type BackupInspection, type RestoredBackup, RestoreFailed, notListed } from './reader.ts';

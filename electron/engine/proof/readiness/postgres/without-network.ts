@@ -1,6 +1,6 @@
 /** Linux can give a process a network of its own, in which nobody else is. */
-import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { runBlocking } from '../../../base/tool/run-blocking.ts';
 
 let found: readonly string[] | null = null;
 
@@ -19,10 +19,5 @@ function findWay(): readonly string[] {
     [unshare, '--net', '--'],
     [unshare, '--user', '--map-current-user', '--net', '--'],
   ];
-  return (
-    ways.find(
-      ([program = '', ...words]) =>
-        spawnSync(program, [...words, '/bin/true'], { stdio: 'ignore', timeout: 5_000 }).status === 0,
-    ) ?? []
-  );
+  return ways.find((way) => runBlocking([...way, '/bin/true'], { env: {}, timeoutMs: 5_000 }).status === 0) ?? [];
 }

@@ -5,7 +5,7 @@ import { mostTellingLine } from '../../run-program.ts';
 import { ByteSource } from './byte-source.ts';
 import type { Compression } from './compression.ts';
 import { ContentFault } from './content-fault.ts';
-import { type PipeResult, pipeThroughProgram } from './pipe-through.ts';
+import { type PipeResult, pipeThroughProgram } from '../../../../base/tool/pipe-through.ts';
 
 /** Each with its Debian package. lz4 says only with `-v` what is wrong behind the end, lzip only with `--trailing-error` that something is. */
 const PROGRAMS = {

@@ -1,10 +1,12 @@
 /** Bytes through a program that reads its standard input, without a file in between. */
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
-import type { ProgramHost } from '../../run-program.ts';
-import { MARKER_NAME } from '../../../../base/tool/process-table.ts';
-import type { ByteSource } from './byte-source.ts';
+import { MARKER_NAME } from './process-table.ts';
 
 const WORDS = 16 * 1024;
+
+/** Gives null at its end. */
+type ByteSource = { next(): Promise<Buffer | null> };
+type Environment = Readonly<Record<string, string>>;
 
 export interface PipeResult {
   exitCode: number | null;
@@ -20,7 +22,7 @@ export async function* pipeThroughProgram(
   source: ByteSource,
   program: string,
   words: readonly string[],
-  run: { cwd: string; env: Readonly<Record<string, string>>; host: Pick<ProgramHost, 'env' | 'marker'> },
+  run: { cwd: string; env: Environment; host: { env: Environment; marker: string } },
 ): AsyncGenerator<Buffer, PipeResult> {
   const child = spawn(program, words, {
     cwd: run.cwd,

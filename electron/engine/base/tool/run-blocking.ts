@@ -1,0 +1,28 @@
+/** A program for which this process waits, doing nothing else. Its input and output are not masked, stored or passed on. */
+import { spawnSync } from 'node:child_process';
+
+const OUTPUT_BYTES = 64 * 1024 * 1024;
+
+export interface BlockingRequest {
+  cwd?: string;
+  /** The whole environment. */
+  env: Readonly<Record<string, string>>;
+  input?: Uint8Array;
+  timeoutMs: number;
+  keepsOutput?: boolean;
+}
+
+/** @returns `status` is null when it did not start, was killed or ran out of time */
+export function runBlocking(
+  [program = '', ...args]: readonly string[],
+  { timeoutMs, keepsOutput = false, ...request }: BlockingRequest,
+): { status: number | null; stdout: string } {
+  const { status, stdout } = spawnSync(program, args, {
+    ...request,
+    timeout: timeoutMs,
+    windowsHide: true,
+    maxBuffer: OUTPUT_BYTES,
+    stdio: ['pipe', keepsOutput ? 'pipe' : 'ignore', 'ignore'],
+  });
+  return { status, stdout: stdout === null ? '' : stdout.toString('utf8') };
+}
