@@ -1,6 +1,6 @@
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, globSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { openJournal } from '../../../../electron/engine/record/journal/open-journal.ts';
@@ -10,6 +10,8 @@ import type { LiveRun } from '../../../../electron/engine/recovery/run/manager/l
 import { readRunFacts } from '../../../../electron/engine/reports/run-report/run-facts.ts';
 import { finish, openLab, step, type LabOptions, type RunLab } from '../../../support/run-lab.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+import { lintPaths } from '../../../../electron/engine/runbooks/format/lint.ts';
+import { loadRunbook } from '../../../../electron/engine/runbooks/format/load-runbook.ts';
 
 useCheapScryptStandIn();
 
@@ -215,15 +217,41 @@ describe('a point of no return', () => {
     expect(live.state()).toBe('succeeded');
   });
 
-  it('is refused in a rehearsal that would hit production by omission', async () => {
-    const done = await openLab()
-      .drive(step('drop', 'kind: run\nrun: [dropdb, "{{db}}"]\npoint_of_no_return: true'), {
-        front: 'params:\n  db: { type: string, default: production }',
-        answers: { point_of_no_return: { drop: 'drop' } },
-      })
-      .catch((thrown: unknown) => thrown);
-    if (done instanceof Error) expect(done.message).toContain('rehearsal');
-    else expect(done).toMatchObject({ exit: 1 });
+  describe('in a rehearsal', () => {
+    const body = step('drop', 'kind: run\nrun: [touch, "{{run_dir}}/{{db}}"]\npoint_of_no_return: true');
+    const params = (more: string): string => `params:\n  db: { type: string, default: production${more} }`;
+    const answers = { point_of_no_return: { drop: 'drop' } };
+    /** The files that the step's program made. */
+    const touched = (lab: RunLab): string[] =>
+      globSync('**/{production,scratch}', { cwd: lab.dataDir }).map((path) => basename(path));
+
+    it('runs on the value for rehearsals', async () => {
+      const lab = openLab();
+      expect(await lab.drive(body, { front: params(', rehearsal: scratch'), answers })).toMatchObject({ exit: 0 });
+      expect(touched(lab)).toEqual(['scratch']);
+    });
+
+    it('makes no run without such a value', async () => {
+      const lab = openLab();
+      await expect(lab.drive(body, { front: params(''), answers })).rejects.toMatchObject({ code: 'refused' });
+      expect(lintPaths([lab.write(body, params(''))], { at: new Date() }).files[0]?.findings).toContainEqual(
+        expect.objectContaining({ rule: 'rehearsal-hits-production', severity: 'error' }),
+      );
+      expect([lab.runs.list(), touched(lab)]).toEqual([[], []]);
+    });
+
+    it('never starts its program without such a value, also in a runbook that got past the linter', async () => {
+      const lab = openLab({
+        findRunbook(path) {
+          const runbook = loadRunbook(path);
+          delete runbook.front.params?.['db']?.rehearsal;
+          return runbook;
+        },
+      });
+      const done = await lab.drive(body, { front: params(', rehearsal: scratch'), answers });
+      expect([lab.events(done.live.id, 'step.intent'), touched(lab)]).toEqual([[], []]);
+      expect(done.step('drop').state).toBe('failed');
+    });
   });
 });
 

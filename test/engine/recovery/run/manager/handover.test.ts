@@ -29,7 +29,7 @@ async function begin(
   operator = JONAS.person,
 ): Promise<{ lab: RunLab; run: string; send(command: RunCommand): Promise<unknown>; end(): Promise<void> }> {
   const lab = openLab();
-  await lab.people.enroll({ name: 'Jonas Weidmann', roles: ['operator'], passphrase: JONAS.passphrase });
+  await lab.people.enroll({ name: 'Jonas Weidmann', roles: ['operator', 'vp'], passphrase: JONAS.passphrase });
   await lab.people.enroll({ name: 'Ruth Adeyemi', roles: ['operator', 'vp'], passphrase: RUTH.passphrase });
   await lab.people.enroll({ name: 'Helena Brandt', roles: ['vp'], passphrase: HELENA.passphrase });
   const live = await lab.runs.start(
@@ -84,10 +84,14 @@ describe('a handover', () => {
 
   it('counts from then on: what the new operator does is theirs, they cannot approve, whoever left can', async () => {
     const { lab, run, send, end } = await begin();
+    const approve = (who: typeof JONAS): Promise<unknown> => send({ do: 'approve', step: 'gate', ...who });
+    const isOperator = /is the operator of this run/u;
+    await expect(approve(JONAS)).rejects.toThrow(isOperator);
     await send(TURN);
-    await expect(send({ do: 'approve', step: 'gate', ...RUTH })).rejects.toThrow(
-      /Ruth Adeyemi is the operator of this run and cannot also approve/u,
-    );
+    await expect(approve(RUTH)).rejects.toThrow(isOperator);
+    await approve(JONAS);
+    await expect.poll(() => lab.runs.view(run).steps.find(({ id }) => id === 'gate')?.state).toBe('succeeded');
+    expect(lab.events(run, 'step.approved')).toMatchObject([{ actor: 'person/jonas-weidmann' }]);
     await send({ do: 'note', step: null, text: 'On it' });
     expect(lab.events(run, 'run.noted').at(-1)).toMatchObject({
       actor: 'person/ruth-adeyemi',
