@@ -4,10 +4,20 @@ import js from '@eslint/js';
 import reactHooks from 'eslint-plugin-react-hooks';
 import { defineConfig } from 'eslint/config';
 import tseslint from 'typescript-eslint';
+import { codesDecide } from './codes-decide.mjs';
 import { plainWords } from './plain-words.mjs';
 import { textsInOnePlace } from './texts-in-one-place.mjs';
 
 const CONFIG_FILES = ['**/*.config.ts', '**/*.config.mjs'];
+/** These read the messages of libraries, servers and other programs, which give no code. */
+const READ_FOREIGN_MESSAGES = [
+  'electron/{cli/usage-error,contract/nesting}.ts',
+  'electron/engine/base/{files/durable-file,files/explain-yaml,files/validate,secrets/keychain}.ts',
+  'electron/engine/{escrow/key/pkcs12,proof/servers/fetch-package}.ts',
+  'electron/engine/proof/readiness/{without-values,probes/tls,s3/s3-faults,mongodb/restore-mongodump,postgres-dump/archive-blocks}.ts',
+  'electron/engine/proof/readiness/backup/{content/unpack-*,pgbackrest-info,sqlite-child,tar}.ts',
+  'electron/engine/runbooks/format/{expression,rules/text-rules}.ts',
+];
 
 const lines = (max) => ['error', { max, skipBlankLines: true, skipComments: true }];
 const size = { 'max-lines': lines(600), complexity: ['error', { max: 25, variant: 'modified' }] };
@@ -109,9 +119,14 @@ export default defineConfig([
   },
   {
     files: ['{electron,scripts}/**/*.ts', 'renderer/**/*.{ts,tsx}'],
-    plugins: { house: { rules: { 'plain-words': plainWords, 'texts-in-one-place': textsInOnePlace } } },
-    rules: { 'house/plain-words': 'error' },
+    plugins: {
+      house: {
+        rules: { 'codes-decide': codesDecide, 'plain-words': plainWords, 'texts-in-one-place': textsInOnePlace },
+      },
+    },
+    rules: { 'house/codes-decide': 'error', 'house/plain-words': 'error' },
   },
+  { files: READ_FOREIGN_MESSAGES, rules: { 'house/codes-decide': 'off' } },
   {
     files: ['renderer/src/{app,components,screens,wall}/**/*.tsx'],
     rules: { 'house/texts-in-one-place': 'error' },

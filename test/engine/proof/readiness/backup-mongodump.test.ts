@@ -145,34 +145,26 @@ describe('a dump of MongoDB', () => {
   });
 
   it.each([
-    ['cut off inside a document', 'torn.archive', () => archive.subarray(0, archive.length >> 1), 'cut off', 'cut-off'],
-    [
-      'cut off before its last header',
-      'cut.archive',
-      () => archive.subarray(0, archive.length - 4),
-      'cut off',
-      'cut-off',
-    ],
+    ['cut off inside a document', 'torn.archive', () => archive.subarray(0, archive.length >> 1), 'cut-off'],
+    ['cut off before its last header', 'cut.archive', () => archive.subarray(0, archive.length - 4), 'cut-off'],
     [
       'cut off between two segments',
       'short.archive',
       () => archive.subarray(0, archive.lastIndexOf(Buffer.alloc(4, 0xff), archive.length - 5) + 4),
-      'cut off',
       'cut-off',
     ],
-    ['cut off in gzip', 'cut.archive.gz', () => gzipSync(archive).subarray(0, -30), 'cut off', 'cut-off'],
+    ['cut off in gzip', 'cut.archive.gz', () => gzipSync(archive).subarray(0, -30), 'cut-off'],
     [
       'with a flipped bit in a text',
       'flip.archive',
       () => flipped(archive, archive.indexOf('keeper 7')),
-      'CRC-64 of kredete.users',
       'damaged',
+      'CRC-64 of kredete.users',
     ],
     [
       'with a flipped bit in a length',
       'length.archive',
       () => flipped(archive, archive.indexOf('keeper 7') - 4),
-      'damaged',
       'damaged',
     ],
     [
@@ -180,19 +172,18 @@ describe('a dump of MongoDB', () => {
       'flip.archive.gz',
       () => flipped(gzipSync(archive), gzipSync(archive).length >> 1),
       'damaged',
-      'damaged',
     ],
-    ['of another kind', 'other.archive', () => 'a letter to nobody', 'not an archive of mongodump', 'damaged'],
-    ['of no collection', 'none.archive', () => mongoArchive({}), 'the dump is empty', 'empty'],
+    ['of another kind', 'other.archive', () => 'a letter to nobody', 'damaged', 'not an archive of mongodump'],
+    ['of no collection', 'none.archive', () => mongoArchive({}), 'empty', 'the dump is empty'],
     [
       'of no document',
       'bare.archive',
       () => mongoArchive({ 'a.b': [], 'a.c': [] }),
-      'the dump is empty: 2 collections without a document',
       'empty',
+      'the dump is empty: 2 collections without a document',
     ],
-    ['of no byte', 'zero.archive', () => '', '0 bytes', 'empty'],
-  ])('%s fails', async (_name, name, bytes, why, fault) => {
+    ['of no byte', 'zero.archive', () => '', 'empty', '0 bytes'],
+  ])('%s fails', async (_name, name, bytes, fault, why = '') => {
     const found = await bench.probe({ ...probe, at: write(name, bytes()), level: 'intact' });
     expect(found.summary).toContain(why);
     expect(found).toMatchObject({ outcome: 'fail', evidence: { fault } });

@@ -10,6 +10,7 @@ import { flipped } from '../../../support/damage.ts';
 import { type MariaDbSource, startMariaDbSource } from '../../../support/mariadb.ts';
 import { clockAhead, makeBench, type Bench } from '../../../support/probe.ts';
 import { ANSWER, KEY, SEALED } from '../../../support/sealed-canary.ts';
+import type { BackupFault } from '../../../../electron/contract/readiness.ts';
 
 const TENANTS = { query: 'SELECT count(*) FROM tenants', number: { min: 500 } };
 const PROOF = {
@@ -148,28 +149,30 @@ describe('a dump of MariaDB', () => {
     });
   });
 
-  it.each([
-    ['cut off in its compression', 'cut.sql.gz', () => readFileSync(at('a.sql.gz')).subarray(0, -900), 'cut off'],
-    ['cut off in its last line', 'last.sql', () => readFileSync(at('a.sql')).subarray(0, -6), 'cut off'],
+  it.each<[string, string, () => string | Buffer, BackupFault, string?]>([
+    ['cut off in its compression', 'cut.sql.gz', () => readFileSync(at('a.sql.gz')).subarray(0, -900), 'cut-off'],
+    ['cut off in its last line', 'last.sql', () => readFileSync(at('a.sql')).subarray(0, -6), 'cut-off'],
     [
       'cut off at a line',
       'cut.sql',
       () => readFileSync(at('a.sql')).subarray(0, readFileSync(at('a.sql')).indexOf('-- Dumping events')),
-      'cut off',
+      'cut-off',
     ],
     ['damaged in its compression', 'flip.sql.gz', () => flipped(readFileSync(at('a.sql.gz')), 2000), 'damaged'],
-    ['of another program', 'x.sql', () => 'to be written\n', 'not a dump of mysqldump'],
-    ['as XML', 'x.xml', () => source.dump(['--xml', 'kravn']), 'not a dump of mysqldump'],
-    ['of an empty database', 'none.sql', () => source.dump(['empty_one']), 'the dump is empty'],
-    ['of no byte', 'zero.sql', () => '', '0 bytes'],
+    ['of another program', 'x.sql', () => 'to be written\n', 'damaged', 'not a dump of mysqldump'],
+    ['as XML', 'x.xml', () => source.dump(['--xml', 'kravn']), 'damaged', 'not a dump of mysqldump'],
+    ['of an empty database', 'none.sql', () => source.dump(['empty_one']), 'empty', 'the dump is empty'],
+    ['of no byte', 'zero.sql', () => '', 'empty', '0 bytes'],
     [
       'followed by other bytes',
       'more.sql.gz',
       () => Buffer.concat([readFileSync(at('a.sql.gz')), Buffer.from('more')]),
+      'damaged',
       'extra bytes after its end',
     ],
-  ])('%s fails before anything is restored', async (_name, name, bytes, why) => {
+  ])('%s fails before anything is restored', async (_name, name, bytes, fault, why = '') => {
     const found = await bench.probe({ ...probe, at: write(name, bytes()), level: 'restored' });
+    expect(found.evidence['fault']).toBe(fault);
     expect(found.summary).toContain(why);
     expect(found.outcome).toBe('fail');
   });
@@ -216,7 +219,9 @@ describe('a dump of MariaDB', () => {
       ['cut.sql', cut],
       ['cut-and-more.sql', Buffer.concat([cut, bytes])],
     ] as const) {
-      expect((await bench.probe({ ...probe, at: write(name, content), level: 'listed' })).summary).toContain('cut off');
+      expect((await bench.probe({ ...probe, at: write(name, content), level: 'listed' })).evidence['fault']).toBe(
+        'cut-off',
+      );
     }
     // nobody can tell the end of this one
     expect(
@@ -302,8 +307,7 @@ describe('a dump of MariaDB', () => {
       key: PROOF,
     });
     rotated.remove();
-    expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'asserted' } });
-    expect(found.summary).toContain('does not open this backup');
+    expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'asserted', fault: 'wrong-key' } });
   });
 
   it('that needs MySQL itself says so: it is not the dump that failed', async () => {

@@ -166,8 +166,7 @@ describe('a pgBackRest repository', () => {
     writeFileSync(victim, bytes);
     if (account !== null) execFileSync('chown', ['-R', `${account.uid}:${account.gid}`, repository('bad')]);
     const found = await bench.probe({ ...probe, at: repository('bad'), level: 'intact' });
-    expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'listed' } });
-    expect(found.summary).toContain('damaged');
+    expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'listed', fault: 'damaged' } });
   });
 
   it('that a newer pgBackRest wrote is not called damaged', async () => {

@@ -10,6 +10,7 @@ import { flipped } from '../../../support/damage.ts';
 import { type Source, startSource } from '../../../support/postgres.ts';
 import { clockAhead, makeBench, type Bench } from '../../../support/probe.ts';
 import { ANSWER, KEY, SEALED } from '../../../support/sealed-canary.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 const TENANTS = { query: 'SELECT count(*) FROM tenants', number: { min: 41 } };
 const PROOF = {
@@ -123,8 +124,8 @@ describe('a custom dump', () => {
     write('raw.dump', flipped(bytes, bytes.indexOf('lantern')));
     const found = await bench.probe(probe);
     write('raw.dump', bytes);
-    expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'seen' } });
-    expect(found.summary).toContain('changed or is damaged');
+    expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'seen', fault: 'damaged' } });
+    expect(found.summary).toContain(TEXTS.damaged);
   });
 
   it('with dropped rows fails its assertion and says what it found', async () => {
@@ -162,8 +163,7 @@ describe('a custom dump', () => {
       key: PROOF,
     });
     rotated.remove();
-    expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'asserted' } });
-    expect(found.summary).toContain('does not open this backup');
+    expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'asserted', fault: 'wrong-key' } });
   });
 
   it('fails key-proven when there is no sealed value to try', async () => {
@@ -198,16 +198,16 @@ describe('a custom dump', () => {
   });
 
   it.each([
-    ['cut off in the middle', (bytes: Buffer) => bytes.subarray(0, bytes.length >> 1)],
-    ['cut off after its header', (bytes: Buffer) => bytes.subarray(0, 64)],
-    ['of a few bytes', (bytes: Buffer) => bytes.subarray(0, 3)],
-    ['that is empty', () => Buffer.alloc(0)],
-    ['that is something else', () => Buffer.from('PGDUMP is what I am not')],
-  ])('%s fails', async (_name, make) => {
+    ['cut off in the middle', (bytes: Buffer) => bytes.subarray(0, bytes.length >> 1), 'cut-off'],
+    ['cut off after its header', (bytes: Buffer) => bytes.subarray(0, 64), 'cut-off'],
+    ['of a few bytes', (bytes: Buffer) => bytes.subarray(0, 3), 'damaged'],
+    ['that is empty', () => Buffer.alloc(0), 'empty'],
+    ['that is something else', () => Buffer.from('PGDUMP is what I am not'), 'damaged'],
+  ])('%s fails', async (_name, make, fault) => {
     write('broken.dump', make(readFileSync(at('a.dump'))));
     expect(
       await bench.probe({ kind: 'backup', engine: 'postgres-custom', at: 'broken.dump', level: 'restored' }),
-    ).toMatchObject({ outcome: 'fail' });
+    ).toMatchObject({ outcome: 'fail', evidence: { fault } });
   });
 
   it('of an empty database restores to nothing and fails', async () => {
@@ -279,7 +279,7 @@ describe('a plain dump', () => {
       assert: [TENANTS],
     });
     expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'seen' } });
-    expect(found.summary).toContain('cut off');
+    expect(found.evidence['fault']).toBe('cut-off');
     expect(rung(found.evidence, 'restored')).toBeUndefined();
   });
 
@@ -297,7 +297,7 @@ describe('a plain dump', () => {
     const text = readFileSync(at('a.sql'), 'utf8');
     write('cut.sql', Buffer.from(text.slice(0, text.indexOf('tenant number 400'))));
     const found = await bench.probe({ kind: 'backup', engine: 'postgres-plain', at: 'cut.sql', level: 'listed' });
-    expect(found.summary).toContain('cut off');
+    expect(found.evidence['fault']).toBe('cut-off');
     expect(found.outcome).toBe('fail');
   });
 
@@ -369,7 +369,7 @@ describe('a dump of all databases', () => {
   it('that is cut off, or of one database only, fails', async () => {
     const text = all();
     write('cut.sql', text.subarray(0, text.length - 60));
-    expect((await bench.probe({ ...probe, at: 'cut.sql', level: 'listed' })).summary).toContain('cut off');
+    expect((await bench.probe({ ...probe, at: 'cut.sql', level: 'listed' })).evidence['fault']).toBe('cut-off');
     expect((await bench.probe({ ...probe, at: 'a.sql', level: 'listed' })).summary).toContain(
       'not a dump of pg_dumpall',
     );

@@ -233,14 +233,17 @@ describe('an SQLite backup', () => {
   });
 
   it.each([
-    ['cut off', (bytes: Buffer) => bytes.subarray(0, bytes.length - 5000)],
-    ['empty', () => Buffer.alloc(0)],
-    ['only zeros', () => Buffer.alloc(8192)],
-    ['something else', () => Buffer.from('-- a text\n'.repeat(100))],
-    ['only a header', (bytes: Buffer) => bytes.subarray(0, 100)],
-  ])('that is %s fails', async (_name, make) => {
+    ['cut off', (bytes: Buffer) => bytes.subarray(0, bytes.length - 5000), 'cut-off'],
+    ['empty', () => Buffer.alloc(0), 'empty'],
+    ['only zeros', () => Buffer.alloc(8192), 'damaged'],
+    ['something else', () => Buffer.from('-- a text\n'.repeat(100)), 'damaged'],
+    ['only a header', (bytes: Buffer) => bytes.subarray(0, 100), 'cut-off'],
+  ])('that is %s fails', async (_name, make, fault) => {
     writeFileSync(at('broken.db'), make(readFileSync(at('backup.db'))));
-    expect(await bench.probe({ ...probe, at: 'broken.db', level: 'restored' })).toMatchObject({ outcome: 'fail' });
+    expect(await bench.probe({ ...probe, at: 'broken.db', level: 'restored' })).toMatchObject({
+      outcome: 'fail',
+      evidence: { fault },
+    });
   });
 
   it('without a table is empty', async () => {

@@ -155,22 +155,20 @@ describe('an archive of tar', () => {
   });
 
   it.each([
-    ['cut off in gzip', 'cut.tar.gz', () => read('a.tar.gz').subarray(0, -300), 'cut off', 'cut-off'],
-    ['cut off in xz', 'cut.tar.xz', () => read('a.tar.xz').subarray(0, -300), 'cut off', 'cut-off'],
-    ['cut off in zstd', 'cut.tar.zst', () => read('a.tar.zst').subarray(0, -300), 'cut off', 'cut-off'],
+    ['cut off in gzip', 'cut.tar.gz', () => read('a.tar.gz').subarray(0, -300), 'cut-off'],
+    ['cut off in xz', 'cut.tar.xz', () => read('a.tar.xz').subarray(0, -300), 'cut-off'],
+    ['cut off in zstd', 'cut.tar.zst', () => read('a.tar.zst').subarray(0, -300), 'cut-off'],
     [
       'cut off between two members',
       'cut.tar',
       () => read('a.tar').subarray(0, read('a.tar').indexOf('./etc/')),
-      'cut off',
       'cut-off',
     ],
-    ['cut off inside a member', 'torn.tar', () => read('a.tar').subarray(0, 20_000), 'cut off', 'cut-off'],
+    ['cut off inside a member', 'torn.tar', () => read('a.tar').subarray(0, 20_000), 'cut-off'],
     [
       'with a flipped bit in gzip',
       'flip.tar.gz',
       () => flipped(read('a.tar.gz'), read('a.tar.gz').length >> 1),
-      'damaged',
       'damaged',
     ],
     [
@@ -178,20 +176,19 @@ describe('an archive of tar', () => {
       'flip.tar.xz',
       () => flipped(read('a.tar.xz'), read('a.tar.xz').length >> 1),
       'damaged',
-      'damaged',
     ],
-    ['with a flipped bit in a header', 'flip.tar', () => flipped(read('a.tar'), 513), 'damaged', 'damaged'],
+    ['with a flipped bit in a header', 'flip.tar', () => flipped(read('a.tar'), 513), 'damaged'],
     [
       'of another kind',
       'other.tar',
       () => Buffer.from('a letter to nobody\n'.repeat(100)),
-      'damaged, or not a tar',
       'damaged',
+      'damaged, or not a tar',
     ],
-    ['of folders alone', 'hollow.tar.gz', () => read('hollow.tar.gz'), 'contains no file', 'empty'],
-    ['of no member', 'none.tar', () => Buffer.alloc(10_240), 'empty: it has no member', 'empty'],
-    ['of no byte', 'zero.tar.gz', () => Buffer.alloc(0), '0 bytes', 'empty'],
-  ])('%s fails before anything is restored', async (_name, name, bytes, why, fault) => {
+    ['of folders alone', 'hollow.tar.gz', () => read('hollow.tar.gz'), 'empty', 'contains no file'],
+    ['of no member', 'none.tar', () => Buffer.alloc(10_240), 'empty', 'empty: it has no member'],
+    ['of no byte', 'zero.tar.gz', () => Buffer.alloc(0), 'empty', '0 bytes'],
+  ])('%s fails before anything is restored', async (_name, name, bytes, fault, why = '') => {
     const found = await bench.probe({ ...probe, at: write(name, bytes()), level: 'restored' });
     expect(found.summary).toContain(why);
     expect(found).toMatchObject({ outcome: 'fail', evidence: { fault } });

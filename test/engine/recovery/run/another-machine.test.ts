@@ -43,6 +43,7 @@ describe('a step whose program this laptop lacks', () => {
     expect(await lacking()).toMatchObject({
       state: 'failed',
       missing: ['read_gauge_of_nobody'],
+      searched: expect.arrayContaining(['/usr/bin']),
       commands: [['read_gauge_of_nobody', '--lock', 'north']],
       env: { HARBOUR: 'east', KEY: '‹secret gate›' },
       reason: expect.stringContaining('read_gauge_of_nobody was not found'),

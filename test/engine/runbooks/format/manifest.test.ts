@@ -21,7 +21,6 @@ import {
   signRunbooks,
   verifyRunbooks,
 } from '../../../../electron/engine/runbooks/format/manifest.ts';
-import { TEXTS } from '../../../support/texts.ts';
 
 const release = generateSigner('release');
 const second = generateSigner('person/amara');
@@ -209,8 +208,8 @@ describe('a hostile bundle is refused', () => {
 
   it('unknown signer', () => {
     signRunbooks(dir, [stranger], 7);
-    expect(verify).toThrow(TEXTS.noKnownKey);
-    expect(() => verifyRunbooks(dir, [])).toThrow('No known key');
+    expect(verify).toThrow(expect.objectContaining({ reason: 'unknown-signer' }));
+    expect(() => verifyRunbooks(dir, [])).toThrow(expect.objectContaining({ reason: 'unknown-signer' }));
   });
 
   it('same name and key id, other key', () => {

@@ -23,7 +23,7 @@ import { generateSigner, parseVerifier, signNote } from '../../../../electron/en
 import { verifyRecord } from '../../../../electron/engine/record/verify/verify-record.ts';
 import { besideTheKit, diskFolder, kitFiles, makeStick, type KitStick } from '../../../support/kit-stick.ts';
 import { mayMount, mountSmallDisk } from '../../../support/small-disk.ts';
-import { TEXTS } from '../../../support/texts.ts';
+import type { ErrorReason } from '../../../../electron/contract/errors.ts';
 
 const clock = systemClock();
 let root: string;
@@ -177,7 +177,7 @@ describe('a stick that nobody vouches for', () => {
   beforeEach(() => bring());
 
   const line = (path: string, kind = 'file'): string => `${'0'.repeat(64)} 1 0 ${kind} ${path}`;
-  const cases: [what: string, spoil: () => void | Promise<void>, message: string][] = [
+  const cases: [what: string, spoil: () => void | Promise<void>, message: string | { reason: ErrorReason }][] = [
     [
       'a link in place of a file',
       () => {
@@ -251,7 +251,7 @@ describe('a stick that nobody vouches for', () => {
       () => {
         makeStick(stick.folder, generateSigner('kit-maker')).signLines(9, []);
       },
-      TEXTS.noKnownKey,
+      { reason: 'unknown-signer' },
     ],
     [
       'a list that was changed after it was signed',
@@ -321,13 +321,14 @@ describe('a stick that nobody vouches for', () => {
       () => {
         stick.put('MANIFEST', signNote('blackstart/runbooks/v1\nversion 9\n', [stick.signer]));
       },
-      'not a kit',
+      { reason: 'not-a-kit' },
     ],
   ];
-  it.each(cases)('is refused with %s, and the kit in place stays whole', async (_what, spoil, message) => {
+  it.each(cases)('is refused with %s, and the kit in place stays whole', async (_what, spoil, said) => {
     const before = kitFiles(dataDir);
     await spoil();
-    await expect(bring()).rejects.toMatchObject({ code: 'refused', message: expect.stringContaining(message) });
+    const expected = typeof said === 'string' ? { message: expect.stringContaining(said) } : said;
+    await expect(bring()).rejects.toMatchObject({ code: 'refused', ...expected });
     expect(kitFiles(dataDir)).toEqual(before);
     expect(besideTheKit(dataDir)).toBe(0);
     expect(readKitState(journal)).toMatchObject({ inPlace: { number: 7 }, open: null });
@@ -424,7 +425,7 @@ describe('an import', () => {
     stick.take('MANIFEST');
     await expect(bring()).rejects.toMatchObject({
       code: 'not-found',
-      message: expect.stringContaining('has no MANIFEST'),
+      reason: 'not-signed',
     });
     await expect(bring({ by: '  ' })).rejects.toMatchObject({ code: 'usage' });
     expect(told()).toEqual([]);

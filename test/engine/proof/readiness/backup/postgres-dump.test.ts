@@ -120,7 +120,7 @@ describe('what a dump says of itself', () => {
     const bare = `${text}\\unrestrict lamp\n`.replaceAll(/^--.*\n/gmu, '');
     expect(await listed(bare)).toMatchObject({ outcome: 'pass', evidence: { level: 'listed' } });
     for (const end of ['', '\\', '\\unrest', '\\unrestrict la'])
-      expect((await listed(text + end)).summary).toContain('cut off');
+      expect((await listed(text + end)).evidence['fault']).toBe('cut-off');
   });
 
   it('may stand behind a message of another program, which is named', async () => {

@@ -11,7 +11,7 @@ import {
 } from '../../../../../../electron/engine/proof/readiness/backup/read-compressed.ts';
 import { flipped } from '../../../../../support/damage.ts';
 import { makeBench, type Bench } from '../../../../../support/probe.ts';
-import type { BackupFault } from '../../../../../../electron/contract/readiness.ts';
+import type { FoundFault } from '../../../../../../electron/engine/proof/readiness/backup/fault.ts';
 
 /** Enough for several blocks of every format, and not the same everywhere. */
 const TEXT = Buffer.from(
@@ -35,7 +35,7 @@ const pack = (name: string): Buffer => packed.get(name) ?? Buffer.alloc(0);
 async function open(
   bytes: Buffer,
   env?: Record<string, string>,
-): Promise<{ content: Buffer; wrapping: string; checksummed: boolean } | BackupFault> {
+): Promise<{ content: Buffer; wrapping: string; checksummed: boolean } | FoundFault> {
   const path = join(bench.folder, 'file');
   writeFileSync(path, bytes);
   const context = bench.context(env === undefined ? {} : { env });
@@ -44,7 +44,7 @@ async function open(
     () => readCompressed(path, { take: (chunk) => void chunks.push(chunk), unpackTo: null }, context),
     context.signal,
   );
-  return 'fault' in read ? read.fault : { ...read, content: Buffer.concat(chunks) };
+  return 'fault' in read ? read : { ...read, content: Buffer.concat(chunks) };
 }
 
 async function zip(files: Readonly<Record<string, Buffer>>): Promise<Buffer> {
@@ -68,23 +68,26 @@ describe.each(['gzip', 'zstd', 'xz', 'bzip2', 'lz4'])('a file in %s', (name) => 
 
   it('is damaged when its second part is, or is cut off, or other bytes follow', async () => {
     const half = pack(name).length >> 1;
-    expect(await open(Buffer.concat([pack(name), flipped(pack(name), half)]))).toBe('damaged');
-    expect(await open(Buffer.concat([pack(name), pack(name).subarray(0, half)]))).toBe('cut-off');
-    expect(await open(Buffer.concat([pack(name), Buffer.from('and a note at the end\n')]))).toBe('damaged');
+    expect(await open(Buffer.concat([pack(name), flipped(pack(name), half)]))).toMatchObject({ fault: 'damaged' });
+    expect(await open(Buffer.concat([pack(name), pack(name).subarray(0, half)]))).toMatchObject({ fault: 'cut-off' });
+    expect(await open(Buffer.concat([pack(name), Buffer.from('and a note at the end\n')]))).toMatchObject({
+      fault: 'damaged',
+    });
   });
 });
 
 describe('what may stand beside the data', () => {
   it('is padding with zeros after gzip, and frames of zstd that every reader passes over', async () => {
     expect(await open(Buffer.concat([pack('gzip'), Buffer.alloc(5_000)]))).toMatchObject({ content: TEXT });
-    expect(await open(Buffer.concat([pack('gzip'), Buffer.alloc(700), Buffer.from('more')]))).toContain(
-      'extra bytes after its end',
-    );
+    expect(await open(Buffer.concat([pack('gzip'), Buffer.alloc(700), Buffer.from('more')]))).toMatchObject({
+      fault: 'damaged',
+      detail: expect.stringContaining('extra bytes after its end'),
+    });
     const skipped = Buffer.from('502a4d1803000000ffffff', 'hex');
     expect(await open(Buffer.concat([skipped, pack('zstd'), skipped, skipped, pack('zstd'), skipped]))).toMatchObject({
       content: Buffer.concat([TEXT, TEXT]),
     });
-    expect(await open(Buffer.concat([pack('zstd'), skipped.subarray(0, -1)]))).toBe('cut-off');
+    expect(await open(Buffer.concat([pack('zstd'), skipped.subarray(0, -1)]))).toMatchObject({ fault: 'cut-off' });
   });
 
   it('counts as unproven when one frame of several has no checksum', async () => {
@@ -99,7 +102,7 @@ describe('what may stand beside the data', () => {
 it('in the format before xz is opened too, and proves nothing of its bytes', async () => {
   const old = execFileSync('xz', ['-c', '--format=lzma'], { input: TEXT, maxBuffer: 2 ** 26 });
   expect(await open(old)).toMatchObject({ content: TEXT, checksummed: false });
-  expect(await open(old.subarray(0, -9))).toBe('cut-off');
+  expect(await open(old.subarray(0, -9))).toMatchObject({ fault: 'cut-off' });
 });
 
 describe('a zip', () => {
@@ -110,8 +113,8 @@ describe('a zip', () => {
       '__MACOSX/._wiki.sql.gz': Buffer.from('0'),
     });
     expect(await open(bytes)).toEqual({ content: TEXT, wrapping: 'zip and gzip', checksummed: true });
-    expect(await open(bytes.subarray(0, -40))).toBe('cut-off');
-    expect(await open(flipped(bytes, 2_000))).toBe('damaged');
+    expect(await open(bytes.subarray(0, -40))).toMatchObject({ fault: 'cut-off' });
+    expect(await open(flipped(bytes, 2_000))).toMatchObject({ fault: 'damaged' });
   });
 
   it('with several is not guessed at', async () => {
