@@ -12,6 +12,7 @@ import { openJournalReader } from '../../electron/engine/record/journal/read-jou
 import { BLACKSTART } from '../integration/command-line.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 import { flippedShare, spellingsOf, ssssShares, vaultShares } from '../support/escrow-material.ts';
+import { TEXTS } from '../support/texts.ts';
 
 const SECRET = 'the lamp oil is under the third stair';
 const LONG = 600_000; // many processes, each with scrypt, on machines that do other things as well
@@ -342,7 +343,7 @@ describe('the key on the backups', { timeout: LONG }, () => {
     expect((await prove('PASSPHRASE', '--format', 'raw')).status).not.toBe(0);
     const wrong = await prove('OTHER', '--json');
     expect(wrong.status).toBe(4);
-    expect(errorOf(wrong).message).toContain('the passphrase does not open the PKCS#12 file');
+    expect(errorOf(wrong).message).toContain(`${TEXTS.passphraseDoesNotOpen} the PKCS#12 file`);
   });
 
   it('of a quorum shows in the matrix; a backup that only another key opens is a silent rotation', async () => {

@@ -9,6 +9,7 @@ import { formatSigningKey, generateSeed, signerFromSeed } from '../../electron/e
 import { commandFolder, errorOf, type CommandFolder } from '../support/command-folder.ts';
 import type { CommandResult } from '../integration/command-line.ts';
 import { makeStick, type KitStick } from '../support/kit-stick.ts';
+import { TEXTS } from '../support/texts.ts';
 
 const Imported = z.object({ kit: InstalledKit, lacks: z.array(MissingItem), gone: z.array(KitFile) });
 const Signed = z.object({ kit: KitSummary, signer: z.string() });
@@ -69,14 +70,14 @@ describe('a kit', () => {
       1,
       {
         ok: false,
-        problem: 'No known key signed this. It is signed as kit-maker, with a key that this laptop does not know.',
+        problem: TEXTS.signedByUnknownKitMaker,
       },
     ]);
     stick.put('toolbox/bell', '#!/bin/sh\necho dang\n');
     const other = await kit('verify', 'stick', '--trust', vkey);
     expect([other.status, other.stdout]).toEqual([
       1,
-      expect.stringContaining('is NOT valid: toolbox/bell was changed after it was signed.'),
+      expect.stringContaining(`is NOT valid: toolbox/bell was ${TEXTS.changedAfterSigning}.`),
     ]);
     rmSync(join(stick.folder, 'MANIFEST'));
     expect((await kit('verify', 'stick', '--trust', vkey)).status).toBe(3);
@@ -120,7 +121,7 @@ describe('a kit', () => {
       .parse((await here.run('runbook', 'show', 'wiki-restore', '--json')).json());
     expect(altered.signature).toEqual({
       state: 'altered',
-      reason: 'runbooks/wiki/wiki.runbook.md was changed after it was signed.',
+      reason: `runbooks/wiki/wiki.runbook.md was ${TEXTS.changedAfterSigning}.`,
     });
   });
 
@@ -186,9 +187,7 @@ describe('a kit', () => {
     await signed();
     const stranger = await kit('import', 'stick', '--json');
     expect(stranger.status).toBe(4);
-    expect(errorOf(stranger).message).toBe(
-      'No known key signed this. It is signed as kit-maker, with a key that this laptop does not know.',
-    );
+    expect(errorOf(stranger).message).toBe(TEXTS.signedByUnknownKitMaker);
     expect((await kit('import', 'nowhere', '--trust', vkey)).status).toBe(3);
     expect((await kit('import', '.', '--trust', vkey)).status).toBe(3);
     expect((await kit('import', 'stick', '--trust', 'no key at all')).status).toBe(4);

@@ -8,6 +8,7 @@ import { OutageView } from '../../electron/contract/outage.ts';
 import { ReadinessReport } from '../../electron/contract/readiness.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
+import { TEXTS } from '../support/texts.ts';
 
 useCheapScryptStandIn();
 
@@ -54,7 +55,7 @@ describe('the outage switchboard', () => {
     const refused = await here.run('outage', 'mark', 'dns', 'the-moon', '--by', 'Kim Lee', '--json');
     expect(refused.status).toBe(3);
     expect(errorOf(refused)).toMatchObject({
-      message: 'No runbook here depends on the-moon.',
+      message: `${TEXTS.noRunbookDepends} the-moon.`,
       hint: expect.stringContaining('dns'),
     });
     expect((await shown()).marked).toBeNull();

@@ -8,6 +8,7 @@ import { BLACKSTART, ReadyAnswer, RunAnswer, type CommandResult } from '../integ
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 import { openedByAge } from '../support/open-by-age.ts';
 import { filesWith } from '../support/secret-traces.ts';
+import { TEXTS } from '../support/texts.ts';
 
 const VAULT = 'under the harbour wall';
 const DEVICE = 'four slow grey herons';
@@ -126,7 +127,7 @@ describe('vault', () => {
       'device-passphrase',
     );
     expect(wrong.status).toBe(3);
-    expect(wrong.stderr).toContain('That is not the passphrase of the credential file');
+    expect(wrong.stderr).toContain(`${TEXTS.notThePassphrase} of the credential file`);
     await good('vault', 'passphrase', ...OPEN_VAULT, '--new-passphrase-file', 'device-passphrase');
     expect(await openedByAge(join(here.data, 'vault.age'), DEVICE)).toMatchObject({
       entries: { 'blackstart/one': { text: MARKER } },
@@ -222,7 +223,7 @@ describe('the device key on the command line', () => {
   it('is protected, is said to be locked without its passphrase, and signs with it', async () => {
     expect((await run('record', 'key')).status).toBe(3);
     const first = await good('record', 'checkpoint');
-    expect(first.stderr).toContain('The key that signed it: Not protected: anybody who');
+    expect(first.stderr).toContain(`${TEXTS.signingKeyIs} Not protected: anybody who`);
     expect((await run('record', 'protect-key')).status).toBe(2);
     expect((await run('record', 'protect-key', '--passphrase')).status).toBe(5);
     expect((await run('record', 'protect-key', '--keyring')).status).toBe(3);
@@ -240,12 +241,12 @@ describe('the device key on the command line', () => {
       ),
     ).toMatchObject({ guards: ['passphrase'], locked: null });
     const locked = await run('record', 'key', '--json');
-    expect([locked.status, keyOf(locked).locked]).toEqual([5, 'its passphrase was not given']);
+    expect([locked.status, keyOf(locked).locked]).toEqual([5, TEXTS.passphraseNotGiven]);
     expect(keyOf(await good('record', 'key', '--json', ...OPEN_KEY)).locked).toBeNull();
     const unsigned = await run('record', 'checkpoint', '--json');
     expect([unsigned.status, unsigned.stdout, errorOf(unsigned).code]).toEqual([5, '', 'waiting']);
     expect((await good('record', 'checkpoint', ...OPEN_KEY)).stderr).toContain(
-      'The key that signed it: Protected by a passphrase.',
+      `${TEXTS.signingKeyIs} Protected by a passphrase.`,
     );
     expect((await run('runbook', 'sign', '.')).status).toBe(5);
     await good('record', 'verify');
@@ -271,7 +272,7 @@ describe('the device key on the command line', () => {
       ['--device-passphrase-file', 'vault-passphrase'],
     ]) {
       const locked = await good(...begin, ...passphrase);
-      expect(locked.stderr).toContain('The key of this laptop is locked');
+      expect(locked.stderr).toContain(TEXTS.deviceKeyLocked);
       expect(locked.stderr).toContain('signed when the key is unlocked');
     }
     await good('record', 'verify');

@@ -216,7 +216,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
   it('says the same in the report', async () => {
     await enterUntil(page, () => page.locator('iframe.sheet').isVisible());
     const frame = page.frameLocator('iframe.sheet');
-    await frame.getByText('REHEARSAL: no production system was changed').waitFor();
+    await frame.getByText(TEXTS.rehearsalBanner).waitFor();
     await look('report');
     const text = await frame.locator('body').innerText();
     expect(text).toMatch(/faster than the target/u);

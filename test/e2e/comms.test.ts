@@ -13,6 +13,7 @@ import { CONTACTS } from '../../renderer/src/screens/people/texts.ts';
 import { CONTACT, NOTIFY } from '../../renderer/src/screens/run/comms/texts.ts';
 import { ABORT, HANDOVER } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { startRun } from '../support/start-run.ts';
+import { TEXTS } from '../support/texts.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-comms-'));
 const pictures = join(ROOT, 'screenshots', 'comms');
@@ -180,7 +181,7 @@ describe('a run', () => {
     await write(page, dialog.getByLabel(HANDOVER.oldPassphrase), JONAS.passphrase);
     await pick(page, dialog.getByLabel('Person', { exact: true }), RUTH.name);
     await write(page, dialog.getByLabel(HANDOVER.newPassphrase), 'not her passphrase');
-    await enterUntil(page, () => dialog.getByText('That is not the passphrase of Ruth Adeyemi.').isVisible());
+    await enterUntil(page, () => dialog.getByText(`${TEXTS.notThePassphrase} of Ruth Adeyemi.`).isVisible());
     await look('handover');
     await write(page, dialog.getByLabel(HANDOVER.oldPassphrase), JONAS.passphrase);
     await write(page, dialog.getByLabel(HANDOVER.newPassphrase), RUTH.passphrase);

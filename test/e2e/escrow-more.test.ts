@@ -419,9 +419,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await look('retire', false);
     await enterUntil(page, closed);
     await page.getByRole('rowheader').getByText('retired, until', { exact: false }).waitFor();
-    await page
-      .getByText(ESCROW_HEAD.status('Beacon key', 'Every version is retired, so nothing is checked.'))
-      .waitFor();
+    await page.getByText(ESCROW_HEAD.status('Beacon key', TEXTS.allVersionsRetired)).waitFor();
     expect(await primaryLabel(page)).toBeNull();
   });
 

@@ -345,14 +345,14 @@ describe('escrow in the window', () => {
     await enterTo(/Olu Bankole: check the seal/u);
     await openBag(3);
     await page.locator('[data-picker=share]').setInputFiles(join(stick, 'share-3.txt'));
-    await page.getByText('67 bytes read. The content stays hidden.').waitFor();
+    await page.getByText(`67 ${TEXTS.contentHidden}`).waitFor();
     await look('ceremony-file');
     await enterTo('Share 3 is unchanged');
     await sealAgain(3);
     await enterTo(/Katrin Vogel: check the seal/u);
     await openBag(4);
     await page.locator('[data-picker=share]').setInputFiles(join(stick, 'card-4.gif'));
-    await page.getByText('66 bytes read. The content stays hidden.').waitFor();
+    await page.getByText(`66 ${TEXTS.contentHidden}`).waitFor();
     await enterTo('Share 4 is unchanged');
     await sealAgain(4);
   });
@@ -369,7 +369,7 @@ describe('escrow in the window', () => {
   it('is signed by whoever ran it and by the witness, each with their own passphrase', async () => {
     await tabTo(page, page.getByLabel('Blackstart passphrase of Jonas Weidmann'));
     await page.keyboard.type('not the passphrase');
-    await enterUntil(page, () => page.getByText('That is not the passphrase of Jonas Weidmann').isVisible());
+    await enterUntil(page, () => page.getByText(`${TEXTS.notThePassphrase} of Jonas Weidmann`).isVisible());
     await tabTo(page, page.getByLabel('Blackstart passphrase of Jonas Weidmann'));
     await page.keyboard.type(passphrases.JONAS);
     await look('ceremony-sign');

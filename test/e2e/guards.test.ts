@@ -114,7 +114,7 @@ describe('what is guarded on this laptop', { timeout: 240_000 }, () => {
     await press(page, page.getByRole('button', { name: 'Unlock…' }));
     const dialog = page.getByRole('dialog');
     await write(page, dialog.getByLabel(UNLOCK.passphraseOfKey), 'three quick grey herons');
-    await enterUntil(page, () => dialog.getByText('The key is still locked: that is not its passphrase.').isVisible());
+    await enterUntil(page, () => dialog.getByText(`The key is still locked: ${TEXTS.notItsPassphrase}.`).isVisible());
     await write(page, dialog.getByLabel(UNLOCK.passphraseOfKey), DEVICE);
     await look('unlock-key');
     await enterUntil(page, async () => !(await dialog.isVisible()));

@@ -12,6 +12,7 @@ import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { pick, press, selectCheck, write } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { filesWith, sealedSample, wholePage } from '../support/secret-traces.ts';
+import { TEXTS } from '../support/texts.ts';
 
 const KEY = 'seven grey herons at the weir';
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-held-'));
@@ -56,7 +57,7 @@ async function give(): Promise<void> {
   await dialog.waitFor();
   await write(page, dialog.getByRole('textbox'), KEY);
   await enterUntil(page, async () => !(await dialog.isVisible()));
-  await page.getByText('In memory for these checks: vault_key').waitFor();
+  await page.getByText(`${TEXTS.secretsInMemory} vault_key`).waitFor();
 }
 
 /** How many results of the check the record holds. */

@@ -120,7 +120,7 @@ describe('before the day', () => {
     await sendDialog(dialog);
     expect((await wholePage(page)).includes(VAULT_KEY)).toBe(false);
     await tabTo(page, page.locator('[data-primary]'));
-    await page.getByText('In memory for these checks: vault_key').waitFor();
+    await page.getByText(`${TEXTS.secretsInMemory} vault_key`).waitFor();
     // Once: a second round would begin while this one is watched.
     const judged = page.getByRole('row', { name: /The spare pump starts/u }).getByText('failed', { exact: true });
     await enterUntil(
@@ -142,16 +142,12 @@ describe('before the day', () => {
     await press(page, page.getByRole('button', { name: 'Override check…' }));
     await dialog.waitFor();
     await write(page, dialog.getByLabel('Your name'), OPERATOR.name);
-    await write(
-      page,
-      dialog.getByLabel('Why can you ignore this check?'),
-      'The pilots have it and read it out over the radio',
-    );
+    await write(page, dialog.getByLabel(TEXTS.whyIgnoreCheck), 'The pilots have it and read it out over the radio');
     await look('readiness-override');
     await sendWords(
       page,
       dialog,
-      dialog.getByLabel('Why can you ignore this check?'),
+      dialog.getByLabel(TEXTS.whyIgnoreCheck),
       'The pilots have it and read it out over the radio',
     );
     await page.locator('.detail').getByText('The pilots have it and read it out over the radio').waitFor();

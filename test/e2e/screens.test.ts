@@ -110,7 +110,7 @@ describe('the quiet screens', () => {
 
   it('marks what is dead, and shows what turns red with it', async () => {
     await go('Outage');
-    await page.getByRole('heading', { level: 1, name: 'Nothing is marked as down' }).waitFor();
+    await page.getByRole('heading', { level: 1, name: TEXTS.nothingDown }).waitFor();
     // By name: which service is first depends on the runbooks.
     await page.getByRole('button', { name: SERVICES.markNamed(false, 'cluster'), exact: true }).click();
     await page.locator('[data-primary]').focus();
@@ -131,7 +131,7 @@ describe('the quiet screens', () => {
     await enterUntil(page, () => page.getByRole('dialog').isVisible());
     await typeHere(page, 'Jonas Weidmann');
     await enterUntil(page, async () => !(await page.getByRole('dialog').isVisible()));
-    await page.getByRole('heading', { level: 1, name: 'Nothing is marked as down' }).waitFor();
+    await page.getByRole('heading', { level: 1, name: TEXTS.nothingDown }).waitFor();
   });
 
   it('shows which drills are owed and what was achieved, and begins one at a press', async () => {
@@ -238,7 +238,7 @@ describe('the quiet screens', () => {
     await tabTo(page, dialog.getByLabel(FORM.passphrase));
     await page.keyboard.type('copper lantern harbour tid');
     await look('endorse');
-    await enterUntil(page, () => dialog.getByText('That is not the passphrase of Jonas Weidmann').isVisible());
+    await enterUntil(page, () => dialog.getByText(`${TEXTS.notThePassphrase} of Jonas Weidmann`).isVisible());
     await tabTo(page, dialog.getByLabel(FORM.passphrase));
     await page.keyboard.type('copper lantern harbour tide');
     await enterUntil(page, async () => !(await dialog.isVisible()));

@@ -13,6 +13,7 @@ import { CLOCKS } from '../../renderer/src/screens/tabletop/texts.ts';
 import { END, PLAN } from '../../renderer/src/screens/tabletop/dialogs/texts.ts';
 import { ENDED } from '../../renderer/src/wall/texts.ts';
 import { startRun } from '../support/start-run.ts';
+import { TEXTS } from '../support/texts.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-tabletop-'));
 const pictures = join(ROOT, 'screenshots', 'tabletop');
@@ -250,8 +251,8 @@ describe('a tabletop', () => {
     await act(/^Start the exercise/u);
     await wall.getByText('The situation').waitFor();
     await page.keyboard.press('Control+e');
-    await page.getByRole('heading', { name: 'Real emergency. This is not an exercise.' }).waitFor();
-    await wall.getByRole('heading', { name: 'Real emergency. This is not an exercise.' }).waitFor();
+    await page.getByRole('heading', { name: TEXTS.realEmergency }).waitFor();
+    await wall.getByRole('heading', { name: TEXTS.realEmergency }).waitFor();
     await page.getByText(CLOCKS.noResult(true)).waitFor();
     await look(page, 'emergency');
     await look(wall, 'participants-emergency');

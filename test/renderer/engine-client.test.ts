@@ -4,6 +4,7 @@ import type { EngineEvent } from '../../electron/contract/methods.ts';
 import type { ConnectionState } from '../../electron/contract/bridge.ts';
 import { EngineClient, type EngineTransport } from '../../renderer/src/engine-client.ts';
 import { openPortClient, type PortClient } from '../support/port-client.ts';
+import { TEXTS } from '../support/texts.ts';
 
 type Frame = { id: number; method: string; params: unknown };
 function answering(far: MessagePort, answer: (frame: Frame) => unknown): Frame[] {
@@ -82,8 +83,8 @@ describe('the engine client', () => {
       },
     };
     const client = new EngineClient(door, () => Promise.reject(new Error('no such file')));
-    await expect(client.call('app.echo', { text: 'a' })).rejects.toThrow('A part of Blackstart is missing');
-    await expect(client.call('app.echo', { text: 'later' })).rejects.toThrow('A part of Blackstart is missing');
+    await expect(client.call('app.echo', { text: 'a' })).rejects.toThrow(TEXTS.partMissing);
+    await expect(client.call('app.echo', { text: 'later' })).rejects.toThrow(TEXTS.partMissing);
     port1.close();
   });
 

@@ -1,4 +1,4 @@
-/** Sentences of the product that more than one test file looks for: better words change one line of the tests. */
+/** Sentences of the product that more than one test looks for: better words change one line of the tests. */
 import { ENROL } from '../../renderer/src/screens/people/texts.ts';
 import { FIELDS, FORM } from '../../renderer/src/components/texts.ts';
 import { VERIFICATION } from '../../renderer/src/screens/record/texts.ts';
@@ -26,4 +26,42 @@ export const TEXTS = {
   dateForm: ITEM_FORM.dateFormat,
   retestMissing: ITEM_FORM.needRetest,
   passphrasesDiffer: 'The passphrases are different',
+  keyOpensContent: 'restored as a test, its content is as expected, and the key opens it',
+  contentAsExpected: 'its content is as expected',
+  notThePassphrase: 'That is not the passphrase',
+  notItsPassphrase: 'that is not its passphrase',
+  changedAfterSigning: 'changed after it was signed',
+  lastSystemBack: 'The last to be back',
+  passphraseDoesNotOpen: 'the passphrase does not open',
+  passphraseDoesNotUnlock: 'the passphrase does not unlock',
+  namesDifferInCase: 'differ only in upper and lower case',
+  numberAtLeast: 'as a number is at least',
+  signedByUnknownKitMaker:
+    'No known key signed this. It is signed as kit-maker, with a key that this laptop does not know.',
+  noRunbookDepends: 'No runbook here depends on',
+  signingKeyIs: 'The key that signed it:',
+  passphraseNotGiven: 'its passphrase was not given',
+  deviceKeyLocked: 'The key of this laptop is locked',
+  recoveryInProgress: 'the recovery is in progress',
+  allVersionsRetired: 'Every version is retired, so nothing is checked.',
+  contentHidden: 'bytes read. The content stays hidden.',
+  secretsInMemory: 'In memory for these checks:',
+  whyIgnoreCheck: 'Why can you ignore this check?',
+  nothingDown: 'Nothing is marked as down',
+  realEmergency: 'Real emergency. This is not an exercise.',
+  oneOfTwoSignatures: '2 trusted signatures are needed, and there are 1.',
+  notInstalled: 'is not installed on this laptop',
+  threeSharesNotFour: '3 of them make the key, not 4',
+  otherSha256: 'its SHA-256 is not the one in',
+  datedByLastLine: 'the last line of the dump',
+  noKeyring: 'no keyring can be asked here',
+  indexDiffers: 'did not match the record',
+  startedShortOfDbas: 'Started with 2 of the 3 people that the runbook needs as dba',
+  programDidNotRun: 'not checked, because its program did not run',
+  rehearsalForReal: 'A rehearsal would do this for real',
+  unreachableInExercise: 'not to be reached in this exercise',
+  exerciseEnded: 'The exercise was ended before',
+  notRegularFile: 'is not a regular file',
+  partMissing: 'A part of Blackstart is missing',
+  rehearsalBanner: 'REHEARSAL: no production system was changed',
 } as const;

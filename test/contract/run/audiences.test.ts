@@ -9,6 +9,7 @@ import {
 import type { AudienceView } from '../../../electron/contract/run.ts';
 import { AudienceBlock } from '../../../electron/contract/runbook.ts';
 import { type PaperOptions, paperRun, type PaperRun } from '../../support/paper-run.ts';
+import { TEXTS } from '../../support/texts.ts';
 
 const BEGUN = Date.parse('2026-11-21T10:00:00.000Z');
 const TEXT = { sha256: 'a'.repeat(64), size: 3 };
@@ -121,7 +122,7 @@ describe('the draft', () => {
 
   it('is there for an audience whose runbook gives no text', () => {
     expect(seen(paper([{ id: 'team', channels: ['chat'] }]), 0)[0]?.draft).toBe(
-      'Paper: the recovery is in progress. 0 of 3 steps are done. Forecast: not known yet. Next update: when there is news.',
+      `Paper: ${TEXTS.recoveryInProgress}. 0 of 3 steps are done. Forecast: not known yet. Next update: when there is news.`,
     );
   });
 

@@ -14,6 +14,7 @@ import { createSecretStore } from '../../../../electron/engine/base/secrets/secr
 import { createRedactor } from '../../../../electron/engine/base/secrets/create-redactor.ts';
 import { runTool } from '../../../../electron/engine/base/tool/run-tool.ts';
 import { toolRequest } from '../../../support/tool-request.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 const NOW = Date.UTC(2026, 3, 25, 12);
 let folder: string;
@@ -227,8 +228,7 @@ describe('another program', () => {
     };
     expect(await judged(expectation, { out: 'not this' })).toMatchObject({
       ok: true,
-      expected:
-        'sh -c "echo 41; echo warning >&2" exits with 0, and the output as a number is at least 41, and the error output contains "warning"',
+      expected: `sh -c "echo 41; echo warning >&2" exits with 0, and the output ${TEXTS.numberAtLeast} 41, and the error output contains "warning"`,
     });
     expect(await judged({ ...expectation, expect: { number: { min: 42 } } })).toMatchObject({
       ok: false,
@@ -269,7 +269,7 @@ describe('a query', () => {
   it('is judged by its answer', async () => {
     expect(await judgeQueryAssertion({ query: 'q', number: { min: 41 } }, '41', redactor)).toEqual({
       ok: true,
-      expected: 'the answer as a number is at least 41',
+      expected: `the answer ${TEXTS.numberAtLeast} 41`,
       actual: '41',
     });
     expect(await judgeQueryAssertion({ query: 'q', stdout: { equals: 'a\t\\N' } }, 'a\t\\N\n', redactor)).toMatchObject(

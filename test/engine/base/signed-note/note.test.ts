@@ -11,6 +11,7 @@ import {
   signNote,
   signerFromSeed,
 } from '../../../../electron/engine/base/signed-note/note.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 /** Published vectors: golang.org/x/mod/sumdb/note, note_test.go. */
 const PETER_VKEY = 'PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW';
@@ -88,7 +89,7 @@ describe('a note that is not right is refused', () => {
     const [one, two] = [signerFromSeed('person/one', seed), signerFromSeed('person/two', seed)];
     const note = signNote('x\n', [one, two]);
     expect(refusal(() => openNote(note, [parseVerifier(one.vkey), parseVerifier(two.vkey)], { require: 2 }))).toBe(
-      '2 trusted signatures are needed, and there are 1.',
+      TEXTS.oneOfTwoSignatures,
     );
   });
 

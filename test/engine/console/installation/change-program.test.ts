@@ -23,6 +23,7 @@ import {
 import { archivePath } from '../../../../electron/engine/console/installation/find-kit-program.ts';
 import { programIn, writeProgramArchive } from '../../../../electron/engine/console/installation/program-archive.ts';
 import { makeStick } from '../../../support/kit-stick.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 interface Behaviour {
   says?: string;
@@ -126,7 +127,7 @@ it.each([
 it('refuses an archive that was changed after the import', async () => {
   await importKitWith('2.0.0');
   appendFileSync(join(kitRoot(change.dataDir), archivePath('2.0.0')), '\0');
-  await expect(updateProgram(change)).rejects.toThrow('changed after it was signed');
+  await expect(updateProgram(change)).rejects.toThrow(TEXTS.changedAfterSigning);
 });
 
 it('takes an older version only with a reason, and only if it knows the events of the record', async () => {

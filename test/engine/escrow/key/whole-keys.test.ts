@@ -15,6 +15,7 @@ import { proveOpenpgp } from '../../../../electron/engine/escrow/proof/prove-ope
 import { proveSamples } from '../../../../electron/engine/escrow/proof/prove.ts';
 import { enrollKey, proveKey, describeKmsKey } from '../../../../electron/engine/escrow/quorum/ask-quorum.ts';
 import { flipped } from '../../../support/shares.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 let folder = '';
 const at = (name: string): string => join(folder, name);
@@ -121,8 +122,8 @@ describe('a private key of openssl', () => {
 
   it('is refused with a wrong passphrase, without one, and when it is none', async () => {
     expect(await open('pkcs8', file('rsa-locked.pem'))).toBe('the key is locked: its passphrase is needed');
-    expect(await open('pkcs8', file('rsa-locked.pem'), 'falsch')).toContain('the passphrase does not unlock the key');
-    expect(await open('pkcs8', file('rsa-locked.der'), 'falsch')).toContain('the passphrase does not unlock it');
+    expect(await open('pkcs8', file('rsa-locked.pem'), 'falsch')).toContain(`${TEXTS.passphraseDoesNotUnlock} the key`);
+    expect(await open('pkcs8', file('rsa-locked.der'), 'falsch')).toContain(`${TEXTS.passphraseDoesNotUnlock} it`);
     expect(await open('pkcs8', file('rsa.crt'))).toContain('this is a certificate');
     expect(await open('pkcs8', Buffer.from('hello'))).toContain('not a private key in PEM or DER');
     expect(await open('pkcs8', file('rsa.pem').subarray(0, 900))).toContain('damaged');
@@ -328,7 +329,7 @@ describe('an age identity', () => {
     const { material } = await opened('age', file('age.txt'));
     expect((await opened('age', sealed, 'blackstart\n')).material.equals(material)).toBe(true);
     expect((await opened('age', Buffer.from(armor.encode(sealed)), 'blackstart')).material.equals(material)).toBe(true);
-    expect(await open('age', sealed, 'blackstop')).toContain('the passphrase does not open');
+    expect(await open('age', sealed, 'blackstop')).toContain(TEXTS.passphraseDoesNotOpen);
     expect(await open('age', sealed)).toContain('its passphrase is needed');
     expect(await open('age', flipped(sealed, sealed.length * 8 - 1), 'blackstart')).toContain('or the file is damaged');
   });
@@ -421,7 +422,7 @@ describe('an OpenPGP key', () => {
 
   it('that is locked needs its passphrase', async () => {
     expect((await opened('openpgp', file('locked.gpg'), 'geheim')).facts.algorithm).toBe('OpenPGP RSA 2048');
-    expect(await open('openpgp', file('locked.gpg'), 'falsch')).toContain('the passphrase does not unlock the key');
+    expect(await open('openpgp', file('locked.gpg'), 'falsch')).toContain(`${TEXTS.passphraseDoesNotUnlock} the key`);
     expect(await open('openpgp', file('locked.gpg'))).toContain('it is locked with a passphrase');
   });
 
@@ -429,7 +430,7 @@ describe('an OpenPGP key', () => {
     expect(await open('openpgp', file('public.asc'))).toContain('this is an OpenPGP public key');
     expect(await open('openpgp', Buffer.from('hello'))).toContain('not an OpenPGP secret key');
     expect(await openKey('openpgp', { bytes: file('open.gpg'), passphrase: null, programs: folder })).toContain(
-      'gpg is not installed on this laptop',
+      `gpg ${TEXTS.notInstalled}`,
     );
   });
 

@@ -32,6 +32,7 @@ import {
   vaultShares,
 } from '../../../support/shares.ts';
 import { sealedSample } from '../../../support/secret-traces.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 /** A key in the form that runbooks have it: text, so that known answers take it as it is. */
 const SECRET = randomBytes(32).toString('hex');
@@ -136,13 +137,13 @@ describe('enrolment', () => {
       enrollShares({ ...setOf('vault', [...vaults.slice(0, 4), Buffer.from('!')]), method: null }),
     ).rejects.toThrow('share-4.txt cannot be enrolled: it contains characters');
     await expect(enrollShares({ ...setOf('vault', vaults, 4), method: null })).rejects.toThrow(
-      '3 of them make the key, not 4',
+      TEXTS.threeSharesNotFour,
     );
     await expect(enrollShares({ ...setOf('vault', vaults.slice(0, 2)), method: null })).rejects.toThrow(
       '2 shares were given, and 3 are needed',
     );
     await expect(enrollShares({ ...setOf('ssss', ssssShares(SECRET, 5, 3, ['-x']), 4), method: null })).rejects.toThrow(
-      '3 of them make the key, not 4',
+      TEXTS.threeSharesNotFour,
     );
     await expect(enrollShares({ ...setOf('vault', bad.slice(0, 4)), method: null })).rejects.toThrow(
       'do not fit together',

@@ -11,6 +11,7 @@ import {
 import { escrowCalendar } from '../../../../electron/engine/escrow/register/calendar.ts';
 import { binomial } from '../../../../electron/engine/escrow/register/quorum-view.ts';
 import { escrowView } from '../../../../electron/engine/escrow/register/view-register.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 const BEGIN = '2026-01-10T09:00:00.000Z';
 const DIGEST = 'ab'.repeat(32);
@@ -204,7 +205,7 @@ describe('a key that is held whole', () => {
     expect(ofWhole('2026-03-02T00:00:00Z')).toMatchObject({
       state: 'good',
       due: [],
-      why: 'Every version is retired, so nothing is checked.',
+      why: TEXTS.allVersionsRetired,
     });
   });
 

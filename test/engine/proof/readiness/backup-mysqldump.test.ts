@@ -11,6 +11,7 @@ import { type MariaDbSource, startMariaDbSource } from '../../../support/mariadb
 import { clockAhead, makeBench, type Bench } from '../../../support/probe.ts';
 import { ANSWER, KEY, SEALED } from '../../../support/sealed-canary.ts';
 import type { BackupFault } from '../../../../electron/contract/readiness.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 const TENANTS = { query: 'SELECT count(*) FROM tenants', number: { min: 500 } };
 const PROOF = {
@@ -90,7 +91,7 @@ afterAll(async () => {
 describe('a dump of MariaDB', () => {
   it('climbs to key-proven, with the evidence of every rung', async () => {
     const found = await bench.probe({ ...probe, at: 'a.sql.gz', level: 'key-proven', assert: [TENANTS], key: PROOF });
-    expect(found.summary).toBe('a.sql.gz is restored as a test, its content is as expected, and the key opens it.');
+    expect(found.summary).toBe(`a.sql.gz is ${TEXTS.keyOpensContent}.`);
     expect(found).toMatchObject({
       outcome: 'pass',
       evidence: { level: 'key-proven', key: { strength: 'authenticated', samples: 2, opened: 2 } },
@@ -123,7 +124,7 @@ describe('a dump of MariaDB', () => {
         { query: 'SELECT name FROM tenants WHERE id = 7', stdout: { equals: 'tenant 7 of the lantern keepers ä' } },
       ],
     });
-    expect(found.summary).toContain('restored as a test, and its content is as expected');
+    expect(found.summary).toContain(`restored as a test, and ${TEXTS.contentAsExpected}`);
     expect(existsSync(at('owned'))).toBe(false);
   });
 
@@ -207,7 +208,7 @@ describe('a dump of MariaDB', () => {
       level: 'asserted',
       assert: [{ query: 'SELECT count(*) FROM above', number: { equals: 500 } }],
     });
-    expect(found.summary).toContain('its content is as expected');
+    expect(found.summary).toContain(TEXTS.contentAsExpected);
   });
 
   it('without comments is whole when it gives back the settings that it kept', async () => {
@@ -337,7 +338,7 @@ describe('a dump of MariaDB', () => {
         },
       ],
     });
-    expect(found.summary).toContain('its content is as expected');
+    expect(found.summary).toContain(TEXTS.contentAsExpected);
     expect(found.outcome).toBe('pass');
     // a timer that goes on would hold the command after its answer
     expect(process.getActiveResourcesInfo().filter((name) => name === 'Timeout').length).toBeLessThanOrEqual(timers);

@@ -16,6 +16,7 @@ import { serverAccount, runAsAccount } from '../../../../electron/engine/proof/r
 import { requirePostgres } from '../../../../electron/engine/proof/readiness/postgres/scratch-postgres.ts';
 import { clockAhead, makeBench, type Bench } from '../../../support/probe.ts';
 import { proveOnce } from '../../../support/prove.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 const PORT = '5499';
 const PASSPHRASE = 'a passphrase for the repository';
@@ -135,7 +136,7 @@ describe('a pgBackRest repository', () => {
 
   it('is recognised by `prove`, which does not take the emptied table for a backup', async () => {
     const prove = (passphrase: string) => proveOnce({ KEY: passphrase }, repository(), '--passphrase-env', 'KEY');
-    await expect(prove('another passphrase')).rejects.toThrow('the passphrase does not open it');
+    await expect(prove('another passphrase')).rejects.toThrow(`${TEXTS.passphraseDoesNotOpen} it`);
     expect((await prove(PASSPHRASE)).proof).toMatchObject({
       backup: { name: 'ampora', engine: 'pgbackrest' },
       evidence: { level: 'restored', fault: 'empty' },

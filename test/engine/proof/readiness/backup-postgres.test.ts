@@ -66,7 +66,7 @@ describe('a custom dump', () => {
       assert: [TENANTS],
       key: PROOF,
     });
-    expect(found.summary).toBe('a.dump is restored as a test, its content is as expected, and the key opens it.');
+    expect(found.summary).toBe(`a.dump is ${TEXTS.keyOpensContent}.`);
     expect(found).toMatchObject({
       outcome: 'pass',
       evidence: {
@@ -351,7 +351,7 @@ describe('a dump of all databases', () => {
       ],
       key: PROOF,
     });
-    expect(found.summary).toBe('all.sql.gz is restored as a test, its content is as expected, and the key opens it.');
+    expect(found.summary).toBe(`all.sql.gz is ${TEXTS.keyOpensContent}.`);
   });
 
   it('asks which database when there are several', async () => {
@@ -507,6 +507,6 @@ describe('age and place', () => {
 
 describe('a laptop without a fitting PostgreSQL', () => {
   it('says so and what to install: it is not the backup that failed', () => {
-    expect(() => requirePostgres(bench.context().env, 99)).toThrow('PostgreSQL 99 is not installed on this laptop');
+    expect(() => requirePostgres(bench.context().env, 99)).toThrow(`PostgreSQL 99 ${TEXTS.notInstalled}`);
   });
 });

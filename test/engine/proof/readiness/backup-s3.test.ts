@@ -29,6 +29,7 @@ import { clockAhead, makeBench, type Bench } from '../../../support/probe.ts';
 import { proveOnce } from '../../../support/prove.ts';
 import { ANSWER, KEY, SEALED } from '../../../support/sealed-canary.ts';
 import { writeVeleroBackup } from '../../../support/velero-backup.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 const missing = missingForObjectStore();
 const PASSWORD = 'the lamp is lit at nine';
@@ -98,9 +99,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
       key: { ...SECRETS, query: 'read canary' },
       full_size: '30GiB',
     });
-    expect(found.summary).toBe(
-      'files_1.tar.gz is restored as a test, its content is as expected, and the key opens it.',
-    );
+    expect(found.summary).toBe(`files_1.tar.gz is ${TEXTS.keyOpensContent}.`);
     expect(found).toMatchObject({
       outcome: 'pass',
       evidence: {
@@ -165,7 +164,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
         key: SECRETS,
         ...(engine === 'postgres-dumpall' ? { database: 'ampora' } : {}),
       });
-      expect(found.summary, engine).toContain('restored as a test, its content is as expected, and the key opens it');
+      expect(found.summary, engine).toContain(TEXTS.keyOpensContent);
       expect(found, engine).toMatchObject({ outcome: 'pass', evidence: { level: 'key-proven' } });
     }
   });

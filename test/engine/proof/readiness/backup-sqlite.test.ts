@@ -16,6 +16,7 @@ import Database from 'better-sqlite3';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ZipFile } from 'yazl';
 import { makeBench, type Bench } from '../../../support/probe.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 const KEY = 'correct horse battery staple';
 const SEALED = 'enc:v1:AAECAwQFBgcICQoLdKyyMh7U2Mq__N34Kcv6yQMAjpKTNGUUy71d3LQcDSrRscEK2Z5z-Eo';
@@ -61,8 +62,7 @@ describe('an SQLite backup', () => {
     });
     expect(found).toMatchObject({
       outcome: 'pass',
-      summary:
-        'backup.db is restored as a test, its content is as expected, and the key opens it (intact could not be proven).',
+      summary: `backup.db is ${TEXTS.keyOpensContent} (intact could not be proven).`,
       evidence: { level: 'key-proven', asserted: 2 },
     });
   });

@@ -19,6 +19,7 @@ import { BackupEvidence } from '../../../../electron/contract/readiness.ts';
 import { flipped } from '../../../support/damage.ts';
 import { clockAhead, makeBench, type Bench } from '../../../support/probe.ts';
 import { ANSWER, KEY, SEALED } from '../../../support/sealed-canary.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 const PROOF = {
   secret: 'master_key',
@@ -145,7 +146,7 @@ describe('an archive of tar', () => {
     write('SUMS', `${createHash('sha256').update(read('a.tar')).digest('hex')}  a.tar\n${'0'.repeat(64)}  a.tar.gz\n`);
     expect(await level('a.tar', { sums: 'SUMS' })).toBe('intact');
     const other = await bench.probe({ ...probe, at: 'a.tar.gz', level: 'restored', sums: 'SUMS' });
-    expect(other.summary).toContain('its SHA-256 is not the one in SUMS');
+    expect(other.summary).toContain(`${TEXTS.otherSha256} SUMS`);
     expect(other).toMatchObject({ outcome: 'fail', evidence: { level: 'seen', fault: 'damaged' } });
     write(
       'bare.tar.xz',
@@ -215,7 +216,7 @@ describe('an archive of tar', () => {
           { query: `read ${long}`, stdout: { equals: 'x' } },
         ],
       });
-      expect(found.summary).toContain('its content is as expected');
+      expect(found.summary).toContain(TEXTS.contentAsExpected);
     },
   );
 

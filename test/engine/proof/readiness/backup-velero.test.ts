@@ -7,6 +7,7 @@ import { flipped } from '../../../support/damage.ts';
 import { clockAt, makeBench, type Bench } from '../../../support/probe.ts';
 import { ANSWER, KEY, SEALED } from '../../../support/sealed-canary.ts';
 import { type KubernetesObject, writeVeleroBackup } from '../../../support/velero-backup.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 const PROOF = {
   secret: 'master_key',
@@ -245,7 +246,7 @@ describe('a backup of Velero', () => {
           NOW,
         )
       ).summary,
-    ).toContain('its SHA-256 is not the one in SHA256SUMS');
+    ).toContain(`${TEXTS.otherSha256} SHA256SUMS`);
     expect(
       (
         await bench.probe(

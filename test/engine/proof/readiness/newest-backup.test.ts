@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { makeBench, type Bench } from '../../../support/probe.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 const HOUR = 3_600_000;
 const probe = { kind: 'backup', engine: 'mysqldump', at: 'nightly', level: 'listed' } as const;
@@ -85,7 +86,7 @@ describe('of several copies', () => {
     put('wiki-a.sql', dump(700), 0);
     expect(await bench.probe({ ...probe, rpo: '12h' })).toMatchObject({
       outcome: 'pass',
-      evidence: { path, dated_by: 'the last line of the dump' },
+      evidence: { path, dated_by: TEXTS.datedByLastLine },
     });
   });
 
@@ -129,7 +130,7 @@ describe('one file', () => {
     const found = await bench.probe({ ...probe, at: 'nightly/wiki.sql', rpo: '24h' });
     expect(found).toMatchObject({
       outcome: 'fail',
-      evidence: { fault: 'too-old', dated_by: 'the last line of the dump' },
+      evidence: { fault: 'too-old', dated_by: TEXTS.datedByLastLine },
     });
     expect(found.summary).toMatch(/29 d 4 h old.*according to the last line of the dump/u);
   });

@@ -4,6 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { makeBench, type Bench } from '../../../support/probe.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 const CONTENT = 'lantern oil\n';
 const digest = (algorithm: string, text = CONTENT): string => createHash(algorithm).update(text).digest('hex');
@@ -126,7 +127,7 @@ describe('a file of checksums', () => {
     });
     sums(digest('sha256', 'candle'));
     expect((await bench.probe({ kind: 'dir', path: 'store', sums: 'store/sums' })).summary).toContain(
-      'wick.img was changed or is damaged',
+      `wick.img ${TEXTS.damaged}`,
     );
   });
 });

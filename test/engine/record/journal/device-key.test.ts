@@ -120,7 +120,7 @@ describe('a device key under a passphrase', () => {
     );
     journal.append({ type: 'run.noted', run: 'r1', actor: 'engine', data: {} });
     expect(() => journal.checkpoint('wanted')).toThrow(
-      'The key of this laptop is locked, so nothing can be signed: it has not been unlocked yet.',
+      `${TEXTS.deviceKeyLocked}, so nothing can be signed: it has not been unlocked yet.`,
     );
     expect(() => journal.sign('text\n')).toThrow(expect.objectContaining({ code: 'waiting' }));
     expect(() => journal.deviceSigner()).toThrow(expect.objectContaining({ code: 'waiting' }));
@@ -143,7 +143,7 @@ describe('a device key under a passphrase', () => {
     first.close();
     const journal = open();
     await unlock(journal, 'three quick grey herons');
-    expect(journal.device.locked).toBe('that is not its passphrase');
+    expect(journal.device.locked).toBe(TEXTS.notItsPassphrase);
     await unlock(journal, PASSPHRASE);
     expect(journal.device.locked).toBeNull();
     expect(typesOf(journal).slice(-2)).toEqual(['device.unlocked', 'record.checkpoint']);
@@ -189,10 +189,10 @@ describe('a device key under a passphrase', () => {
     await protect(journal);
     await expect(protect(journal, 'a new long passphrase')).rejects.toMatchObject({
       code: 'waiting',
-      message: expect.stringContaining('its passphrase was not given'),
+      message: expect.stringContaining(TEXTS.passphraseNotGiven),
     });
     await expect(protect(journal, 'a new long passphrase', 'not the one of now')).rejects.toThrow(
-      'that is not its passphrase',
+      TEXTS.notItsPassphrase,
     );
     await protect(journal, 'a new long passphrase', PASSPHRASE);
     await expect(unlockAlone('a new long passphrase')).resolves.toBe('open');
@@ -258,7 +258,7 @@ describe('a wrapped key that was tampered with', () => {
     );
     const journal = open();
     await unlock(journal, PASSPHRASE);
-    expect(journal.device.locked).toBe('that is not its passphrase');
+    expect(journal.device.locked).toBe(TEXTS.notItsPassphrase);
     journal.append({ type: 'run.noted', run: null, actor: 'engine', data: {} });
     await expectWhole();
   });
@@ -386,13 +386,13 @@ describe.skipIf(!hasKeyring)('a device key in a real keyring', () => {
       expect(deed('unlocked', 'both', PASSPHRASE)).toEqual({ guards: ['keyring', 'passphrase'] });
       expect(deed('unlocked', 'look')).toMatchObject({ locked: null, guards: ['keyring', 'passphrase'] });
       expect(deed('locked', 'look')).toMatchObject({ locked: expect.stringContaining('the keyring is locked') });
-      expect(deed('no-bus', 'look')).toMatchObject({ locked: expect.stringContaining('no keyring can be asked here') });
+      expect(deed('no-bus', 'look')).toMatchObject({ locked: expect.stringContaining(TEXTS.noKeyring) });
       expect(deed('no-daemon', 'look')).toMatchObject({
-        locked: expect.stringContaining('no keyring can be asked here'),
+        locked: expect.stringContaining(TEXTS.noKeyring),
       });
       expect(deed('no-bus', 'look', PASSPHRASE)).toMatchObject({ locked: null });
       expect(deed('locked', 'look', 'three quick grey herons')).toMatchObject({
-        locked: expect.stringContaining('that is not its passphrase'),
+        locked: expect.stringContaining(TEXTS.notItsPassphrase),
       });
       // The keyring alone, and then its loss: the key says what it lacks.
       expect(deed('unlocked', 'keyring')).toEqual({ guards: ['keyring'] });

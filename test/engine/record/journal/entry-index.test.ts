@@ -30,6 +30,7 @@ import { forgeIndexFile } from '../../../support/record/index-files.ts';
 import { callCommand } from '../../../support/call-command.ts';
 import { seededRandom } from '../../../support/record/random.ts';
 import { mayMount, mountSmallDisk } from '../../../support/small-disk.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 const RUNS = [null, 'one', 'two', 'a "quoted" \\ ünï'];
 const TYPES = ['test.a', 'test.b', 'test.c', 'step.result'] as const;
@@ -242,8 +243,8 @@ describe('a forged index', () => {
     expect(await verify()).toMatchObject({ status: 1, stdout: expect.stringContaining('its index was changed') });
     const journal = open();
     expect([...journal.events({ types: ['test.a'] })]).toEqual([]);
-    expect(() => journal.checkIndex()).toThrow('did not match the record');
-    expect(() => journal.checkIndex()).toThrow('did not match the record');
+    expect(() => journal.checkIndex()).toThrow(TEXTS.indexDiffers);
+    expect(() => journal.checkIndex()).toThrow(TEXTS.indexDiffers);
     journal.close();
     const again = open();
     again.checkIndex();

@@ -17,6 +17,7 @@ import { lanterns } from '../../../support/lanterns.ts';
 import { setClock } from '../../../support/set-clock.ts';
 import { block } from '../../runbooks/format/compose.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 useCheapScryptStandIn();
 
@@ -147,7 +148,7 @@ describe('the outage switchboard', () => {
   it('refuses a name that no runbook knows, and says what was meant', () => {
     expect(() => {
       saveOutageStatus(data.journal, [book()], ['stor'], 'Priya Raman');
-    }).toThrow('No runbook here depends on stor.');
+    }).toThrow(`${TEXTS.noRunbookDepends} stor.`);
     expect(readOutageStatus(data.journal).marked).toBeNull();
     try {
       saveOutageStatus(data.journal, [book()], ['stor'], 'Priya Raman');

@@ -5,6 +5,7 @@ import {
   scheduleNodes,
   type PathNode,
 } from '../../../../electron/engine/recovery/incident/critical-path.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 const MINUTE = 60_000;
 const OUTAGE = Date.parse('2026-04-25T14:00:00Z');
@@ -37,7 +38,7 @@ describe('what decides when the last system is back', () => {
     ]);
     expect(parts.map(({ why }) => why)).toEqual([
       'Others wait for it: it waited for no other system.',
-      'The last to be back: it waited for dns, and started 5 min after that.',
+      `${TEXTS.lastSystemBack}: it waited for dns, and started 5 min after that.`,
     ]);
   });
 
@@ -50,7 +51,7 @@ describe('what decides when the last system is back', () => {
     expect(placed.get('shop')).toEqual({ from: at(40), to: at(70), measured: false });
     expect(findCriticalPath(stretches, placed, OUTAGE).map(({ why, measured }) => [measured, why])).toEqual([
       [false, 'Others wait for it: it waited for no other system.'],
-      [false, 'The last to be back, by the forecast: it cannot begin before dns is back.'],
+      [false, `${TEXTS.lastSystemBack}, by the forecast: it cannot begin before dns is back.`],
     ]);
   });
 
@@ -64,7 +65,7 @@ describe('what decides when the last system is back', () => {
     );
     expect(parts.map(({ runbook }) => runbook)).toEqual(['shop']);
     expect(parts[0]?.why).toBe(
-      'The last to be back: it waited for no other system, and started 30 min after the outage.',
+      `${TEXTS.lastSystemBack}: it waited for no other system, and started 30 min after the outage.`,
     );
   });
 

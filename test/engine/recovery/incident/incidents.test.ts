@@ -10,6 +10,7 @@ import { renderIncidentReport } from '../../../../electron/engine/recovery/incid
 import type { StartRequest } from '../../../../electron/engine/recovery/run/manager/start.ts';
 import { step } from '../../../support/run-lab.ts';
 import { IncidentView } from '../../../../electron/contract/incident-view.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 const OUTAGE = new Date(Date.now() - 40 * 60_000).toISOString();
 const BY = 'Ruth Adeyemi';
@@ -155,7 +156,7 @@ describe('an incident', () => {
       ['sys-dns', true],
       ['sys-shop', true],
     ]);
-    expect(view.critical[1]?.why).toBe('The last to be back: it waited for sys-dns.');
+    expect(view.critical[1]?.why).toBe(`${TEXTS.lastSystemBack}: it waited for sys-dns.`);
     expect((await data.record.verify([])).problems).toEqual([]);
   });
 

@@ -12,6 +12,7 @@ import { finish, openLab, step, type LabOptions, type RunLab } from '../../../su
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { lintPaths } from '../../../../electron/engine/runbooks/format/lint.ts';
 import { loadRunbook } from '../../../../electron/engine/runbooks/format/load-runbook.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 useCheapScryptStandIn();
 
@@ -359,14 +360,14 @@ describe('a live run of a runbook that wants so many people in a role', () => {
     const done = await lab.drive(body, { ...live, front: wants('3'), proceed_not_ready: 'the third is on a plane' });
     expect(done).toMatchObject({ exit: 0 });
     expect(lab.runs.view(done.run.id).lookout).toEqual([
-      'Started with 2 of the 3 people that the runbook needs as dba, because: the third is on a plane',
+      `${TEXTS.startedShortOfDbas}, because: the third is on a plane`,
     ]);
     expect(lab.events(done.run.id, 'run.created')[0]?.data['short_of']).toEqual([
       { role: 'dba', wanted: 3, enrolled: 2 },
     ]);
     const { deviations } = readRunFacts(lab.events(done.run.id), () => null);
     expect(deviations[0]).toMatchObject({
-      what: 'Started with 2 of the 3 people that the runbook needs as dba',
+      what: TEXTS.startedShortOfDbas,
       who: 'Nils Nobody: “the third is on a plane”',
     });
   });

@@ -5,6 +5,7 @@ import { runWithAnswers } from '../../../../electron/engine/recovery/run/manager
 import { findSurvivors } from '../../../../electron/engine/base/tool/find-survivors.ts';
 import { finish, openLab, step } from '../../../support/run-lab.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 useCheapScryptStandIn();
 
@@ -81,7 +82,7 @@ verify:
     const view = lab.runs.view(live.id);
     expect(view.steps[0]?.by_hand).toBe(true);
     expect(view.lookout).toContainEqual(
-      'Step 1 Step breaks: done by hand, then partly checked by Blackstart; not checked, because its program did not run: the output is "lit"',
+      `Step 1 Step breaks: done by hand, then partly checked by Blackstart; ${TEXTS.programDidNotRun}: the output is "lit"`,
     );
   });
 
@@ -94,10 +95,10 @@ verify:
     expect(done.step('breaks')).toMatchObject({
       state: 'succeeded',
       assertions: [],
-      unjudged: ['the output as a number is at least 1'],
+      unjudged: [`the output ${TEXTS.numberAtLeast} 1`],
     });
     expect(lab.runs.view(done.live.id).lookout.join()).toContain(
-      'done by hand, not checked by Blackstart; not checked, because its program did not run',
+      `done by hand, not checked by Blackstart; ${TEXTS.programDidNotRun}`,
     );
   });
 

@@ -6,6 +6,7 @@ import { MESSAGE_VARIABLES } from '../../../../electron/contract/run/messages.ts
 import { openLab, step } from '../../../support/run-lab.ts';
 import { setClock } from '../../../support/set-clock.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 useCheapScryptStandIn();
 
@@ -452,7 +453,7 @@ describe('the other kinds', () => {
       system: 'test',
       scenario: 'A test.',
       severity: 'P0',
-      status: 'the recovery is in progress',
+      status: TEXTS.recoveryInProgress,
       impact: 'A test.',
       eta: '03:20 UTC',
       progress: '0 of 3 steps are done',
@@ -544,7 +545,7 @@ describe('the other kinds', () => {
       const front = `params:\n  real: { type: string, default: ${precious} }`;
       const rehearsed = await lab.drive(body, { mode: 'rehearsal', front });
       expect(rehearsed.state).toBe('failed');
-      expect(rehearsed.step('sub').reason).toContain('A rehearsal would do this for real: what would take the place');
+      expect(rehearsed.step('sub').reason).toContain(`${TEXTS.rehearsalForReal}: what would take the place`);
       expect(rehearsed.step('sub/wipe').state).not.toBe('succeeded');
       expect(existsSync(precious)).toBe(true);
     },

@@ -5,6 +5,7 @@ import type { FacilitatorAction } from '../../../../electron/contract/tabletop/p
 import type { LiveRun } from '../../../../electron/engine/recovery/run/manager/live-run.ts';
 import { openLab, type RunLab, step } from '../../../support/run-lab.ts';
 import { type SteppedClock, steppedClock } from '../../../support/stepped-clock.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 const MIN = 60_000;
 const inject = (id: string, at: string, more = ''): string =>
@@ -408,7 +409,7 @@ describe('people at the table', () => {
     await table.lab.runs.executeCommand(table.live.id, { do: 'start', step: 'gate' });
     expect(table.live.view().steps[0]).toMatchObject({ waiting_for: 'approval' });
     const approve = (person: string): FacilitatorAction => ({ act: 'approve', step: 'gate', person });
-    await expect(table.do(approve('Helena Brandt'))).rejects.toThrow('not to be reached in this exercise');
+    await expect(table.do(approve('Helena Brandt'))).rejects.toThrow(TEXTS.unreachableInExercise);
     await expect(table.do(approve('Priya Raman'))).rejects.toThrow('is approved by: vp, cto');
     await expect(table.do(approve('Jonas Weidmann'))).rejects.toThrow('is the operator of this run');
     await expect(table.do(approve('Somebody Else'))).rejects.toThrow('No participant');
@@ -448,8 +449,8 @@ describe('the end', () => {
     await table.live.whenIdle();
     const view = table.lab.runs.view(table.live.id);
     expect(view.steps.map(({ state, reason }) => [state, reason])).toEqual([
-      ['not_executed', 'The exercise was ended before'],
-      ['not_executed', 'The exercise was ended before'],
+      ['not_executed', TEXTS.exerciseEnded],
+      ['not_executed', TEXTS.exerciseEnded],
     ]);
     expect(view.rto.achieved_s).toBeNull();
   });

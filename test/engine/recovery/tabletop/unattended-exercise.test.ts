@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { openLab, step } from '../../../support/run-lab.ts';
 import { setClock } from '../../../support/set-clock.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 const MIN = 60_000;
 const inject = (id: string, at: string, more = ''): string =>
@@ -117,7 +118,7 @@ describe('an unattended tabletop', () => {
     });
     expect(away).toMatchObject({
       exit: 5,
-      why: expect.stringContaining('not to be reached in this exercise (on a plane)'),
+      why: expect.stringContaining(`${TEXTS.unreachableInExercise} (on a plane)`),
     });
     const here = await openLab({ clock: setClock() }).drive(body, { mode: 'tabletop', front, answers: people() });
     expect(here.state, here.why).toBe('succeeded');

@@ -6,6 +6,7 @@ import type { JournalEvent } from '../../../../electron/engine/record/journal/jo
 import { runView, smallRunbook, stepView } from '../../../support/run-view.ts';
 import { buildReport } from '../../../../electron/engine/reports/run-report/build-report.ts';
 import { renderReport } from '../../../../electron/engine/reports/run-report/render-report.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 function report(view: Partial<RunView> = {}, events: JournalEvent[] = []): Report {
   return buildReport({
@@ -246,7 +247,7 @@ describe('the formats', () => {
   });
 
   it('marks everything but a live recovery as an exercise', () => {
-    expect(renderReport(report(), 'html')).toContain('REHEARSAL: no production system was changed');
+    expect(renderReport(report(), 'html')).toContain(TEXTS.rehearsalBanner);
     expect(renderReport(report({ mode: 'tabletop' }), 'html')).toContain('TABLETOP EXERCISE: nothing was run');
     expect(renderReport(report({ mode: 'live' }), 'html')).not.toMatch(/REHEARSAL:|EXERCISE:/u);
   });

@@ -21,6 +21,7 @@ import { addFileSignature, splitSignedFile } from '../../../../electron/engine/r
 import { ReportManager } from '../../../../electron/engine/reports/run-report/reports.ts';
 import { verifyReport, type LocalKnowledge } from '../../../../electron/engine/reports/run-report/verify-report.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 useCheapScryptStandIn();
 
@@ -363,9 +364,7 @@ describe('who may sign', () => {
   it('not somebody whose enrolment was revoked, and not with another’s passphrase; neither leaves a trace', async () => {
     const office = await openOffice();
     const { size } = office.lab.journal.head;
-    await expect(office.sign('ruth-adeyemi', 'witness', 'not the passphrase')).rejects.toThrow(
-      'That is not the passphrase',
-    );
+    await expect(office.sign('ruth-adeyemi', 'witness', 'not the passphrase')).rejects.toThrow(TEXTS.notThePassphrase);
     expect(office.lab.journal.head.size).toBe(size);
     await office.lab.people.revoke('ruth-adeyemi');
     await expect(office.sign('ruth-adeyemi', 'witness')).rejects.toThrow(

@@ -5,6 +5,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { LintReport } from '../../../../electron/contract/runbook.ts';
 import { lintDraft, lintPaths } from '../../../../electron/engine/runbooks/format/lint.ts';
 import { block, compose, parse, step } from './compose.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 const AT = new Date('2026-05-01T00:00:00Z');
 const folders: string[] = [];
@@ -1030,7 +1031,7 @@ describe('linting files', () => {
       {
         rule: 'rehearsal-hits-production',
         severity: 'error',
-        message: 'A rehearsal would do this for real: only simulate or skip can stand in for a call.',
+        message: `${TEXTS.rehearsalForReal}: only simulate or skip can stand in for a call.`,
       },
     ]);
   });

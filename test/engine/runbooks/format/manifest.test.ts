@@ -21,6 +21,7 @@ import {
   signRunbooks,
   verifyRunbooks,
 } from '../../../../electron/engine/runbooks/format/manifest.ts';
+import { TEXTS } from '../../../support/texts.ts';
 
 const release = generateSigner('release');
 const second = generateSigner('person/amara');
@@ -77,7 +78,7 @@ describe('a signed folder of runbooks', () => {
   it('is refused when a file was changed', () => {
     signRunbooks(dir, [release], 7);
     writeFileSync(join(dir, 'b.runbook.md'), 'runbook B\n');
-    expect(verify).toThrow('b.runbook.md was changed after it was signed.');
+    expect(verify).toThrow(`b.runbook.md was ${TEXTS.changedAfterSigning}.`);
   });
 
   it('says that it is not signed', () => {
@@ -134,10 +135,10 @@ describe('a hostile bundle is refused', () => {
     signRunbooks(dir, [release], 7);
     rmSync(join(dir, 'b.runbook.md'));
     execFileSync('mkfifo', [join(dir, 'b.runbook.md')]);
-    expect(verify).toThrow('is not a regular file');
+    expect(verify).toThrow(TEXTS.notRegularFile);
     rmSync(join(dir, 'MANIFEST'));
     execFileSync('mkfifo', [join(dir, 'MANIFEST')]);
-    expect(verify).toThrow('MANIFEST is not a regular file.');
+    expect(verify).toThrow(`MANIFEST ${TEXTS.notRegularFile}.`);
   });
 
   it.runIf(process.getuid?.() === 0)('device', () => {
@@ -153,11 +154,11 @@ describe('a hostile bundle is refused', () => {
 
   it('case collision', () => {
     writeFileSync(join(dir, 'B.runbook.md'), 'runbook b\n');
-    expect(() => signRunbooks(dir, [release], 7)).toThrow('differ only in upper and lower case');
+    expect(() => signRunbooks(dir, [release], 7)).toThrow(TEXTS.namesDifferInCase);
     plant([line('B.runbook.md', 'runbook b\n'), ...lines].join(''));
-    expect(verify).toThrow('differ only in upper and lower case');
+    expect(verify).toThrow(TEXTS.namesDifferInCase);
     plant([line('Ampora/z', 'x'), ...lines].join(''));
-    expect(verify).toThrow('differ only in upper and lower case');
+    expect(verify).toThrow(TEXTS.namesDifferInCase);
   });
 
   it('unlisted extra file', () => {
@@ -225,7 +226,7 @@ describe('a hostile bundle is refused', () => {
 
   it('one signature where two are needed', () => {
     signRunbooks(dir, [release], 7);
-    expect(() => verify({ require: 2 })).toThrow('2 trusted signatures are needed, and there are 1.');
+    expect(() => verify({ require: 2 })).toThrow(TEXTS.oneOfTwoSignatures);
     plant(lines.join(''), [release, release]);
     expect(() => verify({ require: 2 })).toThrow('2 trusted signatures are needed');
     plant(lines.join(''), [release, second]);

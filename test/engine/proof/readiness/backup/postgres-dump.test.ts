@@ -10,6 +10,7 @@ import { StatementRunner } from '../../../../../electron/engine/proof/readiness/
 import { ScratchCluster } from '../../../../../electron/engine/proof/readiness/postgres-dump/scratch-cluster.ts';
 import { startSource, type Source } from '../../../../support/postgres.ts';
 import { makeBench, type Bench } from '../../../../support/probe.ts';
+import { TEXTS } from '../../../../support/texts.ts';
 
 /** What production has and a laptop has not, and texts that look like parts of a dump. */
 const HARBOUR = String.raw`
@@ -64,7 +65,7 @@ describe('a dump of a whole application', () => {
     ['postgres-custom', 'folder'],
   ] as const)('restores without its machine: %s, %s', async (engine, name) => {
     const found = await bench.probe({ kind: 'backup', engine, at: name, level: 'asserted', assert: HOLDS });
-    expect(found.summary).toContain('is restored as a test, and its content is as expected');
+    expect(found.summary).toContain(`is restored as a test, and ${TEXTS.contentAsExpected}`);
   });
 
   it('says itself when it was made', async () => {

@@ -86,9 +86,7 @@ describe('dir', () => {
     const probe = { kind: 'dir', path: 'kit', sums: 'kit/SHA256SUMS' } as const;
     expect(await bench.probe(probe)).toMatchObject({ outcome: 'pass', evidence: { files: 3, checked: 2 } });
     write('kit/b/c', 'lamq');
-    expect((await bench.probe(probe)).summary).toBe(
-      'b/c was changed or is damaged: its checksum in SHA256SUMS does not match.',
-    );
+    expect((await bench.probe(probe)).summary).toBe(`b/c ${TEXTS.damaged}: its checksum in SHA256SUMS does not match.`);
     rmSync(join(bench.folder, 'kit/b/c'));
     expect((await bench.probe(probe)).summary).toContain('b/c is missing');
   });
