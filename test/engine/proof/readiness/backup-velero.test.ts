@@ -137,7 +137,7 @@ describe('a backup of Velero', () => {
     rotated.remove();
   });
 
-  it.each<[string, (folder: string, file: (part: string) => string) => void, string, string]>([
+  it.each<[string, (folder: string, file: (part: string) => string) => void, string, string?]>([
     [
       'whose tarball has a flipped bit',
       (_, file) =>

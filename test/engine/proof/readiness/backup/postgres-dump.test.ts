@@ -99,7 +99,7 @@ describe('a dump of a whole application', () => {
 });
 
 describe('what a dump says of itself', () => {
-  const listed = async (text: string): Promise<{ outcome: string; summary: string }> => {
+  const listed = async (text: string) => {
     writeFileSync(at('said.sql'), text);
     return bench.probe({ kind: 'backup', engine: 'postgres-plain', at: 'said.sql', level: 'listed' });
   };
