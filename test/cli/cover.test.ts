@@ -126,6 +126,18 @@ test('a crontab gives what its jobs and scripts need, and none of their password
   ]);
 });
 
+test('a script counts for what it runs, not for what it only prints, and not when it is no valid shell', () => {
+  const jobsOf = (script: string) => {
+    const { folder, write } = deployment({ 'b.sh': `#!/bin/sh\n${script}\n` });
+    const { jobs, notes } = readDeployment([write('crontab', `0 2 * * * ${folder}/b.sh\n`)], {});
+    return { targets: jobs.map(({ target }) => target), notes: [...notes].length };
+  };
+  const dump = 'pg_dump shop | gzip > "/b/shop-$(date +%F).gz"';
+  expect(jobsOf(`if true; then ${dump}; fi`)).toEqual({ targets: ['/b/shop-*.gz'], notes: 0 });
+  expect(jobsOf(`cat <<EOF\n${dump}\nEOF`)).toEqual({ targets: [], notes: 0 });
+  expect(jobsOf(`if true; then ${dump}`)).toEqual({ targets: [], notes: 1 });
+});
+
 test('manifests give what they refer to, and a file that cannot be read is never a success', async () => {
   const { cover } = deployment({
     'k/db.yaml': `apiVersion: apps/v1

@@ -9,8 +9,6 @@ import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';
 
 const LOWERED = ' (for the newest copy; this older one needs only 1)';
-/** Recorded proofs have the title with this ending, so it stays as it is. */
-const withoutLowered = (title: string): string => (title.endsWith(LOWERED) ? title.slice(0, -LOWERED.length) : title);
 
 /** What the search and the auditor's pick take. `runbook` is its id or path; default the one that checks this backup. */
 export type CopiesRequest = Pick<
@@ -68,7 +66,7 @@ export function proveCopy(
     },
     runbook: own.runbook.front.id,
     assert: asked,
-    laterChecks: isLowered ? findLaterChecks(asked, own, copy, folder.proofs.list()) : [],
+    laterChecks: isLowered ? findLaterChecks(asked, dated, own, copy, folder.proofs.list()) : [],
     key,
     fullSize: request.fullSize ?? fullSize,
     // Without the age of the copy, its digest and a point in time: they describe the newest.
@@ -84,6 +82,7 @@ export function proveCopy(
 /** A review moves the runbook's date, so a check that this copy or an older one has passed does not count as later. */
 function findLaterChecks(
   asked: readonly QueryAssertion[],
+  beforeLowering: readonly QueryAssertion[],
   own: OwnBackup,
   copy: DatedCopy,
   proofs: readonly BackupProof[],
@@ -92,8 +91,10 @@ function findLaterChecks(
   if (made.toISOString().slice(0, 10) > own.runbook.front.reviewed) return [];
   const passed = proofs
     .filter((proof) => Date.parse(proof.copy.made_at) <= made.getTime() && coversBackup(own, proof.backup, proof.copy))
-    .flatMap(({ checks }) => checks.filter(({ ok }) => ok).map(({ title }) => withoutLowered(title)));
-  return asked.filter(({ query, title = query }) => !passed.includes(withoutLowered(title)));
+    .flatMap(({ checks }) => checks.filter(({ ok }) => ok).map(({ title }) => title));
+  const hasPassed = (one: QueryAssertion | undefined): boolean =>
+    one !== undefined && passed.includes(one.title ?? one.query);
+  return asked.filter((one, index) => !hasPassed(one) && !hasPassed(beforeLowering[index]));
 }
 
 /** Quoted text is matched too, so that it is passed over as a whole. */

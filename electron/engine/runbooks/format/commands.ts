@@ -314,7 +314,7 @@ const READING_WORDS: ReadonlySet<string> = new Set([
 
 /** What a command destroys, in a few words; null when it is not known to destroy anything. */
 export function destructiveEffect(command: StartedProgram): string | null {
-  const { program, args, input = '' } = command;
+  const { program, args, input } = command;
   if (isDryRun(program, args)) return null;
   const words = args.filter((arg) => !arg.startsWith('-'));
   if (
@@ -325,7 +325,7 @@ export function destructiveEffect(command: StartedProgram): string | null {
   )
     return 'redis-cli failover cannot be taken back';
   if (SQL_CLIENTS.includes(program))
-    return [...args, input].some((arg) => SQL_DESTRUCTIVE.test(withoutStrings(arg)))
+    return [...args, input].some((sql = '') => SQL_DESTRUCTIVE.test(withoutStrings(sql)))
       ? 'it drops or deletes data'
       : null;
   if (changesDns(program, words)) return 'it changes DNS';

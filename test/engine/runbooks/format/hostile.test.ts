@@ -7,6 +7,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { lintDraft, lintPaths } from '../../../../electron/engine/runbooks/format/lint.ts';
 import { block, compose, parse, rulesOf, step } from './compose.ts';
 import { TEXTS } from '../../../support/texts.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 /** The rule that refuses a step with these lines, and that nothing came out of it. */
 function refusal(yaml: string): string[] {
@@ -211,8 +212,12 @@ describe('a hostile runbook is refused', () => {
 
   it('duplicate ids', () => {
     expect(parse({ body: step('a') + step('a', 'needs: []') }).findings).toMatchObject([
-      { rule: 'duplicate-id', message: expect.stringContaining('line ') },
+      { rule: 'duplicate-id', message: expect.stringMatching(/ line \d+\.$/u) },
     ]);
+    const including = compose({ body: block('include', 'file: more.md') + step('a', 'needs: []') });
+    expect(
+      parseRunbook(Buffer.from(including), 'sample.runbook.md', () => Buffer.from(step('a'))).findings,
+    ).toMatchObject([{ rule: 'duplicate-id', message: expect.stringContaining('line 6 of more.md') }]);
     const check = block('check', '{ id: a, title: A, kind: power, severity: warning, expires: 1d }');
     expect(rulesOf({ body: check + step('a') })).toEqual(['duplicate-id']);
   });

@@ -91,7 +91,7 @@ describe('a handover', () => {
     await expect(approve(RUTH)).rejects.toThrow(isOperator);
     await approve(JONAS);
     await expect.poll(() => lab.runs.view(run).steps.find(({ id }) => id === 'gate')?.state).toBe('succeeded');
-    expect(lab.events(run, 'step.approved')).toMatchObject([{ actor: 'person/jonas-weidmann' }]);
+    expect(lab.events(run, 'step.approved')).toMatchObject([{ data: { by: JONAS.person } }]);
     await send({ do: 'note', step: null, text: 'On it' });
     expect(lab.events(run, 'run.noted').at(-1)).toMatchObject({
       actor: 'person/ruth-adeyemi',
