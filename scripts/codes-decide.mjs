@@ -1,3 +1,4 @@
+// @ts-check
 // Refuses code that looks for words in one of our own messages: the next rewording would change what it does.
 // It goes by the name of what is searched, so it finds the common forms, not all.
 

@@ -101,7 +101,12 @@ const READINESS: ReadinessReport = {
       rungs: [{ level: 'asserted', ok: true, detail: 'tenants: 1250' }],
     }),
     check('tool', 'tool', { path: '/opt/kit/pgbackrest', version: '2.53', sha256: SHA('7') }),
-    check('wall', 'clock', { witnesses: [{ name: 'the battery clock', skew_s: 1 }] }),
+    check('wall', 'clock', {
+      witnesses: [
+        { name: 'the last entry of the record', skew_s: 0 },
+        { name: 'the battery clock', skew_s: 1 },
+      ],
+    }),
     check(
       'fire',
       'attest',
