@@ -51,7 +51,7 @@ it("runs the page in the operating system's sandbox when an ordinary user starts
     timeout: 30_000,
   });
   const page = await app.firstWindow();
-  await until(page, 'seen.events.length > 0');
+  await until(page, 'typeof seen === "object" && seen.events.length > 0');
   const pid = await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.webContents.getOSProcessId());
   if (process.platform === 'linux') {
     // 2: a filter on system calls is in force.

@@ -26,7 +26,7 @@ async function open(dataDir: string, env: Record<string, string> = {}): Promise<
   return launchConsole({ dataDir, app: shell.folder, env });
 }
 
-const greeted = (page: Page): Promise<void> => until(page, 'seen.events.length > 0');
+const greeted = (page: Page): Promise<void> => until(page, 'typeof seen === "object" && seen.events.length > 0');
 const About = z.object({
   pid: z.int(),
   node: z.string(),
