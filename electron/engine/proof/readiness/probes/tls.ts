@@ -7,7 +7,7 @@ import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import type { Evidence } from '../../../../contract/readiness.ts';
 import { formatDuration } from '../../../../contract/wording.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
-import { errorMessage } from '../../../base/platform/attempt.ts';
+import { attempt, errorMessage } from '../../../base/platform/attempt.ts';
 import { isSelfIssued, certificatePaths } from '../certificate-paths.ts';
 import { readCertificates, validityFault, validityOf } from '../certificates.ts';
 import { type ProbeContext, type ProbeRunner, InconclusiveError, fail, pass, warn } from '../probe.ts';
@@ -32,6 +32,7 @@ export const probeTls: ProbeRunner<'tls'> = async (probe, context) => {
   };
   const dates = validityFault('The certificate', validity, now, probe.min_validity);
   if (dates !== null) return fail(`${dates}.`, evidence);
+  if (probe.key !== undefined) requireKnownKeys([leaf]);
   const key = probe.key === undefined ? null : keyFault(leaf, context.resolve(probe.key));
   if (key !== null) return fail(key, evidence);
   const name = (probe.names ?? []).find((one) => !covers(leaf, one));
@@ -42,7 +43,10 @@ export const probeTls: ProbeRunner<'tls'> = async (probe, context) => {
   const [chain, anchors] = [await certificatesAt(probe.chain, context), await certificatesAt(probe.ca, context)];
   if (typeof chain === 'string') return fail(chain, evidence);
   if (typeof anchors === 'string') return fail(anchors, evidence);
-  const { fault, note } = await judgeChain(leaf, [...own, ...chain], anchors, probe, now);
+  const sent = [...own, ...chain];
+  const issuers = anchors.filter(({ subject }) => sent.some(({ issuer }) => issuer === subject));
+  if (sent.length + issuers.length > 1) requireKnownKeys([...sent, ...issuers]);
+  const { fault, note } = await judgeChain(leaf, sent, anchors, probe, now);
   if (fault !== null) return fail(fault, evidence);
   const holds = `The certificate is valid for another ${formatDuration(validity.left_s)}${proven(probe)}.`;
   if (leaf !== own[0] && probe.key !== undefined)
@@ -52,6 +56,16 @@ export const probeTls: ProbeRunner<'tls'> = async (probe, context) => {
     );
   return note === null ? pass(holds, evidence) : warn(`${holds} ${note}`, evidence);
 };
+
+/** The window's BoringSSL reads no keys of RSA-PSS, Ed448, Brainpool or secp256k1. That says nothing against them. */
+function requireKnownKeys(certificates: readonly X509Certificate[]): void {
+  const unknown = certificates.find((one) => attempt(() => one.publicKey) === null);
+  if (unknown !== undefined)
+    throw new InconclusiveError(
+      'unsupported',
+      `The key of the certificate "${nameOf(unknown)}" cannot be read here, so it was not checked. The command line reads more kinds of keys than the window: run blackstart ready there.`,
+    );
+}
 
 /** The first, unless it is an authority and the file holds just one that is none. */
 function serverCertificate(own: readonly X509Certificate[]): X509Certificate | undefined {

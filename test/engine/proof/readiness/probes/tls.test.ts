@@ -71,6 +71,22 @@ describe('tls', () => {
     expect(found.summary).toContain(why);
   });
 
+  it('does not judge a key of a kind that it cannot read, as the window cannot read some', async () => {
+    for (const name of ['server', 'ca']) {
+      const { raw, publicKey } = new X509Certificate(read(`${name}.crt`));
+      const changed = Buffer.from(raw);
+      const spki = changed.indexOf(publicKey.export({ type: 'spki', format: 'der' }));
+      changed[changed.indexOf(0x06, spki) + 3] = 0x7f; // within the identifier of the key's algorithm
+      write(`odd-${name}.crt`, new X509Certificate(changed).toString());
+    }
+    for (const change of [{ cert: 'odd-server.crt' }, { ca: 'odd-ca.crt' }])
+      expect(await bench.probe({ ...whole, ...change })).toMatchObject({
+        outcome: 'unknown',
+        evidence: { reason: 'unsupported' },
+      });
+    expect((await bench.probe({ kind: 'tls', cert: 'odd-server.crt' })).outcome).toBe('pass');
+  });
+
   it('judges expiry to the second', async () => {
     const certificate = new X509Certificate(read('server.crt'));
     const end = Math.floor(Date.parse(certificate.validTo) / 1000);
