@@ -217,7 +217,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     expect(await stopped.innerText()).toMatch(/slow\.sql\s+Not proven/u);
     await look('earlier');
     expect((await blackstart(['prove', at('2.db'), '--no-save'], place)).status).toBe(0);
-    await page.getByRole('region', { name: EARLIER.title }).getByText('2.db').waitFor();
+    await page.getByRole('region', { name: EARLIER.title }).getByRole('button', { name: '2.db' }).waitFor();
     await stopped.getByRole('button').click();
     await page.getByText(RESULT.unknown).waitFor();
     await look('unknown');
