@@ -6,7 +6,7 @@ const ROOMS = {
   record: 'verify journal people credentials outage witnesses action-items',
   runbooks: 'format kit own-runbooks authoring starters',
   escrow: '',
-  proof: 'servers readiness prove',
+  proof: 'servers examine backup readiness prove',
   recovery: 'incident comms tabletop run/rules run/steps run/manager',
   reports: 'signed-pages run-report imported-runs replicate',
   console: 'installation data-folder runbook-from-proof nightly drill home cover year tasks window',
@@ -42,7 +42,7 @@ const STARTS_PROGRAMS = {
   'record/verify/verify-in-child.ts': 'The verifier shares no code with the rest of the engine.',
   'escrow/child/call-key-child.ts':
     'Keys pass through its pipes: they must not be masked, and their bytes are wiped afterwards.',
-  'proof/readiness/scratch-server.ts':
+  'proof/backup/contents/scratch-server.ts':
     'A server runs until it is stopped by a signal of its own, and writes straight to its log.',
 };
 

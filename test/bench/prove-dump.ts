@@ -7,10 +7,10 @@ import { execFileSync } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
-import { runAsAccount, serverAccount } from '../../electron/engine/proof/readiness/postgres/account.ts';
-import { makeScratchFolder } from '../../electron/engine/proof/readiness/postgres/scratch-folder.ts';
-import { findPostgres } from '../../electron/engine/proof/readiness/postgres/find-postgres.ts';
-import { startPostgresServer } from '../../electron/engine/proof/readiness/postgres/server.ts';
+import { runAsAccount, serverAccount } from '../../electron/engine/proof/backup/contents/postgres/account.ts';
+import { makeScratchFolder } from '../../electron/engine/proof/backup/contents/postgres/scratch-folder.ts';
+import { findPostgres } from '../../electron/engine/proof/backup/contents/postgres/find-postgres.ts';
+import { startPostgresServer } from '../../electron/engine/proof/backup/contents/postgres/server.ts';
 import { LAUNCHER, median, say, sayGrowth, sayMark, secondsOf, type TimeAtSize } from '../support/bench-figures.ts';
 import { makeBench } from '../support/probe.ts';
 

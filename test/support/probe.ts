@@ -6,7 +6,7 @@ import type { z } from 'zod';
 import { Probe } from '../../electron/contract/check.ts';
 import type { ProbeResult } from '../../electron/contract/readiness.ts';
 import { systemClock, type Clock } from '../../electron/engine/base/platform/clock.ts';
-import type { ProbeContext } from '../../electron/engine/proof/readiness/probe.ts';
+import type { ProbeContext } from '../../electron/engine/proof/examine/probe.ts';
 import { withToolbox } from '../../electron/engine/proof/readiness/readiness.ts';
 import { runProbe } from '../../electron/engine/proof/readiness/run-probe.ts';
 import { createSecretStore } from '../../electron/engine/base/secrets/secret-store.ts';

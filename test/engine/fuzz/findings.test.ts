@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
-import { BsonFault, readDocument } from '../../../electron/engine/proof/readiness/backup/bson.ts';
-import { ArchiveBytes } from '../../../electron/engine/proof/readiness/postgres-dump/archive-bytes.ts';
-import { readToEnd } from '../../../electron/engine/proof/readiness/postgres-dump/dump-item.ts';
-import { openArchive } from '../../../electron/engine/proof/readiness/postgres-dump/read-archive.ts';
-import { SqlSplitter } from '../../../electron/engine/proof/readiness/postgres-dump/split-sql.ts';
+import { BsonFault, readDocument } from '../../../electron/engine/proof/backup/formats/mongodump/bson.ts';
+import { ArchiveBytes } from '../../../electron/engine/proof/backup/formats/postgres-dump/archive-bytes.ts';
+import { readToEnd } from '../../../electron/engine/proof/backup/formats/postgres-dump/dump-item.ts';
+import { openArchive } from '../../../electron/engine/proof/backup/formats/postgres-dump/read-archive.ts';
+import { SqlSplitter } from '../../../electron/engine/proof/backup/formats/postgres-dump/split-sql.ts';
 import { chunksOf, streamOf } from '../../support/fuzz.ts';
 import { makeBench } from '../../support/probe.ts';
 

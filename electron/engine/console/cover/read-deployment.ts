@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { isFile, isFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { groupBy } from '../../proof/prove/group-by.ts';
+import { groupBy } from '../../proof/backup/group-by.ts';
 import { entriesAt, listAt, parseDocuments, textAt, tryReadDeploymentFile, valueAt } from './foreign-yaml.ts';
 import { Inventory } from './inventory.ts';
 import { readCompose, type ComposePart } from './read-compose.ts';

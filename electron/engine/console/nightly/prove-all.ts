@@ -7,7 +7,7 @@ import { BackupFault, type ProbeResult } from '../../../contract/readiness.ts';
 import { DAY_MS, pluralize } from '../../../contract/wording.ts';
 import { withRunbookSecrets, runReadinessChecks } from '../data-folder/run-readiness-checks.ts';
 import type { Clock } from '../../base/platform/clock.ts';
-import { unknown, warn } from '../../proof/readiness/probe.ts';
+import { unknown, warn } from '../../proof/examine/probe.ts';
 import { backupsOf, coversBackup, listOwnEntries, type OwnBackup } from './own-backups.ts';
 import { proveCopy } from './prove-copy.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';

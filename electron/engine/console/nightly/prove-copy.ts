@@ -3,7 +3,7 @@ import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { BackupProof, DatedCopy } from '../../../contract/prove.ts';
 import type { ProofRequest } from '../../proof/prove/proofs.ts';
-import { SQL_DIALECTS } from '../../proof/prove/sql-dialects.ts';
+import { SQL_DIALECTS } from '../../proof/backup/contents/sql-dialects.ts';
 import { coversBackup, findOwnBackup, type OwnBackup } from './own-backups.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';

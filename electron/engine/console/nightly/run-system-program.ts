@@ -1,6 +1,6 @@
 /** Runs `sendmail` or the program of a timer. It needs no data folder, which may be locked. */
 import { tmpdir } from 'node:os';
-import { runProgram } from '../../proof/readiness/run-program.ts';
+import { runProgram } from '../../proof/examine/run-program.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import { createRunTool } from '../../base/tool/run-tool.ts';

@@ -1,6 +1,6 @@
 /** What a dump expects of a server, asked of its restored copy. Our reader provides it silently; psql and mariadb do not. */
 import type { BackupProof } from '../../../contract/prove.ts';
-import type { RestoredQuery } from '../../proof/prove/count-tables.ts';
+import type { RestoredQuery } from '../../proof/backup/contents/count-tables.ts';
 
 export interface DumpLayout {
   /** The database that was counted, where the dump creates it by itself. */

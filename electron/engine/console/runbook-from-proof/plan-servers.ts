@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import type { Param } from '../../../contract/front-matter.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { isFolder } from '../../base/files/file-access.ts';
-import { firstBytes } from '../../proof/prove/identify-copy.ts';
-import { folderOptions } from '../../proof/readiness/mongodb/restore-mongodump.ts';
+import { firstBytes } from '../../proof/backup/copies/identify-copy.ts';
+import { folderOptions } from '../../proof/backup/contents/mongodb/restore-mongodump.ts';
 import {
   type BackupInput,
   countStep,

@@ -3,7 +3,7 @@ import type { QueryAssertion } from '../../../contract/assertion.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { describeCheck, type ProposedCheck } from '../../../contract/proposed-check.ts';
 import { unitsOf, type BackupProof, type CountedTable } from '../../../contract/prove.ts';
-import { SQL_DIALECTS } from '../../proof/prove/sql-dialects.ts';
+import { SQL_DIALECTS } from '../../proof/backup/contents/sql-dialects.ts';
 import { HOUR_MS } from '../../../contract/wording.ts';
 
 const MOST_COUNTED = 3;

@@ -1,8 +1,8 @@
 /** restic selects snapshots only by an exact path, host or tag. With a date in it, a runbook would stay on one snapshot. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
-import { isDated } from '../../proof/readiness/backup/series.ts';
-import type { BackupProbe } from '../../proof/readiness/probe.ts';
+import { isDated } from '../../proof/backup/copies/series.ts';
+import type { BackupProbe } from '../../proof/examine/probe.ts';
 
 export function refusePinnedSnapshot(
   { backup, evidence }: BackupProof,

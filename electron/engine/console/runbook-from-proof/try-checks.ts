@@ -8,7 +8,7 @@ import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { readNamedFile } from '../../base/files/read-text-file.ts';
 import { normalizeSecret } from '../../base/files/typed-secret.ts';
 import type { ProofRequest } from '../../proof/prove/proofs.ts';
-import { type BackupProbe, QueryFailed } from '../../proof/readiness/probe.ts';
+import { type BackupProbe, QueryFailed } from '../../proof/examine/probe.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';
 import { findInstallation } from '../../base/tool/installation.ts';
 import { type DumpLayout, readDumpLayout } from './dump-layout.ts';

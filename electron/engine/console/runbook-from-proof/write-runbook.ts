@@ -11,7 +11,7 @@ import {
   shorten,
 } from '../../runbooks/authoring/runbook-text.ts';
 import { BACKUP_SECRET, probeFor } from '../../proof/prove/proof-context.ts';
-import type { BackupProbe } from '../../proof/readiness/probe.ts';
+import type { BackupProbe } from '../../proof/examine/probe.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { APP_SECRET } from './known-secret.ts';
 import { planPgBackRest, planRestic, planSqlite, planTar } from './plan-files.ts';

@@ -2,7 +2,7 @@
 import { EngineError } from '../../../contract/errors.ts';
 import type { CopySearch } from '../../../contract/nightly.ts';
 import type { BackupProof, CountedTable } from '../../../contract/prove.ts';
-import { judgeAge } from '../../proof/readiness/age.ts';
+import { judgeAge } from '../../proof/examine/age.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';
 import { proveAuditorPick, type AuditorPick, type PickRequest } from '../nightly/auditor-pick.ts';

@@ -8,7 +8,7 @@ import { renderStatus, renderTable, type TableCell } from '../../base/document/r
 import { sheetHeader } from '../../base/document/sheet.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { section, signPaper } from '../../reports/signed-pages/paper.ts';
-import { groupBy } from '../../proof/prove/group-by.ts';
+import { groupBy } from '../../proof/backup/group-by.ts';
 import { dayOf, isCounted, REQUIRED_KINDS } from './build-year.ts';
 import { EDITIONS, NO_CLAIM, TEST_NAMES } from './requirements.ts';
 

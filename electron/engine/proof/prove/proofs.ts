@@ -5,12 +5,12 @@ import { BackupProof, type BackupSource, type DatedCopy, type RecognisedBackup }
 import { ProofLevel } from '../../../contract/vocabulary.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import type { ProbeContext } from '../readiness/probe.ts';
+import type { ProbeContext } from '../examine/probe.ts';
 import { type BackupAccess, type ProofDeps, removeLeftoverData, withProofContext } from './proof-context.ts';
 import { findProof, PROOF_ENDED, PROOF_STARTED, readProofs } from './read-proofs.ts';
 import { recogniseBackup } from './recognise.ts';
 import { type ProofRequest, restoreCopy } from './restore-copy.ts';
-import { BY_FILE_TIME } from '../readiness/backup/made-at.ts';
+import { BY_FILE_TIME } from '../backup/copies/made-at.ts';
 
 export type { ProofRequest } from './restore-copy.ts';
 

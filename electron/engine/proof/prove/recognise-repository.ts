@@ -3,17 +3,17 @@ import { join, posix } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { KnownAnswer } from '../../../contract/known-answer.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
-import { InconclusiveError, type ProbeContext, type RepositoryCopy } from '../readiness/probe.ts';
+import { InconclusiveError, type ProbeContext, type RepositoryCopy } from '../examine/probe.ts';
 import { runProbe } from '../readiness/run-probe.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import { describeBackup } from './describe-backup.ts';
-import { backupTitle } from './detect-content.ts';
-import type { FoundCopy } from './find-copies.ts';
-import { groupBy } from './group-by.ts';
-import { detectEncryption } from './identify-copy.ts';
-import type { Place } from './place.ts';
+import { backupTitle } from '../backup/copies/detect-content.ts';
+import type { FoundCopy } from '../backup/copies/find-copies.ts';
+import { groupBy } from '../backup/group-by.ts';
+import { detectEncryption } from '../backup/copies/identify-copy.ts';
+import type { Place } from '../backup/sources/place.ts';
 import { BACKUP_SECRET, probeFor } from './proof-context.ts';
-import { backupName } from '../readiness/backup/series.ts';
+import { backupName } from '../backup/copies/series.ts';
 
 export const isRepository = (engine: string | null | undefined): engine is 'restic' | 'pgbackrest' =>
   engine === 'restic' || engine === 'pgbackrest';

@@ -2,14 +2,14 @@
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
 import { errorCode, errorMessage } from '../../base/platform/attempt.ts';
-import { dateBackup } from '../readiness/backup/made-at.ts';
-import { InconclusiveError, type ProbeContext } from '../readiness/probe.ts';
+import { dateBackup } from '../backup/copies/made-at.ts';
+import { InconclusiveError, type ProbeContext } from '../examine/probe.ts';
 import { describeBackup } from './describe-backup.ts';
-import { type CopySeries, findSeries } from './find-copies.ts';
-import { identifyCopy } from './identify-copy.ts';
-import { normalizeAddress, type Place, withPlace } from './place.ts';
+import { type CopySeries, findSeries } from '../backup/copies/find-copies.ts';
+import { identifyCopy } from '../backup/copies/identify-copy.ts';
+import { normalizeAddress, type Place, withPlace } from '../backup/sources/place.ts';
 import { isRepository, recogniseRepository } from './recognise-repository.ts';
-import { backupName, hasBackupName } from '../readiness/backup/series.ts';
+import { backupName, hasBackupName } from '../backup/copies/series.ts';
 
 /** A folder with more files that have to be opened one by one is no folder of backups. */
 const MOST_OPENED = 500;

@@ -4,19 +4,19 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import type { BackupProof, CopyChoice, DatedCopy, ProofProgress, RecognisedBackup } from '../../../contract/prove.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import { toSentence } from '../../../contract/wording.ts';
-import { type BackupObserver, type BackupProbe, fail, type ProbeContext, unknown } from '../readiness/probe.ts';
+import { type BackupObserver, type BackupProbe, fail, type ProbeContext, unknown } from '../examine/probe.ts';
 import { findingOf, runProbe } from '../readiness/run-probe.ts';
-import { forPeople } from './count-tables.ts';
-import { RestoredContent, type RestoredQuestions } from './examine-restored.ts';
-import { findSeries } from './find-copies.ts';
-import { identifyCopy } from './identify-copy.ts';
-import { isSubjectAbsent, warnOfLeftOut } from './later-checks.ts';
-import { withPlace } from './place.ts';
+import { forPeople } from '../backup/contents/count-tables.ts';
+import { RestoredContent, type RestoredQuestions } from '../backup/contents/examine-restored.ts';
+import { findSeries } from '../backup/copies/find-copies.ts';
+import { identifyCopy } from '../backup/copies/identify-copy.ts';
+import { isSubjectAbsent, warnOfLeftOut } from '../backup/contents/later-checks.ts';
+import { withPlace } from '../backup/sources/place.ts';
 import { BACKUP_SECRET, type BackupAccess, probeFor } from './proof-context.ts';
 import { isRepository } from './recognise-repository.ts';
 import { KINDS_READ } from './recognise.ts';
-import { trackProgress } from './track-progress.ts';
-import { backupFailed, faultDamaged } from '../readiness/backup/fault.ts';
+import { trackProgress } from '../backup/track-progress.ts';
+import { backupFailed, faultDamaged } from '../backup/fault.ts';
 
 export interface ProofRequest extends BackupAccess, RestoredQuestions {
   backup: RecognisedBackup;

@@ -6,7 +6,7 @@ import { addPeriod } from '../../../contract/scalars.ts';
 import type { ReadinessState } from '../../../contract/vocabulary.ts';
 import { findDownDependencies, blocksRecovery } from '../../record/outage/dependencies.ts';
 import { type RecordedChecks, recordedCheckKey } from './recorded-checks.ts';
-import { isNotTheBackupsFault } from './probe.ts';
+import { isNotTheBackupsFault } from '../examine/probe.ts';
 import { rankSuspects } from './rank-suspects.ts';
 
 /** A result this much ahead of the clock was recorded under another clock, and its age cannot be told. */

@@ -5,11 +5,11 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { readAddedImage } from '../servers/added-images.ts';
 import { listAddedServers } from '../servers/added-servers.ts';
 import { mariaDbAdvice, mongoDbAdvice, postgresAdvice } from '../servers/install-advice.ts';
-import { requireMariaDb } from './mariadb/find-mariadb.ts';
-import { findMongoDb } from './mongodb/scratch-mongodb.ts';
-import { findPostgresForDump } from './postgres/find-postgres.ts';
-import type { ProbeContext } from './probe.ts';
-import { scratchServerLimit } from './system-limits.ts';
+import { requireMariaDb } from '../backup/contents/mariadb/find-mariadb.ts';
+import { findMongoDb } from '../backup/contents/mongodb/scratch-mongodb.ts';
+import { findPostgresForDump } from '../backup/contents/postgres/find-postgres.ts';
+import type { ProbeContext } from '../examine/probe.ts';
+import { scratchServerLimit } from '../examine/system-limits.ts';
 import { describeError } from '../../../contract/errors.ts';
 
 type Laptop = Pick<ProbeContext, 'env' | 'dataDir'>;

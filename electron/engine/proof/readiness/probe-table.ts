@@ -1,6 +1,6 @@
 /** Which probe examines which kind. A kind without a line here does not compile. */
 import type { CheckKind } from '../../../contract/check.ts';
-import type { ProbeRunner } from './probe.ts';
+import type { ProbeRunner } from '../examine/probe.ts';
 import { probeAttest } from './probes/attest.ts';
 import { probeBackup } from './probes/backup.ts';
 import { probeClock } from './probes/clock.ts';

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import type { KeyProof } from '../../../contract/known-answer.ts';
 import { sampleUndecided, sampleRefused, toKeyProof } from '../../escrow/proof/judge-plain.ts';
 import { type CommandAnswer, judgeCommand, SECRET_FILE, COMMAND_MS } from '../../escrow/proof/prove-command.ts';
-import { type ProgramHost, lastErrorLine, runProgram } from './run-program.ts';
+import { type ProgramHost, lastErrorLine, runProgram } from '../examine/run-program.ts';
 import { createPrivateTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import type { ToolOutcome } from '../../base/tool/tool.ts';
 

@@ -9,7 +9,7 @@ import type { CheckProgress, Evidence, ProbeResult, ReadinessReport } from '../.
 import type { BackupProof } from '../../../contract/prove.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { EventData, EventValue, Journal, JournalEvent, NewEvent } from '../../record/journal/journal.ts';
-import { withAddedServers } from './postgres/find-postgres.ts';
+import { withAddedServers } from '../backup/contents/postgres/find-postgres.ts';
 import { findContactsFile, toolboxFolders } from '../../base/files/kit-place.ts';
 import { reducePinEvents, KIT_PINNED, type PinnedTools } from '../../runbooks/kit/pins.ts';
 import {
@@ -26,9 +26,9 @@ import { toolEnvironment } from '../../base/tool/environment.ts';
 import type { Redactor } from '../../base/secrets/redactor.ts';
 import { buildReadinessReport } from './build-readiness-report.ts';
 import { reduceReadinessEvents, READINESS_EVENTS, type RecordedChecks } from './recorded-checks.ts';
-import { type LastClockReading, type ProbeContext, unknown } from './probe.ts';
+import { type LastClockReading, type ProbeContext, unknown } from '../examine/probe.ts';
 import { removeLeftoverTemporaryFolders } from '../../base/tool/temporary-folder.ts';
-import { removeLeftoverScratchFolders } from './postgres/scratch-folder.ts';
+import { removeLeftoverScratchFolders } from '../backup/contents/postgres/scratch-folder.ts';
 import { probeOf, runProbe } from './run-probe.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { RunTool } from '../../base/tool/tool.ts';

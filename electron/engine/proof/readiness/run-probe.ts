@@ -3,9 +3,9 @@ import { type CheckBlock, type CheckKind, Probe, type ProbeOf } from '../../../c
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import { errorCode, errorMessage } from '../../base/platform/attempt.ts';
-import { type ProbeContext, InconclusiveError, unknown, isNotTheBackupsFault } from './probe.ts';
+import { type ProbeContext, InconclusiveError, unknown, isNotTheBackupsFault } from '../examine/probe.ts';
 import { PROBES } from './probe-table.ts';
-import { withStoredCredentials } from './s3/stored-credentials.ts';
+import { withStoredCredentials } from '../backup/sources/s3/stored-credentials.ts';
 
 /** What a check examines, without what makes it a check: id, title, severity, expiry, remedy and the like. */
 export function probeOf(block: CheckBlock): Probe {

@@ -16,7 +16,7 @@ import { statusMark, type StatusMark } from '../../base/document/block.ts';
 import { renderPairs, renderStatus, renderTable } from '../../base/document/render-part.ts';
 import { sheetHeader } from '../../base/document/sheet.ts';
 import type { Journal } from '../../record/journal/journal.ts';
-import { isRestoredLevel } from '../../proof/readiness/backup/ladder.ts';
+import { isRestoredLevel } from '../../proof/backup/levels/ladder.ts';
 import { section, signPaper } from './paper.ts';
 
 /** Of checks and tables together; more do not fit on the sheet. */

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import {
   mysqlMessageWithoutValues,
   postgresMessageWithoutValues,
-} from '../../../../electron/engine/proof/readiness/without-values.ts';
+} from '../../../../electron/engine/proof/examine/without-values.ts';
 
 it.each([
   [

@@ -9,7 +9,7 @@ import { pack } from 'tar-stream';
 import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ZipFile } from 'yazl';
 import { z } from 'zod';
-import { findPostgresForDump } from '../../../../electron/engine/proof/readiness/postgres/find-postgres.ts';
+import { findPostgresForDump } from '../../../../electron/engine/proof/backup/contents/postgres/find-postgres.ts';
 import { withToolbox } from '../../../../electron/engine/proof/readiness/readiness.ts';
 import { addPostgres, type AddServerRequest } from '../../../../electron/engine/proof/servers/add-postgres.ts';
 import type { AddedServer } from '../../../../electron/engine/proof/servers/added-servers.ts';

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { findMongoDb } from '../../../../electron/engine/proof/readiness/mongodb/scratch-mongodb.ts';
+import { findMongoDb } from '../../../../electron/engine/proof/backup/contents/mongodb/scratch-mongodb.ts';
 import { listNeededServers } from '../../../../electron/engine/proof/readiness/needed-servers.ts';
 import { addImage } from '../../../../electron/engine/proof/servers/added-images.ts';
 import { mongoArchive, writeMongoFolder } from '../../../support/mongo-dump.ts';

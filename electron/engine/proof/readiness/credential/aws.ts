@@ -7,10 +7,10 @@ import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { decodeText } from '../../../base/files/decode-text.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import { parseJson, attempt } from '../../../base/platform/attempt.ts';
-import { awsKeyOrigin, awsLoginAdvice, credentialProcessName } from '../aws-profile.ts';
+import { awsKeyOrigin, awsLoginAdvice, credentialProcessName } from '../../examine/aws-profile.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
-import { parseIniSection } from '../ini-section.ts';
-import { fail, pass, unknown, warn } from '../probe.ts';
+import { parseIniSection } from '../../examine/ini-section.ts';
+import { fail, pass, unknown, warn } from '../../examine/probe.ts';
 import { judgeExpiry, tokenExpiry, type CredentialCheck } from './judge-expiry.ts';
 
 /** Of what `aws sso login` keeps; a session that can be renewed has a refresh token. */

@@ -6,7 +6,7 @@ import { durationSeconds } from '../../../../contract/scalars.ts';
 import { formatDuration } from '../../../../contract/wording.ts';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import { readCertificates, validityOf, validityFault } from '../certificates.ts';
-import { type ProbeContext, fail, pass, warn } from '../probe.ts';
+import { type ProbeContext, fail, pass, warn } from '../../examine/probe.ts';
 
 /** A check of a credential, with what it has found so far. */
 export interface CredentialCheck {

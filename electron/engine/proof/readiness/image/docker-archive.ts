@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { z } from 'zod';
-import type { ProbeContext } from '../probe.ts';
+import type { ProbeContext } from '../../examine/probe.ts';
 import {
   contentDigest,
   Descriptor,

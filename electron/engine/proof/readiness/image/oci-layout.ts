@@ -11,10 +11,10 @@ import {
 import { basename, dirname, isAbsolute, join, normalize } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { z } from 'zod';
-import { withFreeSpace } from '../backup/with-free-space.ts';
+import { withFreeSpace } from '../../backup/levels/with-free-space.ts';
 import { digestFile } from '../../../base/files/hash-file.ts';
 import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
-import { type ProbeContext, InconclusiveError } from '../probe.ts';
+import { type ProbeContext, InconclusiveError } from '../../examine/probe.ts';
 import {
   contentDigest,
   Descriptor,

@@ -1,5 +1,5 @@
 /** `attest`: a person says so. Without a person's word nothing is known. */
-import { type ProbeRunner, pass, unknown } from '../probe.ts';
+import { type ProbeRunner, pass, unknown } from '../../examine/probe.ts';
 
 export const probeAttest: ProbeRunner<'attest'> = async (probe, context) => {
   const { attestation } = context;

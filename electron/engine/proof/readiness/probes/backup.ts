@@ -1,19 +1,19 @@
 /** `backup`: one backup is proven level by level as far as the check asks. */
 import type { BackupEngine } from '../../../../contract/check.ts';
-import { postgresCustom, postgresPlain, postgresDumpall } from '../backup/postgres-dump.ts';
-import { proveNewestBackup } from '../backup/prove-newest-backup.ts';
-import { proveS3Backup } from '../backup/found-in-s3.ts';
-import { mongodump } from '../backup/mongodump.ts';
-import { mysqldump } from '../backup/mysqldump.ts';
-import { probePgBackRest } from '../backup/pgbackrest.ts';
-import type { BackupReader } from '../backup/reader.ts';
-import { probeRestic } from '../backup/restic.ts';
-import { sqlite } from '../backup/sqlite.ts';
-import { tar } from '../backup/tar.ts';
-import { velero } from '../backup/velero.ts';
-import { probePgBackRestInS3 } from '../backup/with-local-mirror.ts';
-import { type ProbeRunner, unknown, type BackupProbe } from '../probe.ts';
-import { isS3Address } from '../s3/s3-address.ts';
+import { postgresCustom, postgresPlain, postgresDumpall } from '../../backup/formats/postgres-dump/postgres-dump.ts';
+import { proveNewestBackup } from '../../backup/levels/prove-newest-backup.ts';
+import { proveS3Backup } from '../../backup/sources/found-in-s3.ts';
+import { mongodump } from '../../backup/formats/mongodump/mongodump.ts';
+import { mysqldump } from '../../backup/formats/mysqldump/mysqldump.ts';
+import { probePgBackRest } from '../../backup/formats/pgbackrest/pgbackrest.ts';
+import type { BackupReader } from '../../backup/format.ts';
+import { probeRestic } from '../../backup/formats/restic.ts';
+import { sqlite } from '../../backup/formats/sqlite/sqlite.ts';
+import { tar } from '../../backup/formats/tar/tar.ts';
+import { velero } from '../../backup/formats/velero.ts';
+import { probePgBackRestInS3 } from '../../backup/formats/pgbackrest/with-local-mirror.ts';
+import { type ProbeRunner, unknown, type BackupProbe } from '../../examine/probe.ts';
+import { isS3Address } from '../../backup/sources/s3/s3-address.ts';
 
 /** Refuses what makes no sense or is not supported before anything is read; everything else is said by the ladder. */
 export const probeBackup: ProbeRunner<'backup'> = async (probe, context) => {

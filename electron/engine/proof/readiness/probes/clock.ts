@@ -5,8 +5,8 @@ import { durationSeconds } from '../../../../contract/scalars.ts';
 import { formatDuration } from '../../../../contract/wording.ts';
 import { namesInFolder, tryReadText } from '../../../base/files/file-access.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
-import { type ProbeContext, type ProbeRunner, fail, pass, unknown } from '../probe.ts';
-import { runProgram } from '../run-program.ts';
+import { type ProbeContext, type ProbeRunner, fail, pass, unknown } from '../../examine/probe.ts';
+import { runProgram } from '../../examine/run-program.ts';
 
 interface Witness {
   name: string;

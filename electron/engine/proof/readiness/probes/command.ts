@@ -4,9 +4,9 @@ import type { Evidence } from '../../../../contract/readiness.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import { judgeProgramOutput } from '../judge-program-output.ts';
-import { type ProbeRunner, fail, pass, unknown } from '../probe.ts';
-import { lastErrorLine } from '../run-program.ts';
-import { runWithSecrets } from '../run-with-secrets.ts';
+import { type ProbeRunner, fail, pass, unknown } from '../../examine/probe.ts';
+import { lastErrorLine } from '../../examine/run-program.ts';
+import { runWithSecrets } from '../../examine/run-with-secrets.ts';
 
 /** A check that hangs would keep the others waiting. */
 const DEFAULT_MS = 120_000;

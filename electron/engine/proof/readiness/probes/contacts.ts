@@ -3,8 +3,8 @@ import { basename } from 'node:path';
 import type { Evidence } from '../../../../contract/readiness.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import { type Contact, readContacts, findContactProblem } from '../../../record/people/read-contacts.ts';
-import { judgeAge } from '../age.ts';
-import { type ProbeRunner, fail, pass } from '../probe.ts';
+import { judgeAge } from '../../examine/age.ts';
+import { type ProbeRunner, fail, pass } from '../../examine/probe.ts';
 
 /** The path may name one group: `contacts.yaml#executives`. */
 export const probeContacts: ProbeRunner<'contacts'> = async (probe, context) => {

@@ -5,10 +5,10 @@ import type { ProbeOf } from '../../../../contract/check.ts';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { sizeBytes } from '../../../../contract/scalars.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
-import { ageSeconds, judgeAge, ageFault } from '../age.ts';
+import { ageSeconds, judgeAge, ageFault } from '../../examine/age.ts';
 import { hashFile } from '../../../base/files/hash-file.ts';
-import { type ProbeContext, type ProbeRunner, fail, pass, warn } from '../probe.ts';
-import { judgeCopySchedule } from '../schedule.ts';
+import { type ProbeContext, type ProbeRunner, fail, pass, warn } from '../../examine/probe.ts';
+import { judgeCopySchedule } from '../../examine/schedule.ts';
 import {
   normalizeDigest,
   matchesChecksum,
@@ -16,7 +16,7 @@ import {
   formatAlgorithm,
   findChecksum,
   describeWeakness,
-} from '../sums.ts';
+} from '../../examine/sums.ts';
 
 /** Fails with the first thing that does not hold, cheapest first; hashed only when there is a digest to compare with. */
 export const probeFile: ProbeRunner<'file'> = async (probe, context) => {

@@ -10,9 +10,9 @@ import { errorCode, errorMessage } from '../../../base/platform/attempt.ts';
 import type { CapturedText } from '../../../base/tool/tool.ts';
 import { readCertificates } from '../certificates.ts';
 import { judgeProgramOutput } from '../judge-program-output.ts';
-import { type ProbeContext, type ProbeRunner, InconclusiveError, fail, pass, unknown } from '../probe.ts';
-import { isUnreachable, UNTRUSTED } from '../s3/s3-faults.ts';
-import { readTrustedAuthorities } from '../trusted-authorities.ts';
+import { type ProbeContext, type ProbeRunner, InconclusiveError, fail, pass, unknown } from '../../examine/probe.ts';
+import { isUnreachable, UNTRUSTED } from '../../backup/sources/s3/s3-faults.ts';
+import { readTrustedAuthorities } from '../../examine/trusted-authorities.ts';
 
 type Http = ProbeOf<'http'>;
 

@@ -7,8 +7,8 @@ import { sizeBytes } from '../../../../contract/scalars.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
 import { freeBytes, tryReadText } from '../../../base/files/file-access.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
-import { type ProbeContext, type ProbeRunner, fail, pass, unknown, warn } from '../probe.ts';
-import { runProgram } from '../run-program.ts';
+import { type ProbeContext, type ProbeRunner, fail, pass, unknown, warn } from '../../examine/probe.ts';
+import { runProgram } from '../../examine/run-program.ts';
 
 /** Percent. A recovery takes hours, so half a battery is only enough to find the charger. */
 const ENOUGH_BATTERY = 50;

@@ -6,9 +6,9 @@ import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { createTemporaryFolder } from '../../../base/tool/temporary-folder.ts';
-import { type ProbeContext, type ProbeRunner, fail, pass, unknown } from '../probe.ts';
-import { lastErrorLine, runProgram } from '../run-program.ts';
-import { readChecksumFile, findChecksum } from '../sums.ts';
+import { type ProbeContext, type ProbeRunner, fail, pass, unknown } from '../../examine/probe.ts';
+import { lastErrorLine, runProgram } from '../../examine/run-program.ts';
+import { readChecksumFile, findChecksum } from '../../examine/sums.ts';
 import { verifySumsFile } from './dir.ts';
 
 type Manifests = ProbeOf<'manifests'>;

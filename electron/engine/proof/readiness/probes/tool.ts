@@ -7,9 +7,9 @@ import { runWithTimeLimit } from '../../../base/assertion/within-limit.ts';
 import { toolboxFolders } from '../../../base/files/kit-place.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { hashFile } from '../../../base/files/hash-file.ts';
-import { type ProbeRunner, fail, pass } from '../probe.ts';
-import { lastErrorLine, runProgram } from '../run-program.ts';
-import { normalizeDigest } from '../sums.ts';
+import { type ProbeRunner, fail, pass } from '../../examine/probe.ts';
+import { lastErrorLine, runProgram } from '../../examine/run-program.ts';
+import { normalizeDigest } from '../../examine/sums.ts';
 
 const VERSION_MS = 20_000;
 const ANY_VERSION = String.raw`(\d+\.\d+(?:\.\d+)?(?:-[0-9A-Za-z.-]+)?|\d+)`;

@@ -1,0 +1,53 @@
+/** Restored files, counted by their top folders, and the databases among them that nothing has opened. */
+import type { CountedTable } from '../../../../contract/prove.ts';
+import { listFilesForQuery } from './folder-query.ts';
+import { forPeople } from './count-tables.ts';
+import { findDatabaseFiles } from '../levels/find-database-files.ts';
+import { groupBy } from '../group-by.ts';
+import { escapePattern } from '../copies/series.ts';
+
+/** More folders are named after customers or uploads, not after parts of a system. */
+const MOST_FOLDERS = 40;
+
+export interface CountedFiles {
+  folders: CountedTable[];
+  count: number;
+  bytes: number;
+  databases: string[];
+}
+
+export function countFiles(folder: string, now: number): CountedFiles {
+  const files = listFilesForQuery(folder);
+  const common = commonFolder(files[0]?.name ?? '', files.at(-1)?.name ?? '');
+  const topOf = ({ name }: { name: string }): string => /^[^/]+\//u.exec(name.slice(common.length))?.[0] ?? '';
+  const isWhole = new Set(files.map(topOf)).size > MOST_FOLDERS;
+  const folders = [...groupBy(files, (file) => (isWhole ? '' : topOf(file)))].map(([top, all]): CountedTable => {
+    const path = `${common}${top}`;
+    const pattern = `${escapePattern(path)}${top === '' && !isWhole ? '*' : '**'}`;
+    // as the query counts: a pattern does not find hidden files
+    const found = all.filter(({ name }) => !/(?:^|\/)\./u.test(name.slice(path.length)));
+    const newestMs = found.reduce((latest, { mtimeMs }) => Math.max(latest, mtimeMs), 0);
+    return {
+      name: forPeople(path.slice(0, -1)) || '.',
+      rows: found.length,
+      query: `count ${pattern}`,
+      newest:
+        newestMs === 0 || newestMs > now
+          ? null
+          : { at: new Date(newestMs).toISOString(), column: 'modified', query: `newest ${pattern}` },
+    };
+  });
+  return {
+    folders: folders.filter(({ rows }) => rows > 0),
+    count: files.length,
+    bytes: files.reduce((sum, { size }) => sum + size, 0),
+    databases: findDatabaseFiles(files).map((name) => forPeople(name)),
+  };
+}
+
+/** Of the first and the last of sorted names, and so of all. With its final slash, or empty. */
+function commonFolder(first: string, last: string): string {
+  let length = 0;
+  while (length < first.length && first[length] === last[length]) length += 1;
+  return first.slice(0, length).replace(/[^/]*$/u, '');
+}

@@ -1,0 +1,114 @@
+/**
+ * Questions to a restored folder, in place of SQL: what `assert` and `key` of a tar or restic check ask.
+ *
+ *   count PATTERN     how many files            size PATTERN      their bytes, summed
+ *   files PATTERN     rows of path, TAB, bytes  newest PATTERN    when the newest was written, RFC 3339
+ *   read PATH         a text file's content     sha256 PATH       hex
+ *   json PATTERN /A/B rows of what the pointer finds in files of JSON; texts without quotes, nothing as \N
+ *
+ * Paths count from the restored folder; `*` stays in one folder, `**` goes below. Links are not followed.
+ */
+import { createHash } from 'node:crypto';
+import { constants, readFileSync } from 'node:fs';
+import { posix, relative, sep } from 'node:path';
+import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../../../contract/nesting.ts';
+import { resolveJsonPointer } from '../../../base/assertion/json-pointer.ts';
+import { type FoundFile, listFiles, readChunks } from '../../../base/files/file-access.ts';
+import { parseJson } from '../../../base/platform/attempt.ts';
+import { QueryFailed, NoSuchFile } from '../../examine/probe.ts';
+
+const ANSWER_BYTES = 16 * 1024 * 1024;
+const VERBS = ['count', 'size', 'files', 'newest', 'read', 'sha256', 'json'] as const;
+
+/** `name` is relative, with slashes. */
+type FileFound = FoundFile & { name: string };
+
+/** @throws QueryFailed when the question is none, or what it names is not there */
+export function queryFolder(folder: string, question: string): string {
+  const [, verb, rest] = /^\s*(\S+)\s+(.+?)\s*$/su.exec(question) ?? [];
+  const name = (rest ?? '').replace(/^(?:\.?\/)+/u, '');
+  switch (VERBS.find((one) => one === verb)) {
+    case 'count':
+      return String(matching(folder, name).length);
+    case 'size':
+      return String(matching(folder, name).reduce((sum, file) => sum + file.size, 0));
+    case 'files':
+      return matching(folder, name)
+        .map((file) => `${file.name}\t${file.size}`)
+        .join('\n');
+    case 'newest':
+      return newest(matching(folder, name), name);
+    case 'read':
+      return content(only(folder, name));
+    case 'sha256':
+      return digest(only(folder, name));
+    case 'json':
+      return pointed(folder, name);
+    case undefined:
+      throw new QueryFailed(
+        `"${question}" is not a query of a folder: a query begins with ${VERBS.join(', ')}, and then names a path or a pattern`,
+      );
+  }
+}
+
+/** Regular files below a folder, sorted by name; links, devices and pipes are none. */
+export function listFilesForQuery(folder: string): FileFound[] {
+  return listFiles(folder)
+    .map((file) => ({ ...file, name: relative(folder, file.path).split(sep).join('/') }))
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+function matching(folder: string, pattern: string): FileFound[] {
+  return listFilesForQuery(folder).filter((file) => file.name === pattern || posix.matchesGlob(file.name, pattern));
+}
+
+function only(folder: string, name: string): FileFound {
+  const found = listFilesForQuery(folder).find((file) => file.name === name);
+  if (found === undefined) throw new NoSuchFile(`the backup has no file ${name}`);
+  return found;
+}
+
+function newest(files: readonly FileFound[], pattern: string): string {
+  if (files.length === 0) throw new NoSuchFile(`the backup has no file ${pattern}`);
+  return new Date(files.reduce((latest, file) => Math.max(latest, file.mtimeMs), -Infinity)).toISOString();
+}
+
+/** One final newline is not part of the answer, as with a query. */
+function content({ path, name, size }: FileFound): string {
+  if (size > ANSWER_BYTES) throw new QueryFailed(`${name} is too large to be read (over 16 MiB)`);
+  return readFileSync(path, { encoding: 'utf8', flag: constants.O_RDONLY | constants.O_NOFOLLOW }).replace(
+    /\r?\n$/u,
+    '',
+  );
+}
+
+/** RFC 6901. */
+function pointed(folder: string, words: string): string {
+  const [, pattern, pointer] = /^(.+?)\s+(\/\S*)$/u.exec(words) ?? [];
+  if (pattern === undefined || pointer === undefined)
+    throw new QueryFailed(
+      'json needs a pattern and a pointer, for example: json resources/secrets/**/*.json /data/password',
+    );
+  const files = matching(folder, pattern);
+  if (files.length === 0) throw new NoSuchFile(`the backup has no file ${pattern}`);
+  return files
+    .map((file) => {
+      const json = parseJson(content(file));
+      if (json === undefined) throw new QueryFailed(`${file.name} is not valid JSON`);
+      const found = resolveJsonPointer(json, pointer);
+      if (found.found && isNestedTooDeeply(found.value)) throw new QueryFailed(`${file.name} is ${NESTED_TOO_DEEPLY}`);
+      return cell(found.found ? found.value : null);
+    })
+    .join('\n');
+}
+
+function cell(value: unknown): string {
+  if (value === undefined || value === null) return '\\N';
+  return typeof value === 'string' ? value : JSON.stringify(value);
+}
+
+function digest({ path }: FileFound): string {
+  const hash = createHash('sha256');
+  for (const chunk of readChunks(path, constants.O_RDONLY | constants.O_NOFOLLOW)) hash.update(chunk);
+  return hash.digest('hex');
+}

@@ -1,0 +1,109 @@
+/** From the files of a place to its backups, each with its copies. Nothing is opened here. */
+import { posix } from 'node:path';
+import type { BackupEngine } from '../../../../contract/check.ts';
+import { isCompanionFile } from '../../../base/files/is-companion-file.ts';
+import { dateBackup } from './made-at.ts';
+import { hasUnfinishedName } from '../../../base/files/unfinished.ts';
+import { groupBy } from '../group-by.ts';
+import type { Place, PlacedFile } from '../sources/place.ts';
+import { distinctPattern, escapePattern, exactPattern, isDated, isPattern, seriesPattern } from './series.ts';
+
+export interface FoundCopy extends PlacedFile {
+  name: string;
+  madeMs: number;
+  /** Of a folder that is one backup as a whole: its kind, and the files that show it. */
+  folder?: { engine: BackupEngine; marks: string[] };
+}
+
+export interface CopySeries {
+  pattern: string;
+  newest: FoundCopy;
+  /** Newest first. */
+  copies: FoundCopy[];
+}
+
+type Item = Omit<FoundCopy, 'name' | 'madeMs'>;
+
+/** What follows the path of such a folder. */
+const FOLDER_MARKS: readonly [BackupEngine, RegExp][] = [
+  ['restic', /\/keys\/[0-9a-f]{64}$/u],
+  ['pgbackrest', /\/backup\/[^/]+\/backup\.info$/u],
+  ['postgres-custom', /\/(?:toc\.dat|\d+\.dat(?:\.(?:gz|lz4|zst))?)$/u],
+  ['velero', /\/velero-backup\.json$/u],
+  ['mongodump', /\/[^/]+\/[^/]+\.metadata\.json(?:\.gz)?$/u],
+];
+
+/** The backup with the newest copy first. */
+export async function findSeries(address: string, place: Place): Promise<CopySeries[]> {
+  const at = address.replace(/\/+$/u, '');
+  const items = joinFolders(await place.list(address), at);
+  const named = items.find((item) => item.at === at);
+  if (named !== undefined) return [await namedAlone(named, place)];
+  const isFolder = items.every((item) => item.at.startsWith(`${at}/`));
+  const base = isFolder ? at : posix.dirname(at.replace(/[*?[{].*$/su, '*'));
+  const copies = items
+    .filter((item) => !isCompanionFile(item.at) && !hasUnfinishedName(item.at))
+    .map((item) => dated(item, base))
+    .toSorted((a, b) => b.madeMs - a.madeMs || b.mtimeMs - a.mtimeMs || (a.name < b.name ? 1 : -1));
+  const given = !isFolder && isPattern(at) ? at.slice(base.length + 1) : null;
+  // who writes backup-*.sql says that backup-17.sql and backup-18.sql are copies
+  const keyOf = ({ name }: FoundCopy): string =>
+    given !== null && !given.startsWith('*') && !isDated(name) ? '' : seriesPattern(name);
+  const groups = groupBy(copies, keyOf);
+  const samples = [...groups.values()].flatMap(([newest]) => newest?.name ?? []);
+  const patternOf = ({ name }: FoundCopy): string => {
+    if (given === null)
+      return isDated(name) ? `${escapePattern(base)}/${distinctPattern(name, samples)}` : `${base}/${name}`;
+    return groups.size === 1 ? at : `${base}/${exactPattern(name)}`;
+  };
+  return [...groups]
+    .toSorted(([a], [b]) => Number(b === given) - Number(a === given))
+    .flatMap(([, all]) => (all[0] === undefined ? [] : [{ pattern: patternOf(all[0]), newest: all[0], copies: all }]));
+}
+
+/** Only this copy is meant, but its pattern finds tomorrow's too. */
+async function namedAlone(item: Item, place: Place): Promise<CopySeries> {
+  const parent = posix.dirname(item.at);
+  const base = seriesPattern(posix.basename(parent)) === '*' ? posix.dirname(parent) : parent;
+  const newest = dated(item, base);
+  if (!isDated(newest.name)) return { pattern: item.at, newest, copies: [newest] };
+  const names = (await place.neighbours(item.at)).map((path) => path.slice(base.length + 1));
+  const others = new Map(names.map((name) => [seriesPattern(name), name]));
+  others.delete(seriesPattern(newest.name));
+  return {
+    pattern: `${escapePattern(base)}/${distinctPattern(newest.name, [...others.values()])}`,
+    newest,
+    copies: [newest],
+  };
+}
+
+function dated(item: Item, base: string): FoundCopy {
+  const name = item.at.slice(base.length).replace(/^\//u, '');
+  return { ...item, name, madeMs: dateBackup({ name: name.replaceAll('/', '-'), fileMs: item.mtimeMs }).at };
+}
+
+function joinFolders(files: readonly PlacedFile[], at: string): Item[] {
+  const folders = new Map<string, Required<Item>>();
+  for (const file of files) {
+    const [engine, mark] = FOLDER_MARKS.find(([, one]) => one.test(file.at)) ?? [];
+    if (engine === undefined || mark === undefined) continue;
+    const found = file.at.replace(mark, '');
+    // one database of a mongodump can be named alone
+    const root = engine === 'mongodump' && posix.dirname(file.at) === at ? at : found;
+    const item = folders.get(root) ?? { at: root, size: 0, mtimeMs: 0, folder: { engine, marks: [] } };
+    item.folder.marks.push(file.at);
+    folders.set(root, item);
+  }
+  if (folders.size === 0) return [...files];
+  const loose = files.filter((file) => {
+    const around = [...file.at.matchAll(/\//gu)]
+      .flatMap(({ index }) => folders.get(file.at.slice(0, index)) ?? [])
+      .at(-1);
+    if (around === undefined || (around.folder.engine === 'mongodump' && !/\.[bj]son(?:\.gz)?$/u.test(file.at)))
+      return true;
+    around.size += file.size;
+    around.mtimeMs = Math.max(around.mtimeMs, file.mtimeMs);
+    return false;
+  });
+  return [...loose, ...folders.values()];
+}

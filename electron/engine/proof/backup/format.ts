@@ -1,0 +1,71 @@
+/** What every kind of backup file can do: be read through, and be restored where it can be asked. */
+import type { Evidence } from '../../../contract/readiness.ts';
+import type { ProbeContext } from '../examine/probe.ts';
+import { type LevelResult, levelFailed } from './levels/ladder.ts';
+import type { StatedBackupTime } from './copies/made-at.ts';
+import { FaultError, type FoundFault } from './fault.ts';
+
+export interface ServerVersion {
+  name: 'PostgreSQL' | 'MariaDB' | 'MySQL' | 'MongoDB';
+  /** "16", "10.11"; null where the backup does not say. */
+  series: string | null;
+}
+
+export interface RestoreOptions {
+  database?: string | undefined;
+  dumpedFrom?: ServerVersion | undefined;
+}
+
+export interface BackupInspection {
+  listed: LevelResult;
+  /** What the format itself says of its bytes; null when listing failed already. */
+  intact: LevelResult | null;
+  evidence?: Evidence;
+  /** The server that it was made of, as far as it says. */
+  dumpedFrom?: ServerVersion;
+  /** Bytes that a restore writes, where they are more than the backup has. */
+  restoredSize?: number;
+  /** When it was made, where the backup itself says so; it stands before its name and its file's time. */
+  madeAt?: StatedBackupTime;
+}
+
+/** A backup that fails at the proof level `listed`. */
+export function notListed(found: FoundFault, by = 'reading to the end'): BackupInspection {
+  return { listed: levelFailed(by, found), intact: null };
+}
+
+/** A restored copy that takes queries; `stop` removes it without a trace. */
+export interface RestoredBackup {
+  /** Rows LF, columns TAB, NULL `\N`. */
+  query(sql: string): Promise<string>;
+  stop(): Promise<void>;
+  detail: string;
+  /** Where the files lie, if files were restored. */
+  folder?: string;
+  /** What a person should know although it is restored, as a sentence without its full stop. */
+  warning?: string;
+  /** Why this is no restore, where only its content could be laid open: it is asked all the same, and the finding is unknown at best. */
+  unproven?: { reason: string; message: string };
+}
+
+export interface BackupReader {
+  /** Whether it reads in a file back and forth, so that a compressed backup is unpacked for it first. */
+  needsPlainFile?: boolean;
+  /** How the names of files end that lie beside the backup and belong to it. */
+  beside?: readonly string[];
+  /** Size and time of a folder that is one backup as a whole, or null; without it backups are files. */
+  folder?(path: string): { size: number; mtimeMs: number; madeAt?: StatedBackupTime } | null;
+  /** The folder at or below `at` in which backups lie side by side; default `at` itself. */
+  within?(at: string): string;
+  /** Which backup in an object store a key belongs to: the prefix of a folder, the key itself, or null for none. Default: every key but companions. */
+  backupOf?(key: string): string | null;
+  /** What `inspect` would find if the restore succeeds, for a backup of which the restore checks every byte anyway; else null. */
+  preview?(path: string, context: ProbeContext): Promise<BackupInspection | null>;
+  inspect(path: string, context: ProbeContext): Promise<BackupInspection>;
+  /** @throws RestoreFailed when the backup is to blame, InconclusiveError when this laptop is, or when this version restores no such backup */
+  restore(path: string, context: ProbeContext, options: RestoreOptions): Promise<RestoredBackup>;
+}
+
+export class RestoreFailed extends FaultError {
+  override readonly name = 'RestoreFailed';
+}

@@ -1,0 +1,177 @@
+/**
+ * `mongodump`: an archive, or a folder with a folder for each database, as they are or in gzip. Structure and checksums are
+ * judged here, without a server.
+ */
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { basename, dirname, join, posix, relative } from 'node:path';
+import type { Evidence } from '../../../../../contract/readiness.ts';
+import { pluralize } from '../../../../../contract/wording.ts';
+import { listFiles, isFolder, newestTime } from '../../../../base/files/file-access.ts';
+import { mongoSeries, restoreMongodump } from '../../contents/mongodb/restore-mongodump.ts';
+import type { ProbeContext } from '../../../examine/probe.ts';
+import { BsonFault, DocumentStream, readDocument } from './bson.ts';
+import { levelProven, levelUnprovable } from '../../levels/ladder.ts';
+import { type CollectionReading, type MongoReading, MongoArchive } from './read-mongo-archive.ts';
+import { dataFileNames, parseMongoMetadata, type MongoMetadata } from './mongo-metadata.ts';
+import {
+  intactByCompression,
+  readOrDescribeFault,
+  readCompressed,
+  type CompressionFacts,
+} from '../../layers/read-compressed.ts';
+import { type BackupReader, type BackupInspection, notListed } from '../../format.ts';
+import { faultDamaged, faultEmpty, type FoundFault, prefixFault } from '../../fault.ts';
+
+const PART = /\.(?:bson|metadata\.json)(?:\.gz)?$/u;
+/** Metadata are a few kilobytes; a file of gigabytes is none. */
+const METADATA_BYTES = 16 * 1024 * 1024;
+/** Written without metadata by mongodump itself. */
+const BARE = /(?:^|\/)(?:oplog|system\.[^/]*|\$admin[^/]*)\.bson/u;
+
+export const mongodump: BackupReader = {
+  folder(path) {
+    const files = listFiles(path).filter((file) => PART.test(file.path));
+    const isDump = readdirSync(path).some(
+      (name) =>
+        /^oplog\.bson/u.test(name) ||
+        (isFolder(join(path, name)) && readdirSync(join(path, name)).some((one) => PART.test(one))),
+    );
+    if (!isDump && !readdirSync(path).some((name) => PART.test(name))) return null;
+    // of several dumps side by side none is the whole
+    if (files.some((file) => relative(path, file.path).split(/[/\\]/u).length > 2)) return null;
+    return {
+      size: files.reduce((sum, file) => sum + file.size, 0),
+      mtimeMs: newestTime(files),
+    };
+  },
+
+  /** ROOT/DATABASE/COLLECTION.bson; what is no part of a folder is an archive. */
+  backupOf(key) {
+    if (/(?:^|\/)oplog\.bson(?:\.gz)?$/u.test(key)) return posix.dirname(key);
+    if (PART.test(key)) return posix.dirname(posix.dirname(key));
+    return /(?:^|\/)prelude\.json(?:\.gz)?$/u.test(key) ||
+      /\.(?:sha\d+|sha\d+sums?|md5|sig|asc|txt|md|json|log|part|tmp)$/iu.test(key) ||
+      /(?:^|\/)(?:SHA\d+SUMS|MD5SUMS)/u.test(key)
+      ? null
+      : key;
+  },
+
+  inspect: (path, context) =>
+    statSync(path).isDirectory() ? inspectFolder(path, context) : inspectArchive(path, context),
+
+  restore: restoreMongodump,
+};
+
+async function inspectArchive(path: string, context: ProbeContext): Promise<BackupInspection> {
+  const archive = new MongoArchive();
+  const read = await readDump(async () => {
+    const wrapped = await readCompressed(path, { take: (chunk) => archive.push(chunk) }, context);
+    return { wrapped, reading: archive.end() };
+  }, context);
+  if ('fault' in read) return notListed(read);
+  const { wrapped, reading } = read;
+  return listedOf(reading, () =>
+    reading.checksummed
+      ? levelProven('CRC-64', 'the CRC-64 of every collection is the one that mongodump recorded')
+      : intactByCompression(wrapped, 'this archive has no checksums'),
+  );
+}
+
+async function inspectFolder(path: string, context: ProbeContext): Promise<BackupInspection> {
+  const reading: MongoReading = { collections: new Map(), checksummed: true, version: null };
+  const files = listFiles(path).filter((file) => PART.test(file.path));
+  for (const file of files) {
+    const name = relative(path, file.path).replaceAll('\\', '/');
+    if (!/\.bson(?:\.gz)?$/u.test(name)) {
+      const read = await readDump(async () => ({ metadata: await readMetadata(file.path, context) }), context);
+      if ('fault' in read) return notListed(prefixFault(name, read));
+      const collection = basename(name).replace(/\.metadata\.json(?:\.gz)?$/u, '');
+      const places = dataFileNames(collection, read.metadata).flatMap((one) =>
+        ['.bson', '.bson.gz'].map((end) => join(dirname(file.path), `${one}${end}`)),
+      );
+      if (places.length > 0 && !places.some((place) => existsSync(place)))
+        return notListed(
+          faultDamaged(
+            `the dump is incomplete: the documents of ${name.replace(/\.metadata.*$/u, '').replace('/', '.')} are missing`,
+          ),
+          'metadata',
+        );
+      continue;
+    }
+    if (
+      !BARE.test(name) &&
+      !['', '.gz'].some((end) => existsSync(file.path.replace(/\.bson(?:\.gz)?$/u, `.metadata.json${end}`)))
+    )
+      return notListed(faultDamaged(`${name} has no file with its metadata: the dump is incomplete`), 'metadata');
+    const read = await readDump(() => readCollection(file.path, file.size, context), context);
+    if ('fault' in read) return notListed(prefixFault(name, read));
+    reading.collections.set(name.replace(/\.bson(?:\.gz)?$/u, '').replace('/', '.'), read.collection);
+    if (!read.wrapped.checksummed && file.size > 0) reading.checksummed = false;
+  }
+  const bare = levelUnprovable(
+    'the format',
+    'BSON has no checksum, so a changed byte would not be noticed; give `sums`, or dump with --gzip or --archive',
+  );
+  return listedOf(reading, () =>
+    reading.checksummed ? levelProven('gzip checksum', 'the checksum inside every gzip file is correct') : bare,
+  );
+}
+
+function listedOf(reading: MongoReading, intact: () => NonNullable<BackupInspection['intact']>): BackupInspection {
+  const collections = [...reading.collections.values()];
+  const documents = collections.reduce((sum, one) => sum + one.documents, 0);
+  const evidence: Evidence = {
+    collections: collections.length,
+    documents,
+    mongodb: reading.version,
+    judged: 'structure and checksums only',
+  };
+  const counted = pluralize(collections.length, 'collection', 'collections');
+  if (collections.length === 0)
+    return { ...notListed(faultEmpty('the dump is empty: it contains no collection')), evidence };
+  if (documents === 0)
+    return { ...notListed(faultEmpty(`the dump is empty: ${counted} without a document`)), evidence };
+  const listed = levelProven('every document read', `${counted} with ${pluralize(documents, 'document', 'documents')}`);
+  return { listed, intact: intact(), evidence, dumpedFrom: { name: 'MongoDB', series: mongoSeries(reading.version) } };
+}
+
+async function readCollection(
+  path: string,
+  size: number,
+  context: ProbeContext,
+): Promise<{ wrapped: CompressionFacts; collection: CollectionReading }> {
+  const collection: CollectionReading = { documents: 0, bytes: 0 };
+  if (size === 0) return { wrapped: { wrapping: 'none', checksummed: false }, collection };
+  const stream = new DocumentStream((document) => {
+    readDocument(document);
+    collection.documents += 1;
+    collection.bytes += document.length;
+  });
+  const wrapped = await readCompressed(path, { take: (chunk) => stream.push(chunk) }, context);
+  stream.end();
+  return { wrapped, collection };
+}
+
+async function readMetadata(path: string, context: ProbeContext): Promise<MongoMetadata> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  const take = (chunk: Buffer): void => {
+    size += chunk.length;
+    if (size > METADATA_BYTES) throw new BsonFault('it is too large to be metadata');
+    chunks.push(chunk);
+  };
+  await readCompressed(path, { take }, context);
+  const metadata = parseMongoMetadata(Buffer.concat(chunks).toString('utf8'));
+  if (metadata === null) throw new BsonFault(`${basename(path)} is not valid JSON`);
+  return metadata;
+}
+
+async function readDump<T>(read: () => Promise<T>, context: ProbeContext): Promise<T | FoundFault> {
+  try {
+    return await readOrDescribeFault(read, context.signal);
+  } catch (thrown) {
+    if (thrown instanceof BsonFault)
+      return prefixFault(`the dump is ${thrown.fault === 'cut-off' ? 'cut off' : 'damaged'}`, thrown);
+    throw thrown;
+  }
+}

@@ -1,0 +1,82 @@
+/** A pgBackRest repository in an object store: what the level needs is fetched, then judged as if it lay here. */
+import { chmodSync, chownSync, mkdirSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Evidence, ProbeResult } from '../../../../../contract/readiness.ts';
+import { serverAccount } from '../../contents/postgres/account.ts';
+import { type ProbeContext, type BackupProbe } from '../../../examine/probe.ts';
+import { readS3Address } from '../../sources/s3/s3-address.ts';
+import { findArchived, describeArchived } from '../../sources/s3/s3-archive.ts';
+import { listObjectsBelow, mirrorObjects } from '../../sources/s3/s3-mirror.ts';
+import type { S3Store } from '../../sources/s3/s3-store.ts';
+import { withS3 } from '../../sources/s3/with-s3.ts';
+import { createTemporaryFolder, removeAfter } from '../../../../base/tool/temporary-folder.ts';
+import { PROOF_LEVELS, nothingProven } from '../../levels/ladder.ts';
+import { probePgBackRest } from './pgbackrest.ts';
+import { withFreeSpace } from '../../levels/with-free-space.ts';
+import { backupFailed } from '../../fault.ts';
+
+/** Up to `listed` an index is enough; of the rest only the names are needed. */
+const INDEX = /(?:\.info(?:\.copy)?|backup\.manifest(?:\.copy)?|backup\.history\/.*)$/u;
+
+export async function probePgBackRestInS3(probe: BackupProbe, context: ProbeContext): Promise<ProbeResult> {
+  const address = readS3Address(probe.at);
+  const evidence = nothingProven(probe);
+  return withS3(probe, address, context, evidence, (store) => judgeMirrored(store, address.key, probe, context));
+}
+
+/** The finding names the address, not the folder that goes with the check. PostgreSQL's account has to be able to read it. */
+async function judgeMirrored(
+  store: S3Store,
+  prefix: string,
+  probe: BackupProbe,
+  context: ProbeContext,
+): Promise<ProbeResult> {
+  const place: Evidence = { path: probe.at, endpoint: store.endpoint, credentials: store.source };
+  const objects = await listObjectsBelow(store, prefix, context);
+  if (objects.length === 0)
+    return backupFailed('missing', `There is no backup at ${probe.at}.`, { ...place, ...nothingProven(probe) });
+  const found = await findArchived(store, objects, context.clock.now());
+  if (found !== null)
+    return backupFailed(
+      'archived',
+      describeArchived(`The backup at ${probe.at}`, found.archived, { bucket: store.bucket, key: found.key }),
+      { ...place, ...nothingProven(probe), level: 'seen', archive: found.archived.tier },
+    );
+  const shallow = PROOF_LEVELS.indexOf(probe.level) <= PROOF_LEVELS.indexOf('listed');
+  const choose = (key: string): 'fetch' | 'name' => (!shallow || INDEX.test(key) ? 'fetch' : 'name');
+  const size = objects.reduce((sum, object) => sum + (choose(object.key) === 'fetch' ? object.size : 0), 0);
+  const open = process.getuid?.() === 0;
+  return removeAfter(createTemporaryFolder(open ? tmpdir() : context.scratchDir), async (folder) => {
+    const account = serverAccount();
+    if (account !== null) {
+      chownSync(folder, 0, account.gid);
+      chmodSync(folder, 0o710);
+    }
+    const to = join(folder, 'fetched');
+    mkdirSync(to, { mode: open ? 0o755 : 0o700 });
+    const start = context.clock.uptime();
+    const proof = await withFreeSpace(context, size, (guarded) =>
+      mirrorObjects(store, prefix, objects, to, guarded, { open, choose }),
+    );
+    const fetched: Evidence = {
+      fetched_bytes: size,
+      fetch_ms: Math.max(1, Math.round(context.clock.uptime() - start)),
+      store_checksums: proof.detail,
+    };
+    if (proof.ok === false)
+      return backupFailed(proof.fault, `The backup at ${probe.at}: ${proof.detail}.`, {
+        ...place,
+        ...fetched,
+        level: 'seen',
+        wanted: probe.level,
+        rungs: [{ level: 'intact', ok: false, by: proof.by, detail: proof.detail.slice(0, 300) }],
+      });
+    const finding = await probePgBackRest({ ...probe, at: to }, context);
+    return {
+      ...finding,
+      summary: finding.summary.replaceAll(to, probe.at),
+      evidence: { ...finding.evidence, ...place, ...fetched },
+    };
+  });
+}

@@ -1,0 +1,336 @@
+/** `restic`: a repository on this laptop or in an object store, read, checked and restored with restic itself. */
+import { mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { z } from 'zod';
+import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
+import { pluralize, formatBytes } from '../../../../contract/wording.ts';
+import { nonEmptyLines } from '../../../base/files/characters.ts';
+import { isDated, seriesPattern } from '../copies/series.ts';
+import { ageSeconds } from '../../examine/age.ts';
+import {
+  type ProbeContext,
+  InconclusiveError,
+  type BackupProbe,
+  type RepositoryCopy,
+  requireSecret,
+} from '../../examine/probe.ts';
+import { lastErrorLine, runProgram, requireProgram } from '../../examine/run-program.ts';
+import { isS3Address, readS3Address } from '../sources/s3/s3-address.ts';
+import type { S3Store } from '../sources/s3/s3-store.ts';
+import { withS3 } from '../sources/s3/with-s3.ts';
+import {
+  makeAccessibleToOwner,
+  createPrivateTemporaryFolder,
+  removeRestoredFolder,
+  createTemporaryFolder,
+} from '../../../base/tool/temporary-folder.ts';
+import type { ToolOutcome } from '../../../base/tool/tool.ts';
+import { listFilesForQuery, queryFolder } from '../contents/folder-query.ts';
+import { applyMaxAge, judgeRestored, recordRestoreRate, type ProofInProgress } from '../levels/judge-restored.ts';
+import {
+  levelFailed,
+  levelProven,
+  ProofLadder,
+  type LevelResult,
+  nothingProven,
+  type FailedLevel,
+} from '../levels/ladder.ts';
+import { withFreeSpace } from '../levels/with-free-space.ts';
+import { fileSystemLimit } from '../../examine/system-limits.ts';
+import { backupFailed, faultDamaged, faultEmpty, prefixFault } from '../fault.ts';
+
+const Snapshots = z
+  .array(
+    z.object({
+      time: z.iso.datetime({ offset: true }),
+      id: z.string(),
+      paths: z.array(z.string()),
+      hostname: z.string().default(''),
+      tags: z.array(z.string()).nullish(),
+      summary: z.object({ total_bytes_processed: z.int().optional() }).nullish(),
+    }),
+  )
+  .nullable();
+type Snapshot = NonNullable<z.infer<typeof Snapshots>>[number];
+const Stats = z.object({ total_size: z.int(), total_file_count: z.int() });
+
+interface Repository extends ProofInProgress {
+  call(host: ProbeContext, ...args: string[]): Promise<ToolOutcome>;
+  scratch: string;
+}
+
+/** `cipher.secret` is the password; `stanza` names a tag, a host, a path or HOST:PATH where a repository has several series; `restore.set` one snapshot. */
+export async function probeRestic(probe: BackupProbe, context: ProbeContext): Promise<ProbeResult> {
+  if (probe.sums !== undefined || probe.sha256 !== undefined)
+    throw new InconclusiveError(
+      'refused',
+      'A restic repository has its own checksums. Remove `sums` and `sha256` from the check.',
+    );
+  if (!isS3Address(probe.at)) return probeHere(probe, context);
+  const address = readS3Address(probe.at);
+  const evidence = nothingProven(probe);
+  return withS3(probe, address, context, evidence, async (store) => {
+    const prefix = address.key.replace(/\/+$/u, '');
+    const config = await store.head(prefix === '' ? 'config' : `${prefix}/config`);
+    if (config === null) return backupFailed('missing', `There is no restic repository at ${probe.at}.`, evidence);
+    const finding = await unlockAndProve(probe, context, {
+      repository: `s3:${store.endpoint ?? 'https://s3.amazonaws.com'}/${store.bucket}${prefix === '' ? '' : `/${prefix}`}`,
+      env: storeEnv(store),
+      options: storeOptions(store, context),
+    });
+    return { ...finding, evidence: { ...finding.evidence, endpoint: store.endpoint, credentials: store.source } };
+  });
+}
+
+async function probeHere(probe: BackupProbe, context: ProbeContext): Promise<ProbeResult> {
+  const path = context.resolve(probe.at);
+  const config = statSync(join(path, 'config'), { throwIfNoEntry: false });
+  if (config === undefined)
+    return backupFailed('missing', `There is no restic repository at ${path}.`, nothingProven(probe, path));
+  if (config.size === 0)
+    return backupFailed(
+      'damaged',
+      `The restic repository at ${path} is damaged: its file config is empty.`,
+      nothingProven(probe, path),
+    );
+  return unlockAndProve({ ...probe, at: path }, context, { repository: path, env: {}, options: [] });
+}
+
+interface Place {
+  repository: string;
+  env: Readonly<Record<string, string>>;
+  options: readonly string[];
+}
+
+function storeEnv({ access, region }: S3Store): Record<string, string> {
+  const keys = access.credentials;
+  return {
+    AWS_DEFAULT_REGION: region,
+    ...(keys === null
+      ? {}
+      : {
+          AWS_ACCESS_KEY_ID: keys.accessKeyId,
+          AWS_SECRET_ACCESS_KEY: keys.secretAccessKey,
+          ...(keys.sessionToken === undefined ? {} : { AWS_SESSION_TOKEN: keys.sessionToken }),
+        }),
+  };
+}
+
+function storeOptions({ endpoint }: S3Store, context: ProbeContext): string[] {
+  const authority = (context.credentialsEnv ?? context.env)['AWS_CA_BUNDLE'];
+  return [
+    ...(endpoint === null ? [] : ['-o', 's3.bucket-lookup=path']),
+    ...(authority === undefined || authority === '' ? [] : ['--cacert', authority]),
+  ];
+}
+
+/** The password lies in a 0600 file, in memory where it can, and is removed afterwards. */
+async function unlockAndProve(probe: BackupProbe, context: ProbeContext, place: Place): Promise<ProbeResult> {
+  const program = requireProgram('restic', context);
+  if (probe.cipher === undefined)
+    throw new InconclusiveError(
+      'refused',
+      'A restic repository is encrypted with a password. Give `cipher: {secret: NAME}` in the check.',
+    );
+  const missing = { path: probe.at, key_missing: probe.cipher.secret };
+  const secret = requireSecret(context, probe.cipher.secret, 'the repository cannot be opened', missing);
+  const hidden = createPrivateTemporaryFolder(context.scratchDir, secret.bytes().length);
+  const scratch = createTemporaryFolder(context.scratchDir);
+  try {
+    const password = join(hidden, 'password');
+    writeFileSync(password, secret.bytes(), { mode: 0o600 });
+    const always = ['--repo', place.repository, '--password-file', password, '--no-lock', '--no-cache'];
+    const env = { ...place.env, TMPDIR: scratch, LC_ALL: 'C' };
+    const call: Repository['call'] = (host, ...args) =>
+      runProgram(host, { argv: [program, ...always, ...place.options, ...args], cwd: scratch, env });
+    const ladder = new ProofLadder(probe.level, context);
+    return await proveRepository({ probe, context, ladder, evidence: { path: probe.at }, scratch, call });
+  } finally {
+    removeRestoredFolder(scratch);
+    rmSync(hidden, { recursive: true, force: true });
+  }
+}
+
+async function proveRepository(repository: Repository): Promise<ProbeResult> {
+  const { probe, context, ladder, evidence } = repository;
+  const endWith = (listed: LevelResult): ProbeResult => {
+    ladder.set('listed', listed);
+    return ladder.finding(`The restic repository ${basename(probe.at)}`, evidence);
+  };
+  ladder.set('seen', levelProven('config', 'a repository is there'));
+  const snapshots = await askSnapshots(repository);
+  if (!Array.isArray(snapshots)) return endWith(snapshots);
+  context.observer?.listed?.(snapshots.map(toRepositoryCopy));
+  const [newest] = snapshots;
+  const series = probe.stanza === undefined ? '' : ` of ${probe.stanza}`;
+  if (newest === undefined)
+    return endWith(levelFailed('restic snapshots', faultEmpty(`the repository contains no snapshot${series}`)));
+  const stats = await askStats(repository, newest);
+  if ('ok' in stats) return endWith(stats);
+  Object.assign(evidence, evidenceOf(newest, snapshots, stats.total_size, context.clock.now()));
+  const detail = `snapshot ${newest.id.slice(0, 8)} of ${newest.hostname}, ${formatBytes(stats.total_size)}`;
+  if (stats.total_size === 0)
+    ladder.fail('listed', 'restic stats', faultEmpty('the snapshot is empty: it has 0 bytes'));
+  else ladder.set('listed', levelProven('restic snapshots', detail));
+  if (!ladder.isBroken && ladder.wants('intact')) ladder.set('intact', await check(repository));
+  if (!ladder.isBroken && ladder.wants('restored')) {
+    await withFreeSpace(context, stats.total_size, (guarded) =>
+      restoreAndJudge({ ...repository, context: guarded }, newest),
+    );
+  }
+  return applyMaxAge(ladder.finding(`The snapshot ${newest.id.slice(0, 8)}`, evidence), {
+    probe,
+    outageMs: context.outageMs,
+    name: `The snapshot ${newest.id.slice(0, 8)}`,
+    mtimeMs: Date.parse(newest.time),
+    copies: snapshots.map(({ time }) => Date.parse(time)),
+    now: context.clock.now(),
+  });
+}
+
+/** As restic groups snapshots: by host and paths. */
+function seriesOf({ hostname, paths }: Snapshot): string[] {
+  return [paths.join(','), hostname, `${hostname}:${paths.join(',')}`];
+}
+
+/** Snapshots of /db-DATE.sql are copies of one backup, as files of such names are. */
+function undatedSeriesOf(snapshot: Snapshot): string[] {
+  return seriesOf({ ...snapshot, paths: snapshot.paths.map((path) => (isDated(path) ? seriesPattern(path) : path)) });
+}
+
+function toRepositoryCopy(snapshot: Snapshot): RepositoryCopy {
+  const { id, time, summary } = snapshot;
+  return {
+    name: id.slice(0, 8),
+    size: summary?.total_bytes_processed ?? 0,
+    madeMs: Date.parse(time),
+    series: undatedSeriesOf(snapshot),
+  };
+}
+
+function evidenceOf(newest: Snapshot, snapshots: readonly Snapshot[], size: number, now: number): Evidence {
+  return {
+    snapshot: newest.id,
+    host: newest.hostname,
+    paths: newest.paths,
+    tags: newest.tags ?? [],
+    size,
+    snapshots: snapshots.length,
+    age_s: ageSeconds(Date.parse(newest.time), now),
+  };
+}
+
+/** Newest first, of the series and the snapshot that the check names. */
+async function askSnapshots({ call, probe, context }: Repository): Promise<Snapshot[] | LevelResult> {
+  context.observer?.began?.('listed');
+  context.progress('opening the repository');
+  const outcome = await call(context, 'snapshots', '--json');
+  if (!outcome.ok) return refused(outcome, `the password in the secret ${probe.cipher?.secret ?? ''} does not open it`);
+  const read = Snapshots.safeParse(JSON.parse(outcome.stdout.text));
+  if (!read.success)
+    throw new InconclusiveError(
+      'not-understood',
+      'Blackstart cannot read the list of snapshots that this version of restic writes. Put another version of restic into the toolbox of the kit.',
+    );
+  const { stanza, restore } = probe;
+  return (read.data ?? [])
+    .filter(
+      (one) =>
+        stanza === undefined || [...seriesOf(one), ...undatedSeriesOf(one), ...(one.tags ?? [])].includes(stanza),
+    )
+    .filter(({ id }) => restore?.set === undefined || id.startsWith(restore.set))
+    .toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time));
+}
+
+async function askStats({ call, context }: Repository, { id }: Snapshot): Promise<z.infer<typeof Stats> | LevelResult> {
+  const outcome = await call(context, 'stats', '--json', '--mode', 'restore-size', id);
+  if (!outcome.ok) return refused(outcome, 'it cannot be opened');
+  return Stats.parse(JSON.parse(outcome.stdout.text));
+}
+
+/** Reads and authenticates every byte of every pack. */
+async function check({ call, context }: Repository): Promise<LevelResult> {
+  context.observer?.began?.('intact');
+  context.progress('reading every pack of the repository');
+  const outcome = await call(context, 'check', '--read-data');
+  return outcome.ok
+    ? levelProven('restic check --read-data', 'every pack was read, and its checksum is correct')
+    : refused(outcome, 'it cannot be opened', 'restic check --read-data');
+}
+
+/** What restic refuses is the repository's fault, unless the network, the disk or an account of this laptop is to blame. */
+function refused(outcome: ToolOutcome, wrongPassword: string, by = 'restic'): FailedLevel {
+  const text = `${outcome.stderr.text}\n${outcome.stdout.text}`;
+  if (/wrong password|no key found/iu.test(text)) return levelFailed(by, { fault: 'wrong-key', detail: wrongPassword });
+  if (/no space left|disk quota/iu.test(text))
+    throw new InconclusiveError(
+      'no-space',
+      'The disk of this laptop is full, so restic stopped. Free some space and check again.',
+    );
+  if (/connection refused|no such host|i\/o timeout|network is unreachable|TLS handshake|EOF$/imu.test(text))
+    throw new InconclusiveError('unreachable', `The repository cannot be reached: ${lastErrorLine(outcome)}.`);
+  if (/unsupported repository version/iu.test(text))
+    throw new InconclusiveError(
+      'unsupported',
+      "The restic on this laptop is too old for this repository. Put the version that writes the repository into the kit's toolbox.",
+    );
+  if (/\bopen \S+: permission denied/iu.test(text))
+    throw new InconclusiveError(
+      'no-permission',
+      'Your account may not read some files of the repository, because they belong to another account. Allow it (chmod -R a+rX), or check as root.',
+    );
+  if (/access denied|permission denied|SignatureDoesNotMatch|InvalidAccessKeyId/iu.test(text))
+    throw new InconclusiveError(
+      'denied',
+      `The repository cannot be read, because access is denied: ${lastErrorLine(outcome)}.`,
+    );
+  return levelFailed(by, faultDamaged(`the repository is damaged: ${faultLine(outcome)}`));
+}
+
+function faultLine(outcome: ToolOutcome): string {
+  const telling = outcome.stderr.text
+    .split('\n')
+    .find((line) => /does not match|ciphertext|invalid|not found|does not exist|unexpected|wrong/iu.test(line));
+  return (telling ?? lastErrorLine(outcome)).trim().slice(0, 200);
+}
+
+/** What only root may make: devices, owners, some attributes. @returns null when anything else went wrong */
+function forbiddenPaths({ stderr }: ToolOutcome): string[] | null {
+  const faults = nonEmptyLines(stderr.text).filter((line) => !/^Fatal: There were \d+ errors$/u.test(line));
+  const paths = faults.map((line) => /^ignoring error for (.+?): (?:.*: )?operation not permitted$/u.exec(line)?.[1]);
+  return process.getuid?.() === 0 || stderr.truncated || paths.length === 0 || paths.includes(undefined)
+    ? null
+    : paths.flatMap((path) => path ?? []);
+}
+
+/** What restic says when the fault is in the repository, not in the folder that it writes to. */
+const DAMAGED_DATA =
+  /ciphertext verification failed|(?:invalid|wrong) data returned|not found in (?:repository|index)/iu;
+
+async function restoreAndJudge(repository: Repository, newest: Snapshot): Promise<void> {
+  const { ladder, evidence, context, call, scratch } = repository;
+  const target = join(scratch, 'restored');
+  mkdirSync(target, { mode: 0o700 });
+  context.observer?.began?.('restored');
+  context.progress('restoring into a folder');
+  const start = context.clock.uptime();
+  const outcome = await call(context, 'restore', newest.id, '--target', target, '--verify');
+  const forbidden = outcome.ok ? [] : forbiddenPaths(outcome);
+  if (forbidden === null) {
+    const found = refused(outcome, 'it cannot be opened');
+    const limit = DAMAGED_DATA.test(outcome.stderr.text) ? null : fileSystemLimit(faultLine(outcome));
+    if (limit !== null) throw limit;
+    return ladder.fail('restored', 'restic restore', prefixFault('it cannot be restored', found));
+  }
+  if (process.getuid?.() !== 0) makeAccessibleToOwner(target);
+  const files = listFilesForQuery(target).length;
+  recordRestoreRate(repository, start, Number(evidence['size']));
+  if (files === 0)
+    return ladder.fail('restored', 'restic restore', faultEmpty('the snapshot is empty: it contains no file'));
+  const detail = `${pluralize(files, 'file', 'files')} into a folder, each compared with the repository`;
+  const result = levelProven('restic restore --verify', detail);
+  if (forbidden[0] !== undefined)
+    result.warning = `Only root can restore ${forbidden[0]}${forbidden.length === 1 ? '' : ` and ${forbidden.length - 1} more`}, such as devices. Check as root to try them`;
+  ladder.set('restored', result);
+  await judgeRestored(repository, async (question) => queryFolder(target, question), target);
+}

@@ -1,0 +1,149 @@
+/**
+ * The database child: opens one SQLite file that nobody vouches for, answers one question, ends. It always gets a copy,
+ * since opening a database in WAL mode writes beside it. The one file of readiness that imports better-sqlite3.
+ */
+import { readFileSync, writeSync } from 'node:fs';
+import Database from 'better-sqlite3';
+import { z } from 'zod';
+import { errorMessage } from '../../../../base/platform/attempt.ts';
+import { type SqliteAnswer, SqliteQuestion } from './sqlite-protocol.ts';
+
+/** The types that a value of SQLite can have. */
+const Row = z.array(z.union([z.null(), z.bigint(), z.number(), z.string(), z.instanceof(Buffer)]));
+const Lines = z.array(z.string());
+const ANSWER_CHARACTERS = 16 * 1024 * 1024;
+
+function answer(question: SqliteQuestion): SqliteAnswer {
+  const database = new Database(question.path, { fileMustExist: true });
+  try {
+    database.pragma('trusted_schema = OFF');
+    database.pragma('cell_size_check = ON');
+    switch (question.ask) {
+      case 'list':
+        return list(database);
+      case 'integrity':
+        return { said: 'integrity', ...examine(database) };
+      case 'query':
+        return { said: 'rows', text: query(database, question.sql) };
+    }
+  } finally {
+    database.close();
+  }
+}
+
+function countOf(database: Database.Database, rows: string, ...values: string[]): number {
+  const statement = database.prepare(`SELECT count(*) FROM ${rows}`).pluck();
+  return z.int().parse(statement.get(...values));
+}
+
+function tablesOf(database: Database.Database): string[] {
+  const sql = "SELECT name FROM sqlite_schema WHERE type = 'table' AND sql NOT LIKE 'CREATE VIRTUAL %'";
+  return Lines.parse(database.prepare(sql).pluck().all());
+}
+
+function list(database: Database.Database): SqliteAnswer {
+  const tables = countOf(database, "sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite_%'");
+  const pragma = (name: string): number => z.int().parse(database.pragma(name, { simple: true }));
+  return { said: 'list', tables, pages: pragma('page_count'), page_size: pragma('page_size') };
+}
+
+/**
+ * What is wrong with the file, and what a person should know of its data. Rules of the data are the application's: SQLite does not enforce
+ * foreign keys unless it is asked to, and lets data stand that a later rule forbids. The original has them just the same.
+ */
+function examine(database: Database.Database): { problems: string[]; notes: string[] } {
+  database.pragma('ignore_check_constraints = ON');
+  const { lines, notes } = integrity(database);
+  const isOfData = (line: string): boolean => /^(?:NULL|TEXT|NUMERIC|non-[A-Z]+) value in /u.test(line);
+  return {
+    problems: lines.filter((line) => !isOfData(line)),
+    notes: [...notes, ...lines.filter(isOfData).slice(0, 1), ...orphans(database)],
+  };
+}
+
+/** Table by table where the whole cannot be checked: an index may be sorted or computed by a function that the application brings along. */
+function integrity(database: Database.Database): { lines: string[]; notes: string[] } {
+  // one answer may hold many lines below a heading
+  const check = (pragma: string): string[] =>
+    Lines.parse(database.prepare(`PRAGMA ${pragma}`).pluck().all())
+      .flatMap((line) => line.split('\n'))
+      .filter((line) => line !== 'ok' && !line.startsWith('***'));
+  try {
+    return { lines: check('integrity_check(20)'), notes: [] };
+  } catch (thrown) {
+    if (!isMissing(thrown)) throw thrown;
+  }
+  const notes: string[] = [];
+  const lines = tablesOf(database).flatMap((table) => {
+    const name = `"${table.replaceAll('"', '""')}"`;
+    const ways = [
+      () => check(`integrity_check(${name})`),
+      () => check(`quick_check(${name})`),
+      () => (database.prepare(`SELECT count(*) FROM ${name} NOT INDEXED`).get(), []),
+    ];
+    for (const [index, way] of ways.entries()) {
+      try {
+        return way();
+      } catch (thrown) {
+        if (!isMissing(thrown)) throw thrown;
+        if (index === 0)
+          notes.push(
+            `the indexes of ${table} could not be checked: ${errorMessage(thrown)}; only its application can check them`,
+          );
+      }
+    }
+    return [];
+  });
+  return { lines, notes };
+}
+
+/** Keys that refer to a column which is not unique cannot be followed; SQLite never does. */
+function orphans(database: Database.Database): string[] {
+  return tablesOf(database).flatMap((table) => {
+    try {
+      const count = countOf(database, 'pragma_foreign_key_check(?)', table);
+      if (count === 0) return [];
+      return [
+        `${count} ${count === 1 ? 'row' : 'rows'} of ${table} refer to rows that do not exist. This is normal if the application does not use foreign keys`,
+      ];
+    } catch (thrown) {
+      if (thrown instanceof Database.SqliteError && /^SQLITE_(?:CORRUPT|NOTADB|IOERR)/u.test(thrown.code)) throw thrown;
+      return [];
+    }
+  });
+}
+
+/** A collation, a function, a module or a tokenizer. SQLite has a code of its own for the first alone. */
+function isMissing(thrown: unknown): boolean {
+  if (!(thrown instanceof Database.SqliteError)) return false;
+  return (
+    thrown.code === 'SQLITE_ERROR_MISSING_COLLSEQ' ||
+    (thrown.code === 'SQLITE_ERROR' && /^(?:no such|unknown) (?:function|module|tokenizer)/u.test(thrown.message))
+  );
+}
+
+/** Rows LF, columns TAB, NULL `\N`, blobs `\x…` as PostgreSQL prints them. */
+function query(database: Database.Database, sql: string): string {
+  const statement = database.prepare(sql);
+  if (!statement.reader) throw new Error('the query returns no rows');
+  let text = '';
+  for (const row of statement.raw(true).safeIntegers(true).iterate()) {
+    const line = Row.parse(row).map(printed).join('\t');
+    text += text === '' ? line : `\n${line}`;
+    if (text.length > ANSWER_CHARACTERS) throw new Error('the answer to the query is too large (over 16 MiB)');
+  }
+  return text;
+}
+
+function printed(value: z.infer<typeof Row>[number]): string {
+  if (value === null) return '\\N';
+  return typeof value === 'object' ? `\\x${value.toString('hex')}` : String(value);
+}
+
+let said: SqliteAnswer;
+try {
+  said = answer(SqliteQuestion.parse(JSON.parse(readFileSync(0, 'utf8'))));
+} catch (thrown) {
+  said = { said: 'fault', message: errorMessage(thrown), missing: isMissing(thrown) };
+}
+writeSync(1, JSON.stringify(said));

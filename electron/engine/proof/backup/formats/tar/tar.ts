@@ -1,0 +1,159 @@
+/** `tar`: an archive of files, as it is or compressed, restored with tar itself into a folder of its own. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { formatBytes } from '../../../../../contract/wording.ts';
+import { diskFull } from '../../../examine/laptop-faults.ts';
+import type { ProbeContext } from '../../../examine/probe.ts';
+import { runProgram, mostTellingLine, requireProgram } from '../../../examine/run-program.ts';
+import {
+  makeAccessibleToOwner,
+  removeRestoredFolder,
+  createTemporaryFolder,
+} from '../../../../base/tool/temporary-folder.ts';
+import { openContent } from '../../layers/open-content.ts';
+import { queryFolder, listFilesForQuery } from '../../contents/folder-query.ts';
+import { levelProven } from '../../levels/ladder.ts';
+import { ByteSource } from '../../layers/byte-source.ts';
+import { feedProgram } from '../../../../base/tool/pipe-through.ts';
+import { intactByCompression, readOrDescribeFault } from '../../layers/read-compressed.ts';
+import { type MemberReader, type TarReading, readTar, TarFault } from './read-tar.ts';
+import {
+  type BackupReader,
+  type BackupInspection,
+  type RestoredBackup,
+  RestoreFailed,
+  notListed,
+} from '../../format.ts';
+import { fileSystemLimit } from '../../../examine/system-limits.ts';
+import { toSlashes } from '../../../../base/platform/paths.ts';
+import { faultCutOff, faultDamaged, faultEmpty, type FoundFault, prefixFault } from '../../fault.ts';
+
+export const tar: BackupReader = {
+  async inspect(path, context): Promise<BackupInspection> {
+    const reading = await readTarOrFault(path, context);
+    if ('fault' in reading) return notListed(reading);
+    const fault = describeTarFault(reading);
+    if (fault !== null) return notListed(fault);
+    const size = bytesOf(reading);
+    return {
+      listed: levelProven(
+        'reading to the end',
+        `${reading.files.size} files with ${formatBytes(size)}, and the empty blocks with which tar ends an archive`,
+      ),
+      intact: intactByCompression(reading, 'tar has checksums for its headers only'),
+      restoredSize: size,
+      // data that nobody changes may be older than its backup, so that this is no more than a hint
+      evidence: {
+        files: reading.files.size,
+        ...(reading.newestMs === null ? {} : { newest_file: new Date(reading.newestMs).toISOString() }),
+        ...(reading.specials.length === 0 ? {} : { left_out: reading.specials.length }),
+      },
+    };
+  },
+
+  /** Owners and modes are not taken over, devices and pipes are left out; links stay links and are never followed. */
+  async restore(path, context): Promise<RestoredBackup> {
+    const folder = createTemporaryFolder(context.scratchDir);
+    const stop = async (): Promise<void> => removeRestoredFolder(folder);
+    try {
+      const reading = await readTar(path, context);
+      const target = join(folder, 'restored');
+      mkdirSync(target, { mode: 0o700 });
+      await unpack(path, target, folder, reading, context);
+      if (process.getuid?.() !== 0) makeAccessibleToOwner(target);
+      compare(target, reading);
+      return {
+        query: async (question) => queryFolder(target, question),
+        stop,
+        folder: target,
+        detail: `${reading.files.size} files with ${formatBytes(bytesOf(reading))} into a folder`,
+      };
+    } catch (thrown) {
+      await stop();
+      throw (thrown instanceof RestoreFailed ? fileSystemLimit(thrown.message) : null) ?? thrown;
+    }
+  },
+};
+
+async function unpack(
+  path: string,
+  target: string,
+  folder: string,
+  { specials }: TarReading,
+  context: ProbeContext,
+): Promise<void> {
+  const program = requireProgram('tar', context);
+  const without = join(folder, 'left-out');
+  writeFileSync(without, specials.map((name) => `${name}\n`).join(''));
+  context.progress('restoring into a folder');
+  const gnu = (await runProgram(context, { argv: [program, '--version'], cwd: folder })).stdout.text.includes(
+    'GNU tar',
+  );
+  const careful = gnu
+    ? [
+        '--no-same-permissions',
+        '--no-overwrite-dir',
+        '--delay-directory-restore',
+        '--anchored',
+        '--no-wildcards',
+        '--ignore-zeros',
+      ]
+    : [];
+  const { content } = await openContent(path, context);
+  const words = ['-x', '-f', '-', '-C', toSlashes(target), ...careful, '--no-same-owner'];
+  if (specials.length > 0) words.push('-X', without);
+  const end = await feedProgram(new ByteSource(content), program, words, {
+    cwd: folder,
+    env: { LC_ALL: 'C', TAR_OPTIONS: '' },
+    host: context,
+  });
+  if (end.exitCode === 0) return;
+  if (/No space left on device/u.test(end.words)) throw diskFull();
+  throw new RestoreFailed(mostTellingLine(end.words) ?? `tar ended with exit code ${end.exitCode ?? 'unknown'}`);
+}
+
+/** What lies there is what the archive lists: a tar that ends with 0 is not asked for more than that. */
+function compare(target: string, { files }: TarReading): void {
+  const found = new Map(listFilesForQuery(target).map((file) => [file.name, file.size]));
+  const missing = [...files].find(([name, size]) => found.get(name) !== size);
+  if (missing !== undefined)
+    throw new RestoreFailed(
+      found.has(missing[0])
+        ? `${missing[0]} has another size than the archive says`
+        : `${missing[0]} is listed, and was not restored`,
+    );
+}
+
+export async function readTarOrFault(
+  path: string,
+  context: ProbeContext,
+  member?: MemberReader,
+): Promise<TarReading | FoundFault> {
+  try {
+    return await readOrDescribeFault(() => readTar(path, context, member), context.signal, 'archive');
+  } catch (thrown) {
+    if (!(thrown instanceof TarFault)) throw thrown;
+    return prefixFault(
+      `the archive is ${thrown.fault === 'cut-off' ? 'cut off' : 'damaged, or not a tar archive'}`,
+      thrown,
+    );
+  }
+}
+
+export function describeTarFault({ members, files, unsafe, ended }: TarReading): FoundFault | null {
+  if (unsafe !== null)
+    return faultDamaged(
+      `its member "${unsafe.slice(0, 80)}" would be written outside the target folder; tar does not create such members by itself`,
+    );
+  if (members === 0) return faultEmpty('the archive is empty: it has no member');
+  if (!ended) return faultCutOff('the archive is cut off: the empty blocks with which tar ends one are missing');
+  if (files.size === 0)
+    return faultEmpty(
+      `the archive contains no file, only ${members} ${members === 1 ? 'folder or link' : 'folders or links'}`,
+    );
+  return null;
+}
+
+function bytesOf({ files, holes }: TarReading): number {
+  return [...files.values()].reduce((sum, size) => sum + size, 0) - holes;
+}

@@ -1,0 +1,123 @@
+/** What every restored copy is asked, and whether a proven backup is young enough. Shared by all engines. */
+import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
+import { sizeBytes } from '../../../../contract/scalars.ts';
+import { formatDuration, formatUtcDateTime } from '../../../../contract/wording.ts';
+import { findDatabaseFiles } from './find-database-files.ts';
+import { ageSeconds, judgeAge, formatPeriod } from '../../examine/age.ts';
+import { type ProbeContext, InconclusiveError, unknown, warn, type BackupProbe } from '../../examine/probe.ts';
+import { judgeCopySchedule } from '../../examine/schedule.ts';
+import { checkContentAssertions, proveKeyOnContent } from './assert-content.ts';
+import { listFilesForQuery } from '../contents/folder-query.ts';
+import type { ProofLadder } from './ladder.ts';
+import type { BackupTime } from '../copies/made-at.ts';
+import type { RestoredBackup } from '../format.ts';
+import { backupFailed } from '../fault.ts';
+
+export interface ProofInProgress {
+  probe: BackupProbe;
+  context: ProbeContext;
+  ladder: ProofLadder;
+  evidence: Evidence;
+}
+
+/** Assertions and key are judged whenever they are given and the copy is restored anyway. */
+export async function judgeRestored(
+  parts: ProofInProgress,
+  query: RestoredBackup['query'],
+  folder?: string,
+): Promise<void> {
+  const { probe, context, ladder, evidence } = parts;
+  context.observer?.began?.('asserted');
+  // an observer counts the files itself
+  if (folder !== undefined && context.observer?.judge === undefined) {
+    const { length } = findDatabaseFiles(listFilesForQuery(folder));
+    if (length > 0) evidence['databases_not_restored'] = length;
+  }
+  const observed = await context.observer?.judge?.(query, folder);
+  if (observed != null && !ladder.set('asserted', observed)) return;
+  if (!ladder.wants('asserted')) return;
+  if (probe.assert !== undefined) {
+    const asserted = await checkContentAssertions(probe.assert, query, context, evidence);
+    if (!ladder.set('asserted', asserted)) return;
+  }
+  if (probe.key === undefined) return;
+  context.observer?.began?.('key-proven');
+  const proven = await proveKeyOnContent(probe.key, query, context, evidence);
+  if (ladder.wants('key-proven') && 'key_missing' in evidence)
+    throw new InconclusiveError(
+      'secret-missing',
+      `The secret ${probe.key.secret} is not available, so the key was not tried on the backup.`,
+      { ...evidence, level: ladder.level, rungs: ladder.rungs, missing_secret: probe.key.secret },
+    );
+  ladder.set('key-proven', proven);
+}
+
+/**
+ * What a restore took, and what one of the production backup will take; the names are described at `BackupEvidence`.
+ * `full_size` of the check counts in the bytes of `evidence.size`.
+ * @param start uptime at which the restore began @param bytes what was restored
+ */
+export function recordRestoreRate({ probe, context, evidence }: ProofInProgress, start: number, bytes: number): void {
+  const took = Math.max(1, Math.round(context.clock.uptime() - start));
+  const size = Number(evidence['size'] ?? 0);
+  const fullSize = probe.full_size === undefined ? size : sizeBytes(probe.full_size);
+  const fetched = Number(evidence['fetch_ms'] ?? 0);
+  Object.assign(evidence, {
+    restored_bytes: bytes,
+    restore_ms: took,
+    restore_rate: Math.round((bytes / took) * 1000),
+    full_size: fullSize,
+    projected_ms: Math.round(((took + fetched) * fullSize) / Math.max(1, size)),
+  });
+}
+
+export interface BackupAgeContext {
+  probe: BackupProbe;
+  name: string;
+  mtimeMs: number;
+  /** Times of all copies, this one among them. */
+  copies: readonly number[];
+  now: number;
+  /** Nothing is written after an outage, so `rpo` counts back from it. */
+  outageMs: number | undefined;
+  /** Where it is not certain when the backup was made: who says it, and the latest instant that is possible. */
+  madeAt?: BackupTime;
+}
+
+/** A proven backup may still be too old; how far it was proven stays in the evidence. */
+export function applyMaxAge(finding: ProbeResult, about: BackupAgeContext): ProbeResult {
+  if (finding.outcome !== 'pass' && finding.outcome !== 'warn') return finding;
+  const { probe, mtimeMs, madeAt, now, outageMs = now } = about;
+  const source =
+    madeAt === undefined
+      ? ''
+      : ` It was made at ${formatUtcDateTime(new Date(mtimeMs).toISOString())}, according to ${madeAt.by}.`;
+  const limits = [
+    { limit: probe.rpo, until: Math.min(now, Math.max(outageMs, madeAt?.atLatest ?? mtimeMs)) },
+    { limit: probe.max_age, until: now },
+  ].flatMap(({ limit, until }) => (limit === undefined ? [] : [{ limit, until }]));
+  for (const { limit, until } of limits) {
+    const [age, least] = [mtimeMs, madeAt?.atLatest ?? mtimeMs].map((at) => judgeAge(about.name, at, until, limit));
+    if (age === undefined || age.ok) continue;
+    if (age.reason === 'from-the-future') return unknown('clock', `${age.summary}${source}`, finding.evidence);
+    return madeAt === undefined || least?.ok === false
+      ? backupFailed(
+          'too-old',
+          `${age.summary}${until < now ? ' The age is that at the start of the outage.' : ''}${source}`,
+          finding.evidence,
+        )
+      : unknown('time-zone', zoneMissing(about.name, madeAt, until, limit), finding.evidence);
+  }
+  const copies = judgeCopySchedule(probe, about.copies, now);
+  const evidence = { ...finding.evidence, ...copies.evidence };
+  const isShown = madeAt !== undefined && madeAt.isOtherThanFile && (limits.length > 0 || probe.schedule !== undefined);
+  const summary = `${finding.summary}${isShown ? source : ''}`;
+  return copies.warnings.length === 0
+    ? { ...finding, summary, evidence }
+    : warn([summary, ...copies.warnings].join(' '), evidence);
+}
+
+function zoneMissing(name: string, { at, atLatest, by }: BackupTime, now: number, limit: string): string {
+  const [least, most] = [atLatest, at].map((time) => formatDuration(ageSeconds(time, now)));
+  return `${name} may be too old: it is between ${least} and ${most} old, because ${by} gives a time without a time zone. At most ${formatPeriod(limit)} is allowed. Copy backups so that the files keep their time (cp -p, rsync -t), then check again.`;
+}

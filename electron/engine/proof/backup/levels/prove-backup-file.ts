@@ -1,0 +1,240 @@
+/** One backup that is a file or a folder is proven level by level, from where it lies upwards. */
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { describeError, EngineError } from '../../../../contract/errors.ts';
+import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
+import { type ProbeContext, InconclusiveError, type BackupProbe } from '../../examine/probe.ts';
+import { ageSeconds } from '../../examine/age.ts';
+import {
+  createPrivateTemporaryFolder,
+  createTemporaryFolder,
+  removeAfter,
+} from '../../../base/tool/temporary-folder.ts';
+import { unpackCompanions } from '../copies/companion-files.ts';
+import { judgeFileSums } from './file-sums.ts';
+import type { FetchedBackup, FoundBackup } from '../copies/found-backup.ts';
+import { judgeFolderSums } from './folder-sums.ts';
+import { applyMaxAge, judgeRestored, recordRestoreRate, type ProofInProgress } from './judge-restored.ts';
+import { type BackupTime, dateBackup } from '../copies/made-at.ts';
+import { levelFailed, levelProven, ProofLadder, levelUnprovable, type LevelResult } from './ladder.ts';
+import { detectOtherContent } from '../copies/detect-other-content.ts';
+import { decryptSealedBackup, proofBySeal } from '../layers/open-seal.ts';
+import { intactByCompression, readOrDescribeFault, withUnpackedFile } from '../layers/read-compressed.ts';
+import { type BackupReader, type BackupInspection, type RestoredBackup, RestoreFailed } from '../format.ts';
+import { withFreeSpace } from './with-free-space.ts';
+import { faultEmpty, faultUnproven, prefixFault } from '../fault.ts';
+
+export interface FileProofResult {
+  finding: ProbeResult;
+  /** As exactly as it became known on the way. */
+  madeAt: BackupTime;
+  /** Whether its own words say that `next` is newer; it was not restored then. */
+  isOlderThanNext: boolean;
+}
+
+/** Age is judged last: how far an old backup was proven is worth knowing. @param next the newest of the other copies */
+export async function proveBackupFile(
+  probe: BackupProbe,
+  found: FoundBackup,
+  reader: BackupReader,
+  context: ProbeContext,
+  next: FoundBackup | null = null,
+): Promise<FileProofResult> {
+  const { name, evidence } = found;
+  const dating: Dating = { found, next, madeAt: found.madeAt, isOlderThanNext: false };
+  const ladder = new ProofLadder(probe.level, context);
+  if (found.size === 0) {
+    ladder.set('seen', levelFailed('size', faultEmpty('the backup is empty: 0 bytes')));
+    return { finding: ladder.finding(name, evidence), ...dating };
+  }
+  ladder.set('seen', levelProven('size and time', `${found.size} bytes`));
+  const digest = probe.sha256 !== undefined || probe.sums !== undefined;
+  if (ladder.wants('listed') || digest || found.toFetch === 0)
+    await fetchAndProve({ probe, context, ladder, evidence, reader, dating }, found);
+  const { madeAt } = dating;
+  Object.assign(evidence, {
+    age_s: ageSeconds(madeAt.at, context.clock.now()),
+    made_at: new Date(madeAt.at).toISOString(),
+    dated_by: madeAt.by,
+  });
+  const finding = applyMaxAge(ladder.finding(name, evidence), {
+    probe,
+    outageMs: context.outageMs,
+    name,
+    mtimeMs: madeAt.at,
+    copies: [madeAt.at, ...found.others],
+    now: context.clock.now(),
+    madeAt,
+  });
+  return { finding, ...dating };
+}
+
+type FileProof = ProofInProgress & { reader: BackupReader; dating: Dating };
+
+interface Dating extends Omit<FileProofResult, 'finding'> {
+  found: FoundBackup;
+  next: FoundBackup | null;
+}
+
+/** What was fetched is removed afterwards. */
+async function fetchAndProve(parts: FileProof, found: FoundBackup): Promise<void> {
+  const { context } = parts;
+  if (found.toFetch === 0) return proveFetched(parts, await found.fetch('', context));
+  return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
+    const fetched = await withFreeSpace(context, found.toFetch, (guarded) => found.fetch(folder, guarded));
+    await proveFetched(parts, fetched);
+  });
+}
+
+async function proveFetched(parts: FileProof, fetched: FetchedBackup): Promise<void> {
+  const { probe, context, ladder, evidence } = parts;
+  const outside = fetched.folder
+    ? await judgeFolderSums(probe, fetched.path, context)
+    : await judgeFileSums(probe, fetched, evidence, context);
+  const proof = outside ?? fetched.proof;
+  const failed = [outside, fetched.proof].find((result) => result?.ok === false);
+  if (failed != null) return ladder.fail('intact', failed.by, failed);
+  if (fetched.folder && probe.cipher !== undefined)
+    throw new InconclusiveError(
+      'refused',
+      'The check gives a `cipher`, but this backup is a folder. Only a single file can be encrypted: pack the folder first.',
+    );
+  await decryptAndProve({ ...parts, path: fetched.path, outside: proof?.ok === true ? proof : null });
+}
+
+interface LocalFileProof extends FileProof {
+  path: string;
+  outside: LevelResult | null;
+}
+
+/** From the file on disk upwards; a sealed backup is opened first, into a private folder that is removed afterwards. */
+async function decryptAndProve(parts: LocalFileProof): Promise<void> {
+  const { probe, context, ladder } = parts;
+  if (!ladder.wants('listed')) return;
+  context.observer?.began?.('listed');
+  const { cipher } = probe;
+  if (cipher === undefined) return unpackAndProve(parts);
+  const folder = createPrivateTemporaryFolder(context.scratchDir, Number(parts.evidence['size']));
+  return removeAfter(folder, async () => {
+    const opened = await decryptSealedBackup(cipher, parts.path, join(folder, 'backup'), context);
+    if (opened.ok === false) return ladder.fail('listed', opened.by, opened);
+    await unpackAndProve({
+      ...parts,
+      path: join(folder, 'backup'),
+      outside: parts.outside ?? proofBySeal(cipher),
+    });
+  });
+}
+
+/** Readers that seek in the backup get it unpacked; the others unpack as they read. */
+async function unpackAndProve(parts: LocalFileProof): Promise<void> {
+  if (parts.reader.needsPlainFile !== true) return inspectAndProve(parts);
+  const fault = await readOrDescribeFault(
+    () =>
+      withUnpackedFile(parts.path, parts.context, async (plain) => {
+        await unpackCompanions(parts.path, plain, parts.reader.beside ?? [], parts.context);
+        const proof = plain.checksummed ? intactByCompression(plain, '') : null;
+        await inspectAndProve({ ...parts, path: plain.path, outside: parts.outside ?? proof });
+        return null;
+      }),
+    parts.context.signal,
+    'backup',
+  );
+  if (fault !== null) parts.ladder.set('listed', levelFailed('reading to the end', fault));
+}
+
+/** A preview saves one reading. Only a restore that succeeds confirms it; after any other end the backup is read after all. */
+async function inspectAndProve(parts: LocalFileProof): Promise<void> {
+  const { reader, path, context, ladder } = parts;
+  const preview = ladder.wants('restored') ? await reader.preview?.(path, context) : null;
+  if (preview == null) return proveInspected(parts, await inspectOrName(parts));
+  const [attempt] = await Promise.allSettled([proveInspected(parts, preview)]);
+  if (!ladder.holds('restored')) {
+    context.signal.throwIfAborted();
+    const { listed } = await inspectOrName(parts);
+    if (listed.ok === false) {
+      ladder.withdraw('listed');
+      return ladder.fail('listed', listed.by, listed);
+    }
+  }
+  if (attempt.status === 'rejected') throw attempt.reason;
+}
+
+/** What can be said without restoring, then the restore. */
+async function proveInspected(parts: LocalFileProof, inspection: BackupInspection): Promise<void> {
+  const { context, ladder } = parts;
+  if (inspection.evidence !== undefined) Object.assign(parts.evidence, inspection.evidence);
+  const { dumpedFrom } = inspection;
+  if (dumpedFrom !== undefined) parts.evidence['dumped_from'] = `${dumpedFrom.name} ${dumpedFrom.series ?? ''}`.trim();
+  noteTime(parts.dating, inspection);
+  parts.evidence['age_s'] = ageSeconds(parts.dating.madeAt.at, context.clock.now());
+  if (!setInspection(ladder, inspection, parts.outside)) return;
+  if (!ladder.wants('restored') || parts.dating.isOlderThanNext) return;
+  const bytes = inspection.restoredSize ?? Number(parts.evidence['size']);
+  await withFreeSpace(context, Math.max(Number(parts.evidence['size']), bytes), (guarded) =>
+    restoreAndJudge({ ...parts, context: guarded }, bytes, inspection),
+  );
+}
+
+/** A file that is no backup of the expected kind is named for what it is, if that can be told. */
+async function inspectOrName({ probe, reader, path, context }: LocalFileProof): Promise<BackupInspection> {
+  const inspection = await reader.inspect(path, context);
+  if (inspection.listed.ok === true || !statSync(path).isFile()) return inspection;
+  const other = await detectOtherContent(path, probe.engine, context);
+  return other === null ? inspection : { ...inspection, listed: levelFailed('the first bytes', other) };
+}
+
+function noteTime(dating: Dating, { madeAt: stated }: BackupInspection): void {
+  const { found, next } = dating;
+  if (stated !== undefined) dating.madeAt = dateBackup({ name: found.name, fileMs: found.mtimeMs, stated });
+  dating.isOlderThanNext = next !== null && dating.madeAt.atLatest < next.madeAt.at;
+}
+
+/** The restored copy is stopped in any case. A fault of this laptop ends as unknown, with the levels proven so far. */
+async function restoreAndJudge(parts: LocalFileProof, bytes: number, { dumpedFrom }: BackupInspection): Promise<void> {
+  const { probe, reader, path, context, ladder } = parts;
+  context.observer?.began?.('restored');
+  const start = context.clock.uptime();
+  let restored: RestoredBackup;
+  try {
+    restored = await reader.restore(path, context, { database: probe.database, dumpedFrom });
+  } catch (thrown) {
+    if (thrown instanceof RestoreFailed)
+      return ladder.fail('restored', 'restore', prefixFault('it cannot be restored', thrown));
+    if (thrown instanceof EngineError && thrown.code === 'not-found')
+      throw new InconclusiveError(thrown.code, describeError(thrown), soFar(parts));
+    if (!(thrown instanceof InconclusiveError)) throw thrown;
+    throw new InconclusiveError(thrown.reason, thrown.message, { ...soFar(parts), ...thrown.evidence });
+  }
+  try {
+    const { unproven, detail, warning } = restored;
+    if (unproven === undefined) {
+      delete parts.evidence['judged']; // it names the limits of a reading without a restore
+      recordRestoreRate(parts, start, bytes);
+      ladder.set('restored', { ...levelProven('restore', detail), warning });
+    } else ladder.set('restored', levelUnprovable('restore', detail));
+    await judgeRestored(parts, restored.query, restored.folder);
+    if (unproven !== undefined && !ladder.isBroken)
+      throw new InconclusiveError(unproven.reason, unproven.message, soFar(parts));
+  } finally {
+    await restored.stop();
+  }
+}
+
+/** A checksum from outside covers every byte, so it stands before what the format can say of itself. */
+function setInspection(ladder: ProofLadder, inspection: BackupInspection, outside: LevelResult | null): boolean {
+  if (!ladder.set('listed', inspection.listed)) return false;
+  if (inspection.intact?.ok === false) return ladder.set('intact', inspection.intact);
+  if (ladder.wants('intact') || outside !== null) {
+    const inside = inspection.intact;
+    ladder.set(
+      'intact',
+      outside ?? inside ?? levelFailed('the format', faultUnproven('its content could not be checked')),
+    );
+  }
+  return true;
+}
+
+function soFar({ ladder, evidence }: Pick<LocalFileProof, 'ladder' | 'evidence'>): Evidence {
+  return { ...evidence, level: ladder.level, wanted: ladder.wanted, rungs: ladder.rungs };
+}

@@ -1,0 +1,153 @@
+/** What a probe is given and what it gives back. A probe examines one thing and changes nothing. */
+import type { CheckKind, ProbeOf } from '../../../contract/check.ts';
+import type { EscrowKeyView } from '../../../contract/escrow-register.ts';
+import type { BackupFault, Evidence, ProbeResult } from '../../../contract/readiness.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import type { Keychain } from '../../base/secrets/keychain.ts';
+import type { SecretStore, SecretHandle } from '../../base/secrets/secret.ts';
+import type { Redactor } from '../../base/secrets/redactor.ts';
+import type { RunTool } from '../../base/tool/tool.ts';
+import type { StoredCredentials } from './credential-lookup.ts';
+import type { ProofLevel } from '../../../contract/vocabulary.ts';
+
+/** A person's word for an `attest` check. */
+export interface Attestation {
+  by: string;
+  note: string;
+  at: string; // RFC 3339 UTC
+}
+
+/** What the journal last saw of the clocks; the `clock` probe compares the wall clock with it. */
+export interface LastClockReading {
+  wall: number; // milliseconds since 1970
+  up: number; // milliseconds since boot
+  boot: string;
+}
+
+/** A snapshot or a backup set. `series` are the words by which `stanza` can choose it. */
+export interface RepositoryCopy {
+  name: string;
+  size: number;
+  madeMs: number;
+  series: readonly string[];
+}
+
+/** One proof level: it holds, it cannot be proven here (`ok: null`), or it failed, with the code of its fault. */
+export type LevelResult = {
+  /** What proves it: "sha256 in SHA256SUMS", "pg_restore --list". */
+  by: string;
+  detail: string;
+  /** What a person should know although the proof level holds, as a sentence without its full stop. */
+  warning?: string | undefined;
+} & ({ ok: true | null } | { ok: false; fault: BackupFault; detailWithData?: string });
+
+/** For a caller that wants to know more of a backup than the result of its check. */
+export interface BackupObserver {
+  listed?(copies: readonly RepositoryCopy[]): void;
+  /** The work on this proof level begins. */
+  began?(level: ProofLevel): void;
+  /** The rows of a table begin to load, or are loaded. */
+  loading?(table: string, isDone: boolean): void;
+  /** @param names of several restored databases, the largest first @returns the one that takes the queries */
+  chooseDatabase?(names: readonly string[]): string | undefined;
+  /**
+   * Judges the restored copy, in place of the check's `assert`.
+   * @param folder where restored files lie @returns the proof level `asserted`, or null when nothing was asked
+   */
+  judge?(query: (sql: string) => Promise<string>, folder: string | undefined): Promise<LevelResult | null>;
+}
+
+export interface ProbeContext {
+  observer?: BackupObserver;
+  clock: Clock;
+  /** In a run: when the outage began. */
+  outageMs?: number;
+  runTool: RunTool;
+  secrets: SecretStore;
+  redactor: Redactor;
+  /** Absolute path of a path in the runbook, which is relative to the runbook's own folder. */
+  resolve(path: string): string;
+  dataDir: string;
+  /** For large temporary data; on the same disk as the data folder. */
+  scratchDir: string;
+  /** The result quotes neither a damaged backup nor the answer to a query, except counts and ages. */
+  hidesData?: boolean | undefined;
+  /** Whole environment of a tool; its PATH already begins with the kit's toolbox. */
+  env: Readonly<Record<string, string>>;
+  /** Where keys of an object store may stand (AWS_…, HOME): the engine's own environment; default `env`. */
+  credentialsEnv?: Readonly<Record<string, string | undefined>>;
+  /** The keyring and the credential file of this laptop. */
+  keychain?: Keychain | undefined;
+  /** What they hold for this probe, in the order in which they were asked. */
+  stored?: readonly StoredCredentials[];
+  /** Program that runs our own child processes: Node, never Electron's executable. */
+  nodePath: string;
+  /** Found again in the environment of a tool that outlives us. */
+  marker: string;
+  progress(doing: string, done?: number, total?: number, unit?: 'bytes' | 'items'): void;
+  signal: AbortSignal;
+  attestation?: Attestation;
+  /** Newest mark in the journal, or null on a new data folder. */
+  lastClock?: LastClockReading | null;
+  /** What the register says of an escrowed key; null for one that it does not have. */
+  escrow?: (key: string) => EscrowKeyView | null;
+  /** Digests that tools are pinned to on this laptop, by name (SHA-256, hex). */
+  pinned?: ReadonlyMap<string, { sha256: string }>;
+}
+
+export type BackupProbe = ProbeOf<'backup'>;
+export type ProbeRunner<K extends CheckKind> = (probe: ProbeOf<K>, context: ProbeContext) => Promise<ProbeResult>;
+
+type FindingOf<O extends ProbeResult['outcome']> = (
+  summary: string,
+  evidence?: Evidence,
+) => ProbeResult & { outcome: O };
+
+export const pass: FindingOf<'pass'> = (summary, evidence = {}) => ({ outcome: 'pass', summary, evidence });
+export const warn: FindingOf<'warn'> = (summary, evidence = {}) => ({ outcome: 'warn', summary, evidence });
+export const fail: FindingOf<'fail'> = (summary, evidence = {}) => ({ outcome: 'fail', summary, evidence });
+/** @param reason a word for machines: unreachable, tool-missing, no-space, cancelled, unsupported, … */
+export const unknown = (reason: string, summary: string, evidence: Evidence = {}): ProbeResult => ({
+  outcome: 'unknown',
+  summary,
+  evidence: { ...evidence, reason },
+});
+
+/** A restored copy refused a query, in the words of its server: an answer about the backup, not a fault of ours. */
+export class QueryFailed extends Error {
+  override readonly name = 'QueryFailed';
+}
+
+/** A query of a folder names a file that the copy does not have. The message quotes only that name. */
+export class NoSuchFile extends QueryFailed {}
+
+/** Thrown where a probe cannot tell: the scheduler turns it into `unknown` with this reason. */
+export class InconclusiveError extends Error {
+  override readonly name = 'InconclusiveError';
+  readonly reason: string;
+  readonly evidence: Evidence;
+
+  constructor(reason: string, message: string, evidence: Evidence = {}) {
+    super(message);
+    this.reason = reason;
+    this.evidence = evidence;
+  }
+}
+
+/** @param so what follows when it is missing: "the repository cannot be opened" */
+export function requireSecret({ secrets }: ProbeContext, name: string, so: string, evidence?: Evidence): SecretHandle {
+  const secret = secrets.get(name);
+  if (secret !== null) return secret;
+  throw new InconclusiveError('secret-missing', `The secret ${name} is not available, so ${so}.`, {
+    ...evidence,
+    missing_secret: name,
+  });
+}
+
+/** Reasons that lie with this laptop, its network, its credentials or this version of Blackstart. */
+const NOT_THE_BACKUP =
+  /^(?:\w+-missing|no-\w+|not-found|unreachable|tls|clock|credentials|login|denied|server-\w+|unsupported|tool-too-old|version)$/u;
+
+export function isNotTheBackupsFault(kind: string, { reason }: Evidence): boolean {
+  return kind === 'backup' && typeof reason === 'string' && NOT_THE_BACKUP.test(reason);
+}
