@@ -9,7 +9,7 @@ export const ProposedCheck = z.object({
   /** `rows`, `tables`: at least `limit`. `entry-age` (when the copy was made), `copy-age`: at most `limit` hours. */
   kind: z.enum(['rows', 'tables', 'entry-age', 'copy-age']),
   table: z.string().nullable(),
-  unit: z.enum(['row', 'file', 'document', 'table', 'hour']),
+  unit: z.string(),
   /** A person may change this and `ticked`. */
   limit: z.int().min(1),
   ticked: z.boolean(),

@@ -5,8 +5,13 @@ import { KnownAnswer } from './known-answer.ts';
 import { Evidence } from './readiness.ts';
 import { Timestamp } from './scalars.ts';
 import { ProofLevel } from './vocabulary.ts';
+import { ProofNode } from './proof-tree.ts';
 
 const Count = z.int().nonnegative();
+
+/** What a content calls its things: `tables` are its groups, and their `rows` its items. */
+export const Units = z.object({ group: z.string(), item: z.string() });
+export type Units = z.infer<typeof Units>;
 
 /** Where a backup is, and where what opens it is found. It holds no secret, so it can be recorded. */
 export const BackupSource = z.object({
@@ -46,6 +51,10 @@ export const RecognisedBackup = z.object({
   layers: z.array(z.string()),
   /** How it is encrypted, as `cipher.answer` of a check takes it. */
   cipher: KnownAnswer.optional(),
+  /** What its format says, so that no screen asks for the kind. Proofs of older versions have none of these three. */
+  units: Units.optional(),
+  is_encrypted: z.boolean().optional(),
+  may_hold_databases: z.boolean().optional(),
   /** Finds these copies and tomorrow's, and no other backup of the same folder. */
   pattern: z.string(),
   /** Newest first. */
@@ -66,6 +75,9 @@ export const CountedTable = z.object({
   /** The query that counted, as the `assert` of a check takes it. */
   query: z.string(),
   newest: z.object({ at: Timestamp, column: z.string(), query: z.string() }).nullable(),
+  /** Of a table of an inner database or archive: its path in the copy, and what it counts. `query` is one of that part. */
+  part: z.string().optional(),
+  units: Units.optional(),
 });
 export type CountedTable = z.infer<typeof CountedTable>;
 
@@ -104,7 +116,10 @@ export const BackupProof = z.object({
   level: ProofLevel.nullable(),
   /** As of a backup check: proof levels, times, the projection to full size, the reason of `unknown`. */
   evidence: Evidence,
+  /** Those of the copy itself, the largest first, then those of its parts. */
   tables: z.array(CountedTable),
+  /** Proofs of older versions have none. */
+  tree: ProofNode.optional(),
   /** `is_sample`: a row that was read for an auditor; nothing was expected of it. */
   checks: z.array(
     z.object({ title: z.string(), ok: z.boolean(), found: z.string(), is_sample: z.boolean().optional() }),
@@ -114,10 +129,32 @@ export const BackupProof = z.object({
 });
 export type BackupProof = z.infer<typeof BackupProof>;
 
-/** What a proof counts: `tables` are its groups, and their `rows` its items. */
-export function unitsOf(engine: BackupEngine | null) {
-  if (engine === 'tar' || engine === 'restic' || engine === 'velero') return { group: 'folder', item: 'file' } as const;
-  return engine === 'mongodump'
-    ? ({ group: 'collection', item: 'document' } as const)
-    : ({ group: 'table', item: 'row' } as const);
+export function unitsOf({ units, engine }: Pick<RecognisedBackup, 'units' | 'engine'>): Units {
+  if (units !== undefined) return units;
+  // Older versions recorded only the kind.
+  if (engine === 'tar' || engine === 'restic' || engine === 'velero') return { group: 'folder', item: 'file' };
+  return engine === 'mongodump' ? { group: 'collection', item: 'document' } : { group: 'table', item: 'row' };
+}
+
+/** The tables that a runbook's queries can reach. */
+export const ownTables = ({ tables }: Pick<BackupProof, 'tables'>): CountedTable[] =>
+  tables.filter(({ part }) => part === undefined);
+
+export interface TableGroup {
+  /** Null for the copy itself. */
+  part: string | null;
+  units: Units;
+  tables: CountedTable[];
+}
+
+/** By the part that they came from. Databases stand before files, since they are what people look for. */
+export function groupTables({ tables, backup }: Pick<BackupProof, 'tables' | 'backup'>): TableGroup[] {
+  const groups = new Map<string | null, TableGroup>();
+  for (const table of tables) {
+    const { part = null, units = unitsOf(backup) } = table;
+    const group = groups.get(part) ?? { part, units, tables: [] };
+    group.tables.push(table);
+    groups.set(part, group);
+  }
+  return [...groups.values()].toSorted((a, b) => Number(a.units.item === 'file') - Number(b.units.item === 'file'));
 }

@@ -116,3 +116,8 @@ export function toSentence(text: string): string {
 export function systemName(id: string): string {
   return id.split('-').map(capitalize).join(' ');
 }
+
+/** "1,204 rows" */
+export function countOf(count: number, one: string, many: string): string {
+  return `${count.toLocaleString('en-US')} ${count === 1 ? one : many}`;
+}

@@ -1,5 +1,5 @@
 /** A proof in the terminal: one line of progress while it runs, then what came back. */
-import { unitsOf, type BackupProof, type ProofProgress } from '../../contract/prove.ts';
+import { type BackupProof, type ProofProgress, groupTables, type TableGroup } from '../../contract/prove.ts';
 import { BackupEvidence } from '../../contract/readiness.ts';
 import {
   formatEstimate,
@@ -12,8 +12,10 @@ import {
 } from '../../contract/wording.ts';
 import type { Session } from '../session.ts';
 import type { Colour, Terminal } from '../terminal.ts';
+import { describeNodeOutcome, flattenTree, type ProofNode } from '../../contract/proof-tree.ts';
 
 const TABLES_SHOWN = 20;
+const GROUPS_SHOWN = 4;
 /** A log gets a line this often. */
 const LOG_MS = 10_000;
 /** Of a shorter restore, much is the start of the server. */
@@ -67,7 +69,9 @@ function formatProgress(
 
 export function printProof(terminal: Terminal, proof: BackupProof): void {
   terminal.line(`${terminal.paint(...VERDICTS[proof.outcome])}: ${proof.summary}`);
-  printTables(terminal, proof);
+  if (proof.tree !== undefined && proof.tree.parts.length > 0) printTree(terminal, proof.tree);
+  for (const group of groupTables(proof).slice(0, GROUPS_SHOWN)) printTables(terminal, group);
+  if (proof.tables.length > 0) terminal.line();
   for (const { title, ok, found } of proof.checks.filter(({ is_sample }) => is_sample !== true))
     terminal.line(`  ${ok ? terminal.paint('green', '✓') : terminal.paint('red', '✕')} ${title}: ${found}`);
   const [newest] = proof.tables
@@ -94,11 +98,22 @@ export function printProof(terminal: Terminal, proof: BackupProof): void {
   terminal.line(`  Recorded as proof ${proof.id}.${took === undefined ? '' : ' The restored data is removed.'}`);
 }
 
-function printTables(terminal: Terminal, { tables, backup }: BackupProof): void {
-  if (tables.length === 0) return;
-  const { group, item } = unitsOf(backup.engine);
+function printTree(terminal: Terminal, tree: ProofNode): void {
+  terminal.line();
+  for (const { depth, ...node } of flattenTree(tree)) {
+    const [colour, verdict] = VERDICTS[node.outcome];
+    const state = terminal.paint(colour, `${verdict.slice(0, 1)} ${describeNodeOutcome(node)}`);
+    terminal.line(`${'  '.repeat(depth + 1)}${state}: ${node.name} (${node.title}). ${node.summary}`);
+  }
+}
+
+function printTables(terminal: Terminal, { part, units: { group, item }, tables }: TableGroup): void {
   const lines = [
-    [capitalize(group), capitalize(`${item}s`), item === 'file' ? 'Newest file' : 'Newest entry'],
+    [
+      `${capitalize(group)}${part === null ? '' : ` of ${part}`}`,
+      capitalize(`${item}s`),
+      item === 'file' ? 'Newest file' : 'Newest entry',
+    ],
     ...tables
       .slice(0, TABLES_SHOWN)
       .map(({ name, rows, newest }) => [
@@ -116,7 +131,6 @@ function printTables(terminal: Terminal, { tables, backup }: BackupProof): void 
     terminal.line(
       `  and ${rest.length} more, ${rest.filter(({ rows }) => rows === 0).length} of them empty (--json lists all)`,
     );
-  terminal.line();
 }
 
 export function printProofList(terminal: Terminal, proofs: readonly BackupProof[]): void {

@@ -28,6 +28,8 @@ import {
   type KnownCheck,
 } from './known-backups.ts';
 import { readLocalContent, type LocalContent, type Members } from './match-files.ts';
+import { ENGINES, FORMATS } from '../../proof/backup/formats.ts';
+import { FILES } from '../../proof/backup/contents/content.ts';
 
 export interface CoverEvidence {
   backups: KnownBackup[];
@@ -61,7 +63,7 @@ export async function collectEvidence(inventory: Inventory, host: EvidenceHost):
     .map(({ name, evidence }) => imageOf(`the check ${name}`, evidence));
   const found: CoverEvidence = { backups, checks, kit, images, listings: [], local: new Map() };
   const archives = backups.filter(
-    ({ fault, engine }) => fault === null && ['tar', 'restic', 'velero'].includes(engine),
+    ({ fault, engine }) => fault === null && ENGINES.some((one) => one === engine && FORMATS[one].content === FILES),
   );
   if (archives.length + kit.length === 0) return found;
 

@@ -142,11 +142,6 @@ function howToStoreSecret({ runbook, check }: OwnBackup): string {
 function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check']): ProbeResult {
   const days = Math.floor((Number(result.evidence['age_s'] ?? 0) * 1000) / DAY_MS);
   const warnings: string[] = [];
-  const unopened = Number(result.evidence['databases_not_restored'] ?? 0);
-  if (unopened > 0)
-    warnings.push(
-      `No database was restored: ${pluralize(unopened, 'database file was', 'database files were')} only unpacked. Unpack the backup and prove the database too.`,
-    );
   if ((check.assert ?? check.key) === undefined)
     warnings.push('Its content was not checked: add `assert` to the check.');
   if ((check.max_age ?? check.rpo) === undefined && days >= STALE_DAYS)
@@ -197,7 +192,7 @@ function toItem(runbook: string, check: string | null, result: ProbeResult): Nig
 
 function describeBriefly({ outcome, evidence }: ProbeResult): string {
   const { fault, reason, databases_not_restored: unopened } = evidence;
-  if (outcome === 'warn' && unopened !== undefined) return 'proven, with a warning (no database was restored)';
+  if (outcome === 'warn' && unopened !== undefined) return 'proven, with a warning (a database in it was not restored)';
   if (isProven(outcome)) return outcome === 'pass' ? 'proven' : 'proven, with a warning';
   const cause = outcome === 'fail' ? BackupFault.safeParse(fault).data : reason;
   return `${outcome === 'fail' ? 'FAILED' : 'NOT proven'}${typeof cause === 'string' ? ` (${cause.replaceAll('-', ' ')})` : ''}`;

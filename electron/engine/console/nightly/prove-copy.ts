@@ -3,10 +3,10 @@ import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { BackupProof, DatedCopy } from '../../../contract/prove.ts';
 import type { ProofRequest } from '../../proof/prove/proofs.ts';
-import { SQL_DIALECTS } from '../../proof/backup/contents/sql-dialects.ts';
 import { coversBackup, findOwnBackup, type OwnBackup } from './own-backups.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';
+import { FORMATS } from '../../proof/backup/formats.ts';
 
 const LOWERED = ' (for the newest copy; this older one needs only 1)';
 
@@ -104,7 +104,7 @@ const SECONDS_NOW = /\b(unix_timestamp|unixepoch)\(\)/giu;
 
 export function withClockAt(assertion: QueryAssertion, engine: BackupEngine, instant: string): QueryAssertion {
   // `max_age` counts from the copy by itself.
-  if (SQL_DIALECTS[engine] === undefined || assertion.max_age !== undefined) return assertion;
+  if (FORMATS[engine].content.dialect === undefined || assertion.max_age !== undefined) return assertion;
   const time = new Date(instant).toISOString().slice(0, 19).replace('T', ' ');
   const literal = (type: string, text: string): string => (engine === 'sqlite' ? `'${text}'` : `(${type} '${text}')`);
   const query = assertion.query.replace(SECONDS_NOW, '$1(now())').replace(CLOCK, (found) => {

@@ -8,7 +8,7 @@ import { shorten, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { saveRunbook } from '../../runbooks/authoring/save-runbook.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
-import { BACKUP_SECRET } from '../../proof/prove/proof-context.ts';
+import { BACKUP_SECRET } from '../../proof/backup/probe-for.ts';
 import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
 import { parseRunbook } from '../../runbooks/format/parse.ts';
 import { KEY_PASSPHRASE } from './plan-input.ts';
@@ -17,7 +17,7 @@ import { refusePinnedSnapshot } from './refuse-pinned.ts';
 import { notRehearsed, type Rehearsed, rehearseDraft } from './rehearse-draft.ts';
 import type { PlannedStep, RestorePlan } from './restore-plan.ts';
 import { type ChecksRequest, tryChecks } from './try-checks.ts';
-import { CHECK_ID, PLANNERS, type RunbookContent, writeRunbook } from './write-runbook.ts';
+import { CHECK_ID, planRestore, type RunbookContent, writeRunbook } from './write-runbook.ts';
 import { isProven } from '../../../contract/nightly.ts';
 
 export interface KeepRequest extends ChecksRequest {
@@ -80,7 +80,7 @@ export async function keepProof(folder: DataFolder, request: KeepRequest): Promi
     hasPassphrase: (request.passphrase ?? source.passphrase_file ?? source.passphrase_env) !== undefined,
     appKeyFile: request.knownSecret?.key_file,
   };
-  const plan = PLANNERS[engine](content);
+  const plan = planRestore(content);
   requireValid(writeRunbook(content, plan, new Set(), null), path);
   const { worked, untried, rehearsal } = await folder.exclusively(() =>
     rehearsePlan(folder, request, content, plan, basename(path)),

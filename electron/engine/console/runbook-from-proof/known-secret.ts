@@ -4,14 +4,14 @@ import type { z } from 'zod';
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { KnownAnswer } from '../../../contract/known-answer.ts';
-import type { BackupProof } from '../../../contract/prove.ts';
+import { type BackupProof, unitsOf } from '../../../contract/prove.ts';
 import type { KeyChildOptions } from '../../escrow/child/call-key-child.ts';
 import { proveKnownAnswer, toSample } from '../../escrow/proof/known-answer.ts';
 
 export const APP_SECRET = 'app_key';
 const MOST_VALUES = 20;
 
-const isFiles = ({ backup }: BackupProof): boolean => backup.engine === 'tar' || backup.engine === 'restic';
+const isFiles = ({ backup }: BackupProof): boolean => unitsOf(backup).item === 'file';
 
 function findColumn({ backup, tables }: BackupProof, place: string): { from: string; column: string } {
   const [table] = tables

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
-import { BACKUP_SECRET } from '../../proof/prove/proof-context.ts';
+import { BACKUP_SECRET } from '../../proof/backup/probe-for.ts';
 import { isS3Address } from '../../proof/backup/sources/s3/s3-address.ts';
 import { AWS_VARIABLES, KEY_FILE, TEMPORARY_FOLDER } from './plan-input.ts';
 import {

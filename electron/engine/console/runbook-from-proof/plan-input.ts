@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { isFolder } from '../../base/files/file-access.ts';
-import { BACKUP_SECRET } from '../../proof/prove/proof-context.ts';
+import { BACKUP_SECRET } from '../../proof/backup/probe-for.ts';
 import { isS3Address } from '../../proof/backup/sources/s3/s3-address.ts';
 import type { BackupInput, RestoreFacts } from './restore-plan.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Param } from '../../../contract/front-matter.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { isFolder } from '../../base/files/file-access.ts';
-import { firstBytes } from '../../proof/backup/copies/identify-copy.ts';
+import { firstBytes } from '../../proof/backup/layers/detect-encryption.ts';
 import { folderOptions } from '../../proof/backup/contents/mongodb/restore-mongodump.ts';
 import {
   type BackupInput,

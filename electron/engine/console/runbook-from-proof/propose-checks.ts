@@ -2,9 +2,9 @@
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { describeCheck, type ProposedCheck } from '../../../contract/proposed-check.ts';
-import { unitsOf, type BackupProof, type CountedTable } from '../../../contract/prove.ts';
-import { SQL_DIALECTS } from '../../proof/backup/contents/sql-dialects.ts';
+import { unitsOf, type BackupProof, type CountedTable, ownTables } from '../../../contract/prove.ts';
 import { HOUR_MS } from '../../../contract/wording.ts';
+import { FORMATS } from '../../proof/backup/formats.ts';
 
 const MOST_COUNTED = 3;
 const MOST_NOT_EMPTY = 4;
@@ -13,14 +13,14 @@ const MOST_UNTICKED = 3;
 const SAYS_LITTLE = /(?<![a-z])(?:sessions?|caches?|te?mp|queues?|jobs?|locks?|tokens?|logs?|migrations?)$/iu;
 
 export function proposeRowCount({ backup }: BackupProof, { name, rows }: CountedTable, limit: number): ProposedCheck {
-  const unit = unitsOf(backup.engine).item;
+  const unit = unitsOf(backup).item;
   return { id: `rows:${name}`, kind: 'rows', table: name, unit, limit, found: rows, ticked: true };
 }
 
 export function proposeChecks(proof: BackupProof): ProposedCheck[] {
   const { engine } = proof.backup;
-  if (engine === null || proof.tables.length === 0) return [];
-  const tables = proof.tables.toSorted((a, b) => b.rows - a.rows);
+  const tables = ownTables(proof).toSorted((a, b) => b.rows - a.rows);
+  if (engine === null || tables.length === 0) return [];
   const filled = tables.filter(({ rows }) => rows > 0);
   const telling = filled.filter(({ name }) => !SAYS_LITTLE.test(name));
   const main = telling.length > 0 ? telling : filled;
@@ -38,9 +38,9 @@ export function proposeChecks(proof: BackupProof): ProposedCheck[] {
     ...main.slice(0, MOST_COUNTED).map((table) => proposeRowCount(proof, table, lowerLimit(table.rows))),
     // Files may rest for months in a healthy backup.
     ...proposeEntryAge(main, Date.parse(proof.copy.made_at)).map((check) =>
-      unitsOf(engine).item === 'file' ? { ...check, ticked: false } : check,
+      unitsOf(proof.backup).item === 'file' ? { ...check, ticked: false } : check,
     ),
-    ...(SQL_DIALECTS[engine] === undefined ? [] : [all]),
+    ...(FORMATS[engine].content.dialect === undefined ? [] : [all]),
     ...main.slice(MOST_COUNTED, MOST_COUNTED + MOST_NOT_EMPTY).map((table) => proposeRowCount(proof, table, 1)),
     proposeCopyAge(proof),
     ...tables
@@ -93,8 +93,8 @@ export function formatHours(hours: number): string {
 export function toAssertions({ backup, tables }: BackupProof, checks: readonly ProposedCheck[]): QueryAssertion[] {
   return checks.flatMap((check) => {
     if (check.kind === 'copy-age') return [];
-    const table = tables.find(({ name }) => name === check.table);
-    const dialect = backup.engine === null ? undefined : SQL_DIALECTS[backup.engine];
+    const table = ownTables({ tables }).find(({ name }) => name === check.table);
+    const dialect = backup.engine === null ? undefined : FORMATS[backup.engine].content.dialect;
     const query = { rows: table?.query, 'entry-age': table?.newest?.query, tables: dialect?.tableCount }[check.kind];
     const title = describeCheck(check);
     if (query === undefined)

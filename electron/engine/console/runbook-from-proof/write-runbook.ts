@@ -10,7 +10,7 @@ import {
   formatFrontMatter,
   shorten,
 } from '../../runbooks/authoring/runbook-text.ts';
-import { BACKUP_SECRET, probeFor } from '../../proof/prove/proof-context.ts';
+import { probeFor, BACKUP_SECRET } from '../../proof/backup/probe-for.ts';
 import type { BackupProbe } from '../../proof/examine/probe.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { APP_SECRET } from './known-secret.ts';
@@ -18,6 +18,7 @@ import { planPgBackRest, planRestic, planSqlite, planTar } from './plan-files.ts
 import { KEY_PASSPHRASE, planInput } from './plan-input.ts';
 import { planMariaDb, planMongoDb, planPostgres } from './plan-servers.ts';
 import type { BackupInput, PlannedStep, RestoreFacts, RestorePlan } from './restore-plan.ts';
+import { repositoryOf } from '../../proof/backup/formats.ts';
 
 export const CHECK_ID = 'backup-restores';
 
@@ -43,7 +44,7 @@ const afterInput =
     };
   };
 
-export const PLANNERS: Record<BackupEngine, (facts: RestoreFacts) => RestorePlan> = {
+const PLANNERS: Partial<Record<BackupEngine, (facts: RestoreFacts) => RestorePlan>> = {
   'postgres-custom': afterInput(planPostgres),
   'postgres-plain': afterInput(planPostgres),
   'postgres-dumpall': afterInput(planPostgres),
@@ -60,8 +61,16 @@ export const PLANNERS: Record<BackupEngine, (facts: RestoreFacts) => RestorePlan
   },
 };
 
+export function planRestore(content: RunbookContent): RestorePlan {
+  const plan = PLANNERS[content.engine];
+  if (plan !== undefined) return plan(content);
+  throw new EngineError('refused', 'Blackstart cannot write the steps that restore this kind of backup.', {
+    hint: 'Write its runbook with: blackstart runbook new',
+  });
+}
+
 const isEncrypted = ({ engine, proof }: RunbookContent): boolean =>
-  engine === 'restic' || proof.backup.cipher !== undefined;
+  repositoryOf(engine)?.isAlwaysEncrypted === true || proof.backup.cipher !== undefined;
 
 function secretsOf(content: RunbookContent): Record<string, SecretSpec> | undefined {
   const { key_file: keyFile, passphrase_file: file, passphrase_env: env } = content.proof.backup.source;

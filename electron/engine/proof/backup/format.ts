@@ -1,9 +1,12 @@
-/** What every kind of backup file can do: be read through, and be restored where it can be asked. */
-import type { Evidence } from '../../../contract/readiness.ts';
-import type { ProbeContext } from '../examine/probe.ts';
+/** What a kind of backup says of itself: how it is recognised, inspected, restored and counted. */
+import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
+import type { ProbeContext, BackupProbe } from '../examine/probe.ts';
 import { type LevelResult, levelFailed } from './levels/ladder.ts';
 import type { StatedBackupTime } from './copies/made-at.ts';
 import { FaultError, type FoundFault } from './fault.ts';
+import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
+import type { Content } from './contents/content.ts';
+import type { Place } from './sources/place.ts';
 
 export interface ServerVersion {
   name: 'PostgreSQL' | 'MariaDB' | 'MySQL' | 'MongoDB';
@@ -65,6 +68,68 @@ export interface BackupReader {
   /** @throws RestoreFailed when the backup is to blame, InconclusiveError when this laptop is, or when this version restores no such backup */
   restore(path: string, context: ProbeContext, options: RestoreOptions): Promise<RestoredBackup>;
 }
+
+export interface Marks {
+  /** On the first bytes below any compression, read as latin1. */
+  bytes?: RegExp;
+  /** The same, tried only when the `bytes` of no format fit. */
+  weakBytes?: RegExp;
+  /** Of a folder that is one backup as a whole: what follows its path in the path of a telling file. */
+  folder?: RegExp;
+  /** Of such a folder, only these files belong to the backup. */
+  members?: RegExp;
+  /** Among the files of another backup, the folder counts only if it has such a file. */
+  sureMember?: RegExp;
+}
+
+interface About {
+  /** "PostgreSQL 16 dump" @param server its version as the backup states it, or nothing */
+  title(server: ServerVersionText): string;
+  marks: Marks;
+  content: Content;
+  /** Whether `database` can choose among several. */
+  mayHoldDatabases?: boolean;
+  /** The server that it was made from, and when, as far as its first bytes say. */
+  origin?(head: Buffer): Promise<{ server: string; madeMs?: number | undefined }>;
+}
+
+/** "16.4", "10.11.6-MariaDB" or nothing, with what titles take of it: `major` is "16" or "9.6", `series` "10.11". */
+export interface ServerVersionText {
+  text: string;
+  major: string;
+  series: string;
+}
+
+/** Each copy is a file, or a folder that is one backup as a whole. */
+export interface FileFormat extends About, BackupReader {}
+
+/** All copies lie in one repository, which its own program lists and restores. */
+export interface RepositoryFormat extends About {
+  repository: {
+    /** "restic repository" */
+    title: string;
+    /** It has a password, though no `cipher.answer`. */
+    isAlwaysEncrypted: boolean;
+    /** Of a folder of this laptop with a million files, the few files or folders that show that it is such a repository. */
+    marksIn(path: string): string[];
+    /** What can be told before its program is asked. @param marks the files that fit `marks.folder` */
+    look?(
+      source: BackupSource,
+      marks: readonly string[],
+      place: Place,
+      context: ProbeContext,
+    ): Promise<Pick<RecognisedBackup, 'source' | 'cipher' | 'other_stanzas'>>;
+    /** Tells `context.observer` its copies, and proves the newest, or the one that `restore.set` names. */
+    prove(probe: BackupProbe, context: ProbeContext): Promise<ProbeResult>;
+  };
+}
+
+export type Format = FileFormat | RepositoryFormat;
+
+/** For `origin`: the version is the first group of `pattern`. */
+export const originBy =
+  (pattern: RegExp): NonNullable<About['origin']> =>
+  async (head) => ({ server: pattern.exec(head.toString('latin1'))?.[1] ?? '' });
 
 export class RestoreFailed extends FaultError {
   override readonly name = 'RestoreFailed';

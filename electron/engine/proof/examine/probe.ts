@@ -41,6 +41,11 @@ export type LevelResult = {
   warning?: string | undefined;
 } & ({ ok: true | null } | { ok: false; fault: BackupFault; detailWithData?: string });
 
+/** What the dumps, databases and archives inside a backup mean for it. `notRestored` counts the databases that stayed closed. */
+export type PartsVerdict =
+  | { outcome: 'pass' }
+  | { outcome: 'warn' | 'unknown' | 'fail'; text: string; fault: BackupFault; reason: string; notRestored: number };
+
 /** For a caller that wants to know more of a backup than the result of its check. */
 export interface BackupObserver {
   listed?(copies: readonly RepositoryCopy[]): void;
@@ -55,6 +60,8 @@ export interface BackupObserver {
    * @param folder where restored files lie @returns the proof level `asserted`, or null when nothing was asked
    */
   judge?(query: (sql: string) => Promise<string>, folder: string | undefined): Promise<LevelResult | null>;
+  /** Proves the backups that lie among restored files. */
+  openParts?(folder: string): Promise<PartsVerdict>;
 }
 
 export interface ProbeContext {

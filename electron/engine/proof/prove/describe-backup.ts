@@ -1,6 +1,8 @@
 /** The one line about a backup: "PostgreSQL 16 dump, 1.2 GB, made 9 h ago; 41 older copies". */
-import type { DatedCopy } from '../../../contract/prove.ts';
-import { formatAgo, formatBytes } from '../../../contract/wording.ts';
+import type { DatedCopy, RecognisedBackup } from '../../../contract/prove.ts';
+import { formatAgo, formatBytes, countOf } from '../../../contract/wording.ts';
+import type { BackupEngine } from '../../../contract/check.ts';
+import { FORMATS, repositoryOf } from '../backup/formats.ts';
 
 export function describeBackup(title: string, [newest, ...older]: readonly DatedCopy[], now: number): string {
   if (newest === undefined) return title;
@@ -8,7 +10,15 @@ export function describeBackup(title: string, [newest, ...older]: readonly Dated
   return `${title}, ${formatBytes(newest.size)}, made ${formatAgo(newest.made_at, now)}${others}`;
 }
 
-/** "1,204 rows" */
-export function countOf(count: number, one: string, many: string): string {
-  return `${count.toLocaleString('en-US')} ${count === 1 ? one : many}`;
+/** What the screens need to know of its format. */
+export function traitsOf(
+  engine: BackupEngine,
+  cipher: RecognisedBackup['cipher'],
+): Pick<RecognisedBackup, 'units' | 'is_encrypted' | 'may_hold_databases'> {
+  const { content, mayHoldDatabases = false } = FORMATS[engine];
+  return {
+    units: content.units,
+    is_encrypted: cipher !== undefined || repositoryOf(engine)?.isAlwaysEncrypted === true,
+    may_hold_databases: mayHoldDatabases,
+  };
 }

@@ -1,7 +1,6 @@
 /** What the readers of backups need, for a backup that no runbook describes: its secrets, the toolbox and a scratch folder. */
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import type { BackupEngine } from '../../../contract/check.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { BackupSource } from '../../../contract/prove.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
@@ -10,7 +9,7 @@ import { normalizeSecret } from '../../base/files/typed-secret.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import { removeLeftoverScratchFolders } from '../backup/contents/postgres/scratch-folder.ts';
-import type { BackupProbe, ProbeContext } from '../examine/probe.ts';
+import type { ProbeContext } from '../examine/probe.ts';
 import { pickAwsVariables, withToolbox } from '../readiness/readiness.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
 import type { Keychain } from '../../base/secrets/keychain.ts';
@@ -25,9 +24,7 @@ import {
   removeLeftoverTemporaryFolders,
 } from '../../base/tool/temporary-folder.ts';
 import type { RunTool } from '../../base/tool/tool.ts';
-
-/** The name of the passphrase or key that opens the backup. */
-export const BACKUP_SECRET = 'backup_key';
+import { BACKUP_SECRET } from '../backup/probe-for.ts';
 
 export interface ProofDeps {
   clock: Clock;
@@ -91,14 +88,6 @@ export function removeLeftoverData(dataDir: string): void {
   if (namesInFolder(scratchDir).length === 0) return;
   removeLeftoverScratchFolders(scratchDir);
   removeLeftoverTemporaryFolders(scratchDir);
-}
-
-/** The check that a runbook would hold for this source. */
-export function probeFor(
-  { at, endpoint, credentials, database, stanza }: BackupSource,
-  engine: BackupEngine,
-): BackupProbe {
-  return { kind: 'backup', engine, level: 'listed', at, endpoint, credentials, database, stanza };
 }
 
 function takeSecrets(secrets: SecretStore, source: BackupSource, access: BackupAccess, env: ProofDeps['env']): void {

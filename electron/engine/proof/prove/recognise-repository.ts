@@ -1,36 +1,30 @@
-/** A repository of restic or pgBackRest, listed by its own program. */
-import { join, posix } from 'node:path';
+/** A repository, listed by its own program. */
 import { EngineError } from '../../../contract/errors.ts';
-import { KnownAnswer } from '../../../contract/known-answer.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
 import { InconclusiveError, type ProbeContext, type RepositoryCopy } from '../examine/probe.ts';
-import { runProbe } from '../readiness/run-probe.ts';
-import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
-import { describeBackup } from './describe-backup.ts';
+import { describeBackup, traitsOf } from './describe-backup.ts';
 import { backupTitle } from '../backup/copies/detect-content.ts';
 import type { FoundCopy } from '../backup/copies/find-copies.ts';
 import { groupBy } from '../backup/group-by.ts';
-import { detectEncryption } from '../backup/copies/identify-copy.ts';
 import type { Place } from '../backup/sources/place.ts';
-import { BACKUP_SECRET, probeFor } from './proof-context.ts';
+import { probeFor, BACKUP_SECRET } from '../backup/probe-for.ts';
 import { backupName } from '../backup/copies/series.ts';
-
-export const isRepository = (engine: string | null | undefined): engine is 'restic' | 'pgbackrest' =>
-  engine === 'restic' || engine === 'pgbackrest';
+import type { BackupEngine } from '../../../contract/check.ts';
+import type { RepositoryFormat } from '../backup/format.ts';
+import { guardProbe } from '../examine/guard-probe.ts';
+import { withStoredCredentials } from '../backup/sources/s3/stored-credentials.ts';
 
 export async function recogniseRepository(
   given: BackupSource,
   repository: FoundCopy,
+  { engine, format }: { engine: BackupEngine; format: RepositoryFormat },
   place: Place,
   context: ProbeContext,
 ): Promise<RecognisedBackup> {
   const { at, folder } = repository;
-  const engine = folder?.engine === 'restic' ? 'restic' : 'pgbackrest';
-  const known =
-    engine === 'restic'
-      ? { source: { ...given, at } }
-      : await readStanzas({ ...given, at }, folder?.marks ?? [], place, context);
-  const title = `${engine === 'restic' ? 'restic' : 'pgBackRest'} repository`;
+  const source = { ...given, at };
+  const { title, isAlwaysEncrypted, look } = format.repository;
+  const known = (await look?.(source, folder?.marks ?? [], place, context)) ?? { source };
   const closed: RecognisedBackup = {
     name: backupName(known.source.stanza?.replaceAll('*', '') ?? at),
     summary: `${title}, encrypted`,
@@ -43,15 +37,17 @@ export async function recogniseRepository(
     needs: 'passphrase',
     ...known,
   };
-  const isEncrypted = engine === 'restic' || closed.cipher !== undefined;
+  const isEncrypted = isAlwaysEncrypted || closed.cipher !== undefined;
   if (isEncrypted && context.secrets.get(BACKUP_SECRET) === null) return closed;
   const listed: RepositoryCopy[] = [];
-  const { outcome, summary, evidence } = await runProbe(
-    {
-      ...probeFor(closed.source, engine),
-      ...(isEncrypted ? { cipher: { secret: BACKUP_SECRET, answer: closed.cipher } } : {}),
-    },
-    { ...context, observer: { listed: (all) => void listed.push(...all) } },
+  const probe = {
+    ...probeFor(closed.source, engine),
+    ...(isEncrypted ? { cipher: { secret: BACKUP_SECRET, answer: closed.cipher } } : {}),
+  };
+  const { outcome, summary, evidence } = await withStoredCredentials(probe, context, (withKeys) =>
+    guardProbe(probe, withKeys, () =>
+      format.repository.prove(probe, { ...withKeys, observer: { listed: (all) => void listed.push(...all) } }),
+    ),
   );
   const { reason, fault, postgres, size } = evidence;
   if (outcome === 'unknown') throw new InconclusiveError(typeof reason === 'string' ? reason : 'fault', summary);
@@ -68,6 +64,7 @@ export async function recogniseRepository(
   return {
     ...closed,
     engine,
+    ...traitsOf(engine, closed.cipher),
     version,
     copies,
     needs: null,
@@ -86,29 +83,4 @@ function splitSeries(listed: readonly RepositoryCopy[]): { own: RepositoryCopy[]
     (own) => own.find((word) => words.every((other) => other === own || !other.includes(word))) ?? [],
   );
   return { own: groups[0] ?? [], stanzas };
-}
-
-/** @param indexes the file backup.info of each stanza */
-async function readStanzas(
-  source: BackupSource,
-  indexes: readonly string[],
-  place: Place,
-  context: ProbeContext,
-): Promise<Pick<RecognisedBackup, 'source' | 'cipher' | 'other_stanzas'>> {
-  const stanzas = indexes.map((index) => posix.basename(posix.dirname(index)));
-  const stanza = source.stanza ?? stanzas[0] ?? '';
-  const index = indexes[stanzas.indexOf(stanza)];
-  if (index === undefined)
-    throw new EngineError('not-found', `The repository has no stanza ${stanza}.`, {
-      hint: `Name one of these: ${stanzas.join(', ')}.`,
-    });
-  const isEncrypted = await removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
-    await place.copyBeginning(index, 16, join(folder, 'index'));
-    return detectEncryption(join(folder, 'index')) !== null;
-  });
-  return {
-    source: { ...source, stanza },
-    other_stanzas: source.stanza === undefined ? stanzas.slice(1) : [],
-    ...(isEncrypted ? { cipher: KnownAnswer.parse({ kind: 'openssl-enc', kdf: 'bytes-to-key', digest: 'sha1' }) } : {}),
-  };
 }

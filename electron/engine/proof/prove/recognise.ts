@@ -4,17 +4,17 @@ import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts'
 import { errorCode, errorMessage } from '../../base/platform/attempt.ts';
 import { dateBackup } from '../backup/copies/made-at.ts';
 import { InconclusiveError, type ProbeContext } from '../examine/probe.ts';
-import { describeBackup } from './describe-backup.ts';
+import { describeBackup, traitsOf } from './describe-backup.ts';
 import { type CopySeries, findSeries } from '../backup/copies/find-copies.ts';
 import { identifyCopy } from '../backup/copies/identify-copy.ts';
-import { normalizeAddress, type Place, withPlace } from '../backup/sources/place.ts';
-import { isRepository, recogniseRepository } from './recognise-repository.ts';
+import type { Place } from '../backup/sources/place.ts';
+import { withPlace, normalizeAddress } from '../backup/sources/with-place.ts';
+import { recogniseRepository } from './recognise-repository.ts';
 import { backupName, hasBackupName } from '../backup/copies/series.ts';
+import { FORMATS, KINDS_READ } from '../backup/formats.ts';
 
 /** A folder with more files that have to be opened one by one is no folder of backups. */
 const MOST_OPENED = 500;
-export const KINDS_READ =
-  'Blackstart reads dumps of PostgreSQL, MariaDB, MySQL and MongoDB, SQLite files, tar archives, and backups of restic, pgBackRest and Velero.';
 
 export async function recogniseBackup(given: BackupSource, context: ProbeContext): Promise<RecognisedBackup> {
   try {
@@ -59,9 +59,12 @@ async function recogniseAt(source: BackupSource, place: Place, context: ProbeCon
           : KINDS_READ,
     });
   const others = rest.map(({ pattern }) => pattern);
-  const backup = isRepository(series.newest.folder?.engine)
-    ? await recogniseRepository(source, series.newest, place, context)
-    : await recogniseSeries(source, series, place, context);
+  const engine = series.newest.folder?.engine ?? null;
+  const format = engine === null ? null : FORMATS[engine];
+  const backup =
+    engine !== null && format !== null && 'repository' in format
+      ? await recogniseRepository(source, series.newest, { engine, format }, place, context)
+      : await recogniseSeries(source, series, place, context);
   return { ...backup, others };
 }
 
@@ -108,6 +111,7 @@ async function recogniseSeries(
     name: backupName(newest.at),
     summary: needs !== null && fault !== undefined ? `${line}: ${fault}` : line,
     engine,
+    ...(engine === null ? {} : traitsOf(engine, cipher)),
     version,
     layers,
     ...(cipher === undefined ? {} : { cipher }),

@@ -1,7 +1,7 @@
 /** One signed sheet about one restore: what was restored, when, what was counted, how long it took. */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
-import { unitsOf, type BackupProof } from '../../../contract/prove.ts';
+import { type BackupProof, groupTables } from '../../../contract/prove.ts';
 import { BackupEvidence } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { optionalSeconds } from '../../../contract/scalars.ts';
@@ -18,10 +18,12 @@ import { sheetHeader } from '../../base/document/sheet.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { isRestoredLevel } from '../../proof/backup/levels/ladder.ts';
 import { section, signPaper } from './paper.ts';
+import { describeNodeOutcome, flattenTree } from '../../../contract/proof-tree.ts';
 
 /** Of checks and tables together; more do not fit on the sheet. */
 const MOST_ROWS = 10;
 const MOST_CHECKS = 8;
+const MOST_PARTS = 4;
 /** Makes room on the sheet for two long tables, the auditor's choice or the reason of a failure. */
 const DENSE_CSS =
   '@media print{.sheet{font-size:10.5px;line-height:1.3} h1{font-size:19px} h2{font-size:12px;margin:.45rem 0 .15rem;padding-bottom:2px} .sheet td,.sheet th{padding-top:1px;padding-bottom:1px;font-size:inherit} .results{margin-top:.5rem}}';
@@ -44,13 +46,14 @@ export function signProofPage({ journal, library }: PageSources, proof: BackupPr
     sheetHeader(title, `Tested by ${shorten(proof.by, 60)}, ${when}.`),
     ...(isPlainPass ? [] : [h('p.finding', { class: tone }, shorten(proof.summary, 330))]),
     h('div.results', [timeResult(proof, target), newestResult(proof), checksResult(proof)]),
+    ...treeSection(proof),
     ...checksSection(proof),
     ...tablesSection(proof),
     ...timeSection(proof, target),
     backupSection(proof),
   ];
   const hasFewRows = proof.checks.length === 0 || proof.checks.length + proof.tables.length < MOST_CHECKS;
-  const hasRoom = isPlainPass && proof.choice.by !== 'auditor' && hasFewRows;
+  const hasRoom = isPlainPass && proof.choice.by !== 'auditor' && hasFewRows && treeSection(proof).length === 0;
   return signPaper(journal, { title, body, css: hasRoom ? '' : DENSE_CSS });
 }
 
@@ -130,12 +133,40 @@ function checksSection(proof: BackupProof): Element[] {
   ];
 }
 
-function tablesSection({ tables, checks, backup }: BackupProof): Element[] {
-  if (tables.length === 0) return [];
-  const { group, item: unit } = unitsOf(backup.engine);
+const NODE_TONES = { pass: 'good', warn: 'care', unknown: 'care', fail: 'bad' } as const;
+
+/** Where the sheet has no room for all parts, those that are not proven stay. */
+function treeSection({ tree }: BackupProof): Element[] {
+  const nodes = tree === undefined ? [] : flattenTree(tree).slice(1);
+  if (nodes.length === 0) return [];
+  const kept = nodes
+    .toSorted((a, b) => Number(a.outcome === 'pass') - Number(b.outcome === 'pass'))
+    .slice(0, MOST_PARTS);
+  const rows = nodes
+    .filter((node) => kept.includes(node))
+    .map((node) => [
+      `${'› '.repeat(node.depth - 1)}${shorten(node.name, 40)}`,
+      shorten(node.summary, 60),
+      statusMark(NODE_TONES[node.outcome], describeNodeOutcome(node)),
+    ]);
+  return [
+    section('What is inside', [renderTable(['Part', 'Found', 'Result'], rows), ...more(nodes.length - rows.length)]),
+  ];
+}
+
+/** Of the main content: the largest database, if there is one. */
+function tablesSection(proof: BackupProof): Element[] {
+  const [main] = groupTables(proof);
+  if (main === undefined) return [];
+  const {
+    tables,
+    part,
+    units: { group, item: unit },
+  } = main;
+  const taken = Math.min(proof.checks.length, MOST_CHECKS) + Math.min(proof.tree?.parts.length ?? 0, MOST_PARTS);
   const rows = tables
     .toSorted((a, b) => b.rows - a.rows)
-    .slice(0, MOST_ROWS - Math.min(checks.length, MOST_CHECKS))
+    .slice(0, Math.max(1, MOST_ROWS - taken))
     .map((one) => [
       shorten(one.name, 48),
       formatCount(one.rows),
@@ -143,7 +174,7 @@ function tablesSection({ tables, checks, backup }: BackupProof): Element[] {
     ]);
   const total = tables.reduce((sum, one) => sum + one.rows, 0);
   const empty = tables.filter((one) => one.rows === 0).length;
-  const title = `What came back: ${formatCount(total)} ${unit}${total === 1 ? '' : 's'} in ${pluralize(tables.length, group, `${group}s`)}${empty === 0 ? '' : `, ${empty} of them empty`}`;
+  const title = `What came back${part === null ? '' : ` from ${shorten(part, 30)}`}: ${formatCount(total)} ${unit}${total === 1 ? '' : 's'} in ${pluralize(tables.length, group, `${group}s`)}${empty === 0 ? '' : `, ${empty} of them empty`}`;
   return [
     section(unit === 'file' ? `${title} (hidden files are not counted)` : title, [
       renderTable(['Name', `Number of ${unit}s`, 'Newest date'], rows, 'counts'),

@@ -22,13 +22,6 @@ import { ACCESS, CHOOSE, CHOSEN, COPIES, PICK } from './texts.ts';
 import { useBackup } from './use-backup.ts';
 import { useBroughtBackups } from './use-brought-backups.ts';
 
-const WITH_SEVERAL_DATABASES: readonly RecognisedBackup['engine'][] = [
-  'postgres-dumpall',
-  'pgbackrest',
-  'mysqldump',
-  'mongodump',
-];
-
 function OtherBackups({ dropped, backup }: { dropped: readonly string[]; backup: RecognisedBackup | null }) {
   const { endpoint, credentials } = backup?.source ?? {};
   const sources: BackupSource[] = [
@@ -115,7 +108,7 @@ export function ChosenBackup({ first, others }: { first: BackupSource; others: r
           {backup !== null && (
             <Card title={CHOSEN.plan}>
               <ol className="prove-list">
-                {CHOSEN.steps(backup.engine).map((step, index) => (
+                {CHOSEN.steps(backup).map((step, index) => (
                   <li key={step}>
                     <span className="t3 num">{index + 1}</span>
                     {step}
@@ -132,7 +125,7 @@ export function ChosenBackup({ first, others }: { first: BackupSource; others: r
                 <div className="field-columns">
                   <NameField label={CHOSEN.name} value={by} onChange={setTypedName} />
                   <TextField label={CHOSEN.fullSize} value={typedSize} onChange={setTypedSize} />
-                  {WITH_SEVERAL_DATABASES.includes(backup.engine) && (
+                  {backup.may_hold_databases === true && (
                     <TextField mono label={ACCESS.database} {...access.field('database')} />
                   )}
                 </div>

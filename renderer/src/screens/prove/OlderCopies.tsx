@@ -10,6 +10,7 @@ import { SelectField } from '../../components/Fields.tsx';
 import { useState } from 'react';
 import { OLDER, proofStatus } from './texts.ts';
 import { useReopening } from './use-reopening.tsx';
+import { ownTables } from '../../../../electron/contract/prove.ts';
 
 /** Offered where there is something to ask: the copy fails, or a table is empty. */
 export function OlderCopies({ view }: { view: ProofView }) {
@@ -19,7 +20,9 @@ export function OlderCopies({ view }: { view: ProofView }) {
   const reopening = useReopening(view);
   const questions = [
     ...(proof.outcome === 'fail' ? [{ value: '', label: OLDER.fails }] : []),
-    ...proof.tables.filter(({ rows }) => rows === 0).map(({ name }) => ({ value: name, label: OLDER.isEmpty(name) })),
+    ...ownTables(proof)
+      .filter(({ rows }) => rows === 0)
+      .map(({ name }) => ({ value: name, label: OLDER.isEmpty(name) })),
   ];
   const [table, setTable] = useState(search?.table ?? questions[0]?.value ?? '');
   const start = useAction(async () => {

@@ -1,7 +1,7 @@
 /** One proof: what came back and the checks to keep, the runbook that was kept, or why nothing is proven. */
 import { useState } from 'react';
 import type { ProofView } from '../../../../electron/contract/prove-methods.ts';
-import type { BackupProof } from '../../../../electron/contract/prove.ts';
+import { type BackupProof, groupTables } from '../../../../electron/contract/prove.ts';
 import { LoadingPage } from '../../app/LoadingPage.tsx';
 import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
@@ -25,6 +25,7 @@ import { ProposedChecks } from './ProposedChecks.tsx';
 import { ReturnedTables } from './ReturnedTables.tsx';
 import { StarterCard } from './StarterCard.tsx';
 import { KEEP, KEPT, NIGHTLY, proofStatus, RESULT } from './texts.ts';
+import { ProofTree } from './ProofTree.tsx';
 
 /** By proof, so that a look at the signed page does not undo them. */
 const editedChecks = new Map<string, CheckDraft[]>();
@@ -145,11 +146,14 @@ function Proof({ view }: { view: ProofView }) {
       </PageHead>
       <ResultNotices view={view} />
       {timer.result !== null && <Notice tone="green">{NIGHTLY.isSet(timer.result)}</Notice>}
+      {proof.tree !== undefined && proof.tree.parts.length > 0 && <ProofTree tree={proof.tree} />}
       <Levels title={RESULT.copy(proof)} levels={ladderLevels(proof)} />
       <div className={kept === null ? 'prove-halves even' : 'prove-halves'}>
         <div className="prove-column">
           {kept !== null && <KeptCard kept={kept} />}
-          {proof.tables.length > 0 && <ReturnedTables proof={proof} />}
+          {groupTables(proof).map((group) => (
+            <ReturnedTables key={group.part} group={group} />
+          ))}
           <TestFacts view={view} />
         </div>
         <div className="prove-column">
@@ -172,8 +176,8 @@ function Proof({ view }: { view: ProofView }) {
   );
 }
 
-function needsTypedPassphrase({ cipher, engine, source }: BackupProof['backup']): boolean {
-  return (cipher !== undefined || engine === 'restic') && (source.key_file ?? source.passphrase_file) === undefined;
+function needsTypedPassphrase({ cipher, is_encrypted, source }: BackupProof['backup']): boolean {
+  return (is_encrypted ?? cipher !== undefined) && (source.key_file ?? source.passphrase_file) === undefined;
 }
 
 export function ProofScreen({ route: { id } }: ScreenProps<'proof'>) {

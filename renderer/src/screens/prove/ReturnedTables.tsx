@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import type { BackupProof } from '../../../../electron/contract/prove.ts';
+import type { TableGroup } from '../../../../electron/contract/prove.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Table } from '../../components/Table.tsx';
 import { escapeInvisible } from '../../escape-invisible.ts';
@@ -9,7 +9,8 @@ const LARGEST = 8;
 const EMPTY = 3;
 
 /** The largest, and the empty ones, which are the likeliest surprise. */
-export function ReturnedTables({ proof: { tables, backup } }: { proof: BackupProof }) {
+export function ReturnedTables({ group }: { group: TableGroup }) {
+  const { tables } = group;
   const [showsAll, setShowsAll] = useState(false);
   const sorted = [...tables].sort((a, b) => b.rows - a.rows);
   const shown = showsAll
@@ -19,8 +20,8 @@ export function ReturnedTables({ proof: { tables, backup } }: { proof: BackupPro
         ...sorted.filter(({ rows }) => rows === 0).slice(0, EMPTY),
       ];
   return (
-    <section className="card" aria-label={TABLES.label}>
-      <Table columns={TABLES.columns(backup.engine)} className="counted">
+    <section className="card" aria-label={TABLES.labelOf(group)}>
+      <Table columns={TABLES.columns(group)} className="counted">
         {shown.map(({ name, rows, newest }) => (
           <tr key={name}>
             <td className="med anywhere">{escapeInvisible(name)}</td>

@@ -6,6 +6,7 @@ import {
   type BackupProof,
   type DatedCopy,
   type RecognisedBackup,
+  type TableGroup,
 } from '../../../../electron/contract/prove.ts';
 import {
   formatElapsed,
@@ -18,14 +19,13 @@ import { countsAsBackup } from '../../components/Measures.tsx';
 import type { StatusLabel } from '../../components/texts.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatHourMinute, formatShortDay, formatStepClock } from '../../wording.ts';
-
-type Engine = RecognisedBackup['engine'];
+import { describeNodeOutcome, type ProofNode } from '../../../../electron/contract/proof-tree.ts';
 
 export const formatCount = (count: number): string => count.toLocaleString('en-US');
 export const formatMoment = (at: string): string => `${formatShortDay(at, Date.now())} ${formatHourMinute(at)}`;
 const named = (name: string): string => escapeInvisible(capitalize(name));
 const sentence = (text: string): string => escapeInvisible(toSentence(text));
-const holdsFiles = (engine: Engine): boolean => unitsOf(engine).item === 'file';
+const holdsFiles = (backup: RecognisedBackup): boolean => unitsOf(backup).item === 'file';
 
 export function proofStatus({ outcome, level }: Pick<BackupProof, 'outcome' | 'level'>): StatusLabel {
   if (outcome === 'fail') return { shape: 'failed', tone: 'red', word: 'Failed' };
@@ -91,10 +91,10 @@ export const CHOSEN = {
   start: 'Restore and count',
   levels: 'What will be proven',
   plan: 'What will happen',
-  steps: (engine: Engine) => [
-    `Restore into a temporary ${holdsFiles(engine) ? 'folder' : 'database'} on this laptop.`,
-    holdsFiles(engine)
-      ? 'Count the files, and find the newest.'
+  steps: (backup: RecognisedBackup) => [
+    `Restore into a temporary ${holdsFiles(backup) ? 'folder' : 'database'} on this laptop.`,
+    holdsFiles(backup)
+      ? 'Count the files, and restore the dumps and databases among them.'
       : 'Count tables and rows, and find the newest entries.',
     'Remove everything that was restored or decrypted.',
   ],
@@ -166,12 +166,23 @@ export const STOP = {
   stopped: { title: 'The restore was stopped', detail: 'The temporary data is removed. The backup was not changed.' },
 };
 
+export const TREE = {
+  label: 'What is inside',
+  columns: ['What is inside', 'Result', 'What Blackstart found'],
+  status: (node: ProofNode): StatusLabel => ({
+    ...proofStatus({ outcome: node.outcome, level: 'restored' }),
+    word: describeNodeOutcome(node),
+  }),
+};
+
 export const TABLES = {
   label: 'What came back',
-  columns: (engine: Engine) => {
-    const { group, item } = unitsOf(engine);
-    return [capitalize(group), { numeric: capitalize(`${item}s`) }, { numeric: 'Newest entry, UTC' }];
-  },
+  labelOf: ({ part }: TableGroup): string => (part === null ? TABLES.label : `Counted in ${escapeInvisible(part)}`),
+  columns: ({ part, units: { group, item } }: TableGroup) => [
+    `${capitalize(group)}${part === null ? '' : ` of ${escapeInvisible(part)}`}`,
+    { numeric: capitalize(`${item}s`) },
+    { numeric: 'Newest entry, UTC' },
+  ],
   empty: 'empty',
   noDate: 'no date',
   showAll: (count: number) => `Show all ${count}`,

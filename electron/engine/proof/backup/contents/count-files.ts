@@ -1,8 +1,7 @@
-/** Restored files, counted by their top folders, and the databases among them that nothing has opened. */
+/** Restored files, counted by their top folders. */
 import type { CountedTable } from '../../../../contract/prove.ts';
 import { listFilesForQuery } from './folder-query.ts';
 import { forPeople } from './count-tables.ts';
-import { findDatabaseFiles } from '../levels/find-database-files.ts';
 import { groupBy } from '../group-by.ts';
 import { escapePattern } from '../copies/series.ts';
 
@@ -13,7 +12,6 @@ export interface CountedFiles {
   folders: CountedTable[];
   count: number;
   bytes: number;
-  databases: string[];
 }
 
 export function countFiles(folder: string, now: number): CountedFiles {
@@ -41,12 +39,11 @@ export function countFiles(folder: string, now: number): CountedFiles {
     folders: folders.filter(({ rows }) => rows > 0),
     count: files.length,
     bytes: files.reduce((sum, { size }) => sum + size, 0),
-    databases: findDatabaseFiles(files).map((name) => forPeople(name)),
   };
 }
 
 /** Of the first and the last of sorted names, and so of all. With its final slash, or empty. */
-function commonFolder(first: string, last: string): string {
+export function commonFolder(first: string, last: string): string {
   let length = 0;
   while (length < first.length && first[length] === last[length]) length += 1;
   return first.slice(0, length).replace(/[^/]*$/u, '');

@@ -1,5 +1,4 @@
 /** How each database lists its tables and reads its dates. */
-import type { BackupEngine } from '../../../../contract/check.ts';
 
 export interface SqlDialect {
   /** Rows of table, column and type. Names come as JSON, since they can hold a tab or a new line. */
@@ -24,7 +23,7 @@ const isTimeName = (column: string): boolean =>
     column.replace(/(?<=[a-z])(?=[A-Z])/gu, '_'),
   ) && !/(?:by|id)\W?$/iu.test(column);
 
-const POSTGRES: SqlDialect = {
+export const POSTGRES: SqlDialect = {
   tableCount: `SELECT count(*) FROM pg_class WHERE relkind IN ('r', 'p') AND NOT relispartition AND relnamespace::regnamespace::text !~ '^(pg_|information_schema$)'`,
   columns: `SELECT to_json(c.oid::regclass::text)::text, to_json(quote_ident(a.attname)), t.typname
     FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
@@ -42,7 +41,7 @@ const POSTGRES: SqlDialect = {
   seconds: (instant) => `extract(epoch FROM ${instant})`,
 };
 
-const MYSQL: SqlDialect = {
+export const MYSQL: SqlDialect = {
   tableCount: `SELECT count(*) FROM information_schema.tables WHERE table_schema = database() AND table_type NOT IN ('VIEW', 'SEQUENCE')`,
   columns: `SELECT json_quote(table_name), json_quote(column_name), data_type FROM information_schema.columns WHERE table_schema = database()
     AND table_name IN (SELECT table_name FROM information_schema.tables WHERE table_schema = database() AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED'))
@@ -56,7 +55,7 @@ const MYSQL: SqlDialect = {
   seconds: (instant) => `unix_timestamp(${instant})`,
 };
 
-const SQLITE: SqlDialect = {
+export const SQLITE: SqlDialect = {
   tableCount: `SELECT count(*) FROM pragma_table_list WHERE name NOT GLOB 'sqlite_*' AND type IN ('table', 'virtual')`,
   columns: `SELECT json_quote(t.name), json_quote(c.name), lower(c.type) FROM pragma_table_list t, pragma_table_info(t.name) c
     WHERE t.schema = 'main' AND t.name NOT GLOB 'sqlite_*'
@@ -68,13 +67,4 @@ const SQLITE: SqlDialect = {
   },
   now: "datetime('now')",
   seconds: (instant) => `strftime('%s', ${instant})`,
-};
-
-export const SQL_DIALECTS: Partial<Record<BackupEngine, SqlDialect>> = {
-  'postgres-custom': POSTGRES,
-  'postgres-plain': POSTGRES,
-  'postgres-dumpall': POSTGRES,
-  pgbackrest: POSTGRES,
-  mysqldump: MYSQL,
-  sqlite: SQLITE,
 };

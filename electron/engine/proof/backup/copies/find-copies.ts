@@ -7,12 +7,15 @@ import { hasUnfinishedName } from '../../../base/files/unfinished.ts';
 import { groupBy } from '../group-by.ts';
 import type { Place, PlacedFile } from '../sources/place.ts';
 import { distinctPattern, escapePattern, exactPattern, isDated, isPattern, seriesPattern } from './series.ts';
+import { ENGINES, FORMATS } from '../formats.ts';
+import type { Marks } from '../format.ts';
+import { UNOPENED_KINDS, type UnopenedKind } from '../unopened-kinds.ts';
 
 export interface FoundCopy extends PlacedFile {
   name: string;
   madeMs: number;
   /** Of a folder that is one backup as a whole: its kind, and the files that show it. */
-  folder?: { engine: BackupEngine; marks: string[] };
+  folder?: { engine: BackupEngine | null; unopened?: UnopenedKind; marks: string[] };
 }
 
 export interface CopySeries {
@@ -24,14 +27,12 @@ export interface CopySeries {
 
 type Item = Omit<FoundCopy, 'name' | 'madeMs'>;
 
-/** What follows the path of such a folder. */
-const FOLDER_MARKS: readonly [BackupEngine, RegExp][] = [
-  ['restic', /\/keys\/[0-9a-f]{64}$/u],
-  ['pgbackrest', /\/backup\/[^/]+\/backup\.info$/u],
-  ['postgres-custom', /\/(?:toc\.dat|\d+\.dat(?:\.(?:gz|lz4|zst))?)$/u],
-  ['velero', /\/velero-backup\.json$/u],
-  ['mongodump', /\/[^/]+\/[^/]+\.metadata\.json(?:\.gz)?$/u],
-];
+const FOLDER_KINDS = [
+  ...ENGINES.map((engine) => ({ engine, marks: FORMATS[engine].marks })),
+  ...UNOPENED_KINDS.map((unopened) => ({ engine: null, unopened, marks: unopened.marks })),
+].flatMap(({ marks, ...kind }) => (marks.folder === undefined ? [] : [{ kind, mark: marks.folder }]));
+
+const marksOf = ({ engine }: { engine: BackupEngine | null }): Marks => (engine === null ? {} : FORMATS[engine].marks);
 
 /** The backup with the newest copy first. */
 export async function findSeries(address: string, place: Place): Promise<CopySeries[]> {
@@ -82,25 +83,30 @@ function dated(item: Item, base: string): FoundCopy {
   return { ...item, name, madeMs: dateBackup({ name: name.replaceAll('/', '-'), fileMs: item.mtimeMs }).at };
 }
 
-function joinFolders(files: readonly PlacedFile[], at: string): Item[] {
+/** The files of a folder that is one backup become one item. @param at what was named */
+export function joinFolders(files: readonly PlacedFile[], at: string, { isInsideBackup = false } = {}): Item[] {
   const folders = new Map<string, Required<Item>>();
   for (const file of files) {
-    const [engine, mark] = FOLDER_MARKS.find(([, one]) => one.test(file.at)) ?? [];
-    if (engine === undefined || mark === undefined) continue;
+    const { kind, mark } = FOLDER_KINDS.find((one) => one.mark.test(file.at)) ?? {};
+    if (kind === undefined || mark === undefined) continue;
     const found = file.at.replace(mark, '');
     // one database of a mongodump can be named alone
-    const root = engine === 'mongodump' && posix.dirname(file.at) === at ? at : found;
-    const item = folders.get(root) ?? { at: root, size: 0, mtimeMs: 0, folder: { engine, marks: [] } };
+    const root = posix.dirname(file.at) === at && marksOf(kind).members !== undefined ? at : found;
+    const item = folders.get(root) ?? { at: root, size: 0, mtimeMs: 0, folder: { ...kind, marks: [] } };
     item.folder.marks.push(file.at);
     folders.set(root, item);
+  }
+  for (const [root, { folder }] of isInsideBackup ? folders : []) {
+    const { sureMember } = marksOf(folder);
+    const isSure = (file: PlacedFile): boolean => file.at.startsWith(`${root}/`) && sureMember?.test(file.at) !== false;
+    if (!`${root}/`.startsWith(`${at}/`) || !files.some(isSure)) folders.delete(root);
   }
   if (folders.size === 0) return [...files];
   const loose = files.filter((file) => {
     const around = [...file.at.matchAll(/\//gu)]
       .flatMap(({ index }) => folders.get(file.at.slice(0, index)) ?? [])
       .at(-1);
-    if (around === undefined || (around.folder.engine === 'mongodump' && !/\.[bj]son(?:\.gz)?$/u.test(file.at)))
-      return true;
+    if (around === undefined || marksOf(around.folder).members?.test(file.at) === false) return true;
     around.size += file.size;
     around.mtimeMs = Math.max(around.mtimeMs, file.mtimeMs);
     return false;

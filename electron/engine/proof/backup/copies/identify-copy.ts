@@ -1,17 +1,27 @@
 /** Looks into the beginning of one copy, through its encryption: what it is, and what is missing to open it. */
-import { openSync, rmSync, statSync } from 'node:fs';
+import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { KnownAnswer } from '../../../../contract/known-answer.ts';
-import { readAt, withFile } from '../../../base/files/file-access.ts';
 import { detectCompression } from '../layers/compression.ts';
 import { decryptSealedBackup } from '../layers/open-seal.ts';
-import { InconclusiveError, type ProbeContext } from '../../examine/probe.ts';
+import { InconclusiveError, type ProbeContext, unknown } from '../../examine/probe.ts';
 import { createPrivateTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
-import { backupTitle, type DetectedContent, detectContent, faultyContent, UNKNOWN_CONTENT } from './detect-content.ts';
+import {
+  backupTitle,
+  type DetectedContent,
+  detectContent,
+  faultyContent,
+  UNKNOWN_CONTENT,
+  unopenedContent,
+} from './detect-content.ts';
 import type { FoundCopy } from './find-copies.ts';
 import type { Place } from '../sources/place.ts';
-import { BACKUP_SECRET } from '../../prove/proof-context.ts';
-import { faultCutOff, faultEmpty } from '../fault.ts';
+import { BACKUP_SECRET } from '../probe-for.ts';
+import { faultCutOff, faultEmpty, backupFailed, faultDamaged } from '../fault.ts';
+import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
+import type { ProbeResult } from '../../../../contract/readiness.ts';
+import { toSentence } from '../../../../contract/wording.ts';
+import { KINDS_READ } from '../formats.ts';
 
 /** More than a block of any compression that is read. */
 const BEGINNING_BYTES = 6 * 1024 * 1024;
@@ -21,28 +31,17 @@ export interface IdentifiedCopy extends DetectedContent {
   needs?: 'passphrase' | 'key';
 }
 
-interface Encryption {
-  program: 'age' | 'gpg' | 'openssl';
-  needs: 'passphrase' | 'key';
-  answers: KnownAnswer[];
-}
-
-/** A file of `openssl enc` does not say with which options it was made. These are tried, the likeliest first. */
-const OPENSSL_OPTIONS = [
-  {},
-  { kdf: 'bytes-to-key' },
-  { iterations: 100_000 },
-  { kdf: 'bytes-to-key', digest: 'md5' },
-  { iterations: 100_000, digest: 'sha512' },
-  { cipher: 'aes-128-cbc' },
-  { iterations: 200_000 },
-  { iterations: 600_000 },
-  { iterations: 1_000_000 },
-];
-
-export async function identifyCopy(copy: FoundCopy, place: Place, context: ProbeContext): Promise<IdentifiedCopy> {
+/** @param secret the name of what opens it, if it is encrypted */
+export async function identifyCopy(
+  copy: FoundCopy,
+  place: Place,
+  context: ProbeContext,
+  secret: string = BACKUP_SECRET,
+): Promise<IdentifiedCopy> {
   const { folder, ...file } = copy;
   if (folder !== undefined) {
+    if (folder.engine === null)
+      return folder.unopened === undefined ? UNKNOWN_CONTENT : unopenedContent(folder.unopened);
     const contents = folder.marks.find((mark) => mark.endsWith('/toc.dat'));
     if (contents !== undefined) return identifyCopy({ ...file, at: contents }, place, context);
     if (folder.engine === 'postgres-custom')
@@ -51,10 +50,10 @@ export async function identifyCopy(copy: FoundCopy, place: Place, context: Probe
   }
   if (copy.size === 0) return faultyContent(faultEmpty('the backup is empty: 0 bytes'));
   if (place.isLocal && detectEncryption(copy.at) === null) return detectContent(copy.at, context);
-  const found = await identifyBeginning(copy, BEGINNING_BYTES, place, context);
+  const found = await identifyBeginning(copy, BEGINNING_BYTES, place, context, secret);
   // a zip and a text form can only be read as a whole
   const mayNeedAll = found.fault !== undefined && copy.size > BEGINNING_BYTES && found.isWrongKey !== true;
-  return mayNeedAll ? identifyBeginning(copy, copy.size, place, context) : found;
+  return mayNeedAll ? identifyBeginning(copy, copy.size, place, context, secret) : found;
 }
 
 function identifyBeginning(
@@ -62,6 +61,7 @@ function identifyBeginning(
   bytes: number,
   place: Place,
   context: ProbeContext,
+  secret: string,
 ): Promise<IdentifiedCopy & { isWrongKey?: boolean }> {
   return removeAfter(createPrivateTemporaryFolder(context.scratchDir, bytes), async (folder) => {
     const [from, to] = [join(folder, 'beginning'), join(folder, 'plain')];
@@ -70,15 +70,13 @@ function identifyBeginning(
     if (encryption === null) return detectContent(from, context);
     const { program, needs, answers } = encryption;
     const closed = { ...UNKNOWN_CONTENT, title: `Backup encrypted with ${program}`, layers: [program], needs };
-    if (context.secrets.get(BACKUP_SECRET) === null) return closed;
+    if (context.secrets.get(secret) === null) return closed;
     for (const answer of answers) {
       rmSync(to, { force: true });
-      const opened = await decryptSealedBackup({ secret: BACKUP_SECRET, answer }, from, to, context, true).catch(
-        (thrown: unknown) => {
-          if (thrown instanceof InconclusiveError && thrown.reason === 'not-decrypted') return thrown.message;
-          throw thrown;
-        },
-      );
+      const opened = await decryptSealedBackup({ secret, answer }, from, to, context, true).catch((thrown: unknown) => {
+        if (thrown instanceof InconclusiveError && thrown.reason === 'not-decrypted') return thrown.message;
+        throw thrown;
+      });
       if (typeof opened === 'string')
         return { ...UNKNOWN_CONTENT, title: closed.title, layers: [program], advice: opened };
       const isEmpty = (statSync(to, { throwIfNoEntry: false })?.size ?? 0) === 0;
@@ -100,42 +98,22 @@ function identifyBeginning(
   });
 }
 
-export function firstBytes(path: string): Buffer {
-  return withFile(openSync(path, 'r'), (file) => readAt(file, 0, 1024));
-}
-
-export function detectEncryption(path: string): Encryption | null {
-  const head = firstBytes(path);
-  const armored =
-    /^(?:-----BEGIN AGE ENCRYPTED FILE-----|-----BEGIN PGP MESSAGE-----.*?\n\r?\n|(?=U2FsdGVkX1))(.*)/su.exec(
-      head.toString('latin1'),
-    )?.[1];
-  const bytes = armored === undefined ? head : Buffer.from(armored, 'base64');
-  const text = bytes.toString('latin1');
-  if (text.startsWith('age-encryption.org/')) {
-    const needs = text.includes('\n-> scrypt ') ? 'passphrase' : 'key';
-    return {
-      program: 'age',
-      needs,
-      answers: [KnownAnswer.parse({ kind: 'age', identity: needs === 'key' ? 'identity' : needs })],
-    };
-  }
-  if (text.startsWith('Salted__')) {
-    const common = { kind: 'openssl-enc', ...(armored === undefined ? {} : { encoding: 'base64' }) };
-    return {
-      program: 'openssl',
-      needs: 'passphrase',
-      answers: OPENSSL_OPTIONS.map((one) => KnownAnswer.parse({ ...common, ...one })),
-    };
-  }
-  // tag, length and version of a session key's packet (RFC 9580, 5.1 and 5.3)
-  const packet = /^(?:(?<symmetric>(?:8c|c3)..0[456])|(?:84..|85....|c1(?:..){1,2})0[36])/u.exec(
-    bytes.toString('hex', 0, 4),
-  );
-  if (packet === null) return null;
-  return {
-    program: 'gpg',
-    needs: packet.groups?.['symmetric'] === undefined ? 'key' : 'passphrase',
-    answers: [KnownAnswer.parse({ kind: 'openpgp' })],
-  };
+/** Of a copy whose first bytes led to no format. @param isLikeOthers the other copies of its backup have a format */
+export function resultOfUnopened(
+  kind: IdentifiedCopy,
+  copy: Pick<FoundCopy, 'name' | 'at' | 'size'>,
+  isLikeOthers = false,
+): ProbeResult {
+  const seen = { path: copy.at, size: copy.size, level: 'seen' };
+  if (kind.needs !== undefined && kind.fault === undefined)
+    return unknown('secret-missing', `${copy.name} is encrypted, and its ${kind.needs} is missing.`, seen);
+  const isOdd = isLikeOthers && kind.advice === undefined;
+  const found = kind.fault ?? (isOdd ? faultDamaged('it is damaged: it does not begin as the other copies do') : null);
+  if (found === null)
+    return unknown('unsupported', `${copy.name} was not restored. ${kind.advice ?? KINDS_READ}`, seen);
+  const { fault, detail } = found;
+  return backupFailed(fault, `${copy.name}: ${toSentence(detail)}`, {
+    ...seen,
+    rungs: [{ level: 'listed', ok: false, by: 'the first bytes', detail }],
+  });
 }

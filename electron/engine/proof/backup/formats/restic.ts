@@ -38,6 +38,9 @@ import {
 import { withFreeSpace } from '../levels/with-free-space.ts';
 import { fileSystemLimit } from '../../examine/system-limits.ts';
 import { backupFailed, faultDamaged, faultEmpty, prefixFault } from '../fault.ts';
+import type { RepositoryFormat } from '../format.ts';
+import { FILES } from '../contents/content.ts';
+import { isFile, isFolder } from '../../../base/files/file-access.ts';
 
 const Snapshots = z
   .array(
@@ -59,8 +62,21 @@ interface Repository extends ProofInProgress {
   scratch: string;
 }
 
+export const restic: RepositoryFormat = {
+  title: () => 'restic snapshot of files',
+  marks: { folder: /\/keys\/[0-9a-f]{64}$/u },
+  content: FILES,
+  repository: {
+    title: 'restic repository',
+    isAlwaysEncrypted: true,
+    marksIn: (path) =>
+      isFolder(`${path}/keys`) && isFolder(`${path}/data`) && isFile(`${path}/config`) ? [`${path}/keys`] : [],
+    prove: probeRestic,
+  },
+};
+
 /** `cipher.secret` is the password; `stanza` names a tag, a host, a path or HOST:PATH where a repository has several series; `restore.set` one snapshot. */
-export async function probeRestic(probe: BackupProbe, context: ProbeContext): Promise<ProbeResult> {
+async function probeRestic(probe: BackupProbe, context: ProbeContext): Promise<ProbeResult> {
   if (probe.sums !== undefined || probe.sha256 !== undefined)
     throw new InconclusiveError(
       'refused',

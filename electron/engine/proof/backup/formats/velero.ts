@@ -21,9 +21,10 @@ import { type ProbeContext, InconclusiveError } from '../../examine/probe.ts';
 import { levelFailed, levelProven } from '../levels/ladder.ts';
 import type { TarReading } from './tar/read-tar.ts';
 import { readCompressed, readOrDescribeFault } from '../layers/read-compressed.ts';
-import { type BackupReader, type BackupInspection, type RestoredBackup, notListed } from '../format.ts';
+import { type BackupInspection, type RestoredBackup, notListed, type FileFormat } from '../format.ts';
 import { readTarOrFault, tar, describeTarFault } from './tar/tar.ts';
 import { faultDamaged, faultEmpty, type FoundFault, prefixFault } from '../fault.ts';
+import { FILES } from '../contents/content.ts';
 
 const RECORD = 'velero-backup.json';
 /** One object of Kubernetes; etcd itself takes no more than 1.5 MiB. */
@@ -60,7 +61,10 @@ const NO_CLUSTER = {
     'Only the content of the backup was checked. To restore it, Velero needs a Kubernetes cluster, and this laptop has none.',
 };
 
-export const velero: BackupReader = {
+export const velero: FileFormat = {
+  title: () => 'Velero backup',
+  marks: { bytes: /^metadata\/version\0.{240}ustar/su, folder: /\/velero-backup\.json$/u },
+  content: FILES,
   folder(path) {
     if (!existsSync(join(path, RECORD))) return null;
     const { completionTimestamp, startTimestamp } = recordOf(path)?.status ?? {};

@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import type { ProbeOf } from '../../../../contract/check.ts';
 import type { Evidence } from '../../../../contract/readiness.ts';
 import type { ProbeContext } from '../../examine/probe.ts';
-import { hashWithProgress } from '../../readiness/probes/file.ts';
+import { hashWithProgress } from '../../examine/hash-with-progress.ts';
 import {
   normalizeDigest,
   matchesChecksum,

@@ -2,13 +2,11 @@
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { sizeBytes } from '../../../../contract/scalars.ts';
 import { formatDuration, formatUtcDateTime } from '../../../../contract/wording.ts';
-import { findDatabaseFiles } from './find-database-files.ts';
 import { ageSeconds, judgeAge, formatPeriod } from '../../examine/age.ts';
 import { type ProbeContext, InconclusiveError, unknown, warn, type BackupProbe } from '../../examine/probe.ts';
 import { judgeCopySchedule } from '../../examine/schedule.ts';
 import { checkContentAssertions, proveKeyOnContent } from './assert-content.ts';
-import { listFilesForQuery } from '../contents/folder-query.ts';
-import type { ProofLadder } from './ladder.ts';
+import { type ProofLadder, levelFailed, levelUnprovable } from './ladder.ts';
 import type { BackupTime } from '../copies/made-at.ts';
 import type { RestoredBackup } from '../format.ts';
 import { backupFailed } from '../fault.ts';
@@ -28,12 +26,8 @@ export async function judgeRestored(
 ): Promise<void> {
   const { probe, context, ladder, evidence } = parts;
   context.observer?.began?.('asserted');
-  // an observer counts the files itself
-  if (folder !== undefined && context.observer?.judge === undefined) {
-    const { length } = findDatabaseFiles(listFilesForQuery(folder));
-    if (length > 0) evidence['databases_not_restored'] = length;
-  }
   const observed = await context.observer?.judge?.(query, folder);
+  if (folder !== undefined && !(await judgeInnerParts(parts, folder))) return;
   if (observed != null && !ladder.set('asserted', observed)) return;
   if (!ladder.wants('asserted')) return;
   if (probe.assert !== undefined) {
@@ -50,6 +44,25 @@ export async function judgeRestored(
       { ...evidence, level: ladder.level, rungs: ladder.rungs, missing_secret: probe.key.secret },
     );
   ladder.set('key-proven', proven);
+}
+
+/** Files that came back are not yet restored data, if some of them are backups themselves. @returns whether the proof goes on */
+async function judgeInnerParts({ context, ladder, evidence }: ProofInProgress, folder: string): Promise<boolean> {
+  const verdict = (await context.observer?.openParts?.(folder)) ?? { outcome: 'pass' };
+  if (verdict.outcome === 'pass') return true;
+  const { outcome, text: detail, fault, reason, notRestored } = verdict;
+  if (notRestored > 0) evidence['databases_not_restored'] = notRestored;
+  if (outcome === 'fail') return ladder.set('restored', levelFailed('its parts', { fault, detail }));
+  if (outcome === 'warn') {
+    ladder.warn('restored', detail);
+    return true;
+  }
+  ladder.set('restored', levelUnprovable('its parts', detail));
+  const soFar = { ...evidence, level: ladder.level, wanted: ladder.wanted, rungs: ladder.rungs };
+  throw new InconclusiveError('part-not-opened', `The files came back, but not the data in them. ${detail}`, {
+    ...soFar,
+    reason_of_part: reason,
+  });
 }
 
 /**

@@ -66,6 +66,13 @@ export class ProofLadder {
     this.set(level, levelFailed(by, found));
   }
 
+  /** Adds to what a person should know of a level that is set. */
+  warn(level: ProofLevel, text: string): void {
+    const result = this.#results.get(level);
+    if (result !== undefined)
+      result.warning = result.warning === undefined ? text : `${toSentence(result.warning)} ${text}`;
+  }
+
   /** Takes back this level and all above it. */
   withdraw(from: ProofLevel): void {
     for (const level of PROOF_LEVELS.slice(PROOF_LEVELS.indexOf(from))) this.#results.delete(level);

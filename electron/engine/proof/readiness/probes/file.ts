@@ -6,7 +6,6 @@ import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { sizeBytes } from '../../../../contract/scalars.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
 import { ageSeconds, judgeAge, ageFault } from '../../examine/age.ts';
-import { hashFile } from '../../../base/files/hash-file.ts';
 import { type ProbeContext, type ProbeRunner, fail, pass, warn } from '../../examine/probe.ts';
 import { judgeCopySchedule } from '../../examine/schedule.ts';
 import {
@@ -17,6 +16,7 @@ import {
   findChecksum,
   describeWeakness,
 } from '../../examine/sums.ts';
+import { hashWithProgress } from '../../examine/hash-with-progress.ts';
 
 /** Fails with the first thing that does not hold, cheapest first; hashed only when there is a digest to compare with. */
 export const probeFile: ProbeRunner<'file'> = async (probe, context) => {
@@ -73,16 +73,6 @@ async function judgeContent(
   if (sum === undefined || (await matchesChecksum(sum, path, { signal: context.signal, known: sha256 })))
     return { fault: null, weakness: sum === undefined || probe.sha256 !== undefined ? null : describeWeakness(sum) };
   return { fault: changed(formatAlgorithm(sum), sum.digest), weakness: null };
-}
-
-/** @returns hex digest */
-export async function hashWithProgress(path: string, context: ProbeContext): Promise<string> {
-  const doing = `reading ${basename(path)}`;
-  const { sha256 } = await hashFile(path, {
-    signal: context.signal,
-    onProgress: (done, total) => context.progress(doing, done, total, 'bytes'),
-  });
-  return sha256;
 }
 
 /** For this process; root may read what its mode forbids. */

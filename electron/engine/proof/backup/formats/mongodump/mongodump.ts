@@ -19,8 +19,9 @@ import {
   readCompressed,
   type CompressionFacts,
 } from '../../layers/read-compressed.ts';
-import { type BackupReader, type BackupInspection, notListed } from '../../format.ts';
+import { type BackupInspection, notListed, type FileFormat, originBy } from '../../format.ts';
 import { faultDamaged, faultEmpty, type FoundFault, prefixFault } from '../../fault.ts';
+import { MONGO_COLLECTIONS } from '../../contents/content.ts';
 
 const PART = /\.(?:bson|metadata\.json)(?:\.gz)?$/u;
 /** Metadata are a few kilobytes; a file of gigabytes is none. */
@@ -28,7 +29,17 @@ const METADATA_BYTES = 16 * 1024 * 1024;
 /** Written without metadata by mongodump itself. */
 const BARE = /(?:^|\/)(?:oplog|system\.[^/]*|\$admin[^/]*)\.bson/u;
 
-export const mongodump: BackupReader = {
+export const mongodump: FileFormat = {
+  title: ({ series }) => `MongoDB ${series} dump`,
+  marks: {
+    bytes: /^\x6d\xe2\x99\x81/u,
+    folder: /\/[^/]+\/[^/]+\.metadata\.json(?:\.gz)?$/u,
+    members: /\.[bj]son(?:\.gz)?$/u,
+    sureMember: /\.bson(?:\.gz)?$/u,
+  },
+  mayHoldDatabases: true,
+  origin: originBy(/server_version\0.{4}([\w.-]+)/su),
+  content: MONGO_COLLECTIONS,
   folder(path) {
     const files = listFiles(path).filter((file) => PART.test(file.path));
     const isDump = readdirSync(path).some(

@@ -20,19 +20,26 @@ import type { StatedBackupTime } from '../../copies/made-at.ts';
 import { readMysqlDump, type DumpPart, type MysqlReading } from './read-mysqldump.ts';
 import { intactByCompression, readOrDescribeFault } from '../../layers/read-compressed.ts';
 import {
-  type BackupReader,
   type BackupInspection,
   type RestoredBackup,
   type ServerVersion,
   RestoreFailed,
   notListed,
+  type FileFormat,
+  originBy,
 } from '../../format.ts';
 import { faultCutOff, faultDamaged, faultEmpty, type FoundFault } from '../../fault.ts';
+import { MYSQL_TABLES } from '../../contents/content.ts';
 
 /** Takes what names no database itself. */
 const OWN_DATABASE = 'blackstart_scratch';
 
-export const mysqldump: BackupReader = {
+export const mysqldump: FileFormat = {
+  title: ({ text, series }) => `${text.includes('MariaDB') ? 'MariaDB' : 'MySQL'} ${series} dump`,
+  marks: { bytes: /^(?:-- (?:MySQL|MariaDB|phpMyAdmin SQL) [dD]ump|\/\*M?!\d{5}|CREATE TABLE [^;]*?\) ENGINE=)/mu },
+  mayHoldDatabases: true,
+  origin: originBy(/^-- Server version:?\s+([\w.-]+)/mu),
+  content: MYSQL_TABLES,
   /** Reads it all once: a cut or a damage shows before a server is started for it. */
   async inspect(path, context): Promise<BackupInspection> {
     const reading = await readOrDescribeFault(() => readMysqlDump(path, null, context), context.signal);

@@ -24,9 +24,10 @@ import {
   type BackupInspection,
   type RestoredBackup,
   RestoreFailed,
-  type BackupReader,
   type RestoreOptions,
   notListed,
+  type FileFormat,
+  originBy,
 } from '../../format.ts';
 import {
   intactByCompression,
@@ -35,6 +36,10 @@ import {
   type CompressionFacts,
 } from '../../layers/read-compressed.ts';
 import { faultCutOff, faultDamaged, faultEmpty, faultQuotingFile, type FoundFault } from '../../fault.ts';
+import { POSTGRES_TABLES } from '../../contents/content.ts';
+import { Readable } from 'node:stream';
+import { ArchiveBytes } from './archive-bytes.ts';
+import { readArchiveHead } from './archive-head.ts';
 
 /** Of one database, or of a whole server with its roles. */
 export type DumpScope = 'database' | 'cluster';
@@ -54,17 +59,44 @@ type Opened =
   | { items: DumpItems; notes: SqlDumpNotes; wrapped: CompressionFacts }
   | FoundFault;
 
-const readerOf = (scope: DumpScope): BackupReader => ({
+const TAR_HEADER_BYTES = 512;
+
+const formatOf = (scope: DumpScope): Omit<FileFormat, 'marks'> => ({
+  title: ({ major }) => `PostgreSQL ${major} dump${scope === 'cluster' ? ' of a whole server' : ''}`,
+  content: POSTGRES_TABLES,
+  mayHoldDatabases: scope === 'cluster',
+  origin: originBy(/^-- Dumped from database version ([\w.-]+)/mu),
   inspect: (path, context) => inspectDump(path, scope, context),
   restore: (path, context, options) => restoreAnyDump(path, scope, context, options),
 });
 
-export const postgresPlain = readerOf('database');
-export const postgresDumpall = readerOf('cluster');
+export const postgresPlain: FileFormat = {
+  ...formatOf('database'),
+  marks: {
+    bytes: /^-- PostgreSQL database dump/mu,
+    weakBytes: /^(?:SET standard_conforming_strings|SELECT pg_catalog\.|COPY \S.* FROM stdin;)/mu,
+  },
+};
+
+export const postgresDumpall: FileFormat = {
+  ...formatOf('cluster'),
+  marks: { bytes: /^-- PostgreSQL database cluster dump/mu },
+};
 
 /** Archives of pg_dump in its custom, directory and tar format. */
-export const postgresCustom: BackupReader = {
-  ...postgresPlain,
+export const postgresCustom: FileFormat = {
+  ...formatOf('database'),
+  marks: {
+    bytes: /^(?:toc\.dat\0.{504})?PGDMP/su,
+    folder: /\/(?:toc\.dat|\d+\.dat(?:\.(?:gz|lz4|zst))?)$/u,
+    sureMember: /\/toc\.dat$/u,
+  },
+  async origin(head) {
+    const start = head.toString('latin1', 0, 5) === 'PGDMP' ? 0 : TAR_HEADER_BYTES;
+    // the restore says what is wrong with a header
+    const found = await readArchiveHead(new ArchiveBytes(Readable.from([head.subarray(start)]))).catch(() => null);
+    return { server: found?.server ?? '', madeMs: found?.madeAt?.getTime() };
+  },
   preview: previewArchive,
   /** The directory format is a folder with a file for each table. */
   folder(path) {

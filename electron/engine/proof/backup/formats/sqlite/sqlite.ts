@@ -5,13 +5,14 @@ import { fileURLToPath } from 'node:url';
 import { EngineError } from '../../../../../contract/errors.ts';
 import { type ProbeContext, InconclusiveError, QueryFailed } from '../../../examine/probe.ts';
 import { lastErrorLine, runProgram } from '../../../examine/run-program.ts';
-import { type BackupReader, type RestoredBackup, RestoreFailed, notListed } from '../../format.ts';
+import { type RestoredBackup, RestoreFailed, notListed, type FileFormat } from '../../format.ts';
 import { levelProven, levelUnprovable } from '../../levels/ladder.ts';
 import { copySqliteFiles } from './sqlite-copy.ts';
 import { checkSqliteHeader } from './sqlite-header.ts';
 import { type SqliteQuestion, SqliteAnswer } from './sqlite-protocol.ts';
 import { createTemporaryFolder, removeAfter } from '../../../../base/tool/temporary-folder.ts';
 import { faultDamaged, faultEmpty } from '../../fault.ts';
+import { SQLITE_TABLES } from '../../contents/content.ts';
 
 /** An integrity check reads the whole database. */
 const CHILD_MS = 30 * 60_000;
@@ -20,7 +21,10 @@ const CHILD = fileURLToPath(new URL('./sqlite-child.ts', import.meta.url));
 const COPY_SAFELY =
   'If it was copied while the application was running, copy its -wal and -journal files with it, or make the copy with: sqlite3 FILE ".backup COPY"';
 
-export const sqlite: BackupReader = {
+export const sqlite: FileFormat = {
+  title: () => 'SQLite database',
+  marks: { bytes: /^SQLite format 3\0/u },
+  content: SQLITE_TABLES,
   needsPlainFile: true,
   beside: ['-wal', '-journal'],
 

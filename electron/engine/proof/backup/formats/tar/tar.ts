@@ -17,18 +17,16 @@ import { ByteSource } from '../../layers/byte-source.ts';
 import { feedProgram } from '../../../../base/tool/pipe-through.ts';
 import { intactByCompression, readOrDescribeFault } from '../../layers/read-compressed.ts';
 import { type MemberReader, type TarReading, readTar, TarFault } from './read-tar.ts';
-import {
-  type BackupReader,
-  type BackupInspection,
-  type RestoredBackup,
-  RestoreFailed,
-  notListed,
-} from '../../format.ts';
+import { type BackupInspection, type RestoredBackup, RestoreFailed, notListed, type FileFormat } from '../../format.ts';
 import { fileSystemLimit } from '../../../examine/system-limits.ts';
 import { toSlashes } from '../../../../base/platform/paths.ts';
 import { faultCutOff, faultDamaged, faultEmpty, type FoundFault, prefixFault } from '../../fault.ts';
+import { FILES } from '../../contents/content.ts';
 
-export const tar: BackupReader = {
+export const tar: FileFormat = {
+  title: () => 'tar archive of files',
+  marks: { bytes: /^[^\0].{256}ustar[\0 ]/su },
+  content: FILES,
   async inspect(path, context): Promise<BackupInspection> {
     const reading = await readTarOrFault(path, context);
     if ('fault' in reading) return notListed(reading);

@@ -1,0 +1,74 @@
+/** What a restored backup holds: tables with rows, collections with documents, or folders with files. */
+import type { CountedTable, Units } from '../../../../contract/prove.ts';
+import { countOf, formatBytes } from '../../../../contract/wording.ts';
+import { countCollections } from './count-collections.ts';
+import { countFiles } from './count-files.ts';
+import { countTables, type RestoredQuery } from './count-tables.ts';
+import { MYSQL, POSTGRES, SQLITE, type SqlDialect } from './sql-dialects.ts';
+
+export interface RestoredCopy {
+  query: RestoredQuery;
+  /** Where the files lie, if files were restored. */
+  folder: string | undefined;
+  madeMs: number;
+  now: number;
+}
+
+export interface Content {
+  units: Units;
+  /** Of a content that takes SQL. */
+  dialect?: SqlDialect;
+  /** @returns `amount` as "3 tables with 1,204 rows" @throws QueryFailed */
+  count(copy: RestoredCopy, onCounted: (table: CountedTable) => void): Promise<{ amount: string; isEmpty: boolean }>;
+}
+
+/** A framework fills these in a database that nobody has used. */
+const BOOKKEEPING =
+  /(?:^|[._])(?:migrations?(?:_lock|_versions)?|schema_(?:version|history)|alembic_version|ar_internal_metadata|databasechangelog(?:lock)?|goose_db_version|sequelizemeta|efmigrationshistory|django_content_type|auth_permission)$/iu;
+
+/** A content whose groups `list` counts one by one. */
+export function databaseContent(
+  units: Units,
+  list: (copy: RestoredCopy, onCounted: (table: CountedTable) => void) => Promise<void>,
+): Content {
+  const { group, item } = units;
+  return {
+    units,
+    async count(copy, onCounted) {
+      const tables: CountedTable[] = [];
+      await list(copy, (table) => {
+        tables.push(table);
+        onCounted(table);
+      });
+      const total = tables.reduce((sum, { rows }) => sum + rows, 0);
+      const isEmpty = tables.every(({ name, rows }) => rows === 0 || BOOKKEEPING.test(name));
+      const items = isEmpty && total > 0 ? `no ${item}s except those of migrations` : countOf(total, item, `${item}s`);
+      return { isEmpty, amount: `${countOf(tables.length, group, `${group}s`)} with ${items}` };
+    },
+  };
+}
+
+const sqlContent = (dialect: SqlDialect): Content => ({
+  ...databaseContent({ group: 'table', item: 'row' }, ({ query, madeMs }, onCounted) =>
+    countTables(dialect, query, madeMs, onCounted),
+  ),
+  dialect,
+});
+
+export const POSTGRES_TABLES = sqlContent(POSTGRES);
+export const MYSQL_TABLES = sqlContent(MYSQL);
+export const SQLITE_TABLES = sqlContent(SQLITE);
+
+export const MONGO_COLLECTIONS = databaseContent({ group: 'collection', item: 'document' }, ({ query }, onCounted) =>
+  countCollections(query, onCounted),
+);
+
+export const FILES: Content = {
+  units: { group: 'folder', item: 'file' },
+  async count({ folder, now }, onCounted) {
+    if (folder === undefined) throw new Error('A format of files restored no folder.');
+    const { folders, count, bytes } = countFiles(folder, now);
+    folders.forEach(onCounted);
+    return { isEmpty: bytes === 0, amount: `${countOf(count, 'file', 'files')} with ${formatBytes(bytes)}` };
+  },
+};

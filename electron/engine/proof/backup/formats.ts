@@ -1,0 +1,44 @@
+/** Every kind of backup that Blackstart opens. A new kind is one file in `formats/`, and one line here. */
+import { BackupEngine } from '../../../contract/check.ts';
+import type { Format, RepositoryFormat } from './format.ts';
+import { mongodump } from './formats/mongodump/mongodump.ts';
+import { mysqldump } from './formats/mysqldump/mysqldump.ts';
+import { pgbackrest } from './formats/pgbackrest/pgbackrest-format.ts';
+import { postgresCustom, postgresDumpall, postgresPlain } from './formats/postgres-dump/postgres-dump.ts';
+import { restic } from './formats/restic.ts';
+import { sqlite } from './formats/sqlite/sqlite.ts';
+import { tar } from './formats/tar/tar.ts';
+import { velero } from './formats/velero.ts';
+
+/** The first whose mark fits is taken. Binary formats stand first: an archive or a database can hold the text of a dump. */
+export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
+  restic,
+  pgbackrest,
+  'postgres-custom': postgresCustom,
+  sqlite,
+  velero,
+  mongodump,
+  tar,
+  'postgres-dumpall': postgresDumpall,
+  'postgres-plain': postgresPlain,
+  mysqldump,
+};
+
+export const KINDS_READ =
+  'Blackstart reads dumps of PostgreSQL, MariaDB, MySQL and MongoDB, SQLite files, tar archives, and backups of restic, pgBackRest and Velero.';
+
+/** In the order of the table. */
+export const ENGINES = Object.keys(FORMATS).map((name) => BackupEngine.parse(name));
+
+export function repositoryOf(engine: BackupEngine | null | undefined): RepositoryFormat['repository'] | null {
+  const format = engine == null ? null : FORMATS[engine];
+  return format !== null && 'repository' in format ? format.repository : null;
+}
+
+/** Which program made a backup, by its first bytes. */
+export function detectEngine(head: Buffer): BackupEngine | null {
+  const text = head.toString('latin1');
+  const find = (mark: 'bytes' | 'weakBytes'): BackupEngine | undefined =>
+    ENGINES.find((engine) => FORMATS[engine].marks[mark]?.test(text));
+  return find('bytes') ?? find('weakBytes') ?? null;
+}

@@ -1,0 +1,58 @@
+/** `pgbackrest`: how a repository is recognised, with its stanzas and its encryption. */
+import { existsSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { EngineError } from '../../../../../contract/errors.ts';
+import { KnownAnswer } from '../../../../../contract/known-answer.ts';
+import type { BackupSource, RecognisedBackup } from '../../../../../contract/prove.ts';
+import { namesInFolder } from '../../../../base/files/file-access.ts';
+import { createTemporaryFolder, removeAfter } from '../../../../base/tool/temporary-folder.ts';
+import type { ProbeContext } from '../../../examine/probe.ts';
+import { POSTGRES_TABLES } from '../../contents/content.ts';
+import type { RepositoryFormat } from '../../format.ts';
+import { detectEncryption } from '../../layers/detect-encryption.ts';
+import type { Place } from '../../sources/place.ts';
+import { isS3Address } from '../../sources/s3/s3-address.ts';
+import { probePgBackRest } from './pgbackrest.ts';
+import { probePgBackRestInS3 } from './with-local-mirror.ts';
+
+export const pgbackrest: RepositoryFormat = {
+  title: ({ major }) => `pgBackRest backup of PostgreSQL ${major}`,
+  marks: { folder: /\/backup\/[^/]+\/backup\.info$/u },
+  content: POSTGRES_TABLES,
+  mayHoldDatabases: true,
+  repository: {
+    title: 'pgBackRest repository',
+    isAlwaysEncrypted: false,
+    marksIn: (path) =>
+      namesInFolder(`${path}/backup`)
+        .map((stanza) => `${path}/backup/${stanza}/backup.info`)
+        .filter((index) => existsSync(index)),
+    look: readStanzas,
+    prove: (probe, context) => (isS3Address(probe.at) ? probePgBackRestInS3 : probePgBackRest)(probe, context),
+  },
+};
+
+/** @param indexes the file backup.info of each stanza */
+async function readStanzas(
+  source: BackupSource,
+  indexes: readonly string[],
+  place: Place,
+  context: ProbeContext,
+): Promise<Pick<RecognisedBackup, 'source' | 'cipher' | 'other_stanzas'>> {
+  const stanzas = indexes.map((index) => posix.basename(posix.dirname(index)));
+  const stanza = source.stanza ?? stanzas[0] ?? '';
+  const index = indexes[stanzas.indexOf(stanza)];
+  if (index === undefined)
+    throw new EngineError('not-found', `The repository has no stanza ${stanza}.`, {
+      hint: `Name one of these: ${stanzas.join(', ')}.`,
+    });
+  const isEncrypted = await removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
+    await place.copyBeginning(index, 16, join(folder, 'index'));
+    return detectEncryption(join(folder, 'index')) !== null;
+  });
+  return {
+    source: { ...source, stanza },
+    other_stanzas: source.stanza === undefined ? stanzas.slice(1) : [],
+    ...(isEncrypted ? { cipher: KnownAnswer.parse({ kind: 'openssl-enc', kdf: 'bytes-to-key', digest: 'sha1' }) } : {}),
+  };
+}

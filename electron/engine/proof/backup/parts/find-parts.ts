@@ -1,0 +1,99 @@
+/**
+ * Which of the restored files are backups themselves. A backup's own parts are not its users' files: a broken dump near the top
+ * fails the backup, and a broken zip among the uploads was broken before.
+ */
+import { openSync } from 'node:fs';
+import { posix } from 'node:path';
+import { readAt, withFile } from '../../../base/files/file-access.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
+import { toSlashes } from '../../../base/platform/paths.ts';
+import { FILES } from '../contents/content.ts';
+import { commonFolder } from '../contents/count-files.ts';
+import { listFilesForQuery } from '../contents/folder-query.ts';
+import { joinFolders, type FoundCopy } from '../copies/find-copies.ts';
+import { hasBackupName } from '../copies/series.ts';
+import { detectEngine, FORMATS } from '../formats.ts';
+import { detectUnopenedKind } from '../unopened-kinds.ts';
+
+export interface FoundPart extends FoundCopy {
+  /** If it is broken, the backup fails. Any other part can only bring a warning. */
+  isOwn: boolean;
+  /** Its name says that it is a dump, a database or an archive, so it is reported whatever it holds. */
+  named: 'dump' | 'database' | 'archive' | null;
+  /** Its share of the restored bytes, from 0 to 1. */
+  share: number;
+}
+
+/** Levels below the folder that all files have in common. */
+const NEAR_TOP = 3;
+/** A top folder with more files is a collection of somebody's files. */
+const MOST_AT_TOP = 50;
+/** Of files whose names say nothing, the largest are opened to see whether they are a database. */
+const MOST_SNIFFED = 200;
+
+const WRAPPINGS = String.raw`(?:\.(?:gz|zst|xz|bz2|lz4|lz|zip|7z|age|gpg|pgp|enc))*$`;
+const NAMES = [
+  ['dump', new RegExp(String.raw`\.(?:sql|dump|pgdump|rdb)${WRAPPINGS}`, 'iu')],
+  ['database', new RegExp(String.raw`\.sqlite3?${WRAPPINGS}`, 'iu')],
+  ['archive', new RegExp(String.raw`\.(?:tar|tgz|zip|7z)${WRAPPINGS}`, 'iu')],
+] as const;
+/** Where people and programs put files of any kind. */
+const USERS_FOLDERS =
+  /(?:^|\/)(?:uploads?|attachments?|filestore|media|documents|downloads|originals?|sends|lfs|wp-content|node_modules|vendor|site-packages|\.git|\.?cache|migrations?|tests?|fixtures|examples?)\//iu;
+/** SQL that comes with a program, and is no backup. */
+const SOURCE_CODE =
+  /(?:^|[\d._-])(?:init|schema|structure|setup|seed|install|upgrade|update|create|migrat)[^/]*\.sql$/iu;
+const BACKUP_WORD = /backup|dump|_databases\//iu;
+
+type Item = ReturnType<typeof joinFolders>[number] & { name: string };
+
+/** @returns the largest first */
+export function findParts(folder: string): FoundPart[] {
+  const root = toSlashes(folder);
+  const files = listFilesForQuery(folder);
+  const common = commonFolder(files[0]?.name ?? '', files.at(-1)?.name ?? '');
+  const placed = files.map(({ name, size, mtimeMs }) => ({ at: `${root}/${name}`, size, mtimeMs }));
+  const items = joinFolders(placed, root, { isInsideBackup: true })
+    .map((item) => ({ ...item, name: item.at.slice(root.length + 1) || '.' }))
+    .toSorted((a, b) => b.size - a.size);
+  const bytes = files.reduce((sum, { size }) => sum + size, 0);
+  const atTop = items.filter(({ name }) => !name.includes('/', common.length)).length;
+  const isCollection = atTop > MOST_AT_TOP || USERS_FOLDERS.test(common);
+  return items.flatMap((item, rank) => {
+    const path = item.name.slice(common.length);
+    if (USERS_FOLDERS.test(path)) return [];
+    const named = nameSays(item);
+    const hasWord = BACKUP_WORD.test(path);
+    const depth = path.split('/').length;
+    const isNear = depth <= NEAR_TOP || hasWord;
+    // What `restic --stdin` or a pipe into tar has stored need not have any ending.
+    const isAlone = items.length === 1 && (hasBackupName(item.name) || !posix.basename(item.name).includes('.'));
+    const isDatabase = (rank < MOST_SNIFFED || named !== null || hasWord) && looksLikeDatabase(item);
+    const isOwn =
+      isAlone ||
+      (named === 'archive' ? hasWord || (depth === 1 && !isCollection) : isNear && (named !== null || isDatabase)) ||
+      (hasWord && (hasBackupName(item.name) || item.folder !== undefined));
+    if (!isOwn && !isDatabase) return [];
+    return [{ ...item, madeMs: item.mtimeMs, isOwn, named, share: bytes === 0 ? 1 : item.size / bytes }];
+  });
+}
+
+function nameSays({ name, size, folder }: Item): FoundPart['named'] {
+  const base = posix.basename(name);
+  if (folder !== undefined || base.startsWith('._')) return null;
+  if (base === 'stdin') return 'dump';
+  // Many programs call a file of their own format NAME.db.
+  if (size === 0 && /(?<!thumbs)\.db$/iu.test(base)) return 'database';
+  return isSourceCode(name) ? null : (NAMES.find(([, ending]) => ending.test(base))?.[0] ?? null);
+}
+
+const isSourceCode = (name: string): boolean => SOURCE_CODE.test(posix.basename(name)) && !BACKUP_WORD.test(name);
+
+function looksLikeDatabase({ at, name, folder }: Item): boolean {
+  if (folder !== undefined)
+    return folder.engine === null ? folder.unopened?.isDatabase === true : FORMATS[folder.engine].content !== FILES;
+  const head = isSourceCode(name) ? null : attempt(() => withFile(openSync(at, 'r'), (file) => readAt(file, 0, 1024)));
+  if (head === null) return false;
+  const engine = detectEngine(head);
+  return engine === null ? detectUnopenedKind(head)?.isDatabase === true : FORMATS[engine].content !== FILES;
+}

@@ -1,0 +1,106 @@
+/** What a layer gives is recognised again, and proven by the same code. */
+import type { BackupProof } from '../../../../contract/prove.ts';
+import type { ProbeResult } from '../../../../contract/readiness.ts';
+import { findingOf } from '../../examine/guard-probe.ts';
+import { type BackupProbe, type ProbeContext, unknown } from '../../examine/probe.ts';
+import { FILES } from '../contents/content.ts';
+import { forPeople } from '../contents/count-tables.ts';
+import { identifyCopy, resultOfUnopened } from '../copies/identify-copy.ts';
+import { FORMATS, repositoryOf } from '../formats.ts';
+import { BACKUP_SECRET } from '../probe-for.ts';
+import { THIS_LAPTOP } from '../sources/this-laptop.ts';
+import { findParts, type FoundPart } from './find-parts.ts';
+import type { OpenedPart } from './judge-parts.ts';
+
+/** Archives in archives, counted from the copy itself. */
+const DEEPEST = 6;
+/** Of one proof, at any depth. */
+const MOST_PARTS = 100;
+
+export interface PartOpener {
+  /** Of the backup that holds the parts: 1 for the copy itself. */
+  depth: number;
+  /** How many parts this proof has opened so far. */
+  opened: { count: number };
+  /** What opened the backup is tried on its parts too. */
+  secret: string | undefined;
+  prove(
+    probe: BackupProbe,
+    part: FoundPart,
+  ): Promise<ProbeResult & Pick<OpenedPart, 'amount' | 'parts'> & Pick<BackupProof, 'tables'>>;
+}
+
+/** One after the other, so that the disk needs room for one of them only. */
+export async function openParts(folder: string, opener: PartOpener, context: ProbeContext): Promise<OpenedPart[]> {
+  const opened: OpenedPart[] = [];
+  for (const found of findParts(folder)) {
+    const part = await openPart(found, opener, context).catch((thrown: unknown) =>
+      found.named === null ? null : notOpened(found, findingOf(thrown, context.signal)),
+    );
+    context.signal.throwIfAborted();
+    if (part !== null) opened.push({ ...part, name: context.redactor.text(part.name) });
+  }
+  return opened;
+}
+
+/** @returns null for a file that is no backup after all */
+async function openPart(found: FoundPart, opener: PartOpener, context: ProbeContext): Promise<OpenedPart | null> {
+  if (opener.depth >= DEEPEST)
+    return notOpened(found, unknown('too-deep', `Blackstart opens at most ${DEEPEST} archives inside each other.`));
+  if (opener.opened.count >= MOST_PARTS)
+    return notOpened(found, unknown('too-many', `Blackstart opens at most ${MOST_PARTS} parts of one backup.`));
+  const { secret = BACKUP_SECRET } = opener;
+  const kind = await identifyCopy(found, THIS_LAPTOP, context, secret);
+  const { engine, title, cipher } = kind;
+  const isKnown = engine !== null || kind.advice !== undefined || kind.needs !== undefined;
+  if (!isKnown && found.named === null) return null;
+  opener.opened.count += 1;
+  // The key of the backup need not be the key of this part, so a part that it does not open is not called damaged.
+  if (kind.needs !== undefined || repositoryOf(engine) !== null) {
+    const why = 'It has a key of its own. Restore the backup, and prove this part with its key.';
+    return notOpened(found, unknown('secret-missing', why), title);
+  }
+  if (engine === null) {
+    const result = resultOfUnopened(kind, { ...found, name: forPeople(found.name) });
+    return notOpened(found, result, title, kind.isDatabase);
+  }
+  const probe: BackupProbe = {
+    kind: 'backup',
+    engine,
+    at: found.at,
+    level: 'restored',
+    cipher: cipher === undefined ? undefined : { secret, answer: cipher },
+  };
+  const { amount, parts, tables, ...result } = await opener.prove(probe, found);
+  const { content } = FORMATS[engine];
+  const name = forPeople(found.name);
+  return {
+    found,
+    name,
+    title,
+    holds: content === FILES ? 'files' : 'database',
+    isDatabase: content !== FILES || Number(result.evidence['databases_not_restored'] ?? 0) > 0,
+    result,
+    amount,
+    parts,
+    tables: tables.map((table) => ({
+      ...table,
+      part: table.part === undefined ? name : `${name}/${table.part}`,
+      units: table.units ?? content.units,
+    })),
+  };
+}
+
+function notOpened(found: FoundPart, result: ProbeResult, title = 'Not opened', isDatabase = false): OpenedPart {
+  return {
+    found,
+    name: forPeople(found.name),
+    title,
+    holds: null,
+    isDatabase: isDatabase || found.named === 'dump' || found.named === 'database',
+    result,
+    amount: '',
+    tables: [],
+    parts: [],
+  };
+}

@@ -1,0 +1,148 @@
+/** The one way to prove a backup. `prove`, a runbook's checks and the night call it, and so does each archive for its parts. */
+import type { QueryAssertion } from '../../../contract/assertion.ts';
+import type { ProofNode } from '../../../contract/proof-tree.ts';
+import type { BackupProof } from '../../../contract/prove.ts';
+import type { ProbeResult } from '../../../contract/readiness.ts';
+import { guardProbe } from '../examine/guard-probe.ts';
+import { type BackupObserver, type BackupProbe, type ProbeContext, unknown } from '../examine/probe.ts';
+import { forPeople } from './contents/count-tables.ts';
+import { RestoredContent, type RestoredQuestions } from './contents/examine-restored.ts';
+import { isSubjectAbsent, warnOfLeftOut } from './contents/later-checks.ts';
+import { findLocalBackups } from './copies/found-backup.ts';
+import { FORMATS } from './formats.ts';
+import { proveBackupFile } from './levels/prove-backup-file.ts';
+import { proveNewestBackup } from './levels/prove-newest-backup.ts';
+import { judgeParts } from './parts/judge-parts.ts';
+import { openParts, type PartOpener } from './parts/open-parts.ts';
+import { proveS3Backup } from './sources/found-in-s3.ts';
+import { isS3Address } from './sources/s3/s3-address.ts';
+import type { ProgressTracker } from './track-progress.ts';
+
+/** For a proof that counts what came back. A runbook's check asks only its own queries, and counts only the parts. */
+export interface Counting extends RestoredQuestions {
+  name: string;
+  madeMs: number;
+  /** Those of `assert` that are newer than the copy. Where it lacks their subject, that is a warning. */
+  laterChecks?: readonly QueryAssertion[] | undefined;
+  progress?: ProgressTracker | undefined;
+}
+
+export interface BackupResult extends ProbeResult, Pick<BackupProof, 'tables' | 'checks'> {
+  /** "3 tables with 1,204 rows" */
+  amount: string;
+  parts: ProofNode[];
+  /** That was counted, where the backup names it. */
+  database: string | undefined;
+}
+
+type Nesting = Pick<PartOpener, 'depth' | 'opened'>;
+
+/** Never throws: what cannot be told is `unknown`. */
+export async function proveBackup(
+  probe: BackupProbe,
+  context: ProbeContext,
+  counting: Counting | null,
+  { depth, opened }: Nesting = { depth: 1, opened: { count: 0 } },
+): Promise<BackupResult> {
+  const progress = counting?.progress;
+  const content = new RestoredContent(context, progress);
+  const [databases, leftOut]: [string[], QueryAssertion[]] = [[], []];
+  const inside: Pick<BackupResult, 'parts' | 'tables'> = { parts: [], tables: [] };
+  const opener: PartOpener = {
+    depth,
+    opened,
+    secret: probe.cipher?.secret,
+    prove: (inner, { name, madeMs }) =>
+      proveBackup(
+        inner,
+        { ...context, hidesData: true },
+        { name, madeMs: counting?.madeMs ?? madeMs, progress },
+        { depth: depth + 1, opened },
+      ),
+  };
+  const observer: BackupObserver = {
+    ...(counting === null
+      ? {}
+      : {
+          began: (level) => progress?.begin(level),
+          loading: (table, isDone) => progress?.table(forPeople(table), isDone),
+          chooseDatabase(names) {
+            databases.push(...names);
+            return names[0];
+          },
+          async judge(query, folder) {
+            for (const one of counting.laterChecks ?? []) if (await isSubjectAbsent(one, query)) leftOut.push(one);
+            const assert = counting.assert?.filter((one) => !leftOut.includes(one));
+            return content.examine(FORMATS[probe.engine], { ...counting, query, folder }, { ...counting, assert });
+          },
+        }),
+    async openParts(folder) {
+      const parts = await openParts(folder, opener, context);
+      const { nodes, verdict } = judgeParts(parts);
+      inside.parts = nodes;
+      inside.tables = parts.flatMap(({ tables }) => tables);
+      return verdict;
+    },
+  };
+  const found = await guardProbe(probe, context, () => proveByFormat(probe, { ...context, observer }, depth > 1));
+  return {
+    ...(counting === null ? found : warnOfLeftOut(withCounts(found, content, databases), leftOut)),
+    amount: content.amount,
+    tables: [...content.tables, ...inside.tables],
+    checks: content.checks,
+    parts: inside.parts,
+    database: databases[0],
+  };
+}
+
+/** Refuses what makes no sense or is not supported before anything is read; everything else is said by the ladder. */
+async function proveByFormat(probe: BackupProbe, context: ProbeContext, isPart: boolean): Promise<ProbeResult> {
+  const senseless = senselessLevel(probe);
+  if (senseless !== null) return unknown('refused', senseless);
+  const format = FORMATS[probe.engine];
+  const scheme = /^([a-z][a-z0-9+.-]+):\/\//iu.exec(probe.at)?.[1];
+  if (scheme !== undefined && !isS3Address(probe.at))
+    return unknown(
+      'unsupported',
+      `Blackstart cannot read backups at ${scheme}:// addresses. Copy the backup to this laptop first.`,
+    );
+  if ('repository' in format) return format.repository.prove(probe, context);
+  if (isS3Address(probe.at)) return proveS3Backup(probe, format, context);
+  // A part has no other copies, and nobody is still writing it.
+  const [part] = isPart ? findLocalBackups(probe.at, format, context.clock.now()) : [];
+  if (part !== undefined) return (await proveBackupFile(probe, part, format, context)).finding;
+  return proveNewestBackup(probe, context.resolve(probe.at), format, context);
+}
+
+/** Passing a level that nothing was asked for would prove nothing. */
+function senselessLevel(probe: BackupProbe): string | null {
+  if (probe.level === 'asserted' && probe.assert === undefined)
+    return 'The check asks for the proof level "asserted", but gives no queries. Add `assert`.';
+  if (probe.level === 'key-proven' && probe.key === undefined)
+    return 'The check asks for the proof level "key-proven", but names no key. Add `key`.';
+  return null;
+}
+
+function withCounts(
+  found: ProbeResult,
+  { amount, isOnlyRoles }: RestoredContent,
+  databases: readonly string[],
+): ProbeResult {
+  if (found.evidence['reason'] === 'cancelled') return { ...found, summary: 'The proof was cancelled.' };
+  if (found.outcome === 'unknown') return found;
+  const [counted = '', ...others] = databases;
+  const sentences = [
+    found.summary,
+    ...(found.outcome === 'fail' ? [] : [`${amount} came back.`]),
+    ...(others.length === 0
+      ? []
+      : [
+          `Only the database ${counted} was counted; ${others.join(', ')} ${others.length === 1 ? 'was' : 'were'} restored too.`,
+        ]),
+  ];
+  return {
+    outcome: isOnlyRoles && found.outcome === 'pass' ? 'warn' : found.outcome,
+    summary: sentences.join(' '),
+    evidence: { ...found.evidence, ...(others.length === 0 ? {} : { databases: [...databases] }) },
+  };
+}

@@ -1,0 +1,68 @@
+/** Backups that Blackstart knows and does not open. They are named with what to do, and are never green. */
+import type { Marks } from './format.ts';
+
+export interface UnopenedKind {
+  title: string;
+  marks: Pick<Marks, 'bytes' | 'folder'>;
+  isDatabase: boolean;
+  advice: string;
+}
+
+const byItsProgram = (
+  title: string,
+  marks: UnopenedKind['marks'],
+  isDatabase: boolean,
+  command: string,
+): UnopenedKind => ({
+  title,
+  marks,
+  isDatabase,
+  advice: `Blackstart cannot open this kind (${title}). Test it with: ${command}`,
+});
+const dataFolder = (server: string, folder: RegExp, dump: string): UnopenedKind => ({
+  title: `Data folder of ${server}`,
+  marks: { folder },
+  isDatabase: true,
+  advice: `Blackstart cannot start a copied data folder of ${server}. Back the database up with ${dump} too, and prove that.`,
+});
+
+export const UNOPENED_KINDS: readonly UnopenedKind[] = [
+  byItsProgram('Borg repository', { folder: /\/integrity\.\d+$/u }, false, 'borg check --verify-data'),
+  byItsProgram('Duplicity chain', { folder: /\/duplicity-(?:full|inc|new)[.-][^/]+$/u }, false, 'duplicity verify'),
+  byItsProgram(
+    'Kopia repository',
+    { folder: /\/kopia\.repository(?:\.f)?$/u },
+    false,
+    'kopia snapshot verify --verify-files-percent=100',
+  ),
+  byItsProgram('WAL-G backup of PostgreSQL', { folder: /\/basebackups_005\/.+$/u }, true, 'wal-g backup-fetch'),
+  byItsProgram(
+    'Barman backup of PostgreSQL',
+    { folder: /\/base\/\d{8}T\d{6}\/backup\.info$/u },
+    true,
+    'barman recover',
+  ),
+  byItsProgram('mariabackup stream', { bytes: /^XBSTCK01/u }, true, 'mbstream -x, then mariabackup --prepare'),
+  byItsProgram('Proxmox disk image', { bytes: /^VMA\0/u }, false, 'vma verify'),
+  byItsProgram('git bundle', { bytes: /^# v[23] git bundle\n/u }, false, 'git clone'),
+  dataFolder('PostgreSQL', /\/global\/pg_control$/u, 'pg_dump'),
+  dataFolder('MariaDB or MySQL', /\/ibdata1$/u, 'mariadb-dump or mysqldump'),
+  dataFolder('MongoDB', /\/WiredTiger$/u, 'mongodump'),
+  {
+    title: 'SQLite database as SQL text',
+    marks: { bytes: /^PRAGMA foreign_keys=OFF;\r?\nBEGIN/u },
+    isDatabase: true,
+    advice: 'Load it into a file with `sqlite3 NEW.db < DUMP`, and prove that file.',
+  },
+  {
+    title: 'Redis snapshot',
+    marks: { bytes: /^(?:REDIS|VALKEY)\d{3}/u },
+    isDatabase: true,
+    advice: 'Rehearse its restore with a runbook: blackstart runbook new --from redis',
+  },
+];
+
+export function detectUnopenedKind(head: Buffer): UnopenedKind | undefined {
+  const text = head.toString('latin1');
+  return UNOPENED_KINDS.find(({ marks }) => marks.bytes?.test(text));
+}

@@ -1,0 +1,29 @@
+import { flattenTree, type ProofNode } from '../../../../electron/contract/proof-tree.ts';
+import { StatusWord } from '../../components/StatusLabels.tsx';
+import { Table } from '../../components/Table.tsx';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { TREE } from './texts.ts';
+
+/** The copy, and below it each dump, database and archive that was found inside. */
+export function ProofTree({ tree }: { tree: ProofNode }) {
+  return (
+    <section className="card" aria-label={TREE.label}>
+      <Table columns={TREE.columns} className="proof-tree">
+        {flattenTree(tree).map((node, index) => (
+          <tr key={index}>
+            <td className="anywhere">
+              <span className="block" data-depth={node.depth} style={{ marginInlineStart: `${node.depth}rem` }}>
+                <b className="med">{escapeInvisible(node.name)}</b>
+                <span className="block s12 t2">{node.title}</span>
+              </span>
+            </td>
+            <td className="nw">
+              <StatusWord state={TREE.status(node)} />
+            </td>
+            <td className="anywhere">{escapeInvisible(node.summary)}</td>
+          </tr>
+        ))}
+      </Table>
+    </section>
+  );
+}
