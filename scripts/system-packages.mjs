@@ -35,6 +35,7 @@ const PACKAGES = [
     'libsecret-tools',
     'iproute2',
   ],
+  ...['7zip', 'zip', 'borgbackup', 'duplicity'],
   // keytar has no prebuilt binary: its tests build it
   ...['libsecret-1-dev', 'pkg-config', 'make', 'g++'],
   ...['mariadb-server-core', 'mariadb-client', 'restic', 'xz-utils', 'bzip2', 'lz4', 'radosgw', 'ceph-mon', 'ceph-osd'],

@@ -16,6 +16,8 @@ export const BackupEngine = z.enum([
   'velero',
   'restic',
   'tar',
+  'zip',
+  '7z',
 ]);
 export type BackupEngine = z.infer<typeof BackupEngine>;
 

@@ -77,7 +77,7 @@ export async function openBackup(
     const backup = await session.writer().proofs.recognise(source, { passphrase, signal });
     onRecognised?.(backup);
     if (backup.needs === null) return { backup, passphrase };
-    const asksKey = backup.needs === 'key' && (source.key_file === undefined || backup.layers[0] !== 'gpg');
+    const asksKey = backup.needs === 'key' && (source.key_file === undefined || !backup.layers.includes('gpg'));
     const mayAsk = terminal.interactive && tries < TRIES && named === null && backup.needs !== 'store-keys';
     if (mayAsk) terminal.progress(toSentence(backup.summary));
     const answer = mayAsk ? await (asksKey ? askSecret(io, KEY_QUESTION) : askPassphrase(session)) : null;

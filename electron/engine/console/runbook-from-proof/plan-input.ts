@@ -1,6 +1,7 @@
 /** How ordinary programs find the newest copy, decrypt it and unpack it. Pipes keep the plain content off the disk. */
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { isFolder } from '../../base/files/file-access.ts';
@@ -95,10 +96,14 @@ function fromStore({ proof: { backup } }: RestoreFacts): BackupInput {
 
 function openLayer(input: BackupInput, layer: string, facts: RestoreFacts): BackupInput {
   const { cipher } = facts.proof.backup;
+  if (layer === 'split')
+    throw new EngineError('refused', 'Blackstart cannot write the steps that join a split file.', {
+      hint: 'Write its runbook with: blackstart runbook new',
+    });
   if (layer === 'gpg') return openGpg(input, facts);
   if (layer === 'openssl' && cipher?.kind === 'openssl-enc') return through(input, opensslCommand(cipher), '-in');
   if (layer === 'zip') return through(input, input.stages.length === 0 ? ['unzip', '-p'] : ['funzip']);
-  if (layer !== 'age') return through(input, layer === '7z' ? ['7z', 'x', '-so'] : [layer, '-dc']);
+  if (layer !== 'age') return through(input, [layer, '-dc']);
   if (cipher?.kind === 'age' && cipher.identity === 'identity')
     return through(input, ['age', '--decrypt', '-i', KEY_FILE]);
   const file = '{{work}}/decrypted';

@@ -54,6 +54,10 @@ export interface RestoredBackup {
 export interface BackupReader {
   /** Whether it reads in a file back and forth, so that a compressed backup is unpacked for it first. */
   needsPlainFile?: boolean;
+  /** It is what `openContent` would otherwise open as a compression, so unpacking stops before it. */
+  isArchiveLayer?: boolean;
+  /** Of a format with a password of its own, which `context.passwordSecret` names. @returns null if it opens, or has none */
+  tryPassword?(path: string, context: ProbeContext): Promise<FoundFault | null>;
   /** How the names of files end that lie beside the backup and belong to it. */
   beside?: readonly string[];
   /** Size and time of a folder that is one backup as a whole, or null; without it backups are files. */

@@ -8,6 +8,7 @@ import { postgresCustom, postgresDumpall, postgresPlain } from './formats/postgr
 import { restic } from './formats/restic.ts';
 import { sqlite } from './formats/sqlite/sqlite.ts';
 import { tar } from './formats/tar/tar.ts';
+import { sevenZip, zip } from './formats/zip/zip.ts';
 import { velero } from './formats/velero.ts';
 
 /** The first whose mark fits is taken. Binary formats stand first: an archive or a database can hold the text of a dump. */
@@ -18,6 +19,8 @@ export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
   sqlite,
   velero,
   mongodump,
+  '7z': sevenZip,
+  zip,
   tar,
   'postgres-dumpall': postgresDumpall,
   'postgres-plain': postgresPlain,
@@ -25,7 +28,7 @@ export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
 };
 
 export const KINDS_READ =
-  'Blackstart reads dumps of PostgreSQL, MariaDB, MySQL and MongoDB, SQLite files, tar archives, and backups of restic, pgBackRest and Velero.';
+  'Blackstart reads dumps of PostgreSQL, MariaDB, MySQL and MongoDB, SQLite files, archives of tar, zip and 7z, and backups of restic, pgBackRest and Velero.';
 
 /** In the order of the table. */
 export const ENGINES = Object.keys(FORMATS).map((name) => BackupEngine.parse(name));

@@ -48,14 +48,15 @@ export async function proveBackup(
   const content = new RestoredContent(context, progress);
   const [databases, leftOut]: [string[], QueryAssertion[]] = [[], []];
   const inside: Pick<BackupResult, 'parts' | 'tables'> = { parts: [], tables: [] };
+  const passwordSecret = probe.cipher?.secret ?? context.passwordSecret;
   const opener: PartOpener = {
     depth,
     opened,
-    secret: probe.cipher?.secret,
+    secret: passwordSecret,
     prove: (inner, { name, madeMs }) =>
       proveBackup(
         inner,
-        { ...context, hidesData: true },
+        { ...context, passwordSecret, hidesData: true },
         { name, madeMs: counting?.madeMs ?? madeMs, progress },
         { depth: depth + 1, opened },
       ),
@@ -84,7 +85,9 @@ export async function proveBackup(
       return verdict;
     },
   };
-  const found = await guardProbe(probe, context, () => proveByFormat(probe, { ...context, observer }, depth > 1));
+  const found = await guardProbe(probe, context, () =>
+    proveByFormat(probe, { ...context, passwordSecret, observer }, depth > 1),
+  );
   return {
     ...(counting === null ? found : warnOfLeftOut(withCounts(found, content, databases), leftOut)),
     amount: content.amount,

@@ -71,6 +71,8 @@ export interface ProbeContext {
   outageMs?: number;
   runTool: RunTool;
   secrets: SecretStore;
+  /** The secret that is tried on an archive with a password, and on those inside it. */
+  passwordSecret?: string | undefined;
   redactor: Redactor;
   /** Absolute path of a path in the runbook, which is relative to the runbook's own folder. */
   resolve(path: string): string;

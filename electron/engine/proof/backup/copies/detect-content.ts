@@ -5,7 +5,11 @@ import { openContent } from '../layers/open-content.ts';
 import { detectEngine, FORMATS } from '../formats.ts';
 import { detectOtherContent } from './detect-other-content.ts';
 import { readOrDescribeFault } from '../layers/read-compressed.ts';
-import type { ProbeContext } from '../../examine/probe.ts';
+import { InconclusiveError, type ProbeContext } from '../../examine/probe.ts';
+import { detectCompression } from '../layers/compression.ts';
+import { firstBytes } from '../layers/detect-encryption.ts';
+import { wrapsOneFile } from '../layers/unpack-zip.ts';
+import { BACKUP_SECRET } from '../probe-for.ts';
 import type { FoundFault } from '../fault.ts';
 import { detectUnopenedKind, type UnopenedKind } from '../unopened-kinds.ts';
 
@@ -24,6 +28,7 @@ export interface DetectedContent {
   /** For a backup that is known, but not read. */
   advice?: string;
   isDatabase?: boolean;
+  needs?: 'passphrase' | 'key';
 }
 
 export const UNKNOWN_CONTENT: DetectedContent = {
@@ -33,10 +38,41 @@ export const UNKNOWN_CONTENT: DetectedContent = {
   layers: [],
 };
 
+/** A zip around one dump is its compression. Any other zip is an archive of files, whose parts are found after its restore. */
 export async function detectContent(path: string, context: ProbeContext): Promise<DetectedContent> {
+  if (detectCompression(firstBytes(path)) === 'zip' && (await wrapsOneFile(path))) {
+    const inside = await detectByHead(path, context, false).catch((thrown: unknown) => {
+      if (thrown instanceof InconclusiveError && thrown.reason === 'unsupported') return UNKNOWN_CONTENT;
+      throw thrown;
+    });
+    if (inside.engine !== null || inside.fault !== undefined) return inside;
+  }
+  return withPassword(await detectByHead(path, context, true), path, context);
+}
+
+async function withPassword(found: DetectedContent, path: string, context: ProbeContext): Promise<DetectedContent> {
+  const format = found.engine === null ? null : FORMATS[found.engine];
+  if (format === null || 'repository' in format || found.layers.length > 0) return found;
+  const fault = await format.tryPassword?.(path, context).catch((thrown: unknown) => {
+    // The proof meets the same lack, and records it.
+    if (thrown instanceof InconclusiveError) return null;
+    throw thrown;
+  });
+  if (fault == null) return found;
+  if (fault.fault !== 'wrong-key') return faultyContent(fault);
+  const isGiven = context.secrets.get(context.passwordSecret ?? BACKUP_SECRET) !== null;
+  return {
+    ...UNKNOWN_CONTENT,
+    title: `Encrypted ${found.title}`,
+    needs: 'passphrase',
+    fault: isGiven ? fault : undefined,
+  };
+}
+
+async function detectByHead(path: string, context: ProbeContext, keepsArchive: boolean): Promise<DetectedContent> {
   const read = await readOrDescribeFault(
     async () => {
-      const { content, wrapping } = await openContent(path, context);
+      const { content, wrapping } = await openContent(path, context, { keepsArchive });
       const source = new ByteSource(content);
       const head = await source.peek(HEAD_BYTES).finally(() => source.close());
       return { head, layers: wrapping === 'none' ? [] : wrapping.split(' and ') };

@@ -8,6 +8,7 @@ import { groupBy } from '../group-by.ts';
 import type { Place, PlacedFile } from '../sources/place.ts';
 import { distinctPattern, escapePattern, exactPattern, isDated, isPattern, seriesPattern } from './series.ts';
 import { ENGINES, FORMATS } from '../formats.ts';
+import { joinSplitFiles } from './split-file.ts';
 import type { Marks } from '../format.ts';
 import { UNOPENED_KINDS, type UnopenedKind } from '../unopened-kinds.ts';
 
@@ -83,8 +84,9 @@ function dated(item: Item, base: string): FoundCopy {
   return { ...item, name, madeMs: dateBackup({ name: name.replaceAll('/', '-'), fileMs: item.mtimeMs }).at };
 }
 
-/** The files of a folder that is one backup become one item. @param at what was named */
-export function joinFolders(files: readonly PlacedFile[], at: string, { isInsideBackup = false } = {}): Item[] {
+/** The files of a folder that is one backup become one item, and so do the pieces of a split file. @param at what was named */
+export function joinFolders(all: readonly PlacedFile[], at: string, { isInsideBackup = false } = {}): Item[] {
+  const files = joinSplitFiles(all);
   const folders = new Map<string, Required<Item>>();
   for (const file of files) {
     const { kind, mark } = FOLDER_KINDS.find((one) => one.mark.test(file.at)) ?? {};

@@ -1,11 +1,12 @@
 /** A backup that was found and not yet read, wherever it lies. */
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import type { Evidence } from '../../../../contract/readiness.ts';
 import { ageSeconds } from '../../examine/age.ts';
 import type { ProbeContext } from '../../examine/probe.ts';
-import type { LevelResult } from '../levels/ladder.ts';
+import { levelFailed, type LevelResult } from '../levels/ladder.ts';
 import type { BackupTime } from './made-at.ts';
 import { findBackupCopies } from './pick-backup.ts';
+import { findSplitFile, writeJoined } from './split-file.ts';
 import type { BackupReader } from '../format.ts';
 
 export interface FetchedBackup {
@@ -43,8 +44,17 @@ export function findLocalBackups(at: string, reader: BackupReader, now: number):
     get others() {
       return copies.filter((other) => other !== copy).map(({ madeAt }) => madeAt.at);
     },
-    toFetch: 0,
+    get toFetch() {
+      return findSplitFile(copy.path)?.size ?? 0;
+    },
     evidence: { path: copy.path, size: copy.size, age_s: ageSeconds(copy.madeAt.at, now) },
-    fetch: async () => ({ path: copy.path, folder: copy.folder, proof: null, sha256: null }),
+    async fetch(folder, { signal }) {
+      const split = findSplitFile(copy.path);
+      if (split === null || split.size === 0)
+        return { path: copy.path, folder: copy.folder, proof: null, sha256: null };
+      const path = join(folder, split.name);
+      await writeJoined(split, path, signal);
+      return { path, folder: false, proof: split.fault && levelFailed('its pieces', split.fault), sha256: null };
+    },
   }));
 }

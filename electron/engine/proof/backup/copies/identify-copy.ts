@@ -1,7 +1,7 @@
 /** Looks into the beginning of one copy, through its encryption: what it is, and what is missing to open it. */
 import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { KnownAnswer } from '../../../../contract/known-answer.ts';
+import type { KnownAnswer } from '../../../../contract/known-answer.ts';
 import { detectCompression } from '../layers/compression.ts';
 import { decryptSealedBackup } from '../layers/open-seal.ts';
 import { InconclusiveError, type ProbeContext, unknown } from '../../examine/probe.ts';
@@ -15,6 +15,7 @@ import {
   unopenedContent,
 } from './detect-content.ts';
 import type { FoundCopy } from './find-copies.ts';
+import { findSplitFile, writeJoined } from './split-file.ts';
 import type { Place } from '../sources/place.ts';
 import { BACKUP_SECRET } from '../probe-for.ts';
 import { faultCutOff, faultEmpty, backupFailed, faultDamaged } from '../fault.ts';
@@ -28,7 +29,6 @@ const BEGINNING_BYTES = 6 * 1024 * 1024;
 
 export interface IdentifiedCopy extends DetectedContent {
   cipher?: KnownAnswer;
-  needs?: 'passphrase' | 'key';
 }
 
 /** @param secret the name of what opens it, if it is encrypted */
@@ -49,6 +49,26 @@ export async function identifyCopy(
     return { ...UNKNOWN_CONTENT, engine: folder.engine, title: backupTitle(folder.engine) };
   }
   if (copy.size === 0) return faultyContent(faultEmpty('the backup is empty: 0 bytes'));
+  const split = place.isLocal ? findSplitFile(copy.at) : null;
+  if (split === null) return identifyFile(copy, place, { ...context, passwordSecret: secret }, secret);
+  const joined: Place = {
+    ...place,
+    isLocal: false,
+    copyBeginning: (_at, bytes, to) => writeJoined(split, to, context.signal, bytes),
+  };
+  const found =
+    split.fault === null
+      ? await identifyFile(copy, joined, { ...context, passwordSecret: secret }, secret)
+      : faultyContent(split.fault);
+  return { ...found, layers: ['split', ...found.layers] };
+}
+
+async function identifyFile(
+  copy: FoundCopy,
+  place: Place,
+  context: ProbeContext,
+  secret: string,
+): Promise<IdentifiedCopy> {
   if (place.isLocal && detectEncryption(copy.at) === null) return detectContent(copy.at, context);
   const found = await identifyBeginning(copy, BEGINNING_BYTES, place, context, secret);
   // a zip and a text form can only be read as a whole

@@ -4,6 +4,7 @@ import { isCompanionFile } from '../../../base/files/is-companion-file.ts';
 import { globSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { type BackupTime, dateBackup } from './made-at.ts';
+import { joinSplitFiles } from './split-file.ts';
 import type { BackupReader } from '../format.ts';
 import { hasUnfinishedName } from '../../../base/files/unfinished.ts';
 
@@ -20,7 +21,7 @@ type FolderReader = Pick<BackupReader, 'folder' | 'within'>;
 /** @param reader says which folders are backups as a whole @returns newest first, those that are still being written left out; empty when there is nothing */
 export function findBackupCopies(at: string, reader: FolderReader): BackupCopy[] {
   const state = statSync(at, { throwIfNoEntry: false });
-  if (state?.isFile() === true) return [fileCopy(at)];
+  if (state?.isFile() === true) return fileCopies([at]);
   const whole = state?.isDirectory() === true ? folderCopy(at, reader) : null;
   return whole === null
     ? newestFirst(
@@ -42,18 +43,25 @@ function pathsAt(at: string, reader: FolderReader): string[] {
 }
 
 function newestFirst(paths: readonly string[], reader: FolderReader): BackupCopy[] {
-  const copies = paths.flatMap((path): BackupCopy[] => {
-    const state = statSync(path, { throwIfNoEntry: false });
-    if (state?.isFile() === true) return isCompanionFile(path) ? [] : [fileCopy(path)];
-    const whole = state?.isDirectory() === true ? folderCopy(path, reader) : null;
-    return whole === null ? [] : [whole];
-  });
+  const copies = [
+    ...fileCopies(paths.filter((path) => !isCompanionFile(path))),
+    ...paths.filter(isFolder).flatMap((path) => folderCopy(path, reader) ?? []),
+  ];
   return copies.toSorted((a, b) => b.madeAt.at - a.madeAt.at || b.mtimeMs - a.mtimeMs || (a.path < b.path ? -1 : 1));
 }
 
-function fileCopy(path: string): BackupCopy {
-  const { mtimeMs, size } = statSync(path);
-  return { path, mtimeMs, madeAt: dateBackup({ name: nameWithTime(path), fileMs: mtimeMs }), size, folder: false };
+function fileCopies(paths: readonly string[]): BackupCopy[] {
+  const files = paths.flatMap((at) => {
+    const state = statSync(at, { throwIfNoEntry: false });
+    return state?.isFile() === true ? [{ at, size: state.size, mtimeMs: state.mtimeMs }] : [];
+  });
+  return joinSplitFiles(files).map(({ at: path, size, mtimeMs }) => ({
+    path,
+    mtimeMs,
+    madeAt: dateBackup({ name: nameWithTime(path), fileMs: mtimeMs }),
+    size,
+    folder: false,
+  }));
 }
 
 function folderCopy(path: string, reader: FolderReader): BackupCopy | null {

@@ -28,12 +28,18 @@ interface Layer {
 
 /**
  * `content` ends only when the last byte of the file was read and found to belong to it.
+ * With `keepsArchive`, a zip or 7z is the content, and is not opened.
  * @throws ContentFault, also from `content`, when the file is damaged, cut off or followed by other bytes; InconclusiveError when this laptop cannot open it
  */
-export async function openContent(path: string, context: ProbeContext): Promise<UnpackedContent> {
+export async function openContent(
+  path: string,
+  context: ProbeContext,
+  { keepsArchive = false } = {},
+): Promise<UnpackedContent> {
   const layers: Layer[] = [];
   let source = new ByteSource(readFile(path, context));
   for (let found = await findLayer(source); found !== null; found = await findLayer(source)) {
+    if (keepsArchive && (found.compression === 'zip' || found.compression === '7z')) break;
     if (layers.length === MOST_LAYERS)
       throw new ContentFault('damaged', `it is compressed more than ${MOST_LAYERS} times`);
     source = new ByteSource(unpack(found, { source, path, isOuter: layers.length === 0 }, context));
@@ -94,10 +100,11 @@ function unpacked(
       if (path === null)
         throw new InconclusiveError(
           'unsupported',
-          'The backup is a zip inside another compression. Unpack the outer one, and name the zip in the check.',
+          'The backup is a zip inside another compression. Give `engine: zip` in the check.',
         );
       return unpackZip(path);
     case '7z':
+      throw new InconclusiveError('unsupported', 'The backup is a 7z archive. Give `engine: 7z` in the check.');
     case 'rar':
       throw new InconclusiveError(
         'unsupported',

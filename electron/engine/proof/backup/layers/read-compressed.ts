@@ -20,15 +20,16 @@ export interface UnpackTarget {
   unpackTo?: string | null;
   /** What they go through before they are written. */
   change?: Transform | undefined;
+  keepsArchive?: boolean;
 }
 
 /** @throws ContentFault when the file is damaged, cut off or followed by other bytes; `readOrDescribeFault` puts it in words */
 export async function readCompressed(
   path: string,
-  { take, unpackTo = null, change }: UnpackTarget,
+  { take, unpackTo = null, change, keepsArchive = false }: UnpackTarget,
   context: ProbeContext,
 ): Promise<CompressionFacts> {
-  const opened = await openContent(path, context);
+  const opened = await openContent(path, context, { keepsArchive });
   const noting = new Transform({
     transform(chunk: Buffer, _encoding, next) {
       try {
@@ -52,14 +53,15 @@ export async function withUnpackedFile<T>(
   path: string,
   context: ProbeContext,
   work: (plain: CompressionFacts & { path: string }) => Promise<T>,
+  { keepsArchive = false } = {},
 ): Promise<T> {
-  const { content, wrapping } = await openContent(path, context);
+  const { content, wrapping } = await openContent(path, context, { keepsArchive });
   content.destroy();
   if (wrapping === 'none') return work({ path, wrapping, checksummed: false });
   return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
     const plain = join(folder, 'backup');
     const wrapped = await withFreeSpace(context, (await stat(path)).size, (guarded) =>
-      readCompressed(path, { unpackTo: plain }, guarded),
+      readCompressed(path, { unpackTo: plain, keepsArchive }, guarded),
     );
     return await work({ ...wrapped, path: plain });
   });

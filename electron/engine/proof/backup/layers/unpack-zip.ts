@@ -11,6 +11,8 @@ import { ContentFault } from './content-fault.ts';
 
 /** Of the names in a zip with several, as many as a line can say. */
 const MOST_NAMED = 4;
+/** With more entries, those beside the backup are data too. */
+const MOST_WRAPPED = 16;
 /** 0 is stored, 8 is deflate; others need the program that wrote them. */
 const METHODS = [0, 8];
 
@@ -23,6 +25,21 @@ export async function* unpackZip(path: string): AsyncGenerator<Buffer> {
     throw asContentFault(thrown);
   } finally {
     zip.close();
+  }
+}
+
+/** Whether the zip is only the compression of one file, with a few notes beside it. One that is cut off counts as such. */
+export async function wrapsOneFile(path: string): Promise<boolean> {
+  let zip: ZipFile | undefined;
+  try {
+    zip = await openOrFault(path);
+    if (zip.entryCount > MOST_WRAPPED) return false;
+    onlyBackup(await filesIn(zip));
+    return true;
+  } catch (thrown) {
+    return thrown instanceof ContentFault && thrown.kind === 'cut-off';
+  } finally {
+    zip?.close();
   }
 }
 
@@ -87,17 +104,17 @@ function onlyBackup(files: readonly Entry[]): Entry {
   if (candidates.length > 1)
     throw new InconclusiveError(
       'refused',
-      `The zip contains several files (${spoken(candidates)}). Unpack it, and name the backup itself in the check.`,
+      `The zip contains several files (${spoken(candidates)}). Give \`engine: zip\` in the check.`,
     );
   if (only.isEncrypted())
     throw new InconclusiveError(
       'refused',
-      'The zip has a password, which a check cannot give. Unpack it, and name the unpacked file in the check.',
+      'The zip has a password. Give `engine: zip` and `cipher: {secret: NAME}` in the check.',
     );
   if (!METHODS.includes(only.compressionMethod))
     throw new InconclusiveError(
       'unsupported',
-      `The zip is compressed in a way that Blackstart cannot open (method ${only.compressionMethod}). Unpack it with the program that wrote it, and name the unpacked file in the check.`,
+      `The zip is compressed in a way that Blackstart cannot open (method ${only.compressionMethod}). Give \`engine: zip\` in the check.`,
     );
   return only;
 }

@@ -113,7 +113,8 @@ async function decryptAndProve(parts: LocalFileProof): Promise<void> {
   if (!ladder.wants('listed')) return;
   context.observer?.began?.('listed');
   const { cipher } = probe;
-  if (cipher === undefined) return unpackAndProve(parts);
+  const isOwnPassword = cipher?.answer === undefined && parts.reader.tryPassword !== undefined;
+  if (cipher === undefined || isOwnPassword) return unpackAndProve(parts);
   const folder = createPrivateTemporaryFolder(context.scratchDir, Number(parts.evidence['size']));
   return removeAfter(folder, async () => {
     const opened = await decryptSealedBackup(cipher, parts.path, join(folder, 'backup'), context);
@@ -131,12 +132,17 @@ async function unpackAndProve(parts: LocalFileProof): Promise<void> {
   if (parts.reader.needsPlainFile !== true) return inspectAndProve(parts);
   const fault = await readOrDescribeFault(
     () =>
-      withUnpackedFile(parts.path, parts.context, async (plain) => {
-        await unpackCompanions(parts.path, plain, parts.reader.beside ?? [], parts.context);
-        const proof = plain.checksummed ? intactByCompression(plain, '') : null;
-        await inspectAndProve({ ...parts, path: plain.path, outside: parts.outside ?? proof });
-        return null;
-      }),
+      withUnpackedFile(
+        parts.path,
+        parts.context,
+        async (plain) => {
+          await unpackCompanions(parts.path, plain, parts.reader.beside ?? [], parts.context);
+          const proof = plain.checksummed ? intactByCompression(plain, '') : null;
+          await inspectAndProve({ ...parts, path: plain.path, outside: parts.outside ?? proof });
+          return null;
+        },
+        { keepsArchive: parts.reader.isArchiveLayer === true },
+      ),
     parts.context.signal,
     'backup',
   );
@@ -179,7 +185,7 @@ async function proveInspected(parts: LocalFileProof, inspection: BackupInspectio
 /** A file that is no backup of the expected kind is named for what it is, if that can be told. */
 async function inspectOrName({ probe, reader, path, context }: LocalFileProof): Promise<BackupInspection> {
   const inspection = await reader.inspect(path, context);
-  if (inspection.listed.ok === true || !statSync(path).isFile()) return inspection;
+  if (inspection.listed.ok === true || reader.isArchiveLayer === true || !statSync(path).isFile()) return inspection;
   const other = await detectOtherContent(path, probe.engine, context);
   return other === null ? inspection : { ...inspection, listed: levelFailed('the first bytes', other) };
 }

@@ -12,6 +12,7 @@ import { commonFolder } from '../contents/count-files.ts';
 import { listFilesForQuery } from '../contents/folder-query.ts';
 import { joinFolders, type FoundCopy } from '../copies/find-copies.ts';
 import { hasBackupName } from '../copies/series.ts';
+import { findSplitFile } from '../copies/split-file.ts';
 import { detectEngine, FORMATS } from '../formats.ts';
 import { detectUnopenedKind } from '../unopened-kinds.ts';
 
@@ -78,8 +79,8 @@ export function findParts(folder: string): FoundPart[] {
   });
 }
 
-function nameSays({ name, size, folder }: Item): FoundPart['named'] {
-  const base = posix.basename(name);
+function nameSays({ at, name, size, folder }: Item): FoundPart['named'] {
+  const base = findSplitFile(at)?.name ?? posix.basename(name);
   if (folder !== undefined || base.startsWith('._')) return null;
   if (base === 'stdin') return 'dump';
   // Many programs call a file of their own format NAME.db.

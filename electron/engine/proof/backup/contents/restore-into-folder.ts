@@ -1,0 +1,39 @@
+/** What the formats of files share: a private folder that takes queries, and is removed whatever happens. */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { countOf } from '../../../../contract/wording.ts';
+import { listFiles } from '../../../base/files/file-access.ts';
+import {
+  createTemporaryFolder,
+  makeAccessibleToOwner,
+  removeRestoredFolder,
+} from '../../../base/tool/temporary-folder.ts';
+import type { ProbeContext } from '../../examine/probe.ts';
+import { fileSystemLimit } from '../../examine/system-limits.ts';
+import { type RestoredBackup, RestoreFailed } from '../format.ts';
+import { queryFolder } from './folder-query.ts';
+
+/** @param fill writes the files into `target`, and may keep its own in `scratch` */
+export async function restoreIntoFolder(
+  context: ProbeContext,
+  fill: (target: string, scratch: string) => Promise<void>,
+): Promise<RestoredBackup> {
+  const scratch = createTemporaryFolder(context.scratchDir);
+  const stop = async (): Promise<void> => removeRestoredFolder(scratch);
+  try {
+    const target = join(scratch, 'restored');
+    mkdirSync(target, { mode: 0o700 });
+    context.progress('restoring into a folder');
+    await fill(target, scratch);
+    if (process.getuid?.() !== 0) makeAccessibleToOwner(target);
+    return {
+      query: async (question) => queryFolder(target, question),
+      stop,
+      folder: target,
+      detail: `${countOf(listFiles(target).length, 'file', 'files')} into a folder`,
+    };
+  } catch (thrown) {
+    await stop();
+    throw (thrown instanceof RestoreFailed ? fileSystemLimit(thrown.message) : null) ?? thrown;
+  }
+}

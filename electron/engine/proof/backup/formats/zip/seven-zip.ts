@@ -1,0 +1,89 @@
+/** Asks 7-Zip about an archive. The password goes to its standard input, never into its arguments. */
+import { findProgramPath } from '../../../../base/tool/find-program.ts';
+import type { ToolOutcome } from '../../../../base/tool/tool.ts';
+import { diskFull } from '../../../examine/laptop-faults.ts';
+import { InconclusiveError, type ProbeContext } from '../../../examine/probe.ts';
+import { type ProgramRequest, runProgram } from '../../../examine/run-program.ts';
+import { faultCutOff, faultDamaged, type FoundFault } from '../../fault.ts';
+
+const PROGRAMS = ['7zz', '7z', '7za'];
+/** The list of a million files. */
+const MOST_LISTED_BYTES = 400 * 1024 * 1024;
+
+export interface Archive {
+  type: 'zip' | '7z';
+  path: string;
+  password: Uint8Array | undefined;
+}
+
+export interface ArchiveListing {
+  files: number;
+  bytes: number;
+  /** The first file that has a password and any content. */
+  firstLocked: string | null;
+}
+
+/** @param words the command and its switches @param members all, if none are named */
+export function runSevenZip(
+  { type, path, password }: Archive,
+  words: readonly string[],
+  context: ProbeContext,
+  { members = [], ...limits }: Pick<ProgramRequest, 'timeoutMs' | 'keepBytes'> & { members?: string[] } = {},
+): Promise<ToolOutcome> {
+  const program = PROGRAMS.map((name) => findProgramPath(name, context.env)).find((found) => found !== null);
+  if (program === undefined)
+    throw new InconclusiveError(
+      'tool-missing',
+      `The backup is a ${type} archive, and this laptop does not have 7-Zip. Install the package 7zip, or put 7zz into the kit's toolbox.`,
+    );
+  const line = Buffer.concat([password ?? Buffer.alloc(0), Buffer.from('\n')]);
+  return runProgram(context, {
+    // -spd: no name is a pattern
+    argv: [program, ...words, `-t${type}`, '-y', '-bd', '-spd', '--', path, ...members],
+    cwd: context.dataDir,
+    env: { LC_ALL: 'C.UTF-8' },
+    stdin: { bytes: line },
+    ...limits,
+  }).finally(() => line.fill(0));
+}
+
+export async function listArchive(archive: Archive, context: ProbeContext): Promise<ArchiveListing | FoundFault> {
+  const outcome = await runSevenZip(archive, ['l', '-slt'], context, { keepBytes: MOST_LISTED_BYTES });
+  if (!outcome.ok) return faultOfSevenZip(outcome);
+  if (outcome.stdout.truncated)
+    throw new InconclusiveError(
+      'unsupported',
+      'The archive has more files than Blackstart can list. Test it with: 7zz t',
+    );
+  const text = outcome.stdout.text.replaceAll('\r\n', '\n');
+  const listing: ArchiveListing = { files: 0, bytes: 0, firstLocked: null };
+  for (const [member] of text.slice(text.indexOf('\n----------\n')).matchAll(/^Path = .*(?:\n.+)*/gmu)) {
+    if (/^(?:Folder = \+|Attributes = (?:[A-Z]*D|.* [^-][-r][-w].{7}$))/mu.test(member)) continue;
+    const size = Number(/^Size = (\d+)/mu.exec(member)?.[1] ?? 0);
+    listing.files += 1;
+    listing.bytes += size;
+    if (size > 0 && /^Encrypted = \+/mu.test(member)) listing.firstLocked ??= /^Path = (.*)/u.exec(member)?.[1] ?? '';
+  }
+  return listing;
+}
+
+/** It names no file: the names of files may be data. @throws InconclusiveError when this laptop is to blame */
+export function faultOfSevenZip({ stdout, stderr, stages, how }: ToolOutcome): FoundFault {
+  const text = `${stderr.text}\n${/^ERRORS:\s+.*/mu.exec(stdout.text)?.[0] ?? ''}`;
+  if (/No space left|disk quota/iu.test(text)) throw diskFull();
+  if (/Permission denied/iu.test(text))
+    throw new InconclusiveError('no-permission', 'Your account may not read the archive. Allow it, or check as root.');
+  if (how !== 'exited' || stages[0]?.exitCode === 8 || /Can't allocate/iu.test(text))
+    throw new InconclusiveError('no-memory', '7-Zip was stopped, perhaps for lack of memory. Check again.');
+  if (/Wrong password/iu.test(text))
+    return { fault: 'wrong-key', detail: 'the passphrase does not open it, or the archive is damaged' };
+  if (/Unexpected end/iu.test(text)) return faultCutOff('the archive is cut off: it ends in the middle');
+  const found = /CRC Failed|Data Error|Headers Error|Cannot open the file as|Can ?not open the file as/iu.exec(text);
+  if (found !== null) return faultDamaged(`the archive is damaged: 7-Zip says "${found[0].replace(/ as$/u, '')}"`);
+  throw new InconclusiveError(
+    'unsupported',
+    /Unsupported Method/iu.test(text)
+      ? 'The archive is compressed in a way that this 7-Zip does not know. Unpack it with the program that wrote it.'
+      : '7-Zip could not unpack the archive on this laptop. To see why, run: 7zz x ARCHIVE',
+  );
+}

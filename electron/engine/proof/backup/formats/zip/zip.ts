@@ -1,0 +1,77 @@
+/** `zip` and `7z`: archives of files, with or without a password, restored by 7-Zip. Links are left out. */
+import { countOf, formatBytes } from '../../../../../contract/wording.ts';
+import { type ProbeContext, requireSecret } from '../../../examine/probe.ts';
+import { FILES } from '../../contents/content.ts';
+import { restoreIntoFolder } from '../../contents/restore-into-folder.ts';
+import { faultEmpty, type FoundFault } from '../../fault.ts';
+import { type BackupInspection, type FileFormat, notListed, RestoreFailed } from '../../format.ts';
+import { levelProven } from '../../levels/ladder.ts';
+import { BACKUP_SECRET } from '../../probe-for.ts';
+import { type Archive, faultOfSevenZip, listArchive, runSevenZip } from './seven-zip.ts';
+
+/** A wrong password shows in the first bytes of a file. A large file need not be read to its end for that. */
+const PASSWORD_TRY_MS = 3000;
+
+export const zip = archiveFormat('zip', /^PK(?:\x03\x04|\x05\x06)/u);
+export const sevenZip = archiveFormat('7z', /^7z\xbc\xaf\x27\x1c/u);
+
+function archiveFormat(type: Archive['type'], bytes: RegExp): FileFormat {
+  const archiveAt = (path: string, { secrets, passwordSecret = BACKUP_SECRET }: ProbeContext): Archive => ({
+    type,
+    path,
+    password: secrets.get(passwordSecret)?.bytes(),
+  });
+  return {
+    title: () => `${type} archive of files`,
+    marks: { bytes },
+    content: FILES,
+    needsPlainFile: true,
+    isArchiveLayer: true,
+    tryPassword: (path, context) => tryPassword(archiveAt(path, context), context),
+    async preview(path, context) {
+      const inspection = await inspectList(archiveAt(path, context), context);
+      return inspection.listed.ok === true ? inspection : null;
+    },
+    async inspect(path, context) {
+      const inspection = await inspectList(archiveAt(path, context), context);
+      if (inspection.listed.ok === false) return inspection;
+      context.progress('reading the backup to its end');
+      const outcome = await runSevenZip(archiveAt(path, context), ['t'], context);
+      return outcome.ok ? inspection : notListed(faultOfSevenZip(outcome));
+    },
+    restore: (path, context) =>
+      restoreIntoFolder(context, async (target) => {
+        const outcome = await runSevenZip(archiveAt(path, context), ['x', '-snl-', `-o${target}`], context);
+        if (outcome.ok) return;
+        const { detail, fault } = faultOfSevenZip(outcome);
+        throw new RestoreFailed(detail, fault);
+      }),
+  };
+}
+
+/** What holds if 7-Zip then reads every file without an error. */
+async function inspectList(archive: Archive, context: ProbeContext): Promise<BackupInspection> {
+  const listing = await listArchive(archive, context);
+  const isLocked = 'fault' in listing ? listing.fault === 'wrong-key' : listing.firstLocked !== null;
+  if (isLocked) requireSecret(context, context.passwordSecret ?? BACKUP_SECRET, 'the archive cannot be opened');
+  if ('fault' in listing) return notListed(listing);
+  const { files, bytes } = listing;
+  if (files === 0) return notListed(faultEmpty('the archive is empty: it contains no file'));
+  return {
+    listed: levelProven('reading to the end', `${countOf(files, 'file', 'files')} with ${formatBytes(bytes)}`),
+    intact: levelProven(`${archive.type} checksums`, 'the checksum of every file is correct'),
+    restoredSize: bytes,
+    evidence: { files },
+  };
+}
+
+async function tryPassword(archive: Archive, context: ProbeContext): Promise<FoundFault | null> {
+  const listing = await listArchive(archive, context);
+  if ('fault' in listing) return listing;
+  if (listing.firstLocked === null) return null;
+  const outcome = await runSevenZip(archive, ['t'], context, {
+    members: [listing.firstLocked],
+    timeoutMs: PASSWORD_TRY_MS,
+  });
+  return outcome.ok || outcome.how === 'timed-out' ? null : faultOfSevenZip(outcome);
+}

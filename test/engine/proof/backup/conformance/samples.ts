@@ -1,0 +1,50 @@
+/** One sample for each format, by the format's name. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { BackupEngine } from '../../../../../electron/contract/check.ts';
+import { mongoArchive } from '../../../../support/mongo-dump.ts';
+import { writeVeleroBackup } from '../../../../support/velero-backup.ts';
+import { backUpWithRestic, ITEMS, LAMPS_SQL, noise, PASSPHRASE, runIn, type Sample, writeDocuments } from './sample.ts';
+import { mariaDbDump, pgBackRestSample, postgresDump } from './server-samples.ts';
+
+const LAMPS = Array.from({ length: ITEMS }, (_, id) => ({ id, note: noise(id) }));
+
+export const SAMPLES: Partial<Record<BackupEngine, Sample>> = {
+  tar: { make: (into, work) => void runIn(writeDocuments(work), ['tar', '-cf', join(into, 'backup.tar'), '.']) },
+  zip: { make: (into, work) => void runIn(writeDocuments(work), ['zip', '-r', join(into, 'backup.zip'), '.']) },
+  '7z': {
+    make: (into, work) => void runIn(writeDocuments(work), ['7zz', 'a', `-p${PASSPHRASE}`, join(into, 'backup.7z')]),
+  },
+  sqlite: { make: (into) => void runIn(into, ['sqlite3', 'backup.sqlite3', LAMPS_SQL]) },
+  restic: {
+    isSlow: true,
+    staysClosedInside: true,
+    vital: /\/data\//u,
+    make: (into, work) => backUpWithRestic(writeDocuments(work), join(into, 'backup')),
+  },
+  'postgres-custom': postgresDump('backup.dump', 'pg_dump', '-Fc', 'shop'),
+  'postgres-plain': postgresDump('backup.sql', 'pg_dump', 'shop'),
+  'postgres-dumpall': postgresDump('backup.sql', 'pg_dumpall'),
+  pgbackrest: pgBackRestSample,
+  mysqldump: mariaDbDump,
+  // Debian has neither MongoDB nor Velero, so these two are written by our own code, and are not restored here.
+  mongodump: {
+    isSlow: true,
+    sound: ['pass', 'unknown'],
+    make: (into) => writeFileSync(join(into, 'backup.archive'), mongoArchive({ 'shop.lamps': LAMPS })),
+  },
+  velero: {
+    isSlow: true,
+    sound: ['unknown'],
+    vital: /backup\.tar\.gz$/u,
+    async make(into) {
+      const objects = LAMPS.map(({ id, note }) => ({
+        apiVersion: 'v1',
+        kind: 'ConfigMap',
+        metadata: { name: `lamp-${id}`, namespace: 'shop' },
+        data: { note },
+      }));
+      await writeVeleroBackup(into, { name: 'backup', completed: '2026-04-25T01:04:00Z', objects });
+    },
+  },
+};
