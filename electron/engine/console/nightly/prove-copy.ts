@@ -6,6 +6,7 @@ import type { ProofRequest } from '../../proof/prove/proofs.ts';
 import { coversBackup, findOwnBackup, type OwnBackup } from './own-backups.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';
+import { SQLITE } from '../../proof/backup/contents/sql-dialects.ts';
 import { FORMATS } from '../../proof/backup/formats.ts';
 
 const LOWERED = ' (for the newest copy; this older one needs only 1)';
@@ -105,10 +106,11 @@ const SECONDS_NOW = /\b(unix_timestamp|unixepoch)\(\)/giu;
 export function withClockAt(assertion: QueryAssertion, engine: BackupEngine, instant: string): QueryAssertion {
   // `max_age` counts from the copy by itself.
   if (FORMATS[engine].content.dialect === undefined || assertion.max_age !== undefined) return assertion;
+  const isSqlite = FORMATS[engine].content.dialect === SQLITE;
   const time = new Date(instant).toISOString().slice(0, 19).replace('T', ' ');
-  const literal = (type: string, text: string): string => (engine === 'sqlite' ? `'${text}'` : `(${type} '${text}')`);
+  const literal = (type: string, text: string): string => (isSqlite ? `'${text}'` : `(${type} '${text}')`);
   const query = assertion.query.replace(SECONDS_NOW, '$1(now())').replace(CLOCK, (found) => {
-    if (/^['"]/u.test(found)) return engine === 'sqlite' && found.toLowerCase() === "'now'" ? `'${time}'` : found;
+    if (/^['"]/u.test(found)) return isSqlite && found.toLowerCase() === "'now'" ? `'${time}'` : found;
     return /^(?:curdate|current_date)/iu.test(found) ? literal('DATE', time.slice(0, 10)) : literal('TIMESTAMP', time);
   });
   return { ...assertion, query };

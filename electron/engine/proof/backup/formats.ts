@@ -6,6 +6,10 @@ import { mysqldump } from './formats/mysqldump/mysqldump.ts';
 import { pgbackrest } from './formats/pgbackrest/pgbackrest-format.ts';
 import { postgresCustom, postgresDumpall, postgresPlain } from './formats/postgres-dump/postgres-dump.ts';
 import { restic } from './formats/restic.ts';
+import { etcd } from './formats/etcd/etcd.ts';
+import { redis } from './formats/redis/redis.ts';
+import { vault } from './formats/vault.ts';
+import { sqliteText } from './formats/sqlite/sqlite-text.ts';
 import { sqlite } from './formats/sqlite/sqlite.ts';
 import { tar } from './formats/tar/tar.ts';
 import { sevenZip, zip } from './formats/zip/zip.ts';
@@ -17,6 +21,10 @@ export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
   pgbackrest,
   'postgres-custom': postgresCustom,
   sqlite,
+  'sqlite-text': sqliteText,
+  redis,
+  etcd,
+  vault,
   velero,
   mongodump,
   '7z': sevenZip,
@@ -28,7 +36,7 @@ export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
 };
 
 export const KINDS_READ =
-  'Blackstart reads dumps of PostgreSQL, MariaDB, MySQL and MongoDB, SQLite files, archives of tar, zip and 7z, and backups of restic, pgBackRest and Velero.';
+  'Blackstart reads dumps of PostgreSQL, MariaDB, MySQL and MongoDB, SQLite, snapshots of Redis, etcd and Vault, archives of tar, zip and 7z, and backups of restic, pgBackRest and Velero.';
 
 /** In the order of the table. */
 export const ENGINES = Object.keys(FORMATS).map((name) => BackupEngine.parse(name));

@@ -48,18 +48,6 @@ export const UNOPENED_KINDS: readonly UnopenedKind[] = [
   dataFolder('PostgreSQL', /\/global\/pg_control$/u, 'pg_dump'),
   dataFolder('MariaDB or MySQL', /\/ibdata1$/u, 'mariadb-dump or mysqldump'),
   dataFolder('MongoDB', /\/WiredTiger$/u, 'mongodump'),
-  {
-    title: 'SQLite database as SQL text',
-    marks: { bytes: /^PRAGMA foreign_keys=OFF;\r?\nBEGIN/u },
-    isDatabase: true,
-    advice: 'Load it into a file with `sqlite3 NEW.db < DUMP`, and prove that file.',
-  },
-  {
-    title: 'Redis snapshot',
-    marks: { bytes: /^(?:REDIS|VALKEY)\d{3}/u },
-    isDatabase: true,
-    advice: 'Rehearse its restore with a runbook: blackstart runbook new --from redis',
-  },
 ];
 
 export function detectUnopenedKind(head: Buffer): UnopenedKind | undefined {

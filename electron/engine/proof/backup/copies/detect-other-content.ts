@@ -34,7 +34,7 @@ const KINDS: readonly Kind[] = [
   },
   { mark: /^(?:\/\*.*\n)?-- (?:MySQL|MariaDB) dump \d/u, name: 'a dump of mysqldump', engines: ['mysqldump'] },
   { mark: /^\x6d\xe2\x99\x81/u, name: 'an archive of mongodump', engines: ['mongodump'] },
-  { mark: /^[^\0][\s\S]{256}ustar/u, name: 'an archive of tar', engines: ['tar', 'velero', ...OF_POSTGRES] },
+  { mark: /^[^\0][\s\S]{256}ustar/u, name: 'an archive of tar', engines: ['tar', 'velero', 'vault', ...OF_POSTGRES] },
 ];
 const SEALS: readonly [RegExp, string][] = [
   [/^Salted__/u, 'it is encrypted with openssl: give `cipher` in the check'],

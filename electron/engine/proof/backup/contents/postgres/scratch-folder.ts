@@ -9,7 +9,7 @@ import type { SystemAccount } from './account.ts';
 
 const PREFIX = 'bs-pg';
 /** Of all kinds of servers, so that any check removes what any crash left. */
-const PREFIXES = [PREFIX, 'bs-my', 'bs-mo'] as const;
+const PREFIXES = [PREFIX, 'bs-my', 'bs-mo', 'bs-re'] as const;
 const SOCKET_BYTES = 103; // macOS allows 103, Linux 107
 /** As long as the name of an owned folder gets. */
 const LONGEST_NAME = `${PREFIX}-4194304-${'9'.repeat(10)}-XXXXXX`;

@@ -6,6 +6,9 @@ import { readFileSync, writeSync } from 'node:fs';
 import Database from 'better-sqlite3';
 import { z } from 'zod';
 import { errorMessage } from '../../../../base/platform/attempt.ts';
+import { FaultError } from '../../fault.ts';
+import { readSqliteText } from './read-sqlite-text.ts';
+import type { TextStatement } from './split-sqlite-text.ts';
 import { type SqliteAnswer, SqliteQuestion } from './sqlite-protocol.ts';
 
 /** The types that a value of SQLite can have. */
@@ -14,6 +17,7 @@ const Lines = z.array(z.string());
 const ANSWER_CHARACTERS = 16 * 1024 * 1024;
 
 function answer(question: SqliteQuestion): SqliteAnswer {
+  if (question.ask === 'text') return answerOfText(question.path, question.into);
   const database = new Database(question.path, { fileMustExist: true });
   try {
     database.pragma('trusted_schema = OFF');
@@ -28,6 +32,57 @@ function answer(question: SqliteQuestion): SqliteAnswer {
     }
   } finally {
     database.close();
+  }
+}
+
+function answerOfText(path: string, into: string | null): SqliteAnswer {
+  try {
+    return { said: 'text', ...(into === null ? { tables: readSqliteText(path), notes: [] } : loadText(path, into)) };
+  } catch (thrown) {
+    if (!(thrown instanceof FaultError)) throw thrown;
+    return { said: 'bad-text', fault: thrown.fault === 'cut-off' ? 'cut-off' : 'damaged', detail: thrown.detail };
+  }
+}
+
+function loadText(path: string, into: string): { tables: number; notes: string[] } {
+  // Without this, the tables behind a virtual table cannot be written.
+  const database = new Database(into).unsafeMode(true);
+  try {
+    const settings = ['trusted_schema', 'foreign_keys', 'synchronous'].map((name) => `PRAGMA ${name} = OFF;`);
+    database.exec(`${settings.join('')} PRAGMA ignore_check_constraints = ON; BEGIN`);
+    const notes: string[] = [];
+    const tables = readSqliteText(path, (statement) => notes.push(...runStatement(database, statement)));
+    database.exec('COMMIT');
+    return { tables, notes };
+  } finally {
+    database.close();
+  }
+}
+
+/** SQLite makes these tables itself, and only where it needs them. */
+const OF_OWN_TABLES =
+  /^(?:DELETE FROM|INSERT INTO|CREATE TABLE(?: IF NOT EXISTS)?) ["']?sqlite_(?:sequence|stat\d)\b/iu;
+
+/** `prepare` refuses a text with a second statement, so only what was checked can run. @returns notes */
+function runStatement(database: Database.Database, statement: TextStatement): string[] {
+  const { sql, line } = statement;
+  try {
+    database.prepare(sql).run();
+    return [];
+  } catch (thrown) {
+    const code = thrown instanceof Database.SqliteError ? thrown.code : '';
+    if (/^SQLITE_(?:FULL|IOERR|NOMEM|TOOBIG|CANTOPEN)/u.test(code)) throw thrown;
+    if (OF_OWN_TABLES.test(sql)) return [];
+    const text = errorMessage(thrown);
+    // The rest of a message can quote a value.
+    const cause = /^SQLITE_CONSTRAINT_(?:UNIQUE|PRIMARYKEY|NOTNULL)$/u.test(code)
+      ? text
+      : text.replace(/^near .*: (?=syntax error$)/su, '').replace(/\s*["':].*$/su, '');
+    // The sqlite3 shell takes a text in double quotes, and bytes that are no UTF-8. This library does not.
+    if (!isMissing(thrown) && statement.isUtf8 && !text.endsWith('string literal in single-quotes?'))
+      throw new FaultError(`SQLite refuses the statement in line ${line}: ${cause}`);
+    if (!/^CREATE\s+(?:UNIQUE\s+)?INDEX\b/iu.test(sql)) throw new Error(`line ${line}: ${cause}`, { cause: thrown });
+    return [`the index in line ${line} could not be made: ${cause}; only its application can make it`];
   }
 }
 

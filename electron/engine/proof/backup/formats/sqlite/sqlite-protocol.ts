@@ -7,6 +7,8 @@ export const SqliteQuestion = z.discriminatedUnion('ask', [
   /** `PRAGMA integrity_check`, table by table where one needs what only its application has, and foreign keys. */
   z.object({ ask: z.literal('integrity'), path: z.string() }),
   z.object({ ask: z.literal('query'), path: z.string(), sql: z.string() }),
+  /** Reads SQL text to its end, and loads it into a new database if one is named. */
+  z.object({ ask: z.literal('text'), path: z.string(), into: z.string().nullable() }),
 ]);
 export type SqliteQuestion = z.infer<typeof SqliteQuestion>;
 
@@ -14,6 +16,8 @@ export const SqliteAnswer = z.discriminatedUnion('said', [
   z.object({ said: z.literal('list'), tables: z.int(), pages: z.int(), page_size: z.int() }),
   z.object({ said: z.literal('integrity'), problems: z.array(z.string()), notes: z.array(z.string()) }),
   z.object({ said: z.literal('rows'), text: z.string() }),
+  z.object({ said: z.literal('text'), tables: z.int(), notes: z.array(z.string()) }),
+  z.object({ said: z.literal('bad-text'), fault: z.enum(['damaged', 'cut-off']), detail: z.string() }),
   /** `missing`: what this program has not, and the application that wrote the database has, is to blame. */
   z.object({ said: z.literal('fault'), message: z.string(), missing: z.boolean() }),
 ]);

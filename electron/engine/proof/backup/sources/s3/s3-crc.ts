@@ -4,11 +4,13 @@
 export class Crc64 {
   readonly #high: Uint32Array;
   readonly #low: Uint32Array;
-  #h = 0xffffffff;
-  #l = 0xffffffff;
+  readonly #mask: number;
+  #h: number;
+  #l: number;
 
-  /** @param polynomial reflected */
-  constructor(polynomial: bigint) {
+  /** @param polynomial reflected @param isInverted at its start and its end, as most are */
+  constructor(polynomial: bigint, { isInverted = true } = {}) {
+    this.#mask = this.#h = this.#l = isInverted ? 0xffffffff : 0;
     [this.#high, this.#low] = table64(polynomial);
   }
 
@@ -24,7 +26,7 @@ export class Crc64 {
   }
 
   value(): bigint {
-    return (BigInt(~this.#h >>> 0) << 32n) | BigInt(~this.#l >>> 0);
+    return (BigInt((this.#h ^ this.#mask) >>> 0) << 32n) | BigInt((this.#l ^ this.#mask) >>> 0);
   }
 
   /** Big-endian, as S3 writes it. */

@@ -1,0 +1,24 @@
+/** One backup, recognised and proven in the test's own process. */
+import { join } from 'node:path';
+import type { BackupEngine } from '../../electron/contract/check.ts';
+import { detectContent } from '../../electron/engine/proof/backup/copies/detect-content.ts';
+import { type BackupResult, proveBackup } from '../../electron/engine/proof/backup/prove-backup.ts';
+import type { ProbeContext } from '../../electron/engine/proof/examine/probe.ts';
+import type { Bench } from './probe.ts';
+
+export type FileProof = BackupResult & { rows: Record<string, number> };
+
+export async function proveAs(
+  bench: Bench,
+  engine: BackupEngine,
+  name: string,
+  more: Partial<ProbeContext> = {},
+): Promise<FileProof> {
+  const probe = { kind: 'backup', engine, level: 'restored', at: join(bench.folder, name) } as const;
+  const result = await proveBackup(probe, bench.context(more), { name, madeMs: Date.now() });
+  return { ...result, rows: Object.fromEntries(result.tables.map((table) => [table.name, table.rows])) };
+}
+
+export async function engineOf(bench: Bench, name: string): Promise<BackupEngine | null> {
+  return (await detectContent(join(bench.folder, name), bench.context())).engine;
+}
