@@ -1,4 +1,4 @@
-# The product's package. scripts/make-package.mjs adds what depends on the machine: runtime, flavour, staged folder.
+# The product's package. scripts/make-package.mjs adds what depends on the machine: runtime and staged folder.
 appId: app.blackstart.console
 productName: Blackstart
 copyright: Copyright © The Blackstart authors
