@@ -52,6 +52,8 @@ export async function sendWords(page: Page, box: Locator, field: Locator, words:
     async () => {
       if (!(await box.isVisible())) return true;
       await page.keyboard.press('Control+Enter');
+      // A key that comes just as the dialog closes would reach the page behind it, so the dialog gets time to close.
+      await box.waitFor({ state: 'hidden', timeout: 3_000 }).catch(() => undefined);
       return !(await box.isVisible());
     },
     { timeout: 20_000, interval: 300 },
