@@ -106,7 +106,7 @@ async function recogniseSeries(
   return {
     source,
     name: backupName(newest.at),
-    summary: needs !== null && fault !== undefined ? `${line}: ${fault}` : line,
+    summary: needs !== null && fault !== undefined ? `${line}: ${fault.detail}` : line,
     engine,
     version,
     layers,
