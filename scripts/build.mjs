@@ -7,20 +7,22 @@ import { withLock } from './lock.mjs';
 import { findNode } from './node.mjs';
 import { BUILD, MODULES, ROOT, say, stop } from './places.mjs';
 
-const CONFIG = 'scripts';
 /** What each bundle is made of. Folders are read whole; a file that is not there counts as absent. */
 const TARGETS = {
   engine: {
-    configs: ['vite.engine.config.ts'],
+    config: 'vite.engine.config.ts',
+    modes: ['production'],
     sources: ['electron/contract', 'electron/engine', 'electron/cli', 'runbooks'],
   },
   shell: {
-    configs: ['vite.main.config.ts', 'vite.preload.config.ts', 'vite.participants.config.ts'],
+    config: 'vite.shell.ts',
+    modes: ['main', 'preload', 'participants-preload'],
     sources: ['electron/contract', 'electron/engine/base/platform'],
     flat: 'electron',
   },
   renderer: {
-    configs: ['vite.renderer.config.ts', 'vite.wall.config.ts'],
+    config: 'vite.page.ts',
+    modes: ['index', 'participants'],
     sources: ['electron/contract', 'renderer', 'assets'],
   },
 };
@@ -71,19 +73,10 @@ function buildTarget(target, { out, isShipping }) {
     if (name.startsWith(`${target}.new`)) rmSync(join(out, name), { recursive: true, force: true, maxRetries: 3 });
   const fresh = `${final}.new-${process.pid}`;
   say(`building ${target} …`);
-  for (const config of TARGETS[target].configs) {
-    const words = [
-      join(MODULES, 'vite', 'bin', 'vite.js'),
-      'build',
-      '--config',
-      join(CONFIG, config),
-      '--configLoader',
-      'runner',
-      '--outDir',
-      fresh,
-      '--logLevel',
-      'warn',
-    ];
+  const { config, modes } = TARGETS[target];
+  for (const mode of modes) {
+    const options = ['--config', join('scripts', config), '--mode', mode, '--outDir', fresh, '--logLevel', 'warn'];
+    const words = [join(MODULES, 'vite', 'bin', 'vite.js'), 'build', '--configLoader', 'runner', ...options];
     const env = { ...process.env, NODE_ENV: 'production', BLACKSTART_SHIPPING: String(isShipping) };
     const { status, error } = spawnSync(findNode(), words, {
       cwd: ROOT,

@@ -18,7 +18,7 @@ async function startPageServer() {
   const words = [
     join(MODULES, 'vite', 'bin', 'vite.js'),
     '--config',
-    'scripts/vite.renderer.config.ts',
+    'scripts/vite.page.ts',
     '--configLoader',
     'runner',
     '--clearScreen',

@@ -1,7 +1,7 @@
 /** A page of the window. Everything it needs is in its bundle; nothing is fetched at run time. */
 import { fileURLToPath } from 'node:url';
 import react from '@vitejs/plugin-react';
-import type { UserConfig } from 'vite';
+import type { ConfigEnv, UserConfig } from 'vite';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
@@ -20,8 +20,8 @@ function firstChunk(id: string, graph: ModuleGraph): 'first' | null {
   return null;
 }
 
-/** Each page is built by itself: it shares nothing with the other that would have to be a file of its own. */
-export function pageConfig(name: 'index' | 'participants'): UserConfig {
+/** The mode names the page. Each is built by itself: it shares nothing with the other that would have to be a file of its own. */
+export default function pageConfig({ mode: name }: ConfigEnv): UserConfig {
   return {
     root: `${ROOT}renderer`,
     base: './',

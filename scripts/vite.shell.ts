@@ -1,8 +1,8 @@
-/** What main and preload have in common: CommonJS, which a sandboxed preload needs. */
+/** The main process or a preload, as the mode names it. It is CommonJS, which a sandboxed preload needs. */
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { builtinModules } from 'node:module';
-import type { UserConfig } from 'vite';
+import type { ConfigEnv, UserConfig } from 'vite';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
@@ -10,7 +10,7 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
  * An environment variable that names a program is code injection, so what may read one is decided here, at build time:
  * a shipping bundle does not even contain the names.
  */
-export function shellConfig(entry: 'main' | 'preload' | 'participants-preload'): UserConfig {
+export default function shellConfig({ mode: entry }: ConfigEnv): UserConfig {
   return {
     root: ROOT,
     publicDir: false,

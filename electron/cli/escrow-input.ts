@@ -9,11 +9,11 @@ import type { ShareInput } from '../engine/escrow/quorum/quorum.ts';
 import { readShareFiles, shareFilesIn } from '../engine/escrow/register/escrow-access.ts';
 import { readKnownAnswer } from '../engine/escrow/register/known-answer-file.ts';
 import type { SampleTrial } from '../engine/escrow/register/trials.ts';
-import { askHidden } from './prompt.ts';
 import type { Session } from './session.ts';
 import { hintForMissing } from '../engine/base/files/path-hint.ts';
 import { accountName } from '../engine/base/platform/account-name.ts';
 import { readStdinSecret, readVariable } from './secret-input.ts';
+import { askHidden } from './run-in-terminal/questions.ts';
 
 /** Files, or the files of folders that are named. EngineError `not-found` or `refused` */
 export function readShareInputs({ path }: Session, named: readonly string[], scheme: ShareScheme): ShareInput[] {

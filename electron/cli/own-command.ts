@@ -2,7 +2,7 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative } from 'node:path';
 import { findInstallation, kindOfInstallation } from '../engine/base/tool/installation.ts';
-import { quoteWord } from './quote-word.ts';
+import { attempt } from '../engine/base/platform/attempt.ts';
 
 /** Where a command was called. */
 interface CallerPlace {
@@ -52,12 +52,20 @@ function packageAbove(folder: string): string | null {
 }
 
 function isOnPath(name: string, env: CallerPlace['env']): boolean {
-  return (env['PATH'] ?? '').split(delimiter).some((folder) => {
-    try {
-      accessSync(join(folder, name), constants.X_OK);
-      return folder !== '';
-    } catch {
-      return false;
-    }
-  });
+  return (env['PATH'] ?? '')
+    .split(delimiter)
+    .some((folder) => folder !== '' && attempt(() => accessSync(join(folder, name), constants.X_OK)) !== null);
+}
+
+/** A word of a command that people type: for cmd.exe on Windows, else for a POSIX shell. */
+export function quoteWord(text: string, platform: NodeJS.Platform): string {
+  if (platform !== 'win32') return /^[\w@%+=:,./-]+$/u.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+  if (/^[\w+=:./\\-]+$/u.test(text)) return text;
+  // cmd.exe replaces %NAME% also between quotes, so a percent sign stands outside them.
+  return text === '' ? '""' : text.replace(/%|[^%]+/gu, (part) => (part === '%' ? '^%' : inDoubleQuotes(part)));
+}
+
+/** A Windows program reads backslashes as escapes only before a quote. A doubled quote keeps cmd.exe inside the quotes. */
+function inDoubleQuotes(text: string): string {
+  return `"${text.replace(/\\+(?="|$)/gu, '$&$&').replaceAll('"', '""')}"`;
 }

@@ -1,9 +1,9 @@
 /** A person's passphrase: from the environment variable that was named, or asked for; never from the command line itself. */
 import { EngineError } from '../contract/errors.ts';
-import { askHidden } from './prompt.ts';
+import type { ProcessContext } from './terminal.ts';
 import type { Session } from './session.ts';
 import { readVariable, readNamedSecret, askNewSecret } from './secret-input.ts';
-import type { ProcessContext } from './terminal.ts';
+import { askHidden } from './run-in-terminal/questions.ts';
 
 /** @throws EngineError `usage` for an empty variable, `waiting` when nobody can be asked */
 export async function readPassphrase(session: Session, variable: string | undefined): Promise<string> {

@@ -2,9 +2,9 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { EngineError } from '../contract/errors.ts';
 import { SIZE_LIMITS } from '../contract/limits.ts';
-import { askHidden } from './prompt.ts';
 import type { ProcessContext } from './terminal.ts';
 import { hintForReading } from '../engine/base/files/path-hint.ts';
+import { askHidden } from './run-in-terminal/questions.ts';
 
 export interface SecretInputOptions {
   /** Name of an environment variable. */

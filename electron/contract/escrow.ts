@@ -101,8 +101,7 @@ export type ShareAgreement = z.infer<typeof ShareAgreement>;
  * opened, or the format of a whole key authenticates itself. `unproven`: it was rebuilt, and nothing says that it is right; no
  * scheme of shares authenticates its secret (slip39's digest says nothing of the passphrase). `none`: nothing was rebuilt.
  */
-export const KeyState = z.enum(['match', 'mismatch', 'self-proven', 'unproven', 'none']);
-export type KeyState = z.infer<typeof KeyState>;
+const KeyState = z.enum(['match', 'mismatch', 'self-proven', 'unproven', 'none']);
 
 /** Public facts of a key; null where it has none. */
 export const KeyFacts = z.object({
@@ -197,3 +196,15 @@ export const ESCROW_LEVEL_MEANINGS: Readonly<Record<EscrowLevel, string>> = {
   L4: 'the key opens the backups',
   L5: 'a recovery works with the key',
 };
+
+/** Held in one piece: anybody who has it has the key, and a look at it proves L3 at once. */
+export const isWholeKeyFormat = (scheme: EscrowFormat): boolean => !ShareScheme.safeParse(scheme).success;
+
+/** Formats whose file may be locked with a passphrase; of SLIP-39 it is over the shares. */
+export const FORMATS_WITH_PASSPHRASE: ReadonlySet<EscrowFormat> = new Set([
+  'slip39',
+  'age',
+  'pkcs12',
+  'pkcs8',
+  'openpgp',
+]);

@@ -4,13 +4,7 @@ import { ADDED_RUNBOOK_METHODS } from './added-runbooks.ts';
 import { AUTHORING_METHODS } from './authoring.ts';
 import { ActionItemCorrection, ImprovementPlan, ActionItem, NewActionItem } from './after-action.ts';
 import { AudienceContacts, ContactBook, OutgoingMessage } from './comms.ts';
-import {
-  CredentialName,
-  CredentialStore,
-  CredentialStoreSetting,
-  CredentialsView,
-  DeviceKeyView,
-} from './credentials.ts';
+import { CredentialName, CredentialStore, CredentialsView, DeviceKeyView } from './credentials.ts';
 import { DrillCalendar } from './drill.ts';
 import { EscrowView } from './escrow-register.ts';
 import { KitOverview, InstalledKit, KitImportPlan, KitImportProgress } from './kit.ts';
@@ -47,18 +41,6 @@ const RunbookRow = z.object({
 export type RunbookRow = z.infer<typeof RunbookRow>;
 
 export const METHODS = {
-  'app.info': {
-    params: none,
-    result: z.object({
-      version: z.string(),
-      data_dir: z.string(),
-      node: z.string(),
-      platform: z.string(),
-      laptop: z.string(),
-      first_start: z.boolean(),
-      device_key: z.enum(['wrapped', 'unwrapped']),
-    }),
-  },
   'app.echo': { params: z.object({ text: z.string() }), result: z.object({ text: z.string() }) },
   'home.view': { params: none, result: HomeView },
   'examples.set': { params: z.strictObject({ hidden: z.boolean() }), result: none },
@@ -159,10 +141,6 @@ export const METHODS = {
     params: z.strictObject({ name: CredentialName, by: z.string().optional() }),
     result: CredentialsView,
   },
-  'credentials.use': {
-    params: z.strictObject({ setting: CredentialStoreSetting, by: z.string().optional() }),
-    result: CredentialsView,
-  },
   /** Whom an audience of a run consists of; in a tabletop without a way to reach them. `step`: of the runbook that the step is from. */
   'comms.contacts': {
     params: z.strictObject({ run: z.string(), audience: z.string(), step: z.string().optional() }),
@@ -194,8 +172,6 @@ export const METHODS = {
     result: none,
   },
   'people.revoke': { params: z.strictObject({ id: z.string() }), result: none },
-  /** Makes the First drill's service, backup, key, certificates and image in its own data folder, if they are not there. */
-  'drill.prepare': { params: none, result: z.object({ runbook: z.string(), made: z.boolean(), data_dir: z.string() }) },
   ...ADDED_RUNBOOK_METHODS,
   ...AUTHORING_METHODS,
   ...ESCROW_METHODS,

@@ -1,5 +1,6 @@
 /** One clock for the whole page: it ticks on the full second, so that all numbers change together. */
 import { useSyncExternalStore } from 'react';
+import type { ExerciseClockView } from '../../electron/contract/tabletop/view.ts';
 
 const listeners = new Set<() => void>();
 let timer: ReturnType<typeof setTimeout> | null = null;
@@ -30,4 +31,13 @@ export function useNow(): number {
 /** The time zone's name; null where its time is UTC's, which is found out without the tables of all zones. */
 export function timeZoneName(instant: number): string | null {
   return new Date(instant).getTimezoneOffset() === 0 ? null : Intl.DateTimeFormat().resolvedOptions().timeZone;
+}
+
+/** Milliseconds that the exercise clock shows. @param received when the view came, on the clock of `now` */
+export function exerciseNow(
+  { h_ms, speed }: Pick<ExerciseClockView, 'h_ms' | 'speed'>,
+  received: number,
+  now: number,
+): number {
+  return h_ms + Math.floor((Math.max(0, now - received) * speed) / 1000);
 }

@@ -1,5 +1,13 @@
 /** How the page says times: UTC first, the local time small; `contract/wording.ts` holds what other outputs say too. */
 import { formatRoughDuration, formatClock, formatDuration, formatMeasured } from '../../electron/contract/wording.ts';
+import type { Mode } from '../../electron/contract/vocabulary.ts';
+
+/** How each mode is called on the frame. */
+export const MODE_LABELS: Readonly<Record<Mode, string>> = {
+  live: 'Live recovery',
+  rehearsal: 'Rehearsal',
+  tabletop: 'Tabletop',
+};
 
 export { systemName } from '../../electron/contract/wording.ts';
 
@@ -52,11 +60,6 @@ export function formatStepClock(seconds: number): string {
 export function formatUntilDue(due: string, now: number): string {
   const seconds = (Date.parse(due) - now) / 1000;
   return seconds >= 0 ? `in ${formatRoughDuration(seconds)}` : `${formatRoughDuration(-seconds)} late`;
-}
-
-/** `4 min old`, `1 h 42 min old`: to the minute from one minute on. */
-export function formatAge(instant: string, now: number): string {
-  return `${formatMinutes((now - Date.parse(instant)) / 1000)} old`;
 }
 
 const UNITS: Readonly<Record<string, string>> = { h: 'hour', d: 'day', w: 'week', mo: 'month', y: 'year' };

@@ -1,10 +1,10 @@
 import { PassThrough } from 'node:stream';
 import { afterAll, expect, it } from 'vitest';
 import { z } from 'zod';
-import { askHidden } from '../../electron/cli/prompt.ts';
 import type { ProcessContext } from '../../electron/cli/terminal.ts';
 import { sitAt } from '../support/at-terminal.ts';
 import { commandFolder } from '../support/command-folder.ts';
+import { askHidden } from '../../electron/cli/run-in-terminal/questions.ts';
 
 const here = commandFolder();
 afterAll(() => here.remove());

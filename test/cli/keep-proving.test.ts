@@ -10,7 +10,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { listFiles } from '../../electron/engine/base/files/file-access.ts';
 import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
-import { postWebhook } from '../../electron/engine/console/nightly/webhook.ts';
+import { postWebhook } from '../../electron/engine/console/nightly/deliver-result.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 

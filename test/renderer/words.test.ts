@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { commandLines, formatShellScript } from '../../renderer/src/command-line.ts';
-import { parseRoles } from '../../renderer/src/screens/people/read-roles.ts';
+import { parseRoles } from '../../renderer/src/screens/people/PeopleScreen.tsx';
 import { describeAssertion } from '../../electron/contract/describe-assertion.ts';
 import { timeZoneName } from '../../renderer/src/use-now.ts';
 import {
-  formatAge,
   formatAgainstTarget,
   formatHourMinute,
   formatLocalTime,
@@ -49,7 +48,6 @@ describe('times in words', () => {
       'in 4 min',
       '3 min late',
     ]);
-    expect(formatAge('2026-09-11T08:00:05Z', NOW)).toBe('1 h 42 min old');
     expect([3_600, 3_600.2, 3_612, 3_660].map((seconds) => formatAgainstTarget(seconds, 3_600))).toEqual([
       '1 h of 1 h',
       '1 h and 1 s of 1 h',

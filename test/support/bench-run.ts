@@ -6,7 +6,7 @@ import { createPeople } from '../../electron/engine/record/people/people.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { RunManager } from '../../electron/engine/recovery/run/manager/run-manager.ts';
 import { runWithAnswers } from '../../electron/engine/recovery/run/manager/run-with-answers.ts';
-import { loadRunbook } from '../../electron/engine/runbooks/format/load-runbook.ts';
+import { loadRunbook } from './load-runbook.ts';
 import { createRunTool } from '../../electron/engine/base/tool/run-tool.ts';
 import { secondsOf } from './bench-figures.ts';
 

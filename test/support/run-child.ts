@@ -6,7 +6,7 @@ import { writeSync } from 'node:fs';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
 import { createPeople } from '../../electron/engine/record/people/people.ts';
-import { loadRunbook } from '../../electron/engine/runbooks/format/load-runbook.ts';
+import { loadRunbook } from './load-runbook.ts';
 import { runWithAnswers } from '../../electron/engine/recovery/run/manager/run-with-answers.ts';
 import { RunManager } from '../../electron/engine/recovery/run/manager/run-manager.ts';
 import { createRunTool } from '../../electron/engine/base/tool/run-tool.ts';

@@ -13,7 +13,7 @@ import { systemClock, type Clock } from '../../electron/engine/base/platform/clo
 import type { Journal, JournalEvent } from '../../electron/engine/record/journal/journal.ts';
 import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
 import { createPeople, type People } from '../../electron/engine/record/people/people.ts';
-import { loadRunbook } from '../../electron/engine/runbooks/format/load-runbook.ts';
+import { loadRunbook } from './load-runbook.ts';
 import { createRunTool } from '../../electron/engine/base/tool/run-tool.ts';
 import { Answers } from '../../electron/engine/recovery/run/manager/answers.ts';
 import { runWithAnswers, type RunOutcome } from '../../electron/engine/recovery/run/manager/run-with-answers.ts';

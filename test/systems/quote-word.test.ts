@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { quoteWord } from '../../electron/cli/quote-word.ts';
+import { quoteWord } from '../../electron/cli/own-command.ts';
 
 const WORDS = [
   ['--data-dir=/a/b', '--data-dir=/a/b', '--data-dir=/a/b'],

@@ -4,9 +4,8 @@ import { countedApprovers, eligibleApprovers, missingApprovals } from '../../con
 import { approvalScope } from '../../contract/run/approval-scope.ts';
 import { cannotBeUndone } from '../../contract/run/lines.ts';
 import { pluralize } from '../../contract/wording.ts';
-import { askReason, showCommands, type TerminalPrompt, type PromptResult } from './terminal-prompt.ts';
+import { askReason, showCommands, type TerminalPrompt, type PromptResult, askPassphrase } from './terminal-prompt.ts';
 import { chooseFrom } from './choose-from.ts';
-import { askPassphrase } from './passphrase.ts';
 
 export async function askApproval(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
   const { by = [] } = step.approvals_needed ?? {};

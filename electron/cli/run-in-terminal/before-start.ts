@@ -8,7 +8,7 @@ import type { StartRequest } from '../../engine/recovery/run/manager/start.ts';
 import { WHY_NOT_READY } from '../../engine/recovery/run/manager/validate-start.ts';
 import type { Session } from '../session.ts';
 import { chooseFrom } from './choose-from.ts';
-import { askPassphrase } from './passphrase.ts';
+import { askPassphrase } from './terminal-prompt.ts';
 import { QuestionCancelled, Questions } from './questions.ts';
 
 /** @throws EngineError `waiting` when the person leaves; nothing has begun then */

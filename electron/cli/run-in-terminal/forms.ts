@@ -2,10 +2,9 @@
 import type { RunView, StepView } from '../../contract/run.ts';
 import { destructiveEffectOfLine } from '../../engine/runbooks/format/commands.ts';
 import { chooseFrom } from './choose-from.ts';
-import { askPassphrase } from './passphrase.ts';
+import { askPassphrase, indent, showCommands, type TerminalPrompt, type PromptResult } from './terminal-prompt.ts';
 import { askApproval } from './approval.ts';
 import { askToStart, stepHeading } from './start-line.ts';
-import { indent, showCommands, type TerminalPrompt, type PromptResult } from './terminal-prompt.ts';
 import { toSentence } from '../../contract/wording.ts';
 
 const OTHERS = '? for more options';

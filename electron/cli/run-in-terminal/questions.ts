@@ -5,6 +5,7 @@ import { setImmediate, setTimeout } from 'node:timers/promises';
 import type { ProcessContext } from '../terminal.ts';
 import { withOwnCommands } from '../own-command.ts';
 import { wrapWords } from '../wrap-words.ts';
+import { EngineError } from '../../contract/errors.ts';
 
 /** The person wants to leave, or what was asked for is not needed any more. */
 export class QuestionCancelled extends Error {
@@ -95,6 +96,18 @@ export class Questions {
       }
     }).finally(() => {
       this.#open = null;
+    });
+  }
+}
+
+/** Asks one line without showing what is typed. @throws EngineError `waiting` at Ctrl-C and Ctrl-D */
+export async function askHidden(io: ProcessContext, question: string): Promise<string> {
+  try {
+    return await new Questions(io).hidden(question);
+  } catch (thrown) {
+    if (!(thrown instanceof QuestionCancelled)) throw thrown;
+    throw new EngineError('waiting', 'You left the question without an answer.', {
+      hint: 'To answer it, run the command again.',
     });
   }
 }

@@ -5,6 +5,7 @@ import type { Actor } from '../../engine/recovery/run/rules/decide-command.ts';
 import { quoteForShell } from '../own-command.ts';
 import type { Terminal } from '../terminal.ts';
 import type { Questions } from './questions.ts';
+import { EngineError, toEnvelope } from '../../contract/errors.ts';
 
 export interface TerminalPrompt {
   folder: DataFolder;
@@ -44,4 +45,23 @@ export async function askReason(
 ): Promise<PromptResult> {
   const reason = (await questions.line('Reason, for the record (Enter to go back): ', signal)).trim();
   return reason === '' ? 'again' : { command: command(reason) };
+}
+
+/** Null when nothing is typed: the person who forgot it goes back. EngineError `refused` for somebody who was revoked. */
+export async function askPassphrase(
+  { folder, questions, signal }: Pick<TerminalPrompt, 'folder' | 'questions'> & { signal?: AbortSignal },
+  { id, name }: { id: string; name: string },
+): Promise<string | null> {
+  for (;;) {
+    const passphrase = await questions.hidden(`Passphrase of ${name}: `, signal);
+    if (passphrase === '') return null;
+    try {
+      await folder.people.unlock(id, passphrase);
+      return passphrase;
+    } catch (thrown) {
+      if (!(thrown instanceof EngineError)) throw thrown;
+      const { message, hint } = toEnvelope(thrown);
+      questions.say(`${message}${hint === undefined ? '' : ` ${hint}`}`);
+    }
+  }
 }

@@ -2,6 +2,8 @@
 import { type ReactNode, useEffect, useRef } from 'react';
 import { useWindowLayout } from './use-window-layout.ts';
 import type { Mode } from '../../../electron/contract/vocabulary.ts';
+import type { ErrorEnvelope } from '../../../electron/contract/errors.ts';
+import { ErrorMessage } from '../components/ErrorMessage.tsx';
 
 /** The body carries the grid, so that the drawings' style sheets hold as they are. */
 /** @param mode of what the page is about: its frame is around the window */
@@ -55,4 +57,20 @@ export function useFocusOnArrival<E extends HTMLElement>() {
     place.current?.focus({ preventScroll: true });
   }, []);
   return place;
+}
+
+/** A screen whose data is not there yet, or could not be had. */
+export function LoadingPage({
+  texts,
+  error,
+}: {
+  texts: { title: string; loading: string };
+  error: ErrorEnvelope | null;
+}) {
+  return (
+    <Page>
+      <PageHead title={texts.title} detail={error === null ? texts.loading : ''} />
+      <ErrorMessage error={error} />
+    </Page>
+  );
 }

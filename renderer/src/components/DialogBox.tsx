@@ -2,8 +2,7 @@
 import { type ReactNode, useEffect, useRef } from 'react';
 import { Dialog, Heading, Modal, ModalOverlay } from 'react-aria-components';
 import type { ErrorEnvelope } from '../../../electron/contract/errors.ts';
-import { focusRequiredField } from '../shortcuts/focus-required-field.ts';
-import { ShortcutScope } from '../shortcuts/use-shortcuts.tsx';
+import { focusRequiredField, ShortcutScope } from '../shortcuts/use-shortcuts.tsx';
 import { ErrorMessage } from './ErrorMessage.tsx';
 import { CONTROLS } from './texts.ts';
 

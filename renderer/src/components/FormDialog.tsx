@@ -1,9 +1,27 @@
 /** A dialog that asks, and the one button that sends what was said. */
-import type { ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 import type { ErrorEnvelope } from '../../../electron/contract/errors.ts';
 import { PrimaryButton } from './Buttons.tsx';
 import { DialogBox, type DialogBoxProps } from './DialogBox.tsx';
 import { CONTROLS } from './texts.ts';
+
+/** What a form holds while somebody fills it in; `field` binds one of its values to a field. */
+export function useForm<F extends object>(first: F | (() => F)) {
+  const [form, setForm] = useState(first);
+  const put = (change: Partial<F>): void => setForm((old) => ({ ...old, ...change }));
+  const field = <K extends keyof F>(name: K) => ({
+    value: form[name],
+    onChange: (value: F[K]): void => setForm((old) => ({ ...old, [name]: value })),
+  });
+  return { form, put, field };
+}
+
+export const emptyToNull = (text: string): string | null => (text.trim() === '' ? null : text.trim());
+
+/** The lines of a text area that are not blank. */
+export function filledLines(text: string): string[] {
+  return text.split('\n').flatMap((line) => emptyToNull(line) ?? []);
+}
 
 /** One call at a time, its error kept until the next try; an `Action` is one. */
 export interface Submission {

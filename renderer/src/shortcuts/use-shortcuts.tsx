@@ -5,6 +5,23 @@
 import { createContext, type ReactNode, useContext, useEffectEvent, useLayoutEffect, useState } from 'react';
 import { type Shortcut, type FocusKind, ShortcutManager, ShortcutLayer } from './shortcut-manager.ts';
 
+/** The field that a person has to fill in next gets the keyboard: letters typed beside it would be keys of the screen. */
+const TYPED_INTO = 'input:not([type=radio], [type=checkbox]), textarea, select';
+/** What lies over the screen keeps the keyboard. */
+const ABOVE = '[role=menu], [role=dialog], [role=alertdialog]';
+
+/** @returns whether a field was found; nobody is called away from where they type */
+export function focusRequiredField(place: HTMLElement): boolean {
+  const active = document.activeElement;
+  const above = active?.closest(ABOVE) ?? null;
+  if (active?.matches(TYPED_INTO) === true || (above !== null && !above.contains(place))) return false;
+  const needed = [...place.querySelectorAll<HTMLInputElement | HTMLTextAreaElement>('[aria-required=true]')].find(
+    ({ value }) => value === '',
+  );
+  needed?.focus({ preventScroll: true });
+  return needed !== undefined;
+}
+
 const ManagerContext = createContext<ShortcutManager | null>(null);
 const LayerContext = createContext<ShortcutLayer | null>(null);
 
@@ -118,4 +135,27 @@ export function usePrimaryShortcut(id: string, label: string, disabled: boolean,
       manager.updatePrimary();
     };
   }, [layer, manager, id, label, disabled]);
+}
+
+/** J, K and the arrow keys go through a list. @param what one of its items, in words */
+export function listShortcuts(what: string, move: (by: 1 | -1) => void): Shortcut[] {
+  const next = {
+    label: `Next ${what}`,
+    run: () => move(1),
+  };
+  const previous = {
+    label: `Previous ${what}`,
+    run: () => move(-1),
+  };
+  return [
+    { key: 'j', ...next },
+    { key: 'ArrowDown', ...next },
+    { key: 'k', ...previous },
+    { key: 'ArrowUp', ...previous },
+  ];
+}
+
+/** The item so many places away; at the ends the last one stays. */
+export function neighbour<T>(items: readonly T[], isCurrent: (item: T) => boolean, by: 1 | -1): T | undefined {
+  return items[Math.min(items.length - 1, Math.max(0, items.findIndex(isCurrent) + by))];
 }

@@ -3,10 +3,11 @@ import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../../contract/nesting.
 import type { Capture } from '../../../contract/step.ts';
 import { containsMask } from '../secrets/create-redactor.ts';
 import type { CapturedText } from '../tool/tool.ts';
-import { removeLastNewline, parseJson } from './judge-text.ts';
+import { removeLastNewline } from './judge-text.ts';
 import { resolveJsonPointer } from './json-pointer.ts';
 import { matchPattern } from './match-pattern.ts';
 import { parseStrictInteger, parseStrictNumber } from './strict-number.ts';
+import { parseJson } from '../platform/attempt.ts';
 
 /** `text` is the value in one writing: integers and numbers in decimal, times in UTC as RFC 3339 with milliseconds. */
 export interface CapturedValue {
@@ -49,8 +50,8 @@ async function sourceOf(text: string, spec: Capture): Promise<string | { problem
 
 function fromJson(text: string, pointer: string): string | { problem: string } {
   const document = parseJson(text);
-  if (document === null) return { problem: `The output is not JSON: ${JSON.stringify(shorten(text))}.` };
-  const pointed = resolveJsonPointer(document.value, pointer);
+  if (document === undefined) return { problem: `The output is not JSON: ${JSON.stringify(shorten(text))}.` };
+  const pointed = resolveJsonPointer(document, pointer);
   if (!pointed.found) return { problem: `There is no ${pointer} in the JSON output.` };
   if (isNestedTooDeeply(pointed.value)) return { problem: `The JSON output is ${NESTED_TOO_DEEPLY}.` };
   return typeof pointed.value === 'string' ? pointed.value : JSON.stringify(pointed.value);

@@ -7,6 +7,7 @@ import { resolveJsonPointer } from './json-pointer.ts';
 import { matchPattern } from './match-pattern.ts';
 import { parseStrictNumber } from './strict-number.ts';
 import { fails, holds, type TestVerdict } from './verdict.ts';
+import { parseJson } from '../platform/attempt.ts';
 
 const MEBIBYTE = 1024 * 1024;
 
@@ -38,8 +39,8 @@ export function judgeNumberTest(test: NumberRule, output: CapturedText): TestVer
 export async function judgeJsonAssertion(assertion: JsonAssertion, output: CapturedText): Promise<TestVerdict> {
   if (output.truncated) return outputTooLarge(output);
   const document = parseJson(output.text);
-  if (document === null) return fails(`the output is not JSON: ${quote(removeLastNewline(output.text))}`);
-  const pointed = resolveJsonPointer(document.value, assertion.json);
+  if (document === undefined) return fails(`the output is not JSON: ${quote(removeLastNewline(output.text))}`);
+  const pointed = resolveJsonPointer(document, assertion.json);
   if (pointed.found && isNestedTooDeeply(pointed.value)) return fails(`the JSON is ${NESTED_TOO_DEEPLY}`);
   if (assertion.exists === false)
     return pointed.found ? fails(JSON.stringify(pointed.value)) : holds('it is not there');
@@ -88,15 +89,6 @@ export function judgeVersionRange(range: string, text: string): TestVerdict {
   const version = semver.coerce(dotted ?? text);
   if (version === null) return fails(`no version in ${quote(text)}`);
   return { ok: semver.satisfies(version, range), actual: version.version };
-}
-
-export function parseJson(text: string): { value: unknown } | null {
-  try {
-    const value: unknown = JSON.parse(text);
-    return { value };
-  } catch {
-    return null;
-  }
 }
 
 /** One, as most tools end their output with it; the others are content. */

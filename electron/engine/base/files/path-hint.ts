@@ -1,5 +1,6 @@
 /** Why a file that a person named cannot be read or written, and what to do about it. */
 import { messageOf } from '../../../contract/errors.ts';
+import { errorCode } from '../platform/attempt.ts';
 
 const HINTS: Readonly<Record<string, string>> = {
   EISDIR: 'This is a folder. Add the name of a file to the path.',
@@ -9,18 +10,14 @@ const HINTS: Readonly<Record<string, string>> = {
   ENOSPC: 'The disk is full. Free some space, or choose another disk.',
 };
 
-function codeOf(cause: unknown): string {
-  return cause instanceof Error && 'code' in cause ? String(cause.code) : '';
-}
-
 export function hintForReading(path: string, cause: unknown): string {
-  if (codeOf(cause) === 'ENOENT') return hintForMissing(path);
-  return HINTS[codeOf(cause)] ?? `Check the file and its disk (${messageOf(cause)}).`;
+  if (errorCode(cause) === 'ENOENT') return hintForMissing(path);
+  return HINTS[errorCode(cause)] ?? `Check the file and its disk (${messageOf(cause)}).`;
 }
 
 export function hintForWriting(cause: unknown): string {
-  if (codeOf(cause) === 'ENOENT') return 'Its folder does not exist. Create the folder, or correct the path.';
-  return HINTS[codeOf(cause)] ?? `Choose another place (${messageOf(cause)}).`;
+  if (errorCode(cause) === 'ENOENT') return 'Its folder does not exist. Create the folder, or correct the path.';
+  return HINTS[errorCode(cause)] ?? `Choose another place (${messageOf(cause)}).`;
 }
 
 export function hintForMissing(path: string): string {

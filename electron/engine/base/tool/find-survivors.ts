@@ -1,6 +1,8 @@
 /** Finds and ends the processes that a step left behind, no matter who their parent is by now. */
+import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { livingProcesses, readMarker, readProcess, type ProcessEntry } from './process-table.ts';
+import { attempt } from '../platform/attempt.ts';
 
 /** What is known of a step's processes: from the journal after a crash, from memory while it runs. */
 export interface StepTrace {
@@ -107,4 +109,12 @@ function addDescendants(found: Set<number>, living: readonly ProcessEntry[]): vo
       grown = true;
     }
   }
+}
+
+/**
+ * The name of the program that a process runs, as the system knows it (at most 15 bytes), without its arguments, which may
+ * hold what nobody should read. Null when the process has ended, or where the system does not say.
+ */
+export function programNameOfProcess(pid: number): string | null {
+  return attempt(() => readFileSync(`/proc/${pid}/comm`, 'utf8').trim());
 }

@@ -4,7 +4,6 @@ import { basename, dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { isFile, isFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { groupBy } from '../../proof/prove/group-by.ts';
 import { entriesAt, listAt, parseDocuments, textAt, tryReadDeploymentFile, valueAt } from './foreign-yaml.ts';
 import { Inventory } from './inventory.ts';
 import { readCompose, type ComposePart } from './read-compose.ts';
@@ -39,7 +38,7 @@ export function readDeployment(paths: readonly string[], { deployedAt, namespace
     const fault = sortFile(file, sorted, paths.includes(file));
     if (fault !== null) inventory.unread.add(`${inventory.nameOf(file)}: ${fault}.`);
   }
-  for (const [folder, files] of groupBy(sorted.compose, ({ file }) => dirname(file)))
+  for (const [folder, files] of Map.groupBy(sorted.compose, ({ file }) => dirname(file)))
     readCompose(
       inventory,
       folder,

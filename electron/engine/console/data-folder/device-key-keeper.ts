@@ -1,7 +1,7 @@
 /** The key that signs this laptop's record: what guards it, and how it is unlocked. */
 import { join } from 'node:path';
 import type { DeviceKeyView } from '../../../contract/credentials.ts';
-import { toDeviceKeyView } from '../../record/journal/describe-device-key.ts';
+import { toDeviceKeyView } from '../../record/journal/inspect-device-key.ts';
 import { readDeviceKey } from '../../record/journal/device-key.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { protectDeviceKey, type ProtectKeyRequest } from '../../record/journal/protect-device-key.ts';

@@ -2,8 +2,7 @@
 import { attempt } from '../../base/platform/attempt.ts';
 import { createRunTool } from '../../base/tool/run-tool.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
-import { openEscrowRegister, type EscrowRegister } from '../../escrow/register/open-escrow.ts';
-import { viewEscrowKey } from '../../escrow/register/register.ts';
+import { viewEscrowKey, createRegisterReader, type EscrowRegisterHost } from '../../escrow/register/register.ts';
 import { ActionItems } from '../../record/action-items/action-items.ts';
 import { actionItemWarnings } from '../../record/action-items/warnings.ts';
 import { listAddedEntries } from '../../runbooks/own-runbooks/added-entries.ts';
@@ -38,6 +37,8 @@ import {
   withCurrentTrust,
 } from './runbook-library.ts';
 import { ReportManager } from '../../reports/run-report/reports.ts';
+import type { EscrowAccess } from '../../record/credentials/escrow-access.ts';
+import { createEscrowAccess } from '../../escrow/register/escrow-access.ts';
 
 export interface DataFolder {
   readonly dataDir: string;
@@ -191,4 +192,15 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
       }
     },
   };
+}
+
+/** The register of a data folder that may be written: its host for the verbs, and the way to keys for runs and checks. */
+export interface EscrowRegister {
+  readonly host: EscrowRegisterHost;
+  readonly access: EscrowAccess;
+}
+
+function openEscrowRegister(deps: Omit<EscrowRegisterHost, 'registerState'>): EscrowRegister {
+  const host = { ...deps, registerState: createRegisterReader(deps.journal) };
+  return { host, access: createEscrowAccess(host) };
 }

@@ -21,8 +21,7 @@ import { createIncidentReader, type IncidentReader } from '../../recovery/incide
 import type { JournalReader } from '../../record/journal/journal.ts';
 import { inspectDeviceKey } from '../../record/journal/inspect-device-key.ts';
 import { openJournalReader } from '../../record/journal/read-journal.ts';
-import type { OutageStatus } from '../../record/outage/outage-status.ts';
-import { readOutageStatus } from '../../record/outage/outage.ts';
+import { type OutageStatus, readOutageStatus } from '../../record/outage/outage.ts';
 import { withoutKeys, readPeople } from '../../record/people/people.ts';
 import { findProof, readProofs } from '../../proof/prove/read-proofs.ts';
 import type { BackupProofs } from '../../proof/prove/proofs.ts';

@@ -11,7 +11,7 @@ import { toSentence } from '../../../contract/wording.ts';
 import { runQuietly } from '../../base/tool/run-quietly.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 
-export interface OpenedDrill {
+interface OpenedDrill {
   folder: DataFolder;
   /** Whether material was made just now. */
   made: boolean;

@@ -1,8 +1,7 @@
 /** The page's calls that write, import and edit a runbook. */
 import { hash } from 'node:crypto';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
-import { checkRunbookText, markReviewed } from '../../runbooks/authoring/edit-runbook.ts';
-import { saveRunbook } from '../../runbooks/authoring/save-runbook.ts';
+import { checkRunbookText, markReviewed, saveRunbook } from '../../runbooks/authoring/save-runbook.ts';
 import { needsImport } from '../../runbooks/own-runbooks/needs-import.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { readTextFile } from '../../base/files/read-text-file.ts';
@@ -33,6 +32,20 @@ export function authoringHandlers(folder: DataFolder, changed: () => void) {
       const sha256 = saveRunbook(path, text, replaces);
       changed();
       return { path, sha256 };
+    },
+  } satisfies Partial<Handlers>;
+}
+
+/** The page's calls that add, update and remove a person's own runbooks. */
+export function addedRunbookHandlers({ added }: DataFolder, changed: () => void) {
+  return {
+    'runbook.added': () => ({ added: added.list() }),
+    'runbook.look': ({ path }) => added.plan(path),
+    'runbook.add': async (request) => added.add(request).finally(changed),
+    'runbook.remove': ({ from, by }) => {
+      added.remove(from, by);
+      changed();
+      return {};
     },
   } satisfies Partial<Handlers>;
 }

@@ -35,9 +35,5 @@ export function credentialHandlers(folder: Pick<DataFolder, 'credentials' | 'dev
       await credentials.remove(name, toActorId(by));
       return credentials.view();
     },
-    'credentials.use': async ({ setting, by }) => {
-      credentials.use(setting, toActorId(by));
-      return credentials.view();
-    },
   } satisfies Partial<Handlers>;
 }

@@ -6,7 +6,7 @@ import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
 
 /** These only read, keep something in memory, write outside the data folder, or append what depends on no earlier entry. */
 const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
-  ...(['app.info', 'app.echo', 'home.view', 'examples.set', 'drill.calendar', 'drill.prepare'] as const),
+  ...(['app.echo', 'home.view', 'examples.set', 'drill.calendar'] as const),
   ...(['runbook.list', 'runbook.get', 'runbook.lint', 'runbook.added', 'runbook.look', 'runbook.compose'] as const),
   ...(['runbook.identify', 'runbook.open', 'runbook.check', 'runbook.review', 'runbook.save'] as const),
   ...(['readiness.view', 'readiness.start', 'readiness.cancel'] as const),

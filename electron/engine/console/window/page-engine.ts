@@ -3,7 +3,6 @@
  * drill's own. Which of the two a call means follows from its runbook or run.
  */
 import { statfs } from 'node:fs/promises';
-import { hostname } from 'node:os';
 import { basename } from 'node:path';
 import { describeError } from '../../../contract/errors.ts';
 import type { EngineEvent } from '../../../contract/methods.ts';
@@ -15,7 +14,6 @@ import type { Greeting, HomeView } from '../../../contract/home.ts';
 import type { DataFolderOptions } from '../data-folder/folder-options.ts';
 import { createDrillCalendar } from '../drill/calendar.ts';
 import { listDueDrills } from '../drill/due-drills.ts';
-import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
 import { EscrowHandlers, type KeyTarget } from './escrow-handlers.ts';
 import { decodeTextOrThrow } from '../../base/files/read-text-file.ts';
 import { createHomeView } from '../home/home-view.ts';
@@ -24,9 +22,7 @@ import { hasProvenBackup } from '../../proof/prove/read-proofs.ts';
 import { createSecretCache } from '../../proof/readiness/secret-cache.ts';
 import { lintPaths } from '../../runbooks/format/lint.ts';
 import type { LibraryEntry } from '../../runbooks/format/library.ts';
-import { VERSION } from '../../base/platform/version.ts';
-import { addedRunbookHandlers } from './added-runbook-handlers.ts';
-import { authoringHandlers } from './authoring-handlers.ts';
+import { addedRunbookHandlers, authoringHandlers } from './authoring-handlers.ts';
 import { commsHandlers } from './comms-handlers.ts';
 import { actionItemHandlers, createCombinedPlan } from './action-item-handlers.ts';
 import { credentialHandlers } from './credential-handlers.ts';
@@ -206,7 +202,6 @@ export class ConsoleEngine implements PageEngine {
   #createReadHandlers() {
     const { real } = this.#folders;
     return {
-      'app.info': () => this.#info(),
       'app.echo': ({ text }) => ({ text }),
       'drill.calendar': () =>
         createDrillCalendar(real.library.inUse.runbooks(), this.#folders.listRunSummaries(), this.#options.clock.now()),
@@ -238,24 +233,7 @@ export class ConsoleEngine implements PageEngine {
         this.#publisher.emit({ event: 'home.changed' });
         return view;
       },
-      'drill.prepare': async () => {
-        const { folder, made } = await this.#folders.openDrill();
-        return { runbook: FIRST_DRILL_ID, made, data_dir: folder.dataDir };
-      },
     } satisfies Partial<Handlers>;
-  }
-
-  #info() {
-    const { runs, journal } = this.#folders.real;
-    return {
-      version: VERSION,
-      data_dir: this.#options.dataDir,
-      node: process.versions.node,
-      platform: process.platform,
-      laptop: hostname(),
-      first_start: runs.ids().length === 0,
-      device_key: journal.device.protection,
-    };
   }
 
   /** A key that a ceremony released goes into a memory handle of a run or of checks. */

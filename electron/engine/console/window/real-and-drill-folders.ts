@@ -9,7 +9,7 @@ import type { DataFolderOptions } from '../data-folder/folder-options.ts';
 import { openDataFolder, type DataFolder } from '../data-folder/open-data-folder.ts';
 import { firstDrillDataDir } from '../drill/first-drill.ts';
 import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
-import { prepareFirstDrill, type OpenedDrill } from '../drill/open-first-drill.ts';
+import { prepareFirstDrill } from '../drill/open-first-drill.ts';
 import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
 import type { LibraryEntry } from '../../runbooks/format/library.ts';
 
@@ -20,7 +20,7 @@ export class RealAndDrillFolders {
   /** How many entries other processes have appended since the window opened. */
   entriesOfOthers = 0;
   #drill: DataFolder | null = null;
-  #openingDrill: Promise<OpenedDrill> | null = null;
+  #openingDrill: Promise<DataFolder> | null = null;
 
   /**
    * @param opened called with each folder as it is opened
@@ -43,24 +43,18 @@ export class RealAndDrillFolders {
     for (const { journal } of this.all()) journal.catchUp();
   }
 
-  /** The First drill's folder, its material made; opened once, however many ask for it at the same time. */
-  async openDrill(): Promise<OpenedDrill> {
-    const opened = this.all()[1];
-    if (opened !== undefined && existsSync(join(opened.dataDir, 'lanterns'))) return { folder: opened, made: false };
-    this.#openingDrill ??= this.#makeDrill().finally(() => {
-      this.#openingDrill = null;
-    });
-    return this.#openingDrill;
-  }
-
   /** To read: the laptop's own stands in for a drill that was never opened. */
   ofRunbook(id: string): DataFolder {
     return id === FIRST_DRILL_ID ? (this.all()[1] ?? this.real) : this.real;
   }
 
-  /** To write: the First drill's is made where it is not there yet. */
+  /** To write: the First drill's is made where it is not there yet, and only once, however many ask at the same time. */
   async openForWrite(id: string): Promise<DataFolder> {
-    return id === FIRST_DRILL_ID ? (await this.openDrill()).folder : this.real;
+    if (id !== FIRST_DRILL_ID) return this.real;
+    const opened = this.all()[1];
+    if (opened !== undefined && existsSync(join(opened.dataDir, 'lanterns'))) return opened;
+    this.#openingDrill ??= this.#makeDrill().finally(() => (this.#openingDrill = null));
+    return this.#openingDrill;
   }
 
   findRun(run: string): DataFolder | null {
@@ -116,8 +110,9 @@ export class RealAndDrillFolders {
     return folder;
   }
 
-  async #makeDrill(): Promise<OpenedDrill> {
+  async #makeDrill(): Promise<DataFolder> {
     const folder = (this.#drill ??= this.#open(firstDrillDataDir(this.#options.dataDir)));
-    return { folder, made: await folder.exclusively(() => prepareFirstDrill(folder, this.#options)) };
+    await folder.exclusively(() => prepareFirstDrill(folder, this.#options));
+    return folder;
   }
 }

@@ -8,7 +8,6 @@ import { renderStatus, renderTable, type TableCell } from '../../base/document/r
 import { sheetHeader } from '../../base/document/sheet.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { section, signPaper } from '../../reports/signed-pages/paper.ts';
-import { groupBy } from '../../proof/prove/group-by.ts';
 import { dayOf, isCounted, REQUIRED_KINDS } from './build-year.ts';
 import { EDITIONS, NO_CLAIM, TEST_NAMES } from './requirements.ts';
 
@@ -28,7 +27,7 @@ export function summariseYear({ tests, systems, gaps }: YearReport): string {
   const results = Object.keys(TONES).map(
     (result) => `${counted.filter((test) => test.result === result).length} ${result}`,
   );
-  const left = [...groupBy(tests, ({ not_counted }) => not_counted)].flatMap(([why, { length }]) =>
+  const left = [...Map.groupBy(tests, ({ not_counted }) => not_counted)].flatMap(([why, { length }]) =>
     why === null ? [] : `${length} (${why})`,
   );
   return `${pluralize(counted.length, 'test', 'tests')} of ${pluralize(systems.length, 'system', 'systems')}: ${results.join(', ')}. ${pluralize(gaps.length, 'gap', 'gaps')}.${left.length === 0 ? '' : ` Not counted: ${left.join(', ')}.`}`;
@@ -37,7 +36,7 @@ export function summariseYear({ tests, systems, gaps }: YearReport): string {
 /** @throws EngineError `waiting` while this laptop's key is locked */
 export function signYearPage(journal: Journal, year: YearReport): string {
   const title = `Recovery tests, ${year.from} to ${year.to}`;
-  const gaps = [...groupBy(year.gaps, ({ text }) => text)].map(([text, same]) => [
+  const gaps = [...Map.groupBy(year.gaps, ({ text }) => text)].map(([text, same]) => [
     same.map(({ system }) => system).join(', '),
     text,
   ]);
@@ -128,7 +127,7 @@ function monthTable({ from, to, tests }: YearReport): Element {
 
 /** The restores of a backup that passed in one month are one row, or nightly proofs would fill many sheets. */
 function testList(title: string, tests: readonly RecordedTest[]): Element[] {
-  const groups = groupBy(tests, (test) =>
+  const groups = Map.groupBy(tests, (test) =>
     test.kind === 'restore' && test.result === 'passed' ? `${test.subject} ${test.by} ${test.at.slice(0, 7)}` : test,
   );
   const rows = [...groups.values()].flatMap(([test, ...later]) => {

@@ -1,6 +1,5 @@
 /** The key child: gets one piece of work with its key on standard input, answers with a verdict, zeroes, ends. */
-import { serveOneRequest } from '../child/serve-one-request.ts';
-import type { DecodedFrame } from '../child/frame.ts';
+import { serveOneRequest, type DecodedFrame } from '../child/frame.ts';
 import { type KnownAnswerReply, KnownAnswerRequest } from './known-answer-protocol.ts';
 import { proveSamples } from './prove.ts';
 import { decryptFile } from './decrypt-file.ts';

@@ -10,7 +10,7 @@ import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { createPrivateTemporaryFolder } from '../../base/tool/temporary-folder.ts';
 import { type SampleVerdict, sampleOpened, sampleRefused, sampleUndecided } from './judge-plain.ts';
-import type { ProofContext } from './proof-context.ts';
+import type { ProofContext } from './sample.ts';
 import { runBlocking } from '../../base/tool/run-blocking.ts';
 
 export type CommandAnswer = Extract<KnownAnswer, { kind: 'command' }>;

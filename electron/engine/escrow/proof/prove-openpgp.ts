@@ -8,8 +8,7 @@ import { removeFinalNewline } from '../../base/files/final-newline.ts';
 import { looksLikeSecretKey, openGpgHome } from '../key/gpg-home.ts';
 import { isSealedByRfc9580 } from '../key/openpgp-packets.ts';
 import { type SampleVerdict, sampleOpened, sampleRefused, sampleUndecided } from './judge-plain.ts';
-import type { ProofContext } from './proof-context.ts';
-import type { EncryptedSample } from './sample.ts';
+import type { ProofContext, EncryptedSample } from './sample.ts';
 
 /** @param secret a passphrase, or a secret key that `context.passphrase` unlocks */
 export function proveOpenpgp(secret: Buffer, sample: EncryptedSample, context: ProofContext): SampleVerdict {

@@ -1,6 +1,7 @@
 /** The escrow child: gets shares or a key on standard input, answers with verdicts, zeroes, ends. */
-import { type ChildResponse, serveOneRequest } from '../child/serve-one-request.ts';
-import type { DecodedFrame } from '../child/frame.ts';
+import { closeSync, constants, fsyncSync, openSync, rmSync, writeSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { type ChildResponse, serveOneRequest, type DecodedFrame } from '../child/frame.ts';
 import type { KeyInput } from '../key/key.ts';
 import { commitWholeKey, commitShares } from './enroll.ts';
 import { type ExaminedKey, type ShareSource, examineShares } from './examine.ts';
@@ -13,7 +14,8 @@ import {
   type VerificationQuestion,
 } from './protocol.ts';
 import { parseShares, withScheme } from './read-shares.ts';
-import { writeKeyFile } from './write-key.ts';
+import { syncFolder } from '../../base/files/durable-file.ts';
+import { errorCode } from '../../base/platform/attempt.ts';
 
 type Take = DecodedFrame['take'];
 
@@ -97,3 +99,24 @@ function release(
 }
 
 await serveOneRequest(work);
+
+/** Never over a file or through a link; mode 0600; synced with its folder. @returns why nothing was written, or null */
+function writeKeyFile(path: string, key: Uint8Array): string | null {
+  let file: number;
+  try {
+    file = openSync(path, constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW, 0o600);
+  } catch (thrown) {
+    return errorCode(thrown) || 'fault';
+  }
+  try {
+    for (let at = 0; at < key.length;) at += writeSync(file, key, at);
+    fsyncSync(file);
+    syncFolder(dirname(path));
+    return null;
+  } catch (thrown) {
+    rmSync(path, { force: true });
+    return errorCode(thrown) || 'fault';
+  } finally {
+    closeSync(file);
+  }
+}

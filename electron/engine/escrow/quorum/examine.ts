@@ -11,9 +11,8 @@ import type {
   KeyCommitment,
 } from '../../../contract/escrow.ts';
 import { passphraseSpellings } from '../../base/files/typed-secret.ts';
-import type { ProofContext } from '../proof/proof-context.ts';
+import { type ProofContext, sampleDigest } from '../proof/sample.ts';
 import { proveSamples } from '../proof/prove.ts';
-import { sampleDigest } from '../proof/sample.ts';
 import { combinations } from '../share/agreement.ts';
 import type { ShareComparison, ShareSchemeReader, Share } from '../share/share.ts';
 import { keyMatches } from './commitment.ts';

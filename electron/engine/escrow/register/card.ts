@@ -5,9 +5,8 @@
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import type { EscrowKeyView, KeyVersionView, ShareRow } from '../../../contract/escrow-register.ts';
-import { ESCROW_FORMAT_LABELS } from '../../../contract/escrow.ts';
+import { ESCROW_FORMAT_LABELS, isWholeKeyFormat } from '../../../contract/escrow.ts';
 import { capitalize, pluralize } from '../../../contract/wording.ts';
-import { isWholeKeyFormat } from './register-state.ts';
 import { htmlPage } from '../../base/document/html-page.ts';
 
 /** Room for a pen. */

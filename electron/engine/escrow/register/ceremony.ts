@@ -19,7 +19,7 @@ import type { ShareInput } from '../quorum/quorum.ts';
 import { slotOf, toVerifiedShare, UNTOUCHED, type ShareStep, describeShareResults } from './ceremony-share.ts';
 import { type CeremonyRequest, viewCeremony } from './ceremony-view.ts';
 import { newEscrowRecordId } from './enroll.ts';
-import { currentGeneration, isWholeKeyFormat, type RegisteredKey, type KeyVersion } from './register-state.ts';
+import { currentGeneration, type RegisteredKey, type KeyVersion } from './register-state.ts';
 import { inspectNetwork } from './network.ts';
 import { requireDualControl } from './require-people.ts';
 import { recordVerification, signVerification, type VerificationFindings } from './record-verification.ts';
@@ -27,6 +27,7 @@ import { toEscrowEvent, requireKey, requireKeyVersion, type EscrowRegisterHost }
 import { trialsOfKey, type SampleTrial } from './trials.ts';
 import { examineEnrolledKey, requireVerifiableOffline, toShareSet, wholeKeyResult } from './verify.ts';
 import type { NewEvent } from '../../record/journal/journal.ts';
+import { isWholeKeyFormat } from '../../../contract/escrow.ts';
 
 /** Shares that nobody touches for so long are overwritten. */
 const IDLE_MS = 60 * 60_000;

@@ -7,12 +7,12 @@ import {
   currentVersion,
   currentGeneration,
   hasCommitment,
-  isWholeKeyFormat,
   type RegisteredKey,
   type RegisteredShare,
   type KeyVersion,
   type EscrowRegisterState,
 } from './register-state.ts';
+import { isWholeKeyFormat } from '../../../contract/escrow.ts';
 
 /** After a rotation, a resharing or a change of custodian there are so many days to prove quorum and backups again. */
 const GRACE_DAYS = 30;

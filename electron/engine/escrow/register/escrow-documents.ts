@@ -1,6 +1,7 @@
 /** What people export on paper or in a file: cards, the calendar, public commitments, the record of a verification. */
+import { createHash } from 'node:crypto';
+import ical, { ICalAlarmType, ICalCalendarMethod } from 'ical-generator';
 import { EngineError } from '../../../contract/errors.ts';
-import { escrowCalendar } from './calendar.ts';
 import { custodianCards } from './card.ts';
 import { formatCommitmentsFile } from './commitments-file.ts';
 import { renderVerificationReport, type VerificationFormat } from './escrow-report.ts';
@@ -14,6 +15,36 @@ import {
 } from './register.ts';
 import { expectedShareLength } from './sheet.ts';
 import { keyView } from './view-register.ts';
+import type { DueVerification } from '../../../contract/escrow-register.ts';
+import { formatCalendar } from '../../base/files/calendar-text.ts';
+import { DAY_S } from '../../../contract/wording.ts';
+
+/** A week's notice. */
+const NOTICE_S = 7 * DAY_S;
+
+/** An all-day event for each thing that is due, with dates and names only. It keeps its id, so that a later file moves it. */
+export function escrowCalendar(due: readonly DueVerification[], now: number): string {
+  const calendar = ical({
+    name: 'Blackstart escrow',
+    prodId: { company: 'Blackstart', product: 'escrow', language: 'EN' },
+    method: ICalCalendarMethod.PUBLISH,
+  });
+  for (const { key, version, x, level, what, at } of due) {
+    const event = calendar.createEvent({
+      id: `${createHash('sha256')
+        .update(`${key}\n${version}\n${x ?? ''}\n${level}`)
+        .digest('hex')
+        .slice(0, 32)}@blackstart`,
+      start: new Date(at),
+      allDay: true,
+      stamp: new Date(now),
+      summary: `${key}: ${what}`,
+      description: `Level ${level}. Blackstart proves it offline; no key is shown.`,
+    });
+    event.createAlarm({ type: ICalAlarmType.display, trigger: NOTICE_S });
+  }
+  return formatCalendar(calendar);
+}
 
 interface DocumentSelection {
   key?: string | undefined;

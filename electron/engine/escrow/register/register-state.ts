@@ -1,5 +1,5 @@
 /** What the journal says of escrowed keys, their shares and those who hold them. Pure; the views are made of it. */
-import { type EscrowFormat, type EscrowLevel, type ShareCommitment, ShareScheme } from '../../../contract/escrow.ts';
+import { type EscrowLevel, type ShareCommitment, isWholeKeyFormat } from '../../../contract/escrow.ts';
 import type { Custody, SealState, ShareResult } from '../../../contract/escrow-register.ts';
 import type { ProofStrength } from '../../../contract/known-answer.ts';
 import type { z } from 'zod';
@@ -363,11 +363,6 @@ export function findGeneration(
   generation: number,
 ): ShareGeneration | null {
   return findVersion(register, key, version)?.generations.find((one) => one.generation === generation) ?? null;
-}
-
-/** Held in one piece: anybody who has it has the key, and a look at it proves L3 at once. */
-export function isWholeKeyFormat(scheme: EscrowFormat): boolean {
-  return !ShareScheme.options.some((known) => known === scheme);
 }
 
 /** Whether there is something to compare the share with. */

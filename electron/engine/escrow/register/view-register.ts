@@ -14,7 +14,6 @@ import { compareByDueTime, dueVerifications } from './due-verifications.ts';
 import {
   currentVersion,
   currentGeneration,
-  isWholeKeyFormat,
   type ShareGeneration,
   type RegisteredKey,
   type KeyVersion,
@@ -22,6 +21,7 @@ import {
 } from './register-state.ts';
 import { coverageMatrix, rotationAlarms, backupSetsOf } from './coverage-matrix.ts';
 import { quorumView, shareRows, describeAlarm, quorumSentences } from './quorum-view.ts';
+import { isWholeKeyFormat } from '../../../contract/escrow.ts';
 
 /** Without the ceremony, which lives in the engine, and with signatures judged by the caller. */
 export function escrowView(

@@ -9,13 +9,7 @@ const PASSES = 40;
 /** @param value the element's bytes, most significant first; overwritten */
 export function undiffuse(value: Buffer): void {
   const slices = toSlices(value);
-  for (let at = PASSES * value.length - 2; at >= 0; at -= 2) onSlice(slices, at, decipher);
-  fromSlices(slices, value);
-}
-
-export function diffuse(value: Buffer): void {
-  const slices = toSlices(value);
-  for (let at = 0; at < PASSES * value.length; at += 2) onSlice(slices, at, encipher);
+  for (let at = PASSES * value.length - 2; at >= 0; at -= 2) decipherSlice(slices, at);
   fromSlices(slices, value);
 }
 
@@ -42,7 +36,7 @@ function fromSlices(slices: Buffer, value: Buffer): void {
 type Pair = [number, number];
 
 /** Eight bytes from `at` on, around the end. */
-function onSlice(bytes: Buffer, at: number, change: (pair: Pair) => Pair): void {
+function decipherSlice(bytes: Buffer, at: number): void {
   const place = (offset: number): number => (at + offset) % bytes.length;
   const word = (offset: number): number =>
     (((bytes[place(offset)] ?? 0) << 24) |
@@ -50,22 +44,12 @@ function onSlice(bytes: Buffer, at: number, change: (pair: Pair) => Pair): void 
       ((bytes[place(offset + 2)] ?? 0) << 8) |
       (bytes[place(offset + 3)] ?? 0)) >>>
     0;
-  change([word(0), word(4)]).forEach((changed, half) => {
+  decipher([word(0), word(4)]).forEach((changed, half) => {
     for (let byte = 0; byte < 4; byte++) bytes[place(4 * half + byte)] = (changed >>> (24 - 8 * byte)) & 0xff;
   });
 }
 
 const mix = (value: number): number => (((value << 4) ^ (value >>> 5)) + value) >>> 0;
-
-function encipher([left, right]: Pair): Pair {
-  let sum = 0;
-  for (let round = 0; round < ROUNDS; round++) {
-    left = (left + ((mix(right) ^ sum) >>> 0)) >>> 0;
-    sum = (sum + DELTA) >>> 0;
-    right = (right + ((mix(left) ^ sum) >>> 0)) >>> 0;
-  }
-  return [left, right];
-}
 
 function decipher([left, right]: Pair): Pair {
   let sum = (DELTA * ROUNDS) >>> 0;

@@ -3,7 +3,6 @@ import type { CountedTable } from '../../../contract/prove.ts';
 import { listFilesForQuery } from '../readiness/backup/folder-query.ts';
 import { forPeople } from './count-tables.ts';
 import { findDatabaseFiles } from '../readiness/backup/find-database-files.ts';
-import { groupBy } from './group-by.ts';
 import { escapePattern } from '../readiness/backup/series.ts';
 
 /** More folders are named after customers or uploads, not after parts of a system. */
@@ -21,7 +20,7 @@ export function countFiles(folder: string, now: number): CountedFiles {
   const common = commonFolder(files[0]?.name ?? '', files.at(-1)?.name ?? '');
   const topOf = ({ name }: { name: string }): string => /^[^/]+\//u.exec(name.slice(common.length))?.[0] ?? '';
   const isWhole = new Set(files.map(topOf)).size > MOST_FOLDERS;
-  const folders = [...groupBy(files, (file) => (isWhole ? '' : topOf(file)))].map(([top, all]): CountedTable => {
+  const folders = [...Map.groupBy(files, (file) => (isWhole ? '' : topOf(file)))].map(([top, all]): CountedTable => {
     const path = `${common}${top}`;
     const pattern = `${escapePattern(path)}${top === '' && !isWhole ? '*' : '**'}`;
     // as the query counts: a pattern does not find hidden files

@@ -1,7 +1,6 @@
 /** The tables of a restored database, with their exact rows and their newest date. Each table is read once. */
 import { z } from 'zod';
 import type { CountedTable } from '../../../contract/prove.ts';
-import { groupBy } from './group-by.ts';
 import type { SqlDialect } from './sql-dialects.ts';
 
 export type RestoredQuery = (sql: string) => Promise<string>;
@@ -46,7 +45,7 @@ async function listTables(dialect: SqlDialect, query: RestoredQuery): Promise<Ta
     .split('\n')
     .filter((line) => line.startsWith('"'))
     .map((line) => line.split('\t'));
-  return [...groupBy(rows, ([table = '']) => text(table))].map(([name, columns]) => ({
+  return [...Map.groupBy(rows, ([table = '']) => text(table))].map(([name, columns]) => ({
     name: forPeople(name),
     from: dialect.quote(name),
     dates: columns

@@ -4,7 +4,6 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { dateBackup } from '../readiness/backup/made-at.ts';
 import { hasUnfinishedName } from '../../base/files/unfinished.ts';
-import { groupBy } from './group-by.ts';
 import type { Place, PlacedFile } from './place.ts';
 import {
   distinctPattern,
@@ -56,7 +55,7 @@ export async function findSeries(address: string, place: Place): Promise<CopySer
   // who writes backup-*.sql says that backup-17.sql and backup-18.sql are copies
   const keyOf = ({ name }: FoundCopy): string =>
     given !== null && !given.startsWith('*') && !isDated(name) ? '' : seriesPattern(name);
-  const groups = groupBy(copies, keyOf);
+  const groups = Map.groupBy(copies, keyOf);
   const samples = [...groups.values()].flatMap(([newest]) => newest?.name ?? []);
   const patternOf = ({ name }: FoundCopy): string => {
     if (given === null)

@@ -9,7 +9,6 @@ import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-fo
 import { describeBackup } from './describe-backup.ts';
 import { backupTitle } from './detect-content.ts';
 import type { FoundCopy } from './find-copies.ts';
-import { groupBy } from './group-by.ts';
 import { detectEncryption } from './identify-copy.ts';
 import type { Place } from './place.ts';
 import { BACKUP_SECRET, probeFor } from './proof-context.ts';
@@ -80,7 +79,7 @@ export async function recogniseRepository(
 
 /** Snapshots of another host or other paths are no older copies. Each series is named by the first word that only it has. */
 function splitSeries(listed: readonly RepositoryCopy[]): { own: RepositoryCopy[]; stanzas: string[] } {
-  const groups = [...groupBy(listed, ({ series }) => series.join('\n')).values()];
+  const groups = [...Map.groupBy(listed, ({ series }) => series.join('\n')).values()];
   const words = groups.map(([newest]) => newest?.series ?? []);
   const stanzas = words.flatMap(
     (own) => own.find((word) => words.every((other) => other === own || !other.includes(word))) ?? [],

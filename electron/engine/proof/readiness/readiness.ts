@@ -12,12 +12,7 @@ import type { EventData, EventValue, Journal, JournalEvent, NewEvent } from '../
 import { withAddedServers } from './postgres/find-postgres.ts';
 import { findContactsFile, toolboxFolders } from '../../base/files/kit-place.ts';
 import { reducePinEvents, KIT_PINNED, type PinnedTools } from '../../runbooks/kit/pins.ts';
-import {
-  reduceOutage,
-  ALL_SERVICES_UP,
-  OUTAGE_EVENT_TYPE,
-  type OutageStatus,
-} from '../../record/outage/outage-status.ts';
+import { reduceOutage, ALL_SERVICES_UP, OUTAGE_EVENT_TYPE, type OutageStatus } from '../../record/outage/outage.ts';
 import { attestationRefusal } from '../../record/people/attestation-refusal.ts';
 import { readPeople } from '../../record/people/people.ts';
 import type { Keychain } from '../../base/secrets/keychain.ts';

@@ -27,7 +27,7 @@ import { toDiskError, syncFolder, renamePatiently } from '../../base/files/durab
 import { readEntryLabel } from './event.ts';
 import type { Journal, JournalEvent } from './journal.ts';
 import { leafHash } from './merkle.ts';
-import { blobReferencesIn } from './blob-references.ts';
+import { blobReferencesIn } from './blob-text.ts';
 import { requireEvent } from './select-events.ts';
 import { VERIFY_SCRIPT } from './verify-script.ts';
 

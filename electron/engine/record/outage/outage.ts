@@ -1,13 +1,36 @@
 /** The outage status of this laptop: marks in the journal, and what they mean for the available runbooks. */
+import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import type { ServiceDependency, OutageView } from '../../../contract/outage.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { Mode } from '../../../contract/vocabulary.ts';
-import type { Journal, JournalReader } from '../journal/journal.ts';
+import type { Journal, JournalReader, JournalEvent } from '../journal/journal.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
 import { dependentsOf, listDependencies } from './dependencies.ts';
-import { reduceOutage, OUTAGE_EVENT_TYPE, type OutageStatus } from './outage-status.ts';
+
+/** The newest event holds the whole set; one that belongs to a run is that run's alone. */
+export const OUTAGE_EVENT_TYPE = 'outage.marked';
+
+const Marked = z.object({ dead: z.array(z.string()), by: z.string() });
+
+export interface OutageStatus {
+  dead: readonly string[];
+  marked: { by: string; at: string } | null;
+}
+
+export const ALL_SERVICES_UP: OutageStatus = { dead: [], marked: null };
+
+/** Events of other types and of runs are passed over. */
+export function reduceOutage(events: Iterable<JournalEvent>, from: OutageStatus = ALL_SERVICES_UP): OutageStatus {
+  let marks = from;
+  for (const event of events) {
+    if (event.type !== OUTAGE_EVENT_TYPE || event.run !== null) continue;
+    const { dead, by } = Marked.parse(event.data);
+    marks = { dead, marked: { by, at: event.wall } };
+  }
+  return marks;
+}
 
 export function readOutageStatus(journal: Pick<JournalReader, 'events'>): OutageStatus {
   return reduceOutage(journal.events({ types: [OUTAGE_EVENT_TYPE] }));

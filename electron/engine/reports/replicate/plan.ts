@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { canonicalJson } from '../../record/journal/canonical.ts';
-import { blobReferencesIn } from '../../record/journal/blob-references.ts';
+import { blobReferencesIn } from '../../record/journal/blob-text.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { blobKey, partKey, readmeObject, parseSegmentKey, segmentKey, type JournalSegment } from './layout.ts';
 

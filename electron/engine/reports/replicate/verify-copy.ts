@@ -21,9 +21,7 @@ export async function verifyCopy(
   now: number,
   each: () => void,
 ): Promise<CopyVerdict> {
-  const byKey = new Map<string, StoredObjectVersion[]>();
-  for (const version of await bucket.versions(folder))
-    byKey.set(version.key, [...(byKey.get(version.key) ?? []), version]);
+  const byKey = Map.groupBy(await bucket.versions(folder), ({ key }) => key);
   const verdicts = await mapInParallel(planned, async (object) => {
     const verdict = await judge(bucket, object, byKey.get(folder + object.key) ?? [], now);
     each();

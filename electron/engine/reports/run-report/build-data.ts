@@ -5,6 +5,7 @@ import type { CheckResult } from '../../../contract/readiness.ts';
 import type { Report, ReportStep } from '../../../contract/report.ts';
 import type { ReportFacts } from '../../../contract/report-facts.ts';
 import { ProofLevel } from '../../../contract/vocabulary.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
 
 type Backup = Report['data']['backups'][number];
 
@@ -39,21 +40,13 @@ export function foundBackups(
     read(kind === 'backup' ? evidence : null, { check: id, title, at: checked_at }),
   );
   const during = execution.flatMap(({ id, title, kind, output, finished_at }) =>
-    read(kind === 'check' && output !== null ? parsed(readText(output.sha256)) : null, {
+    read(kind === 'check' && output !== null ? parseJson(readText(output.sha256) ?? '') : null, {
       check: id,
       title,
       at: finished_at,
     }),
   );
   return [...before, ...during.filter(({ evidence }) => Array.isArray(evidence.rungs))];
-}
-
-function parsed(text: string | null): unknown {
-  try {
-    return text === null ? null : JSON.parse(text);
-  } catch {
-    return null; // what a check step left is not evidence of a backup
-  }
 }
 
 /** What names neither a place nor a proof level is evidence of no backup. */

@@ -16,7 +16,7 @@ import type { Clock } from '../../base/platform/clock.ts';
 import { escrowedKeysOfRun } from '../../escrow/register/escrow-of-run.ts';
 import { listRunActionItems } from '../../record/action-items/reduce-action-items.ts';
 import type { JournalEvent, JournalReader } from '../../record/journal/journal.ts';
-import { describeDeviceKeyForReport } from '../../record/journal/describe-device-key.ts';
+import { describeDeviceKeyForReport } from '../../record/journal/inspect-device-key.ts';
 import { hashToWords } from '../../record/journal/hash-to-words.ts';
 import { openNote, parseVerifier } from '../../base/signed-note/note.ts';
 import { readOutageStatus } from '../../record/outage/outage.ts';

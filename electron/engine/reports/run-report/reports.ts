@@ -10,7 +10,7 @@ import type { RunView } from '../../../contract/run.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { signNote, toNoteLine } from '../../base/signed-note/note.ts';
 import { personId, revokedRefusal, type EnrolledPerson, type People } from '../../record/people/people.ts';
-import { bytesToSign } from './canonical-report.ts';
+import { bytesToSign, formatStatement } from './canonical-report.ts';
 import { toCanonicalJson } from '../../base/files/canonical-json.ts';
 import {
   draftReport,
@@ -23,7 +23,6 @@ import {
 import { storeSignedFiles } from './report-files.ts';
 import { toRevisionSignatures, type ReportRevision } from './report-history.ts';
 import { readRunFacts } from './run-facts.ts';
-import { formatStatement } from './statement.ts';
 import { roleTitle } from './trust-parts.ts';
 
 export interface ReportCompletion {

@@ -9,13 +9,13 @@ import { Report, type ReportStep } from '../../../contract/report.ts';
 import type { ReportSignature, ReportVerification, RevisionSignatures } from '../../../contract/report-signature.ts';
 import { openNote, parseVerifier, splitNote, type Verifier } from '../../base/signed-note/note.ts';
 import { isApprovalSigned } from '../../record/verify/approvals.ts';
-import { reportDigest } from './canonical-report.ts';
+import { reportDigest, formatStatement } from './canonical-report.ts';
 import { EMBEDDED_REPORT_ID } from './html.ts';
 import { splitSignedFile, type SignableFormat } from './file-signature.ts';
 import { drawAsReleased } from './released-drawings.ts';
 import { ASK_FOR_ORIGINAL, readByteSignature, verifyPage } from '../signed-pages/signed-page.ts';
-import { formatStatement } from './statement.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
 
 /** What this laptop knows of its own; on another one all of it is empty. */
 export interface LocalKnowledge {
@@ -77,7 +77,7 @@ function decode(bytes: Uint8Array): string {
 function readEmbeddedData(text: string): EmbeddedData | null {
   const inside = new RegExp(`<meta name="${EMBEDDED_REPORT_ID}" content="([A-Za-z0-9+/=]+)">`, 'u').exec(text)?.[1];
   const json = inside === undefined ? text : Buffer.from(inside, 'base64').toString('utf8');
-  const value = parsed(json);
+  const value = parseJson(json);
   if (isRecord(value) && 'blackstart_report' in value)
     return { format: inside === undefined ? 'json' : 'html', text, value };
   // a broken one is still one: an altered report must not pass for something else
@@ -88,14 +88,6 @@ function readEmbeddedData(text: string): EmbeddedData | null {
   )
     return { format: 'json', text, value: value ?? null };
   return null;
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 function broken(value: unknown, message: string): ReportVerification {

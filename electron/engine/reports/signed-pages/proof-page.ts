@@ -11,6 +11,7 @@ import {
   formatDuration,
   formatUtcDateTime,
   pluralize,
+  formatElapsed,
 } from '../../../contract/wording.ts';
 import { statusMark, type StatusMark } from '../../base/document/block.ts';
 import { renderPairs, renderStatus, renderTable } from '../../base/document/render-part.ts';
@@ -79,7 +80,7 @@ function timeResult(proof: BackupProof, target: number | null): Element {
   const times = timesOf(proof);
   const label = 'Time to restore';
   if (times === null) return result(label, '–', statusMark('quiet', 'Not measured'));
-  const value = formatTime(times.measured);
+  const value = formatElapsed(times.measured * 1000);
   if (target === null) return result(label, value, statusMark('quiet', 'No target is set'));
   const named = `the ${formatDuration(target)} target${times.fullSize === null ? '' : ' at full size'}`;
   return result(
@@ -162,8 +163,8 @@ function timeSection(proof: BackupProof, target: number | null): Element[] {
   const projected =
     times.fullSize === null
       ? ''
-      : ` At that speed, the full ${formatBytes(times.fullSize)} would take ${formatTime(times.full)}.`;
-  const measured = `The restore took ${formatTime(times.measured)} on this laptop.${projected}`;
+      : ` At that speed, the full ${formatBytes(times.fullSize)} would take ${formatElapsed(times.full * 1000)}.`;
+  const measured = `The restore took ${formatElapsed(times.measured * 1000)} on this laptop.${projected}`;
   if (target === null)
     return [
       section('What this means for a recovery', [
@@ -230,6 +231,5 @@ function shorten(text: string, most: number): string {
   return text.length <= most ? text : `${text.slice(0, most / 2)}…${text.slice(1 - most / 2)}`;
 }
 
-const formatTime = (seconds: number): string => (seconds < 1 ? 'under 1 s' : formatDuration(seconds));
 const formatMinute = (instant: string): string => formatUtcDateTime(instant).slice(0, 16);
 const formatCount = (count: number): string => count.toLocaleString('en-US');

@@ -22,8 +22,7 @@ import {
   toId,
   type Author,
 } from './runbook-text.ts';
-import { wordSet } from './source.ts';
-import { tooDeepToImport } from './too-deep.ts';
+import { wordSet, tooDeepToImport } from './source.ts';
 
 export interface ImportedRunbook {
   id: string;

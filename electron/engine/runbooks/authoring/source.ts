@@ -1,5 +1,6 @@
 /** What a page, script or job says, whatever its format. */
 import type { ImportNote } from '../../../contract/authoring.ts';
+import { EngineError } from '../../../contract/errors.ts';
 
 export interface CommandPiece {
   kind: 'commands';
@@ -45,3 +46,10 @@ export function lineAt({ text, line }: Pick<Piece, 'text' | 'line'>, offset: num
 }
 
 export const wordSet = (words: string): ReadonlySet<string> => new Set(words.trim().split(/\s+/u));
+
+/** How every format of an import refuses nesting that it does not follow. */
+export function tooDeepToImport(why = 'It is nested too deeply.'): EngineError {
+  return new EngineError('refused', `This file cannot be imported. ${why}`, {
+    hint: 'Make it simpler: use fewer levels. Or copy its text into a new file, and import that.',
+  });
+}

@@ -8,7 +8,7 @@
  * Each file is opened once, without following links, and the bytes that were hashed are the bytes that are handed out:
  * what changes on disk afterwards changes nothing.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { constants, fstatSync, lstatSync, openSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError, toEnvelope } from '../../../contract/errors.ts';
@@ -67,7 +67,7 @@ export function signRunbooks(
   const present = existingManifestVersion(dir);
   if (present !== null && version <= present)
     refuse(`Version ${version} is not higher than the present one, ${present}.`, `Sign it as version ${present + 1}.`);
-  const lines = [...readTree(dir)].map(([path, bytes]) => `${sha256Of(bytes)} ${bytes.length} ${path}\n`);
+  const lines = [...readTree(dir)].map(([path, bytes]) => `${hash('sha256', bytes)} ${bytes.length} ${path}\n`);
   if (lines.length === 0)
     refuse(`There are no files to sign in ${dir}.`, 'Put the runbooks into it, or name another folder.');
   const path = join(dir, MANIFEST_FILE);
@@ -99,7 +99,7 @@ export function verifyRunbooks(
   if (version < (options.minimumVersion ?? 0)) throw new OutdatedRunbooks(version, options.minimumVersion ?? 0);
   const files = readTree(dir);
   compare(lines, files);
-  return { version, signers: signedBy.map(({ name }) => name), manifestSha256: sha256Of(Buffer.from(note)), files };
+  return { version, signers: signedBy.map(({ name }) => name), manifestSha256: hash('sha256', note), files };
 }
 
 class OutdatedRunbooks extends EngineError {
@@ -235,7 +235,7 @@ function compare(lines: readonly ManifestLine[], files: ReadonlyMap<string, Uint
   for (const { path, size, sha256 } of lines) {
     const bytes = files.get(path);
     if (bytes === undefined) refuse(`${path} is missing.`, 'Restore the file, or sign the folder again.');
-    if (bytes.length !== size || sha256Of(bytes) !== sha256)
+    if (bytes.length !== size || hash('sha256', bytes) !== sha256)
       refuse(
         `${path} was changed after it was signed.`,
         'Restore the signed file. Or check the change and sign the folder again.',
@@ -299,8 +299,4 @@ export function openRegularFile(path: string, shown: string): number {
       { hint: 'Replace it with a readable file.', cause },
     );
   }
-}
-
-export function sha256Of(bytes: Uint8Array): string {
-  return createHash('sha256').update(bytes).digest('hex');
 }

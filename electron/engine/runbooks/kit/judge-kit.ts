@@ -1,9 +1,10 @@
 /** Whether the kit in place is the one that was imported, and what its runbooks are worth. */
+import { hash } from 'node:crypto';
 import { existsSync, lstatSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError, toEnvelope } from '../../../contract/errors.ts';
 import { type Verifier, parseVerifier } from '../../base/signed-note/note.ts';
-import { listFilesBelow, readRegularFile, sha256Of, type RunbookSignatures } from '../format/manifest.ts';
+import { listFilesBelow, readRegularFile, type RunbookSignatures } from '../format/manifest.ts';
 import type { KitImport, KitState } from './kit-state.ts';
 import { openKitManifest, readKitManifestNote, refuseKit, type SignedKit } from './kit-manifest.ts';
 import { kitRoot, activeKitName } from '../../base/files/kit-place.ts';
@@ -76,7 +77,7 @@ function readRunbookFiles(folder: string, kit: SignedKit): Map<string, Uint8Arra
     const file = listed.get(path);
     if (file === undefined) refuseKit(`${RUNBOOKS}/${path} is not in the kit's list.`, 'Import the kit again.');
     const bytes = readRegularFile(join(folder, path), `${RUNBOOKS}/${path}`);
-    if (sha256Of(bytes) !== file.sha256)
+    if (hash('sha256', bytes) !== file.sha256)
       refuseKit(`${RUNBOOKS}/${path} was changed after it was signed.`, 'Import the kit again from an unchanged copy.');
     files.set(path, bytes);
   }

@@ -8,11 +8,12 @@
  *     runbooks 12                     (version of runbooks/MANIFEST, or -)
  *     SHA256 SIZE MODIFIED KIND PATH  (sorted by path, one line a file; MODIFIED in seconds since 1970)
  */
+import { hash } from 'node:crypto';
 import { EngineError } from '../../../contract/errors.ts';
 import { KitKind, type KitFile, type KitSummary } from '../../../contract/kit.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import { openNote, splitNote, type Verifier } from '../../base/signed-note/note.ts';
-import { MANIFEST_FILE, requireSafePath, sha256Of, parseFileLines, readManifestNote } from '../format/manifest.ts';
+import { MANIFEST_FILE, requireSafePath, parseFileLines, readManifestNote } from '../format/manifest.ts';
 
 const HEADER = 'blackstart/kit/v1';
 const NOT_A_KIT = 'Check the path. If you made this folder yourself, run: blackstart kit sign FOLDER';
@@ -103,7 +104,7 @@ export function openKitManifest(note: string, verifiers: readonly Verifier[]): S
   );
   return {
     ...parseKitManifest(text),
-    root: sha256Of(Buffer.from(text)),
+    root: hash('sha256', text),
     signers: signers.map(({ name, vkey }) => ({ name, vkey })),
     note,
   };

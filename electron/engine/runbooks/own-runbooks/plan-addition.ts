@@ -1,4 +1,5 @@
 /** What adding a file or folder would do: its runbooks with what the linter says, and the files that come with them. */
+import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { basename, dirname, sep } from 'node:path';
 import type { AddPlan } from '../../../contract/added-runbooks.ts';
@@ -10,7 +11,6 @@ import { errorAt } from '../../base/files/lint-finding.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import { RUNBOOK_SUFFIX, type LibraryEntry } from '../format/library.ts';
 import { lintPaths } from '../format/lint.ts';
-import { sha256Of } from '../format/manifest.ts';
 import { entriesOfAddition, type AddedSources } from './added-entries.ts';
 import { folderOf, readAdditions, readRecordedFiles, type Addition } from './added-state.ts';
 import {
@@ -75,7 +75,7 @@ export function planAddition(
     errors: runbooks.flatMap(({ findings }) => findings).filter(({ severity }) => severity === 'error').length,
     files: survey.files.map(({ path, size, sha256 }) => ({ path, size, data: sha256 === null })),
     link_only: survey.linkOnly,
-    digest: sha256Of(Buffer.from(formatSignedList(survey.files))),
+    digest: hash('sha256', formatSignedList(survey.files)),
     before:
       former === undefined
         ? null

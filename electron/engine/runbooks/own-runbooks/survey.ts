@@ -1,4 +1,5 @@
 /** What belongs to an added file or folder: all of a folder; of a file, the runbooks that it calls and the files that they name. */
+import { hash } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
@@ -11,7 +12,7 @@ import { readBytesWithLimit } from '../../base/files/read-text-file.ts';
 import { compareKits } from '../kit/missing-items.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { entryOf, runbookPaths, type LibraryEntry } from '../format/library.ts';
-import { NOT_SIGNED, sha256Of } from '../format/manifest.ts';
+import { NOT_SIGNED } from '../format/manifest.ts';
 import type { RecordedFile } from './added-state.ts';
 import { findNamedFiles } from './named-files.ts';
 
@@ -104,7 +105,7 @@ export function surveyFiles({ folder, file }: RunbookPlace, entries: readonly Li
         });
       const content = readBytesWithLimit(absolute, { largest: MAX_SIGNED_BYTES });
       bytes.set(path, content);
-      return { path, size: content.length, sha256: sha256Of(content) };
+      return { path, size: content.length, sha256: hash('sha256', content) };
     })
     .sort((a, b) => compareCodeUnits(a.path, b.path));
   return { files, bytes, linkOnly: whyLinkOnly(folder, files, [...secrets]) };

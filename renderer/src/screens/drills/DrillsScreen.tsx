@@ -1,10 +1,9 @@
 /** Drills: which are owed and what each would prove, and what the earlier ones achieved. */
-import { LoadingPage } from '../../app/LoadingPage.tsx';
+import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import { Card } from '../../components/Card.tsx';
 import { Table } from '../../components/Table.tsx';
 import type { DrillCalendar, TriggeredDrill, ScheduledDrill } from '../../../../electron/contract/drill.ts';
 import { useNavigation } from '../../app/navigation.ts';
-import { Page, PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { useQuery, useReloadOnNews } from '../../engine-context.ts';

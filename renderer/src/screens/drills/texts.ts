@@ -9,8 +9,7 @@ import type { DrillKind, Mode } from '../../../../electron/contract/vocabulary.t
 import { DAY_MS, formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
-import { MODE_LABELS } from '../../mode-labels.ts';
-import { formatShortDay } from '../../wording.ts';
+import { MODE_LABELS, formatShortDay } from '../../wording.ts';
 
 /** The head of the screen. */
 export const DRILLS = {

@@ -15,7 +15,7 @@ import { SavedNotice } from '../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import type { CeremonyGoal } from './dialogs/texts.ts';
-import { isWholeKeyFormat } from './key-formats.ts';
+import { isWholeKeyFormat } from '../../../../electron/contract/escrow.ts';
 import { ESCROW_HEAD, escrowHeadline } from './texts.ts';
 import { openCeremony } from './use-escrow.ts';
 

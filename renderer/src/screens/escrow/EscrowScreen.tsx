@@ -1,15 +1,13 @@
 /** Escrow: whether the keys that the custodians hold open the backups that are kept. */
-import { LoadingPage } from '../../app/LoadingPage.tsx';
+import { LoadingPage, Page } from '../../app/Page.tsx';
 import type { ScreenProps } from '../../app/route.ts';
-import { listShortcuts } from '../../shortcuts/list-shortcuts.ts';
+import { listShortcuts, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { useState } from 'react';
 import type { EscrowKeyView, EscrowView } from '../../../../electron/contract/escrow-register.ts';
 import { toSentence } from '../../../../electron/contract/wording.ts';
 import { useNavigation } from '../../app/navigation.ts';
-import { Page } from '../../app/Page.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
-import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { Custodians } from './Custodians.tsx';
 import { DueList, History } from './History.tsx';

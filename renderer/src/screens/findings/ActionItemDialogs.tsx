@@ -10,9 +10,8 @@ import { EngineError } from '../../../../electron/contract/errors.ts';
 import { ACTION_ITEM_STATUS_LABELS } from '../../../../electron/contract/vocabulary.ts';
 import { formatUtcDateTime, capitalize } from '../../../../electron/contract/wording.ts';
 import { SelectField, TextArea, TextField } from '../../components/Fields.tsx';
-import { FormDialog } from '../../components/FormDialog.tsx';
+import { FormDialog, useForm } from '../../components/FormDialog.tsx';
 import { NameField } from '../../components/NameField.tsx';
-import { useForm } from '../../components/use-form.ts';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import {

@@ -1,9 +1,8 @@
 /** Action items: the improvement plan. What is to be done, by whom, until when; what is late stands first. */
-import { LoadingPage } from '../../app/LoadingPage.tsx';
+import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import { Table } from '../../components/Table.tsx';
 import { useState } from 'react';
-import type { ImprovementPlan, ActionItem } from '../../../../electron/contract/after-action.ts';
-import { Page, PageHead } from '../../app/Page.tsx';
+import { type ImprovementPlan, type ActionItem, isKnownGap } from '../../../../electron/contract/after-action.ts';
 import { Button, PrimaryButton, ScreenLink } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { StatusWord, textOr } from '../../components/StatusLabels.tsx';
@@ -13,7 +12,6 @@ import { escapeInvisible } from '../../escape-invisible.ts';
 import { EditActionItemDialog, NewActionItemDialog } from './ActionItemDialogs.tsx';
 import './findings.css';
 import { ACTION_ITEMS, actionItemLabel, formatDueDate } from './texts.ts';
-import { isKnownGap } from '../../../../electron/contract/after-action.ts';
 
 function headline({ overdue, findings }: ImprovementPlan): { title: string; detail: string } {
   const first = findings[0];

@@ -8,18 +8,23 @@ import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { ActivityLine } from '../prove/ActivityLine.tsx';
-import { useBroughtBackups } from '../prove/use-brought-backups.ts';
-import { FirstStart } from './FirstStart.tsx';
-import { FirstSteps } from './FirstSteps.tsx';
+import { useBroughtBackups, DropZone } from '../prove/DropZone.tsx';
 import { OpenIncidents } from './OpenIncidents.tsx';
-import { OpenRuns } from './OpenRuns.tsx';
 import { HomeSummaries } from './Summaries.tsx';
 import { Systems } from './Systems.tsx';
 import './home.css';
 import { mostUrgentWork, type HomeView } from '../../../../electron/contract/home.ts';
-import { Examples } from './Examples.tsx';
-import { listFirstSteps, nextFirstStep, type FirstStep } from './first-steps.ts';
-import { HOME, SYSTEMS } from './texts.ts';
+import { listFirstSteps, nextFirstStep, type FirstStep, startFirstDrill } from './first-steps.ts';
+import { HOME, SYSTEMS, FIRST_STEPS, EXAMPLES, OPEN_WORK } from './texts.ts';
+import { Glyph } from '../../components/Glyph.tsx';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { CheckField } from '../../components/Fields.tsx';
+import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
+import { Card } from '../../components/Card.tsx';
+import { StatusWord } from '../../components/StatusLabels.tsx';
+import { RUN_LABELS } from '../../components/texts.ts';
+import { MODE_LABELS, parseMillis } from '../../wording.ts';
+import { useNow } from '../../use-now.ts';
 
 function Head({ view, next }: { view: HomeView; next: FirstStep | undefined }) {
   const navigation = useNavigation();
@@ -90,5 +95,99 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
       {below && examples.names.length > 0 && <Examples examples={examples} />}
       {below && systems.length + view.drills.length + view.findings.length > 0 && <HomeSummaries view={view} />}
     </Page>
+  );
+}
+
+/** Home of a new laptop: a place for a backup, and the two other ways to begin. */
+function FirstStart({ steps }: { steps: readonly FirstStep[] }) {
+  const navigation = useNavigation();
+  return (
+    <div className="first-start">
+      <DropZone />
+      {steps
+        .filter(({ id }) => id === 'drill' || id === 'runbook')
+        .map(({ id, detail, action }) => (
+          <section key={id} className="card">
+            <h2 className="s16">{FIRST_STEPS[id].title}</h2>
+            <p className="t2">{detail}</p>
+            {action !== null && <Button onPress={() => action.run(navigation)}>{action.label}</Button>}
+          </section>
+        ))}
+    </div>
+  );
+}
+
+/** @param next the one whose button is the page's primary action */
+function FirstSteps({ steps, next }: { steps: readonly FirstStep[]; next: FirstStep | undefined }) {
+  const navigation = useNavigation();
+  return (
+    <ol className="first-steps card" aria-label={FIRST_STEPS.label}>
+      {steps.map(({ id, isDone, detail, action }, index) => (
+        <li key={id} aria-current={id === next?.id ? 'step' : undefined}>
+          {isDone ? <Glyph shape="sensed" tone="green" /> : <span className="ordinal">{index + 1}</span>}
+          <span className={isDone ? 't2' : 'semi'}>{FIRST_STEPS[id].title}</span>
+          <p className="t2">{detail}</p>
+          {!isDone && action !== null && id !== next?.id ? (
+            <Button onPress={() => action.run(navigation)}>{action.label}</Button>
+          ) : (
+            <span className="s12 t3">
+              {isDone ? FIRST_STEPS.done : action === null ? FIRST_STEPS.needsRunbook : FIRST_STEPS.next}
+            </span>
+          )}
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+/** The systems that come with Blackstart, folded away, with the one switch that says whether they count. */
+function Examples({ examples: { hidden, names, systems } }: Pick<HomeView, 'examples'>) {
+  const { client } = useEngine();
+  const navigation = useNavigation();
+  const set = useAction(async (to: boolean) => {
+    await client.call('examples.set', { hidden: to });
+  });
+  return (
+    <details className="folded home-examples">
+      <summary>{EXAMPLES.summary(names.length, hidden)}</summary>
+      <div className="stack">
+        <div className="row wrap">
+          <p className="t2 grow">{EXAMPLES.introduction(names)}</p>
+          <Button to={{ screen: 'runbooks' }}>{EXAMPLES.read}</Button>
+          <Button onPress={() => startFirstDrill(navigation)}>{EXAMPLES.drill}</Button>
+        </div>
+        <CheckField label={EXAMPLES.hide} value={hidden} onChange={(to) => void set.run(to)} />
+        <ErrorMessage error={set.error} />
+        {systems.length > 0 && <Systems label={EXAMPLES.systems} systems={systems} />}
+      </div>
+    </details>
+  );
+}
+
+/** Runs that nobody has ended: the first thing on Home. */
+function OpenRuns({ runs }: { runs: readonly RunSummary[] }) {
+  const now = useNow();
+  return (
+    <Card className="open-runs" title={OPEN_WORK.runs}>
+      <ul className="body">
+        {runs.map((run) => {
+          const since = parseMillis(run.outage_at);
+          return (
+            <li key={run.id}>
+              <StatusWord state={RUN_LABELS[run.state]} />
+              <b className="med">{escapeInvisible(run.title)}</b>
+              <span className="t3">{MODE_LABELS[run.mode]}</span>
+              <span className="grow" />
+              {since !== null && (
+                <span className="t2 tn">{OPEN_WORK.runClock((now - since) / 1000, run.rto.target_s)}</span>
+              )}
+              <Button to={{ screen: 'run', run: run.id }}>
+                {run.state === 'interrupted' ? OPEN_WORK.resume : OPEN_WORK.open}
+              </Button>
+            </li>
+          );
+        })}
+      </ul>
+    </Card>
   );
 }

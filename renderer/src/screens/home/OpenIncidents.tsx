@@ -2,10 +2,9 @@ import type { IncidentView } from '../../../../electron/contract/incident-view.t
 import { Button } from '../../components/Buttons.tsx';
 import { Meter } from '../../components/Measures.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
-import { MODE_LABELS } from '../../mode-labels.ts';
+import { MODE_LABELS, systemName } from '../../wording.ts';
 import { useNow } from '../../use-now.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
-import { systemName } from '../../wording.ts';
 import { memberStatusLabel } from '../incident/texts.ts';
 import { OPEN_WORK } from './texts.ts';
 

@@ -1,17 +1,15 @@
 /** One incident: its clocks, a card for each system, and what decides when the last is back. */
 import { OtherIncidents } from './OtherIncidents.tsx';
-import { listShortcuts, neighbour } from '../../shortcuts/list-shortcuts.ts';
+import { listShortcuts, neighbour, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { useState } from 'react';
 import type { IncidentMember, IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { MoreMenu } from '../../components/MoreMenu.tsx';
-import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
-import { MODE_LABELS } from '../../mode-labels.ts';
+import { MODE_LABELS, systemName } from '../../wording.ts';
 import { useNow } from '../../use-now.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
-import { systemName } from '../../wording.ts';
 import { CriticalPath } from './CriticalPath.tsx';
 import { CloseIncidentDialog, MembersDialog, RemoveMemberDialog } from './IncidentDialogs.tsx';
 import { IncidentClocks } from './IncidentClocks.tsx';

@@ -2,10 +2,9 @@ import { Table } from '../../components/Table.tsx';
 import { formatDuration } from '../../../../electron/contract/wording.ts';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { ScreenLink } from '../../components/Buttons.tsx';
-import { MODE_LABELS } from '../../mode-labels.ts';
+import { MODE_LABELS, formatDayTime } from '../../wording.ts';
 import { useNow } from '../../use-now.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
-import { formatDayTime } from '../../wording.ts';
 import { INCIDENT } from './texts.ts';
 
 export function OtherIncidents({ incidents }: { incidents: readonly IncidentView[] }) {

@@ -2,7 +2,7 @@
 import { NameField } from '../../components/NameField.tsx';
 import { Table } from '../../components/Table.tsx';
 import { FORM } from '../../components/texts.ts';
-import { listShortcuts, neighbour } from '../../shortcuts/list-shortcuts.ts';
+import { listShortcuts, neighbour, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { FormDialog } from '../../components/FormDialog.tsx';
 import { useState } from 'react';
 import type { ServiceDependency, OutageView } from '../../../../electron/contract/outage.ts';
@@ -11,7 +11,6 @@ import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { type Query, useQuery, useCall } from '../../engine-context.ts';
-import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { useNow } from '../../use-now.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatDayTime } from '../../wording.ts';

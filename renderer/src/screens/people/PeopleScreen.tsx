@@ -15,8 +15,8 @@ import { useNow } from '../../use-now.ts';
 import { formatShortDay } from '../../wording.ts';
 import { ContactBooks } from './ContactBooks.tsx';
 import { EndorseDialog, eligibleEndorsers } from './EndorseDialog.tsx';
-import { parseRoles } from './read-roles.ts';
 import { ENROL, ENROLLED, PEOPLE, REVOKE, REVOKED } from './texts.ts';
+import { Id } from '../../../../electron/contract/scalars.ts';
 
 export function PeopleScreen() {
   const people = useQuery('people.list', {});
@@ -172,4 +172,14 @@ function RevokeDialog({ person, people, onClose }: PeopleDialogProps & { person:
       <TextField label={REVOKE.confirm(escapeInvisible(person.name))} value={typed} onChange={setTyped} autoFocus />
     </FormDialog>
   );
+}
+
+/** `operator, dba` as roles, each once; a problem when a word cannot be one. */
+export function parseRoles(text: string): { roles: string[]; problem: string | null } {
+  const words = [...new Set(text.split(/[\s,;]+/u).filter((word) => word !== ''))];
+  const wrong = words.find((word) => !Id.safeParse(word).success);
+  return {
+    roles: words,
+    problem: wrong === undefined ? null : ENROL.invalidRole(wrong),
+  };
 }

@@ -1,7 +1,7 @@
 import { Button } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { PROVING } from './texts.ts';
-import { useActivity } from './use-activity.ts';
+import { useEngineEvents, useQuery } from '../../engine-context.ts';
 
 /** The way back to a restore that runs, or that ended while nobody looked. */
 export function ActivityLine() {
@@ -17,4 +17,11 @@ export function ActivityLine() {
       <Button to={{ screen: 'proving' }}>{hasEnded ? PROVING.showResult : PROVING.showProgress}</Button>
     </div>
   );
+}
+
+/** The engine keeps the restore, so every screen, and a window that was opened again, finds it. */
+export function useActivity() {
+  const query = useQuery('prove.activity', {});
+  useEngineEvents(({ event }) => event === 'prove.changed' && query.reload());
+  return { activity: query.result?.activity ?? null, isLoaded: query.result !== null, error: query.error };
 }

@@ -20,7 +20,7 @@ import { CopyPicker, type CopyPick } from './CopyPicker.tsx';
 import { Levels, pendingLevels } from './Levels.tsx';
 import { ACCESS, CHOOSE, CHOSEN, COPIES, PICK } from './texts.ts';
 import { useBackup } from './use-backup.ts';
-import { useBroughtBackups } from './use-brought-backups.ts';
+import { useBroughtBackups } from './DropZone.tsx';
 
 const WITH_SEVERAL_DATABASES: readonly RecognisedBackup['engine'][] = [
   'postgres-dumpall',

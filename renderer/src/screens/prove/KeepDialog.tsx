@@ -2,8 +2,7 @@ import type { ProposedCheck } from '../../../../electron/contract/proposed-check
 import type { ProofView } from '../../../../electron/contract/prove-methods.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { CheckField, PassphraseField, TextField, usePassphrase } from '../../components/Fields.tsx';
-import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
-import { emptyToNull, useForm } from '../../components/use-form.ts';
+import { firstMissing, FormDialog, emptyToNull, useForm } from '../../components/FormDialog.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { PathField } from '../../components/PathField.tsx';
 import { KEEP } from './texts.ts';

@@ -1,8 +1,7 @@
 import { Button } from '../../components/Buttons.tsx';
 import { TextField } from '../../components/Fields.tsx';
-import { FormDialog } from '../../components/FormDialog.tsx';
+import { FormDialog, useForm } from '../../components/FormDialog.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
-import { useForm } from '../../components/use-form.ts';
 import { useCall } from '../../engine-context.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import type { TimerView } from '../../../../electron/contract/prove-methods.ts';

@@ -2,9 +2,8 @@
 import { useEffect, useState } from 'react';
 import type { ProveActivity } from '../../../../electron/contract/prove-methods.ts';
 import type { ProofProgress } from '../../../../electron/contract/prove.ts';
-import { LoadingPage } from '../../app/LoadingPage.tsx';
+import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import { useNavigation } from '../../app/navigation.ts';
-import { Page, PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { FormDialog } from '../../components/FormDialog.tsx';
@@ -18,7 +17,7 @@ import { formatStepClock } from '../../wording.ts';
 import { LEVEL_MEANINGS } from '../readiness/texts.ts';
 import { Levels, pendingLevels } from './Levels.tsx';
 import { formatCount, PROVING, STOP } from './texts.ts';
-import { useActivity } from './use-activity.ts';
+import { useActivity } from './ActivityLine.tsx';
 
 const SHOWN_TABLES = 9;
 

@@ -2,7 +2,7 @@ import { useState } from 'react';
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
 import type { BackupSource } from '../../../../electron/contract/prove.ts';
 import { usePassphrase } from '../../components/Fields.tsx';
-import { emptyToNull, useForm } from '../../components/use-form.ts';
+import { emptyToNull, useForm } from '../../components/FormDialog.tsx';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
 
 /** What is at an address, and the form for what it takes to open it. @param isWanted false: nothing is read until `open` */

@@ -1,4 +1,4 @@
-import type { CheckResult } from '../../../../electron/contract/readiness.ts';
+import type { CheckResult, Evidence } from '../../../../electron/contract/readiness.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { checkStatusLabel } from '../../components/texts.ts';
@@ -6,9 +6,42 @@ import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { useNow } from '../../use-now.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatDayTime } from '../../wording.ts';
-import { evidenceRows } from './evidence.ts';
 import type { ReadinessDialog } from './ReadinessDialogs.tsx';
-import { CHECKS } from './texts.ts';
+import { CHECKS, formatEvidence, evidenceLabel } from './texts.ts';
+
+/** Evidence as rows for people: names in words, sizes and times as they are said. Pure. */
+interface EvidenceRow {
+  label: string;
+  value: string;
+  mono: boolean;
+}
+
+const MONO = /(?:sha|digest|path|fingerprint|serial)/u;
+
+/** Shown as the ladder. */
+const ON_THE_LADDER: ReadonlySet<string> = new Set([
+  'rungs',
+  'wanted',
+  'level',
+  'fetch_ms',
+  'fetch_rate',
+  'restored_bytes',
+  'restore_ms',
+  'restore_rate',
+  'full_size',
+  'projected_ms',
+  'fault',
+]);
+
+export function evidenceRows(evidence: Evidence): EvidenceRow[] {
+  return Object.entries(evidence)
+    .filter(([key, value]) => !ON_THE_LADDER.has(key) && value !== null && value !== '')
+    .map(([key, value]) => ({
+      label: escapeInvisible(evidenceLabel(key)),
+      value: formatEvidence(key, value),
+      mono: MONO.test(key),
+    }));
+}
 
 const NEEDS_SECRET: ReadonlySet<string> = new Set(['backup', 'known-answer', 'escrow']);
 

@@ -1,12 +1,12 @@
 import { Fragment } from 'react';
-import type { CheckProgress, ReadinessReport } from '../../../../electron/contract/readiness.ts';
+import type { CheckProgress, ReadinessReport, CheckResult } from '../../../../electron/contract/readiness.ts';
 import { StatusIcon } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { checkStatusLabel } from '../../components/texts.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
-import { groupChecks } from './check-groups.ts';
 import { CHECKS, describeProgress, validFor } from './texts.ts';
+import { checkGroupsOf, READINESS_GROUPS } from '../../../../electron/contract/check-groups.ts';
 
 interface CheckTableProps {
   report: ReadinessReport;
@@ -58,4 +58,23 @@ export function CheckTable({ report, selected, running, onSelect }: CheckTablePr
       </Table>
     </section>
   );
+}
+
+/** Checks in the order in which a person thinks of them. Pure. */
+interface CheckGroup {
+  title: string;
+  checks: CheckResult[];
+}
+
+export function groupChecks(checks: readonly CheckResult[]): CheckGroup[] {
+  return READINESS_GROUPS.map((title) => ({
+    title,
+    checks: checks.filter(({ kind }) => checkGroupsOf(kind).readiness === title),
+  })).filter((group) => group.checks.length > 0);
+}
+
+/** Seconds that the checks took the last time; null when none has run yet. */
+export function expectedCheckSeconds(checks: readonly CheckResult[]): number | null {
+  const known = checks.flatMap((check) => (check.duration_ms === null ? [] : [check.duration_ms]));
+  return known.length === 0 ? null : Math.ceil(known.reduce((sum, ms) => sum + ms, 0) / 1000);
 }

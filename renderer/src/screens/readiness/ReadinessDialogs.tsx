@@ -14,8 +14,8 @@ import { escapeInvisible } from '../../escape-invisible.ts';
 import { ParamFields } from '../start/ParamFields.tsx';
 import type { ParamValues } from '../start/param-values.ts';
 import { usePreparedStart } from '../start/use-prepared-start.ts';
-import { sortedSecretNames } from './check-secrets.ts';
 import { SECRET, SIGN_OFF, VALUES } from './texts.ts';
+import type { CheckBlock } from '../../../../electron/contract/check.ts';
 
 export type ReadinessDialog = { kind: 'override' | 'attest' | 'secret'; check: CheckResult } | { kind: 'values' };
 
@@ -158,4 +158,24 @@ function ValuesDialog({ runbook, params, onParams, onClose }: Omit<DialogsProps,
       )}
     </DialogBox>
   );
+}
+
+/** Which secrets a check uses, so that nobody is asked to choose among those of the whole runbook. Pure. */
+function secretsOfCheck(block: CheckBlock): string[] {
+  switch (block.kind) {
+    case 'known-answer':
+      return [block.secret];
+    case 'backup':
+      return [...new Set([block.cipher?.secret, block.key?.secret].filter((name) => name !== undefined))];
+    case 'escrow':
+      return [block.key];
+    default:
+      return [];
+  }
+}
+
+/** All secrets of a runbook, those of one check first. */
+export function sortedSecretNames(all: readonly string[], block: CheckBlock | null): string[] {
+  const own = block === null ? [] : secretsOfCheck(block).filter((name) => all.includes(name));
+  return [...own, ...all.filter((name) => !own.includes(name))];
 }

@@ -1,31 +1,29 @@
 /** Readiness: what is proven, what is not, and for how long it stays so. */
 import type { ScreenProps } from '../../app/route.ts';
 import { READINESS_LABELS } from '../../components/texts.ts';
-import { listShortcuts, neighbour } from '../../shortcuts/list-shortcuts.ts';
+import { listShortcuts, neighbour, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { useState } from 'react';
 import type { ReadinessReport } from '../../../../electron/contract/readiness.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
+import { Notice, StatusWord, StatusIcon } from '../../components/StatusLabels.tsx';
 import { useQuery } from '../../engine-context.ts';
-import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { systemName } from '../../wording.ts';
 import { BackupLadder } from './BackupLadder.tsx';
-import { groupChecks, expectedCheckSeconds } from './check-groups.ts';
+import { groupChecks, expectedCheckSeconds, CheckTable } from './CheckTable.tsx';
 import { CheckDetail } from './CheckDetail.tsx';
-import { CheckTable } from './CheckTable.tsx';
-import { UnavailableDependencies } from './UnavailableDependencies.tsx';
 import { useParamValues, type ParamValues } from '../start/param-values.ts';
 import { ReadinessDialogs, type ReadinessDialog } from './ReadinessDialogs.tsx';
-import { CachedSecretsLine } from './CachedSecretsLine.tsx';
+import { CachedSecretsLine, useCachedSecrets } from './CachedSecretsLine.tsx';
 import { CheckProgressLine } from './CheckProgressLine.tsx';
-import { READINESS, isStale } from './texts.ts';
-import { useCachedSecrets } from './use-cached-secrets.ts';
+import { READINESS, isStale, DOWN, WHY_DOWN } from './texts.ts';
 import { useReadiness, type ReadinessQuery } from './use-readiness.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import './readiness.css';
+import type { UnavailableDependency } from '../../../../electron/contract/outage.ts';
+import { Dependents } from '../outage/Dependents.tsx';
 
 function CheckButtons({
   readiness,
@@ -191,5 +189,27 @@ export function ReadinessScreen({ route: { id }, home }: ScreenProps<'readiness'
         />
       )}
     </Page>
+  );
+}
+
+/** Dependencies of the runbook that are down, above its checks: without an alternative the recovery would fail. */
+function UnavailableDependencies({ dependencies }: { dependencies: readonly UnavailableDependency[] }) {
+  if (dependencies.length === 0) return null;
+  return (
+    <section className="card dead-dependencies" aria-label={READINESS.servicesDown}>
+      {dependencies.map(({ on, because, dependents }) => (
+        <details key={on}>
+          <summary className="row">
+            <StatusIcon state={DOWN} />
+            <b className="semi">{escapeInvisible(on)}</b>
+            <span className="t2">{READINESS.serviceNeeded(WHY_DOWN[because], dependents.length)}</span>
+          </summary>
+          <Dependents dependents={dependents} />
+        </details>
+      ))}
+      <Button look="quiet" to={{ screen: 'outage' }}>
+        {READINESS.openServiceStatus}
+      </Button>
+    </section>
   );
 }

@@ -1,10 +1,9 @@
 /** "Complete the report": what only a person knows. It stands in the report as said by them, apart from what was measured. */
 import type { ReportStatus } from '../../../../electron/contract/report-signature.ts';
 import { SelectField, TextArea, TextField } from '../../components/Fields.tsx';
-import { FormDialog, firstMissing } from '../../components/FormDialog.tsx';
+import { FormDialog, firstMissing, useForm } from '../../components/FormDialog.tsx';
 import { usePeopleNames } from '../../components/NameField.tsx';
 import { FORM } from '../../components/texts.ts';
-import { useForm } from '../../components/use-form.ts';
 import { useCall } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
 import { capitalize } from '../../../../electron/contract/wording.ts';

@@ -9,13 +9,12 @@ import {
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { DialogBox } from '../../components/DialogBox.tsx';
 import { PassphraseField, SelectField, TextField, takeBytes } from '../../components/Fields.tsx';
-import { FormDialog, firstMissing } from '../../components/FormDialog.tsx';
+import { FormDialog, firstMissing, useForm } from '../../components/FormDialog.tsx';
 import { NameField } from '../../components/NameField.tsx';
 import { useNewPassphrase, NewPassphraseFields } from '../../components/NewPassphrase.tsx';
 import { SecretField } from '../../components/SecretField.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
-import { useForm } from '../../components/use-form.ts';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';

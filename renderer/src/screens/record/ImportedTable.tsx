@@ -7,9 +7,8 @@ import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { RUN_LABELS } from '../../components/texts.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
-import { MODE_LABELS } from '../../mode-labels.ts';
+import { MODE_LABELS, formatAgainstTarget, formatDayTime } from '../../wording.ts';
 import { useNow } from '../../use-now.ts';
-import { formatAgainstTarget, formatDayTime } from '../../wording.ts';
 import { TakeOverDialog } from './TakeOverDialog.tsx';
 import { BROKEN, IMPORTED, UNKNOWN_LAPTOP, VERIFIED } from './texts.ts';
 

@@ -15,11 +15,11 @@ import { CheckpointDialog } from './CheckpointDialog.tsx';
 import { KeyProtection } from './KeyProtection.tsx';
 import { ImportedTable } from './ImportedTable.tsx';
 import { CompareRecordDialog } from './CompareRecordDialog.tsx';
-import { ReportVerificationResult } from './ReportVerificationResult.tsx';
 import { Replications } from './Replications.tsx';
 import { RunsTable } from './RunsTable.tsx';
 import './record.css';
 import { RECORD, VERIFICATION } from './texts.ts';
+import { formatUtcDateTime } from '../../../../electron/contract/wording.ts';
 
 function VerificationResult({ result }: { result: RecordVerification }) {
   if (result.ok) {
@@ -147,5 +147,37 @@ export function RecordScreen() {
       {dialog === 'checkpoint' && <CheckpointDialog onClose={close} />}
       {dialog === 'match' && <CompareRecordDialog onClose={close} />}
     </Page>
+  );
+}
+
+/** What a check of a saved report found. */
+function ReportVerificationResult({ ok, run, revision, signatures, problems, sha256 }: ReportVerification) {
+  return (
+    <Notice tone={ok ? 'green' : 'red'}>
+      <b className="med">
+        {ok ? VERIFICATION.reportValid(escapeInvisible(run), revision, signatures.length) : VERIFICATION.reportInvalid}
+      </b>
+      <ul className="problems">
+        {problems.map((problem, index) => (
+          <li key={`p${index}`}>
+            <Glyph tone="red" size={12} />
+            <span>{escapeInvisible(problem.message)}</span>
+          </li>
+        ))}
+        {signatures.map(({ name, role, at, holds, known }, index) => (
+          <li key={`s${index}`}>
+            <Glyph
+              shape={holds ? (known ? 'sensed' : 'unknown') : 'failed'}
+              tone={holds ? (known ? 'green' : 'amber') : 'red'}
+              size={12}
+            />
+            <span>
+              {VERIFICATION.signer(escapeInvisible(name), escapeInvisible(role), formatUtcDateTime(at), known)}
+            </span>
+          </li>
+        ))}
+      </ul>
+      {sha256 !== '' && <div className="mono s12 t2 gap-top">{VERIFICATION.digest(sha256)}</div>}
+    </Notice>
   );
 }

@@ -1,6 +1,6 @@
 /** What the form holds while somebody types, and the facts that it comes to. */
 import type { ReportFacts } from '../../../../electron/contract/report-facts.ts';
-import { parseUtc } from '../start/parse-utc.ts';
+import { parseUtc } from '../start/OutageField.tsx';
 import { COMPLETE } from './texts.ts';
 
 /** Text as it is typed; empty where nothing is said. */

@@ -1,20 +1,20 @@
 /** The run: one current step, the clocks, what is next due from a person, and where everything stands in time. */
+import { useState } from 'react';
+import { CircleDashed, House, Layers, Unplug, Users, Zap } from 'lucide-react';
 import type { ScreenProps } from '../../app/route.ts';
-import { listShortcuts, neighbour } from '../../shortcuts/list-shortcuts.ts';
+import { listShortcuts, neighbour, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
 import { useWindowLayout } from '../../app/use-window-layout.ts';
 import { PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import type { RunView } from '../../../../electron/contract/run.ts';
-import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
+import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { ActionBar } from './ActionBar.tsx';
 import { RunClocksPanel } from './RunClocksPanel.tsx';
 import { CurrentStep } from './CurrentStep.tsx';
 import { ResumeDialog } from './dialogs/ResumeDialog.tsx';
 import { useRunDialog } from './dialogs/RunDialogs.tsx';
 import { nextAction } from './next-action.ts';
-import { RunBar } from './RunBar.tsx';
 import { SidePanel } from './SidePanel.tsx';
 import { StepList } from './StepList.tsx';
 import { TabletopScreen } from '../tabletop/TabletopScreen.tsx';
@@ -22,9 +22,42 @@ import { Timeline } from './Timeline.tsx';
 import { StepFormContext, useStepFormSlot } from './step-form.ts';
 import { RUN } from './texts.ts';
 import { type RunSession, useRun } from './use-run.ts';
-import { useSelectedStep } from './use-selected-step.ts';
 import { LineList } from './lines/LineList.tsx';
 import './run.css';
+import { BarLink, TopBar } from '../../app/TopBar.tsx';
+import { MODE_LABELS } from '../../wording.ts';
+import { escapeInvisible } from '../../escape-invisible.ts';
+
+const ICON = { size: 14, strokeWidth: 2, 'aria-hidden': true } as const;
+
+function RunBar({ view }: { view: RunView }) {
+  const { incident } = view;
+  const ModeIcon = { live: Zap, rehearsal: CircleDashed, tabletop: Users }[view.mode];
+  return (
+    <TopBar>
+      <span className="mode">
+        <ModeIcon {...ICON} />
+        {MODE_LABELS[view.mode]}
+      </span>
+      <b className="semi cut title">{escapeInvisible(view.title)}</b>
+      <span className="run-record cut s12 t3">{RUN.id(<span className="mono s12">{view.id}</span>)}</span>
+      {view.dead.length > 0 && (
+        <span className="offline">
+          <Unplug {...ICON} />
+          {RUN.down(view.dead.map(escapeInvisible).join(', '))}
+        </span>
+      )}
+      {incident !== undefined && (
+        <BarLink to={{ screen: 'incident', id: incident.id }} icon={Layers}>
+          {RUN.incident}
+        </BarLink>
+      )}
+      <BarLink to={{ screen: 'home' }} icon={House}>
+        {RUN.home}
+      </BarLink>
+    </TopBar>
+  );
+}
 
 export function RunScreen({ route: { run: id } }: ScreenProps<'run'>) {
   const run = useRun(id);
@@ -116,4 +149,28 @@ function OpenRun({ run, view }: { run: RunSession; view: RunView }) {
       {dialog.drawn}
     </StepFormContext>
   );
+}
+
+function isQuestion(step: StepView | undefined): boolean {
+  return step?.state === 'waiting' && step.waiting_for !== 'start' && step.waiting_for !== 'third-party';
+}
+
+/**
+ * The step that is shown: the run's current one, or another until the run moves on. Lines move on by themselves, so there a
+ * question stays until it is answered or left: what is being typed, and its Enter, must not reach another step.
+ */
+function useSelectedStep(view: RunView): [StepView | null, (id: string | null) => void] {
+  const [looked, setLooked] = useState<{ step: string; from: string | null; isHeld: boolean } | null>(null);
+  const find = (id: string | null | undefined): StepView | undefined => view.steps.find((step) => step.id === id);
+  const before = find(looked?.step);
+  const stays = looked !== null && (looked.isHeld ? isQuestion(before) : looked.from === view.current);
+  const last = view.pace === undefined ? view.steps.at(-1) : undefined;
+  const step = (stays ? before : undefined) ?? find(view.current) ?? last;
+  if (step !== undefined && view.pace !== undefined && isQuestion(step)) {
+    if (looked?.step !== step.id || !looked.isHeld) setLooked({ step: step.id, from: view.current, isHeld: true });
+  } else if (looked !== null && !stays) setLooked(null);
+  const select = (id: string | null): void => {
+    if (id !== null) setLooked({ step: id, from: view.current, isHeld: false });
+  };
+  return [step ?? null, select];
 }

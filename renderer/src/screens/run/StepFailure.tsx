@@ -4,11 +4,11 @@ import { Prose } from '../../components/Prose.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { Assertions } from './Assertions.tsx';
-import { StepFallback } from './StepFallback.tsx';
-import { sortSuspects, type RankedSuspect } from './suspects.ts';
-import { programErrorText } from './step-result.ts';
-import { FAILURE, STANCE, describeMissingPrograms, describeStepResult } from './texts.ts';
+import { FAILURE, STANCE, describeMissingPrograms, describeStepResult, FALLBACK } from './texts.ts';
 import type { RunSession } from './use-run.ts';
+import { Button } from '../../components/Buttons.tsx';
+import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
+import { JumpedSteps } from './JumpedSteps.tsx';
 
 function SuspectRow({ suspect, rank }: { suspect: RankedSuspect; rank: number }) {
   return (
@@ -116,4 +116,56 @@ export function StepFailure({ run, view, step }: { run: RunSession; view: RunVie
       )}
     </>
   );
+}
+
+interface StepFallbackProps {
+  run: RunSession;
+  view: RunView;
+  step: StepView;
+  target: StepView;
+}
+
+/** The runbook's own way out of a failed step. It is not on Enter, since a run never goes back. */
+function StepFallback({ run, view, step, target }: StepFallbackProps) {
+  const label = FALLBACK.take(target.number);
+  const take = (): unknown => run.send({ do: 'goto', step: step.id, to: target.id, reason: FALLBACK.reason });
+  // A person may still be typing into the program at the moment when it fails.
+  const hasKey = step.tty !== true;
+  useShortcuts([hasKey && { key: 'f', label, run: take }]);
+  return (
+    <Notice tone="grey" shape="needs">
+      <b className="med">{FALLBACK.title(escapeInvisible(target.title))}</b>
+      <JumpedSteps view={view} from={step} to={target} />
+      <div className="row gap-top">
+        <Button {...(hasKey ? { letter: 'F' } : {})} onPress={take}>
+          {label}
+        </Button>
+        <span className="s13 t2">{FALLBACK.noWayBack(step.number)}</span>
+      </div>
+    </Notice>
+  );
+}
+
+/** What the program itself said about its failure; null where it ended well and only what must hold does not. */
+function programErrorText({
+  said,
+  exit_codes,
+  missing,
+}: Pick<StepView, 'said' | 'exit_codes' | 'missing'>): string | null {
+  const endedWell = exit_codes.length > 0 && exit_codes.every((code) => code === 0);
+  return said === undefined || endedWell || missing.length > 0 ? null : said;
+}
+
+export type RankedSuspect = StepView['suspects'][number] & { gone: boolean };
+
+/** Most evidence for it first; what is ruled out, or only spoken against, last. The runbook's order decides between equals. */
+export function sortSuspects(suspects: StepView['suspects']): RankedSuspect[] {
+  const count = (suspect: StepView['suspects'][number], stance: 'for' | 'against' | 'ruled-out'): number =>
+    suspect.evidence.filter((item) => item.stance === stance).length;
+  const weight = (suspect: StepView['suspects'][number]): number =>
+    count(suspect, 'for') * 2 - count(suspect, 'against') - count(suspect, 'ruled-out') * 100;
+  return suspects
+    .map((suspect, index) => ({ suspect, index }))
+    .sort((a, b) => weight(b.suspect) - weight(a.suspect) || a.index - b.index)
+    .map(({ suspect }) => ({ ...suspect, gone: count(suspect, 'ruled-out') > 0 }));
 }

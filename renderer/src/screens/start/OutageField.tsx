@@ -3,10 +3,9 @@ import { Button } from '../../components/Buttons.tsx';
 import { TextField } from '../../components/Fields.tsx';
 import { timeZoneName, useNow } from '../../use-now.ts';
 import { parseMillis } from '../../wording.ts';
-import { parseLocalTime, toLocalText, toUtcText } from './local-time.ts';
-import { parseUtc } from './parse-utc.ts';
 import { OUTAGE } from './texts.ts';
 import './start.css';
+import { parseTypedTime } from '../../../../electron/contract/typed-time.ts';
 
 /** A time, '' when none was given, null when what was given is no time of the past. */
 export type OutageInput = string | null;
@@ -72,4 +71,31 @@ export function OutageField({ optional = false, autoFocus = false, value, onChan
       </p>
     </div>
   );
+}
+
+/** `03:12`, its latest occurrence, or `2026-09-15 03:12`; null for anything else, and for a time that the clock skipped. */
+export function parseLocalTime(text: string, now: number): number | null {
+  const [, day, hour, minute = ''] = /^(?:(\d{4}-\d\d-\d\d)\s+)?(\d\d?):(\d\d)$/u.exec(text.trim()) ?? [];
+  if (hour === undefined) return null;
+  const time = `${hour.padStart(2, '0')}:${minute}`;
+  const latest = new Date(now);
+  if (time > toLocalText(now).slice(11)) latest.setDate(latest.getDate() - 1);
+  const date = day ?? toLocalText(latest.getTime()).slice(0, 10);
+  const at = Date.parse(`${date}T${time}`);
+  return Number.isNaN(at) || toLocalText(at) !== `${date} ${time}` ? null : at;
+}
+
+/** `2026-09-15 01:12`. */
+function toUtcText(at: number): string {
+  return new Date(at).toISOString().slice(0, 16).replace('T', ' ');
+}
+
+function toLocalText(at: number): string {
+  return toUtcText(at - new Date(at).getTimezoneOffset() * 60_000);
+}
+
+/** The moment of a time that a person wrote, in milliseconds since 1970; null when it is no time, or could be two. */
+export function parseUtc(text: string, now: number): number | null {
+  const read = parseTypedTime(text, now);
+  return 'at' in read ? read.at : null;
 }

@@ -7,8 +7,8 @@ import { Button, EnterKey } from '../../components/Buttons.tsx';
 import { useQuery } from '../../engine-context.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { usePrimaryShortcut } from '../../shortcuts/use-shortcuts.tsx';
-import { findRunbooks } from './find-runbooks.ts';
 import { PICKER } from './texts.ts';
+import { compareCodeUnits } from '../../../../electron/contract/compare-code-units.ts';
 
 export function RunbookPicker({ rows, onChoose }: { rows: readonly RunbookRow[]; onChoose(id: string): void }) {
   const list = useId();
@@ -106,4 +106,15 @@ export function RunbookPicker({ rows, onChoose }: { rows: readonly RunbookRow[];
       </div>
     </div>
   );
+}
+
+/** Those that can be run and hold every word: one's own first, a system's together, and a hit in the name before one in the scenario. */
+function findRunbooks(rows: readonly RunbookRow[], search: string): RunbookRow[] {
+  const words = search.toLowerCase().split(/\s+/u);
+  const holdsAll = (...texts: string[]): boolean => words.every((word) => texts.join(' ').toLowerCase().includes(word));
+  const rank = ({ example, id, system, title }: RunbookRow): number =>
+    (example === true ? 2 : 0) + (holdsAll(id, system, title) ? 0 : 1);
+  return rows
+    .filter(({ error, id, system, title, scenario = '' }) => error === null && holdsAll(id, system, title, scenario))
+    .sort((a, b) => rank(a) - rank(b) || compareCodeUnits(a.system, b.system));
 }

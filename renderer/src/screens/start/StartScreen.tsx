@@ -1,5 +1,5 @@
 /** Start a run, one question at a time: what is down, since when, and who are you. */
-import { useState } from 'react';
+import { useEffect, useEffectEvent, useRef, useState } from 'react';
 import { FIRST_DRILL_ID } from '../../../../electron/contract/drill.ts';
 import { Mode } from '../../../../electron/contract/vocabulary.ts';
 import { useNavigation } from '../../app/navigation.ts';
@@ -7,19 +7,19 @@ import { Page, PageHead } from '../../app/Page.tsx';
 import type { ScreenProps } from '../../app/route.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { useQuery } from '../../engine-context.ts';
+import { useQuery, useCall } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { useNow } from '../../use-now.ts';
 import { parseMillis } from '../../wording.ts';
-import { FirstDrillStart } from './FirstDrillStart.tsx';
 import { findIncidentMembership } from './IncidentFields.tsx';
 import { OutageField } from './OutageField.tsx';
 import { RunbookPicker } from './RunbookPicker.tsx';
 import { EMPTY_START_DRAFT, type StartDraft } from './start-draft.ts';
 import { StartForm } from './StartForm.tsx';
 import { AnswerFields, StartQuestion } from './StartQuestion.tsx';
-import { MISSING, MODES, OUTAGE, START } from './texts.ts';
+import { MISSING, MODES, OUTAGE, START, FIRST_DRILL } from './texts.ts';
 import './start.css';
+import { Notice } from '../../components/StatusLabels.tsx';
 
 export function StartScreen({ route }: ScreenProps<'start'>) {
   return route.runbook === FIRST_DRILL_ID && route.mode === 'rehearsal' ? (
@@ -134,6 +134,34 @@ function Questions({ route }: Pick<ScreenProps<'start'>, 'route'>) {
           </StartQuestion>
         </ol>
       )}
+    </Page>
+  );
+}
+
+/** The First drill asks nothing. Making its invented service takes a few seconds, and the page says so. */
+function FirstDrillStart() {
+  const { go } = useNavigation();
+  const [run, setRun] = useState<string | null>(null);
+  const start = useCall('run.start', { id: FIRST_DRILL_ID, mode: 'rehearsal', params: {} }, (started) =>
+    setRun(started.run),
+  );
+  const wasAsked = useRef(false);
+  const startOnce = useEffectEvent(() => {
+    if (!wasAsked.current) void start.run();
+    wasAsked.current = true;
+  });
+  useEffect(() => startOnce(), []);
+  // Through state, so that somebody who has left this page meanwhile is not pulled back.
+  useEffect(() => {
+    if (run !== null) go({ screen: 'run', run });
+  }, [go, run]);
+  return (
+    <Page>
+      <PageHead title={start.error === null ? FIRST_DRILL.title : FIRST_DRILL.failed} detail={FIRST_DRILL.detail}>
+        {start.error !== null && <PrimaryButton id="first drill again" label={FIRST_DRILL.again} onPress={start.run} />}
+      </PageHead>
+      <ErrorMessage error={start.error} />
+      <div role="status">{start.error === null && <Notice tone="blue">{FIRST_DRILL.preparing}</Notice>}</div>
     </Page>
   );
 }

@@ -3,7 +3,7 @@ import { type ReactNode, useState } from 'react';
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
-import { needsConfirmation } from './missing-to-start.ts';
+import { needsConfirmation } from './start-draft.ts';
 import { ParamFields, type ParamFieldsProps } from './ParamFields.tsx';
 import { VALUES } from './texts.ts';
 

@@ -1,4 +1,5 @@
 /** The facilitator's screen: the inject or the step that the table is at, what comes next, what it was worth. */
+import { House, Monitor, Presentation } from 'lucide-react';
 import { useState } from 'react';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import type { ExerciseView } from '../../../../electron/contract/tabletop/view.ts';
@@ -6,8 +7,6 @@ import { useNavigation } from '../../app/navigation.ts';
 import { useWindowLayout } from '../../app/use-window-layout.ts';
 import { useEngine } from '../../engine-context.ts';
 import type { RunSession } from '../run/use-run.ts';
-import { RealEmergencyNotice } from './RealEmergencyNotice.tsx';
-import { ExerciseBar } from './ExerciseBar.tsx';
 import { ExerciseClocks } from './ExerciseClocks.tsx';
 import { ExerciseTimeline } from './ExerciseTimeline.tsx';
 import { FacilitatorBar } from './FacilitatorBar.tsx';
@@ -17,9 +16,40 @@ import { StepPanel } from './StepPanel.tsx';
 import { TabletopSidePanel } from './TabletopSidePanel.tsx';
 import { TabletopDialogs, type TabletopDialog } from './dialogs/TabletopDialogs.tsx';
 import { useTabletopShortcuts } from './use-tabletop-shortcuts.ts';
-import { createTabletopSession, newestInject, useParticipantsRun } from './use-exercise.ts';
+import { createTabletopSession, newestInject, useParticipantsRun, type TabletopSession } from './use-exercise.ts';
 import './tabletop.css';
 import '../start/start.css';
+import { BarLink, TopBar } from '../../app/TopBar.tsx';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { EXERCISE_BAR, EMERGENCY } from './texts.ts';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
+import { Glyph } from '../../components/Glyph.tsx';
+
+const ICON = { size: 14, strokeWidth: 2, 'aria-hidden': true } as const;
+
+function ExerciseBar({ table, wall }: { table: TabletopSession; wall: string | null }) {
+  const { view, exercise } = table;
+  const newest = newestInject(exercise);
+  const shown = exercise.ended === null ? EXERCISE_BAR.shown(newest?.fired?.order) : EXERCISE_BAR.theEnd;
+  return (
+    <TopBar>
+      <span className="mode">
+        <Presentation {...ICON} />
+        {EXERCISE_BAR.mode(exercise.ended)}
+      </span>
+      <b className="semi cut title">{escapeInvisible(view.title)}</b>
+      <span className="t3 cut">{escapeInvisible(exercise.plan.title)}</span>
+      <span className="grow" />
+      <span className="t2 row nw">
+        <Monitor {...ICON} />
+        {EXERCISE_BAR.participantsSee(wall === view.id, shown)}
+      </span>
+      <BarLink to={{ screen: 'home' }} icon={House}>
+        {EXERCISE_BAR.home}
+      </BarLink>
+    </TopBar>
+  );
+}
 
 /** What the table is at: the newest inject until it is judged, else the step. */
 function currentSelection(view: RunView, exercise: ExerciseView): ListSelection | null {
@@ -85,5 +115,39 @@ export function TabletopScreen({ run, view, exercise }: { run: RunSession; view:
       <ExerciseTimeline table={table} />
       {dialog !== null && <TabletopDialogs table={table} dialog={dialog} onClose={() => open(null)} />}
     </>
+  );
+}
+
+/** The exercise was stopped by something real: the screen says so, and the real recovery is one press away. */
+function RealEmergencyNotice({
+  table,
+  ended,
+  onReport,
+}: {
+  table: TabletopSession;
+  ended: NonNullable<TabletopSession['exercise']['ended']>;
+  onReport(): void;
+}) {
+  const { start } = useNavigation();
+  return (
+    <main className="now-step" tabIndex={-1}>
+      <div className="scroll" tabIndex={0} role="alert">
+        <div className="stopped c-red">
+          <Glyph tone="red" size={24} />
+          <div>
+            <h1>{EMERGENCY.title}</h1>
+            <p>{EMERGENCY.stopped(ended)}</p>
+          </div>
+        </div>
+      </div>
+      <div className="actions">
+        <PrimaryButton
+          id={`live ${table.view.id}`}
+          label={EMERGENCY.startRecovery}
+          onPress={() => start({ runbook: table.view.runbook.id, mode: 'live' })}
+        />
+        <Button onPress={onReport}>{EMERGENCY.openReport}</Button>
+      </div>
+    </main>
   );
 }

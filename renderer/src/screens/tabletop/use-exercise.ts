@@ -5,8 +5,7 @@ import type { FacilitatorAction } from '../../../../electron/contract/tabletop/p
 import type { ExerciseView, InjectView } from '../../../../electron/contract/tabletop/view.ts';
 import type { Submission } from '../../components/FormDialog.tsx';
 import { useEngine } from '../../engine-context.ts';
-import { exerciseNow } from '../../exercise-clock.ts';
-import { useNow } from '../../use-now.ts';
+import { exerciseNow, useNow } from '../../use-now.ts';
 import type { RunSession } from '../run/use-run.ts';
 
 export interface TabletopSession {

@@ -1,8 +1,7 @@
 /** The keys of the facilitator's screen. Ending has none of its own; the stop in a real emergency has one, since it must be quick. */
-import { listShortcuts, neighbour } from '../../shortcuts/list-shortcuts.ts';
+import { listShortcuts, neighbour, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import type { ExpectationVerdict } from '../../../../electron/contract/tabletop/plan.ts';
 import type { Shortcut } from '../../shortcuts/shortcut-manager.ts';
-import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import type { TabletopDialog } from './dialogs/TabletopDialogs.tsx';
 import type { ListSelection } from './InjectList.tsx';
 import { SHORTCUTS } from './texts.ts';

@@ -47,8 +47,8 @@ describe('a page that has just connected', () => {
 describe('the First drill', () => {
   it('is made once, however many ask for it at the same time, and read as nothing until it is there', async () => {
     const [first, second, readiness] = await Promise.all([
-      call('drill.prepare', {}),
-      call('drill.prepare', {}),
+      call('run.prepare', { id: 'first-drill', mode: 'rehearsal', params: {} }),
+      call('run.prepare', { id: 'first-drill', mode: 'rehearsal', params: {} }),
       call('readiness.view', { id: 'first-drill' }),
       call('home.view', {}),
     ]);

@@ -8,7 +8,7 @@ import {
   reduceRegisterEvents,
   type EscrowRegisterState,
 } from '../../../../electron/engine/escrow/register/register-state.ts';
-import { escrowCalendar } from '../../../../electron/engine/escrow/register/calendar.ts';
+import { escrowCalendar } from '../../../../electron/engine/escrow/register/escrow-documents.ts';
 import { binomial } from '../../../../electron/engine/escrow/register/quorum-view.ts';
 import { escrowView } from '../../../../electron/engine/escrow/register/view-register.ts';
 import { TEXTS } from '../../../support/texts.ts';

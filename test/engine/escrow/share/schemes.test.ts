@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { diffuse, undiffuse } from '../../../../electron/engine/escrow/share/diffusion.ts';
+import { undiffuse } from '../../../../electron/engine/escrow/share/diffusion.ts';
 import { horcrux } from '../../../../electron/engine/escrow/share/horcrux.ts';
 import { carrylessProduct, degreeOf } from '../../../../electron/engine/escrow/share/field.ts';
 import { pentanomial } from '../../../../electron/engine/escrow/share/pentanomials.ts';
@@ -18,6 +18,7 @@ import {
   ssssShares,
   vaultShares,
 } from '../../../support/shares.ts';
+import { diffuse } from '../../../support/ssss-diffusion.ts';
 
 function read<S extends Share>(scheme: ShareSchemeReader<S>, bytes: Uint8Array | string): S {
   const readings = scheme.parse(Buffer.from(bytes));

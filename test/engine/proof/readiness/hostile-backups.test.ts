@@ -16,7 +16,7 @@ import type { Journal } from '../../../../electron/engine/record/journal/journal
 import { openJournal } from '../../../../electron/engine/record/journal/open-journal.ts';
 import { rankSuspects } from '../../../../electron/engine/proof/readiness/rank-suspects.ts';
 import { createReadinessChecks } from '../../../../electron/engine/proof/readiness/readiness.ts';
-import { loadRunbook } from '../../../../electron/engine/runbooks/format/load-runbook.ts';
+import { loadRunbook } from '../../../support/load-runbook.ts';
 import { createSecretStore } from '../../../../electron/engine/base/secrets/secret-store.ts';
 import { createRedactor } from '../../../../electron/engine/base/secrets/create-redactor.ts';
 import { toolEnvironment } from '../../../../electron/engine/base/tool/environment.ts';

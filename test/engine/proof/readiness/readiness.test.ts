@@ -17,7 +17,7 @@ import {
   type ReadinessChecks,
 } from '../../../../electron/engine/proof/readiness/readiness.ts';
 import { createPeople } from '../../../../electron/engine/record/people/people.ts';
-import { loadRunbook } from '../../../../electron/engine/runbooks/format/load-runbook.ts';
+import { loadRunbook } from '../../../support/load-runbook.ts';
 import { createSecretStore } from '../../../../electron/engine/base/secrets/secret-store.ts';
 import { createRedactor } from '../../../../electron/engine/base/secrets/create-redactor.ts';
 import { toolEnvironment } from '../../../../electron/engine/base/tool/environment.ts';

@@ -8,7 +8,7 @@ import {
   ActionItems,
 } from '../../../../electron/engine/record/action-items/action-items.ts';
 import { actionItemWarnings } from '../../../../electron/engine/record/action-items/warnings.ts';
-import { loadRunbook } from '../../../../electron/engine/runbooks/format/load-runbook.ts';
+import { loadRunbook } from '../../../support/load-runbook.ts';
 import { verifyRecord } from '../../../../electron/engine/record/verify/verify-record.ts';
 import { openLab, step, type RunLab } from '../../../support/run-lab.ts';
 import { parseYamlOrThrow } from '../../../../electron/engine/base/files/read-yaml.ts';

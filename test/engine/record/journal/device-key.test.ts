@@ -17,7 +17,7 @@ import { acceptDamage } from '../../../../electron/engine/record/journal/accept-
 import {
   toDeviceKeyView,
   describeDeviceKeyForReport,
-} from '../../../../electron/engine/record/journal/describe-device-key.ts';
+} from '../../../../electron/engine/record/journal/inspect-device-key.ts';
 import { readDeviceKey } from '../../../../electron/engine/record/journal/device-key.ts';
 import type { Journal } from '../../../../electron/engine/record/journal/journal.ts';
 import { openJournal } from '../../../../electron/engine/record/journal/open-journal.ts';

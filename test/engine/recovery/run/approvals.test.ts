@@ -11,7 +11,7 @@ import { readRunFacts } from '../../../../electron/engine/reports/run-report/run
 import { finish, openLab, step, type LabOptions, type RunLab } from '../../../support/run-lab.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { lintPaths } from '../../../../electron/engine/runbooks/format/lint.ts';
-import { loadRunbook } from '../../../../electron/engine/runbooks/format/load-runbook.ts';
+import { loadRunbook } from '../../../support/load-runbook.ts';
 import { TEXTS } from '../../../support/texts.ts';
 
 useCheapScryptStandIn();

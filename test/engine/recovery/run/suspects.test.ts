@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { diagnoseBackupFault } from '../../../../electron/engine/recovery/run/rules/backup-fault.ts';
-import { sortSuspects } from '../../../../renderer/src/screens/run/suspects.ts';
+import { sortSuspects } from '../../../../renderer/src/screens/run/StepFailure.tsx';
 import { flipped } from '../../../support/damage.ts';
 import { startSource, type Source } from '../../../support/postgres.ts';
 import { makeBench, type Bench } from '../../../support/probe.ts';

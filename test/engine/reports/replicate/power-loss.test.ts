@@ -2,7 +2,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { blobReferencesIn } from '../../../../electron/engine/record/journal/blob-references.ts';
+import { blobReferencesIn } from '../../../../electron/engine/record/journal/blob-text.ts';
 import { parseEntry } from '../../../../electron/engine/record/journal/event.ts';
 import { blobKey } from '../../../../electron/engine/reports/replicate/layout.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';

@@ -1,6 +1,6 @@
 /** Pages, scripts and jobs as drafts: the same meaning, or a step by hand that says why. */
 import { afterAll, expect, it } from 'vitest';
-import { checkRunbookText } from '../../../../electron/engine/runbooks/authoring/edit-runbook.ts';
+import { checkRunbookText } from '../../../../electron/engine/runbooks/authoring/save-runbook.ts';
 import { findSecrets } from '../../../../electron/engine/runbooks/authoring/find-secrets.ts';
 import { importRunbook } from '../../../../electron/engine/runbooks/authoring/import-runbook.ts';
 import { commandFolder } from '../../../support/command-folder.ts';

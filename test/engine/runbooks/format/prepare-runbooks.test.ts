@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { Runbook } from '../../../../electron/contract/runbook.ts';
-import { loadRunbook } from '../../../../electron/engine/runbooks/format/load-runbook.ts';
+import { loadRunbook } from '../../../support/load-runbook.ts';
 import { prepareRunbooks } from '../../../../electron/engine/runbooks/format/prepare-runbooks.ts';
 import { ensureBuilt } from '../../../../scripts/build.mjs';
 import { BUILD, ROOT } from '../../../../scripts/places.mjs';

@@ -23,7 +23,7 @@ import {
   missingToStartCeremony,
   eligibleWitnesses,
 } from '../../../../renderer/src/screens/escrow/dialogs/StartDialog.tsx';
-import { isWholeKeyFormat } from '../../../../renderer/src/screens/escrow/key-formats.ts';
+import { isWholeKeyFormat } from '../../../../electron/contract/escrow.ts';
 import {
   coverageLabel,
   describeQuorum,

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { CheckBlock } from '../../../../electron/contract/check.ts';
 import type { CheckResult } from '../../../../electron/contract/readiness.ts';
-import { groupChecks, expectedCheckSeconds } from '../../../../renderer/src/screens/readiness/check-groups.ts';
-import { evidenceRows } from '../../../../renderer/src/screens/readiness/evidence.ts';
+import { groupChecks, expectedCheckSeconds } from '../../../../renderer/src/screens/readiness/CheckTable.tsx';
+import { evidenceRows } from '../../../../renderer/src/screens/readiness/CheckDetail.tsx';
 import { ladderLevels } from '../../../../renderer/src/screens/readiness/ladder.ts';
 import { restoreRate } from '../../../../renderer/src/screens/readiness/restore-rate.ts';
-import { sortedSecretNames } from '../../../../renderer/src/screens/readiness/check-secrets.ts';
+import { sortedSecretNames } from '../../../../renderer/src/screens/readiness/ReadinessDialogs.tsx';
 import { BACKUP, describeProgress, summariseChecks } from '../../../../renderer/src/screens/readiness/texts.ts';
 
 const check = (part: Partial<CheckResult>): CheckResult => ({

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Keystrokes } from '../../../../renderer/src/screens/run/keystrokes.ts';
+import { Keystrokes } from '../../../../renderer/src/screens/run/use-run.ts';
 
 /** Sends that wait until the test answers them. */
 function slowDoor(): { sent: string[]; keys: Keystrokes; answer(taken: boolean): Promise<void> } {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { OutputJoiner } from '../../../../renderer/src/screens/run/output-joiner.ts';
+import { OutputJoiner } from '../../../../renderer/src/screens/run/follow-output.ts';
 
 function joiner(): { join: OutputJoiner; text(): string } {
   let text = '';

@@ -3,7 +3,7 @@ import type { Person } from '../../../../electron/contract/record.ts';
 import { eligibleApprovers, missingApprovals } from '../../../../electron/contract/run/approvals.ts';
 import { runClocks } from '../../../../renderer/src/screens/run/run-clocks.ts';
 import { phaseRows } from '../../../../renderer/src/screens/run/step-list.ts';
-import { sortSuspects } from '../../../../renderer/src/screens/run/suspects.ts';
+import { sortSuspects } from '../../../../renderer/src/screens/run/StepFailure.tsx';
 import { describeStepResult } from '../../../../renderer/src/screens/run/texts.ts';
 import { runView, stepView } from '../../../support/run-view.ts';
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { renderToStaticMarkup } from 'react-dom/server';
 import { describe, expect, it } from 'vitest';
-import { loadRunbook } from '../../../../electron/engine/runbooks/format/load-runbook.ts';
+import { loadRunbook } from '../../../support/load-runbook.ts';
 import { RunbookFacts } from '../../../../renderer/src/screens/runbooks/RunbookFacts.tsx';
 import { RunbookDocument } from '../../../../renderer/src/screens/runbooks/RunbookScreen.tsx';
 

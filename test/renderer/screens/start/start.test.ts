@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
-import { missingToStart } from '../../../../renderer/src/screens/start/missing-to-start.ts';
-import { parseUtc } from '../../../../renderer/src/screens/start/parse-utc.ts';
+import { missingToStart } from '../../../../renderer/src/screens/start/start-draft.ts';
+import { parseUtc } from '../../../../renderer/src/screens/start/OutageField.tsx';
 import { MISSING } from '../../../../renderer/src/screens/start/texts.ts';
-import { parseLocalTime } from '../../../../renderer/src/screens/start/local-time.ts';
+import { parseLocalTime } from '../../../../renderer/src/screens/start/OutageField.tsx';
 
 const NOW = Date.parse('2026-09-15T02:36:07Z');
 

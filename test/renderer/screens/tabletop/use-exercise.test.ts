@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ExerciseView, InjectView } from '../../../../electron/contract/tabletop/view.ts';
-import { exerciseNow } from '../../../../renderer/src/exercise-clock.ts';
+import { exerciseNow } from '../../../../renderer/src/use-now.ts';
 import { describeInjectEffect } from '../../../../renderer/src/screens/tabletop/texts.ts';
 import {
   manualInjects,

@@ -7,9 +7,8 @@ import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { decodeText } from '../../../base/files/decode-text.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import { parseJson, attempt } from '../../../base/platform/attempt.ts';
-import { awsKeyOrigin, awsLoginAdvice, credentialProcessName } from '../aws-profile.ts';
+import { awsKeyOrigin, awsLoginAdvice, credentialProcessName, parseIniSection } from '../aws-profile.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
-import { parseIniSection } from '../ini-section.ts';
 import { fail, pass, unknown, warn } from '../probe.ts';
 import { judgeExpiry, tokenExpiry, type CredentialCheck } from './judge-expiry.ts';
 

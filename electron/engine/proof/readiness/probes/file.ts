@@ -17,6 +17,7 @@ import {
   findChecksum,
   describeWeakness,
 } from '../sums.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
 
 /** Fails with the first thing that does not hold, cheapest first; hashed only when there is a digest to compare with. */
 export const probeFile: ProbeRunner<'file'> = async (probe, context) => {
@@ -87,10 +88,5 @@ export async function hashWithProgress(path: string, context: ProbeContext): Pro
 
 /** For this process; root may read what its mode forbids. */
 export function isReadable(path: string): boolean {
-  try {
-    accessSync(path, constants.R_OK);
-    return true;
-  } catch {
-    return false;
-  }
+  return attempt(() => accessSync(path, constants.R_OK)) !== null;
 }

@@ -1,11 +1,31 @@
 /** Takes up a run that another process began: what it left is found, and what it was doing becomes a question. */
-import type { RunEventBody } from '../../../../contract/run/events.ts';
+import type { RunEventBody, RunPace } from '../../../../contract/run/events.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
-import { findSurvivors, killSurvivors, type Survivor } from '../../../base/tool/find-survivors.ts';
-import { programNameOfProcess } from '../../../base/tool/program-name.ts';
+import {
+  findSurvivors,
+  killSurvivors,
+  type Survivor,
+  programNameOfProcess,
+} from '../../../base/tool/find-survivors.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import { adoptService } from '../steps/background-services.ts';
 import { HAS_PROCESS_TABLE } from '../../../base/tool/process-table.ts';
+import type { Answers } from './answers.ts';
+
+export interface ResumeRequest {
+  operator?: string | undefined;
+  passphrase?: string | undefined;
+  pace: RunPace;
+  /** Checked against the runbook before anything is recorded. */
+  answers?: Answers;
+  /**
+   * Which text counts where the runbook was edited meanwhile (`view(run).edited`): `new` for the steps that have not run, by
+   * default the old one. Also of a run that is active here already, while none of its steps is at work.
+   */
+  runbook?: 'old' | 'new' | undefined;
+  /** Takes the run up only to end it: nothing of it starts any more but its teardown. */
+  abort?: { reason: string; by: string } | undefined;
+}
 
 const CANNOT_SEE = 'Blackstart cannot see on Windows whether its programs are still running: look in Task Manager';
 

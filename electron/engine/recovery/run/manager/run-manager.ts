@@ -50,7 +50,13 @@ import type { StepProgress } from '../../../../contract/run/view-step.ts';
 import { createStepProgress } from './run-view.ts';
 import { RecentOutput, type OutputPart } from './recent-output.ts';
 import { RunIndex } from './run-index.ts';
-import { createInterruptionEvents, handleSurvivors, findStepSurvivors, adoptServices } from './resume.ts';
+import {
+  createInterruptionEvents,
+  handleSurvivors,
+  findStepSurvivors,
+  adoptServices,
+  type ResumeRequest,
+} from './resume.ts';
 import { createScratchResources } from './scratch-resources.ts';
 import { createRunId } from '../../../record/journal/run-id.ts';
 import { parseIncidentTimes } from '../../incident/incident-times.ts';
@@ -94,21 +100,6 @@ export type RunUpdate =
   /** Copy what is to be kept: the bytes are overwritten later. */
   | { kind: 'output'; run: string; step: string; offset: number; bytes: Uint8Array }
   | { kind: 'fault'; run: string; message: string };
-
-export interface ResumeRequest {
-  operator?: string | undefined;
-  passphrase?: string | undefined;
-  pace: RunPace;
-  /** Checked against the runbook before anything is recorded. */
-  answers?: Answers;
-  /**
-   * Which text counts where the runbook was edited meanwhile (`view(run).edited`): `new` for the steps that have not run, by
-   * default the old one. Also of a run that is active here already, while none of its steps is at work.
-   */
-  runbook?: 'old' | 'new' | undefined;
-  /** Takes the run up only to end it: nothing of it starts any more but its teardown. */
-  abort?: { reason: string; by: string } | undefined;
-}
 
 export class RunManager {
   readonly #deps: RunManagerDeps;

@@ -16,7 +16,7 @@ import {
 import type { Runbook, SignatureState } from '../../../../contract/runbook.ts';
 import type { RunIncident } from '../../../../contract/run/summary.ts';
 import type { ReadinessState } from '../../../../contract/vocabulary.ts';
-import { blobReferencesIn } from '../../../record/journal/blob-references.ts';
+import { blobReferencesIn } from '../../../record/journal/blob-text.ts';
 import type { Journal, JournalReader, NewEvent } from '../../../record/journal/journal.ts';
 import { variablesIn } from '../../../runbooks/format/template.ts';
 import { VERSION } from '../../../base/platform/version.ts';

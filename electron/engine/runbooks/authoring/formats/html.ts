@@ -7,8 +7,7 @@ import type { ImportNote } from '../../../../contract/authoring.ts';
 import { DEPTH_LIMITS } from '../../../../contract/limits.ts';
 import { isNestedTooDeeply, NESTED_TOO_DEEPLY, nullIfTooDeep } from '../../../../contract/nesting.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
-import type { Source } from '../source.ts';
-import { tooDeepToImport } from '../too-deep.ts';
+import { type Source, tooDeepToImport } from '../source.ts';
 import { readPage } from './markdown.ts';
 
 const MONOSPACE = /font-family:[^;}]*(?:mono|courier|consol|menlo|monaco|source code|fira code)/iu;

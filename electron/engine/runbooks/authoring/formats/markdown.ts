@@ -10,8 +10,7 @@ import { gfm } from 'micromark-extension-gfm';
 import { findDeepMarkdown } from '../../../../contract/nesting.ts';
 import { normalizeSpaces } from '../../../base/files/plain-characters.ts';
 import { formatFence, shorten } from '../runbook-text.ts';
-import type { CommandPiece, Source } from '../source.ts';
-import { tooDeepToImport } from '../too-deep.ts';
+import { type CommandPiece, type Source, tooDeepToImport } from '../source.ts';
 import { isInstruction, looksLikeCommands, OTHER_LANGUAGES, SHELL_LANGUAGES } from './recognise-words.ts';
 
 const RUNME = 'Runme notebook';

@@ -10,8 +10,7 @@ import { errorMessage } from '../../../base/platform/attempt.ts';
 import { findSecrets, isSecretName } from '../find-secrets.ts';
 import { SECRET_NOTE } from '../remove-secrets.ts';
 import { escapeMarkdown, formatFence } from '../runbook-text.ts';
-import { wordSet, type Source } from '../source.ts';
-import { tooDeepToImport } from '../too-deep.ts';
+import { wordSet, type Source, tooDeepToImport } from '../source.ts';
 
 type Fields = Record<string, unknown>;
 type XmlRoot = ReturnType<typeof fromXml>;

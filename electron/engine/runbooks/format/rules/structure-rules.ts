@@ -1,13 +1,50 @@
 /** Every rule that makes a file no runbook; each looks at the whole and returns errors. */
 import type { LintFinding } from '../../../../contract/runbook.ts';
 import type { RunbookDraft } from '../draft.ts';
-import { checkFrontValues, checkEnvironment } from './front-rules.ts';
 import { checkFormerIds, checkUniqueGapIds, checkUniqueIds, checkUniqueNames } from './identity-rules.ts';
 import { checkNeedsAcyclic, checkJumpsForward, checkNeedsExist, checkStepsReachable } from './order-rules.ts';
 import { checkReferencesExist, checkRpoCapture } from './reference-rules.ts';
 import { checkNoSelfCall, checkRehearsalsSafe, checkChecks, checkSteps } from './step-rules.ts';
-import { checkTables } from './table-rules.ts';
 import { checkFrontTemplates, checkConditions, checkParamPatterns, checkTexts } from './text-rules.ts';
+import { canInjectCode } from '../../../base/tool/environment.ts';
+import { errorAt } from '../../../base/files/lint-finding.ts';
+import { paramValueProblem } from '../params.ts';
+import { rowName } from '../table-rows.ts';
+
+/** What a step with `for_each` must have, and cannot have. */
+const ONCE_A_STEP = ['capture', 'tty', 'background', 'undo', 'attach'] as const;
+
+export function* checkTables(draft: RunbookDraft): Iterable<LintFinding> {
+  for (const [{ block }, locate] of draft.steps) {
+    if (block.kind !== 'run' || block.for_each === undefined) continue;
+    for (const field of ONCE_A_STEP.filter((name) => block[name] !== undefined))
+      yield errorAt(
+        locate([field]),
+        'for-each',
+        `for_each cannot be combined with ${field}.`,
+        `Move ${field} into a step of its own.`,
+      );
+    const columns = Object.keys(block.for_each[0] ?? {}).join(', ');
+    const names = block.for_each.map(rowName);
+    for (const [index, row] of block.for_each.entries()) {
+      const at = locate(['for_each', index]);
+      if (Object.keys(row).join(', ') !== columns)
+        yield errorAt(
+          at,
+          'for-each',
+          'This row has other columns than the first.',
+          `Give it ${columns}, in this order.`,
+        );
+      else if (names.indexOf(rowName(row)) < index || rowName(row) === '')
+        yield errorAt(
+          at,
+          'for-each',
+          'The first column names the row, and here it is empty or repeated.',
+          'Begin with a column that is different in every row.',
+        );
+    }
+  }
+}
 
 export type StructureRule = (draft: RunbookDraft) => Iterable<LintFinding>;
 
@@ -34,3 +71,31 @@ export const STRUCTURE_RULES: readonly StructureRule[] = [
   checkNoSelfCall,
   checkRehearsalsSafe,
 ];
+
+/** Files and folders are looked for when a run starts; every other literal value is judged here as it is judged there. */
+export function* checkFrontValues(draft: RunbookDraft): Iterable<LintFinding> {
+  for (const [name, param] of Object.entries(draft.runbook.front.params ?? {}))
+    for (const field of ['default', 'rehearsal', 'tabletop'] as const) {
+      const value = param[field];
+      const problem = value === undefined ? null : paramValueProblem(param, String(value));
+      if (problem !== null)
+        yield errorAt(
+          draft.front(['params', name, field]),
+          'param-value',
+          `The ${field} of the parameter ${name} is invalid: ${problem}.`,
+          'Correct the value, or the type of the parameter.',
+        );
+    }
+}
+
+/** A run would refuse them at its start. */
+export function* checkEnvironment(draft: RunbookDraft): Iterable<LintFinding> {
+  for (const [index, name] of (draft.runbook.front.env_pass ?? []).entries())
+    if (canInjectCode(name))
+      yield errorAt(
+        draft.front(['env_pass', index]),
+        'dangerous-env',
+        `The variable ${name} must not be passed to tools: it can make them run other code.`,
+        'Remove it from the field env_pass.',
+      );
+}

@@ -3,7 +3,7 @@ import type { CeremonyView } from '../../../../../electron/contract/escrow-regis
 import { capitalize } from '../../../../../electron/contract/wording.ts';
 import { StatusWord } from '../../../components/StatusLabels.tsx';
 import { escapeInvisible } from '../../../escape-invisible.ts';
-import { isWholeKeyFormat } from '../key-formats.ts';
+import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { Proofs } from './Proofs.tsx';
 import { failedShares } from './stages.ts';
 import { FINDINGS, ceremonyShareLabel, holderName } from './texts.ts';

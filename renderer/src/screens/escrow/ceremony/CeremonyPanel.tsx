@@ -1,7 +1,6 @@
 /** Track, work, record and bar of a ceremony: the same in the window and in the dialog at a run's step. */
 import { useState } from 'react';
 import { EndPanel } from './EndPanel.tsx';
-import { NewBagPanel } from './NewBagPanel.tsx';
 import { ShareDonePanel } from './ShareDonePanel.tsx';
 import { RecordSide } from './RecordSide.tsx';
 import { SealPanel } from './SealPanel.tsx';
@@ -9,7 +8,12 @@ import { ShareEntry } from './ShareEntry.tsx';
 import { initialPosition, stageOf, type CeremonyPosition } from './stages.ts';
 import { CeremonyProgress } from './CeremonyProgress.tsx';
 import { VerdictPanel } from './VerdictPanel.tsx';
-import type { CeremonyPanelProps } from './ceremony-panel-props.ts';
+import { type CeremonyPanelProps, type StageProps, CeremonyFrame } from './CeremonyFrame.tsx';
+import { PrimaryButton } from '../../../components/Buttons.tsx';
+import { TextField } from '../../../components/Fields.tsx';
+import { firstMissing, emptyToNull } from '../../../components/FormDialog.tsx';
+import { useCall } from '../../../engine-context.ts';
+import { NEW_BAG, holderName } from './texts.ts';
 
 type Wish = { x: number; tries: number; wish: 'again' | 'seal' };
 
@@ -53,5 +57,38 @@ export function CeremonyPanel(props: CeremonyPanelProps) {
       {common !== null && stage === 'over' && <ShareDonePanel key={key} {...common} onGo={go} />}
       <RecordSide ceremony={ceremony} share={share} />
     </>
+  );
+}
+
+/** The share goes back into a bag that has a number of its own. */
+function NewBagPanel({ ceremony, share, onView, onEnd }: StageProps) {
+  const [bag, setBag] = useState('');
+  const [seal, setSeal] = useState('');
+  const same = bag.trim() !== '' && bag.trim() === share.bag_found;
+  const missing = firstMissing([bag, NEW_BAG.needNumber], [!same, NEW_BAG.oldNumber]);
+  const params = { ceremony: ceremony.id, x: share.x, bag: bag.trim(), seal: emptyToNull(seal) };
+  const call = useCall('escrow.ceremony.new-bag', params, onView);
+  return (
+    <CeremonyFrame
+      focused
+      title={NEW_BAG.title(share.slot)}
+      lead={NEW_BAG.lead(holderName(share))}
+      error={call.error}
+      onEnd={onEnd}
+      actions={
+        <PrimaryButton
+          id={`new bag ${ceremony.id} ${share.x}`}
+          label={NEW_BAG.recordNewBag}
+          missing={missing}
+          busy={call.busy}
+          onPress={call.run}
+        />
+      }
+    >
+      <div className="form">
+        <TextField label={NEW_BAG.bagNumber} value={bag} onChange={setBag} autoFocus mono />
+        <TextField label={NEW_BAG.sealNumber} value={seal} onChange={setSeal} mono />
+      </div>
+    </CeremonyFrame>
   );
 }

@@ -3,7 +3,7 @@ import type { CeremonyShare, CeremonyView } from '../../../../../electron/contra
 import { Glyph } from '../../../components/Glyph.tsx';
 import { StatusIcon } from '../../../components/StatusLabels.tsx';
 import { formatHourMinute } from '../../../wording.ts';
-import { isWholeKeyFormat } from '../key-formats.ts';
+import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { isBagInOrder, isShareDone, stagesOf, type CeremonyPosition, type ShareStage } from './stages.ts';
 import { CEREMONY, ceremonyShareLabel, ENTRY, holderName } from './texts.ts';
 

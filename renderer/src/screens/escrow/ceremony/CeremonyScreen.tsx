@@ -1,7 +1,7 @@
 /** The verification ceremony, full window: nothing else is on screen while shares are out of their bags. */
 import { useEffect, useState } from 'react';
 import type { CeremonyView, EscrowView } from '../../../../../electron/contract/escrow-register.ts';
-import { LoadingPage } from '../../../app/LoadingPage.tsx';
+import { LoadingPage } from '../../../app/Page.tsx';
 import { TopBar, Brand } from '../../../app/TopBar.tsx';
 import { useNavigation } from '../../../app/navigation.ts';
 import { useWindowLayout } from '../../../app/use-window-layout.ts';

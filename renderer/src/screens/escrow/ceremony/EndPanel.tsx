@@ -8,11 +8,10 @@ import type { StatusLabel } from '../../../components/texts.ts';
 import { useAction, useEngine, useCall } from '../../../engine-context.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
 import { VerificationReportDialog } from '../dialogs/SheetDialog.tsx';
-import { isWholeKeyFormat } from '../key-formats.ts';
+import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { ShareResults, CeremonyFindings } from './CeremonyFindings.tsx';
-import { CeremonyFrame, BigVerdict } from './CeremonyFrame.tsx';
+import { CeremonyFrame, BigVerdict, type CeremonyPanelProps } from './CeremonyFrame.tsx';
 import { SignPanel } from './SignPanel.tsx';
-import type { CeremonyPanelProps } from './ceremony-panel-props.ts';
 import { sharesToSeal, unvisitedShares, type CeremonyPosition } from './stages.ts';
 import { CEREMONY, END, ceremonyVerdict } from './texts.ts';
 

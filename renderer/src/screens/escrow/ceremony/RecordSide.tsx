@@ -1,7 +1,7 @@
 /** What goes on record as the ceremony goes on: who is here, the bag, the share, what was out of order. */
 import { SideSection, Pairs, SideList } from '../../../components/SideSection.tsx';
 import type { CeremonyShare, CeremonyView } from '../../../../../electron/contract/escrow-register.ts';
-import { ESCROW_FORMAT_LABELS } from '../../../../../electron/contract/escrow.ts';
+import { ESCROW_FORMAT_LABELS, isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { formatUtcTime, capitalize } from '../../../../../electron/contract/wording.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { textOr } from '../../../components/StatusLabels.tsx';
@@ -9,7 +9,6 @@ import { useQuery } from '../../../engine-context.ts';
 import { useNow } from '../../../use-now.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
 import { formatShortDay } from '../../../wording.ts';
-import { isWholeKeyFormat } from '../key-formats.ts';
 import { SEAL_WORD } from '../texts.ts';
 import { RECORD_SIDE } from './texts.ts';
 

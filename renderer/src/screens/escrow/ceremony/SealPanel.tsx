@@ -4,14 +4,12 @@ import type { SealState } from '../../../../../electron/contract/escrow-register
 import { PrimaryButton } from '../../../components/Buttons.tsx';
 import { CheckField, RadioField, TextField, memberOf } from '../../../components/Fields.tsx';
 import { FileButton } from '../../../components/FileButton.tsx';
-import { firstMissing } from '../../../components/FormDialog.tsx';
-import { emptyToNull } from '../../../components/use-form.ts';
+import { firstMissing, emptyToNull } from '../../../components/FormDialog.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
-import { isWholeKeyFormat } from '../key-formats.ts';
-import { CeremonyFrame } from './CeremonyFrame.tsx';
+import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
+import { CeremonyFrame, type StageProps } from './CeremonyFrame.tsx';
 import { SkipShare } from './SkipShare.tsx';
-import type { StageProps } from './ceremony-panel-props.ts';
 import { SEAL, SEALS, holderName } from './texts.ts';
 
 const PHOTO_BYTES = 20 * 1024 * 1024;

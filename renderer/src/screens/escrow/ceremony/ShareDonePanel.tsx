@@ -3,9 +3,8 @@ import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { escapeInvisible } from '../../../escape-invisible.ts';
 import { useAction, useEngine } from '../../../engine-context.ts';
-import { isWholeKeyFormat } from '../key-formats.ts';
-import { CeremonyFrame } from './CeremonyFrame.tsx';
-import type { StageProps } from './ceremony-panel-props.ts';
+import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
+import { CeremonyFrame, type StageProps } from './CeremonyFrame.tsx';
 import { canProve, nextShare, type CeremonyPosition } from './stages.ts';
 import { NEW_BAG, describeShareResult } from './texts.ts';
 

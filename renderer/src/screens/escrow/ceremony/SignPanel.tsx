@@ -1,4 +1,4 @@
-import type { CeremonyPanelProps } from './ceremony-panel-props.ts';
+import { type CeremonyPanelProps, CeremonyFrame } from './CeremonyFrame.tsx';
 import { useState } from 'react';
 import type { CeremonyView, VerificationRow } from '../../../../../electron/contract/escrow-register.ts';
 import { PrimaryButton } from '../../../components/Buttons.tsx';
@@ -6,7 +6,6 @@ import { PassphraseField, usePassphrase } from '../../../components/Fields.tsx';
 import { StatusWord } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
-import { CeremonyFrame } from './CeremonyFrame.tsx';
 import { SIGN } from './texts.ts';
 
 interface Signer {

@@ -5,7 +5,7 @@ import { FormDialog } from '../../../components/FormDialog.tsx';
 import { capitalize } from '../../../../../electron/contract/wording.ts';
 import { FORM } from '../../../components/texts.ts';
 import { useCall } from '../../../engine-context.ts';
-import type { StageProps } from './ceremony-panel-props.ts';
+import type { StageProps } from './CeremonyFrame.tsx';
 import { SKIP_SHARE } from './texts.ts';
 
 /** A custodian is passed over only so: on purpose, with a reason, on record. */

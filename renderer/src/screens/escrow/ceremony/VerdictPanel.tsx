@@ -2,11 +2,10 @@ import { capitalize } from '../../../../../electron/contract/wording.ts';
 import type { CeremonyShare } from '../../../../../electron/contract/escrow-register.ts';
 import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
 import { escapeInvisible } from '../../../escape-invisible.ts';
-import { isWholeKeyFormat } from '../key-formats.ts';
-import { CeremonyFrame, BigVerdict, Facts } from './CeremonyFrame.tsx';
+import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
+import { CeremonyFrame, BigVerdict, Facts, type StageProps } from './CeremonyFrame.tsx';
 import { SkipShare } from './SkipShare.tsx';
 import { Proofs } from './Proofs.tsx';
-import type { StageProps } from './ceremony-panel-props.ts';
 import { VERDICT, describeShareResult } from './texts.ts';
 
 const good = ({ result }: CeremonyShare): boolean => result === 'match';

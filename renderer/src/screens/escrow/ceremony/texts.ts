@@ -6,11 +6,10 @@ import type {
   SealState,
   ShareResult,
 } from '../../../../../electron/contract/escrow-register.ts';
-import type { EscrowFormat } from '../../../../../electron/contract/escrow.ts';
+import { type EscrowFormat, isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { pluralize, capitalize } from '../../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../../components/texts.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
-import { isWholeKeyFormat } from '../key-formats.ts';
 
 /** The frame of the ceremony, and the list of its steps. */
 export const CEREMONY = {

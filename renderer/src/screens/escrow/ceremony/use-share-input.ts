@@ -1,8 +1,7 @@
 /** A share on its way to the engine: typed into bytes, or out of a file. What was not sent is wiped, however this ends. */
 import { useEffect, useState } from 'react';
-import type { EscrowFormat } from '../../../../../electron/contract/escrow.ts';
+import { type EscrowFormat, isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { useAction, type Action } from '../../../engine-context.ts';
-import { isWholeKeyFormat } from '../key-formats.ts';
 import { readChosenShareFile } from './read-file.ts';
 import { ShareBuffer } from './share-buffer.ts';
 

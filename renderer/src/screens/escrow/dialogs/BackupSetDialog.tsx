@@ -6,11 +6,10 @@ import { formatBytes, capitalize } from '../../../../../electron/contract/wordin
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { TextArea, TextField } from '../../../components/Fields.tsx';
 import { FileButton } from '../../../components/FileButton.tsx';
-import { firstMissing } from '../../../components/FormDialog.tsx';
+import { firstMissing, useForm, emptyToNull } from '../../../components/FormDialog.tsx';
 import { NameField } from '../../../components/NameField.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { FORM } from '../../../components/texts.ts';
-import { useForm, emptyToNull } from '../../../components/use-form.ts';
 import { useAction, useQuery } from '../../../engine-context.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
 import { useNow } from '../../../use-now.ts';

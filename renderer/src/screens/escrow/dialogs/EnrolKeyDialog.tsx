@@ -6,15 +6,15 @@ import {
   KeyFormat,
   ShareScheme,
   type EscrowFormat,
+  FORMATS_WITH_PASSPHRASE,
+  isWholeKeyFormat,
 } from '../../../../../electron/contract/escrow.ts';
 import { CheckField, PassphraseField, SelectField, takeBytes, TextField } from '../../../components/Fields.tsx';
 import { FileButton } from '../../../components/FileButton.tsx';
-import { FormDialog } from '../../../components/FormDialog.tsx';
+import { FormDialog, useForm } from '../../../components/FormDialog.tsx';
 import { NameField } from '../../../components/NameField.tsx';
-import { useForm } from '../../../components/use-form.ts';
 import { useAction, useEngine } from '../../../engine-context.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
-import { FORMATS_WITH_PASSPHRASE, isWholeKeyFormat } from '../key-formats.ts';
 import { enrolKey, firstEnrolment, missingToEnrol, type EnrolmentKind } from './enrolment.ts';
 import { ENROL_KEY, ENROL_TITLES } from './texts.ts';
 

@@ -11,11 +11,10 @@ import type { MethodName, MethodParams } from '../../../../../electron/contract/
 import { Day } from '../../../../../electron/contract/scalars.ts';
 import { capitalize } from '../../../../../electron/contract/wording.ts';
 import { TextField, CheckField, memberOf } from '../../../components/Fields.tsx';
-import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
+import { FormDialog, firstMissing, emptyToNull, useForm } from '../../../components/FormDialog.tsx';
 import { NameField, usePeopleNames } from '../../../components/NameField.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { FORM } from '../../../components/texts.ts';
-import { emptyToNull, useForm } from '../../../components/use-form.ts';
 import { useCall } from '../../../engine-context.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
 import { AWAY, CUSTODY, DATE_PLACEHOLDER, DESTROYED, RETIRE, REVOKE } from './texts.ts';

@@ -8,12 +8,11 @@ import type {
 import type { Person } from '../../../../../electron/contract/record.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { CheckField, RadioField, SelectField, TextField, memberOf } from '../../../components/Fields.tsx';
-import { FormDialog } from '../../../components/FormDialog.tsx';
+import { FormDialog, useForm } from '../../../components/FormDialog.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
-import { useForm } from '../../../components/use-form.ts';
 import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
-import { isWholeKeyFormat } from '../key-formats.ts';
+import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { PURPOSE_LABELS } from '../texts.ts';
 import { type CeremonyGoal, GOALS, START_CEREMONY, WHOLE_GOALS } from './texts.ts';
 

@@ -1,10 +1,9 @@
 /** What enrolling a key takes: the form, what it still needs, and the call. The shares are read once and overwritten. */
 import { EscrowKeyId, type EscrowKeyView, type EscrowView } from '../../../../../electron/contract/escrow-register.ts';
-import type { EscrowFormat } from '../../../../../electron/contract/escrow.ts';
+import { type EscrowFormat, isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { FORM } from '../../../components/texts.ts';
 import type { EngineClient } from '../../../engine-client.ts';
 import { readChosenShareFile } from '../ceremony/read-file.ts';
-import { isWholeKeyFormat } from '../key-formats.ts';
 import { ENROL_KEY } from './texts.ts';
 
 export type EnrolmentKind = 'new' | 'rotate' | 'reshare';

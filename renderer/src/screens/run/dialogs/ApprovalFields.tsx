@@ -9,7 +9,7 @@ import { FORM } from '../../../components/texts.ts';
 import { useQuery } from '../../../engine-context.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
 import { ApprovalsGiven } from '../questions/ApprovalsGiven.tsx';
-import { NumberedChoice } from '../questions/NumberedChoice.tsx';
+import { NumberedChoice } from '../questions/StepQuestion.tsx';
 import type { StepDialogProps } from '../use-run.ts';
 import { ApprovalScopeList } from './ApprovalScopeList.tsx';
 import { NoReturnWarning } from './NoReturnWarning.tsx';

@@ -1,13 +1,15 @@
 import { useState } from 'react';
-import type { RunView } from '../../../../../electron/contract/run.ts';
-import { takeText } from '../../../components/Fields.tsx';
+import type { RunView, EditedRunbook } from '../../../../../electron/contract/run.ts';
+import { takeText, RadioField } from '../../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
 import { FORM } from '../../../components/texts.ts';
 import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
 import { OperatorFields, useOperatorChoice } from '../../start/OperatorFields.tsx';
 import type { RunSession } from '../use-run.ts';
-import { EditedRunbookChoice, type RunbookTextChoice } from './EditedRunbookChoice.tsx';
-import { RESUME, whatHappened } from './texts.ts';
+import { RESUME, whatHappened, RUNBOOK_VERSIONS, stepName } from './texts.ts';
+import { Pairs } from '../../../components/SideSection.tsx';
+import { Notice } from '../../../components/StatusLabels.tsx';
+import { escapeInvisible } from '../../../escape-invisible.ts';
 
 /** What a person says before a run goes on: who operates a live one that nobody works on, and which text of an edited runbook counts. */
 export function ResumeDialog({
@@ -59,5 +61,39 @@ export function ResumeDialog({
       {edited !== undefined && <EditedRunbookChoice view={view} edited={edited} text={text} onChange={setText} />}
       {people.result !== null && <OperatorFields operator={operator} people={operators} required />}
     </FormDialog>
+  );
+}
+
+export type RunbookTextChoice = 'old' | 'new';
+
+/** Which steps differ, and which of the two texts the run follows from here on. */
+function EditedRunbookChoice({
+  view,
+  edited,
+  text,
+  onChange,
+}: {
+  view: RunView;
+  edited: EditedRunbook;
+  text: RunbookTextChoice | '';
+  onChange(text: RunbookTextChoice): void;
+}) {
+  if (edited.problem !== null)
+    return (
+      <Notice tone="amber">
+        <b className="med">{RESUME.unusable}</b> {RESUME.keepsOldText(escapeInvisible(edited.problem))}
+      </Notice>
+    );
+  const rows = (['changed', 'added', 'removed', 'done'] as const)
+    .filter((kind) => edited[kind].length > 0)
+    .map((kind) => [RESUME[kind], edited[kind].map((id) => <div key={id}>{stepName(view, id)}</div>)] as const);
+  return (
+    <section className="stack">
+      <p>
+        <b className="med">{RESUME.edited}</b> {rows.length === 0 && RESUME.noStepChanged}
+      </p>
+      <Pairs rows={rows} />
+      <RadioField legend={RESUME.question} value={text} options={RUNBOOK_VERSIONS} onChange={onChange} />
+    </section>
   );
 }

@@ -1,21 +1,22 @@
 /** The dialogs of a run, by what they ask. */
 import { useState } from 'react';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
-import type { RunSession } from '../use-run.ts';
-import { AbortDialog } from './AbortDialog.tsx';
-import { ApprovalDialog } from './ApprovalDialog.tsx';
+import { type RunSession, submission, type StepDialogProps } from '../use-run.ts';
+import { ApprovalDialog, NoReturnDialog } from './ApprovalDialog.tsx';
 import { ServicesDownDialog } from './ServicesDownDialog.tsx';
-import { GotoDialog } from './GotoDialog.tsx';
 import { NotifyDialog } from '../comms/NotifyDialog.tsx';
 import { DoneByHandDialog } from './DoneByHandDialog.tsx';
 import { HandoverDialog } from './HandoverDialog.tsx';
-import { NoReturnDialog } from './NoReturnDialog.tsx';
-import { NoteDialog } from './NoteDialog.tsx';
 import { OutcomeDialog } from './OutcomeDialog.tsx';
 import { OutputDialog } from './OutputDialog.tsx';
-import { ReasonDialog } from './ReasonDialog.tsx';
-import type { ReasonedCommand } from './texts.ts';
+import { type ReasonedCommand, NOTE, REASONS, ABORT, GO_TO, stepName } from './texts.ts';
 import { OutageTimeDialog } from '../../start/OutageTimeDialog.tsx';
+import { TextArea, TextField, SelectField } from '../../../components/Fields.tsx';
+import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
+import { useDraft } from '../../../drafts.ts';
+import { FORM } from '../../../components/texts.ts';
+import { escapeInvisible } from '../../../escape-invisible.ts';
+import { JumpedSteps } from '../JumpedSteps.tsx';
 
 export type RunDialog =
   | { kind: 'reason'; verb: ReasonedCommand }
@@ -111,4 +112,93 @@ export function useRunDialog(run: RunSession, view: RunView, step: string | null
     />
   );
   return { isOpen: open !== null, show, drawn };
+}
+
+function NoteDialog({ run, step, onClose }: { run: RunSession; step: StepView | null; onClose(): void }) {
+  const [text, setText, forget] = useDraft('note');
+  return (
+    <FormDialog
+      title={step === null ? NOTE.title : NOTE.titleAtStep(step.number)}
+      onClose={onClose}
+      {...NOTE.dialog}
+      id="note"
+      missing={text.trim() === '' ? NOTE.enterNote : undefined}
+      submit={submission(run, { do: 'note', step: step?.id ?? null, text }, forget, onClose)}
+    >
+      <TextArea {...NOTE.text} value={text} onChange={setText} rows={4} autoFocus />
+    </FormDialog>
+  );
+}
+
+function ReasonDialog({ run, step, verb, onClose }: StepDialogProps & { verb: ReasonedCommand }) {
+  const words = REASONS[verb];
+  const [reason, setReason, forget] = useDraft(`${verb} ${step.id}`);
+  return (
+    <FormDialog
+      title={words.title(step.number)}
+      onClose={onClose}
+      id={`${verb} ${step.id}`}
+      label={words.press}
+      missing={reason.trim() === '' ? FORM.needReason : undefined}
+      submit={submission(run, { do: verb, step: step.id, reason }, forget, onClose)}
+    >
+      <p>
+        <b className="med">{escapeInvisible(step.title)}.</b> {words.consequence}
+      </p>
+      <TextArea label={words.question} hint={FORM.reasonHint} value={reason} onChange={setReason} autoFocus />
+    </FormDialog>
+  );
+}
+
+/** Ends a run before its end. The word is typed, so that no single key does it. */
+function AbortDialog({ run, view, onClose }: { run: RunSession; view: RunView; onClose(): void }) {
+  const [reason, setReason, forget] = useDraft(`abort ${view.id}`);
+  const [typed, setTyped] = useState('');
+  const busy = view.steps.filter((step) => step.state === 'running');
+  const missing = firstMissing([typed === 'abort', ABORT.needWord], [reason, FORM.needReason]);
+  return (
+    <FormDialog
+      {...ABORT.dialog}
+      role="alertdialog"
+      onClose={onClose}
+      id="abort"
+      missing={missing}
+      submit={submission(run, { do: 'abort', reason }, forget, onClose)}
+    >
+      <p>
+        {busy.length > 0 && <b className="med">{ABORT.stops(busy)} </b>}
+        {ABORT.consequence(view.mode === 'rehearsal')}
+      </p>
+      <div className="stack loose">
+        <TextField label={ABORT.confirm} value={typed} onChange={setTyped} autoFocus mono />
+        <TextArea label={ABORT.why} value={reason} onChange={setReason} />
+      </div>
+    </FormDialog>
+  );
+}
+
+function GotoDialog({ run, view, step, onClose }: StepDialogProps) {
+  const [to, setTo] = useState(step.gotos[0] ?? '');
+  const [reason, setReason, forget] = useDraft(`goto ${step.id}`);
+  const target = view.steps.find((candidate) => candidate.id === to);
+  const missing = firstMissing([target !== undefined, GO_TO.chooseStep], [reason, FORM.needReason]);
+  return (
+    <FormDialog
+      title={GO_TO.title(step.number)}
+      onClose={onClose}
+      id={`goto ${to}`}
+      label={target === undefined ? GO_TO.submit : GO_TO.submitStep(target.number)}
+      missing={missing}
+      submit={submission(run, { do: 'goto', step: step.id, to, reason }, forget, onClose)}
+    >
+      <SelectField
+        label={GO_TO.step}
+        value={to}
+        onChange={setTo}
+        options={step.gotos.map((id) => ({ value: id, label: stepName(view, id) }))}
+      />
+      {target !== undefined && <JumpedSteps view={view} from={step} to={target} />}
+      <TextArea {...GO_TO.why} value={reason} onChange={setReason} autoFocus />
+    </FormDialog>
+  );
 }

@@ -1,5 +1,5 @@
 /** The operator's list: every line with its state and time, and under one of them its steps. */
-import { useEffect, useRef } from 'react';
+import { useEffect, useState, useRef } from 'react';
 import type { StepView } from '../../../../../electron/contract/run.ts';
 import { linesOfRun, type RunLine } from '../../../../../electron/contract/run/lines.ts';
 import { formatDuration } from '../../../../../electron/contract/wording.ts';
@@ -7,17 +7,47 @@ import { Glyph } from '../../../components/Glyph.tsx';
 import { StatusIcon } from '../../../components/StatusLabels.tsx';
 import { stepStatusLabel } from '../../../components/texts.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
-import { neighbour } from '../../../shortcuts/list-shortcuts.ts';
-import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
+import { neighbour, useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
 import { useNow } from '../../../use-now.ts';
 import { formatHourMinute, formatStepClock } from '../../../wording.ts';
 import { formatStepTime, stepSeconds } from '../step-list.ts';
-import { STEP_LIST } from '../texts.ts';
+import { STEP_LIST, STEP } from '../texts.ts';
 import { isWorking, leadingStep, lineOfStep, summariseStep, visibleRange } from './line-steps.ts';
 import { type LineListProps, OutsideLines } from './OutsideLines.tsx';
-import { StepProgress } from './StepProgress.tsx';
 import { LINES, lineStatusLabel } from './texts.ts';
 import './lines.css';
+import { Meter } from '../../../components/Measures.tsx';
+import { useOutput } from '../use-run.ts';
+import { countRows, type Progress, readProgress } from './progress.ts';
+
+const TAIL_LENGTH = 2048;
+
+function usePrintedProgress(run: string, { id, attempts, output }: StepView): Progress | null {
+  const source = useOutput(run, id, attempts, output?.size ?? 0);
+  const [progress, setProgress] = useState<Progress | null>(null);
+  useEffect(() => {
+    const decoder = new TextDecoder();
+    let tail = '';
+    return source.follow((bytes) => {
+      tail = (tail + decoder.decode(bytes.subarray(-TAIL_LENGTH))).slice(-TAIL_LENGTH);
+      setProgress(readProgress(tail));
+    });
+  }, [source]);
+  return progress;
+}
+
+/** Of one attempt of a running step. Where nobody knows how far it is, there is no bar. */
+function StepProgress({ run, step }: { run: string; step: StepView }) {
+  const printed = usePrintedProgress(run, step);
+  const progress = step.rows === undefined ? printed : countRows(step.rows);
+  if (progress === null) return step.budget_s === null ? null : STEP.budget(formatDuration(step.budget_s));
+  return (
+    <span className="step-progress">
+      {progress.words}
+      <Meter value={progress.done} target={progress.total} tone="blue" />
+    </span>
+  );
+}
 
 /** Rows of steps that the smallest window has room for beside so many lines. */
 function rowsBeside(lines: number): number {

@@ -5,7 +5,7 @@ import { SecretField } from '../../../components/SecretField.tsx';
 import { CeremonyDialog } from '../../escrow/ceremony/CeremonyDialog.tsx';
 import { useQuery } from '../../../engine-context.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
-import { isWholeKeyFormat } from '../../escrow/key-formats.ts';
+import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { useStepForm } from '../step-form.ts';
 import type { QuestionProps } from './question-of.ts';
 import { SECRET } from './texts.ts';

@@ -1,14 +1,19 @@
 /** What the step asks of a person, by what it waits for. */
+import { useState } from 'react';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
 import type { RunSession } from '../use-run.ts';
-import { AttestQuestion } from './AttestQuestion.tsx';
-import { DecideQuestion } from './DecideQuestion.tsx';
 import { ManualQuestion } from './ManualQuestion.tsx';
-import { NotifyQuestion } from './NotifyQuestion.tsx';
 import { SecretQuestion } from './SecretQuestion.tsx';
 import { ApprovalsGiven } from './ApprovalsGiven.tsx';
 import { QUESTION } from './texts.ts';
+import { TextField, RadioField } from '../../../components/Fields.tsx';
+import { useStepForm } from '../step-form.ts';
+import type { QuestionProps } from './question-of.ts';
+import { Button } from '../../../components/Buttons.tsx';
+import { NotifyForm } from '../comms/NotifyForm.tsx';
+import { useNotificationDraft } from '../comms/notification-draft.ts';
+import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
 
 export function StepQuestion({ run, view, step }: { run: RunSession; view: RunView; step: StepView }) {
   const { asks } = step;
@@ -35,4 +40,87 @@ export function StepQuestion({ run, view, step }: { run: RunSession; view: RunVi
         <p className="prose t2">{QUESTION.preview(escapeInvisible(asks.question))}</p>
       ) : null;
   }
+}
+
+function AttestQuestion({ run, step, asks }: QuestionProps<'attest'>) {
+  const [note, setNote] = useState('');
+  useStepForm(null, note.trim() === '' ? QUESTION.needReason : null, () => {
+    void run.send({ do: 'attest', step, note });
+  });
+  return (
+    <section className="ask">
+      <h2 className="s16">{escapeInvisible(asks.statement)}</h2>
+      <TextField label={QUESTION.reason} required value={note} onChange={setNote} />
+    </section>
+  );
+}
+
+function DecideQuestion({ run, step, asks }: QuestionProps<'decide'>) {
+  const [option, setOption] = useState('');
+  const chosen = asks.options.find((candidate) => candidate.id === option);
+  useStepForm(
+    chosen === undefined ? null : QUESTION.decide(escapeInvisible(chosen.label)),
+    chosen === undefined ? QUESTION.chooseOption : null,
+    () => {
+      if (chosen !== undefined) void run.send({ do: 'decide', step, option: chosen.id });
+    },
+  );
+  // In an exercise the digits announce injects.
+  const Choice = run.view?.pace === undefined ? RadioField<string> : NumberedChoice;
+  return (
+    <section className="ask">
+      <h2 className="s16">{escapeInvisible(asks.question)}</h2>
+      <Choice
+        legend={escapeInvisible(asks.question)}
+        hideLegend
+        value={option}
+        onChange={setOption}
+        options={asks.options.map((candidate) => ({ value: candidate.id, label: escapeInvisible(candidate.label) }))}
+      />
+    </section>
+  );
+}
+
+/** The draft is the runbook's, filled in; the person sends it by a channel that is up, and enters who was contacted. */
+function NotifyQuestion({ run, view, step, asks }: QuestionProps<'notify'> & { view: RunView }) {
+  const channels = asks.of ?? [];
+  const title = view.audiences.find(({ id }) => id === asks.audience)?.title ?? asks.audience;
+  const notification = useNotificationDraft(run, view, { ...asks, step, unknown: asks.unknown ?? [], channels });
+  useStepForm(null, notification.missing ?? null, () => {
+    void notification.confirmSent();
+  });
+  return (
+    <section className="ask">
+      <h2 className="s16">{QUESTION.notify(escapeInvisible(title))}</h2>
+      <NotifyForm notification={notification} lead={false} />
+      {notification.channel !== null && (
+        <div>
+          <Button onPress={notification.recordNotReached}>
+            {QUESTION.noAnswer(escapeInvisible(notification.channel))}
+          </Button>
+        </div>
+      )}
+    </section>
+  );
+}
+
+interface NumberedChoiceProps {
+  legend: string;
+  hideLegend?: boolean;
+  inline?: boolean;
+  value: string;
+  options: readonly { value: string; label: string }[];
+  onChange(value: string): void;
+}
+
+/** One key chooses: the digit beside the option. */
+export function NumberedChoice({ options, ...field }: NumberedChoiceProps) {
+  const numbered = options.map((option, index) => ({ ...option, letter: index < 9 ? String(index + 1) : undefined }));
+  useShortcuts(
+    numbered.map(
+      ({ letter, label, value }) =>
+        letter !== undefined && { key: letter, label, isChoice: true, run: () => field.onChange(value) },
+    ),
+  );
+  return <RadioField {...field} options={numbered} />;
 }

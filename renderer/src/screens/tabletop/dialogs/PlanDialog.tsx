@@ -2,8 +2,7 @@
 import { useState } from 'react';
 import { ExerciseTime, type ExercisePlan } from '../../../../../electron/contract/tabletop/plan.ts';
 import { SelectField, TextArea, TextField } from '../../../components/Fields.tsx';
-import { FormDialog } from '../../../components/FormDialog.tsx';
-import { filledLines } from '../../../components/use-form.ts';
+import { FormDialog, filledLines } from '../../../components/FormDialog.tsx';
 import { useQuery } from '../../../engine-context.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
 import { submission, type TabletopDialogProps } from '../use-exercise.ts';

@@ -1,15 +1,19 @@
 /** The dialogs of a facilitator, by what they ask. */
+import { useState } from 'react';
 import { NotifyDialog } from '../../run/comms/NotifyDialog.tsx';
 import { AddInjectDialog } from './AddInjectDialog.tsx';
-import { ApproveDialog } from './ApproveDialog.tsx';
 import { ClockDialog } from './ClockDialog.tsx';
-import { EndDialog } from './EndDialog.tsx';
 import { MoveInjectDialog, WithdrawInjectDialog } from './InjectDialogs.tsx';
 import { ExerciseNoteDialog } from './NoteDialog.tsx';
 import { PeopleDialog } from './PeopleDialog.tsx';
 import { ExercisePlanDialog } from './PlanDialog.tsx';
 import { RateDialog } from './RateDialog.tsx';
-import type { TabletopDialogProps } from '../use-exercise.ts';
+import { type TabletopDialogProps, submission } from '../use-exercise.ts';
+import { RadioField, TextField } from '../../../components/Fields.tsx';
+import { FormDialog } from '../../../components/FormDialog.tsx';
+import { escapeInvisible } from '../../../escape-invisible.ts';
+import { APPROVE, END } from './texts.ts';
+import { Notice } from '../../../components/StatusLabels.tsx';
 
 export type TabletopDialog =
   | { kind: 'plan' | 'people' | 'clock' | 'add' | 'end' | 'rate' }
@@ -48,4 +52,73 @@ export function TabletopDialogs({ table, dialog, onClose }: TabletopDialogProps 
     case 'approve':
       return <ApproveDialog {...given} step={dialog.step} />;
   }
+}
+
+/** Who at the table approves. Nothing runs, so nobody types a passphrase; who is not to be reached cannot be chosen. */
+function ApproveDialog({ table, step: id, onClose }: TabletopDialogProps & { step: string }) {
+  const [person, setPerson] = useState('');
+  const step = table.view.steps.find((one) => one.id === id);
+  const roles = step?.approvals_needed?.by ?? [];
+  const able = table.exercise.people.filter(({ role, presence }) => roles.includes(role) && presence === 'here');
+  const away = table.exercise.people.filter(({ role, presence }) => roles.includes(role) && presence !== 'here');
+  return (
+    <FormDialog
+      title={APPROVE.title(step?.number ?? '')}
+      onClose={onClose}
+      {...APPROVE.dialog}
+      id={`approve ${id} ${person}`}
+      missing={person === '' ? APPROVE.needApprover(able.length > 0) : undefined}
+      submit={submission(table, onClose, { act: 'approve', step: id, person })}
+    >
+      <p>{APPROVE.needed(roles.map(escapeInvisible).join(', '))}</p>
+      {able.length === 0 ? (
+        <p>{APPROVE.noApprover}</p>
+      ) : (
+        <RadioField
+          legend={APPROVE.whoApproves}
+          value={person}
+          onChange={setPerson}
+          autoFocus
+          options={able.map(({ id: who, name, role }) => ({
+            value: who,
+            label: escapeInvisible(name),
+            detail: escapeInvisible(role),
+          }))}
+        />
+      )}
+      {away.length > 0 && <p className="s13 t2 gap-top">{APPROVE.absent(away.map(APPROVE.absentPerson).join(', '))}</p>}
+    </FormDialog>
+  );
+}
+
+/** The end of an exercise. The word is typed, so that no single key does it; afterwards nothing is judged any more. */
+function EndDialog({ table, onClose }: TabletopDialogProps) {
+  const [typed, setTyped] = useState('');
+  const [reason, setReason] = useState('');
+  const { score, objectives, injects } = table.exercise;
+  const unscored = injects
+    .filter(({ state, expectations }) => state === 'fired' && expectations.some(({ verdict }) => verdict === null))
+    .map(({ title }) => title);
+  const unrated = objectives.filter(({ rating }) => rating === null).map(({ text }) => text);
+  const left = table.view.steps.filter(({ state }) => state === 'pending' || state === 'waiting').length;
+  const unfinished = [
+    score.open > 0 && END.unscored(score.open, unscored),
+    unrated.length > 0 && END.unrated(unrated),
+    left > 0 && END.stepsLeft(left),
+  ].filter((sentence) => sentence !== false);
+  return (
+    <FormDialog
+      {...END.dialog}
+      role="alertdialog"
+      onClose={onClose}
+      id="end"
+      missing={typed === 'end' ? undefined : END.needWord}
+      submit={submission(table, onClose, { act: 'end', ...(reason === '' ? {} : { reason }) })}
+    >
+      {unfinished.length > 0 && <Notice tone="amber">{unfinished.join(' ')}</Notice>}
+      <p>{END.consequence(score.points, score.come)}</p>
+      <TextField label={END.confirm} value={typed} onChange={setTyped} autoFocus mono />
+      <TextField label={END.reasonOptional} value={reason} onChange={setReason} />
+    </FormDialog>
+  );
 }

@@ -6,7 +6,7 @@ import type { RunSummary } from '../../../../../electron/contract/run/summary.ts
 import { listDueDrills } from '../../../../../electron/engine/console/drill/due-drills.ts';
 import { createHomeView } from '../../../../../electron/engine/console/home/home-view.ts';
 import { selectLatestRuns } from '../../../../../electron/engine/recovery/run/manager/latest-runs.ts';
-import { loadRunbook } from '../../../../../electron/engine/runbooks/format/load-runbook.ts';
+import { loadRunbook } from '../../../../support/load-runbook.ts';
 import { openLab, step } from '../../../../support/run-lab.ts';
 
 const DRILLS = `drills:

@@ -1,7 +1,7 @@
 /** A runbook from a file. */
-import type { Runbook } from '../../../contract/runbook.ts';
-import { parseRunbook } from './parse.ts';
-import { toRunbookError, readRunbookBytes } from './read-runbook.ts';
+import type { Runbook } from '../../electron/contract/runbook.ts';
+import { parseRunbook } from '../../electron/engine/runbooks/format/parse.ts';
+import { toRunbookError, readRunbookBytes } from '../../electron/engine/runbooks/format/read-runbook.ts';
 
 /** @throws EngineError `not-found` when there is no such file, `refused` with place and fix of the first error */
 export function loadRunbook(path: string): Runbook {
