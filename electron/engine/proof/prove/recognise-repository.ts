@@ -5,7 +5,6 @@ import { InconclusiveError, type ProbeContext, type RepositoryCopy } from '../ex
 import { describeBackup, traitsOf } from './describe-backup.ts';
 import { backupTitle } from '../backup/copies/detect-content.ts';
 import type { FoundCopy } from '../backup/copies/find-copies.ts';
-import { groupBy } from '../backup/group-by.ts';
 import type { Place } from '../backup/sources/place.ts';
 import { probeFor, BACKUP_SECRET } from '../backup/probe-for.ts';
 import { backupName } from '../backup/copies/series.ts';
@@ -77,7 +76,7 @@ export async function recogniseRepository(
 
 /** Snapshots of another host or other paths are no older copies. Each series is named by the first word that only it has. */
 function splitSeries(listed: readonly RepositoryCopy[]): { own: RepositoryCopy[]; stanzas: string[] } {
-  const groups = [...groupBy(listed, ({ series }) => series.join('\n')).values()];
+  const groups = [...Map.groupBy(listed, ({ series }) => series.join('\n')).values()];
   const words = groups.map(([newest]) => newest?.series ?? []);
   const stanzas = words.flatMap(
     (own) => own.find((word) => words.every((other) => other === own || !other.includes(word))) ?? [],

@@ -7,7 +7,6 @@ import { isCompanionFile } from '../../../base/files/is-companion-file.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { faultCutOff, type FoundFault } from '../fault.ts';
 import { detectEngine } from '../formats.ts';
-import { groupBy } from '../group-by.ts';
 import { detectCompression } from '../layers/compression.ts';
 import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
 import type { PlacedFile } from '../sources/place.ts';
@@ -89,7 +88,7 @@ export function writeJoined({ pieces }: SplitFile, to: string, signal: AbortSign
 function splitFilesAmong(folder: string, files: readonly string[]): Map<string, SplitFile> {
   const names = files.flatMap((file) => readPieceName(file) ?? []);
   const found = new Map<string, SplitFile>();
-  for (const group of groupBy(names, ({ prefix, counter }) => `${prefix}/${isDigits(counter)}`).values()) {
+  for (const group of Map.groupBy(names, ({ prefix, counter }) => `${prefix}/${isDigits(counter)}`).values()) {
     const ordered = inOrder(group);
     const split = describeSplit(folder, ordered);
     if (split !== null) for (const { file } of ordered) found.set(file, split);
@@ -130,7 +129,7 @@ function areNumberedCopies({ counter }: PieceName, pieces: readonly PlacedFile[]
   if (!counter.startsWith('0')) return true;
   if (pieces.length === 1) return counter.length < 3 || pieces.every(beginsAsBackup);
   const beginnings = pieces.map(({ at }) => attempt(() => firstBytes(at).toString('hex', 0, 4)) ?? '');
-  const alike = [...groupBy(beginnings, (hex) => hex)].filter(([hex]) => !/^0+$/u.test(hex));
+  const alike = [...Map.groupBy(beginnings, (hex) => hex)].filter(([hex]) => !/^0+$/u.test(hex));
   return alike.some(([, all]) => all.length > pieces.length / 2) && pieces.filter(beginsAsBackup).length > 1;
 }
 

@@ -17,6 +17,7 @@ import {
   describeWeakness,
 } from '../../examine/sums.ts';
 import { hashWithProgress } from '../../examine/hash-with-progress.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
 
 /** Fails with the first thing that does not hold, cheapest first; hashed only when there is a digest to compare with. */
 export const probeFile: ProbeRunner<'file'> = async (probe, context) => {
@@ -77,10 +78,5 @@ async function judgeContent(
 
 /** For this process; root may read what its mode forbids. */
 export function isReadable(path: string): boolean {
-  try {
-    accessSync(path, constants.R_OK);
-    return true;
-  } catch {
-    return false;
-  }
+  return attempt(() => accessSync(path, constants.R_OK)) !== null;
 }
