@@ -6,6 +6,7 @@ import { Evidence } from './readiness.ts';
 import { Timestamp } from './scalars.ts';
 import { ProofLevel } from './vocabulary.ts';
 import { ProofNode } from './proof-tree.ts';
+import { capitalize } from './wording.ts';
 
 const Count = z.int().nonnegative();
 
@@ -61,6 +62,8 @@ export const RecognisedBackup = z.object({
   copies: z.array(DatedCopy),
   /** Patterns of the other backups in the same place. */
   others: z.array(z.string()),
+  /** Signs in the place that a newer copy is missing. The proof of the newest copy is at best a warning then. */
+  warnings: z.array(z.string()).optional(),
   /** The other backups in the same repository, each as `source.stanza` takes it. */
   other_stanzas: z.array(z.string()).optional(),
   /** Also when the one that was given does not open it; `summary` says so then. */
@@ -105,7 +108,7 @@ export type CopyChoice = z.infer<typeof CopyChoice>;
 
 export const BackupProof = z.object({
   id: z.string(),
-  backup: RecognisedBackup.omit({ copies: true, others: true, other_stanzas: true, needs: true }),
+  backup: RecognisedBackup.omit({ copies: true, others: true, other_stanzas: true, warnings: true, needs: true }),
   copy: DatedCopy,
   choice: CopyChoice,
   by: z.string(),
@@ -134,6 +137,21 @@ export function unitsOf({ units, engine }: Pick<RecognisedBackup, 'units' | 'eng
   // Older versions recorded only the kind.
   if (engine === 'tar' || engine === 'restic' || engine === 'velero') return { group: 'folder', item: 'file' };
   return engine === 'mongodump' ? { group: 'collection', item: 'document' } : { group: 'table', item: 'row' };
+}
+
+/** "Table", or "Tables of db/shop.sql": the heading of the column of names. */
+export function titleOfGroup({ part, units: { group } }: TableGroup): string {
+  return part === null ? capitalize(group) : `${capitalize(group)}s of ${part}`;
+}
+
+/** The newest entry of a database says more than the time of a file, which may be that of the dump. */
+export function findNewestEntry(proof: Pick<BackupProof, 'tables' | 'backup' | 'ended_at'>) {
+  const dated = groupTables(proof).flatMap(({ units, tables }) =>
+    tables.flatMap(({ name, newest }) => (newest === null ? [] : [{ name, isFile: units.item === 'file', ...newest }])),
+  );
+  // A date in the future, such as an expiry, says nothing about how fresh the data is.
+  const past = dated.filter(({ at }) => Date.parse(at) <= Date.parse(proof.ended_at));
+  return past.toSorted((a, b) => Number(a.isFile) - Number(b.isFile) || Date.parse(b.at) - Date.parse(a.at)).at(0);
 }
 
 /** The tables that a runbook's queries can reach. */

@@ -137,19 +137,24 @@ describe('prove --all', () => {
     const { stdout } = await cli.run('prove', '--all', ...OWN, ...CHANNELS, '--only-problems');
     expect(stdout).toMatch(/content was not checked.*30 days old/u);
     expect(posts[0]).toContain('"outcome":"warn"');
+    expect(read('night.prom')).toMatch(/^blackstart_backup_warning\{.*\} 1$/mu);
     expect((await cli.run('prove', '--all', ...OWN, ...CHANNELS, '--skip', 'wiki-restore')).status).toBe(3);
     expectAlarm('Not included: wiki-restore/restores');
   });
 
-  it('repeats that a database in an archive was not restored', async () => {
+  it('opens the database in an archive every night, and tells when it has become empty', async () => {
     rmSync(join(cli.folder, 'own', 'wiki.runbook.md'));
-    makeCopy(1, 12);
-    execFileSync('tar', ['-cf', 'site.tar', 'nas'], { cwd: cli.folder });
+    const pack = (): unknown => execFileSync('tar', ['-cf', 'site.tar', 'nas', 'notes.txt'], { cwd: cli.folder });
+    const database = makeCopy(1, 12);
+    cli.write('notes.txt', 'Ask the keeper.');
+    pack();
     await cli.run('prove', 'site.tar', '--save', '--no-rehearse', '--into', 'own', ...OWN);
-    expect((await cli.run('prove', '--all', ...OWN, ...CHANNELS, '--only-problems')).stdout).toContain(
-      'No database was restored',
-    );
-    expect(posts[0]).toContain('no database was restored');
+    expect((await cli.run('prove', '--all', ...OWN, ...CHANNELS, '--only-problems')).status).toBe(0);
+    expect(posts).toEqual([]);
+    new Database(join(cli.folder, 'nas', database)).exec('DELETE FROM pages').close();
+    pack();
+    expect((await cli.run('prove', '--all', ...OWN, ...CHANNELS, '--only-problems')).status).toBe(1);
+    expectAlarm('FAILED (empty)');
   });
 
   it.each([

@@ -85,13 +85,6 @@ describe('prove', () => {
     });
   });
 
-  it('does not call a database in an archive restored', async () => {
-    shell('tar -cf both.tar site wiki');
-    const { proof } = await prove('both.tar');
-    expect(proof.outcome).toBe('warn');
-    expect(proof.summary).toContain('No database was restored: wiki came back only as a file.');
-  });
-
   it('counts PostgreSQL: partitions once, hidden rows too, and no appointment as the newest entry', async () => {
     const { proof } = await prove(
       postgresDump(

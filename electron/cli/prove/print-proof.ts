@@ -1,5 +1,12 @@
 /** A proof in the terminal: one line of progress while it runs, then what came back. */
-import { type BackupProof, type ProofProgress, groupTables, type TableGroup } from '../../contract/prove.ts';
+import {
+  type BackupProof,
+  type ProofProgress,
+  groupTables,
+  type TableGroup,
+  findNewestEntry,
+  titleOfGroup,
+} from '../../contract/prove.ts';
 import { BackupEvidence } from '../../contract/readiness.ts';
 import {
   formatEstimate,
@@ -74,9 +81,7 @@ export function printProof(terminal: Terminal, proof: BackupProof): void {
   if (proof.tables.length > 0) terminal.line();
   for (const { title, ok, found } of proof.checks.filter(({ is_sample }) => is_sample !== true))
     terminal.line(`  ${ok ? terminal.paint('green', '✓') : terminal.paint('red', '✕')} ${title}: ${found}`);
-  const [newest] = proof.tables
-    .flatMap(({ name, newest: date }) => (date === null ? [] : [{ name, ...date }]))
-    .toSorted((a, b) => Date.parse(b.at) - Date.parse(a.at));
+  const newest = findNewestEntry(proof);
   const ended = Date.parse(proof.ended_at);
   if (newest !== undefined)
     terminal.line(`  Newest entry: ${formatAgo(newest.at, ended)} (${newest.name}, ${newest.column}).`);
@@ -107,13 +112,11 @@ function printTree(terminal: Terminal, tree: ProofNode): void {
   }
 }
 
-function printTables(terminal: Terminal, { part, units: { group, item }, tables }: TableGroup): void {
+function printTables(terminal: Terminal, group: TableGroup): void {
+  const { tables } = group;
+  const { item } = group.units;
   const lines = [
-    [
-      `${capitalize(group)}${part === null ? '' : ` of ${part}`}`,
-      capitalize(`${item}s`),
-      item === 'file' ? 'Newest file' : 'Newest entry',
-    ],
+    [titleOfGroup(group), capitalize(`${item}s`), item === 'file' ? 'Newest file' : 'Newest entry'],
     ...tables
       .slice(0, TABLES_SHOWN)
       .map(({ name, rows, newest }) => [

@@ -50,6 +50,7 @@ export function formatMetrics({ outcome, ended_at, backups }: NightlyResult): st
     ['prove_success', '1 if there are backups and all were proven.', [['', Number(isProven(outcome))]]],
     ['prove_last_run_timestamp_seconds', 'When the last run ended.', [['', seconds(ended_at)]]],
     ['backup_proven', '1 if this copy was proven.', each((item) => Number(isProven(item.outcome)))],
+    ['backup_warning', '1 if it was proven with a warning.', each((item) => Number(item.outcome === 'warn'))],
     ['backup_failed', '1 if the copy itself is at fault.', each((item) => Number(item.outcome === 'fail'))],
     [
       'backup_made_timestamp_seconds',

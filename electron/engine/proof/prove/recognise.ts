@@ -12,6 +12,7 @@ import { withPlace, normalizeAddress } from '../backup/sources/with-place.ts';
 import { recogniseRepository } from './recognise-repository.ts';
 import { backupName, hasBackupName } from '../backup/copies/series.ts';
 import { FORMATS, KINDS_READ } from '../backup/formats.ts';
+import { warnOfMissingCopies } from '../backup/copies/missing-copies.ts';
 
 /** A folder with more files that have to be opened one by one is no folder of backups. */
 const MOST_OPENED = 500;
@@ -65,7 +66,9 @@ async function recogniseAt(source: BackupSource, place: Place, context: ProbeCon
     engine !== null && format !== null && 'repository' in format
       ? await recogniseRepository(source, series.newest, { engine, format }, place, context)
       : await recogniseSeries(source, series, place, context);
-  return { ...backup, others };
+  const isNamedAlone = series.newest.at === source.at;
+  const warnings = isNamedAlone ? [] : await warnOfMissingCopies(series, rest, place);
+  return { ...backup, others, ...(warnings.length === 0 ? {} : { warnings }) };
 }
 
 /** Scripts and notes are passed over. What is named like a backup stays, so that a broken one is reported. */

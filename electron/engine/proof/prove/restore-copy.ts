@@ -17,6 +17,7 @@ import { repositoryOf } from '../backup/formats.ts';
 import { proveBackup, type BackupResult } from '../backup/prove-backup.ts';
 import { backupTitle } from '../backup/copies/detect-content.ts';
 import { withStoredCredentials } from '../backup/sources/s3/stored-credentials.ts';
+import { isProven } from '../../../contract/nightly.ts';
 
 export interface ProofRequest extends BackupAccess, RestoredQuestions {
   backup: RecognisedBackup;
@@ -52,7 +53,11 @@ export async function restoreCopy(request: ProofRequest, copy: DatedCopy, given:
   const { outcome } = result;
   const title = 'outcome' in probe ? '' : backupTitle(probe.engine, request.backup.version ?? '');
   const summary = amount === '' || (parts.length === 0 && outcome !== 'pass') ? result.summary : `${amount} came back.`;
-  return { ...result, tree: { name: copy.name, title, outcome, summary, parts } };
+  const tree = { name: copy.name, title, outcome, summary, parts };
+  const warnings =
+    request.copy === undefined || copy === request.backup.copies[0] ? (request.backup.warnings ?? []) : [];
+  if (warnings.length === 0 || !isProven(outcome)) return { ...result, tree };
+  return { ...result, outcome: 'warn', summary: [result.summary, ...warnings].join(' '), tree };
 }
 
 /** An older copy may be of another kind than the newest. @returns a result where there is nothing to restore */

@@ -1,7 +1,7 @@
 /** One signed sheet about one restore: what was restored, when, what was counted, how long it took. */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
-import { type BackupProof, groupTables } from '../../../contract/prove.ts';
+import { type BackupProof, groupTables, findNewestEntry } from '../../../contract/prove.ts';
 import { BackupEvidence } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { optionalSeconds } from '../../../contract/scalars.ts';
@@ -93,18 +93,15 @@ function timeResult(proof: BackupProof, target: number | null): Element {
   );
 }
 
-function newestResult({ tables, copy, ended_at }: BackupProof): Element {
+function newestResult(proof: BackupProof): Element {
+  const { copy, tables } = proof;
   const label = 'Newest date in the data (UTC)';
-  // A date in the future, such as an expiry, says nothing about how fresh the data is.
-  const [newest] = tables
-    .flatMap((one) => (one.newest === null ? [] : [Date.parse(one.newest.at)]))
-    .filter((time) => time <= Date.parse(ended_at))
-    .sort((a, b) => b - a);
+  const newest = findNewestEntry(proof)?.at;
   if (newest === undefined)
     return result(label, '–', statusMark('quiet', tables.length === 0 ? 'No data was examined' : 'None was found'));
-  const gap = (Date.parse(copy.made_at) - newest) / 1000;
+  const gap = (Date.parse(copy.made_at) - Date.parse(newest)) / 1000;
   const text = `${formatDuration(gap)} ${gap < 0 ? 'after' : 'before'} the backup`;
-  return result(label, formatMinute(new Date(newest).toISOString()), statusMark('quiet', text));
+  return result(label, formatMinute(newest), statusMark('quiet', text));
 }
 
 function checksResult(proof: BackupProof): Element {

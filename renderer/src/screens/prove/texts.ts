@@ -7,6 +7,7 @@ import {
   type DatedCopy,
   type RecognisedBackup,
   type TableGroup,
+  titleOfGroup,
 } from '../../../../electron/contract/prove.ts';
 import {
   formatElapsed,
@@ -178,9 +179,9 @@ export const TREE = {
 export const TABLES = {
   label: 'What came back',
   labelOf: ({ part }: TableGroup): string => (part === null ? TABLES.label : `Counted in ${escapeInvisible(part)}`),
-  columns: ({ part, units: { group, item } }: TableGroup) => [
-    `${capitalize(group)}${part === null ? '' : ` of ${escapeInvisible(part)}`}`,
-    { numeric: capitalize(`${item}s`) },
+  columns: (group: TableGroup) => [
+    escapeInvisible(titleOfGroup(group)),
+    { numeric: capitalize(`${group.units.item}s`) },
     { numeric: 'Newest entry, UTC' },
   ],
   empty: 'empty',

@@ -5,11 +5,20 @@ import { isCompanionFile } from '../../../base/files/is-companion-file.ts';
 import { dateBackup } from './made-at.ts';
 import { hasUnfinishedName } from '../../../base/files/unfinished.ts';
 import type { Place, PlacedFile } from '../sources/place.ts';
-import { distinctPattern, escapePattern, exactPattern, isDated, isPattern, seriesPattern } from './series.ts';
+import {
+  distinctPattern,
+  escapePattern,
+  exactPattern,
+  isDated,
+  isPattern,
+  seriesPattern,
+  untaggedPattern,
+} from './series.ts';
 import { ENGINES, FORMATS } from '../formats.ts';
 import { joinSplitFiles } from './split-file.ts';
 import type { Marks } from '../format.ts';
 import { UNOPENED_KINDS, type UnopenedKind } from '../unopened-kinds.ts';
+import { DAY_MS } from '../../../../contract/wording.ts';
 
 export interface FoundCopy extends PlacedFile {
   name: string;
@@ -50,7 +59,7 @@ export async function findSeries(address: string, place: Place): Promise<CopySer
   // who writes backup-*.sql says that backup-17.sql and backup-18.sql are copies
   const keyOf = ({ name }: FoundCopy): string =>
     given !== null && !given.startsWith('*') && !isDated(name) ? '' : seriesPattern(name);
-  const groups = Map.groupBy(copies, keyOf);
+  const groups = joinSuccessors(Map.groupBy(copies, keyOf));
   const samples = [...groups.values()].flatMap(([newest]) => newest?.name ?? []);
   const patternOf = ({ name }: FoundCopy): string => {
     if (given === null)
@@ -60,6 +69,23 @@ export async function findSeries(address: string, place: Place): Promise<CopySer
   return [...groups]
     .toSorted(([a], [b]) => Number(b === given) - Number(a === given))
     .flatMap(([, all]) => (all[0] === undefined ? [] : [{ pattern: patternOf(all[0]), newest: all[0], copies: all }]));
+}
+
+/** After an upgrade, copies have another version in their names. Names that recur side by side are different backups. */
+function joinSuccessors(groups: Map<string, FoundCopy[]>): Map<string, FoundCopy[]> {
+  const joined = new Map(groups);
+  const dayOf = (copy: FoundCopy | undefined): number => Math.floor((copy?.madeMs ?? 0) / DAY_MS);
+  for (const alike of Map.groupBy(groups, ([, [newest]]) => untaggedPattern(newest?.name ?? '')).values()) {
+    const [first, ...rest] = alike;
+    const isSuccession = rest.every(([, older], index) => dayOf(older[0]) < dayOf(alike[index]?.[1].at(-1)));
+    if (first === undefined || !isSuccession) continue;
+    joined.set(
+      first[0],
+      alike.flatMap(([, copies]) => copies),
+    );
+    for (const [key] of rest) joined.delete(key);
+  }
+  return joined;
 }
 
 /** Only this copy is meant, but its pattern finds tomorrow's too. */

@@ -2,13 +2,16 @@
 import { posix } from 'node:path';
 
 const YEAR = String.raw`(?:19|20)\d\d`;
-const DATE = String.raw`${YEAR}[-_./]?[01]\d[-_./]?[0-3]\d|[0-3]\d[-_.]?[0-3]\d[-_.]?${YEAR}|(?:[23]\d[-_.]?(?:0[1-9]|1[0-2])[-_.]?[0-3]\d|[0-3]\d[-.][0-3]\d[-.][23]\d)(?![-_.]?${YEAR}[-_.]?[01]\d[-_.]?[0-3]\d)|${YEAR}-W?\d\d`;
+const DATE = String.raw`${YEAR}[-_./]?[01]\d[-_./]?[0-3]\d|[0-3]\d[-_.]?[0-3]\d[-_.]?${YEAR}|(?:[23]\d[-_.]?(?:0[1-9]|1[0-2])[-_.]?[0-3]\d|[0-3]\d[-.][0-3]\d[-.][23]\d)(?![-_.]?${YEAR}[-_.]?[01]\d[-_.]?[0-3]\d)|${YEAR}-W?\d\d|20[23]\d(?:_?[WK]W?|_)?(?:[0-4]\d|5[0-3])`;
 const TIME = String.raw`(?:[T_. -]|at)*[0-2]\d(?:[-_:.h]?[0-5]\dm?){0,2}(?:[.,]\d{3,9})?(?:Z|[+-][01]\d:?[0-5]\d)?`;
 const WEEKDAY = '(?<![a-z])(?:(?:mon|tues|wednes|thurs|fri|satur|sun)day|mon|tue|wed|thu|fri|sat|sun)(?![a-z])';
 /** A date, seconds since 1970, a weekday, or the number of a rotated folder. */
 const STAMP = String.raw`(?<!\d)(?:1\d{9}(?:\d{3})?|(?:${DATE})(?:${TIME})?)(?!\d)|${WEEKDAY}|(?<=(?:hourly|daily|weekly|monthly)\.)\d+`;
 /** With logrotate's shop.sql.1 and shop.sql.2.gz. */
 const STAMPS = new RegExp(String.raw`(?:${STAMP})(?:[-_. ]?(?:${STAMP}))*|(?<=\.[a-z]{2,6}\.)\d{1,3}(?=$|\.)`, 'giu');
+/** The version of the application, or a random id, which some programs put beside the date. */
+const TAGS =
+  /(?<![a-z\d]|\d\.)(?:(?:v|pg)\d+(?:\.\d+)*|\d+\.\d+\.\d+|(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{6,})(?![a-z\d]|\.\d)/giu;
 const EXTENSIONS =
   /(?:\.(?:sql|dump|dmp|pgdump|pgc|backup|bak|db|sqlite3?|archive|tar|tgz|gz|zst|xz|bz2|lz4|lz|zip|7z|age|gpg|pgp|enc))+$/iu;
 
@@ -23,6 +26,12 @@ export function seriesPattern(name: string): string {
   return escapePattern(name).replace(STAMPS, (stamp) => stamp.replace(/[^/]+/gu, '*'));
 }
 
+/** Also without a version or an id. Whether these name another backup, only the times of the copies can tell. */
+export function untaggedPattern(name: string): string {
+  const pattern = seriesPattern(name);
+  return isDated(name) ? pattern.replace(TAGS, '*').replace(/\*{2,}/gu, '*') : pattern;
+}
+
 /** Every digit of the date in its place. */
 export function exactPattern(name: string): string {
   return escapePattern(name).replace(STAMPS, (stamp) => stamp.replace(/[a-z]{3,}/giu, '*').replace(/\d/gu, '[0-9]'));
@@ -32,17 +41,18 @@ export function exactPattern(name: string): string {
 export function distinctPattern(name: string, others: readonly string[]): string {
   const wide = seriesPattern(name);
   if (!isDated(name)) return wide;
-  const start = wide.slice(0, wide.search(/[*?[]/u));
+  const start = wide.slice(0, untaggedPattern(name).search(/[*?[]/u));
   const near = others.filter((other) => other !== name && other.startsWith(start));
   const fits = (pattern: string): boolean =>
     posix.matchesGlob(name, pattern) && !near.some((other) => posix.matchesGlob(other, pattern));
-  return [wide, wide.replaceAll('*', '[0-9]*')].find(fits) ?? exactPattern(name);
+  return [untaggedPattern(name), wide, wide.replaceAll('*', '[0-9]*')].find(fits) ?? exactPattern(name);
 }
 
 /** "shop" of /nas/shop-2026-10-01.sql.gz, and of /nas/shop/2026-10-01.sql.gz. */
 export function backupName(path: string): string {
   const names = path
     .replace(STAMPS, '')
+    .replace(/(?<=^|[-_/])v?\d+\.\d+\.\d+(?:-[ce]e)?(?=[-_]|\.[a-z])/giu, '')
     .split(/[/\\]/u)
     .map((part) =>
       part

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { ProofNode, ProofOutcome } from '../../../../contract/proof-tree.ts';
 import type { CountedTable } from '../../../../contract/prove.ts';
 import { BackupFault, type ProbeResult } from '../../../../contract/readiness.ts';
-import { pluralize } from '../../../../contract/wording.ts';
+import { capitalize, pluralize } from '../../../../contract/wording.ts';
 import type { PartsVerdict } from '../../examine/probe.ts';
 import type { FoundPart } from './find-parts.ts';
 
@@ -62,7 +62,11 @@ function describePart({ name, outcome, summary }: ProofNode): string {
 /** @param hasData whether some database of the backup has rows */
 function toNode(part: OpenedPart, hasData: boolean): ProofNode | null {
   const { found, name, title, holds, result, amount, parts } = part;
-  const node = (outcome: ProofOutcome, summary: string): ProofNode => ({ name, title, outcome, summary, parts });
+  const node = (outcome: ProofOutcome, text: string): ProofNode => {
+    // The name stands beside the summary already.
+    const summary = capitalize(text.replace(`${posix.basename(name)}: `, ''));
+    return { name, title, outcome, summary, parts };
+  };
   const isEmpty = result.evidence['fault'] === 'empty' && !parts.some(({ outcome }) => outcome === 'fail');
   const isMaintenance = hasData && MAINTENANCE.test(posix.basename(name));
   if (result.outcome === 'warn' && isMaintenance && part.tables.length === 0) return node('pass', 'It holds no table.');

@@ -11,6 +11,8 @@ export interface Place {
   list(at: string): Promise<PlacedFile[]>;
   /** Paths of what lies beside one file. */
   neighbours(at: string): Promise<string[]>;
+  /** The links in a folder that lead nowhere. Only a file system has links. */
+  danglingLinks?(folder: string): { name: string; target: string }[];
   /** At least the first `bytes`, into a private file. */
   copyBeginning(at: string, bytes: number, to: string): Promise<void>;
 }

@@ -5,6 +5,7 @@ import {
   existsSync,
   globSync,
   readdirSync,
+  readlinkSync,
   realpathSync,
   statSync,
 } from 'node:fs';
@@ -13,7 +14,6 @@ import { pipeline } from 'node:stream/promises';
 import { namesInFolder } from '../../../base/files/file-access.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { isPattern } from '../copies/series.ts';
-
 import type { Place, PlacedFile } from './place.ts';
 import { ENGINES, repositoryOf } from '../formats.ts';
 
@@ -29,6 +29,10 @@ export const THIS_LAPTOP: Place = {
     return paths.flatMap((path) => walk(path.replaceAll(sep, '/'), DEEPEST));
   },
   neighbours: async (at) => namesInFolder(dirname(at)).map((name) => `${dirname(at)}/${name}`),
+  danglingLinks: (folder) =>
+    (attempt(() => readdirSync(folder, { withFileTypes: true })) ?? [])
+      .filter((entry) => entry.isSymbolicLink() && !existsSync(join(folder, entry.name)))
+      .map(({ name }) => ({ name, target: readlinkSync(join(folder, name)) })),
   copyBeginning: (at, bytes, to) =>
     pipeline(createReadStream(at, { end: bytes - 1 }), createWriteStream(to, { mode: 0o600 })),
 };

@@ -1,0 +1,76 @@
+/** The newest copy is the newest that should be there. These are the signs in a place that a newer one is missing. */
+import { posix } from 'node:path';
+import { DAY_MS, pluralize } from '../../../../contract/wording.ts';
+import { parseTimeInName } from '../../../base/files/date-in-name.ts';
+import { hasUnfinishedName } from '../../../base/files/unfinished.ts';
+import { forPeople } from '../contents/count-tables.ts';
+import type { Place } from '../sources/place.ts';
+import type { CopySeries, FoundCopy } from './find-copies.ts';
+import { backupName, seriesPattern } from './series.ts';
+
+/** More than a weekly job leaves between two copies. */
+const APART_DAYS = 8;
+
+/** @param others the other backups of the place that was named @returns whole sentences */
+export async function warnOfMissingCopies(
+  series: CopySeries,
+  others: readonly CopySeries[],
+  place: Place,
+): Promise<string[]> {
+  return [
+    ...warnOfDanglingLink(series, place),
+    ...(await warnOfNightsWithout(series, place)),
+    ...warnOfOlderBackups(series, others),
+  ];
+}
+
+const placeOf = ({ at, name }: FoundCopy): string => at.slice(0, -name.length - 1);
+const timeOf = (folder: string): number => parseTimeInName(posix.basename(folder))?.from ?? Number.NaN;
+
+function warnOfDanglingLink({ newest }: CopySeries, place: Place): string[] {
+  const names = newest.name.split('/').map(seriesPattern);
+  const link = place
+    .danglingLinks?.(placeOf(newest))
+    .find(({ target }) => names.includes(seriesPattern(posix.basename(target))));
+  if (link === undefined) return [];
+  return [`The link ${forPeople(link.name)} leads to ${forPeople(link.target)}, which is not there.`];
+}
+
+/** The folder around a copy that is named after its night. */
+function nightOf(copy: FoundCopy | undefined): string | undefined {
+  const folders = copy?.name.split('/').slice(0, -1) ?? [];
+  const index = folders.findIndex((name) => !Number.isNaN(timeOf(name)));
+  return copy === undefined || index < 0 ? undefined : [placeOf(copy), ...folders.slice(0, index + 1)].join('/');
+}
+
+async function warnOfNightsWithout({ copies }: CopySeries, place: Place): Promise<string[]> {
+  const [last, before] = [nightOf(copies[0]), nightOf(copies[1])];
+  if (last === undefined) return [];
+  const depth = last.split('/').length;
+  const around = (await place.neighbours(last)).map((path) => path.split('/').slice(0, depth).join('/'));
+  const nights = [...new Set(around)].filter((night) => seriesPattern(night) === seriesPattern(last));
+  // A weekly backup lies in only some of the folders of a nightly one.
+  if (before !== undefined && nights.some((night) => timeOf(night) > timeOf(before) && timeOf(night) < timeOf(last)))
+    return [];
+  const later = nights.filter((night) => timeOf(night) > timeOf(last)).toSorted((a, b) => timeOf(b) - timeOf(a));
+  const isBeingWritten = later[0] !== undefined && (await place.list(later[0])).some(({ at }) => hasUnfinishedName(at));
+  const [newest, ...more] = later.slice(isBeingWritten ? 1 : 0);
+  if (newest === undefined) return [];
+  const folders = `${forPeople(posix.basename(newest))}${more.length === 0 ? '' : ` and ${more.length} more`}`;
+  return [
+    `This backup is missing from the newer ${more.length === 0 ? 'folder' : 'folders'} ${folders}. Look at the backup job.`,
+  ];
+}
+
+function warnOfOlderBackups({ newest }: CopySeries, others: readonly CopySeries[]): string[] {
+  const [oldest] = others
+    .map((other) => other.newest)
+    // The files of a repository say little about its newest snapshot.
+    .filter(({ folder }) => folder === undefined)
+    .toSorted((a, b) => a.madeMs - b.madeMs);
+  const days = Math.floor((newest.madeMs - (oldest?.madeMs ?? newest.madeMs)) / DAY_MS);
+  if (oldest === undefined || days < APART_DAYS) return [];
+  return [
+    `The newest copy of ${forPeople(backupName(oldest.name))} in the same place is ${pluralize(days, 'day', 'days')} older. If both belong to one system, they do not fit together.`,
+  ];
+}

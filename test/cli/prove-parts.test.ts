@@ -1,0 +1,154 @@
+/** A proof speaks of the data inside an archive, and of the newest copy that should be there. */
+import { execFileSync } from 'node:child_process';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { flattenTree } from '../../electron/contract/proof-tree.ts';
+import type { BackupProof } from '../../electron/contract/prove.ts';
+import { commandFolder } from '../support/command-folder.ts';
+import { proveIn } from '../support/prove.ts';
+import { filesWith } from '../support/secret-traces.ts';
+
+const ROW = 'keeper.private@example.org';
+const place = commandFolder();
+const prove = (...words: string[]) => proveIn(place, ...words);
+const shell = (script: string): void => void execFileSync('sh', ['-ec', script], { cwd: place.folder, stdio: 'pipe' });
+const nodesOf = ({ tree }: BackupProof): string[] =>
+  (tree === undefined ? [] : flattenTree(tree)).map(({ depth, name, outcome }) => `${depth} ${name} ${outcome}`);
+
+/** Packs a folder with a page, and with what `script` puts there. */
+function pack(name: string, script: string): string {
+  shell(`mkdir ${name}; cd ${name}; echo text > home.txt; ${script}; tar -czf ../${name}.tar.gz *`);
+  return `${name}.tar.gz`;
+}
+
+beforeAll(() => {
+  shell(`sqlite3 full "CREATE TABLE users(mail, created_at); INSERT INTO users VALUES ('${ROW}', '2020-03-01'), ('b', NULL)"
+    sqlite3 unused "CREATE TABLE users(mail)"; echo text > page; tar -czf files.tgz page`);
+});
+afterAll(() => {
+  const traces = [...filesWith(place.data, ROW), ...readdirSync(join(place.data, 'scratch'))];
+  place.remove();
+  expect(traces).toEqual([]);
+});
+
+describe('the parts of a backup', () => {
+  it('are restored and counted, also in an archive in an archive', async () => {
+    const archive = pack('nested', 'gzip < ../full > app.db.gz; tar -cf data.tar app.db.gz; rm app.db.gz');
+    const { status, proof } = await prove(archive);
+    expect(status).toBe(0);
+    expect(nodesOf(proof)).toEqual(['0 nested.tar.gz pass', '1 data.tar pass', '2 app.db.gz pass']);
+    expect(proof.tables).toContainEqual(
+      expect.objectContaining({ name: 'users', rows: 2, part: 'data.tar/app.db.gz' }),
+    );
+    const { stdout } = await place.run('prove', archive, '--no-save');
+    expect(stdout).toContain('      ✓ Proven: app.db.gz');
+    expect(stdout).toMatch(/Newest entry: .* \(users, created_at\)/u);
+  });
+
+  it.each([
+    ['a database without rows', 'app.sqlite3', 'cp ../unused', 'empty'],
+    ['a database of no bytes', 'app.db', ': >', 'empty'],
+    ['a database that is cut', 'app.sqlite3', 'head -c 5000 ../full >', 'cut-off'],
+    ['an error message for a dump', 'app.sql', 'echo "pg_dump: error: no connection" >', 'wrong-content'],
+    ['an archive that is cut', 'uploads.tgz', 'head -c 60 ../files.tgz >', 'cut-off'],
+  ])('fail it with %s', async (what, name, write, fault) => {
+    const { status, proof } = await prove(pack(what.replaceAll(' ', '-'), `${write} ${name}`));
+    expect([status, proof.evidence['fault']]).toEqual([1, fault]);
+    expect(nodesOf(proof)[1]).toBe(`1 ${name} fail`);
+  });
+
+  it('do not include the files of users', async () => {
+    const { proof } = await prove(
+      pack('users', 'mkdir uploads; head -c 60 ../files.tgz > uploads/backup.tgz; : > uploads/old.sql'),
+    );
+    expect(nodesOf(proof)).toEqual(['0 users.tar.gz pass']);
+  });
+
+  it('may be empty beside a full database: a cache passes, any other is a warning', async () => {
+    const { proof } = await prove(pack('beside', 'cp ../full app.db; cp ../unused cache.db; cp ../unused shop.db'));
+    expect(nodesOf(proof).toSorted()).toEqual([
+      '0 beside.tar.gz warn',
+      '1 app.db pass',
+      '1 cache.db pass',
+      '1 shop.db warn',
+    ]);
+  });
+
+  it('are not called damaged for a key of their own, and the main content unopened is unknown', async () => {
+    const { status, proof } = await prove(
+      pack('locked', 'openssl enc -aes-256-cbc -pbkdf2 -pass pass:lantern -in ../full -out app.dump.enc'),
+    );
+    expect([status, proof.evidence['reason']]).toEqual([1, 'secret-missing']);
+    expect(nodesOf(proof)).toEqual(['0 locked.tar.gz unknown', '1 app.dump.enc unknown']);
+  });
+
+  it('are opened six levels deep, and no further', async () => {
+    shell('mkdir deep; cd deep; cp ../files.tgz 0.tar; for n in 1 2 3 4 5 6; do tar -cf $n.tar $((n - 1)).tar; done');
+    expect((await prove('deep/5.tar')).outcome).toBe('pass');
+    expect((await prove('deep/6.tar')).proof).toMatchObject({ outcome: 'unknown', evidence: { reason: 'too-deep' } });
+  });
+});
+
+describe('the copies in a place', () => {
+  /** Each name becomes a sound archive of that many days ago. */
+  function lay(folder: string, copies: Readonly<Record<string, number>>): string {
+    for (const [name, days] of Object.entries(copies))
+      shell(`install -D files.tgz ${folder}/${name}; touch -d '${days} days ago' ${folder}/${name}`);
+    return folder;
+  }
+  const found = async (folder: string): Promise<string[]> =>
+    (await prove(folder)).proofs.map(({ backup, copy, choice, outcome }) =>
+      [backup.name, copy.name, choice.among, outcome].join(' '),
+    );
+
+  it('are one backup though their names differ in a week', async () => {
+    const folder = lay('weeks', { 'site-202309.tgz': 8, 'site-202310.tgz': 1 });
+    expect(await found(folder)).toEqual(['site site-202310.tgz 2 pass']);
+  });
+
+  it('are one backup after an upgrade, and the pattern finds the next version', async () => {
+    const folder = lay('upgraded', { '2020_03_01_12.8.1_forge.tgz': 2, '2020_03_02_12.9.0_forge.tgz': 1 });
+    const { proofs, proof } = await prove(folder);
+    expect([proofs.length, proof.backup.name, proof.choice.among]).toEqual([1, 'forge', 2]);
+    lay(folder, { '2020_03_03_13.0.0_forge.tgz': 0 });
+    expect((await prove(proof.backup.pattern)).proof.copy.name).toBe('2020_03_03_13.0.0_forge.tgz');
+  });
+
+  it('are two backups when two ids recur side by side', async () => {
+    const folder = lay('ids', {
+      'site-a1b2c3-2020-03-01.tgz': 2,
+      'site-a1b2c3-2020-03-02.tgz': 1,
+      'site-d4e5f6-2020-03-01.tgz': 2,
+      'site-d4e5f6-2020-03-02.tgz': 1,
+    });
+    const { proofs } = await prove(folder);
+    expect(proofs.map(({ copy, choice }) => `${copy.name} ${choice.among}`).toSorted()).toEqual([
+      'site-a1b2c3-2020-03-02.tgz 2',
+      'site-d4e5f6-2020-03-02.tgz 2',
+    ]);
+  });
+
+  it('warn when the link to the newest leads nowhere, and not for a link of another backup', async () => {
+    const folder = lay('linked', { 'site-2020-03-01.tgz': 1 });
+    shell('ln -s mail-2020-03-02.tgz linked/mail-latest.tgz');
+    expect((await prove(folder)).outcome).toBe('pass');
+    shell('ln -s site-2020-03-02.tgz linked/latest.tgz');
+    const { status, proof } = await prove(folder);
+    expect([status, proof.outcome]).toEqual([0, 'warn']);
+    expect(proof.summary).toContain('latest.tgz leads to site-2020-03-02.tgz');
+  });
+
+  it('warn when a later night has no copy, unless that is still being written', async () => {
+    const folder = lay('nights', { '2020-03-01/site.tgz': 2, '2020-03-02/site.tgz': 1, '2020-03-03/site.tgz.part': 0 });
+    expect((await prove(folder)).outcome).toBe('pass');
+    shell('rm nights/2020-03-03/site.tgz.part');
+    expect(await found(folder)).toEqual(['site 2020-03-02/site.tgz 2 warn']);
+    expect((await prove(folder, '--copy', '2020-03-01/site.tgz')).outcome).toBe('pass');
+  });
+
+  it('warn when two backups lie far apart in time', async () => {
+    const folder = lay('apart', { 'mail-2020-03-20.tgz': 1, 'site-2020-03-01.tgz': 20 });
+    expect(await found(folder)).toEqual(['mail mail-2020-03-20.tgz 1 warn', 'site site-2020-03-01.tgz 1 pass']);
+  });
+});
