@@ -20,6 +20,7 @@ const PACKAGES = [
   ...[
     'postgresql',
     'pgbackrest',
+    'barman',
     'age',
     'openssl',
     'sqlite3',

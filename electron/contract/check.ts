@@ -9,7 +9,9 @@ export const BackupEngine = z.enum([
   'postgres-custom',
   'postgres-plain',
   'postgres-dumpall',
+  'postgres-files',
   'pgbackrest',
+  'barman',
   'mysqldump',
   'mongodump',
   'sqlite',
@@ -99,7 +101,7 @@ const [firstKind, ...otherKinds] = [
     database: z.string().optional(),
     endpoint: z.string().optional(),
     credentials: z.string().optional(),
-    /** pgBackRest: options of the restore, for example `{target: '{{restore_to}}'}`. */
+    /** pgBackRest and Barman: options of the restore, for example `{target: '{{restore_to}}'}`. */
     restore: z
       .strictObject({ target: z.string().optional(), config: z.string().optional(), set: z.string().optional() })
       .optional(),

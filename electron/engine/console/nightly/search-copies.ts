@@ -7,7 +7,7 @@ import { formatUtcDateTime, pluralize } from '../../../contract/wording.ts';
 const MOST_UNKNOWN = 8;
 const CROSS_CHECKS = 2;
 const REPLAYED =
-  'Each pgBackRest copy was recovered to the end of the archive, so the checks saw the latest data. This shows which copies restore, not when data was lost. To see earlier data, set a time as `restore.target` in the check of a runbook.';
+  'Each copy was recovered to the end of the archive, so the checks saw the latest data. This shows which copies restore, not when data was lost. To see earlier data, set a time as `restore.target` in the check of a runbook.';
 
 export interface SearchRequest {
   /** Newest first. */
@@ -40,7 +40,9 @@ export async function searchCopies(request: SearchRequest): Promise<CopySearch> 
     request.onChecked?.(result);
   }
   const found = conclude(copies, outcomes, checked);
-  return request.engine === 'pgbackrest' ? { ...found, summary: `${found.summary} ${REPLAYED}` } : found;
+  return request.engine === 'pgbackrest' || request.engine === 'barman'
+    ? { ...found, summary: `${found.summary} ${REPLAYED}` }
+    : found;
 }
 
 /** The newest good copy, and the oldest bad one after it. One that was not found lies just outside of the list. */

@@ -84,6 +84,8 @@ export interface Marks {
   members?: RegExp;
   /** Among the files of another backup, the folder counts only if it has such a file. */
   sureMember?: RegExp;
+  /** What looks like another backup inside such a folder is only a piece of it. */
+  ownsInnerFolders?: boolean;
 }
 
 interface About {

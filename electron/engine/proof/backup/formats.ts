@@ -1,10 +1,12 @@
 /** Every kind of backup that Blackstart opens. A new kind is one file in `formats/`, and one line here. */
 import { BackupEngine } from '../../../contract/check.ts';
 import type { Format, RepositoryFormat } from './format.ts';
+import { barman } from './formats/barman/barman.ts';
 import { mongodump } from './formats/mongodump/mongodump.ts';
 import { mysqldump } from './formats/mysqldump/mysqldump.ts';
 import { pgbackrest } from './formats/pgbackrest/pgbackrest-format.ts';
 import { postgresCustom, postgresDumpall, postgresPlain } from './formats/postgres-dump/postgres-dump.ts';
+import { postgresFiles } from './formats/postgres-files/postgres-files.ts';
 import { restic } from './formats/restic.ts';
 import { etcd } from './formats/etcd/etcd.ts';
 import { redis } from './formats/redis/redis.ts';
@@ -19,6 +21,8 @@ import { velero } from './formats/velero.ts';
 export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
   restic,
   pgbackrest,
+  barman,
+  'postgres-files': postgresFiles,
   'postgres-custom': postgresCustom,
   sqlite,
   'sqlite-text': sqliteText,
@@ -36,7 +40,7 @@ export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
 };
 
 export const KINDS_READ =
-  'Blackstart reads dumps of PostgreSQL, MariaDB, MySQL and MongoDB, SQLite, snapshots of Redis, etcd and Vault, archives of tar, zip and 7z, and backups of restic, pgBackRest and Velero.';
+  'Blackstart reads dumps of PostgreSQL, MariaDB, MySQL and MongoDB, SQLite, snapshots of Redis, etcd and Vault, archives of tar, zip and 7z, and backups of restic, pgBackRest, Barman, pg_basebackup and Velero.';
 
 /** In the order of the table. */
 export const ENGINES = Object.keys(FORMATS).map((name) => BackupEngine.parse(name));

@@ -1,11 +1,16 @@
 /** Backups that Blackstart knows and does not open. They are named with what to do, and are never green. */
+import type { FoundFault } from './fault.ts';
 import type { Marks } from './format.ts';
+import { findWalGFault } from './formats/wal-g.ts';
+import type { Place } from './sources/place.ts';
 
 export interface UnopenedKind {
   title: string;
   marks: Pick<Marks, 'bytes' | 'folder'>;
   isDatabase: boolean;
   advice: string;
+  /** Of a folder: what the names of its files alone show to be wrong. @param marks those that fit `marks.folder` */
+  findFault?(at: string, marks: readonly string[], place: Place): Promise<FoundFault | null>;
 }
 
 const byItsProgram = (
@@ -35,17 +40,13 @@ export const UNOPENED_KINDS: readonly UnopenedKind[] = [
     false,
     'kopia snapshot verify --verify-files-percent=100',
   ),
-  byItsProgram('WAL-G backup of PostgreSQL', { folder: /\/basebackups_005\/.+$/u }, true, 'wal-g backup-fetch'),
-  byItsProgram(
-    'Barman backup of PostgreSQL',
-    { folder: /\/base\/\d{8}T\d{6}\/backup\.info$/u },
-    true,
-    'barman recover',
-  ),
+  {
+    ...byItsProgram('WAL-G backup of PostgreSQL', { folder: /\/basebackups_005\/.+$/u }, true, 'wal-g backup-fetch'),
+    findFault: findWalGFault,
+  },
   byItsProgram('mariabackup stream', { bytes: /^XBSTCK01/u }, true, 'mbstream -x, then mariabackup --prepare'),
   byItsProgram('Proxmox disk image', { bytes: /^VMA\0/u }, false, 'vma verify'),
   byItsProgram('git bundle', { bytes: /^# v[23] git bundle\n/u }, false, 'git clone'),
-  dataFolder('PostgreSQL', /\/global\/pg_control$/u, 'pg_dump'),
   dataFolder('MariaDB or MySQL', /\/ibdata1$/u, 'mariadb-dump or mysqldump'),
   dataFolder('MongoDB', /\/WiredTiger$/u, 'mongodump'),
 ];

@@ -22,10 +22,11 @@ export function postgresLaptopFault(...texts: readonly string[]): InconclusiveEr
   const locale = /invalid (?:LC_COLLATE )?locale name: "([^"]+)"|locale name "([^"]+)"|invalid locale settings/iu.exec(
     text,
   );
-  if (locale !== null)
+  const ofDataFiles = /initialized with LC_\w+ "([^"]+)", +which is not recognized/u.exec(text);
+  if (locale !== null || ofDataFiles !== null)
     return new InconclusiveError(
       'locale-missing',
-      `The backup needs the locale ${locale[1] ?? locale[2] ?? 'of its server'}, which is not installed on this laptop. Install it and check again.`,
+      `The backup needs the locale ${ofDataFiles?.[1] ?? locale?.[1] ?? locale?.[2] ?? 'of its server'}, which is not installed on this laptop. Install it and check again.`,
     );
   const isOutOfMemory = /out of memory|could not resize shared memory segment|Cannot allocate memory/iu.test(text);
   return isOutOfMemory ? new InconclusiveError('no-memory', NO_MEMORY) : null;

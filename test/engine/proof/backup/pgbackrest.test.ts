@@ -12,9 +12,10 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { listFiles } from '../../../../electron/engine/base/files/file-access.ts';
 import { serverAccount, runAsAccount } from '../../../../electron/engine/proof/backup/contents/postgres/account.ts';
 import { requirePostgres } from '../../../../electron/engine/proof/backup/contents/postgres/scratch-postgres.ts';
-import { clockAhead, makeBench, type Bench } from '../../../support/probe.ts';
+import { clockAhead, clockAt, makeBench, type Bench } from '../../../support/probe.ts';
 import { proveOnce } from '../../../support/prove.ts';
 import { TEXTS } from '../../../support/texts.ts';
 
@@ -24,6 +25,7 @@ const account = serverAccount();
 let bench: Bench;
 let home = '';
 let target = '';
+let laterSegment = '';
 const repository = (name = 'repo'): string => join(home, name);
 
 /** Runs a program where PostgreSQL's own programs may run, with the environment of the source server. */
@@ -95,6 +97,7 @@ beforeAll(() => {
   );
   backrest('--type=full', 'backup');
   sql("INSERT INTO tenants SELECT g, 'later ' || g FROM generate_series(1001, 1200) g");
+  laterSegment = sql('SELECT pg_walfile_name(pg_switch_wal())');
   sql('SELECT pg_sleep(1.1)');
   target = sql("SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI:SS.US') || '+00'");
   sql('SELECT pg_sleep(1.1)');
@@ -168,6 +171,30 @@ describe('a pgBackRest repository', () => {
     if (account !== null) execFileSync('chown', ['-R', `${account.uid}:${account.gid}`, repository('bad')]);
     const found = await bench.probe({ ...probe, at: repository('bad'), level: 'intact' });
     expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'listed', fault: 'damaged' } });
+  });
+
+  it('with a gap in its archive fails, although `verify` calls it ok', async () => {
+    run('cp', ['-r', repository(), repository('gap')]);
+    const file = listFiles(join(repository('gap'), 'archive')).find(({ path }) => path.includes(`/${laterSegment}-`));
+    rmSync(file?.path ?? '');
+    const found = await bench.probe({ ...probe, at: repository('gap'), level: 'intact' });
+    expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'listed', fault: 'damaged' } });
+    expect(found.summary).toContain('has a gap');
+  });
+
+  it('counts the data loss from its last commit, not from the times of its files', async () => {
+    run('cp', ['-r', repository(), repository('copied')]);
+    run('find', [repository('copied'), '-type', 'f', '-exec', 'touch', '-d', '+2 hours', '{}', '+']);
+    const listed = { ...probe, at: repository('copied'), level: 'listed', rpo: '1h' } as const;
+    const afterTarget = (seconds: number) => ({
+      clock: clockAt(new Date(Date.parse(target) + seconds * 1000).toISOString()),
+    });
+    // The backup ended more than a second before the target, and the last commit came more than a second after it.
+    expect(await bench.probe(listed, afterTarget(3601))).toMatchObject({ outcome: 'pass' });
+    expect(await bench.probe(listed, afterTarget(7300))).toMatchObject({
+      outcome: 'fail',
+      evidence: { fault: 'too-old' },
+    });
   });
 
   it('that a newer pgBackRest wrote is not called damaged', async () => {

@@ -102,6 +102,8 @@ export function joinFolders(all: readonly PlacedFile[], at: string, { isInsideBa
     const isSure = (file: PlacedFile): boolean => file.at.startsWith(`${root}/`) && sureMember?.test(file.at) !== false;
     if (!`${root}/`.startsWith(`${at}/`) || !files.some(isSure)) folders.delete(root);
   }
+  const owners = [...folders.values()].filter(({ folder }) => marksOf(folder).ownsInnerFolders === true);
+  for (const root of folders.keys()) if (owners.some((owner) => root.startsWith(`${owner.at}/`))) folders.delete(root);
   if (folders.size === 0) return [...files];
   const loose = files.filter((file) => {
     const around = [...file.at.matchAll(/\//gu)]

@@ -40,8 +40,11 @@ export async function identifyCopy(
 ): Promise<IdentifiedCopy> {
   const { folder, ...file } = copy;
   if (folder !== undefined) {
-    if (folder.engine === null)
-      return folder.unopened === undefined ? UNKNOWN_CONTENT : unopenedContent(folder.unopened);
+    if (folder.engine === null) {
+      if (folder.unopened === undefined) return UNKNOWN_CONTENT;
+      const fault = (await folder.unopened.findFault?.(copy.at, folder.marks, place)) ?? undefined;
+      return { ...unopenedContent(folder.unopened), fault };
+    }
     const contents = folder.marks.find((mark) => mark.endsWith('/toc.dat'));
     if (contents !== undefined) return identifyCopy({ ...file, at: contents }, place, context);
     if (folder.engine === 'postgres-custom')

@@ -13,11 +13,13 @@ import { detectEncryption } from '../../layers/detect-encryption.ts';
 import type { Place } from '../../sources/place.ts';
 import { isS3Address } from '../../sources/s3/s3-address.ts';
 import { probePgBackRest } from './pgbackrest.ts';
-import { probePgBackRestInS3 } from './with-local-mirror.ts';
+import { proveLocalMirror } from '../../sources/with-local-mirror.ts';
+
+const INDEX = /(?:\.info(?:\.copy)?|backup\.manifest(?:\.copy)?|backup\.history\/.*)$/u;
 
 export const pgbackrest: RepositoryFormat = {
   title: ({ major }) => `pgBackRest backup of PostgreSQL ${major}`,
-  marks: { folder: /\/backup\/[^/]+\/backup\.info$/u },
+  marks: { folder: /\/backup\/[^/]+\/backup\.info$/u, ownsInnerFolders: true },
   content: POSTGRES_TABLES,
   mayHoldDatabases: true,
   repository: {
@@ -28,7 +30,10 @@ export const pgbackrest: RepositoryFormat = {
         .map((stanza) => `${path}/backup/${stanza}/backup.info`)
         .filter((index) => existsSync(index)),
     look: readStanzas,
-    prove: (probe, context) => (isS3Address(probe.at) ? probePgBackRestInS3 : probePgBackRest)(probe, context),
+    prove: (probe, context) =>
+      isS3Address(probe.at)
+        ? proveLocalMirror(probe, context, INDEX, probePgBackRest)
+        : probePgBackRest(probe, context),
   },
 };
 

@@ -12,6 +12,7 @@ const Backup = z.object({
   timestamp: z.object({ stop: z.int() }),
   info: z.object({ size: z.int() }),
   database: z.object({ id: z.int() }),
+  archive: z.object({ start: z.string().nullish(), stop: z.string().nullish() }).optional(),
 });
 const Info = z.array(
   z.object({
@@ -20,7 +21,9 @@ const Info = z.array(
     repo: z.array(z.object({ status: Status })).default([]),
     backup: z.array(Backup).default([]),
     db: z.array(z.object({ id: z.int(), version: z.string() })).default([]),
-    archive: z.array(z.object({ max: z.string().nullable().optional() })).default([]),
+    archive: z
+      .array(z.object({ id: z.string(), database: z.object({ id: z.int() }), max: z.string().nullish() }))
+      .default([]),
   }),
 );
 
@@ -34,6 +37,11 @@ export interface RepositoryInfo {
   backups: number;
   stopMs: number; // when the judged backup ended, milliseconds since 1970
   copies: RepositoryCopy[]; // all backups, the oldest first
+  isNewest: boolean;
+  /** The folder of its WAL in the stanza's archive; an upgrade of PostgreSQL begins another. */
+  archiveId: string;
+  /** The segments that it needs itself; null for a backup of a stopped server. */
+  wal: { first: string; last: string } | null;
   walMax: string | null;
 }
 
@@ -66,6 +74,8 @@ export function parsePgBackRestInfo(
   if (backup === undefined) return { fault: 'missing', detail: `the repository contains no backup ${set ?? ''}` };
   if (backup.error === true) return faultDamaged(`the backup ${backup.label} was taken with page checksum errors`);
   const version = found.db.find((one) => one.id === backup.database.id)?.version ?? '';
+  const archive = found.archive.find((one) => one.database.id === backup.database.id);
+  const { start, stop } = backup.archive ?? {};
   return {
     stanza: found.name,
     label: backup.label,
@@ -81,6 +91,9 @@ export function parsePgBackRestInfo(
       madeMs: one.timestamp.stop * 1000,
       series: [found.name],
     })),
-    walMax: found.archive.map((one) => one.max).findLast((max) => max !== null && max !== undefined) ?? null,
+    isNewest: backup === found.backup.at(-1),
+    archiveId: archive?.id ?? '',
+    wal: start == null || stop == null ? null : { first: start, last: stop },
+    walMax: archive?.max ?? null,
   };
 }

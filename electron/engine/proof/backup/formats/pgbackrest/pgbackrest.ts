@@ -1,50 +1,38 @@
 /** `pgbackrest`: a repository on this laptop, verified and restored with pgBackRest itself into a scratch server. */
-import { chownSync, readdirSync, statSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
-import { describeError, EngineError } from '../../../../../contract/errors.ts';
+import { basename, dirname, join, relative } from 'node:path';
 import type { Evidence, ProbeResult } from '../../../../../contract/readiness.ts';
-import { isFolder } from '../../../../base/files/file-access.ts';
+import { isFolder, listFiles } from '../../../../base/files/file-access.ts';
 import { ageSeconds } from '../../../examine/age.ts';
 import { postgresLaptopFault } from '../../../examine/laptop-faults.ts';
-import { type SystemAccount, serverAccount, runAsAccount, makeFolderFor } from '../../contents/postgres/account.ts';
+import { runAsAccount, makeFolderFor } from '../../contents/postgres/account.ts';
+import { restoreJobs } from '../../contents/postgres/scratch-postgres.ts';
+import { clientEnv } from '../../contents/postgres/server.ts';
 import {
-  makeScratchFolder,
-  removeLeftoverScratchFolders,
-  type ScratchFolder,
-} from '../../contents/postgres/scratch-folder.ts';
-import { chooseRestoredDatabase } from '../../contents/postgres/choose-restored-database.ts';
-import {
-  requirePostgres,
-  restoreJobs,
-  withinReach,
-  connectScratchPostgres,
-  type ScratchPostgres,
-} from '../../contents/postgres/scratch-postgres.ts';
-import { startPostgresServer, clientEnv } from '../../contents/postgres/server.ts';
-import {
-  type ProbeContext,
-  InconclusiveError,
-  QueryFailed,
-  type BackupProbe,
-  requireSecret,
-} from '../../../examine/probe.ts';
+  makeScratchPlace,
+  runServerProgram,
+  type ScratchPlace,
+  withPrograms,
+  writePrivateFile,
+} from '../../contents/postgres-files/cluster-programs.ts';
+import { judgeDataLoss, proveRecovery } from '../../contents/postgres-files/prove-recovery.ts';
+import { startDataFiles, type StartedDataFiles } from '../../contents/postgres-files/start-data-files.ts';
+import { findLastCommit } from '../../contents/postgres-files/wal-archive.ts';
+import { findWalGap, segmentOf } from '../../contents/postgres-files/wal-names.ts';
+import { type ProbeContext, InconclusiveError, type BackupProbe, requireSecret } from '../../../examine/probe.ts';
 import { RestoreFailed } from '../../format.ts';
 import { lastErrorLine, runProgram, requireProgram } from '../../../examine/run-program.ts';
 import { levelFailed, levelProven, ProofLadder, type LevelResult, nothingProven } from '../../levels/ladder.ts';
-import { applyMaxAge, judgeRestored, recordRestoreRate, type ProofInProgress } from '../../levels/judge-restored.ts';
+import type { ProofInProgress } from '../../levels/judge-restored.ts';
 import { parsePgBackRestInfo, type RepositoryInfo } from './pgbackrest-info.ts';
 import { requirePgBackRestVersion, type CallPgBackRest } from './pgbackrest-version.ts';
 import { withFreeSpace } from '../../levels/with-free-space.ts';
 import { backupFailed, faultDamaged, type FoundFault } from '../../fault.ts';
 
-/** Replaying a day of write-ahead log takes hours on a laptop. */
-const RECOVERY_MS = 6 * 3_600_000;
-
 /** One repository under examination: how pgBackRest is called on it, and where it may work. */
-interface Repository extends ProofInProgress {
+interface Repository extends ProofInProgress, ScratchPlace {
   path: string;
-  account: SystemAccount | null;
-  folder: ScratchFolder;
+  /** The program, with the options that every command gets. */
+  program: readonly string[];
   call: CallPgBackRest;
 }
 
@@ -53,9 +41,7 @@ export async function probePgBackRest(probe: BackupProbe, context: ProbeContext)
   const path = context.resolve(probe.at);
   if (!isFolder(path))
     return backupFailed('missing', `There is no pgBackRest repository at ${path}.`, nothingProven(probe, path));
-  removeLeftoverScratchFolders(context.scratchDir);
-  const account = serverAccount();
-  const folder = makeScratchFolder(account, context.scratchDir);
+  const { account, folder } = makeScratchPlace(context);
   try {
     const ladder = new ProofLadder(probe.level, context);
     return await proveRepository(withProgram({ probe, context, ladder, evidence: { path }, path, account, folder }));
@@ -64,7 +50,6 @@ export async function probePgBackRest(probe: BackupProbe, context: ProbeContext)
   }
 }
 
-/** RPO counts from the newest archived log, which can be recovered to; `max_age` from the backup's own end. */
 async function proveRepository(repository: Repository): Promise<ProbeResult> {
   const { probe, context, path, ladder, evidence } = repository;
   const info = await askInfo(repository);
@@ -74,27 +59,68 @@ async function proveRepository(repository: Repository): Promise<ProbeResult> {
     return ladder.finding(`The repository ${basename(path)}`, evidence);
   }
   context.observer?.listed?.(info.copies.toReversed());
-  const newestMs = newestInstant(info, path);
-  Object.assign(evidence, evidenceOf(info, newestMs, context.clock.now()), { dumped_from: `PostgreSQL ${info.major}` });
+  Object.assign(evidence, evidenceOf(info, context.clock.now()), { dumped_from: `PostgreSQL ${info.major}` });
   ladder.set('seen', levelProven('pgbackrest info', `${info.backups} backups, newest ${info.label}`));
   const detail = `${info.type} backup ${info.label} of PostgreSQL ${info.version}, WAL up to ${info.walMax ?? 'none'}`;
   ladder.set('listed', levelProven('pgbackrest info', detail));
+  let replayedMs: number | null = null;
   if (ladder.wants('intact') && ladder.set('intact', await verify(repository, info)) && ladder.wants('restored')) {
-    await withFreeSpace(context, info.size, (guarded) =>
-      restoreAndJudge(withProgram({ ...repository, context: guarded }), info),
-    );
+    replayedMs = await withFreeSpace(context, info.size, (guarded) => {
+      const inner = withProgram({ ...repository, context: guarded });
+      return proveRecovery(inner, {
+        by: 'pgbackrest restore',
+        size: info.size,
+        isNewest: info.isNewest,
+        start: () => restore(inner, info),
+      });
+    });
   }
   if (ladder.isBroken && !ladder.holds('restored')) await requirePgBackRestVersion(path, repository.call);
-  const name = `The ${info.type} backup ${info.label}`;
-  const finding = ladder.finding(name, evidence);
-  return applyMaxAge(finding, {
-    probe,
-    outageMs: context.outageMs,
-    name,
-    mtimeMs: probe.rpo === undefined ? info.stopMs : newestMs,
+  return judgeDataLoss(repository, {
+    name: `The ${info.type} backup ${info.label}`,
+    endedMs: info.stopMs,
     copies: info.copies.map(({ madeMs }) => madeMs),
-    now: context.clock.now(),
+    replayedMs: probe.restore?.target === undefined ? replayedMs : null,
+    findLastCommit: () => searchNewestSegments(repository, info),
   });
+}
+
+/** The paths of its files, by segment. */
+function listSegments({ path }: Repository, { stanza, archiveId }: RepositoryInfo): Map<string, string> {
+  const archive = join(path, 'archive', stanza, archiveId);
+  const files = isFolder(archive) ? listFiles(archive) : [];
+  return new Map(
+    files.flatMap((file) => {
+      const segment = segmentOf(basename(file.path));
+      return segment === null ? [] : [[segment, file.path] as const];
+    }),
+  );
+}
+
+/** In a scratch folder of its own, since a restore has removed the repository's. */
+async function searchNewestSegments(repository: Repository, info: RepositoryInfo): Promise<number | null> {
+  const { context } = repository;
+  const place = makeScratchPlace(context);
+  try {
+    const cluster = withPrograms(place, info.major, context);
+    const { program } = withProgram({ ...repository, ...place });
+    const files = listSegments(repository, info);
+    const segments = [...files.keys()].filter((segment) => segment >= (info.wal?.last ?? ''));
+    // `archive-get` needs a data folder. `repo-get` decrypts a file, and leaves it compressed.
+    return await findLastCommit(context, cluster, segments, async (segment) => {
+      const decrypted = join(place.folder.socketDir, 'decrypted');
+      const get = [
+        ...program,
+        `--stanza=${info.stanza}`,
+        'repo-get',
+        relative(repository.path, files.get(segment) ?? ''),
+      ];
+      const outcome = await runServerProgram(context, cluster, ['/bin/sh', '-c', 'exec "$@" >"$0"', decrypted, ...get]);
+      return outcome.ok ? decrypted : null;
+    });
+  } finally {
+    place.folder.remove();
+  }
 }
 
 /** @throws InconclusiveError when this account may not read it */
@@ -110,9 +136,16 @@ async function askInfo({ call, probe, account }: Repository): Promise<Repository
   return parsePgBackRestInfo(outcome.stdout.text, probe);
 }
 
-/** The command reports its findings as text and ends with 0 either way. */
-async function verify({ call, context }: Repository, info: RepositoryInfo): Promise<LevelResult> {
+/** The command reports its findings as text and ends with 0 either way. It does not mind a gap in the archive. */
+async function verify(repository: Repository, info: RepositoryInfo): Promise<LevelResult> {
+  const { call, context, probe } = repository;
   context.observer?.began?.('intact');
+  const isToTheEnd = info.isNewest && probe.restore?.target === undefined;
+  const segments = listSegments(repository, info);
+  // With a configuration of the check, the repository may not be this folder.
+  const isElsewhere = probe.restore?.config !== undefined && segments.size === 0;
+  const gap = info.wal === null || isElsewhere ? null : findWalGap(segments.keys(), info.wal, isToTheEnd);
+  if (gap !== null) return levelFailed('the names in the archive', gap);
   context.progress('verifying every file of the repository');
   const outcome = await call('verify', ['--output=text', '--verbose'], info.stanza);
   if (!outcome.ok)
@@ -134,36 +167,10 @@ async function verify({ call, context }: Repository, info: RepositoryInfo): Prom
   );
 }
 
-/** What PostgreSQL or pgBackRest refuse is the backup's fault; what the laptop lacks is thrown. */
-async function restoreAndJudge(repository: Repository, info: RepositoryInfo): Promise<void> {
-  const { context, ladder } = repository;
-  const start = context.clock.uptime();
-  let restored: ScratchPostgres;
-  try {
-    restored = await restore(repository, info);
-  } catch (thrown) {
-    if (thrown instanceof EngineError && thrown.code === 'not-found')
-      throw new InconclusiveError(thrown.code, describeError(thrown), { ...repository.evidence, level: ladder.level });
-    const isRefused = thrown instanceof RestoreFailed || thrown instanceof QueryFailed;
-    if (!isRefused && !(thrown instanceof EngineError && thrown.code === 'bad')) throw thrown;
-    return ladder.fail('restored', 'pgbackrest restore', faultDamaged(`it cannot be restored: ${thrown.message}`));
-  }
-  try {
-    recordRestoreRate(repository, start, info.size);
-    const detail = `into a scratch PostgreSQL ${restored.programs.major}, recovery ended, database ${restored.database}`;
-    ladder.set('restored', levelProven('pgbackrest restore', detail));
-    await judgeRestored(repository, restored.query);
-  } finally {
-    await restored.stop();
-  }
-}
-
-/** Resolves when recovery has ended. Hot standby is off: its demands on settings do not matter for a scratch copy. */
-async function restore(repository: Repository, info: RepositoryInfo): Promise<ScratchPostgres> {
-  const { probe, context, account, folder, call } = repository;
-  const programs = withinReach(requirePostgres(context.env, info.major), account, folder);
+async function restore(repository: Repository, info: RepositoryInfo): Promise<StartedDataFiles> {
+  const { probe, context, account, folder, program, call } = repository;
+  const cluster = withPrograms(repository, info.major, context);
   const target = probe.restore?.target;
-  context.observer?.began?.('restored');
   context.progress('restoring into a scratch server');
   const outcome = await call(
     'restore',
@@ -179,40 +186,28 @@ async function restore(repository: Repository, info: RepositoryInfo): Promise<Sc
     info.stanza,
   );
   if (!outcome.ok) throw postgresLaptopFault(outcome.stderr.text) ?? new RestoreFailed(lastErrorLine(outcome));
-  context.progress('replaying the write-ahead log');
-  const cluster = { programs, account, folder };
-  const server = await startPostgresServer(context, cluster, {
-    withinMs: RECOVERY_MS,
-    settings: {
-      // our own files: the server's may lie outside its data folder, or name files of the lost host
-      config_file: writeSettings(repository, 'server.conf', ''),
-      hba_file: writeSettings(repository, 'hba.conf', 'local all all trust\n'),
-      ident_file: writeSettings(repository, 'ident.conf', ''),
-      hot_standby: 'off',
-      archive_mode: 'off',
-      archive_command: '',
-    },
+  const archive = {
+    fetch: [...program, `--stanza=${info.stanza}`, `--pg1-path=${folder.dataDir}`, '--no-archive-async', 'archive-get'],
+    newest: info.walMax,
+    target,
+    needsNetwork: probe.restore?.config !== undefined,
+  };
+  return startDataFiles(context, cluster, {
+    archive: info.wal === null ? undefined : archive,
+    database: probe.database,
   });
-  const onServer = (database: string): ScratchPostgres =>
-    connectScratchPostgres(context, { ...cluster, server, database });
-  try {
-    return onServer(await chooseRestoredDatabase(onServer('postgres'), probe.database, context.observer));
-  } catch (thrown) {
-    await onServer('postgres').stop();
-    throw thrown;
-  }
 }
 
 /** The repository's place always wins over the configuration's, so that the copy on this laptop is the one that is examined. */
-function withProgram(repository: Omit<Repository, 'call'>): Repository {
+function withProgram(repository: Omit<Repository, 'program' | 'call'>): Repository {
   const { probe, context, path, account, folder } = repository;
-  const program = requireProgram('pgbackrest', context);
   // the passphrase of an encrypted repository goes into this file, never into an argument
   const config =
     probe.restore?.config === undefined
-      ? writeSettings(repository, 'pgbackrest.conf', `[global]\nrepo1-path=${path}\n${cipherLines(probe, context)}`)
+      ? writePrivateFile(repository, 'pgbackrest.conf', `[global]\nrepo1-path=${path}\n${cipherLines(probe, context)}`)
       : context.resolve(probe.restore.config);
-  const always = [
+  const program = [
+    requireProgram('pgbackrest', context),
     `--config=${config}`,
     `--repo1-path=${path}`,
     '--log-level-file=off',
@@ -222,8 +217,7 @@ function withProgram(repository: Omit<Repository, 'call'>): Repository {
   const call: CallPgBackRest = (command, options = [], stanza, parameters = []) =>
     runProgram(context, {
       argv: runAsAccount(account, [
-        program,
-        ...always,
+        ...program,
         ...(stanza === undefined ? [] : [`--stanza=${stanza}`]),
         ...options,
         command,
@@ -237,7 +231,7 @@ function withProgram(repository: Omit<Repository, 'call'>): Repository {
         PGBACKREST_SPOOL_PATH: join(folder.socketDir, 'spool'),
       },
     });
-  return { ...repository, call };
+  return { ...repository, program, call };
 }
 
 /** pgBackRest knows one cipher, with a passphrase; its own file format is not read here. */
@@ -252,28 +246,7 @@ function cipherLines(probe: BackupProbe, context: ProbeContext): string {
   return `repo1-cipher-type=${probe.cipher.answer.cipher}\nrepo1-cipher-pass=${Buffer.from(secret.bytes()).toString('utf8')}\n`;
 }
 
-/** Only the server's account can read it. @returns its path */
-function writeSettings({ folder, account }: Omit<Repository, 'call'>, name: string, text: string): string {
-  const path = join(folder.base, name);
-  writeFileSync(path, text, { mode: 0o600 });
-  if (account !== null) chownSync(path, account.uid, account.gid);
-  return path;
-}
-
-/** End of the newest backup or of the newest archived WAL file, whichever is later. */
-function newestInstant(info: RepositoryInfo, path: string): number {
-  try {
-    const wal = readdirSync(join(path, 'archive', info.stanza), { recursive: true, withFileTypes: true }).filter(
-      (entry) => entry.isFile() && /^[0-9A-F]{24}-/u.test(entry.name),
-    );
-    return Math.max(info.stopMs, ...wal.map((entry) => statSync(join(entry.parentPath, entry.name)).mtimeMs));
-  } catch {
-    return info.stopMs; // the archive's folder is not ours to read; the backup's own end is then the newest known
-  }
-}
-
-/** `age_s` is of the backup, `newest_s` of the newest recoverable moment. */
-function evidenceOf(info: RepositoryInfo, newestMs: number, now: number): Evidence {
+function evidenceOf(info: RepositoryInfo, now: number): Evidence {
   return {
     stanza: info.stanza,
     label: info.label,
@@ -283,7 +256,6 @@ function evidenceOf(info: RepositoryInfo, newestMs: number, now: number): Eviden
     size: info.size,
     backups: info.backups,
     age_s: ageSeconds(info.stopMs, now),
-    newest_s: ageSeconds(newestMs, now),
     wal_max: info.walMax,
   };
 }

@@ -1,28 +1,37 @@
-/** A pgBackRest repository in an object store: what the level needs is fetched, then judged as if it lay here. */
+/** A repository of PostgreSQL's backups in an object store: what the level needs is fetched, then judged as if it lay here. */
 import { chmodSync, chownSync, mkdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import type { Evidence, ProbeResult } from '../../../../../contract/readiness.ts';
-import { serverAccount } from '../../contents/postgres/account.ts';
-import { type ProbeContext, type BackupProbe } from '../../../examine/probe.ts';
-import { readS3Address } from '../../sources/s3/s3-address.ts';
-import { findArchived, describeArchived } from '../../sources/s3/s3-archive.ts';
-import { listObjectsBelow, mirrorObjects } from '../../sources/s3/s3-mirror.ts';
-import type { S3Store } from '../../sources/s3/s3-store.ts';
-import { withS3 } from '../../sources/s3/with-s3.ts';
-import { createTemporaryFolder, removeAfter } from '../../../../base/tool/temporary-folder.ts';
-import { PROOF_LEVELS, nothingProven } from '../../levels/ladder.ts';
-import { probePgBackRest } from './pgbackrest.ts';
-import { withFreeSpace } from '../../levels/with-free-space.ts';
-import { backupFailed } from '../../fault.ts';
+import { join, posix } from 'node:path';
+import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
+import { serverAccount } from '../contents/postgres/account.ts';
+import { type ProbeContext, type BackupProbe } from '../../examine/probe.ts';
+import { readS3Address } from './s3/s3-address.ts';
+import { findArchived, describeArchived } from './s3/s3-archive.ts';
+import { listObjectsBelow, mirrorObjects } from './s3/s3-mirror.ts';
+import type { S3Store } from './s3/s3-store.ts';
+import { withS3 } from './s3/with-s3.ts';
+import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
+import { PROOF_LEVELS, nothingProven } from '../levels/ladder.ts';
+import { SEGMENTS_SEARCHED } from '../contents/postgres-files/wal-archive.ts';
+import { segmentOf } from '../contents/postgres-files/wal-names.ts';
+import { withFreeSpace } from '../levels/with-free-space.ts';
+import { groupBy } from '../group-by.ts';
+import { backupFailed } from '../fault.ts';
 
-/** Up to `listed` an index is enough; of the rest only the names are needed. */
-const INDEX = /(?:\.info(?:\.copy)?|backup\.manifest(?:\.copy)?|backup\.history\/.*)$/u;
+type ProveHere = (probe: BackupProbe, context: ProbeContext) => Promise<ProbeResult>;
 
-export async function probePgBackRestInS3(probe: BackupProbe, context: ProbeContext): Promise<ProbeResult> {
+/** @param index the keys that are enough up to `listed`; of the rest only the names are needed then */
+export async function proveLocalMirror(
+  probe: BackupProbe,
+  context: ProbeContext,
+  index: RegExp,
+  prove: ProveHere,
+): Promise<ProbeResult> {
   const address = readS3Address(probe.at);
   const evidence = nothingProven(probe);
-  return withS3(probe, address, context, evidence, (store) => judgeMirrored(store, address.key, probe, context));
+  return withS3(probe, address, context, evidence, (store) =>
+    judgeMirrored(store, address.key, probe, context, { index, prove }),
+  );
 }
 
 /** The finding names the address, not the folder that goes with the check. PostgreSQL's account has to be able to read it. */
@@ -31,6 +40,7 @@ async function judgeMirrored(
   prefix: string,
   probe: BackupProbe,
   context: ProbeContext,
+  { index, prove }: { index: RegExp; prove: ProveHere },
 ): Promise<ProbeResult> {
   const place: Evidence = { path: probe.at, endpoint: store.endpoint, credentials: store.source };
   const objects = await listObjectsBelow(store, prefix, context);
@@ -44,7 +54,16 @@ async function judgeMirrored(
       { ...place, ...nothingProven(probe), level: 'seen', archive: found.archived.tier },
     );
   const shallow = PROOF_LEVELS.indexOf(probe.level) <= PROOF_LEVELS.indexOf('listed');
-  const choose = (key: string): 'fetch' | 'name' => (!shallow || INDEX.test(key) ? 'fetch' : 'name');
+  // `rpo` counts from the last commit, which is in the newest WAL.
+  const segmentIn = (key: string): string => segmentOf(posix.basename(key)) ?? '';
+  const newestWal = [
+    ...groupBy(
+      objects.map(({ key }) => key).filter((key) => probe.rpo !== undefined && segmentIn(key) !== ''),
+      (key) => posix.dirname(posix.dirname(key)),
+    ).values(),
+  ].flatMap((keys) => keys.toSorted().slice(-SEGMENTS_SEARCHED));
+  const choose = (key: string): 'fetch' | 'name' =>
+    !shallow || index.test(key) || newestWal.includes(key) ? 'fetch' : 'name';
   const size = objects.reduce((sum, object) => sum + (choose(object.key) === 'fetch' ? object.size : 0), 0);
   const open = process.getuid?.() === 0;
   return removeAfter(createTemporaryFolder(open ? tmpdir() : context.scratchDir), async (folder) => {
@@ -72,7 +91,7 @@ async function judgeMirrored(
         wanted: probe.level,
         rungs: [{ level: 'intact', ok: false, by: proof.by, detail: proof.detail.slice(0, 300) }],
       });
-    const finding = await probePgBackRest({ ...probe, at: to }, context);
+    const finding = await prove({ ...probe, at: to }, context);
     return {
       ...finding,
       summary: finding.summary.replaceAll(to, probe.at),
