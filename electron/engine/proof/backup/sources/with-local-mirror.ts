@@ -15,7 +15,6 @@ import { PROOF_LEVELS, nothingProven } from '../levels/ladder.ts';
 import { SEGMENTS_SEARCHED } from '../contents/postgres-files/wal-archive.ts';
 import { segmentOf } from '../contents/postgres-files/wal-names.ts';
 import { withFreeSpace } from '../levels/with-free-space.ts';
-import { groupBy } from '../group-by.ts';
 import { backupFailed } from '../fault.ts';
 
 type ProveHere = (probe: BackupProbe, context: ProbeContext) => Promise<ProbeResult>;
@@ -57,7 +56,7 @@ async function judgeMirrored(
   // `rpo` counts from the last commit, which is in the newest WAL.
   const segmentIn = (key: string): string => segmentOf(posix.basename(key)) ?? '';
   const newestWal = [
-    ...groupBy(
+    ...Map.groupBy(
       objects.map(({ key }) => key).filter((key) => probe.rpo !== undefined && segmentIn(key) !== ''),
       (key) => posix.dirname(posix.dirname(key)),
     ).values(),
