@@ -50,7 +50,7 @@ describe('the parts of a backup', () => {
     ['a database without rows', 'app.sqlite3', 'cp ../unused', 'empty'],
     ['a database of no bytes', 'app.db', ': >', 'empty'],
     ['a database that is cut', 'app.sqlite3', 'head -c 5000 ../full >', 'cut-off'],
-    ['an error message for a dump', 'app.sql', 'echo "pg_dump: error: no connection" >', 'wrong-content'],
+    ['an error message for a dump', 'app.sql', 'echo "pg_dump: error: no connection" >', 'damaged'],
     ['an archive that is cut', 'uploads.tgz', 'head -c 60 ../files.tgz >', 'cut-off'],
   ])('fail it with %s', async (what, name, write, fault) => {
     const { status, proof } = await prove(pack(what.replaceAll(' ', '-'), `${write} ${name}`));
@@ -79,14 +79,14 @@ describe('the parts of a backup', () => {
     const { status, proof } = await prove(
       pack('locked', 'openssl enc -aes-256-cbc -pbkdf2 -pass pass:lantern -in ../full -out app.dump.enc'),
     );
-    expect([status, proof.evidence['reason']]).toEqual([1, 'secret-missing']);
+    expect([status, proof.evidence['reason']]).toEqual([1, 'part-not-opened']);
     expect(nodesOf(proof)).toEqual(['0 locked.tar.gz unknown', '1 app.dump.enc unknown']);
   });
 
   it('are opened six levels deep, and no further', async () => {
     shell('mkdir deep; cd deep; cp ../files.tgz 0.tar; for n in 1 2 3 4 5 6; do tar -cf $n.tar $((n - 1)).tar; done');
     expect((await prove('deep/5.tar')).outcome).toBe('pass');
-    expect((await prove('deep/6.tar')).proof).toMatchObject({ outcome: 'unknown', evidence: { reason: 'too-deep' } });
+    expect((await prove('deep/6.tar')).proof).toMatchObject({ outcome: 'unknown', evidence: { reason: 'part-not-opened' } });
   });
 });
 

@@ -3,7 +3,8 @@ import { posix } from 'node:path';
 
 const YEAR = String.raw`(?:19|20)\d\d`;
 const DATE = String.raw`${YEAR}[-_./]?[01]\d[-_./]?[0-3]\d|[0-3]\d[-_.]?[0-3]\d[-_.]?${YEAR}|(?:[23]\d[-_.]?(?:0[1-9]|1[0-2])[-_.]?[0-3]\d|[0-3]\d[-.][0-3]\d[-.][23]\d)(?![-_.]?${YEAR}[-_.]?[01]\d[-_.]?[0-3]\d)|${YEAR}-W?\d\d|20[23]\d(?:_?[WK]W?|_)?(?:[0-4]\d|5[0-3])`;
-const TIME = String.raw`(?:[T_. -]|at)*[0-2]\d(?:[-_:.h]?[0-5]\dm?){0,2}(?:[.,]\d{3,9})?(?:Z|[+-][01]\d:?[0-5]\d)?`;
+/** A version such as 17.5.1 is no hour. */
+const TIME = String.raw`(?:[T_. -]|at)*(?!\d\d\.(?:\d\.\d|\d\d\.\d(?!\d)))[0-2]\d(?:[-_:.h]?[0-5]\dm?){0,2}(?:[.,]\d{3,9})?(?:Z|[+-][01]\d:?[0-5]\d)?`;
 const WEEKDAY = '(?<![a-z])(?:(?:mon|tues|wednes|thurs|fri|satur|sun)day|mon|tue|wed|thu|fri|sat|sun)(?![a-z])';
 /** A date, seconds since 1970, a weekday, or the number of a rotated folder. */
 const STAMP = String.raw`(?<!\d)(?:1\d{9}(?:\d{3})?|(?:${DATE})(?:${TIME})?)(?!\d)|${WEEKDAY}|(?<=(?:hourly|daily|weekly|monthly)\.)\d+`;

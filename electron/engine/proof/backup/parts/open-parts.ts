@@ -45,15 +45,15 @@ export async function openParts(folder: string, opener: PartOpener, context: Pro
 
 /** @returns null for a file that is no backup after all */
 async function openPart(found: FoundPart, opener: PartOpener, context: ProbeContext): Promise<OpenedPart | null> {
-  if (opener.depth >= DEEPEST)
-    return notOpened(found, unknown('too-deep', `Blackstart opens at most ${DEEPEST} archives inside each other.`));
-  if (opener.opened.count >= MOST_PARTS)
-    return notOpened(found, unknown('too-many', `Blackstart opens at most ${MOST_PARTS} parts of one backup.`));
   const { secret = BACKUP_SECRET } = opener;
   const kind = await identifyCopy(found, THIS_LAPTOP, context, secret);
   const { engine, title, cipher } = kind;
   const isKnown = engine !== null || kind.advice !== undefined || kind.needs !== undefined;
   if (!isKnown && found.named === null) return null;
+  if (opener.depth >= DEEPEST)
+    return notOpened(found, unknown('too-deep', `Blackstart opens at most ${DEEPEST} archives inside each other.`));
+  if (opener.opened.count >= MOST_PARTS)
+    return notOpened(found, unknown('too-many', `Blackstart opens at most ${MOST_PARTS} parts of one backup.`));
   opener.opened.count += 1;
   // The key of the backup need not be the key of this part, so a part that it does not open is not called damaged.
   if (kind.needs !== undefined || repositoryOf(engine) !== null) {
