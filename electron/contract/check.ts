@@ -22,6 +22,11 @@ export const BackupEngine = z.enum([
   'velero',
   'restic',
   'tar',
+  'folder',
+  'git-bare',
+  'git-bundle',
+  'duplicity',
+  'borg',
   'zip',
   '7z',
 ]);

@@ -31,9 +31,9 @@ export function withSourceOptions(command: CliCommand): CliCommand {
   return command
     .option('--passphrase-file <file>', 'file with the passphrase of the backup')
     .option('--passphrase-env <variable>', 'environment variable with the passphrase of the backup')
-    .option('--key-file <file>', 'file with the age identity or the OpenPGP private key')
+    .option('--key-file <file>', 'file with the age identity, the OpenPGP private key or the key of Borg')
     .option('--database <name>', 'the database to count, if the backup holds several (default: the largest)')
-    .option('--stanza <name>', 'stanza of pgBackRest; host, tag or path of restic')
+    .option('--stanza <name>', 'stanza of pgBackRest; host, tag or path of restic; series of Borg')
     .option('--endpoint <url>', 'address of the object store, if it is not AWS')
     .option('--credentials <source>', 'keys of the object store: a file, an AWS profile or keychain:SERVICE/ACCOUNT');
 }

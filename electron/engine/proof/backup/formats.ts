@@ -15,6 +15,10 @@ import { sqliteText } from './formats/sqlite/sqlite-text.ts';
 import { sqlite } from './formats/sqlite/sqlite.ts';
 import { tar } from './formats/tar/tar.ts';
 import { sevenZip, zip } from './formats/zip/zip.ts';
+import { borg } from './formats/borg/borg.ts';
+import { duplicity } from './formats/duplicity/duplicity.ts';
+import { gitBare, gitBundle } from './formats/git/git.ts';
+import { folder } from './formats/folder.ts';
 import { velero } from './formats/velero.ts';
 
 /** The first whose mark fits is taken. Binary formats stand first: an archive or a database can hold the text of a dump. */
@@ -33,6 +37,11 @@ export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
   mongodump,
   '7z': sevenZip,
   zip,
+  borg,
+  duplicity,
+  'git-bundle': gitBundle,
+  'git-bare': gitBare,
+  folder,
   tar,
   'postgres-dumpall': postgresDumpall,
   'postgres-plain': postgresPlain,
@@ -40,7 +49,7 @@ export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
 };
 
 export const KINDS_READ =
-  'Blackstart reads dumps of PostgreSQL, MariaDB, MySQL and MongoDB, SQLite, snapshots of Redis, etcd and Vault, archives of tar, zip and 7z, and backups of restic, pgBackRest, Barman, pg_basebackup and Velero.';
+  'Blackstart reads dumps of PostgreSQL, MariaDB, MySQL and MongoDB, SQLite, snapshots of Redis, etcd and Vault, archives of tar, zip and 7z, git repositories, dated folders of files, and backups of restic, Borg, Duplicity, pgBackRest, Barman, pg_basebackup and Velero.';
 
 /** In the order of the table. */
 export const ENGINES = Object.keys(FORMATS).map((name) => BackupEngine.parse(name));

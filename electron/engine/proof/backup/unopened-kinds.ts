@@ -32,8 +32,6 @@ const dataFolder = (server: string, folder: RegExp, dump: string): UnopenedKind 
 });
 
 export const UNOPENED_KINDS: readonly UnopenedKind[] = [
-  byItsProgram('Borg repository', { folder: /\/integrity\.\d+$/u }, false, 'borg check --verify-data'),
-  byItsProgram('Duplicity chain', { folder: /\/duplicity-(?:full|inc|new)[.-][^/]+$/u }, false, 'duplicity verify'),
   byItsProgram(
     'Kopia repository',
     { folder: /\/kopia\.repository(?:\.f)?$/u },
@@ -46,7 +44,6 @@ export const UNOPENED_KINDS: readonly UnopenedKind[] = [
   },
   byItsProgram('mariabackup stream', { bytes: /^XBSTCK01/u }, true, 'mbstream -x, then mariabackup --prepare'),
   byItsProgram('Proxmox disk image', { bytes: /^VMA\0/u }, false, 'vma verify'),
-  byItsProgram('git bundle', { bytes: /^# v[23] git bundle\n/u }, false, 'git clone'),
   dataFolder('MariaDB or MySQL', /\/ibdata1$/u, 'mariadb-dump or mysqldump'),
   dataFolder('MongoDB', /\/WiredTiger$/u, 'mongodump'),
 ];

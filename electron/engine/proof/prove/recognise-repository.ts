@@ -49,8 +49,14 @@ export async function recogniseRepository(
     ),
   );
   const { reason, fault, postgres, size } = evidence;
+  // Some repositories show only to their program whether they are encrypted.
+  if (reason === 'secret-missing' && !isEncrypted)
+    return evidence['needs'] === 'key'
+      ? { ...closed, summary: `${title}, whose key is kept outside it`, needs: 'key' }
+      : closed;
   if (outcome === 'unknown') throw new InconclusiveError(typeof reason === 'string' ? reason : 'fault', summary);
-  if (isEncrypted && fault === 'wrong-key') return { ...closed, summary: `${title}: the passphrase does not open it` };
+  if (fault === 'wrong-key' && (isEncrypted || context.secrets.get(BACKUP_SECRET) !== null))
+    return { ...closed, summary: `${title}: the passphrase does not open it` };
   if (listed.length === 0) throw new EngineError('bad', summary, { hint: 'Look at the job that writes this backup.' });
   const { own, stanzas } = splitSeries(listed);
   const copies = own.map((copy, index) => ({

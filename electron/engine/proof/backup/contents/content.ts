@@ -16,6 +16,8 @@ export interface RestoredCopy {
 
 export interface Content {
   units: Units;
+  /** It is no database: it may be empty beside others, and its items do not show that the backup has data. */
+  isFiles?: boolean;
   /** Of a content that takes SQL. */
   dialect?: SqlDialect;
   /** @returns `amount` as "3 tables with 1,204 rows" @throws QueryFailed */
@@ -65,6 +67,7 @@ export const MONGO_COLLECTIONS = databaseContent({ group: 'collection', item: 'd
 
 export const FILES: Content = {
   units: { group: 'folder', item: 'file' },
+  isFiles: true,
   async count({ folder, now }, onCounted) {
     if (folder === undefined) throw new Error('A format of files restored no folder.');
     const { folders, count, bytes } = countFiles(folder, now);

@@ -7,6 +7,7 @@ import { hasUnfinishedName } from '../../../base/files/unfinished.ts';
 import type { Place, PlacedFile } from '../sources/place.ts';
 import { distinctPattern, escapePattern, exactPattern, isDated, isPattern, seriesPattern } from './series.ts';
 import { ENGINES, FORMATS } from '../formats.ts';
+import { findDatedFolders } from './dated-folders.ts';
 import { joinSplitFiles } from './split-file.ts';
 import type { Marks } from '../format.ts';
 import { UNOPENED_KINDS, type UnopenedKind } from '../unopened-kinds.ts';
@@ -37,7 +38,8 @@ const marksOf = ({ engine }: { engine: BackupEngine | null }): Marks => (engine 
 /** The backup with the newest copy first. */
 export async function findSeries(address: string, place: Place): Promise<CopySeries[]> {
   const at = address.replace(/\/+$/u, '');
-  const items = joinFolders(await place.list(address), at);
+  const listed = joinFolders(await place.list(address), at);
+  const items = place.isLocal ? joinDatedFolders(listed, at) : listed;
   const named = items.find((item) => item.at === at);
   if (named !== undefined) return [await namedAlone(named, place)];
   const isFolder = items.every((item) => item.at.startsWith(`${at}/`));
@@ -60,6 +62,14 @@ export async function findSeries(address: string, place: Place): Promise<CopySer
   return [...groups]
     .toSorted(([a], [b]) => Number(b === given) - Number(a === given))
     .flatMap(([, all]) => (all[0] === undefined ? [] : [{ pattern: patternOf(all[0]), newest: all[0], copies: all }]));
+}
+
+function joinDatedFolders(items: readonly Item[], at: string): Item[] {
+  const folders = findDatedFolders(at, items);
+  return [
+    ...items.filter((item) => !folders.some((folder) => item.at.startsWith(`${folder.at}/`))),
+    ...folders.map((folder): Item => ({ ...folder, folder: { engine: 'folder', marks: [] } })),
+  ];
 }
 
 /** Only this copy is meant, but its pattern finds tomorrow's too. */

@@ -6,11 +6,11 @@ const DATE = String.raw`${YEAR}[-_./]?[01]\d[-_./]?[0-3]\d|[0-3]\d[-_.]?[0-3]\d[
 const TIME = String.raw`(?:[T_. -]|at)*[0-2]\d(?:[-_:.h]?[0-5]\dm?){0,2}(?:[.,]\d{3,9})?(?:Z|[+-][01]\d:?[0-5]\d)?`;
 const WEEKDAY = '(?<![a-z])(?:(?:mon|tues|wednes|thurs|fri|satur|sun)day|mon|tue|wed|thu|fri|sat|sun)(?![a-z])';
 /** A date, seconds since 1970, a weekday, or the number of a rotated folder. */
-const STAMP = String.raw`(?<!\d)(?:1\d{9}(?:\d{3})?|(?:${DATE})(?:${TIME})?)(?!\d)|${WEEKDAY}|(?<=(?:hourly|daily|weekly|monthly)\.)\d+`;
+const STAMP = String.raw`(?<!\d)(?:1\d{9}(?:\d{3})?|(?:${DATE})(?:${TIME})?)(?!\d)|${WEEKDAY}|(?<=(?:hourly|daily|weekly|monthly|yearly|alpha|beta|gamma|delta)\.)\d+`;
 /** With logrotate's shop.sql.1 and shop.sql.2.gz. */
 const STAMPS = new RegExp(String.raw`(?:${STAMP})(?:[-_. ]?(?:${STAMP}))*|(?<=\.[a-z]{2,6}\.)\d{1,3}(?=$|\.)`, 'giu');
 const EXTENSIONS =
-  /(?:\.(?:sql|dump|dmp|pgdump|pgc|backup|bak|db|sqlite3?|archive|tar|tgz|gz|zst|xz|bz2|lz4|lz|zip|7z|age|gpg|pgp|enc))+$/iu;
+  /(?:\.(?:sql|dump|dmp|pgdump|pgc|backup|bak|db|sqlite3?|archive|bundle|tar|tgz|gz|zst|xz|bz2|lz4|lz|zip|7z|age|gpg|pgp|enc))+$/iu;
 
 export const isPattern = (text: string): boolean => /[*?[{]/u.test(text);
 export const escapePattern = (text: string): string => text.replace(/[*?[]/gu, '[$&]').replace(/[{}]/gu, '?');

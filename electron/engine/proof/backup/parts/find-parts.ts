@@ -36,7 +36,7 @@ const WRAPPINGS = String.raw`(?:\.(?:gz|zst|xz|bz2|lz4|lz|zip|7z|age|gpg|pgp|enc
 const NAMES = [
   ['dump', new RegExp(String.raw`\.(?:sql|dump|pgdump|rdb)${WRAPPINGS}`, 'iu')],
   ['database', new RegExp(String.raw`\.sqlite3?${WRAPPINGS}`, 'iu')],
-  ['archive', new RegExp(String.raw`\.(?:tar|tgz|zip|7z)${WRAPPINGS}`, 'iu')],
+  ['archive', new RegExp(String.raw`\.(?:tar|tgz|zip|7z|bundle)${WRAPPINGS}`, 'iu')],
 ] as const;
 /** Where people and programs put files of any kind. */
 const USERS_FOLDERS =
@@ -82,7 +82,8 @@ export function findParts(folder: string): FoundPart[] {
 function nameSays({ at, name, size, folder }: Item): FoundPart['named'] {
   const base = findSplitFile(at)?.name ?? posix.basename(name);
   if (folder !== undefined || base.startsWith('._')) return null;
-  if (base === 'stdin') return 'dump';
+  // borgmatic gives its dumps no ending.
+  if (base === 'stdin' || /(?:^|\/)[a-z]+_databases\/[^/]+\/[^/]+$/u.test(name)) return 'dump';
   // Many programs call a file of their own format NAME.db.
   if (size === 0 && /(?<!thumbs)\.db$/iu.test(base)) return 'database';
   return isSourceCode(name) ? null : (NAMES.find(([, ending]) => ending.test(base))?.[0] ?? null);

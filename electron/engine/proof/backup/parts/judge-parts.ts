@@ -28,7 +28,9 @@ const MAINTENANCE =
 
 /** @returns a node for each part that is worth showing, and what the ladder is told */
 export function judgeParts(opened: readonly OpenedPart[]): { nodes: ProofNode[]; verdict: PartsVerdict } {
-  const hasData = opened.some(({ tables }) => tables.some(({ rows, units }) => rows > 0 && units?.item !== 'file'));
+  const hasData = opened.some(({ tables }) =>
+    tables.some(({ rows, units }) => rows > 0 && !['file', 'commit'].includes(units?.item ?? '')),
+  );
   const judged = opened.flatMap((part) => {
     const node = toNode(part, hasData);
     return node === null ? [] : [{ part, node, means: meaningOf(part, node, hasData) }];

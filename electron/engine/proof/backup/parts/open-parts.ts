@@ -3,7 +3,6 @@ import type { BackupProof } from '../../../../contract/prove.ts';
 import type { ProbeResult } from '../../../../contract/readiness.ts';
 import { findingOf } from '../../examine/guard-probe.ts';
 import { type BackupProbe, type ProbeContext, unknown } from '../../examine/probe.ts';
-import { FILES } from '../contents/content.ts';
 import { forPeople } from '../contents/count-tables.ts';
 import { identifyCopy, resultOfUnopened } from '../copies/identify-copy.ts';
 import { FORMATS, repositoryOf } from '../formats.ts';
@@ -54,7 +53,8 @@ async function openPart(found: FoundPart, opener: PartOpener, context: ProbeCont
   const { engine, title, cipher } = kind;
   const isKnown = engine !== null || kind.advice !== undefined || kind.needs !== undefined;
   if (!isKnown && found.named === null) return null;
-  opener.opened.count += 1;
+  // A forge has hundreds of repositories. They start no server, and hold no further parts.
+  if (engine === null || FORMATS[engine].content.units.item !== 'commit') opener.opened.count += 1;
   // The key of the backup need not be the key of this part, so a part that it does not open is not called damaged.
   if (kind.needs !== undefined || repositoryOf(engine) !== null) {
     const why = 'It has a key of its own. Restore the backup, and prove this part with its key.';
@@ -78,8 +78,8 @@ async function openPart(found: FoundPart, opener: PartOpener, context: ProbeCont
     found,
     name,
     title,
-    holds: content === FILES ? 'files' : 'database',
-    isDatabase: content !== FILES || Number(result.evidence['databases_not_restored'] ?? 0) > 0,
+    holds: content.isFiles === true ? 'files' : 'database',
+    isDatabase: content.isFiles !== true || Number(result.evidence['databases_not_restored'] ?? 0) > 0,
     result,
     amount,
     parts,

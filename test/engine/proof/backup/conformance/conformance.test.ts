@@ -96,8 +96,9 @@ function testSample(engine: string, sample: Sample): void {
     await sample.make(made, newFolder());
   });
 
-  /** @returns null where the backup is that one file, and nothing would be left of it */
+  /** @returns null where the backup is that one file, and nothing would be left of it, and where no damage can show */
   function damaged(damage: string): string | null {
+    if (sample.hasNoChecksums === true) return null;
     const copy = newFolder();
     cpSync(made, copy, { recursive: true, verbatimSymlinks: true });
     const files = listFiles(copy).toSorted((a, b) => b.size - a.size);
@@ -118,7 +119,7 @@ function testSample(engine: string, sample: Sample): void {
     expect((await expectSound(made)).map(({ backup }) => backup.engine)).toEqual([engine]);
   });
 
-  it('fails when cut, emptied or without a file', async () => {
+  it.skipIf(sample.hasNoChecksums)('fails when cut, emptied or without a file', async () => {
     for (const damage of Object.keys(DAMAGES)) {
       const folder = damaged(damage);
       if (folder === null) continue;

@@ -16,6 +16,8 @@ export interface Sample {
   isSlow?: boolean;
   /** Where a sound one is not `pass` with `ITEMS` counted: its outcomes. */
   sound?: readonly string[];
+  /** Nothing in it can tell that one file is damaged. */
+  hasNoChecksums?: boolean;
   /** Inside an archive it is not opened, so it must only never be green there. */
   staysClosedInside?: boolean;
 }
@@ -47,6 +49,18 @@ export function runIn(home: string, [program = '', ...words]: readonly string[],
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { PATH: process.env['PATH'], HOME: dirname(home), LC_ALL: 'C.UTF-8', ...env },
   });
+}
+
+/** A repository with `ITEMS` commits. @returns the folder */
+export function commitDocuments(folder: string): string {
+  const commits = Array.from(
+    { length: ITEMS },
+    (_, id) =>
+      `commit refs/heads/main\ncommitter Kim <kim@example.org> ${1_700_000_000 + id} +0000\ndata 0\nM 644 inline lamp-${id}.txt\ndata 128\n${noise(id)}\n`,
+  );
+  runIn(folder, ['git', 'init', '--initial-branch=main']);
+  execFileSync('git', ['fast-import', '--quiet'], { cwd: folder, input: commits.join('') });
+  return folder;
 }
 
 export function backUpWithRestic(folder: string, repository: string): void {

@@ -4,7 +4,17 @@ import { join } from 'node:path';
 import type { BackupEngine } from '../../../../../electron/contract/check.ts';
 import { mongoArchive } from '../../../../support/mongo-dump.ts';
 import { writeVeleroBackup } from '../../../../support/velero-backup.ts';
-import { backUpWithRestic, ITEMS, LAMPS_SQL, noise, PASSPHRASE, runIn, type Sample, writeDocuments } from './sample.ts';
+import {
+  backUpWithRestic,
+  commitDocuments,
+  ITEMS,
+  LAMPS_SQL,
+  noise,
+  PASSPHRASE,
+  runIn,
+  type Sample,
+  writeDocuments,
+} from './sample.ts';
 import { mariaDbDump, pgBackRestSample, postgresDump } from './server-samples.ts';
 
 const LAMPS = Array.from({ length: ITEMS }, (_, id) => ({ id, note: noise(id) }));
@@ -16,6 +26,33 @@ export const SAMPLES: Partial<Record<BackupEngine, Sample>> = {
     make: (into, work) => void runIn(writeDocuments(work), ['7zz', 'a', `-p${PASSPHRASE}`, join(into, 'backup.7z')]),
   },
   sqlite: { make: (into) => void runIn(into, ['sqlite3', 'backup.sqlite3', LAMPS_SQL]) },
+  'git-bundle': {
+    make: (into, work) =>
+      void runIn(commitDocuments(work), ['git', 'bundle', 'create', join(into, 'backup.bundle'), '--all']),
+  },
+  'git-bare': {
+    vital: /\.pack$/u,
+    make: (into, work) =>
+      void runIn(into, ['git', 'clone', '--bare', '--no-local', commitDocuments(work), 'backup.git']),
+  },
+  folder: { hasNoChecksums: true, make: (into) => void writeDocuments(join(into, 'daily.0/web/srv')) },
+  borg: {
+    isSlow: true,
+    staysClosedInside: true,
+    vital: /\/data\//u,
+    make(into, work) {
+      const env = { BORG_PASSPHRASE: PASSPHRASE, BORG_REPO: join(into, 'backup') };
+      runIn(work, ['borg', 'init', '--encryption=repokey'], env);
+      runIn(writeDocuments(work), ['borg', 'create', '::files-{now}', '.'], env);
+    },
+  },
+  duplicity: {
+    isSlow: true,
+    staysClosedInside: true,
+    vital: /difftar/u,
+    make: (into, work) =>
+      void runIn(writeDocuments(work), ['duplicity', '--no-encryption', '.', `file://${into}/backup`]),
+  },
   restic: {
     isSlow: true,
     staysClosedInside: true,

@@ -1,0 +1,102 @@
+/** Runs Borg with a home of its own, and says whose fault an error is. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { findProgramPath } from '../../../../base/tool/find-program.ts';
+import { diskFull } from '../../../examine/laptop-faults.ts';
+import { InconclusiveError, type ProbeContext } from '../../../examine/probe.ts';
+import { runProgram } from '../../../examine/run-program.ts';
+import { FaultError } from '../../fault.ts';
+import { BACKUP_SECRET } from '../../probe-for.ts';
+
+/** The list of some million files. */
+const MOST_LISTED_BYTES = 400 * 1024 * 1024;
+const DAMAGE =
+  /integrity ?error|checksum mismatch|mismatch|not found in repository|missing|no manifest|not a valid repository|valid configuration|problems found|errors found|check needed|inconsisten|FileNotFoundError|corrupt/iu;
+
+/** @returns what it prints @throws FaultError, InconclusiveError */
+export type BorgRunner = (words: readonly string[], host?: ProbeContext, cwd?: string) => Promise<string>;
+
+/** Borg replaces {now} and the like in the names that it is given. */
+export const withoutPlaceholders = (text: string): string => text.replace(/[{}]/gu, '$&$&');
+
+/** The secret is the passphrase, or the exported key; then NAME_passphrase is its passphrase. @param hidden a private folder */
+export function borgRunner(repository: string, home: string, hidden: string, context: ProbeContext): BorgRunner {
+  const program = findProgramPath('borg', context.env);
+  if (program === null)
+    throw new InconclusiveError(
+      'tool-missing',
+      "The backup is a Borg repository, and this laptop does not have the program borg. Install the package borgbackup, or put borg into the kit's toolbox.",
+    );
+  const name = context.passwordSecret ?? BACKUP_SECRET;
+  const secret = context.secrets.get(name)?.bytes();
+  const isKey = secret !== undefined && Buffer.from(secret.subarray(0, 9)).toString('latin1') === 'BORG_KEY ';
+  const passphrase = isKey ? context.secrets.get(`${name}_passphrase`)?.bytes() : secret;
+  if (isKey) writeFileSync(join(hidden, 'key'), secret, { mode: 0o600 });
+  writeFileSync(join(hidden, 'passphrase'), passphrase ?? '', { mode: 0o600 });
+  const env = {
+    BORG_REPO: withoutPlaceholders(repository),
+    BORG_BASE_DIR: home,
+    BORG_PASSPHRASE_FD: '0',
+    BORG_UNKNOWN_UNENCRYPTED_REPO_ACCESS_IS_OK: 'yes',
+    ...(isKey ? { BORG_KEY_FILE: join(hidden, 'key') } : {}),
+    TMPDIR: home,
+    TZ: 'UTC',
+    LC_ALL: 'C.UTF-8',
+  };
+  return async (words, host = context, cwd = home) => {
+    const { ok, stdout, stderr } = await runProgram(host, {
+      argv: [program, ...words],
+      cwd,
+      env,
+      stdin: { file: join(hidden, 'passphrase') },
+      keepBytes: MOST_LISTED_BYTES,
+    });
+    if (stdout.truncated)
+      throw new InconclusiveError('unsupported', 'The archive has more files than Blackstart can list.');
+    if (ok) return stdout.text;
+    throw errorOfBorg(stderr.text, { name, hasPassphrase: passphrase !== undefined, isKey }, words[0] ?? '');
+  };
+}
+
+/** It names no file: the names of files may be data. */
+function errorOfBorg(
+  text: string,
+  key: { name: string; hasPassphrase: boolean; isKey: boolean },
+  command: string,
+): Error {
+  if (/No space left|disk quota|Insufficient free space/iu.test(text)) return diskFull();
+  if (/passphrase supplied .* is incorrect/iu.test(text))
+    return key.hasPassphrase
+      ? new FaultError('the passphrase does not open it', 'wrong-key')
+      : new InconclusiveError(
+          'secret-missing',
+          `The secret ${key.name} is not available, so the repository cannot be opened.`,
+          { missing_secret: key.name },
+        );
+  if (/No key file for repository|No key entry found|Mismatch between repository and key file/iu.test(text))
+    return key.isKey
+      ? new FaultError('the key belongs to another repository', 'wrong-key')
+      : new InconclusiveError(
+          'secret-missing',
+          'The key of this repository is kept outside it. Give the file that `borg key export` wrote.',
+          { missing_secret: key.name, needs: 'key' },
+        );
+  if (/PermissionError|Permission denied/u.test(text))
+    return new InconclusiveError(
+      'no-permission',
+      'Your account may not read some files of the repository. Allow it, or check as root.',
+    );
+  if (
+    /version is not supported|unsupported (?:repository|payload|manifest)|newer version|unrecognized arguments/iu.test(
+      text,
+    )
+  )
+    return new InconclusiveError(
+      'unsupported',
+      'The borg on this laptop cannot read this repository. Blackstart needs Borg 1.2 or a later version 1, and a repository of Borg 1.',
+    );
+  const found = DAMAGE.exec(text)?.[0];
+  return found === undefined
+    ? new InconclusiveError('unsupported', `Borg failed on this laptop. To see why, run: borg ${command}`)
+    : new FaultError(`the repository is damaged: borg ${command} reports "${found}"`);
+}

@@ -1,0 +1,58 @@
+/** The backup sets of Duplicity, by the names of their files. Duplicity itself passes over a broken set, and restores an older one. */
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { namesInFolder } from '../../../../base/files/file-access.ts';
+import { FaultError } from '../../fault.ts';
+
+const TIME = String.raw`\d{8}T\d{6}Z`;
+const FILE_NAME = new RegExp(
+  String.raw`^duplicity-(?:full(?:-signatures)?|(?:inc|new-signatures)\.(?<from>${TIME})\.to)\.(?<to>${TIME})\.(?:(?<manifest>manifest)|vol(?<volume>\d+)\.difftar|sigtar)(?:\.gz|\.gpg)?$`,
+  'u',
+);
+
+export interface BackupSet {
+  /** When it was made: 20261001T020000Z */
+  name: string;
+  /** The set that an increment builds on. */
+  from: string | undefined;
+  manifest: string | undefined;
+  /** Names of files, by their numbers. */
+  volumes: Map<number, string>;
+  size: number;
+}
+
+export function findBackupSets(folder: string): BackupSet[] {
+  const sets = new Map<string, BackupSet>();
+  for (const file of namesInFolder(folder)) {
+    const { from, to: name, manifest, volume } = FILE_NAME.exec(file)?.groups ?? {};
+    if (name === undefined) continue;
+    const set = sets.get(name) ?? { name, from, manifest: undefined, volumes: new Map<number, string>(), size: 0 };
+    sets.set(name, set);
+    if (manifest !== undefined) set.manifest = file;
+    if (volume === undefined) continue;
+    set.volumes.set(Number(volume), file);
+    set.size += statSync(join(folder, file)).size;
+  }
+  return [...sets.values()];
+}
+
+export const timeOfSet = ({ name }: BackupSet): number =>
+  Date.parse(name.replace(/^(\d{4})(\d\d)(\d\dT\d\d)(\d\d)/u, '$1-$2-$3:$4:'));
+
+/** From the named set back to its full backup. @throws FaultError when one of them is missing or not whole */
+export function chainOf(name: string, sets: readonly BackupSet[]): (BackupSet & { manifest: string })[] {
+  const set = sets.find((one) => one.name === name);
+  if (set === undefined) throw new FaultError(`its chain is broken: the set ${name} is missing`, 'cut-off');
+  const { from, manifest, volumes } = set;
+  if (manifest === undefined)
+    throw new FaultError(
+      `the set ${name} has no manifest: it is still being written, was stopped, or has lost the file`,
+      'cut-off',
+    );
+  if (volumes.size === 0 || [...volumes.keys()].some((number) => number > volumes.size)) throw volumeMissing(set);
+  if (from !== undefined && from >= name) throw new FaultError(`the set ${name} builds on one that is not older`);
+  return [{ ...set, manifest }, ...(from === undefined ? [] : chainOf(from, sets))];
+}
+
+export const volumeMissing = ({ name }: BackupSet): FaultError =>
+  new FaultError(`a volume of the set ${name} is missing`, 'cut-off');

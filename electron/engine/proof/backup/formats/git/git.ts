@@ -1,0 +1,77 @@
+/** `git-bundle` and `git-bare`: the history of a repository, restored and checked by git itself. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { isFolder, listFiles, newestTime, tryReadText } from '../../../../base/files/file-access.ts';
+import { InconclusiveError } from '../../../examine/probe.ts';
+import { copyFiles } from '../../contents/copy-files.ts';
+import { type FileFormat, RestoreFailed } from '../../format.ts';
+import { firstBytes } from '../../layers/detect-encryption.ts';
+import { COMMITS, type GitRunner, restoredByGit } from './scratch-repository.ts';
+
+/** Objects and references only: no configuration, no hooks, and no list of other folders with objects. */
+const DATA =
+  /^(?:packed-refs$|shallow$|refs\/(?!.*\.lock$)|objects\/(?:[0-9a-f]{2}\/[0-9a-f]+|pack\/[^/]+\.(?:pack|idx))$)/u;
+/** Old programs wrote such commits and trees. They are part of the history, and no damage of its backup. */
+const OLD_MISTAKES = `badDate badDateOverflow badEmail badName badTimezone missingEmail missingNameBeforeEmail
+  missingSpaceBeforeDate missingSpaceBeforeEmail zeroPaddedDate multipleAuthors duplicateEntries treeNotSorted gitmodulesName
+  gitmodulesPath gitmodulesSymlink gitmodulesUrl`.split(/\s+/u);
+
+const create = (git: GitRunner, isSha256: boolean): Promise<string> =>
+  git('init', '--bare', '--template=', ...(isSha256 ? ['--object-format=sha256'] : []));
+
+export const gitBundle: FileFormat = {
+  title: () => 'git bundle',
+  marks: { bytes: /^# v[23] git bundle\n/u },
+  content: COMMITS,
+  needsPlainFile: true,
+  ...restoredByGit(async (path, git) => {
+    const [head = ''] = firstBytes(path).toString('latin1').split('\n\n');
+    if (/^(?:-[0-9a-f]{40}|@filter=)/mu.test(head))
+      throw new InconclusiveError(
+        'unsupported',
+        'The bundle holds only a part of the history, and needs an earlier one. Prove a bundle that `git bundle create FILE --all` made.',
+      );
+    await create(git, head.includes('\n@object-format=sha256'));
+    const hasHead = /^[0-9a-f]+ HEAD$/mu.test(await git('bundle', 'list-heads', path));
+    await git('fetch', '--quiet', path, '+refs/*:refs/*', ...(hasHead ? ['+HEAD:refs/bundle-head'] : []));
+  }),
+};
+
+export const gitBare: FileFormat = {
+  title: () => 'bare git repository',
+  marks: { folder: /(?<=[^/]\.git)\/(?:HEAD|config|packed-refs)$/u },
+  content: COMMITS,
+  folder(path) {
+    if (!['HEAD', 'objects'].some((name) => existsSync(join(path, name)))) return null;
+    const files = listFiles(path);
+    return { size: files.reduce((sum, { size }) => sum + size, 0), mtimeMs: Math.max(0, newestTime(files)) };
+  },
+  backupOf: (key) => /^(.*?[^/]\.git)\//u.exec(key)?.[1] ?? null,
+  ...restoredByGit(async (path, git, folder, { signal }) => {
+    if (!isFolder(path)) throw new RestoreFailed('it is a file, and a bare repository is a folder');
+    const config = tryReadText(join(path, 'config')) ?? '';
+    if (/^\s*(?:refstorage\s*=\s*reftable|partialclone\s*=|promisor\s*=\s*true)/imu.test(config))
+      throw new InconclusiveError(
+        'unsupported',
+        'Blackstart cannot open a partial clone, or a repository with a reftable. Test it with: git fsck',
+      );
+    if (!/^(?:ref: refs\/|[0-9a-f]{40})/u.test(tryReadText(join(path, 'HEAD')) ?? ''))
+      throw new RestoreFailed('it is damaged: its file HEAD is missing or names no branch');
+    await create(git, /^\s*objectformat\s*=\s*sha256/imu.test(config));
+    await copyFiles(path, folder, signal, DATA);
+    if (listFiles(join(folder, 'objects')).length > 0 && (await git('for-each-ref', '--count=1')) === '')
+      throw new RestoreFailed('it is damaged: it has objects, but no branch or tag that leads to them');
+    await git(
+      ...OLD_MISTAKES.flatMap((name) => ['-c', `fsck.${name}=ignore`]),
+      'fsck',
+      '--full',
+      '--no-dangling',
+    ).catch((thrown: unknown) => {
+      if (!(thrown instanceof RestoreFailed) || !existsSync(join(path, 'objects/info/alternates'))) throw thrown;
+      throw new InconclusiveError(
+        'unsupported',
+        'The repository borrows objects from another one, and is not whole by itself. Back it up as a bundle, or after `git repack -a`.',
+      );
+    });
+  }),
+};

@@ -1,0 +1,124 @@
+/** The proof levels of a repository of files: its snapshots are listed, it is checked, and the newest is restored. */
+import { basename } from 'node:path';
+import type { ProbeResult } from '../../../../contract/readiness.ts';
+import { formatBytes } from '../../../../contract/wording.ts';
+import { ageSeconds } from '../../examine/age.ts';
+import { type BackupProbe, InconclusiveError, type ProbeContext, type RepositoryCopy } from '../../examine/probe.ts';
+import { restoreIntoFolder } from '../contents/restore-into-folder.ts';
+import { FaultError, faultEmpty } from '../fault.ts';
+import { isS3Address } from '../sources/s3/s3-address.ts';
+import { applyMaxAge, judgeRestored, type ProofInProgress, recordRestoreRate } from './judge-restored.ts';
+import { levelProven, PROOF_LEVELS, ProofLadder } from './ladder.ts';
+import { withFreeSpace } from './with-free-space.ts';
+
+/** Each step throws FaultError when the backup is to blame, and InconclusiveError when this laptop is. */
+export interface SnapshotReader {
+  program: string;
+  /** What the program calls a snapshot: "archive". */
+  noun: string;
+  /** What `check` or, without it, the restore proves of the bytes. */
+  intact: string;
+  list(): Promise<RepositoryCopy[]>;
+  open(snapshot: RepositoryCopy): Promise<OpenedSnapshot>;
+  check?(): Promise<void>;
+}
+
+export interface OpenedSnapshot {
+  /** Bytes that a restore writes at the least. */
+  size: number;
+  restore(target: string, context: ProbeContext): Promise<void>;
+}
+
+/** @param title "Borg repository" @returns its absolute path @throws InconclusiveError for a check that makes no sense for it */
+export function localRepositoryPath(probe: BackupProbe, title: string, context: ProbeContext): string {
+  if (probe.sums !== undefined || probe.sha256 !== undefined)
+    throw new InconclusiveError(
+      'refused',
+      `A ${title} has its own checksums. Remove \`sums\` and \`sha256\` from the check.`,
+    );
+  if (isS3Address(probe.at))
+    throw new InconclusiveError(
+      'unsupported',
+      `Blackstart cannot read a ${title} in an object store. Copy it to this laptop first.`,
+    );
+  return context.resolve(probe.at);
+}
+
+/** `stanza` chooses a series, and `restore.set` one snapshot. */
+export async function proveSnapshots(
+  probe: BackupProbe,
+  reader: SnapshotReader,
+  context: ProbeContext,
+): Promise<ProbeResult> {
+  const ladder = new ProofLadder(probe.level, context);
+  const proof: ProofInProgress = { probe, context, ladder, evidence: { path: probe.at } };
+  let snapshots: RepositoryCopy[] = [];
+  ladder.set('seen', levelProven('its files', 'a repository is there'));
+  try {
+    context.observer?.began?.('listed');
+    context.progress('opening the repository');
+    snapshots = (await reader.list())
+      .filter(({ series }) => probe.stanza === undefined || series.includes(probe.stanza))
+      .filter(({ name }) => probe.restore?.set === undefined || name === probe.restore.set)
+      .toSorted((a, b) => b.madeMs - a.madeMs);
+    context.observer?.listed?.(snapshots);
+    await proveNewest(proof, reader, snapshots);
+  } catch (thrown) {
+    if (!(thrown instanceof FaultError)) throw thrown;
+    const { fault, detail } = thrown;
+    ladder.fail(PROOF_LEVELS.find((level) => !ladder.holds(level)) ?? 'restored', reader.program, { fault, detail });
+  }
+  const [newest] = snapshots;
+  if (newest === undefined) return ladder.finding(`The repository ${basename(probe.at)}`, proof.evidence);
+  const name = `The ${reader.noun} ${newest.name}`;
+  return applyMaxAge(ladder.finding(name, proof.evidence), {
+    probe,
+    name,
+    outageMs: context.outageMs,
+    mtimeMs: newest.madeMs,
+    copies: snapshots.map(({ madeMs }) => madeMs),
+    now: context.clock.now(),
+  });
+}
+
+async function proveNewest(
+  proof: ProofInProgress,
+  reader: SnapshotReader,
+  snapshots: readonly RepositoryCopy[],
+): Promise<void> {
+  const { probe, context, ladder, evidence } = proof;
+  const [newest] = snapshots;
+  if (newest === undefined)
+    throw new FaultError(
+      `it contains no ${reader.noun}${probe.stanza === undefined ? '' : ` of ${probe.stanza}`}`,
+      'empty',
+    );
+  const age = ageSeconds(newest.madeMs, context.clock.now());
+  Object.assign(evidence, { snapshot: newest.name, snapshots: snapshots.length, age_s: age });
+  const { size, ...opened } = await reader.open(newest);
+  evidence['size'] = size;
+  if (size === 0) return ladder.fail('listed', reader.program, faultEmpty('it is empty: it has 0 bytes'));
+  ladder.set('listed', levelProven(reader.program, `${reader.noun} ${newest.name}, ${formatBytes(size)}`));
+  if (!ladder.wants('intact')) return;
+  const intact = levelProven(reader.program, reader.intact);
+  if (reader.check !== undefined) {
+    context.observer?.began?.('intact');
+    context.progress('reading the whole repository');
+    await reader.check();
+    ladder.set('intact', intact);
+    if (!ladder.wants('restored')) return;
+  }
+  await withFreeSpace(context, size, async (guarded) => {
+    context.observer?.began?.('restored');
+    const start = context.clock.uptime();
+    const restored = await restoreIntoFolder(guarded, (target) => opened.restore(target, guarded));
+    try {
+      recordRestoreRate(proof, start, size);
+      ladder.set('restored', levelProven(reader.program, restored.detail));
+      if (!ladder.holds('intact')) ladder.set('intact', intact);
+      await judgeRestored({ ...proof, context: guarded }, restored.query, restored.folder);
+    } finally {
+      await restored.stop();
+    }
+  });
+}
