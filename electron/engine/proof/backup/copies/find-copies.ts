@@ -15,6 +15,7 @@ import {
   untaggedPattern,
 } from './series.ts';
 import { ENGINES, FORMATS } from '../formats.ts';
+import { findDatedFolders } from './dated-folders.ts';
 import { joinSplitFiles } from './split-file.ts';
 import type { Marks } from '../format.ts';
 import { UNOPENED_KINDS, type UnopenedKind } from '../unopened-kinds.ts';
@@ -46,7 +47,8 @@ const marksOf = ({ engine }: { engine: BackupEngine | null }): Marks => (engine 
 /** The backup with the newest copy first. */
 export async function findSeries(address: string, place: Place): Promise<CopySeries[]> {
   const at = address.replace(/\/+$/u, '');
-  const items = joinFolders(await place.list(address), at);
+  const listed = joinFolders(await place.list(address), at);
+  const items = place.isLocal ? joinDatedFolders(listed, at) : listed;
   const named = items.find((item) => item.at === at);
   if (named !== undefined) return [await namedAlone(named, place)];
   const isFolder = items.every((item) => item.at.startsWith(`${at}/`));
@@ -86,6 +88,14 @@ function joinSuccessors(groups: Map<string, FoundCopy[]>): Map<string, FoundCopy
     for (const [key] of rest) joined.delete(key);
   }
   return joined;
+}
+
+function joinDatedFolders(items: readonly Item[], at: string): Item[] {
+  const folders = findDatedFolders(at, items);
+  return [
+    ...items.filter((item) => !folders.some((folder) => item.at.startsWith(`${folder.at}/`))),
+    ...folders.map((folder): Item => ({ ...folder, folder: { engine: 'folder', marks: [] } })),
+  ];
 }
 
 /** Only this copy is meant, but its pattern finds tomorrow's too. */
