@@ -13,6 +13,7 @@ export const BackupEngine = z.enum([
   'pgbackrest',
   'barman',
   'mysqldump',
+  'mydumper',
   'mongodump',
   'sqlite',
   'sqlite-text',

@@ -121,7 +121,7 @@ describe('prove', () => {
     expect(JSON.stringify(proof)).not.toContain(ROW);
   });
 
-  it('counts the largest of several MariaDB databases, and says so', async () => {
+  it('counts all of several MariaDB databases, the largest first', async () => {
     const { proof } = await prove(
       place.write(
         'all.sql',
@@ -130,10 +130,13 @@ CREATE DATABASE a;\nUSE a;\nCREATE TABLE none (x int);\nCREATE DATABASE b;\nUSE 
 INSERT INTO \`order\` VALUES ('2020-01-01', 1500000000), ('2999-01-01', 0);\n-- Dump completed on 2020-01-02  3:00:00\n`,
       ),
     );
-    expect(proof.summary).toContain('Only the database b was counted; a was restored too.');
+    expect(proof.summary).toContain('Of its 2 databases, b has 1 table with 2 rows; a has 1 table with 0 rows.');
     expect(proof).toMatchObject({
       backup: { version: '10.11.6', source: { database: 'b' } },
-      tables: [{ name: 'order', rows: 2, newest: { at: '2020-01-01T00:00:00.000Z' } }],
+      tables: [
+        { name: 'order', rows: 2, newest: { at: '2020-01-01T00:00:00.000Z' } },
+        { name: 'none', rows: 0, part: 'a' },
+      ],
     });
   });
 

@@ -9,6 +9,7 @@ import { startScratchServer, readServerLog } from '../../electron/engine/proof/b
 import { serverAccount, runAsAccount } from '../../electron/engine/proof/backup/contents/postgres/account.ts';
 
 export interface MariaDbSource {
+  socket: string;
   /** @param password of root, once a test has set one */
   sql(text: string, password?: string): string;
   /** Runs mariadb-dump with these options and returns what it writes. */
@@ -58,6 +59,7 @@ export async function startMariaDbSource(): Promise<MariaDbSource> {
     stopWith: 'SIGKILL',
   });
   return {
+    socket,
     sql: (text, password = '') =>
       run(
         [

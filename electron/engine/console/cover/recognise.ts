@@ -34,7 +34,7 @@ export function isDataFolder(family: string | null, mount: string): boolean {
 /** Of a backup's engine, a dump program or the scheme of an address. */
 export function familyOf(word: string): string | null {
   if (/^(?:postgres|pg)/u.test(word)) return 'PostgreSQL';
-  if (/^(?:mysql|mariadb)/u.test(word)) return 'MySQL';
+  if (/^(?:mysql|mariadb|mydumper)/u.test(word)) return 'MySQL';
   if (word.startsWith('sqlite')) return 'SQLite';
   return word.startsWith('mongo') ? 'MongoDB' : null;
 }

@@ -47,8 +47,16 @@ export interface RestoredBackup {
   folder?: string;
   /** What a person should know although it is restored, as a sentence without its full stop. */
   warning?: string;
+  /** How this laptop differs from the real server, as whole sentences. It is no warning. */
+  note?: string;
   /** Why this is no restore, where only its content could be laid open: it is asked all the same, and the finding is unknown at best. */
-  unproven?: { reason: string; message: string };
+  unproven?: {
+    reason: string;
+    message: string;
+    evidence?: Evidence;
+    /** This laptop could not restore some of the content, so a check that fails says nothing of the backup. */
+    isPartial?: boolean;
+  };
 }
 
 export interface BackupReader {

@@ -3,6 +3,7 @@ import { BackupEngine } from '../../../contract/check.ts';
 import type { Format, RepositoryFormat } from './format.ts';
 import { barman } from './formats/barman/barman.ts';
 import { mongodump } from './formats/mongodump/mongodump.ts';
+import { mydumper } from './formats/mydumper/mydumper.ts';
 import { mysqldump } from './formats/mysqldump/mysqldump.ts';
 import { pgbackrest } from './formats/pgbackrest/pgbackrest-format.ts';
 import { postgresCustom, postgresDumpall, postgresPlain } from './formats/postgres-dump/postgres-dump.ts';
@@ -46,6 +47,7 @@ export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
   'postgres-dumpall': postgresDumpall,
   'postgres-plain': postgresPlain,
   mysqldump,
+  mydumper,
 };
 
 export const KINDS_READ =

@@ -46,7 +46,7 @@ export async function proveBackup(
 ): Promise<BackupResult> {
   const progress = counting?.progress;
   const content = new RestoredContent(context, progress);
-  const [databases, leftOut]: [string[], QueryAssertion[]] = [[], []];
+  const leftOut: QueryAssertion[] = [];
   const inside: Pick<BackupResult, 'parts' | 'tables'> = { parts: [], tables: [] };
   const passwordSecret = probe.cipher?.secret ?? context.passwordSecret;
   const opener: PartOpener = {
@@ -67,10 +67,8 @@ export async function proveBackup(
       : {
           began: (level) => progress?.begin(level),
           loading: (table, isDone) => progress?.table(forPeople(table), isDone),
-          chooseDatabase(names) {
-            databases.push(...names);
-            return names[0];
-          },
+          chooseDatabase: (databases) =>
+            content.chooseDatabase(databases, probe.database, (counting.assert ?? []).length > 0),
           async judge(query, folder) {
             for (const one of counting.laterChecks ?? []) if (await isSubjectAbsent(one, query)) leftOut.push(one);
             const assert = counting.assert?.filter((one) => !leftOut.includes(one));
@@ -89,12 +87,12 @@ export async function proveBackup(
     proveByFormat(probe, { ...context, passwordSecret, observer }, depth > 1),
   );
   return {
-    ...(counting === null ? found : warnOfLeftOut(withCounts(found, content, databases), leftOut)),
+    ...(counting === null ? found : warnOfLeftOut(withCounts(found, content), leftOut)),
     amount: content.amount,
     tables: [...content.tables, ...inside.tables],
     checks: content.checks,
     parts: inside.parts,
-    database: databases[0],
+    database: content.databases[0],
   };
 }
 
@@ -128,24 +126,18 @@ function senselessLevel(probe: BackupProbe): string | null {
 
 function withCounts(
   found: ProbeResult,
-  { amount, isOnlyRoles }: RestoredContent,
-  databases: readonly string[],
+  { amount, isOnlyRoles, databases, amountsByDatabase }: RestoredContent,
 ): ProbeResult {
   if (found.evidence['reason'] === 'cancelled') return { ...found, summary: 'The proof was cancelled.' };
   if (found.outcome === 'unknown') return found;
-  const [counted = '', ...others] = databases;
   const sentences = [
     found.summary,
     ...(found.outcome === 'fail' ? [] : [`${amount} came back.`]),
-    ...(others.length === 0
-      ? []
-      : [
-          `Only the database ${counted} was counted; ${others.join(', ')} ${others.length === 1 ? 'was' : 'were'} restored too.`,
-        ]),
+    ...(amountsByDatabase === '' ? [] : [amountsByDatabase]),
   ];
   return {
     outcome: isOnlyRoles && found.outcome === 'pass' ? 'warn' : found.outcome,
     summary: sentences.join(' '),
-    evidence: { ...found.evidence, ...(others.length === 0 ? {} : { databases: [...databases] }) },
+    evidence: { ...found.evidence, ...(databases.length <= 1 ? {} : { databases: [...databases] }) },
   };
 }

@@ -46,6 +46,14 @@ export type PartsVerdict =
   | { outcome: 'pass' }
   | { outcome: 'warn' | 'unknown' | 'fail'; text: string; fault: BackupFault; reason: string; notRestored: number };
 
+/** One of the databases of a restored server. */
+export interface RestoredDatabase {
+  name: string;
+  /** Every server of its kind has it. */
+  isMaintenance: boolean;
+  query: (sql: string) => Promise<string>;
+}
+
 /** For a caller that wants to know more of a backup than the result of its check. */
 export interface BackupObserver {
   listed?(copies: readonly RepositoryCopy[]): void;
@@ -53,8 +61,8 @@ export interface BackupObserver {
   began?(level: ProofLevel): void;
   /** The rows of a table begin to load, or are loaded. */
   loading?(table: string, isDone: boolean): void;
-  /** @param names of several restored databases, the largest first @returns the one that takes the queries */
-  chooseDatabase?(names: readonly string[]): string | undefined;
+  /** @param databases all that were restored, the largest first @returns the one that takes the queries */
+  chooseDatabase?(databases: readonly RestoredDatabase[]): string | undefined;
   /**
    * Judges the restored copy, in place of the check's `assert`.
    * @param folder where restored files lie @returns the proof level `asserted`, or null when nothing was asked

@@ -27,6 +27,7 @@ const MYSQL8 = String.raw`-- MySQL dump 10.13  Distrib 8.4.3, for Linux (x86_64)
 -- ------------------------------------------------------
 -- Server version	8.4.3
 /*!50503 SET NAMES utf8mb4 */;
+/*!50606 SET GLOBAL INNODB_STATS_AUTO_RECALC=OFF */;
 STOP REPLICA;
 SET @@SESSION.SQL_LOG_BIN= 0;
 SET @@GLOBAL.GTID_PURGED=/*!80000 '+'*/ '3e11fa47-71ca-11e1-9e33-c80aa9429562:1-5,
@@ -46,7 +47,8 @@ CREATE TABLE ${'`pages`'} (
   ${'`id`'} int NOT NULL,
   ${'`name`'} varchar(80) COLLATE utf8mb4_0900_as_cs DEFAULT NULL,
   PRIMARY KEY (${'`id`'}),
-  KEY ${'`by_name`'} (${'`name`'})
+  KEY ${'`by_name`'} (${'`name`'}),
+  KEY ${'`by_small_name`'} (${'`id`'},(lower(${'`name`'})))
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_0900_ai_ci;
 INSERT INTO ${'`pages`'} VALUES (1,'utf8mb4_0900_ai_ci; START SLAVE;'),
 (2,'utf8mb4_0900_ai_ci; START SLAVE;');
@@ -312,7 +314,7 @@ describe('a dump of MariaDB', () => {
   });
 
   it('that needs MySQL itself says so: it is not the dump that failed', async () => {
-    write('mysql8.sql', MYSQL8.replace('KEY `by_name` (`name`)', 'KEY `by_name` ((lower(`name`)))'));
+    write('mysql8.sql', MYSQL8.replace('DEFAULT NULL', 'DEFAULT (uuid_to_bin(uuid()))'));
     const found = await bench.probe({ ...probe, at: 'mysql8.sql', level: 'restored' });
     expect(found).toMatchObject({ outcome: 'unknown', evidence: { reason: 'server-missing' } });
     expect(found.summary).toMatch(/comes from MySQL 8\.4.*Restore it on a machine with MySQL 8\.4/u);
@@ -339,6 +341,7 @@ describe('a dump of MariaDB', () => {
       ],
     });
     expect(found.summary).toContain(TEXTS.contentAsExpected);
+    expect(found.summary).toMatch(/MariaDB [\d.]+ stood in for MySQL 8\.4\. It left out 1 index/u);
     expect(found.outcome).toBe('pass');
     // a timer that goes on would hold the command after its answer
     expect(process.getActiveResourcesInfo().filter((name) => name === 'Timeout').length).toBeLessThanOrEqual(timers);

@@ -28,12 +28,21 @@ export interface Content {
 const BOOKKEEPING =
   /(?:^|[._])(?:migrations?(?:_lock|_versions)?|schema_(?:version|history)|alembic_version|ar_internal_metadata|databasechangelog(?:lock)?|goose_db_version|sequelizemeta|efmigrationshistory|django_content_type|auth_permission)$/iu;
 
+export function summarizeTables(
+  tables: readonly CountedTable[],
+  { group, item }: Units,
+): { amount: string; isEmpty: boolean } {
+  const total = tables.reduce((sum, { rows }) => sum + rows, 0);
+  const isEmpty = tables.every(({ name, rows }) => rows === 0 || BOOKKEEPING.test(name));
+  const items = isEmpty && total > 0 ? `no ${item}s except those of migrations` : countOf(total, item, `${item}s`);
+  return { isEmpty, amount: `${countOf(tables.length, group, `${group}s`)} with ${items}` };
+}
+
 /** A content whose groups `list` counts one by one. */
 export function databaseContent(
   units: Units,
   list: (copy: RestoredCopy, onCounted: (table: CountedTable) => void) => Promise<void>,
 ): Content {
-  const { group, item } = units;
   return {
     units,
     async count(copy, onCounted) {
@@ -42,10 +51,7 @@ export function databaseContent(
         tables.push(table);
         onCounted(table);
       });
-      const total = tables.reduce((sum, { rows }) => sum + rows, 0);
-      const isEmpty = tables.every(({ name, rows }) => rows === 0 || BOOKKEEPING.test(name));
-      const items = isEmpty && total > 0 ? `no ${item}s except those of migrations` : countOf(total, item, `${item}s`);
-      return { isEmpty, amount: `${countOf(tables.length, group, `${group}s`)} with ${items}` };
+      return summarizeTables(tables, units);
     },
   };
 }

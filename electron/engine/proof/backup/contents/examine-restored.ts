@@ -5,9 +5,10 @@ import { pluralize } from '../../../../contract/wording.ts';
 import { judgeQueryAssertion } from '../../../base/assertion/judge.ts';
 import { describeAnswer, faultOfAnswer } from '../levels/describe-answer.ts';
 import { levelFailed, levelProven, type LevelResult } from '../levels/ladder.ts';
-import { InconclusiveError, type ProbeContext, QueryFailed } from '../../examine/probe.ts';
+import { InconclusiveError, type ProbeContext, QueryFailed, type RestoredDatabase } from '../../examine/probe.ts';
 import { queryFaultWithoutValues } from '../../examine/without-values.ts';
-import type { RestoredQuery } from './count-tables.ts';
+import { summarizeTables } from './content.ts';
+import { forPeople, type RestoredQuery } from './count-tables.ts';
 import type { ProgressTracker } from '../track-progress.ts';
 import type { BackupFault } from '../../../../contract/readiness.ts';
 import { faultEmpty } from '../fault.ts';
@@ -27,23 +28,44 @@ export interface RestoredQuestions {
     | undefined;
 }
 
+/** In the summary. The tables of all are listed. */
+const DATABASES_SHOWN = 5;
+
 export class RestoredContent {
-  /** The largest first. */
+  /** The largest first; then those of further databases, each with its database as `part`. */
   readonly tables: CountedTable[] = [];
   readonly checks: ProofCheck[] = [];
   /** "3 tables with 1,204 rows" */
   amount = '';
+  /** Of a server: the one that takes the queries, then the others. */
+  databases: string[] = [];
+  /** A sentence, where there are several. */
+  amountsByDatabase = '';
   isEmpty = false;
   /** Made to lie beside the dumps of the databases, as its name says. */
   isOnlyRoles = false;
   /** Of the first check that failed. */
   #fault: BackupFault | undefined;
+  #others: readonly RestoredDatabase[] = [];
+  #isNamed = false;
   readonly #context: ProbeContext;
   readonly #progress: ProgressTracker | undefined;
 
   constructor(context: ProbeContext, progress: ProgressTracker | undefined) {
     this.#context = context;
     this.#progress = progress;
+  }
+
+  /**
+   * @param all the largest first @param wanted as a person named it
+   * @param hasChecks checks that name no database are for the application's, as in a runbook
+   */
+  chooseDatabase(all: readonly RestoredDatabase[], wanted: string | undefined, hasChecks: boolean): string | undefined {
+    const chosen = wanted ?? (all.find(({ isMaintenance }) => !hasChecks || !isMaintenance) ?? all[0])?.name;
+    this.#isNamed = wanted !== undefined;
+    this.#others = all.filter(({ name }) => name !== chosen);
+    this.databases = chosen === undefined ? [] : [chosen, ...this.#others.map(({ name }) => name)];
+    return chosen;
   }
 
   /** @returns the proof level `asserted`; null when there is data and nothing was asked */
@@ -60,6 +82,8 @@ export class RestoredContent {
         if (folder === undefined) this.#progress?.table(table.name, true, table.rows);
       });
       [this.amount, this.isEmpty] = [counted.amount, counted.isEmpty];
+      this.tables.sort((a, b) => b.rows - a.rows);
+      await this.#countOthers(format, madeMs);
     } catch (thrown) {
       if (!(thrown instanceof QueryFailed)) throw thrown;
       throw new InconclusiveError(
@@ -69,7 +93,6 @@ export class RestoredContent {
     }
     this.isOnlyRoles =
       format.mayHoldDatabases === true && this.tables.length === 0 && /globals|roles/iu.test(copy.name);
-    this.tables.sort((a, b) => b.rows - a.rows);
     if (assert.length > 0) this.#progress?.report('checking the restored data');
     for (const assertion of assert) this.checks.push(await this.#check(assertion, query, madeMs));
     this.checks.push(...((await whileRestored?.(query, this.tables, folder)) ?? []));
@@ -86,6 +109,27 @@ export class RestoredContent {
       });
     const asked = this.checks.filter(({ is_sample }) => is_sample !== true).length;
     return asked === 0 ? null : levelProven(pluralize(asked, 'query', 'queries'), 'every check passes');
+  }
+
+  /** The backup is empty only if all its databases are, or the one that a person named. */
+  async #countOthers({ content }: Format, madeMs: number): Promise<void> {
+    if (this.#others.length === 0) return;
+    const amounts = [`${forPeople(this.databases[0] ?? '')} has ${this.amount}`];
+    for (const { name, query } of this.#others) {
+      const [part, tables]: [string, CountedTable[]] = [forPeople(name), []];
+      const { amount } = await content.count(
+        { query, folder: undefined, madeMs, now: this.#context.clock.now() },
+        (table) => {
+          tables.push({ ...table, part, units: content.units });
+        },
+      );
+      this.tables.push(...tables.toSorted((a, b) => b.rows - a.rows));
+      amounts.push(`${part} has ${amount}`);
+    }
+    if (this.#isNamed && this.isEmpty) return;
+    ({ amount: this.amount, isEmpty: this.isEmpty } = summarizeTables(this.tables, content.units));
+    const more = amounts.length > DATABASES_SHOWN ? `; and ${amounts.length - DATABASES_SHOWN} more` : '';
+    this.amountsByDatabase = `Of its ${amounts.length} databases, ${amounts.slice(0, DATABASES_SHOWN).join('; ')}${more}.`;
   }
 
   async #check(assertion: QueryAssertion, query: RestoredQuery, madeMs: number): Promise<ProofCheck> {

@@ -116,9 +116,10 @@ export class ProofLadder {
     const warnings = [...this.#results.values()].flatMap(({ warning }) =>
       warning === undefined ? [] : [toSentence(warning)],
     );
+    const notes = typeof evidence['note'] === 'string' ? [evidence['note']] : [];
     if (reached)
       return (warnings.length === 0 ? pass : warn)(
-        [`${name} is ${LEVEL_WORDS[level]}${this.#notes()}.`, ...warnings].join(' '),
+        [`${name} is ${LEVEL_WORDS[level]}${this.#notes()}.`, ...warnings, ...notes].join(' '),
         found,
       );
     const short = this.#results.get(this.wanted);

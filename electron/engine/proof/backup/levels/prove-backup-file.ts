@@ -213,18 +213,24 @@ async function restoreAndJudge(parts: LocalFileProof, bytes: number, { dumpedFro
     throw new InconclusiveError(thrown.reason, thrown.message, { ...soFar(parts), ...thrown.evidence });
   }
   try {
-    const { unproven, detail, warning } = restored;
+    const { unproven, detail, warning, note } = restored;
+    if (note !== undefined) addNote(parts.evidence, note);
     if (unproven === undefined) {
       delete parts.evidence['judged']; // it names the limits of a reading without a restore
       recordRestoreRate(parts, start, bytes);
       ladder.set('restored', { ...levelProven('restore', detail), warning });
     } else ladder.set('restored', levelUnprovable('restore', detail));
     await judgeRestored(parts, restored.query, restored.folder);
+    if (unproven?.isPartial === true) ladder.withdraw('asserted');
     if (unproven !== undefined && !ladder.isBroken)
-      throw new InconclusiveError(unproven.reason, unproven.message, soFar(parts));
+      throw new InconclusiveError(unproven.reason, unproven.message, { ...soFar(parts), ...unproven.evidence });
   } finally {
     await restored.stop();
   }
+}
+
+function addNote(evidence: Evidence, note: string): void {
+  evidence['note'] = typeof evidence['note'] === 'string' ? `${evidence['note']} ${note}` : note;
 }
 
 /** A checksum from outside covers every byte, so it stands before what the format can say of itself. */

@@ -68,7 +68,9 @@ function toNode(part: OpenedPart, hasData: boolean): ProofNode | null {
   const isEmpty = result.evidence['fault'] === 'empty' && !parts.some(({ outcome }) => outcome === 'fail');
   const isMaintenance = hasData && MAINTENANCE.test(posix.basename(name));
   if (result.outcome === 'warn' && isMaintenance && part.tables.length === 0) return node('pass', 'It holds no table.');
-  if (result.outcome === 'pass') return node('pass', `${amount} came back.`);
+  const { note } = result.evidence;
+  if (result.outcome === 'pass')
+    return node('pass', `${amount} came back.${typeof note === 'string' ? ` ${note}` : ''}`);
   if (!isEmpty) return node(result.outcome, result.summary);
   if (!found.isOwn) return null;
   // GitLab packs an archive for each of its features, also for those that nobody uses.

@@ -99,3 +99,37 @@ describe('a statement', () => {
     ]).toEqual([['fast'], [], ['"my disk"'], ['fast']]);
   });
 });
+
+describe('a very long statement', () => {
+  const CHUNK = Buffer.alloc(64 * 1024, 'a');
+  /** @returns the lengths of the statements */
+  function pushLong(beginning: string, chunks: number, end: string): number[] {
+    const splitter = new SqlSplitter();
+    const pieces = splitter.push(Buffer.from(beginning));
+    for (let count = 0; count < chunks; count += 1) pieces.push(...splitter.push(CHUNK));
+    pieces.push(...splitter.push(Buffer.from(end)), ...splitter.end());
+    return pieces.flatMap((piece) => (piece.type === 'statement' ? piece.sql.length : []));
+  }
+
+  // A copy of all for each chunk would move 130 GB.
+  it.each([
+    ["SELECT '", "'; SELECT 1;", [2 ** 27 + 9, 8]],
+    ['-- ', '\nSELECT 1;', [8]],
+  ])('is read in time that grows with its length: %s', { timeout: 20_000 }, (beginning, end, lengths) => {
+    expect(pushLong(beginning, 2048, end)).toEqual(lengths);
+  });
+
+  it('leaves the statements before it as they were', () => {
+    const text = ['b', 'c', 'd'].map((letter) => `SELECT '${letter.repeat(700_000)}';`).join('\n');
+    expect(split(text, 50_000)).toEqual(split(text));
+  });
+
+  it('is refused as soon as it is longer than PostgreSQL takes', () => {
+    const splitter = new SqlSplitter();
+    splitter.push(Buffer.from('\n'));
+    const gigabyte = Buffer.alloc(2 ** 30 + 1);
+    gigabyte.write("SELECT '");
+    splitter.push(gigabyte);
+    expect(() => splitter.push(CHUNK)).toThrow('the statement in line 2 is longer than 1 GB');
+  });
+});

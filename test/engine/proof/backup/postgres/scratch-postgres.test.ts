@@ -123,10 +123,10 @@ describe('a restore', () => {
   });
 
   it('that needs an extension which is not here does not blame the backup', async () => {
-    const source = await startSource(bench, 'CREATE TABLE t(a int)');
+    const source = await startSource(bench, 'CREATE EXTENSION hstore; CREATE TABLE t(a hstore)');
     writeFileSync(
       join(bench.folder, 'a.sql'),
-      source.dump([]).toString().replace('CREATE TABLE', 'CREATE EXTENSION lantern_fuel;\nCREATE TABLE'),
+      source.dump([]).toString().replace('EXISTS hstore', 'EXISTS lantern_fuel'),
     );
     await source.server.stop();
     expect(

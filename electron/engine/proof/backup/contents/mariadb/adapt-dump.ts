@@ -1,15 +1,18 @@
 /**
  * The text of a dump as this laptop's MariaDB takes it, line by line. Left out is what only concerns the server that it was taken
  * from: its place in a replication, which must not begin here, its accounts, and the tables of its own system, where they are of another version.
- * Names of MySQL's collations are replaced by MariaDB's nearest. Rows are passed on as they are.
+ * Names of MySQL's collations are replaced by MariaDB's nearest, and its indexes on expressions are left out. Rows are passed on as they are.
  */
 import { Transform } from 'node:stream';
 import { type MysqlServer, isSameSystem, parseServerVersion } from './mysql-server.ts';
 
 /** Until the end of their statement. */
 const LEFT_OUT =
-  /^(?:\/\*M?![\d ]*)?\s*(?:SET @@GLOBAL\.GTID_PURGED|CHANGE (?:MASTER|REPLICATION SOURCE) |(?:START|STOP) (?:ALL )?(?:SLAVE|REPLICA)|SET GLOBAL gtid_slave_pos|FLUSH PRIVILEGES|(?:CREATE|ALTER|DROP|RENAME) (?:OR REPLACE )?(?:USER|ROLE)\b|GRANT\b|REVOKE\b|SET (?:DEFAULT )?ROLE\b|SET PASSWORD\b)|^\/\*M?!999999\\- /iu;
+  /^(?:\/\*M?![\d ]*)?\s*(?:SET @@GLOBAL\.GTID_PURGED|CHANGE (?:MASTER|REPLICATION SOURCE) |(?:START|STOP) (?:ALL )?(?:SLAVE|REPLICA)|SET GLOBAL (?:gtid_slave_pos|innodb_stats_auto_recalc)|FLUSH PRIVILEGES|(?:CREATE|ALTER|DROP|RENAME) (?:OR REPLACE )?(?:USER|ROLE)\b|GRANT\b|REVOKE\b|SET (?:DEFAULT )?ROLE\b|SET PASSWORD\b)|^\/\*M?!999999\\- /iu;
 const ROWS = /^(?:INSERT|REPLACE)\b/iu;
+/** A line of CREATE TABLE. Only MySQL has such indexes. */
+export const INDEX_ON_EXPRESSION =
+  /^ {2}(?:UNIQUE )?KEY `(?:[^`]|``)+` \((?:`(?:[^`]|``)+`(?:\(\d+\))?(?: DESC)?,)*\(/u;
 /** Longer lines are rows, or something that no rule here is about. */
 const LONGEST = 4 * 1024 * 1024;
 const NEWLINE = 0x0a;
@@ -80,7 +83,7 @@ class DumpText {
     const result = gone
       ? Buffer.alloc(0)
       : this.#statement === 'none' && !this.#isInside
-        ? this.#renamed(bytes)
+        ? this.#translate(bytes)
         : bytes;
     const body = bytes.toString('latin1', Math.max(0, bytes.length - 4)).trimEnd();
     if (body !== '') this.#last = body.charCodeAt(body.length - 1);
@@ -105,8 +108,10 @@ class DumpText {
     if (/^(?:\/\*!\d+ SET (?:TIME_ZONE|SQL_MODE)=@OLD|-- Dump completed)/u.test(head)) this.#inSystem = false;
   }
 
-  #renamed(bytes: Buffer): Buffer {
+  #translate(bytes: Buffer): Buffer {
     const text = bytes.toString('latin1');
+    // a rule that always holds takes its place, because the line before it ends with a comma
+    if (INDEX_ON_EXPRESSION.test(text)) return Buffer.from(`  CHECK (1)${text.trimEnd().endsWith(',') ? ',' : ''}\n`);
     if (!text.includes('_0900_')) return bytes;
     const has1400 = this.#laptop.version >= 10_10;
     return Buffer.from(

@@ -8,13 +8,17 @@ export interface MysqlServer {
   version: number;
 }
 
+/** All that a dump without a version can show, by its collations. */
+export const MYSQL_8_OR_NEWER: MysqlServer = { kind: 'MySQL', words: '8 or newer', version: 800 };
+
 export function parseServerVersion(words: string): MysqlServer {
   const [, major = '0', minor = '0'] = /(\d+)\.(\d+)/u.exec(words.replace(/^5\.5\.5-/u, '')) ?? [];
   return { kind: /mariadb/iu.test(words) ? 'MariaDB' : 'MySQL', words, version: Number(major) * 100 + Number(minor) };
 }
 
 /** "MariaDB 10.11", as packages are called. */
-export function serverSeries({ kind, version }: MysqlServer): string {
+export function serverSeries({ kind, words, version }: MysqlServer): string {
+  if (words === MYSQL_8_OR_NEWER.words) return `${kind} ${words}`;
   return `${kind} ${Math.floor(version / 100)}.${version % 100}`;
 }
 

@@ -30,7 +30,7 @@ export interface ScratchMariaDb {
   server: MysqlServer;
   /** A file for `--defaults-file`, with which a client reaches this server and reads no other settings. */
   options: string;
-  /** Runs SQL text, stopping at the first error. The client's own commands (`\!`, `source`, `tee`) are not obeyed. */
+  /** Runs SQL text, stopping at the first error and printing every warning. The client's own commands (`\!`, `source`, `tee`) are not obeyed. */
   feed(text: ToolInput, database: string): Promise<ToolOutcome>;
   /** Makes the accounts that views and routines run as. @param accounts each quoted, as the dump writes it */
   provideDefiners(accounts: readonly string[]): Promise<void>;
@@ -77,7 +77,8 @@ export async function startScratchMariaDb(
     return {
       options,
       server: version,
-      feed: (text, database) => client(parts, ['--binary-mode', '--batch', `--database=${database}`], { stdin: text }),
+      feed: (text, database) =>
+        client(parts, ['--binary-mode', '--batch', '--show-warnings', `--database=${database}`], { stdin: text }),
       provideDefiners: (accounts) => provideDefiners(parts, accounts),
       query: (sql, database) => ask(parts, sql, database),
       databases: () => databases(parts),
@@ -137,6 +138,8 @@ function startServer(parts: Parts): Promise<ScratchServer> {
     // the data lives for minutes
     '--innodb-flush-log-at-trx-commit=0',
     '--innodb-doublewrite=OFF',
+    '--loose-debug-no-sync',
+    '--loose-innodb-flush-method=nosync',
     '--innodb-log-file-size=256M',
     '--innodb-buffer-pool-size=256M',
     '--max-allowed-packet=1G',

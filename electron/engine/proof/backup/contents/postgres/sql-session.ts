@@ -52,7 +52,9 @@ class Exchange implements Submittable {
   }
 
   submit = (connection: Connection): void => {
+    connection.stream.cork();
     for (const bytes of this.#messages) connection.stream.write(bytes);
+    connection.stream.uncork();
   };
 
   handleRowDescription(): void {}
@@ -142,7 +144,8 @@ export class SqlSession {
 
   /** Statements in one text are one transaction. */
   run(sql: Buffer | string): Promise<SqlResult> {
-    return this.#exchange([message('Q', Buffer.from(sql), ZERO)]);
+    const bytes = typeof sql === 'string' ? Buffer.from(sql) : sql;
+    return this.#exchange([header('Q', bytes.length + 1), bytes, ZERO]);
   }
 
   /** Exactly one statement: the server refuses a second one in the same text. */

@@ -1,7 +1,11 @@
 /** Reads a dump in the SQL of MySQL to its end, and notes what only reading shows. */
 import type { Transform } from 'node:stream';
 import type { ProbeContext } from '../../../examine/probe.ts';
+import { MYSQL_8_OR_NEWER, type MysqlServer, parseServerVersion } from '../../contents/mariadb/mysql-server.ts';
+import { INDEX_ON_EXPRESSION } from '../../contents/mariadb/adapt-dump.ts';
 import { type CompressionFacts, readCompressed } from '../../layers/read-compressed.ts';
+import { AdminerExport } from '../adminer-export.ts';
+import { XORM_FIRST_LINE } from '../xorm-text.ts';
 
 /** One run of the program; several may stand in a file one after the other. */
 export interface DumpPart {
@@ -11,13 +15,22 @@ export interface DumpPart {
   complete: boolean;
   /** When it finished, in the time zone of the writer, read in this laptop's; null with --skip-dump-date. */
   finishedAt: number | null;
-  /** Of the server that it was taken from: "8.0.36", "10.11.6-MariaDB". */
-  server: string | null;
 }
 
-export interface MysqlReading extends CompressionFacts {
+export type MysqlReading = MysqlText & CompressionFacts;
+
+export interface MysqlText {
   parts: DumpPart[];
+  adminer: AdminerExport;
+  isOfXorm: boolean;
+  /** Those that it was taken from, as far as it shows. */
+  servers: MysqlServer[];
+  /** A character set that rows were written in: the narrowest, where there are several. */
+  charset: string | null;
+  /** Those that it uses and does not create, quoted. */
+  expectedDatabases: readonly string[];
   tables: number;
+  indexesOnExpressions: number;
   inserts: number; // statements, each of many rows
   /** Accounts that views and routines run as, each as it is written there: "`app`@`%`". */
   definers: readonly string[];
@@ -33,6 +46,8 @@ const LOOKED_AT = 300;
 /** Whole; the time is left out with --skip-dump-date. */
 const LAST_LINE = /^-- Dump completed(?: on \d{4}-\d\d-\d\d +\d{1,2}:\d\d:\d\d)?$/u;
 const DEFINER = /\bDEFINER\s*=\s*((?:`[^`]+`|'[^'\\]+'|"[^"\\]+")@(?:`[^`]+`|'[^'\\]+'|"[^"\\]+"))/gu;
+const DATABASE = /^(?:(USE)|CREATE DATABASE(?: \/\*.*?\*\/| IF NOT EXISTS)?) (`(?:[^`]|``)+`)/u;
+const NAMES = /^(?:\/\*!\d+ )?SET NAMES '?(\w+)/iu;
 const KEPT_SETTING = /\bSET @OLD_(\w+) *=/gu;
 const RETURNED_SETTING = /= *(?:IFNULL\()?@OLD_(\w+)/gu;
 
@@ -52,7 +67,7 @@ export async function readMysqlDump(
 }
 
 /** Keeps only the beginning of each line, so that a line of a gigabyte costs no memory. */
-class MysqlNotes {
+export class MysqlNotes {
   #line = '';
   #last = '';
   #number = 0;
@@ -62,6 +77,15 @@ class MysqlNotes {
   #inserts = 0;
   #endsInside = false;
   #message: MysqlReading['message'] = null;
+  #isOfXorm = false;
+  #indexesOnExpressions = 0;
+  #names: string | null = null;
+  #charset: string | null = null;
+  #hasMysqlCollation = false;
+  readonly #adminer = new AdminerExport();
+  readonly #servers: string[] = [];
+  readonly #used = new Set<string>();
+  readonly #created = new Set<string>();
   readonly #definers = new Set<string>();
   readonly #parts: DumpPart[] = [];
   /** Of the session, as the last part found them; it gives them back at its end. */
@@ -73,16 +97,26 @@ class MysqlNotes {
       const stop = end < 0 ? chunk.length : end;
       const room = LOOKED_AT - this.#line.length;
       if (room > 0) this.#line += chunk.toString('latin1', at, Math.min(stop, at + room));
-      if (stop > at) this.#last = chunk.toString('latin1', Math.max(at, stop - 2), stop);
+      if (stop > at) this.#last = (this.#last + chunk.toString('latin1', Math.max(at, stop - 2), stop)).slice(-2);
       if (end >= 0) this.#read();
       at = stop + 1;
     }
   }
 
-  end(): Omit<MysqlReading, keyof CompressionFacts> {
+  end(): MysqlText {
     if (this.#line !== '') this.#read();
+    const servers = [...this.#servers, this.#adminer.server].flatMap((words) =>
+      words === null ? [] : parseServerVersion(words),
+    );
     return {
       parts: this.#parts,
+      adminer: this.#adminer,
+      isOfXorm: this.#isOfXorm,
+      indexesOnExpressions: this.#indexesOnExpressions,
+      servers: servers.length === 0 && this.#hasMysqlCollation ? [MYSQL_8_OR_NEWER] : servers,
+      // Adminer reads in utf8mb4, and says so before the first table that needs it
+      charset: this.#adminer.isSeen ? null : this.#charset,
+      expectedDatabases: [...this.#used].filter((name) => !this.#created.has(name)),
       tables: this.#tables,
       inserts: this.#inserts,
       definers: [...this.#definers],
@@ -97,6 +131,7 @@ class MysqlNotes {
     this.#number += 1;
     if (line === '') return;
     this.#endsInside = !line.startsWith('--') && !/[;/]$/u.test(last);
+    this.#isOfXorm ||= this.#number === 1 && XORM_FIRST_LINE.test(line);
     const delimiter = /^DELIMITER (\S+)/u.exec(line)?.[1];
     if (delimiter !== undefined) this.#inRoutine = delimiter !== ';';
     if (/^(?:\/\*|CREATE )/u.test(line))
@@ -107,11 +142,23 @@ class MysqlNotes {
 
   #note(line: string): void {
     if (line.startsWith('--')) return this.#noteComment(line);
+    this.#names = NAMES.exec(line)?.[1]?.toLowerCase() ?? this.#names;
     if (line.startsWith('/*')) return this.#noteSettings(line);
+    const [, isUsed, database] = DATABASE.exec(line) ?? [];
+    if (database !== undefined)
+      (isUsed === undefined ? this.#created : this.#used).add(Buffer.from(database, 'latin1').toString('utf8'));
+    this.#hasMysqlCollation ||= /^(?:\) ENGINE|CREATE ).*COLLATE[= ]utf8mb4_0900_/u.test(line);
     if (line.startsWith('CREATE TABLE ')) this.#tables += 1;
-    else if (/^(?:INSERT|REPLACE)\b/u.test(line)) this.#inserts += 1;
+    else if (INDEX_ON_EXPRESSION.test(line)) this.#indexesOnExpressions += 1;
+    else if (/^(?:INSERT|REPLACE)\b/u.test(line)) this.#noteRows();
     else if (/^(?:mysqldump|mariadb-dump)(?:\.exe)?: /u.test(line))
       this.#message ??= { line: this.#number, text: line };
+  }
+
+  #noteRows(): void {
+    this.#inserts += 1;
+    if (this.#charset === null || this.#charset === 'utf8mb4' || this.#charset === 'binary')
+      this.#charset = this.#names;
   }
 
   /** Where nothing else tells, a dump is whole when it has given back every setting that it kept. */
@@ -129,16 +176,16 @@ class MysqlNotes {
 
   #beginPart(hasComments: boolean): void {
     this.#keptSettings.clear();
-    this.#parts.push({ hasComments, complete: false, finishedAt: null, server: null });
+    this.#parts.push({ hasComments, complete: false, finishedAt: null });
   }
 
   #noteComment(line: string): void {
     if (/^-- (?:MySQL|MariaDB) dump \d/u.test(line)) this.#beginPart(true);
-    const part = this.#parts.at(-1);
-    if (part === undefined) return;
+    this.#adminer.take(line, this.#number);
     const server = /^-- Server version:?\s+(\S+)/u.exec(line)?.[1];
-    if (server !== undefined) part.server = server;
-    if (!part.hasComments || !LAST_LINE.test(line)) return;
+    if (server !== undefined) this.#servers.push(server);
+    const part = this.#parts.at(-1);
+    if (part?.hasComments !== true || !LAST_LINE.test(line)) return;
     part.complete = true;
     part.finishedAt = timeIn(line);
   }

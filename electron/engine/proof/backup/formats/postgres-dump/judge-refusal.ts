@@ -1,10 +1,11 @@
 /** What it means that the server refused a statement of a dump: this laptop's fault, or the backup's. Decided by SQLSTATE and versions. */
 import type { DatabaseError } from 'pg';
-import { postgresAdvice } from '../../../servers/install-advice.ts';
+import { installPostgresAdvice, postgresAdvice } from '../../../servers/install-advice.ts';
 import { RestoreFailed } from '../../format.ts';
 import { InconclusiveError } from '../../../examine/probe.ts';
 import { postgresMessageWithoutValues } from '../../../examine/without-values.ts';
 import { STAND_IN_CALLED } from './stand-ins.ts';
+import { NOT_SUPPORTED } from './statement-rules.ts';
 
 export interface StatementRefusal {
   fault: DatabaseError;
@@ -16,15 +17,17 @@ export interface StatementRefusal {
   server: number;
   /** A locale that this laptop lacks, in whose place the plain order of characters stands. */
   missingLocale: string | null;
+  /** An extension that this laptop lacks, if that can be the cause. */
+  missingExtension: string | null;
   /** Something that the statement names and the dump does not hold, as a dump of single tables leaves it out. */
   leftOut: string | null;
 }
 
 /** The statement was not understood, or asks for something that is built into other versions. */
-const OTHER_VERSION = new Set(['42601', '0A000', '42883', '42704', '42P13', '22023', '42P17', '42809']);
+const OTHER_VERSION = new Set(['42601', NOT_SUPPORTED, '42883', '42704', '42P13', '22023', '42P17', '42809']);
 
 export function explainRefusal(refusal: StatementRefusal): InconclusiveError | RestoreFailed {
-  const { fault, at, writtenBy, server, missingLocale, leftOut } = refusal;
+  const { fault, at, writtenBy, server, missingLocale, missingExtension, leftOut } = refusal;
   const code = fault.code ?? '';
   const place = formatDumpPosition(at);
   const message = code === STAND_IN_CALLED ? fault.message : postgresMessageWithoutValues(fault);
@@ -38,6 +41,12 @@ export function explainRefusal(refusal: StatementRefusal): InconclusiveError | R
     return new InconclusiveError(
       'refused',
       `The dump tries to do something that a check does not allow, such as reading files or running programs (${place}: ${message}). Look at that place in the dump, and restore it yourself on a separate machine.`,
+    );
+  if (missingExtension !== null)
+    return new InconclusiveError(
+      'extension-missing',
+      `The backup needs the PostgreSQL extension ${missingExtension}, which is not installed on this laptop (${place}: ${message}). Install it and check again.`,
+      { extension: missingExtension },
     );
   if (missingLocale !== null && /^23|^22P/u.test(code))
     return new InconclusiveError(
@@ -57,6 +66,12 @@ export function explainRefusal(refusal: StatementRefusal): InconclusiveError | R
       { postgres: writtenBy },
     );
   }
+  if (code === NOT_SUPPORTED)
+    return new InconclusiveError(
+      'version',
+      `The PostgreSQL ${server} of this laptop lacks a feature that the dump needs (${place}: ${message}). Another build may have it. ${installPostgresAdvice(server)} Then check again.`,
+      { postgres: server },
+    );
   return new RestoreFailed(`PostgreSQL refuses ${place}: ${message}`);
 }
 

@@ -39,13 +39,15 @@ export async function loadTables(items: DumpItems, session: SqlSession, runner: 
   for await (const group of items)
     for (const item of group) {
       if (item.type === 'rows') {
-        await session.sendRows(item.bytes);
+        if (copy !== null) await session.sendRows(item.bytes);
         continue;
       }
       if (item.type === 'copy') copy = item;
       if (copy === null) continue;
       const fault = await (item === copy ? session.startCopy(await fastestCopy(session, copy.sql)) : session.endCopy());
-      if (fault !== null) throw runner.judge(fault, copy.sql, copy.at);
+      if (fault === null) continue;
+      if (item !== copy || !runner.leaveOutCopy(fault, copy.sql, copy.at)) throw runner.judge(fault, copy.sql, copy.at);
+      copy = null;
     }
 }
 

@@ -1,4 +1,5 @@
 /** The SQL text of pg_dump and pg_dumpall, also several in one file, as one order of statements and rows. */
+import { XORM_FIRST_LINE } from '../xorm-text.ts';
 import { DumpDamaged, type DumpItem } from './dump-item.ts';
 import { SqlDumpNotes } from './sql-dump-notes.ts';
 import { type SqlPiece, SqlSplitter } from './split-sql.ts';
@@ -13,11 +14,14 @@ export async function* readSqlDump(
   const splitter = new SqlSplitter();
   let isFirst = true;
   for await (const chunk of content) {
+    if (isFirst) notes.isOfXorm = XORM_FIRST_LINE.test(chunk.toString('latin1', 0, 100));
     // Windows puts a mark before text
     yield toItems(splitter.push(isFirst && chunk.subarray(0, 3).equals(MARK) ? chunk.subarray(3) : chunk), notes);
     isFirst = false;
   }
-  yield toItems(splitter.end(), notes);
+  const last = splitter.end();
+  notes.endsInside = last.at(-1)?.type === 'statement';
+  yield toItems(last, notes);
   if (splitter.isOpen) notes.cutOff ??= 'it ends in the middle of a statement';
   notes.end();
 }
@@ -30,10 +34,18 @@ function toItems(pieces: readonly SqlPiece[], notes: SqlDumpNotes): DumpItem[] {
     if (notes.writtenBy !== null && notes.writtenBy !== before)
       items.push({ type: 'written-by', major: notes.writtenBy });
     const item = toItem(piece);
+    // Adminer names its database, and never creates it
+    if (item?.type === 'connect' && notes.adminer.isSeen) items.push(createDatabase(item.database));
     if (item !== null) items.push(item);
   }
   return items;
 }
+
+const createDatabase = (name: string): DumpItem => ({
+  type: 'statement',
+  sql: Buffer.from(`CREATE DATABASE "${name.replaceAll('"', '""')}"`),
+  at: 'the header',
+});
 
 function toItem(piece: SqlPiece): DumpItem | null {
   switch (piece.type) {

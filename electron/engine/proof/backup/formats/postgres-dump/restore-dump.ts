@@ -5,6 +5,8 @@ import type { DumpItem, DumpItems } from './dump-item.ts';
 import { RestoreFailed } from '../../format.ts';
 import { fastestCopy, loadTables, parallelKind, runInParallel } from './parallel-restore.ts';
 import { ScratchCluster } from './scratch-cluster.ts';
+import type { MissingExtensions } from './missing-extensions.ts';
+import { isInsert } from './statement.ts';
 import { StatementRunner } from './run-statement.ts';
 
 export interface RestoredDump {
@@ -12,13 +14,17 @@ export interface RestoredDump {
   filled: readonly string[];
   /** What was not restored since it reaches outside, for people. */
   leftOut: readonly string[];
+  missingExtensions: MissingExtensions;
+  /** In its place stands the plain order of characters. */
+  missingLocale: string | null;
+  /** Whether it says that row security was on while it was made. */
+  hidesRows: boolean;
 }
 
 type Statement = Extract<DumpItem, { type: 'statement' }>;
 
 /** Statements of one kind that go in one message: a dump written with --inserts has millions. */
 const BATCH_BYTES = 128 * 1024;
-const ROW = /^insert\s/iu;
 
 /** @throws RestoreFailed when the dump is to blame, InconclusiveError when this laptop is */
 export async function restoreDump(
@@ -70,7 +76,7 @@ class DumpRestore {
   /** @returns null when there is nothing to wait for, which is so for most of ten million rows */
   take(item: DumpItem): Promise<void> | null {
     if (item.type === 'rows' && this.#rows.to === 'copy') return this.#cluster.session.sendRows(item.bytes);
-    if (item.type === 'statement' && ROW.test(item.sql.toString('latin1', 0, 8))) {
+    if (item.type === 'statement' && item.sql.length < BATCH_BYTES && isInsert(item.sql)) {
       this.#batch.push(item);
       this.#batchBytes += item.sql.length;
       return this.#batchBytes < BATCH_BYTES ? null : this.#flush();
@@ -83,7 +89,8 @@ class DumpRestore {
     await this.#finishParallelWork();
     if (this.#cluster.session.isInTransaction)
       throw new RestoreFailed('the dump is cut off: it begins a transaction and never ends it', 'cut-off');
-    return { filled: [...this.#runner.filled], leftOut: this.#runner.leftOut };
+    const { filled, leftOut, missingExtensions, hidesRows } = this.#runner;
+    return { filled: [...filled], leftOut, missingExtensions, hidesRows, missingLocale: this.#cluster.missingLocale };
   }
 
   async #takeOther(item: DumpItem): Promise<void> {

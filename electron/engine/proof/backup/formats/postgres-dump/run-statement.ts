@@ -6,6 +6,7 @@ import type { DatabaseError } from 'pg';
 import type { RestoreFailed } from '../../format.ts';
 import { InconclusiveError } from '../../../examine/probe.ts';
 import { explainRefusal, formatDumpPosition } from './judge-refusal.ts';
+import { MissingExtensions } from './missing-extensions.ts';
 import { isOwnerChange, rolesNamedBy, tablespacesNamedBy } from './named-objects.ts';
 import type { ScratchCluster } from './scratch-cluster.ts';
 import type { SqlWord } from './sql-words.ts';
@@ -23,7 +24,10 @@ import { isDuplicate, isIgnorable, isLeftOut, isMissing, mayHaveAllRights, nameO
 
 export class StatementRunner {
   writtenBy: number | null = null;
+  /** Whether the dump says that row security was on while it was made. */
+  hidesRows = false;
   readonly leftOut: string[] = [];
+  readonly missingExtensions = new MissingExtensions();
   /** Databases in which something was made. */
   readonly filled = new Set<string>();
   readonly #cluster: ScratchCluster;
@@ -50,9 +54,18 @@ export class StatementRunner {
   /** @returns whether the server waits for rows */
   async startCopy(sql: Buffer, at: string | number): Promise<boolean> {
     const fault = await this.#cluster.session.startCopy(sql);
-    if (fault !== null) throw this.judge(fault, sql, at);
-    this.filled.add(this.#cluster.session.database);
-    return true;
+    if (fault === null) this.filled.add(this.#cluster.session.database);
+    else if (!this.leaveOutCopy(fault, sql, at)) throw this.judge(fault, sql, at);
+    return fault === null;
+  }
+
+  /** @returns whether its table is absent for lack of an extension */
+  leaveOutCopy(fault: DatabaseError, sql: Buffer, at: string | number): boolean {
+    return this.#leaveOut(fault, readStatement(sql, at));
+  }
+
+  #leaveOut(fault: DatabaseError, statement: Statement): boolean {
+    return this.missingExtensions.leaveOut(fault, statement, this.#cluster.session.database);
   }
 
   judge(fault: DatabaseError, sql: Buffer, at: string | number): InconclusiveError | RestoreFailed {
@@ -70,8 +83,18 @@ export class StatementRunner {
     at: string | number,
     leftOut: string | null,
   ): InconclusiveError | RestoreFailed {
-    const { missingLocale, major } = this.#cluster;
-    return explainRefusal({ fault, at, head, writtenBy: this.writtenBy, server: major, missingLocale, leftOut });
+    const { missingLocale, major: server, session } = this.#cluster;
+    const missingExtension = this.missingExtensions.causeOf(fault, session.database);
+    return explainRefusal({
+      fault,
+      at,
+      head,
+      writtenBy: this.writtenBy,
+      server,
+      missingLocale,
+      missingExtension,
+      leftOut,
+    });
   }
 
   async #execute(statement: Statement): Promise<void> {
@@ -85,6 +108,7 @@ export class StatementRunner {
     if (/^create (?:or replace )?(?:function|procedure) /u.test(head)) return this.#createFunction(statement);
     if (/^create schema /u.test(head)) return this.#createSchema(statement);
     if (head.startsWith('set client_encoding ')) await this.#fitEncoding(words.at(-1)?.value.toUpperCase() ?? '');
+    if (head === 'set row_security = on') this.hidesRows = true;
     const fault = await this.#attempt(sql);
     if (fault !== null) await this.#handleRefusal(fault, statement);
     else if (/^create (?:(?:unlogged|foreign|materialized) )*(?:table|view|type|domain|sequence) /u.test(head))
@@ -120,7 +144,8 @@ export class StatementRunner {
     }
     if (head.startsWith('create collation')) return this.#replaceCollation(words, fault, at);
     const remaining = await this.#retry(fault, statement);
-    if (remaining !== null) throw this.#judge(remaining, head, at, await this.#findLeftOut(remaining, statement));
+    if (remaining === null || this.#leaveOut(remaining, statement)) return;
+    throw this.#judge(remaining, head, at, await this.#findLeftOut(remaining, statement));
   }
 
   /** @returns what is refused still */
@@ -178,14 +203,8 @@ export class StatementRunner {
       return;
     }
     const { fault } = await this.#cluster.runWithAllRights(sql);
-    if (fault !== null && !isDuplicate(fault)) {
-      throw new InconclusiveError(
-        'extension-missing',
-        `The backup needs the PostgreSQL extension ${name.value}, which is not installed on this laptop.`,
-        { extension: name.value },
-      );
-    }
-    if (isNetworkExtension(name.value)) await this.#cluster.forbidExtension(name.value);
+    if (fault !== null && !isDuplicate(fault)) this.missingExtensions.add(name.value, this.#cluster.session.database);
+    else if (isNetworkExtension(name.value)) await this.#cluster.forbidExtension(name.value);
   }
 
   async #createWrapper(name: string, { head, at }: Statement): Promise<void> {
@@ -236,7 +255,7 @@ export class StatementRunner {
     const language = languageOf(words)?.value ?? 'sql';
     const stands = !(await this.#isTrusted(language));
     const fault = await this.#attempt(stands ? Buffer.from(standInFunction(text, words), 'latin1') : sql);
-    if (fault === null) return;
+    if (fault === null || (stands && this.#leaveOut(fault, statement))) return;
     if (stands)
       throw new InconclusiveError(
         'extension-missing',

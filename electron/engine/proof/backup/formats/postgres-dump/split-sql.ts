@@ -4,6 +4,9 @@
  * It knows what psql knows (quotes, dollar quotes, nested comments, parentheses, bodies from BEGIN ATOMIC to END), so that text
  * inside a value is never taken for a statement or a command. Bytes stay bytes: the encoding is the server's affair.
  */
+import { DumpDamaged } from './dump-item.ts';
+import { GrowingBytes } from './growing-bytes.ts';
+
 export type SqlPiece =
   | { type: 'statement'; sql: Buffer; line: number }
   /** A COPY that takes its rows from the dump; `rows` follow, then `rows-end`. */
@@ -13,6 +16,9 @@ export type SqlPiece =
   /** One line that begins with `--` and stands between statements, without its line end. */
   | { type: 'comment'; text: string; line: number }
   | { type: 'command'; text: string; line: number };
+
+/** PostgreSQL takes no message of a gigabyte. */
+const LONGEST_STATEMENT = 2 ** 30 - 8;
 
 const NEWLINE = 0x0a;
 const QUOTE = 0x27;
@@ -32,7 +38,10 @@ const isSpace = (byte: number): boolean => byte === 0x20 || (byte >= 0x09 && byt
 
 export class SqlSplitter {
   #bytes: Buffer = Buffer.alloc(0);
+  readonly #growing = new GrowingBytes();
   #at = 0;
+  /** Bytes from `#at` on in which the end of a word or a line was looked for in vain. */
+  #searched = 0;
   /** Where the statement begins, or -1 between statements. */
   #start = -1;
   #inside: Inside = 'nothing';
@@ -53,7 +62,7 @@ export class SqlSplitter {
     this.#escapes = escapes;
   }
 
-  /** @returns what is complete by now */
+  /** @returns what is complete by now @throws DumpDamaged as soon as a statement is longer than PostgreSQL takes */
   push(chunk: Buffer): SqlPiece[] {
     return this.#read(chunk, false);
   }
@@ -79,7 +88,8 @@ export class SqlSplitter {
   #read(chunk: Buffer, final: boolean): SqlPiece[] {
     const from = this.#start >= 0 ? this.#start : this.#at;
     this.#countLines(from);
-    this.#bytes = from === this.#bytes.length ? chunk : Buffer.concat([this.#bytes.subarray(from), chunk]);
+    this.#refuseLonger(this.#bytes.length - from, this.#line);
+    this.#bytes = this.#growing.join(this.#bytes.subarray(from), chunk);
     this.#at -= from;
     this.#counted -= from; // a command inside a statement has counted beyond its start
     if (this.#start >= 0) this.#start = 0;
@@ -95,15 +105,26 @@ export class SqlSplitter {
     return this.#pieces;
   }
 
+  #refuseLonger(bytes: number, line: number): void {
+    if (bytes > LONGEST_STATEMENT)
+      throw new DumpDamaged(
+        `the statement in line ${line} is longer than 1 GB, which is the most that PostgreSQL takes. Make the dump without --inserts, or with fewer rows in a statement`,
+      );
+  }
+
   /** Lines are counted once each, up to `to`. */
   #countLines(to: number): void {
-    for (
-      let at = this.#bytes.indexOf(NEWLINE, this.#counted);
-      at >= 0 && at < to;
-      at = this.#bytes.indexOf(NEWLINE, at + 1)
-    )
-      this.#line += 1;
-    this.#counted = Math.max(this.#counted, to);
+    if (to <= this.#counted) return;
+    const bytes = this.#bytes.subarray(this.#counted, to);
+    for (let at = bytes.indexOf(NEWLINE); at >= 0; at = bytes.indexOf(NEWLINE, at + 1)) this.#line += 1;
+    this.#counted = to;
+  }
+
+  /** @param end of what begins at `#at`, as far as the bytes go @returns whether it may go on in the next chunk */
+  #mayGoOn(end: number, final: boolean): boolean {
+    const mayGoOn = end === this.#bytes.length && !final;
+    this.#searched = mayGoOn ? end - this.#at : 0;
+    return mayGoOn;
   }
 
   #lineAt(at: number): number {
@@ -298,9 +319,9 @@ export class SqlSplitter {
   }
 
   #restOfLine(final: boolean): { text: string; line: number } | null {
-    const end = this.#bytes.indexOf(NEWLINE, this.#at);
-    if (end < 0 && !final) return null;
+    const end = this.#bytes.indexOf(NEWLINE, this.#at + this.#searched);
     const to = end < 0 ? this.#bytes.length : end;
+    if (this.#mayGoOn(to, final)) return null;
     const found = { text: this.#bytes.toString('utf8', this.#at, to).trimEnd(), line: this.#lineAt(this.#at) };
     this.#at = Math.min(to + 1, this.#bytes.length);
     return found;
@@ -309,9 +330,9 @@ export class SqlSplitter {
   /** `E'…'` has escapes; in a routine, BEGIN and CASE hold back semicolons up to their END. */
   #readWord(final: boolean): boolean {
     const bytes = this.#bytes;
-    let end = this.#at + 1;
+    let end = this.#at + Math.max(1, this.#searched);
     while (end < bytes.length && isWordPart(bytes[end] ?? 0)) end += 1;
-    if (end === bytes.length && !final) return false;
+    if (this.#mayGoOn(end, final)) return false;
     const length = end - this.#at;
     if (length === 1 && bytes[end] === QUOTE && (bytes[this.#at] === 0x45 || bytes[this.#at] === 0x65))
       return this.#open('escaped-text', 2);
@@ -332,9 +353,9 @@ export class SqlSplitter {
   /** `$tag$`; a lone `$1` is a parameter. */
   #readDollar(final: boolean): boolean {
     const bytes = this.#bytes;
-    let end = this.#at + 1;
+    let end = this.#at + Math.max(1, this.#searched);
     while (end < bytes.length && bytes[end] !== DOLLAR && isWordPart(bytes[end] ?? 0)) end += 1;
-    if (end === bytes.length && !final) return false;
+    if (this.#mayGoOn(end, final)) return false;
     const first = bytes[this.#at + 1] ?? 0;
     if (bytes[end] !== DOLLAR || (end > this.#at + 1 && !isWordStart(first))) {
       this.#at += 1;
@@ -354,6 +375,7 @@ export class SqlSplitter {
 
   #emit(sql: Buffer): void {
     const line = this.#lineAt(this.#start);
+    this.#refuseLonger(sql.length, line);
     const first = sql[0] ?? 0;
     if ((first === 0x43 || first === 0x63) && COPY_IN.test(sql.toString('latin1', 0, 100_000))) {
       this.#pieces.push({ type: 'copy', sql, line });

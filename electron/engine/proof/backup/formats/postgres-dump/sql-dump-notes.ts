@@ -1,4 +1,5 @@
 /** What the text of a dump says of itself, in comments between its statements: who wrote it, of what, when, and whether to its end. */
+import { AdminerExport } from '../adminer-export.ts';
 import { majorVersion } from './dump-item.ts';
 import type { SqlPiece } from './split-sql.ts';
 
@@ -35,6 +36,10 @@ export class SqlDumpNotes {
   /** Of the server that was dumped. */
   writtenBy: number | null = null;
   madeAt: number | null = null;
+  readonly adminer = new AdminerExport();
+  isOfXorm = false;
+  /** Whether the last statement lacks its semicolon. */
+  endsInside = false;
   readonly #open: { writer: Writer; line: number }[] = [];
   /** pg_dump forbids psql's commands at its beginning with a key, and allows them with the same key in its last line. */
   #restrictedBy: string | null = null;
@@ -71,6 +76,8 @@ export class SqlDumpNotes {
     const [open] = this.#open;
     if (this.#rowsOf !== null)
       this.cutOff ??= `it ends in the middle of the rows that begin in line ${this.#rowsOf.line}`;
+    this.cutOff ??= this.adminer.cutOff;
+    if (this.isOfXorm && this.endsInside) this.cutOff ??= 'it ends in the middle of a statement';
     if (open !== undefined) this.cutOff ??= `the line with which ${open.writer} ends a dump is missing`;
     if (this.#restrictedBy !== null) this.cutOff ??= 'its last line, \\unrestrict, is missing or not whole';
   }
@@ -98,7 +105,10 @@ export class SqlDumpNotes {
     if (begun !== undefined) this.#begin(begun, line);
     const ended = text.endsWith(COMPLETE) ? BEGINNINGS[text.slice(0, -COMPLETE.length)] : undefined;
     if (ended !== undefined) this.#end(ended);
-    const version = majorVersion(/^-- Dumped from database version (\S+)/u.exec(text)?.[1] ?? '');
+    this.adminer.take(text, line);
+    const version = majorVersion(
+      /^-- Dumped from database version (\S+)/u.exec(text)?.[1] ?? this.adminer.server ?? '',
+    );
     if (version !== null) this.writtenBy = Math.max(this.writtenBy ?? 0, version);
     const time = /^-- (?:Started|Completed) on (\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d)(?: (\S+))?$/u.exec(text);
     if (time !== null)

@@ -7,16 +7,27 @@ import type { SqlWord } from './sql-words.ts';
 /** SQLSTATE of a stand-in that was called; no class of PostgreSQL begins with it. Its message names what it stands for. */
 export const STAND_IN_CALLED = 'BS001';
 
+/** Where a clause of a function begins, or -1. A parameter, a column or a type may have the same name. */
+function findClause(words: readonly SqlWord[], keyword: string): number {
+  let depth = 0;
+  return words.findIndex(({ kind, value }, place) => {
+    if (kind === 'sign') depth += Number(value === '(') - Number(value === ')');
+    if (kind !== 'word' || value !== keyword || depth > 0) return false;
+    const [before, after] = [words[place - 1], words[place + 1]];
+    return after?.kind !== 'sign' && !/^(?:\.|returns|setof)$/u.test(before?.raw.toLowerCase() ?? '');
+  });
+}
+
 /** The language of a function, or null where it has none of its own (`BEGIN ATOMIC`). */
 export function languageOf(words: readonly SqlWord[]): SqlWord | null {
-  const place = words.findIndex(({ kind, value }) => kind === 'word' && value === 'language');
+  const place = findClause(words, 'language');
   return place < 0 ? null : (words[place + 1] ?? null);
 }
 
 /** The same function, callable from nowhere: its body says that its language is missing. */
 export function standInFunction(sql: string, words: readonly SqlWord[]): string {
   const language = languageOf(words);
-  const body = words.findIndex(({ kind, value }) => kind === 'word' && value === 'as');
+  const body = findClause(words, 'as');
   const last = words[body + 2]?.value === ',' ? words[body + 3] : words[body + 1]; // C names a file and a symbol
   const first = words[body + 1];
   if (language === null || first === undefined || last === undefined || body < 0) return sql;

@@ -46,6 +46,8 @@ const IGNORABLE = startsWithOneOf([
   'comment on (?:extension|database|language|server|foreign data wrapper|access method|cast|large object)',
 ]);
 
+/** Builds of one version differ in what they support, such as lz4, ICU and XML. */
+export const NOT_SUPPORTED = '0A000';
 const MISSING = new Set(['42P01', '42704', '42883', '42703', '3F000', '3D000', '42P02']);
 const DUPLICATE = new Set(['42710', '42P04', '42P06']);
 
@@ -68,6 +70,8 @@ export const isDuplicate = ({ code = '' }: DatabaseError): boolean => DUPLICATE.
 /** PostgreSQL's documentation calls it harmless: dropping what is not there, making what is there, settings of other versions. */
 export function isIgnorable(fault: DatabaseError, { head, words }: Statement): boolean {
   if (IGNORABLE.test(head)) return true;
+  // the rows are the same, however the server compresses them
+  if (fault.code === NOT_SUPPORTED && head.startsWith('alter ') && words.at(-2)?.value === 'compression') return true;
   if (head.startsWith('alter ') && isMissing(fault)) {
     return words.some(({ kind, value }) => kind === 'word' && value === 'drop');
   }

@@ -3,7 +3,7 @@ import { readSqlWords, type SqlWord } from './sql-words.ts';
 
 export interface Statement {
   sql: Buffer;
-  /** With one character a byte, so that places in it are places in `sql`. */
+  /** With one character a byte, so that places in it are places in `sql`. Of rows, only the beginning. */
   text: string;
   words: readonly SqlWord[];
   /** The first words in small letters, names as `"` and texts as `'`: short enough for a pattern. */
@@ -13,9 +13,13 @@ export interface Statement {
 }
 
 const HEAD_WORDS = 12;
+/** Enough for the name of the table. The values can be longer than any string. */
+const HEAD_OF_ROWS_BYTES = 1000;
+
+export const isInsert = (sql: Buffer): boolean => /^insert\s/iu.test(sql.toString('latin1', 0, 8));
 
 export function readStatement(sql: Buffer, at: string | number): Statement {
-  const text = sql.toString('latin1');
+  const text = sql.toString('latin1', 0, isInsert(sql) ? HEAD_OF_ROWS_BYTES : sql.length);
   const words = readSqlWords(text);
   return { sql, text, words, head: headOf(words), at };
 }

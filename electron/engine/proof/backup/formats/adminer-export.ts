@@ -1,0 +1,40 @@
+/** What an export of Adminer says of itself in its comments. They are the same for PostgreSQL and MySQL. */
+
+const FIRST_LINE = /^-- Adminer(?:Evo)? \d\S* (MySQL|MariaDB|PostgreSQL) (?:(.*) )?dump$/u;
+/** The server's time, with or without a zone. */
+const LAST_LINE = /^-- \d{4}-\d\d-\d\d \d\d:\d\d:\d\d(?:\.\d+)?(?:[+-]\d\d(?::\d\d)?| [A-Z]+)?$/u;
+
+export class AdminerExport {
+  isSeen = false;
+  /** Where Adminer could not read a table, it writes the server's error as a comment and goes on. */
+  errorLine: number | null = null;
+  /** As the first line states it: "15.4 (Debian 15.4-1)", "10.11.6-MariaDB". */
+  server: string | null = null;
+  #isOpen = false;
+  #wasCut = false;
+
+  /** @param text a comment that stands between statements */
+  take(text: string, line: number): void {
+    const first = FIRST_LINE.exec(text);
+    if (first !== null) {
+      this.#wasCut ||= this.#isOpen;
+      [this.isSeen, this.#isOpen] = [true, true];
+      this.server = /^\d/u.test(first[2] ?? '') ? (first[2] ?? null) : null;
+    } else if (LAST_LINE.test(text)) this.#isOpen = false;
+    else if (this.#isOpen) this.errorLine ??= line;
+  }
+
+  /** What is cut off, in words; null when nothing is. */
+  get cutOff(): string | null {
+    return this.#isOpen || this.#wasCut
+      ? 'the line with the time, with which Adminer ends an export, is missing'
+      : null;
+  }
+
+  get warning(): { warning?: string } {
+    if (this.errorLine === null) return {};
+    return {
+      warning: `Line ${this.errorLine} is a comment. Adminer writes one in place of rows that it could not read, so look at that line`,
+    };
+  }
+}

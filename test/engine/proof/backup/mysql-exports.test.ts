@@ -1,0 +1,105 @@
+import { execFileSync } from 'node:child_process';
+import {
+  appendFileSync,
+  cpSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { type MariaDbSource, startMariaDbSource } from '../../../support/mariadb.ts';
+import { type Bench, makeBench } from '../../../support/probe.ts';
+import { proveCounting } from '../../../support/prove-counting.ts';
+
+const HARBOUR = `
+  CREATE DATABASE harbour CHARACTER SET utf8mb4; CREATE DATABASE quay; USE harbour;
+  CREATE TABLE lamps (id int PRIMARY KEY, name text);
+  INSERT INTO lamps SELECT seq, concat('lamp 🏮;\\n', seq) FROM seq_1_to_300;
+  CREATE TABLE sums (net int, gross int AS (net * 2) STORED, note text); INSERT INTO sums (net, note) VALUES (1, 'plain');
+  CREATE TABLE quay.ships (id int); INSERT INTO quay.ships VALUES (1), (2);
+  CREATE PROCEDURE note_change() DO 1; CREATE FUNCTION tidy(a text) RETURNS text DETERMINISTIC RETURN trim(a);
+  CREATE VIEW first_lamps AS SELECT id FROM lamps WHERE id < 3;
+DELIMITER ;;
+  CREATE TRIGGER changed BEFORE INSERT ON lamps FOR EACH ROW BEGIN
+    CALL note_change();
+    IF NOT(NEW.id IN(1, 2)) THEN SET NEW.name = tidy(concat(now(), 'call nobody()')); END IF;
+    INSERT INTO sums (net) VALUES(1);
+  END;;`;
+
+let bench: Bench;
+let source: MariaDbSource;
+const at = (name: string): string => join(bench.folder, name);
+
+beforeAll(async () => {
+  bench = makeBench();
+  source = await startMariaDbSource();
+  source.sql(HARBOUR);
+  const options = ['-S', source.socket, '-u', 'root', '--triggers', '--routines', '--regex', '^(harbour|quay)'];
+  execFileSync('mydumper', [...options, '-o', at('plain')]);
+  execFileSync('mydumper', [...options, '-o', at('packed'), '--compress', '--rows', '100']);
+});
+afterAll(async () => {
+  await source.stop();
+  bench.remove();
+});
+
+describe('a restored dump of mariadb-dump', () => {
+  it('warns of lost text, absent routines, and values that MySQL refuses', async () => {
+    const text = source.dump(['--default-character-set=utf8', 'harbour']).toString();
+    writeFileSync(at('a.sql'), text.replace(/^-- Server version.*$/mu, '-- Server version\t8.4.2'));
+    const { outcome, summary } = await proveCounting(bench, 'mysqldump', 'a.sql');
+    expect(summary).toContain('there are question marks in lamps.');
+    expect(summary).toContain('fail when they run: note_change, tidy.');
+    expect(summary).toContain('generated columns of sums.');
+    expect(outcome).toBe('warn');
+  });
+});
+
+describe('a folder of mydumper', () => {
+  const changed = (from: string, change: () => void): string => {
+    rmSync(at('changed'), { recursive: true, force: true });
+    cpSync(at(from), at('changed'), { recursive: true });
+    change();
+    return 'changed';
+  };
+  const listed = (name: string) => bench.probe({ kind: 'backup', engine: 'mydumper', at: name, level: 'listed' });
+
+  it('comes back with all databases, views and routines, and its triggers do not run', async () => {
+    const assert = [{ query: "SELECT count(*) FROM first_lamps WHERE tidy(' a') = 'a'", number: { equals: 2 } }];
+    const found = await proveCounting(bench, 'mydumper', 'packed', { assert });
+    expect(found.summary).toMatch(/as expected\. 3 tables with 303 rows/u);
+    expect(found).toMatchObject({ outcome: 'pass', rows: { lamps: 300, sums: 1, 'quay/ships': 2 } });
+  });
+
+  it.each(['plain', 'packed'])('is no longer a pass when any file is cut or emptied: %s', async (from) => {
+    expect((await listed(from)).outcome).toBe('pass');
+    for (const name of readdirSync(at(from))) {
+      const { size } = statSync(at(`${from}/${name}`));
+      const cutTo = (bytes: number) => listed(changed(from, () => truncateSync(at(`changed/${name}`), bytes)));
+      expect([name, (await cutTo(size - 5)).outcome]).toEqual([name, 'fail']);
+      expect([name, (await cutTo(0)).outcome]).not.toEqual([name, 'pass']);
+    }
+  });
+
+  it('fails when mydumper has not finished, or a database lacks its file', async () => {
+    for (const change of [
+      () => renameSync(at('changed/metadata'), at('changed/metadata.partial')),
+      () => rmSync(at('changed/quay-schema-create.sql')),
+    ])
+      expect((await listed(changed('plain', change))).evidence['fault']).toBe('cut-off');
+  });
+
+  it('fails with fewer rows than the metadata of a newer version states', async () => {
+    const name = changed('plain', () => {
+      appendFileSync(at('changed/metadata'), '\n[`quay`.`ships`]\nreal_table_name=ships\nrows = 2\n');
+      rmSync(at('changed/quay.ships.sql'));
+    });
+    const found = await proveCounting(bench, 'mydumper', name);
+    expect(found.summary).toContain('states 2 rows for `quay`.`ships`, but its files hold 0');
+    expect(found.outcome).toBe('fail');
+  });
+});
