@@ -106,6 +106,7 @@ const [firstKind, ...otherKinds] = [
     stanza: z.string().optional(),
     database: z.string().optional(),
     endpoint: z.string().optional(),
+    region: z.string().optional(),
     credentials: z.string().optional(),
     /** pgBackRest and Barman: options of the restore, for example `{target: '{{restore_to}}'}`. */
     restore: z
@@ -116,6 +117,7 @@ const [firstKind, ...otherKinds] = [
   defineKind('s3-object', {
     url: z.string(),
     endpoint: z.string().optional(),
+    region: z.string().optional(),
     credentials: z.string().optional(),
     max_age: Duration.optional(),
     min_size: Size.optional(),

@@ -18,6 +18,7 @@ export const BackupSource = z.object({
   /** An absolute path, a pattern or an `s3://` address. */
   at: z.string(),
   endpoint: z.string().optional(),
+  region: z.string().optional(),
   credentials: z.string().optional(),
   database: z.string().optional(),
   stanza: z.string().optional(),

@@ -39,6 +39,7 @@ const SOURCE_FLAGS = [
   '--database',
   '--stanza',
   '--endpoint',
+  '--region',
   '--credentials',
 ];
 const NIGHT_FLAGS = ['--older-every', '--skip', '--prometheus', '--mail', '--webhook-file', '--only-problems'];

@@ -18,6 +18,7 @@ export interface SourceOptions {
   database?: string;
   stanza?: string;
   endpoint?: string;
+  region?: string;
   credentials?: string;
 }
 
@@ -35,14 +36,16 @@ export function withSourceOptions(command: CliCommand): CliCommand {
     .option('--database <name>', 'the database to count, if the backup holds several (default: the largest)')
     .option('--stanza <name>', 'stanza of pgBackRest; host, tag or path of restic; series of Borg')
     .option('--endpoint <url>', 'address of the object store, if it is not AWS')
+    .option('--region <name>', 'region of the object store (default: from your AWS settings, else us-east-1)')
     .option('--credentials <source>', 'keys of the object store: a file, an AWS profile or keychain:SERVICE/ACCOUNT');
 }
 
 export function sourceOf({ path }: Session, named: string, options: SourceOptions): BackupSource {
-  const { passphraseFile, passphraseEnv, keyFile, database, stanza, endpoint, credentials } = options;
+  const { passphraseFile, passphraseEnv, keyFile, database, stanza, endpoint, region, credentials } = options;
   return {
     at: named.includes('://') ? named : path(named),
     endpoint,
+    region,
     credentials: credentials !== undefined && existsSync(path(credentials)) ? path(credentials) : credentials,
     database,
     stanza,

@@ -161,9 +161,9 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightRequ
     .findLast(({ choice, backup, copy }) => choice.by === 'chance' && coversBackup(own, backup, copy));
   if (last !== undefined && isProven(last.outcome) && Date.parse(last.ended_at) > since) return null;
   return withRunbookSecrets(folder, own.runbook, async (secrets) => {
-    const { at, endpoint, credentials, database, stanza, cipher } = own.check;
+    const { at, endpoint, region, credentials, database, stanza, cipher } = own.check;
     const access = { secrets, signal, passphrase: cipher && secrets.get(cipher.secret)?.bytes() };
-    const backup = await folder.proofs.recognise({ at, endpoint, credentials, database, stanza }, access);
+    const backup = await folder.proofs.recognise({ at, endpoint, region, credentials, database, stanza }, access);
     if (backup.copies.length === 0) return unknown('not-started', backup.summary);
     const among = backup.copies.length - 1;
     const copy = among === 0 ? undefined : backup.copies[1 + randomInt(among)];

@@ -62,7 +62,8 @@ const planSystemd: Planner = ({ name, configDir }, { argv, path }, { hour, minut
   const control = (...words: string[]): Argv => ['systemctl', '--user', ...words, `${name}.timer`];
   return {
     files: [
-      unit('service', `[Service]\nType=oneshot\nNice=10\nExecStart=/usr/bin/env ${command}`),
+      // While one night's proof runs, the next does not start.
+      unit('service', `[Service]\nType=oneshot\nTimeoutStartSec=23h\nNice=10\nExecStart=/usr/bin/env ${command}`),
       unit(
         'timer',
         `[Timer]\nOnCalendar=*-*-* ${hour}:${minute}:00\nPersistent=true\n\n[Install]\nWantedBy=timers.target`,

@@ -102,6 +102,7 @@ export function planRestic(facts: RestoreFacts): RestorePlan {
     `--password-file=${KEY_FILE}`,
     '--no-lock',
     '--no-cache',
+    ...(source.region === undefined ? [] : [`--option=s3.region=${escapeTemplate(source.region)}`]),
   ];
   const run = [...restic, 'restore', '{{snapshot}}', ...series.map(escapeTemplate), '--target={{folder}}', '--verify'];
   const plan = intoNewFolder(facts, [{ title: 'Restore the snapshot', id: 'restore', run }, countFiles(facts)]);

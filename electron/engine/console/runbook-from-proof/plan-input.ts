@@ -51,7 +51,8 @@ function withWorkFolder(input: BackupInput): BackupInput {
 function fromStore({ proof: { backup } }: RestoreFacts): BackupInput {
   const [bucket = '', ...path] = backup.pattern.slice('s3://'.length).split('/');
   const pattern = path.join('/');
-  const aws = ['aws', ...(backup.source.endpoint === undefined ? [] : [`--endpoint-url=${backup.source.endpoint}`])];
+  const { endpoint, region } = backup.source;
+  const aws = ['aws', ...(endpoint === undefined ? [] : [`--endpoint-url=${endpoint}`]), ...(region === undefined ? [] : [`--region=${region}`])];
   const expression = pattern.replace(
     /\[[^\]]+\]|[*?.+^$(){}|\\]/gu,
     (sign) => ({ '*': '[^/]*', '?': '.' })[sign] ?? (sign.length > 1 ? sign : `\\${sign}`),

@@ -8,8 +8,8 @@ export const BACKUP_SECRET = 'backup_key';
 
 /** The check that a runbook would hold for this source. */
 export function probeFor(
-  { at, endpoint, credentials, database, stanza }: BackupSource,
+  { at, endpoint, region, credentials, database, stanza }: BackupSource,
   engine: BackupEngine,
 ): BackupProbe {
-  return { kind: 'backup', engine, level: 'listed', at, endpoint, credentials, database, stanza };
+  return { kind: 'backup', engine, level: 'listed', at, endpoint, region, credentials, database, stanza };
 }

@@ -37,6 +37,7 @@ export function AccessCard({ access: { backup, source, field, passphrase, wasTri
           <div className="field-columns">
             <TextField mono {...ACCESS.endpoint} {...field('endpoint')} />
             <TextField mono {...ACCESS.credentials} {...field('credentials')} />
+            <TextField mono {...ACCESS.region} {...field('region')} />
           </div>
         )}
       </div>

@@ -23,9 +23,9 @@ import { useBackup } from './use-backup.ts';
 import { useBroughtBackups } from './DropZone.tsx';
 
 function OtherBackups({ dropped, backup }: { dropped: readonly string[]; backup: RecognisedBackup | null }) {
-  const { endpoint, credentials } = backup?.source ?? {};
+  const { endpoint, region, credentials } = backup?.source ?? {};
   const sources: BackupSource[] = [
-    ...[...new Set([...dropped, ...(backup?.others ?? [])])].map((at) => ({ at, endpoint, credentials })),
+    ...[...new Set([...dropped, ...(backup?.others ?? [])])].map((at) => ({ at, endpoint, region, credentials })),
     ...(backup?.other_stanzas?.map((stanza) => ({ ...backup.source, stanza })) ?? []),
   ];
   if (sources.length === 0) return null;

@@ -71,6 +71,7 @@ export const ACCESS = {
   stillClosed: 'The backup is not open yet. Check the key file or the passphrase, then try again.',
   enterAgain: 'Enter the passphrase of the backup again.',
   endpoint: { label: 'Endpoint', hint: 'Such as https://s3.example.com. Empty: from your AWS settings.' },
+  region: { label: 'Region', hint: 'Only if the store asks for one, such as garage.' },
   credentials: {
     label: 'Access keys',
     hint: 'A file with the keys, or an AWS profile. Empty: the keys of this laptop.',

@@ -15,6 +15,7 @@ export function useBackup(first: BackupSource, isWanted = true) {
     at: first.at,
     key_file: first.key_file ?? '',
     endpoint: first.endpoint ?? '',
+    region: first.region ?? '',
     credentials: first.credentials ?? '',
     database: first.database ?? '',
   });

@@ -57,6 +57,8 @@ const Snapshots = z
 type Snapshot = NonNullable<z.infer<typeof Snapshots>>[number];
 const Stats = z.object({ total_size: z.int(), total_file_count: z.int() });
 
+const ASK_EVERY_MS = 60_000;
+
 interface Repository extends ProofInProgress {
   call(host: ProbeContext, ...args: string[]): Promise<ToolOutcome>;
   scratch: string;
@@ -87,15 +89,38 @@ async function probeRestic(probe: BackupProbe, context: ProbeContext): Promise<P
   const evidence = nothingProven(probe);
   return withS3(probe, address, context, evidence, async (store) => {
     const prefix = address.key.replace(/\/+$/u, '');
-    const config = await store.head(prefix === '' ? 'config' : `${prefix}/config`);
-    if (config === null) return backupFailed('missing', `There is no restic repository at ${probe.at}.`, evidence);
-    const finding = await unlockAndProve(probe, context, {
+    const askConfig = (): Promise<unknown> => store.head(prefix === '' ? 'config' : `${prefix}/config`);
+    if ((await askConfig()) === null) return backupFailed('missing', `There is no restic repository at ${probe.at}.`, evidence);
+    const place = {
       repository: `s3:${store.endpoint ?? 'https://s3.amazonaws.com'}/${store.bucket}${prefix === '' ? '' : `/${prefix}`}`,
       env: storeEnv(store),
       options: storeOptions(store, context),
-    });
+    };
+    const finding = await whileStoreAnswers(askConfig, context, (watched) => unlockAndProve(probe, watched, place));
     return { ...finding, evidence: { ...finding.evidence, endpoint: store.endpoint, credentials: store.source } };
   });
+}
+
+/** Older versions of restic wait without end for a store that falls silent. So the store is asked every minute while restic runs. */
+async function whileStoreAnswers<T>(
+  ask: () => Promise<unknown>,
+  context: ProbeContext,
+  work: (context: ProbeContext) => Promise<T>,
+): Promise<T> {
+  const [silent, done] = [new AbortController(), new AbortController()];
+  const watch = async (): Promise<void> => {
+    for (;;) {
+      await context.clock.sleep(ASK_EVERY_MS, done.signal);
+      if (done.signal.aborted) return;
+      await ask();
+    }
+  };
+  watch().catch((thrown: unknown) => silent.abort(thrown));
+  try {
+    return await work({ ...context, signal: AbortSignal.any([context.signal, silent.signal]) });
+  } finally {
+    done.abort();
+  }
 }
 
 async function probeHere(probe: BackupProbe, context: ProbeContext): Promise<ProbeResult> {
@@ -241,7 +266,7 @@ async function askSnapshots({ call, probe, context }: Repository): Promise<Snaps
   context.observer?.began?.('listed');
   context.progress('opening the repository');
   const outcome = await call(context, 'snapshots', '--json');
-  if (!outcome.ok) return refused(outcome, `the password in the secret ${probe.cipher?.secret ?? ''} does not open it`);
+  if (!outcome.ok) return refused(probe, outcome, `the password in the secret ${probe.cipher?.secret ?? ''} does not open it`);
   const read = Snapshots.safeParse(JSON.parse(outcome.stdout.text));
   if (!read.success)
     throw new InconclusiveError(
@@ -258,24 +283,24 @@ async function askSnapshots({ call, probe, context }: Repository): Promise<Snaps
     .toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time));
 }
 
-async function askStats({ call, context }: Repository, { id }: Snapshot): Promise<z.infer<typeof Stats> | LevelResult> {
+async function askStats({ call, probe, context }: Repository, { id }: Snapshot): Promise<z.infer<typeof Stats> | LevelResult> {
   const outcome = await call(context, 'stats', '--json', '--mode', 'restore-size', id);
-  if (!outcome.ok) return refused(outcome, 'it cannot be opened');
+  if (!outcome.ok) return refused(probe, outcome, 'it cannot be opened');
   return Stats.parse(JSON.parse(outcome.stdout.text));
 }
 
 /** Reads and authenticates every byte of every pack. */
-async function check({ call, context }: Repository): Promise<LevelResult> {
+async function check({ call, probe, context }: Repository): Promise<LevelResult> {
   context.observer?.began?.('intact');
   context.progress('reading every pack of the repository');
   const outcome = await call(context, 'check', '--read-data');
   return outcome.ok
     ? levelProven('restic check --read-data', 'every pack was read, and its checksum is correct')
-    : refused(outcome, 'it cannot be opened', 'restic check --read-data');
+    : refused(probe, outcome, 'it cannot be opened', 'restic check --read-data');
 }
 
 /** What restic refuses is the repository's fault, unless the network, the disk or an account of this laptop is to blame. */
-function refused(outcome: ToolOutcome, wrongPassword: string, by = 'restic'): FailedLevel {
+function refused({ at }: BackupProbe, outcome: ToolOutcome, wrongPassword: string, by = 'restic'): FailedLevel {
   const text = `${outcome.stderr.text}\n${outcome.stdout.text}`;
   if (/wrong password|no key found/iu.test(text)) return levelFailed(by, { fault: 'wrong-key', detail: wrongPassword });
   if (/no space left|disk quota/iu.test(text))
@@ -283,7 +308,9 @@ function refused(outcome: ToolOutcome, wrongPassword: string, by = 'restic'): Fa
       'no-space',
       'The disk of this laptop is full, so restic stopped. Free some space and check again.',
     );
-  if (/connection refused|no such host|i\/o timeout|network is unreachable|TLS handshake|EOF$/imu.test(text))
+  // A pack that is cut off also ends with EOF.
+  const mayBeNetwork = isS3Address(at) && !/unexpected file size/iu.test(text);
+  if (mayBeNetwork && /connection refused|no such host|i\/o timeout|network is unreachable|TLS handshake|EOF$/imu.test(text))
     throw new InconclusiveError('unreachable', `The repository cannot be reached: ${lastErrorLine(outcome)}.`);
   if (/unsupported repository version/iu.test(text))
     throw new InconclusiveError(
@@ -324,7 +351,7 @@ const DAMAGED_DATA =
   /ciphertext verification failed|(?:invalid|wrong) data returned|not found in (?:repository|index)/iu;
 
 async function restoreAndJudge(repository: Repository, newest: Snapshot): Promise<void> {
-  const { ladder, evidence, context, call, scratch } = repository;
+  const { probe, ladder, evidence, context, call, scratch } = repository;
   const target = join(scratch, 'restored');
   mkdirSync(target, { mode: 0o700 });
   context.observer?.began?.('restored');
@@ -333,7 +360,7 @@ async function restoreAndJudge(repository: Repository, newest: Snapshot): Promis
   const outcome = await call(context, 'restore', newest.id, '--target', target, '--verify');
   const forbidden = outcome.ok ? [] : forbiddenPaths(outcome);
   if (forbidden === null) {
-    const found = refused(outcome, 'it cannot be opened');
+    const found = refused(probe, outcome, 'it cannot be opened');
     const limit = DAMAGED_DATA.test(outcome.stderr.text) ? null : fileSystemLimit(faultLine(outcome));
     if (limit !== null) throw limit;
     return ladder.fail('restored', 'restic restore', prefixFault('it cannot be restored', found));

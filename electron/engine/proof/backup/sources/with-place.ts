@@ -31,8 +31,9 @@ export async function withPlace<T>(
 ): Promise<T> {
   if (!isS3Address(source.at)) return work(THIS_LAPTOP);
   const { bucket } = readS3Address(source.at);
+  const { endpoint, region, credentials } = source;
   return withStoredCredentials(probeFor(source, 'tar'), context, async (withKeys) => {
-    const store = await openS3({ bucket, endpoint: source.endpoint, credentials: source.credentials }, withKeys);
+    const store = await openS3({ bucket, endpoint, region, credentials }, withKeys);
     try {
       return await work(inStore(store, context.signal));
     } catch (thrown) {

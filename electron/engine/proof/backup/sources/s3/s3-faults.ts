@@ -11,7 +11,7 @@ const Fault = z.looseObject({
 });
 
 const UNREACHABLE =
-  /^(?:ECONNREFUSED|ECONNRESET|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|ETIMEDOUT|EPIPE|EHOSTDOWN|ENETDOWN|EADDRNOTAVAIL|ECONNABORTED|UND_ERR_.*)$/u;
+  /^(?:ECONNREFUSED|ECONNRESET|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|ETIMEDOUT|EPIPE|EHOSTDOWN|ENETDOWN|EADDRNOTAVAIL|ECONNABORTED|ERR_PROXY_TUNNEL|UND_ERR_.*)$/u;
 export const UNTRUSTED = /CERT|SSL|TLS|SELF_SIGNED|UNABLE_TO|ALTNAME|DEPTH_ZERO/u;
 const CREDENTIALS =
   /^(?:InvalidAccessKeyId|SignatureDoesNotMatch|ExpiredToken|InvalidToken|TokenRefreshRequired|AuthFailure|InvalidSecurity|ExpiredTokenException)$/u;
@@ -74,6 +74,11 @@ export function throwS3Fault(thrown: unknown, where: string, what: string): neve
     throw fault('unreachable', `${where} did not answer in time.`);
   if (CREDENTIALS.test(name))
     throw fault('credentials', `${where} does not accept the credentials (${name}). Check or renew them.`);
+  if (name === 'AuthorizationHeaderMalformed')
+    throw fault(
+      'region',
+      `${where} expects another region (${message.slice(0, 200)}). Name it with --region, as \`region\` in the check, or in AWS_REGION.`,
+    );
   if (name === 'RequestTimeTooSkewed')
     throw fault('clock', `${where} refuses the request because this laptop's clock is wrong.`);
   if (name === 'InvalidObjectState')

@@ -1,18 +1,13 @@
 /** One bucket of an object store: any endpoint that speaks S3. The one place that knows the S3 client. */
-import type { Agent } from 'node:https';
 import { Readable } from 'node:stream';
 import type * as s3Module from '@aws-sdk/client-s3';
 import type { HeadObjectCommandOutput, S3Client, S3ClientConfig } from '@aws-sdk/client-s3';
-import { SIZE_LIMITS } from '../../../../../contract/limits.ts';
-import { readNamedFile } from '../../../../base/files/read-text-file.ts';
 import { type ProbeContext, InconclusiveError } from '../../../examine/probe.ts';
-import { readTrustedAuthorities } from '../../../examine/trusted-authorities.ts';
+import { makeRequestHandler } from './s3-network.ts';
 import { type S3Access, findS3Access } from './s3-credentials.ts';
 import { toS3Fault, throwS3Fault } from './s3-faults.ts';
 import { logInToAws } from './s3-login.ts';
 
-const CONNECT_MS = 10_000;
-const ANSWER_MS = 60_000;
 const ATTEMPTS = 3;
 const PAGE = 1_000;
 
@@ -62,6 +57,7 @@ export interface ObjectHead extends StoredObject {
 export interface S3Location {
   bucket: string;
   endpoint: string | undefined;
+  region?: string | undefined;
   credentials: string | undefined;
 }
 
@@ -90,7 +86,7 @@ export async function connectS3(
   const access = findS3Access(place.credentials, context);
   const endpoint = place.endpoint ?? access.endpoint;
   const url = endpoint === null ? null : readEndpoint(endpoint);
-  const region = regionOf(url) ?? access.region ?? 'us-east-1';
+  const region = place.region ?? regionOf(url) ?? access.region ?? 'us-east-1';
   // The client loads a good deal, which no start of the console should wait for.
   const sdk = await import('@aws-sdk/client-s3');
   const client = new sdk.S3Client({ ...(await configuration(access, url, region, context)), ...more });
@@ -116,11 +112,7 @@ async function configuration(
   region: string,
   context: S3Context,
 ): Promise<S3ClientConfig> {
-  const secure =
-    url?.protocol === 'http:' && login === undefined
-      ? {}
-      : { httpsAgent: await trustingAgent(context.credentialsEnv ?? context.env) };
-  const requestHandler = { connectionTimeout: CONNECT_MS, requestTimeout: ANSWER_MS, ...secure };
+  const requestHandler = await makeRequestHandler(context, url?.protocol !== 'http:' || login !== undefined);
   const keys = credentials ?? (login === undefined ? null : await logInToAws(login, region, requestHandler));
   return {
     region,
@@ -374,19 +366,4 @@ function hostOf(url: URL): Pick<S3ClientConfig, 'endpoint' | 'forcePathStyle'> {
 function regionOf(url: URL | null): string | null {
   if (url === null || !isAws(url)) return null;
   return /(?:^|\.)s3[.-](?:dualstack\.|fips\.)*([a-z]{2}(?:-[a-z]+)+-\d)\./u.exec(url.hostname)?.[1] ?? null;
-}
-
-/** AWS_CA_BUNDLE alone counts where it is set, as in AWS's own tools. */
-async function trustingAgent(env: Readonly<Record<string, string | undefined>>): Promise<Agent> {
-  const { Agent } = await import('node:https');
-  const named = env['AWS_CA_BUNDLE'] ?? '';
-  return new Agent({ keepAlive: true, ca: named === '' ? await readTrustedAuthorities(env) : readAuthority(named) });
-}
-
-function readAuthority(path: string): Buffer {
-  try {
-    return readNamedFile(path, SIZE_LIMITS.text);
-  } catch {
-    throw new InconclusiveError('refused', `The file ${path}, which AWS_CA_BUNDLE names, cannot be read.`);
-  }
 }

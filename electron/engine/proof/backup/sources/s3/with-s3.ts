@@ -7,17 +7,17 @@ import { NoSuchBucket } from './s3-faults.ts';
 import { type S3Store, openS3 } from './s3-store.ts';
 import { backupFailed } from '../../fault.ts';
 
-type OpensStore = Pick<ProbeOf<'backup' | 's3-object'>, 'endpoint' | 'credentials'>;
+type OpensStore = Pick<ProbeOf<'backup' | 's3-object'>, 'endpoint' | 'region' | 'credentials'>;
 
 /** @param evidence is told which store and whose keys; a fault of the store keeps what is known by then */
 export async function withS3(
-  { endpoint, credentials }: OpensStore,
+  { endpoint, region, credentials }: OpensStore,
   { bucket }: S3Address,
   context: ProbeContext,
   evidence: Evidence,
   work: (store: S3Store) => Promise<ProbeResult>,
 ): Promise<ProbeResult> {
-  const store = await openS3({ bucket, endpoint, credentials }, context);
+  const store = await openS3({ bucket, endpoint, region, credentials }, context);
   Object.assign(evidence, { endpoint: store.endpoint, credentials: store.source });
   try {
     return await work(store);
