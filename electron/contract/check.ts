@@ -17,6 +17,7 @@ export const BackupEngine = z.enum([
   'mongodump',
   'sqlite',
   'sqlite-text',
+  'litestream',
   'redis',
   'etcd',
   'vault',

@@ -52,7 +52,11 @@ function fromStore({ proof: { backup } }: RestoreFacts): BackupInput {
   const [bucket = '', ...path] = backup.pattern.slice('s3://'.length).split('/');
   const pattern = path.join('/');
   const { endpoint, region } = backup.source;
-  const aws = ['aws', ...(endpoint === undefined ? [] : [`--endpoint-url=${endpoint}`]), ...(region === undefined ? [] : [`--region=${region}`])];
+  const aws = [
+    'aws',
+    ...(endpoint === undefined ? [] : [`--endpoint-url=${endpoint}`]),
+    ...(region === undefined ? [] : [`--region=${region}`]),
+  ];
   const expression = pattern.replace(
     /\[[^\]]+\]|[*?.+^$(){}|\\]/gu,
     (sign) => ({ '*': '[^/]*', '?': '.' })[sign] ?? (sign.length > 1 ? sign : `\\${sign}`),

@@ -10,6 +10,7 @@ import { postgresCustom, postgresDumpall, postgresPlain } from './formats/postgr
 import { postgresFiles } from './formats/postgres-files/postgres-files.ts';
 import { restic } from './formats/restic.ts';
 import { etcd } from './formats/etcd/etcd.ts';
+import { litestream } from './formats/litestream/litestream.ts';
 import { redis } from './formats/redis/redis.ts';
 import { vault } from './formats/vault.ts';
 import { sqliteText } from './formats/sqlite/sqlite-text.ts';
@@ -31,6 +32,7 @@ export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
   'postgres-custom': postgresCustom,
   sqlite,
   'sqlite-text': sqliteText,
+  litestream,
   redis,
   etcd,
   vault,
@@ -51,7 +53,7 @@ export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
 };
 
 export const KINDS_READ =
-  'Blackstart reads dumps of PostgreSQL, MariaDB, MySQL and MongoDB, SQLite, snapshots of Redis, etcd and Vault, archives of tar, zip and 7z, git repositories, dated folders of files, and backups of restic, Borg, Duplicity, pgBackRest, Barman, pg_basebackup and Velero.';
+  'Blackstart reads dumps of PostgreSQL, MariaDB, MySQL and MongoDB, SQLite, snapshots of Redis, etcd and Vault, archives of tar, zip and 7z, git repositories, dated folders of files, and backups of restic, Litestream, Borg, Duplicity, pgBackRest, Barman, pg_basebackup and Velero.';
 
 /** In the order of the table. */
 export const ENGINES = Object.keys(FORMATS).map((name) => BackupEngine.parse(name));

@@ -1,41 +1,17 @@
 /** Snapshots of Redis and etcd that their servers write here, and one that a Vault wrote. */
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { VAULT_SNAPSHOT, withEtcd, withRedis } from '../../../support/key-stores.ts';
 import { makeBench } from '../../../support/probe.ts';
 import { engineOf, proveAs } from '../../../support/prove-file.ts';
 
 const bench = makeBench();
 const at = (name: string): string => join(bench.folder, name);
-const env = { PATH: process.env['PATH'], ETCDCTL_API: '3' };
-const run = (program: string, args: readonly string[], input = ''): Buffer =>
-  execFileSync(program, args, { cwd: bench.folder, env, input, stdio: 'pipe' });
+const run = (program: string, args: readonly string[]): Buffer =>
+  execFileSync(program, args, { cwd: bench.folder, stdio: 'pipe' });
 const NO_PROGRAMS = { env: { PATH: at('nowhere') } };
-
-/** @param ready what the server prints when it takes connections */
-async function withServer([program = '', ...args]: string[], ready: RegExp, work: () => void): Promise<void> {
-  const server = spawn(program, args, { cwd: bench.folder, env });
-  const ended = once(server, 'exit');
-  let log = '';
-  const isReady = new Promise<boolean>((resolve) => {
-    server.once('exit', () => resolve(false));
-    for (const output of [server.stdout, server.stderr])
-      output.on('data', (chunk: Buffer) => {
-        log += chunk.toString();
-        if (ready.test(log)) resolve(true);
-      });
-  });
-  try {
-    if (!(await isReady)) throw new Error(log);
-    work();
-  } finally {
-    server.kill('SIGKILL');
-    await ended;
-  }
-}
 
 /** @returns the name of the changed copy */
 function changed(name: string, change: (bytes: Buffer) => Buffer): string {
@@ -49,9 +25,7 @@ afterAll(() => bench.remove());
 
 describe('a snapshot of Redis', () => {
   beforeAll(() => {
-    const server = ['redis-server', '--port', '0', '--unixsocket', 'r.sock', '--databases', '32', '--save', ''];
-    return withServer([...server, '--repl-diskless-sync-delay', '0'], /ready to accept/iu, () => {
-      const ask = (...lines: string[]): Buffer => run('redis-cli', ['-s', 'r.sock'], `${lines.join('\n')}\n`);
+    return withRedis(bench.folder, (ask) => {
       const save = (name: string, ...lines: string[]): void => {
         ask(...lines, 'SAVE');
         cpSync(at('dump.rdb'), at(name));
@@ -97,11 +71,7 @@ describe('a snapshot of Redis', () => {
 
 describe('a snapshot of etcd', () => {
   beforeAll(() => {
-    const [clients, peers] = ['unix://localhost:1', 'unix://localhost:2'];
-    const server = ['etcd', '--data-dir=live', `--listen-client-urls=${clients}`, `--advertise-client-urls=${clients}`];
-    return withServer([...server, `--listen-peer-urls=${peers}`], /serving (?:insecure )?client/u, () => {
-      const ask = (args: string[], input?: string): Buffer =>
-        run('etcdctl', [`--endpoints=${clients}`, ...args], input);
+    return withEtcd(bench.folder, (ask) => {
       ask(['put', '/gone/a', '1']);
       ask(['del', '/gone/a']);
       ask(['snapshot', 'save', 'empty.db']);
@@ -142,7 +112,7 @@ describe('a snapshot of etcd', () => {
 describe('a snapshot of Vault', () => {
   const SUMMED = ['meta.json', 'state.bin', 'SHA256SUMS'];
   beforeAll(() => {
-    cpSync(fileURLToPath(new URL('../../../fixtures/vault.snap', import.meta.url)), at('vault.snap'));
+    cpSync(VAULT_SNAPSHOT, at('vault.snap'));
     mkdirSync(at('vault'));
     run('tar', ['-C', 'vault', '-xzf', 'vault.snap']);
     run('tar', ['-C', 'vault', '-czf', 'unsealed.snap', ...SUMMED]);

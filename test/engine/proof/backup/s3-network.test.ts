@@ -73,6 +73,9 @@ describe('an object store', () => {
     ['at once', () => {}],
     ['in its answer', (_request, response) => void response.write(LISTING.slice(0, 40))],
   ])('that falls silent %s is given up', { timeout: 150_000 }, async (_, listener) => {
-    expect(await check(await serve(listener))).toMatchObject({ outcome: 'unknown', evidence: { reason: 'unreachable' } });
+    expect(await check(await serve(listener))).toMatchObject({
+      outcome: 'unknown',
+      evidence: { reason: 'unreachable' },
+    });
   });
 });

@@ -26,7 +26,7 @@ export interface Content {
 
 /** A framework fills these in a database that nobody has used. */
 const BOOKKEEPING =
-  /(?:^|[._])(?:migrations?(?:_lock|_versions)?|schema_(?:version|history)|alembic_version|ar_internal_metadata|databasechangelog(?:lock)?|goose_db_version|sequelizemeta|efmigrationshistory|django_content_type|auth_permission)$/iu;
+  /(?:^|[._])(?:migrations?(?:_lock|_versions)?|schema_(?:version|history)|alembic_version|ar_internal_metadata|databasechangelog(?:lock)?|goose_db_version|sequelizemeta|efmigrationshistory|django_content_type|auth_permission|litestream_seq)$/iu;
 
 export function summarizeTables(
   tables: readonly CountedTable[],

@@ -90,7 +90,8 @@ async function probeRestic(probe: BackupProbe, context: ProbeContext): Promise<P
   return withS3(probe, address, context, evidence, async (store) => {
     const prefix = address.key.replace(/\/+$/u, '');
     const askConfig = (): Promise<unknown> => store.head(prefix === '' ? 'config' : `${prefix}/config`);
-    if ((await askConfig()) === null) return backupFailed('missing', `There is no restic repository at ${probe.at}.`, evidence);
+    if ((await askConfig()) === null)
+      return backupFailed('missing', `There is no restic repository at ${probe.at}.`, evidence);
     const place = {
       repository: `s3:${store.endpoint ?? 'https://s3.amazonaws.com'}/${store.bucket}${prefix === '' ? '' : `/${prefix}`}`,
       env: storeEnv(store),
@@ -266,7 +267,8 @@ async function askSnapshots({ call, probe, context }: Repository): Promise<Snaps
   context.observer?.began?.('listed');
   context.progress('opening the repository');
   const outcome = await call(context, 'snapshots', '--json');
-  if (!outcome.ok) return refused(probe, outcome, `the password in the secret ${probe.cipher?.secret ?? ''} does not open it`);
+  if (!outcome.ok)
+    return refused(probe, outcome, `the password in the secret ${probe.cipher?.secret ?? ''} does not open it`);
   const read = Snapshots.safeParse(JSON.parse(outcome.stdout.text));
   if (!read.success)
     throw new InconclusiveError(
@@ -283,7 +285,10 @@ async function askSnapshots({ call, probe, context }: Repository): Promise<Snaps
     .toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time));
 }
 
-async function askStats({ call, probe, context }: Repository, { id }: Snapshot): Promise<z.infer<typeof Stats> | LevelResult> {
+async function askStats(
+  { call, probe, context }: Repository,
+  { id }: Snapshot,
+): Promise<z.infer<typeof Stats> | LevelResult> {
   const outcome = await call(context, 'stats', '--json', '--mode', 'restore-size', id);
   if (!outcome.ok) return refused(probe, outcome, 'it cannot be opened');
   return Stats.parse(JSON.parse(outcome.stdout.text));
@@ -310,7 +315,10 @@ function refused({ at }: BackupProbe, outcome: ToolOutcome, wrongPassword: strin
     );
   // A pack that is cut off also ends with EOF.
   const mayBeNetwork = isS3Address(at) && !/unexpected file size/iu.test(text);
-  if (mayBeNetwork && /connection refused|no such host|i\/o timeout|network is unreachable|TLS handshake|EOF$/imu.test(text))
+  if (
+    mayBeNetwork &&
+    /connection refused|no such host|i\/o timeout|network is unreachable|TLS handshake|EOF$/imu.test(text)
+  )
     throw new InconclusiveError('unreachable', `The repository cannot be reached: ${lastErrorLine(outcome)}.`);
   if (/unsupported repository version/iu.test(text))
     throw new InconclusiveError(

@@ -1,7 +1,9 @@
 /** One sample for each format, by the format's name. */
-import { writeFileSync } from 'node:fs';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BackupEngine } from '../../../../../electron/contract/check.ts';
+import { VAULT_SNAPSHOT, withEtcd, withRedis } from '../../../../support/key-stores.ts';
+import { writeLitestreamReplica } from '../../../../support/litestream-replica.ts';
 import { mongoArchive } from '../../../../support/mongo-dump.ts';
 import { writeVeleroBackup } from '../../../../support/velero-backup.ts';
 import {
@@ -53,6 +55,32 @@ export const SAMPLES: Partial<Record<BackupEngine, Sample>> = {
     make: (into, work) =>
       void runIn(writeDocuments(work), ['duplicity', '--no-encryption', '.', `file://${into}/backup`]),
   },
+
+  'sqlite-text': {
+    isSlow: true,
+    make: (into) => writeFileSync(join(into, 'backup.sql'), runIn(into, ['sqlite3', ':memory:', LAMPS_SQL, '.dump'])),
+  },
+  litestream: {
+    isSlow: true,
+    vital: /00000001_00000000/u,
+    make: (into, work) => void writeLitestreamReplica(join(into, 'backup'), work, ITEMS / 2),
+  },
+  redis: {
+    isSlow: true,
+    async make(into, work) {
+      await withRedis(work, (ask) => ask(...LAMPS.map(({ id, note }) => `SET ${id} ${note}`), 'SAVE'));
+      copyFileSync(join(work, 'dump.rdb'), join(into, 'backup.rdb'));
+    },
+  },
+  etcd: {
+    isSlow: true,
+    make: (into, work) =>
+      withEtcd(work, (ask) => {
+        ask(['txn'], `\n${LAMPS.map(({ id, note }) => `put /lamps/${id} ${note}`).join('\n')}\n\n\n`);
+        ask(['snapshot', 'save', join(into, 'backup.db')]);
+      }),
+  },
+  vault: { isSlow: true, sound: ['unknown'], make: (into) => copyFileSync(VAULT_SNAPSHOT, join(into, 'backup.snap')) },
   restic: {
     isSlow: true,
     staysClosedInside: true,

@@ -2,7 +2,7 @@
  * The database child: opens one SQLite file that nobody vouches for, answers one question, ends. It always gets a copy,
  * since opening a database in WAL mode writes beside it. The one file of readiness that imports better-sqlite3.
  */
-import { readFileSync, writeSync } from 'node:fs';
+import { readFileSync, renameSync, statSync, writeSync } from 'node:fs';
 import Database from 'better-sqlite3';
 import { z } from 'zod';
 import { errorMessage } from '../../../../base/platform/attempt.ts';
@@ -18,6 +18,7 @@ const ANSWER_CHARACTERS = 16 * 1024 * 1024;
 
 function answer(question: SqliteQuestion): SqliteAnswer {
   if (question.ask === 'text') return answerOfText(question.path, question.into);
+  if (question.ask === 'replay') return { said: 'replayed', whole: replayLogs(question.path, question.logs) };
   const database = new Database(question.path, { fileMustExist: true });
   try {
     database.pragma('trusted_schema = OFF');
@@ -84,6 +85,27 @@ function runStatement(database: Database.Database, statement: TextStatement): st
     if (!/^CREATE\s+(?:UNIQUE\s+)?INDEX\b/iu.test(sql)) throw new Error(`line ${line}: ${cause}`, { cause: thrown });
     return [`the index in line ${line} could not be made: ${cause}; only its application can make it`];
   }
+}
+
+const WAL_HEADER_BYTES = 32;
+const FRAME_HEADER_BYTES = 24;
+const Checkpoint = z.tuple([z.object({ checkpointed: z.int() })]);
+
+/** SQLite ends a log at the first frame with a wrong checksum, and says nothing. So its frames are counted. */
+function replayLogs(path: string, logs: readonly string[]): number {
+  for (const [index, log] of logs.entries()) {
+    const { size } = statSync(log);
+    renameSync(log, `${path}-wal`);
+    const database = new Database(path, { fileMustExist: true });
+    try {
+      const [{ checkpointed }] = Checkpoint.parse(database.pragma('wal_checkpoint(FULL)'));
+      const frameBytes = FRAME_HEADER_BYTES + z.int().parse(database.pragma('page_size', { simple: true }));
+      if (WAL_HEADER_BYTES + checkpointed * frameBytes !== size) return index;
+    } finally {
+      database.close();
+    }
+  }
+  return logs.length;
 }
 
 function countOf(database: Database.Database, rows: string, ...values: string[]): number {

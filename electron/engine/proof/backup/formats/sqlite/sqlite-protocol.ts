@@ -7,6 +7,8 @@ export const SqliteQuestion = z.discriminatedUnion('ask', [
   /** `PRAGMA integrity_check`, table by table where one needs what only its application has, and foreign keys. */
   z.object({ ask: z.literal('integrity'), path: z.string() }),
   z.object({ ask: z.literal('query'), path: z.string(), sql: z.string() }),
+  /** Writes these write-ahead logs into the database, in order, and uses them up. */
+  z.object({ ask: z.literal('replay'), path: z.string(), logs: z.array(z.string()) }),
   /** Reads SQL text to its end, and loads it into a new database if one is named. */
   z.object({ ask: z.literal('text'), path: z.string(), into: z.string().nullable() }),
 ]);
@@ -18,6 +20,8 @@ export const SqliteAnswer = z.discriminatedUnion('said', [
   z.object({ said: z.literal('rows'), text: z.string() }),
   z.object({ said: z.literal('text'), tables: z.int(), notes: z.array(z.string()) }),
   z.object({ said: z.literal('bad-text'), fault: z.enum(['damaged', 'cut-off']), detail: z.string() }),
+  /** `whole`: how many logs SQLite took to their end, before the first that it did not. */
+  z.object({ said: z.literal('replayed'), whole: z.int() }),
   /** `missing`: what this program has not, and the application that wrote the database has, is to blame. */
   z.object({ said: z.literal('fault'), message: z.string(), missing: z.boolean() }),
 ]);

@@ -25,7 +25,10 @@ export async function makeRequestHandler(
     httpsAgent: new https.Agent({ ...options, ...trusted }),
   }));
   if (agents === null)
-    throw new InconclusiveError('refused', 'HTTP_PROXY or HTTPS_PROXY is not an address. Write it as http://HOST:PORT.');
+    throw new InconclusiveError(
+      'refused',
+      'HTTP_PROXY or HTTPS_PROXY is not an address. Write it as http://HOST:PORT.',
+    );
   return { connectionTimeout: CONNECT_MS, socketTimeout: SILENT_MS, ...agents };
 }
 
