@@ -10,7 +10,7 @@ const STAMP = String.raw`(?<!\d)(?:1\d{9}(?:\d{3})?|(?:${DATE})(?:${TIME})?)(?!\
 /** With logrotate's shop.sql.1 and shop.sql.2.gz. */
 const STAMPS = new RegExp(String.raw`(?:${STAMP})(?:[-_. ]?(?:${STAMP}))*|(?<=\.[a-z]{2,6}\.)\d{1,3}(?=$|\.)`, 'giu');
 const EXTENSIONS =
-  /(?:\.(?:sql|dump|dmp|pgdump|pgc|backup|bak|db|sqlite3?|archive|bundle|tar|tgz|gz|zst|xz|bz2|lz4|lz|zip|7z|age|gpg|pgp|enc))+$/iu;
+  /(?:\.(?:sql|dump|dmp|pgdump|pgc|backup|bak|db|rdb|snap|sqlite3?|archive|bundle|tar|tgz|gz|zst|xz|bz2|lz4|lz|zip|7z|age|gpg|pgp|enc))+$/iu;
 
 export const isPattern = (text: string): boolean => /[*?[{]/u.test(text);
 export const escapePattern = (text: string): string => text.replace(/[*?[]/gu, '[$&]').replace(/[{}]/gu, '?');

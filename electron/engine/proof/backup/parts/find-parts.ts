@@ -14,6 +14,7 @@ import { joinFolders, type FoundCopy } from '../copies/find-copies.ts';
 import { hasBackupName } from '../copies/series.ts';
 import { findSplitFile } from '../copies/split-file.ts';
 import { detectEngine, FORMATS } from '../formats.ts';
+import { detectCompression } from '../layers/compression.ts';
 import { detectUnopenedKind } from '../unopened-kinds.ts';
 
 export interface FoundPart extends FoundCopy {
@@ -96,6 +97,8 @@ function looksLikeDatabase({ at, name, folder }: Item): boolean {
     return folder.engine === null ? folder.unopened?.isDatabase === true : FORMATS[folder.engine].content !== FILES;
   const head = isSourceCode(name) ? null : attempt(() => withFile(openSync(at, 'r'), (file) => readAt(file, 0, 1024)));
   if (head === null) return false;
+  // A snapshot of Vault shows what it is only below its gzip.
+  if (name.endsWith('.snap') && detectCompression(head) === 'gzip') return true;
   const engine = detectEngine(head);
   return engine === null ? detectUnopenedKind(head)?.isDatabase === true : FORMATS[engine].content !== FILES;
 }
