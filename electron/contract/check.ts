@@ -13,9 +13,11 @@ export const BackupEngine = z.enum([
   'pgbackrest',
   'barman',
   'mysqldump',
+  'mydumper',
   'mongodump',
   'sqlite',
   'sqlite-text',
+  'litestream',
   'redis',
   'etcd',
   'vault',
@@ -105,6 +107,7 @@ const [firstKind, ...otherKinds] = [
     stanza: z.string().optional(),
     database: z.string().optional(),
     endpoint: z.string().optional(),
+    region: z.string().optional(),
     credentials: z.string().optional(),
     /** pgBackRest and Barman: options of the restore, for example `{target: '{{restore_to}}'}`. */
     restore: z
@@ -115,6 +118,7 @@ const [firstKind, ...otherKinds] = [
   defineKind('s3-object', {
     url: z.string(),
     endpoint: z.string().optional(),
+    region: z.string().optional(),
     credentials: z.string().optional(),
     max_age: Duration.optional(),
     min_size: Size.optional(),

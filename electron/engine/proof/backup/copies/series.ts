@@ -14,7 +14,7 @@ const STAMPS = new RegExp(String.raw`(?:${STAMP})(?:[-_. ]?(?:${STAMP}))*|(?<=\.
 const TAGS =
   /(?<![a-z\d]|\d\.)(?:(?:v|pg)\d+(?:\.\d+)*|\d+\.\d+\.\d+|(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{6,})(?![a-z\d]|\.\d)/giu;
 const EXTENSIONS =
-  /(?:\.(?:sql|dump|dmp|pgdump|pgc|backup|bak|db|sqlite3?|archive|bundle|tar|tgz|gz|zst|xz|bz2|lz4|lz|zip|7z|age|gpg|pgp|enc))+$/iu;
+  /(?:\.(?:sql|dump|dmp|pgdump|pgc|backup|bak|db|rdb|snap|sqlite3?|archive|bundle|tar|tgz|gz|zst|xz|bz2|lz4|lz|zip|7z|age|gpg|pgp|enc))+$/iu;
 
 export const isPattern = (text: string): boolean => /[*?[{]/u.test(text);
 export const escapePattern = (text: string): string => text.replace(/[*?[]/gu, '[$&]').replace(/[{}]/gu, '?');
