@@ -21,6 +21,7 @@ const PACKAGES = [
     'postgresql',
     'pgbackrest',
     'barman',
+    'mariadb-backup',
     'age',
     'openssl',
     'sqlite3',

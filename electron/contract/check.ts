@@ -12,6 +12,7 @@ export const BackupEngine = z.enum([
   'postgres-files',
   'pgbackrest',
   'barman',
+  'mariabackup',
   'mysqldump',
   'mydumper',
   'mongodump',

@@ -2,6 +2,7 @@
 import { BackupEngine } from '../../../contract/check.ts';
 import type { Format, RepositoryFormat } from './format.ts';
 import { barman } from './formats/barman/barman.ts';
+import { mariabackup } from './formats/mariabackup/mariabackup.ts';
 import { mongodump } from './formats/mongodump/mongodump.ts';
 import { mydumper } from './formats/mydumper/mydumper.ts';
 import { mysqldump } from './formats/mysqldump/mysqldump.ts';
@@ -29,6 +30,7 @@ export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
   pgbackrest,
   barman,
   'postgres-files': postgresFiles,
+  mariabackup,
   'postgres-custom': postgresCustom,
   sqlite,
   'sqlite-text': sqliteText,
@@ -53,7 +55,7 @@ export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
 };
 
 export const KINDS_READ =
-  'Blackstart reads dumps of PostgreSQL, MariaDB, MySQL and MongoDB, SQLite, snapshots of Redis, etcd and Vault, archives of tar, zip and 7z, git repositories, dated folders of files, and backups of restic, Litestream, Borg, Duplicity, pgBackRest, Barman, pg_basebackup and Velero.';
+  'Blackstart reads dumps of PostgreSQL, MariaDB, MySQL and MongoDB, SQLite, snapshots of Redis, etcd and Vault, archives of tar, zip and 7z, git repositories, dated folders of files, and backups of restic, Litestream, Borg, Duplicity, pgBackRest, Barman, pg_basebackup, mariabackup and Velero.';
 
 /** In the order of the table. */
 export const ENGINES = Object.keys(FORMATS).map((name) => BackupEngine.parse(name));

@@ -42,7 +42,6 @@ export const UNOPENED_KINDS: readonly UnopenedKind[] = [
     ...byItsProgram('WAL-G backup of PostgreSQL', { folder: /\/basebackups_005\/.+$/u }, true, 'wal-g backup-fetch'),
     findFault: findWalGFault,
   },
-  byItsProgram('mariabackup stream', { bytes: /^XBSTCK01/u }, true, 'mbstream -x, then mariabackup --prepare'),
   byItsProgram('Proxmox disk image', { bytes: /^VMA\0/u }, false, 'vma verify'),
   dataFolder('MariaDB or MySQL', /\/ibdata1$/u, 'mariadb-dump or mysqldump'),
   dataFolder('MongoDB', /\/WiredTiger$/u, 'mongodump'),

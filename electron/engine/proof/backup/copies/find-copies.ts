@@ -129,6 +129,8 @@ export function joinFolders(all: readonly PlacedFile[], at: string, { isInsideBa
     const found = file.at.replace(mark, '');
     // one database of a mongodump can be named alone
     const root = posix.dirname(file.at) === at && marksOf(kind).members !== undefined ? at : found;
+    // a backup of mariabackup also has the files of a data folder, and the kind that can be opened counts
+    if (kind.engine !== null && folders.get(root)?.folder.engine === null) folders.delete(root);
     const item = folders.get(root) ?? { at: root, size: 0, mtimeMs: 0, folder: { ...kind, marks: [] } };
     item.folder.marks.push(file.at);
     folders.set(root, item);

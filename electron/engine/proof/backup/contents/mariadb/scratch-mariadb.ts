@@ -42,6 +42,9 @@ export interface ScratchMariaDb {
   stop(): Promise<void>;
 }
 
+/** Brings the data files of a backup, in place of an empty server. @returns the options that a server needs for them */
+export type FillDataFolder = (account: SystemAccount | null, folder: ScratchFolder) => Promise<string[]>;
+
 interface Parts {
   host: ScratchHost;
   programs: MariaDbPrograms;
@@ -54,6 +57,7 @@ interface Parts {
 export async function startScratchMariaDb(
   host: ScratchHost & { dataDir?: string },
   dataParent: string,
+  fill?: FillDataFolder,
 ): Promise<ScratchMariaDb> {
   const limit = scratchServerLimit('MariaDB');
   if (limit !== null) throw limit;
@@ -65,10 +69,15 @@ export async function startScratchMariaDb(
   const parts = { host, programs, account, folder, runtime: ON_LAPTOP };
   try {
     if (image !== null) parts.runtime = await startContainer(host, image, folder);
-    await install(parts);
-    const server = await startServer(parts);
+    for (const path of [plugins(folder), files(folder)]) makeFolderFor(account, path);
+    if (fill === undefined) await install(parts);
+    // Nobody here knows the passwords of a copied server, and the plugins and functions that it lists are not loaded.
+    const server = await startServer(
+      parts,
+      fill === undefined ? [] : [...(await fill(account, folder)), '--skip-grant-tables'],
+    );
     const version = parseServerVersion(await ask(parts, 'SELECT version()'));
-    await limitAccounts(parts, version);
+    if (fill === undefined) await limitAccounts(parts, version);
     const options = join(folder.socketDir, 'client.cnf');
     writeFileSync(options, `[client]\nprotocol=socket\nsocket="${socket(folder)}"\nuser=root\n`, {
       mode: 0o600,
@@ -98,7 +107,6 @@ export async function startScratchMariaDb(
 
 async function install(parts: Parts): Promise<void> {
   const { host, programs, account, folder } = parts;
-  for (const path of [plugins(folder), files(folder)]) makeFolderFor(account, path);
   const dataDir = `--datadir=${folder.dataDir}`;
   const options = ['--auth-root-authentication-method=normal', '--skip-test-db', '--skip-name-resolve'];
   const argv = [programs.installer, '--no-defaults', dataDir, ...options];
@@ -114,7 +122,7 @@ async function install(parts: Parts): Promise<void> {
   );
 }
 
-function startServer(parts: Parts): Promise<ScratchServer> {
+function startServer(parts: Parts, more: readonly string[]): Promise<ScratchServer> {
   const { host, programs, account, folder } = parts;
   const { log } = folder;
   const argv = [
@@ -143,6 +151,7 @@ function startServer(parts: Parts): Promise<ScratchServer> {
     '--innodb-log-file-size=256M',
     '--innodb-buffer-pool-size=256M',
     '--max-allowed-packet=1G',
+    ...more,
   ];
   return startScratchServer({
     clock: host.clock,

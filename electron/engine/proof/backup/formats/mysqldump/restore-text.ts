@@ -131,7 +131,7 @@ async function lineOf(path: string, wanted: number): Promise<string> {
 }
 
 /** @param wanted the check's `database`; without it the one that the dump made or filled, if there is only one */
-async function chooseDatabase(
+export async function chooseDatabase(
   scratch: ScratchMariaDb,
   wanted: string | undefined,
   { observer }: ProbeContext,
