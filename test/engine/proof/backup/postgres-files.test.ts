@@ -23,7 +23,7 @@ import { proveOnce, rowsOf } from '../../../support/prove.ts';
 
 const account = serverAccount();
 let bench: Bench;
-let [home, programs, parcelsFile] = ['', '', ''];
+let [home, programs, parcelsFile, indexFile, routesFile] = ['', '', '', '', ''];
 /** The segments that hold the two deliveries after the backups, and the one that creates a tablespace. */
 const later: string[] = [];
 let lastCommitMs = 0;
@@ -81,10 +81,12 @@ archiver=on\nimmediate_checkpoint=true\ncompression=gzip\npath_prefix=${programs
     run('createdb', 'depot');
     sql(
       'CREATE TABLE parcels(id serial PRIMARY KEY, grams int); INSERT INTO parcels(grams) SELECT generate_series(1, 500)',
-      'VACUUM ANALYZE parcels',
+      'CREATE TABLE routes AS SELECT generate_series(1, 3) id',
+      'VACUUM ANALYZE parcels, routes',
       'CHECKPOINT',
     );
-    parcelsFile = sql("SELECT pg_relation_filepath('parcels')");
+    const fileOf = (name: string): string => sql(`SELECT pg_relation_filepath('${name}')`);
+    [parcelsFile, indexFile, routesFile] = [fileOf('parcels'), fileOf('parcels_pkey'), fileOf('routes')];
     run('sh', '-c', 'tar -cf volume.tar live || test $? = 1'); // 1: a file changed meanwhile
     run('pg_basebackup', '-c', 'fast', '-N', '-D', 'plain');
     sql(
@@ -124,7 +126,7 @@ describe('data files of PostgreSQL', () => {
   it('as tar archives come back with their tablespace', async () => {
     const { proof } = await proveOnce({}, at('tars'));
     expect(proof).toMatchObject({ outcome: 'pass', backup: { engine: 'postgres-files' } });
-    expect(rowsOf(proof)).toEqual({ parcels: 500, vans: 7 });
+    expect(rowsOf(proof)).toEqual({ parcels: 500, routes: 3, vans: 7 });
   });
 
   it('as plain files are intact by their manifest', async () => {
@@ -160,13 +162,14 @@ describe('data files of PostgreSQL', () => {
     expect(found.summary).toContain(parcelsFile);
   });
 
-  it('without a manifest warn of a table whose file was emptied', async () => {
+  it('without a manifest warn of an emptied table, and of an index with a page of zeros, which its checksums do not show', async () => {
     const copy = copyOf('plain');
     rmSync(join(copy, 'backup_manifest'));
-    replace(join(copy, parcelsFile), () => Buffer.alloc(0));
+    replace(join(copy, indexFile), (bytes) => bytes.fill(0, 8192, 2 * 8192));
+    replace(join(copy, routesFile), () => Buffer.alloc(0));
     const found = await bench.probe({ ...probe, at: copy, level: 'restored' });
     expect(found.outcome).toBe('warn');
-    expect(found.summary).toContain('parcels in depot');
+    expect(found.summary).toContain('routes in depot, public.parcels_pkey in depot');
   });
 
   it('of a running server, inside an archive, come back with a warning', async () => {
@@ -189,7 +192,7 @@ describe('a backup of Barman', () => {
     const { proof, proofs } = await proveOnce({}, at('barman'));
     expect(proofs).toHaveLength(1);
     expect(proof).toMatchObject({ outcome: 'pass', backup: { name: 'depot', engine: 'barman' } });
-    expect(rowsOf(proof)).toEqual({ parcels: 700, vans: 7 });
+    expect(rowsOf(proof)).toEqual({ parcels: 700, routes: 3, vans: 7 });
   });
 
   it('is recovered from the layout of barman-cloud', async () => {

@@ -94,7 +94,7 @@ async function checkDatabase(server: ScratchPostgres, database: string, findings
     const isIndex = kind === 'i';
     if (!amcheck || file === 'empty' || (!isIndex && server.programs.major < 14)) return [];
     const sql = isIndex
-      ? `SELECT 1 FROM bt_index_check(${oid}::regclass${isWhole === 't' && server.programs.major > 10 ? ', true' : ''}) WHERE false`
+      ? `SELECT 1 FROM bt_index_check(${oid}::regclass${isWhole === 't' && server.programs.major > 10 ? ', true' : ''}) answer WHERE answer::text <> ''`
       : `SELECT 1 FROM verify_heapam(${oid}::regclass, on_error_stop => true)`;
     return [{ name, isIndex, sql }];
   });
