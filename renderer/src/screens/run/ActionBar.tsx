@@ -70,7 +70,7 @@ function moreItems({ view, step, onDialog }: ActionBarProps, can: AllowedActions
 
 export function ActionBar(props: ActionBarProps) {
   const { run, view, step, action, answer, onPress, onDialog } = props;
-  const over = view.finished_at !== null || view.state === 'interrupted';
+  const over = view.finished_at !== null || view.state === 'interrupted' || view.in_terminal === true;
   // Beside "Start stage", "Skip" would seem to mean the whole stage.
   const can = step === null || over || lineStartedBy(view, step) !== undefined ? NO_ACTIONS : allowedActions(step);
   const { go } = useNavigation();
