@@ -21,6 +21,7 @@ import {
   RESULT,
   STOP,
   TABLES,
+  TREE,
 } from '../../renderer/src/screens/prove/texts.ts';
 import { blackstart } from '../integration/command-line.ts';
 import { enterUntil } from '../support/drive-console.ts';
@@ -191,6 +192,23 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await page.getByText(RESULT.failed).waitFor();
     expect(await heading(KEEP.checks).count()).toBe(0);
     await look('failed');
+  });
+
+  it('shows which part of an archive is broken, on the screen and on the signed page', async () => {
+    execFileSync('tar', ['-czf', 'shop.tar.gz', '1.db', 'cut.db'], { cwd: folder });
+    await open(at('shop.tar.gz'));
+    await button(CHOSEN.start).click();
+    const rows = page.getByRole('region', { name: TREE.label }).getByRole('row');
+    expect(await rows.filter({ hasText: 'shop.tar.gz' }).innerText()).toContain('Failed inside');
+    expect(await rows.filter({ hasText: '1.db' }).innerText()).toMatch(/Proven.*1,342 rows/su);
+    expect(await rows.filter({ hasText: 'cut.db' }).innerText()).toContain('Failed');
+    await look('tree');
+    await button(RESULT.page).click();
+    await page
+      .frameLocator('iframe.sheet')
+      .getByRole('row', { name: /cut\.db.*Failed/u })
+      .waitFor();
+    await look('tree-page');
   });
 
   it('stops a restore, removes its data, and lists it as not proven', async () => {
