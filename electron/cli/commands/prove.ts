@@ -50,7 +50,7 @@ interface Results {
 export function proveCommand(): CliCommand {
   const command = withKeepOptions(withSourceOptions(new CliCommand('prove')))
     .description('restore a backup on this laptop and show what came back; needs no runbook')
-    .argument('[path...]', 'a file, a folder of dated copies, a restic or pgBackRest repository, or an s3:// address')
+    .argument('[path...]', 'a file, a folder of dated copies, a repository such as restic’s, or an s3:// address')
     .option('--copy <name>', 'prove this file, snapshot or backup set (default: the newest)')
     .option('--full-size <size>', 'size of the production backup, if this is a sample: 300GB', parseSize)
     .option(

@@ -20,7 +20,7 @@ const HARBOUR = `
   CREATE TABLE lamps (id int PRIMARY KEY, name text);
   INSERT INTO lamps SELECT seq, concat('lamp 🏮;\\n', seq) FROM seq_1_to_300;
   CREATE TABLE sums (net int, gross int AS (net * 2) STORED, note text); INSERT INTO sums (net, note) VALUES (1, 'plain');
-  CREATE TABLE quay.ships (id int); INSERT INTO quay.ships VALUES (1), (2);
+  CREATE TABLE quay.ships (id int AUTO_INCREMENT PRIMARY KEY); INSERT INTO quay.ships VALUES (1), (2);
   CREATE PROCEDURE note_change() DO 1; CREATE FUNCTION tidy(a text) RETURNS text DETERMINISTIC RETURN trim(a);
   CREATE VIEW first_lamps AS SELECT id FROM lamps WHERE id < 3;
 DELIMITER ;;
@@ -91,6 +91,12 @@ describe('a folder of mydumper', () => {
       () => rmSync(at('changed/quay-schema-create.sql')),
     ])
       expect((await listed(changed('plain', change))).evidence['fault']).toBe('cut-off');
+  });
+
+  it('warns when the file of rows is gone from a table that has had rows', async () => {
+    const name = changed('plain', () => rmSync(at('changed/quay.ships.sql')));
+    const found = await proveCounting(bench, 'mydumper', name);
+    expect([found.outcome, found.summary]).toEqual(['warn', expect.stringContaining('none now: `quay`.`ships`.')]);
   });
 
   it('fails with fewer rows than the metadata of a newer version states', async () => {

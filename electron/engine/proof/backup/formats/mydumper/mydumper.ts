@@ -16,6 +16,7 @@ import { type DumpMetadata, listDumpFiles, readMetadata } from './dump-folder.ts
 import { JoinedFiles } from './join-files.ts';
 
 const CREATES_DATABASE = /\/[^/]+-schema-create\.sql(?:\.(?:gz|zst))?$/u;
+const QUOTED_NAME = "concat('`', table_schema, '`.`', table_name, '`')";
 
 export const mydumper: FileFormat = {
   title: () => 'mydumper folder of MySQL or MariaDB',
@@ -85,8 +86,12 @@ export const mydumper: FileFormat = {
       database,
     );
     try {
-      await requireStatedRows(readMetadata(path), restored);
-      return restored;
+      const metadata = readMetadata(path);
+      await requireStatedRows(metadata, restored);
+      const lost = metadata.counts.length === 0 ? await findEmptiedTables(restored) : [];
+      if (lost.length === 0) return restored;
+      const warning = `These tables have had rows, and have none now: ${listSome(lost)}. Their files of rows may be missing`;
+      return { ...restored, warning: restored.warning === undefined ? warning : `${restored.warning}. ${warning}` };
     } catch (thrown) {
       await restored.stop();
       throw thrown;
@@ -94,11 +99,23 @@ export const mydumper: FileFormat = {
   },
 };
 
-/** Only this shows that a file of rows is missing. */
+/** Older versions state no counts, and write no file for an empty table. Only its counter shows that it was in use. */
+async function findEmptiedTables(restored: RestoredBackup): Promise<string[]> {
+  const answer = await restored.query(
+    `SELECT ${QUOTED_NAME} FROM information_schema.tables WHERE auto_increment > 1 AND table_schema <> 'mysql'`,
+  );
+  const used = answer.split('\n').filter((name) => /^`[\w$-]+`\.`[\w$-]+`$/u.test(name));
+  if (used.length === 0) return [];
+  const empty = await restored.query(
+    used.map((name) => `SELECT '${name}' FROM dual WHERE NOT EXISTS (SELECT 1 FROM ${name})`).join(' UNION ALL '),
+  );
+  return empty.split('\n').filter((name) => name !== '');
+}
+
+/** Only this proves that a file of rows is missing. */
 async function requireStatedRows({ counts }: DumpMetadata, restored: RestoredBackup): Promise<void> {
   if (counts.length === 0) return;
-  const quoted = "SELECT concat('`', table_schema, '`.`', table_name, '`') FROM information_schema.tables";
-  const tables = new Set((await restored.query(quoted)).split('\n'));
+  const tables = new Set((await restored.query(`SELECT ${QUOTED_NAME} FROM information_schema.tables`)).split('\n'));
   const absent = counts.find(({ table }) => !tables.has(table));
   if (absent !== undefined)
     throw new RestoreFailed(`its metadata lists the table ${absent.table}, which no file creates`, 'cut-off');
