@@ -124,6 +124,8 @@ export interface RepositoryFormat extends About {
     title: string;
     /** It has a password, though no `cipher.answer`. */
     isAlwaysEncrypted: boolean;
+    /** It needs no key of its own, so it is also proven inside another backup. */
+    opensAsPart?: boolean;
     /** Of a folder of this laptop with a million files, the few files or folders that show that it is such a repository. */
     marksIn(path: string): string[];
     /** What can be told before its program is asked. @param marks the files that fit `marks.folder` */

@@ -117,9 +117,6 @@ archiver=on\nimmediate_checkpoint=true\ncompression=gzip\npath_prefix=${programs
 }, 180_000);
 afterAll(() => bench.remove());
 
-const counting = (parcels: number) =>
-  ({ level: 'asserted', assert: [{ query: 'SELECT count(*) FROM parcels', number: { equals: parcels } }] }) as const;
-
 describe('data files of PostgreSQL', () => {
   const probe = { kind: 'backup', engine: 'postgres-files' } as const;
 
@@ -195,7 +192,7 @@ describe('a backup of Barman', () => {
     expect(rowsOf(proof)).toEqual({ parcels: 700, routes: 3, vans: 7 });
   });
 
-  it('is recovered from the layout of barman-cloud', async () => {
+  it('is recovered from the layout of barman-cloud, inside an archive', async () => {
     const server = copyOf('barman/depot');
     const backup = join(server, 'base', readdirSync(join(server, 'base'))[0] ?? '');
     for (const name of readdirSync(backup).filter((one) => one !== 'backup.info')) {
@@ -204,7 +201,10 @@ describe('a backup of Barman', () => {
     }
     rmSync(join(server, 'wals', 'xlog.db'));
     for (const { path } of listFiles(join(server, 'wals'))) renameSync(path, `${path}.gz`);
-    expect(await bench.probe({ ...probe, at: server, ...counting(700) })).toMatchObject({ outcome: 'pass' });
+    execFileSync('tar', ['-cf', at('bucket.tar'), '-C', server, 'base', 'wals']);
+    const { proof } = await proveOnce({}, at('bucket.tar'));
+    expect(proof.outcome).toBe('pass');
+    expect(rowsOf(proof)).toMatchObject({ parcels: 700, vans: 7 });
   });
 
   it.each([0, 1])('fails without the segment of delivery %i', async (index) => {

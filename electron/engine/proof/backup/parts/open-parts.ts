@@ -56,7 +56,8 @@ async function openPart(found: FoundPart, opener: PartOpener, context: ProbeCont
   // A forge has hundreds of repositories. They start no server, and hold no further parts.
   if (engine === null || FORMATS[engine].content.units.item !== 'commit') opener.opened.count += 1;
   // The key of the backup need not be the key of this part, so a part that it does not open is not called damaged.
-  if (kind.needs !== undefined || repositoryOf(engine) !== null) {
+  const repository = repositoryOf(engine);
+  if (kind.needs !== undefined || (repository !== null && repository.opensAsPart !== true)) {
     const why = 'It has a key of its own. Restore the backup, and prove this part with its key.';
     return notOpened(found, unknown('secret-missing', why), title);
   }

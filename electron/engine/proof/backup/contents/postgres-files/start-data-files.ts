@@ -33,7 +33,7 @@ const TAKE_OVER = [
   'CREATE DATABASE postgres',
 ];
 
-export interface StartOptions {
+interface StartOptions {
   /** Without one, only the WAL among the data files is replayed. */
   archive?: WalArchive | undefined;
   database: string | undefined;

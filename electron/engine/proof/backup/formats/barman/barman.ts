@@ -46,6 +46,7 @@ export const barman: RepositoryFormat = {
   repository: {
     title: 'Barman repository',
     isAlwaysEncrypted: false,
+    opensAsPart: true,
     marksIn: (path) =>
       listBackupIds(path)
         .flatMap((id) => infoFilesOf(path, id))

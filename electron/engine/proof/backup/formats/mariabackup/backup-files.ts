@@ -12,7 +12,7 @@ import { readXbstream } from './read-xbstream.ts';
 /** MariaDB 11 has renamed them. The file with `info` is written last. */
 const TELLING_FILE = /^(?:xtrabackup|mariadb_backup)_(checkpoints|info)$/u;
 
-export interface BackupFacts {
+interface BackupFacts {
   server: MysqlServer;
   files: number;
   size: number;

@@ -14,7 +14,7 @@ const LONGEST_PATH = 4096;
 /** mariabackup writes at most 10 MiB in one chunk. */
 const LONGEST_CHUNK = 256 * 1024 * 1024;
 
-export type ChunkReader = (name: string, offset: number, bytes: Buffer) => void;
+type ChunkReader = (name: string, offset: number, bytes: Buffer) => void;
 
 /** @param read is given an empty chunk at the end of each file, so also for an empty one @throws FaultError */
 export async function readXbstream(path: string, context: ProbeContext, read: ChunkReader): Promise<void> {
