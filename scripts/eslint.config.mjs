@@ -14,8 +14,9 @@ const READ_FOREIGN_MESSAGES = [
   'electron/{cli/usage-error,contract/nesting}.ts',
   'electron/engine/base/{files/durable-file,files/explain-yaml,files/validate,secrets/keychain}.ts',
   'electron/engine/{escrow/key/pkcs12,proof/servers/fetch-package}.ts',
-  'electron/engine/proof/readiness/{without-values,probes/tls,s3/s3-faults,mongodb/restore-mongodump,postgres-dump/archive-blocks}.ts',
-  'electron/engine/proof/readiness/backup/{content/unpack-*,pgbackrest-info,sqlite-child,tar}.ts',
+  'electron/engine/proof/{examine/without-values,readiness/probes/tls}.ts',
+  'electron/engine/proof/backup/{layers/unpack-*,sources/s3/s3-faults,contents/mongodb/restore-mongodump}.ts',
+  'electron/engine/proof/backup/formats/*/{archive-blocks,pgbackrest-info,sqlite-child,tar}.ts',
   'electron/engine/runbooks/format/{expression,rules/text-rules}.ts',
 ];
 
