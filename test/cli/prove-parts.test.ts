@@ -86,7 +86,10 @@ describe('the parts of a backup', () => {
   it('are opened six levels deep, and no further', async () => {
     shell('mkdir deep; cd deep; cp ../files.tgz 0.tar; for n in 1 2 3 4 5 6; do tar -cf $n.tar $((n - 1)).tar; done');
     expect((await prove('deep/5.tar')).outcome).toBe('pass');
-    expect((await prove('deep/6.tar')).proof).toMatchObject({ outcome: 'unknown', evidence: { reason: 'part-not-opened' } });
+    expect((await prove('deep/6.tar')).proof).toMatchObject({
+      outcome: 'unknown',
+      evidence: { reason: 'part-not-opened' },
+    });
   });
 });
 
