@@ -15,13 +15,13 @@ const TARGETS = {
     sources: ['electron/contract', 'electron/engine', 'electron/cli', 'runbooks'],
   },
   shell: {
-    config: 'vite.shell.ts',
+    config: 'vite.shell.config.ts',
     modes: ['main', 'preload', 'participants-preload'],
     sources: ['electron/contract', 'electron/engine/base/platform'],
     flat: 'electron',
   },
   renderer: {
-    config: 'vite.page.ts',
+    config: 'vite.page.config.ts',
     modes: ['index', 'participants'],
     sources: ['electron/contract', 'renderer', 'assets'],
   },

@@ -18,7 +18,7 @@ async function startPageServer() {
   const words = [
     join(MODULES, 'vite', 'bin', 'vite.js'),
     '--config',
-    'scripts/vite.page.ts',
+    'scripts/vite.page.config.ts',
     '--configLoader',
     'runner',
     '--clearScreen',

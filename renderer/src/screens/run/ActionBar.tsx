@@ -68,9 +68,12 @@ function moreItems({ view, step, onDialog }: ActionBarProps, can: AllowedActions
   ];
 }
 
+const takesNoCommands = (view: RunView): boolean =>
+  view.finished_at !== null || view.state === 'interrupted' || view.in_terminal === true;
+
 export function ActionBar(props: ActionBarProps) {
   const { run, view, step, action, answer, onPress, onDialog } = props;
-  const over = view.finished_at !== null || view.state === 'interrupted' || view.in_terminal === true;
+  const over = takesNoCommands(view);
   // Beside "Start stage", "Skip" would seem to mean the whole stage.
   const can = step === null || over || lineStartedBy(view, step) !== undefined ? NO_ACTIONS : allowedActions(step);
   const { go } = useNavigation();

@@ -7,19 +7,14 @@
 import type { RunCommand, RunView } from '../../../../contract/run.ts';
 import type { RunPace, RunEventBody } from '../../../../contract/run/events.ts';
 import type { RunState, StepState } from '../../../../contract/run/state.ts';
-import type { ObservedFault } from '../../../../contract/suspect.ts';
-import type { Inject, Runbook } from '../../../../contract/runbook.ts';
 import type { RunSummary } from '../../../../contract/run/summary.ts';
-import type { Mode, ReadinessState } from '../../../../contract/vocabulary.ts';
-import type { Journal, JournalEvent } from '../../../record/journal/journal.ts';
-import type { People } from '../../../record/people/people.ts';
-import type { EscrowAccess } from '../../../record/credentials/escrow-access.ts';
-import { type Keychain, createSystemKeychain } from '../../../base/secrets/keychain.ts';
+import type { Mode } from '../../../../contract/vocabulary.ts';
+import type { JournalEvent } from '../../../record/journal/journal.ts';
+import { createSystemKeychain } from '../../../base/secrets/keychain.ts';
 import { type Answers, checkAnswers } from './answers.ts';
 import { type CommandOptions, executeCommand } from './execute-command.ts';
 import { LiveRun } from './live-run.ts';
 import {
-  type FindRunbook,
   type StartPreparation,
   type StartRequest,
   authenticateOperator,
@@ -62,38 +57,11 @@ import { createRunId } from '../../../record/journal/run-id.ts';
 import { parseIncidentTimes } from '../../incident/incident-times.ts';
 import { runbooksIn } from '../../../../contract/run/snapshot.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import type { Clock } from '../../../base/platform/clock.ts';
-import type { RunTool } from '../../../base/tool/tool.ts';
 import { isAtWork } from './edited-runbook.ts';
 import type { OutageCorrectionRequest } from '../../../../contract/outage-correction.ts';
 import { judgeOutageCorrection, listCorrectionEvents } from './correct-outage-time.ts';
 import { unreviewedSteps } from '../../../runbooks/format/unreviewed.ts';
-
-export interface RunManagerDeps {
-  clock: Clock;
-  runTool: RunTool;
-  journal: Journal;
-  dataDir: string;
-  people: People;
-  findRunbook: FindRunbook;
-  readiness(runbook: Runbook): ReadinessState;
-  /** What readiness last found wrong with backups of a runbook; default nothing. */
-  faults?(runbook: Runbook): (ObservedFault & { check: string })[];
-  /** Environment that tools inherit the allowed names from. */
-  processEnv: Readonly<Record<string, string | undefined>>;
-  /** Node, for children of our own; default this process's program. */
-  nodePath?: string;
-  /** `{{blackstart}}`: the path of the command line. */
-  blackstart: string;
-  /** Default: the system's. */
-  keychain?: Keychain;
-  /** Keys out of escrow; without it such sources have nothing. */
-  escrow?: EscrowAccess;
-  /** Injects that fit any runbook; default none. */
-  stock?: () => readonly Inject[];
-  /** Keeps the laptop awake while a run goes on; called with the run's id, returns what lets it sleep again. */
-  inhibitSleep?: (run: string) => () => void;
-}
+import type { RunManagerDeps } from './run-manager-deps.ts';
 
 export type RunUpdate =
   | { kind: 'event'; run: string; event: JournalEvent }
