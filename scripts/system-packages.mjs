@@ -42,7 +42,7 @@ const PACKAGES = [
   // keytar has no prebuilt binary: its tests build it
   ...['libsecret-1-dev', 'pkg-config', 'make', 'g++'],
   ...['mariadb-server-core', 'mariadb-client', 'restic', 'xz-utils', 'bzip2', 'lz4', 'radosgw', 'ceph-mon', 'ceph-osd'],
-  ...['redis-server', 'etcd-server', 'etcd-client'],
+  ...['redis-server', 'etcd-server', 'etcd-client', 'rclone', 'openssh-client'],
 ];
 
 /** Many have it from elsewhere, at the same place as Debian's package. */

@@ -37,7 +37,10 @@ export function withSourceOptions(command: CliCommand): CliCommand {
     .option('--stanza <name>', 'stanza of pgBackRest; host, tag or path of restic; series of Borg')
     .option('--endpoint <url>', 'address of the object store, if it is not AWS')
     .option('--region <name>', 'region of the object store (default: from your AWS settings, else us-east-1)')
-    .option('--credentials <source>', 'keys of the object store: a file, an AWS profile or keychain:SERVICE/ACCOUNT');
+    .option(
+      '--credentials <source>',
+      'keys of the object store: a file, an AWS profile or keychain:SERVICE/ACCOUNT; for SFTP the key file',
+    );
 }
 
 export function sourceOf({ path }: Session, named: string, options: SourceOptions): BackupSource {

@@ -1,5 +1,6 @@
 /** The text of a kept runbook: one check, and the restore by ordinary programs. */
 import type { BackupEngine } from '../../../contract/check.ts';
+import { isRemoteAddress } from '../../proof/backup/sources/remote/remote-address.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { SecretSpec } from '../../../contract/front-matter.ts';
 import {
@@ -62,7 +63,7 @@ const PLANNERS: Partial<Record<BackupEngine, (facts: RestoreFacts) => RestorePla
 };
 
 export function planRestore(content: RunbookContent): RestorePlan {
-  const plan = PLANNERS[content.engine];
+  const plan = isRemoteAddress(content.proof.backup.pattern) ? undefined : PLANNERS[content.engine];
   if (plan !== undefined) return plan(content);
   throw new EngineError('refused', 'Blackstart cannot write the steps that restore this kind of backup.', {
     hint: 'Write its runbook with: blackstart runbook new',

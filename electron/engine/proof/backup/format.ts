@@ -126,6 +126,8 @@ export interface RepositoryFormat extends About {
     isAlwaysEncrypted: boolean;
     /** It needs no key of its own, so it is also proven inside another backup. */
     opensAsPart?: boolean;
+    /** Its program reads through rclone. Any other repository on a remote is fetched as a whole. */
+    readsRemotes?: boolean;
     /** Of a folder of this laptop with a million files, the few files or folders that show that it is such a repository. */
     marksIn(path: string): string[];
     /** What can be told before its program is asked. @param marks the files that fit `marks.folder` */

@@ -15,6 +15,8 @@ import { proveNewestBackup } from './levels/prove-newest-backup.ts';
 import { judgeParts } from './parts/judge-parts.ts';
 import { openParts, type PartOpener } from './parts/open-parts.ts';
 import { proveS3Backup } from './sources/found-in-s3.ts';
+import { proveRemoteBackup } from './sources/remote/prove-remote.ts';
+import { isRemoteAddress } from './sources/remote/remote-address.ts';
 import { isS3Address } from './sources/s3/s3-address.ts';
 import type { ProgressTracker } from './track-progress.ts';
 
@@ -101,6 +103,7 @@ async function proveByFormat(probe: BackupProbe, context: ProbeContext, isPart: 
   const senseless = senselessLevel(probe);
   if (senseless !== null) return unknown('refused', senseless);
   const format = FORMATS[probe.engine];
+  if (isRemoteAddress(probe.at)) return proveRemoteBackup(probe, format, context);
   const scheme = /^([a-z][a-z0-9+.-]+):\/\//iu.exec(probe.at)?.[1];
   if (scheme !== undefined && !isS3Address(probe.at))
     return unknown(

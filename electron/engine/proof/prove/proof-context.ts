@@ -10,7 +10,7 @@ import type { Journal } from '../../record/journal/journal.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import { removeLeftoverScratchFolders } from '../backup/contents/postgres/scratch-folder.ts';
 import type { ProbeContext } from '../examine/probe.ts';
-import { pickAwsVariables, withToolbox } from '../readiness/readiness.ts';
+import { pickStoreVariables, withToolbox } from '../readiness/readiness.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
 import type { Keychain } from '../../base/secrets/keychain.ts';
 import { proxyPasswordSecrets } from '../../base/secrets/proxy-secrets.ts';
@@ -68,7 +68,7 @@ export async function withProofContext<T>(
       secrets,
       redactor,
       env: withToolbox(env, dataDir),
-      credentialsEnv: { ...pickAwsVariables(deps.env), ...env },
+      credentialsEnv: { ...pickStoreVariables(deps.env), ...env },
       marker: `prove/${process.pid}`,
       resolve: (path) => resolve(path),
       progress: () => {},

@@ -11,6 +11,8 @@ import { backupName } from '../backup/copies/series.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { RepositoryFormat } from '../backup/format.ts';
 import { guardProbe } from '../examine/guard-probe.ts';
+import { proveRemoteBackup } from '../backup/sources/remote/prove-remote.ts';
+import { isRemoteAddress } from '../backup/sources/remote/remote-address.ts';
 import { withStoredCredentials } from '../backup/sources/s3/stored-credentials.ts';
 
 export async function recogniseRepository(
@@ -44,9 +46,10 @@ export async function recogniseRepository(
     ...(isEncrypted ? { cipher: { secret: BACKUP_SECRET, answer: closed.cipher } } : {}),
   };
   const { outcome, summary, evidence } = await withStoredCredentials(probe, context, (withKeys) =>
-    guardProbe(probe, withKeys, () =>
-      format.repository.prove(probe, { ...withKeys, observer: { listed: (all) => void listed.push(...all) } }),
-    ),
+    guardProbe(probe, withKeys, () => {
+      const listing: ProbeContext = { ...withKeys, observer: { listed: (all) => void listed.push(...all) } };
+      return isRemoteAddress(at) ? proveRemoteBackup(probe, format, listing) : format.repository.prove(probe, listing);
+    }),
   );
   const { reason, fault, postgres, size } = evidence;
   // Some repositories show only to their program whether they are encrypted.

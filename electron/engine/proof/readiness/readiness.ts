@@ -1,5 +1,6 @@
 /** Runs the checks of a runbook side by side, journals what they find, and says what state that makes. */
 import { mkdirSync } from 'node:fs';
+import { isRemoteVariable } from '../backup/sources/remote/remote-address.ts';
 import { availableParallelism } from 'node:os';
 import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
 import type { CheckBlock, Probe } from '../../../contract/check.ts';
@@ -255,7 +256,7 @@ export class ReadinessChecks {
       redactor: run.redactor,
       signal: run.signal,
       env: withToolbox(env, dataDir),
-      ...(processEnv === undefined ? {} : { credentialsEnv: { ...pickAwsVariables(processEnv), ...env } }),
+      ...(processEnv === undefined ? {} : { credentialsEnv: { ...pickStoreVariables(processEnv), ...env } }),
       keychain,
       nodePath: nodePath ?? process.execPath,
       marker: `ready/${runbook.front.id}/${block.id}/${process.pid}`,
@@ -298,11 +299,13 @@ export class ReadinessChecks {
   }
 }
 
-/** Keys of object stores, which the S3 client takes and no tool: it needs no word in the runbook's `env_pass`. */
-export function pickAwsVariables(
+/** What leads to an object store or a remote. Only the S3 client and rclone take it, so it needs no word in the runbook's `env_pass`. */
+export function pickStoreVariables(
   processEnv: Readonly<Record<string, string | undefined>>,
 ): Record<string, string | undefined> {
-  return Object.fromEntries(Object.entries(processEnv).filter(([name]) => name.startsWith('AWS_')));
+  return Object.fromEntries(
+    Object.entries(processEnv).filter(([name]) => name.startsWith('AWS_') || isRemoteVariable(name)),
+  );
 }
 
 /** PATH with the toolboxes first: the laptop's own, then that of the imported kit. The servers of `kit add` are on it too. */

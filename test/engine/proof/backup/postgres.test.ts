@@ -498,7 +498,7 @@ describe('age and place', () => {
       outcome: 'unknown',
       evidence: { reason: 'credentials-missing' },
     });
-    expect(await bench.probe({ ...probe, at: 'sftp://host/key' })).toMatchObject({
+    expect(await bench.probe({ ...probe, at: 'ftp://host/key' })).toMatchObject({
       outcome: 'unknown',
       evidence: { reason: 'unsupported' },
     });

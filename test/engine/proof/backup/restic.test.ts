@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { BackupEvidence } from '../../../../electron/contract/readiness.ts';
+import { listFiles } from '../../../../electron/engine/base/files/file-access.ts';
 import { flipped } from '../../../support/damage.ts';
 import { clockAhead, makeBench, type Bench } from '../../../support/probe.ts';
 import { ANSWER, KEY, SEALED } from '../../../support/sealed-canary.ts';
@@ -171,6 +172,22 @@ describe('a restic repository', () => {
     expect(found).toMatchObject({ outcome: 'fail', evidence: { fault: 'damaged' } });
     expect(BackupEvidence.parse(found.evidence).rungs?.find(({ ok }) => ok === false)?.level).toBe(rung);
   });
+
+  // restic asks for the lost bytes again and again, for most of a minute
+  it.runIf(process.env['BLACKSTART_LONG_TESTS'] === '1')(
+    'with all packs cut fails; no network is blamed',
+    async () => {
+      cpSync(at('repo'), at('all-cut'), { recursive: true });
+      for (const { path, size } of listFiles(at('all-cut', 'data'))) {
+        const bytes = readFileSync(path).subarray(0, size / 2);
+        rmSync(path);
+        writeFileSync(path, bytes);
+      }
+      const found = await bench.probe({ ...probe, at: 'all-cut', level: 'restored' });
+      expect(found).toMatchObject({ outcome: 'fail', evidence: { fault: 'damaged' } });
+    },
+    300_000,
+  );
 
   it('with another password, or one from after a rotation, does not open', async () => {
     const other = makeBench({ restic_password: 'not the password' });

@@ -1,4 +1,4 @@
-/** `restic`: a repository on this laptop or in an object store, read, checked and restored with restic itself. */
+/** `restic`: a repository on this laptop, in an object store or on a remote, read, checked and restored with restic itself. */
 import { mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { z } from 'zod';
@@ -15,6 +15,7 @@ import {
   requireSecret,
 } from '../../examine/probe.ts';
 import { lastErrorLine, runProgram, requireProgram } from '../../examine/run-program.ts';
+import { isRemoteAddress, readRemoteAddress } from '../sources/remote/remote-address.ts';
 import { isS3Address, readS3Address } from '../sources/s3/s3-address.ts';
 import type { S3Store } from '../sources/s3/s3-store.ts';
 import { withS3 } from '../sources/s3/with-s3.ts';
@@ -71,6 +72,7 @@ export const restic: RepositoryFormat = {
   repository: {
     title: 'restic repository',
     isAlwaysEncrypted: true,
+    readsRemotes: true,
     marksIn: (path) =>
       isFolder(`${path}/keys`) && isFolder(`${path}/data`) && isFile(`${path}/config`) ? [`${path}/keys`] : [],
     prove: probeRestic,
@@ -84,6 +86,10 @@ async function probeRestic(probe: BackupProbe, context: ProbeContext): Promise<P
       'refused',
       'A restic repository has its own checksums. Remove `sums` and `sha256` from the check.',
     );
+  if (isRemoteAddress(probe.at)) {
+    const { target, env } = readRemoteAddress(probe.at, probe.credentials, context);
+    return unlockAndProve(probe, context, { repository: `rclone:${target}`, env, options: [] });
+  }
   if (!isS3Address(probe.at)) return probeHere(probe, context);
   const address = readS3Address(probe.at);
   const evidence = nothingProven(probe);
@@ -314,10 +320,12 @@ function refused({ at }: BackupProbe, outcome: ToolOutcome, wrongPassword: strin
       'The disk of this laptop is full, so restic stopped. Free some space and check again.',
     );
   // A pack that is cut off also ends with EOF.
-  const mayBeNetwork = isS3Address(at) && !/unexpected file size/iu.test(text);
+  const mayBeNetwork = (isS3Address(at) || isRemoteAddress(at)) && !/unexpected file size/iu.test(text);
   if (
     mayBeNetwork &&
-    /connection refused|no such host|i\/o timeout|network is unreachable|TLS handshake|EOF$/imu.test(text)
+    /connection refused|no such host|i\/o timeout|network is unreachable|TLS handshake|connection (?:lost|reset)|couldn't connect|500 Internal Server Error|error talking HTTP to rclone|EOF$/imu.test(
+      text,
+    )
   )
     throw new InconclusiveError('unreachable', `The repository cannot be reached: ${lastErrorLine(outcome)}.`);
   if (/unsupported repository version/iu.test(text))

@@ -85,6 +85,9 @@ function nameSays({ at, name, size, folder }: Item): FoundPart['named'] {
   if (folder !== undefined || base.startsWith('._')) return null;
   // borgmatic gives its dumps no ending.
   if (base === 'stdin' || /(?:^|\/)[a-z]+_databases\/[^/]+\/[^/]+$/u.test(name)) return 'dump';
+  // Of the many files with this ending, those of Vault are in gzip.
+  if (base.endsWith('.snap') && (size === 0 || detectCompression(readHead(at) ?? Buffer.alloc(0)) === 'gzip'))
+    return 'dump';
   // Many programs call a file of their own format NAME.db.
   if (size === 0 && /(?<!thumbs)\.db$/iu.test(base)) return 'database';
   return isSourceCode(name) ? null : (NAMES.find(([, ending]) => ending.test(base))?.[0] ?? null);
@@ -92,13 +95,14 @@ function nameSays({ at, name, size, folder }: Item): FoundPart['named'] {
 
 const isSourceCode = (name: string): boolean => SOURCE_CODE.test(posix.basename(name)) && !BACKUP_WORD.test(name);
 
+const readHead = (at: string): Buffer | null =>
+  attempt(() => withFile(openSync(at, 'r'), (file) => readAt(file, 0, 1024)));
+
 function looksLikeDatabase({ at, name, folder }: Item): boolean {
   if (folder !== undefined)
     return folder.engine === null ? folder.unopened?.isDatabase === true : FORMATS[folder.engine].content !== FILES;
-  const head = isSourceCode(name) ? null : attempt(() => withFile(openSync(at, 'r'), (file) => readAt(file, 0, 1024)));
+  const head = isSourceCode(name) ? null : readHead(at);
   if (head === null) return false;
-  // A snapshot of Vault shows what it is only below its gzip.
-  if (name.endsWith('.snap') && detectCompression(head) === 'gzip') return true;
   const engine = detectEngine(head);
   return engine === null ? detectUnopenedKind(head)?.isDatabase === true : FORMATS[engine].content !== FILES;
 }

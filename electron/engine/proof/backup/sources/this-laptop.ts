@@ -18,8 +18,8 @@ import type { Place, PlacedFile } from './place.ts';
 import { ENGINES, repositoryOf } from '../formats.ts';
 
 /** Enough for YEAR/MONTH/DAY/DATABASE/FILE. */
-const DEEPEST = 5;
-const NO_BACKUPS =
+export const DEEPEST = 5;
+export const NO_BACKUPS =
   /^(?:\..*|@eaDir|#recycle|#snapshot|lost\+found|\$RECYCLE\.BIN|System Volume Information|node_modules)$/u;
 
 export const THIS_LAPTOP: Place = {

@@ -1,4 +1,4 @@
-/** From an address to its place: this laptop or an object store. */
+/** From an address to its place: this laptop, an object store or a remote of rclone. */
 import { createWriteStream } from 'node:fs';
 import { resolve, sep } from 'node:path';
 import { pipeline } from 'node:stream/promises';
@@ -12,15 +12,18 @@ import { withStoredCredentials } from './s3/stored-credentials.ts';
 import { probeFor } from '../probe-for.ts';
 
 import type { Place, PlacedFile } from './place.ts';
+import { isRemoteAddress } from './remote/remote-address.ts';
+import { RemotePlace } from './remote/remote-place.ts';
 import { THIS_LAPTOP } from './this-laptop.ts';
 
 /** Absolute and with slashes. EngineError `refused` for an address that is not read. */
 export function normalizeAddress(at: string): string {
   if (isS3Address(at)) return writeS3Address(readS3Address(at));
+  if (isRemoteAddress(at)) return at.replace(/\/+$/u, '');
   const scheme = /^([a-z][a-z0-9+.-]+):\/\//iu.exec(at)?.[1];
   if (scheme === undefined) return resolve(at).replaceAll(sep, '/');
   throw new EngineError('refused', `Blackstart cannot read backups at ${scheme}:// addresses.`, {
-    hint: 'Mount the share or copy the backup to this laptop, then name its path.',
+    hint: 'Mount the share and name its path, or set it up in rclone and name it as rclone://REMOTE/PATH.',
   });
 }
 
@@ -29,6 +32,7 @@ export async function withPlace<T>(
   context: ProbeContext,
   work: (place: Place) => Promise<T>,
 ): Promise<T> {
+  if (isRemoteAddress(source.at)) return work(new RemotePlace(source.credentials, context));
   if (!isS3Address(source.at)) return work(THIS_LAPTOP);
   const { bucket } = readS3Address(source.at);
   const { endpoint, region, credentials } = source;

@@ -13,7 +13,7 @@ import { parseCapturedValue } from '../../../base/assertion/capture.ts';
 import { recordProofOfRun } from '../../../escrow/register/record-proof-of-run.ts';
 import { viewEscrowKey } from '../../../escrow/register/register.ts';
 import { readPinnedTools } from '../../../runbooks/kit/pins.ts';
-import { pickAwsVariables } from '../../../proof/readiness/readiness.ts';
+import { pickStoreVariables } from '../../../proof/readiness/readiness.ts';
 import { probeOf, runProbe } from '../../../proof/readiness/run-probe.ts';
 import { fillAroundSecretFiles, secretFilesIn } from '../../../runbooks/format/template.ts';
 import { type StepExecution, type RunContext, processMarker } from './run-context.ts';
@@ -161,7 +161,7 @@ function contextOf(
     signal,
     pinned: readPinnedTools(context.journal),
     escrow: (key) => viewEscrowKey(context.journal, key, context.clock.now()),
-    credentialsEnv: { ...pickAwsVariables(context.processEnv), ...env },
+    credentialsEnv: { ...pickStoreVariables(context.processEnv), ...env },
     keychain: context.keychain,
   };
 }
