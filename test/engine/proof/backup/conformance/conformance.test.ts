@@ -1,6 +1,7 @@
 /** What holds for every format: a sound backup gives its data, damage is noticed in every wrapping, and a proof leaves no trace. */
 import { createHash } from 'node:crypto';
 import {
+  chmodSync,
   cpSync,
   existsSync,
   lstatSync,
@@ -12,7 +13,7 @@ import {
   truncateSync,
   utimesSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { BackupProof } from '../../../../../electron/contract/prove.ts';
@@ -50,6 +51,7 @@ afterAll(() => here.remove());
 function newFolder(): string {
   const folder = join(mkdtempSync(join(here.folder, 'case')), 'nas');
   mkdirSync(folder);
+  for (const above of [here.folder, dirname(folder)]) chmodSync(above, 0o755);
   return folder;
 }
 
@@ -119,13 +121,9 @@ function testSample(engine: string, sample: Sample): void {
     expect((await expectSound(made)).map(({ backup }) => backup.engine)).toEqual([engine]);
   });
 
-  it.skipIf(sample.hasNoChecksums)('fails when cut, emptied or without a file', async () => {
-    for (const damage of Object.keys(DAMAGES)) {
-      const folder = damaged(damage);
-      if (folder === null) continue;
-      const { outcome, said } = await prove(folder);
-      expect.soft(outcome, `${damage}: ${said}`).toBe('fail');
-    }
+  it.for(Object.keys(DAMAGES))('fails when %s', async (damage, { skip }) => {
+    const { outcome, said } = await prove(damaged(damage) ?? skip());
+    expect(outcome, said).toBe('fail');
   });
 
   const wrappings = Object.entries(WRAPPINGS).filter(([name]) => IS_LONG || (engine === WRAPPED && name !== 'restic'));

@@ -17,7 +17,7 @@ import {
   type Sample,
   writeDocuments,
 } from './sample.ts';
-import { mariaDbDump, pgBackRestSample, postgresDump } from './server-samples.ts';
+import { barmanSample, baseBackupSample, fromMariaDb, pgBackRestSample, postgresDump } from './server-samples.ts';
 
 const LAMPS = Array.from({ length: ITEMS }, (_, id) => ({ id, note: noise(id) }));
 
@@ -91,7 +91,16 @@ export const SAMPLES: Partial<Record<BackupEngine, Sample>> = {
   'postgres-plain': postgresDump('backup.sql', 'pg_dump', 'shop'),
   'postgres-dumpall': postgresDump('backup.sql', 'pg_dumpall'),
   pgbackrest: pgBackRestSample,
-  mysqldump: mariaDbDump,
+  'postgres-files': baseBackupSample,
+  barman: barmanSample,
+  mysqldump: fromMariaDb((into, source) => writeFileSync(join(into, 'backup.sql'), source.dump(['shop']))),
+  mariabackup: fromMariaDb((into, { socket }) => {
+    const stream = 'mariabackup --no-defaults --backup --stream=xbstream --user=root --socket="$0" --target-dir=..';
+    runIn(into, ['sh', '-c', `${stream} | zstd -1 > backup.xb.zst`, socket]);
+  }),
+  mydumper: fromMariaDb(
+    (into, { socket }) => void runIn(into, ['mydumper', '-S', socket, '-u', 'root', '-B', 'shop', '-o', 'backup']),
+  ),
   // Debian has neither MongoDB nor Velero, so these two are written by our own code, and are not restored here.
   mongodump: {
     isSlow: true,

@@ -4,7 +4,7 @@ import { chmodSync, chownSync, cpSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import { runAsAccount, serverAccount } from '../../../../../electron/engine/proof/backup/contents/postgres/account.ts';
 import { requirePostgres } from '../../../../../electron/engine/proof/backup/contents/postgres/scratch-postgres.ts';
-import { startMariaDbSource } from '../../../../support/mariadb.ts';
+import { type MariaDbSource, startMariaDbSource } from '../../../../support/mariadb.ts';
 import { makeBench } from '../../../../support/probe.ts';
 import { LAMPS_SQL, type Sample } from './sample.ts';
 
@@ -62,20 +62,57 @@ export const pgBackRestSample: Sample = {
         for (const words of [['stanza-create'], ['--start-fast', 'backup']])
           run('pgbackrest', ...backrestOptions(home), `--pg1-socket-path=${home}`, ...words);
         cpSync(join(home, 'repo'), join(into, 'backup'), { recursive: true, verbatimSymlinks: true });
+        // As root, the proof reads it under the account of PostgreSQL.
+        execFileSync('chmod', ['-R', 'a+rX', into]);
       },
       (home) => `archive_mode=on\narchive_command='pgbackrest ${backrestOptions(home).join(' ')} archive-push %p'`,
     ),
 };
 
-export const mariaDbDump: Sample = {
+export const baseBackupSample: Sample = {
+  isSlow: true,
+  vital: /base\.tar/u,
+  make: (into) =>
+    withPostgres((run, home) => {
+      run('pg_basebackup', '-c', 'fast', '-N', '-Ft', '-Z1', '-D', 'backup');
+      cpSync(join(home, 'backup'), join(into, 'backup'), { recursive: true });
+    }),
+};
+
+export const barmanSample: Sample = {
+  isSlow: true,
+  vital: /global\/pg_control$/u,
+  make: (into) =>
+    withPostgres(
+      (run, home) => {
+        run('mkdir', '-p', 'barman/shop/incoming');
+        const server = `host=${home} user=postgres`;
+        writeFileSync(
+          join(home, 'barman.conf'),
+          `[barman]\nbarman_user=${run('id', '-un').toString()}barman_home=${home}/barman\nlog_file=${home}/barman.log\n[shop]
+conninfo=${server}\nstreaming_conninfo=${server}\nbackup_method=postgres\narchiver=on\nimmediate_checkpoint=true\ncompression=gzip\n`,
+        );
+        for (const words of [
+          ['switch-wal', '--force', '--archive'],
+          ['backup', '--wait'],
+        ])
+          run('barman', '-c', 'barman.conf', ...words, 'shop');
+        cpSync(join(home, 'barman/shop'), join(into, 'backup'), { recursive: true });
+      },
+      (home) => `archive_mode=on\narchive_command='install -D %p ${home}/barman/shop/incoming/%f'`,
+    ),
+};
+
+/** @param back is called with a server that has the table */
+export const fromMariaDb = (back: (into: string, source: MariaDbSource) => void): Sample => ({
   isSlow: true,
   async make(into) {
     const source = await startMariaDbSource();
     try {
       source.sql(`CREATE DATABASE shop; USE shop; ${LAMPS_SQL}`);
-      writeFileSync(join(into, 'backup.sql'), source.dump(['shop']));
+      back(into, source);
     } finally {
       await source.stop();
     }
   },
-};
+});

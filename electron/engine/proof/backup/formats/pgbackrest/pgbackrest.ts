@@ -126,7 +126,8 @@ async function searchNewestSegments(repository: Repository, info: RepositoryInfo
 /** @throws InconclusiveError when this account may not read it */
 async function askInfo({ call, probe, account }: Repository): Promise<RepositoryInfo | FoundFault> {
   const outcome = await call('info', ['--output=json'], probe.stanza);
-  if (!outcome.ok && /Permission denied/u.test(`${outcome.stderr.text}${outcome.stdout.text}`)) {
+  // `info` ends with 0 then, and gives the error as the status of the stanza.
+  if (/Permission denied/u.test(`${outcome.stderr.text}${outcome.stdout.text}`)) {
     throw new InconclusiveError(
       'no-permission',
       `The repository cannot be read${account === null ? '' : ` by the account ${account.name}, under which PostgreSQL's programs run here`}: ${lastErrorLine(outcome)}.`,
