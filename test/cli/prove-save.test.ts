@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { createCipheriv, randomBytes } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
@@ -157,4 +158,16 @@ it('asks the kept checks when the folder is proven again, but not the age of one
     stdout: expect.stringContaining('At least 1,200'),
   });
   expect(await cli.run('prove', old)).toMatchObject({ status: 0 });
+});
+
+it('saves the check of a kind whose commands it does not know, so that the night proves it with its password', async () => {
+  const cli = shop({ WORDS: 'the lamp is lit' });
+  execFileSync('zip', ['-qj', '-P', 'the lamp is lit', 'site.zip', cli.addCopy(0), cli.write('home.txt', 'text')], {
+    cwd: cli.folder,
+  });
+  const kept = keptOf(await cli.run('prove', 'site.zip', '--passphrase-env', 'WORDS', '--save', '--json'));
+  expect(kept).toMatchObject({ rehearsal: null, steps: [{ id: 'restore', tried: false }] });
+  expect((await cli.run('prove', '--all', '--json')).json()).toMatchObject({
+    backups: [{ runbook: 'site-restore', outcome: 'pass' }],
+  });
 });

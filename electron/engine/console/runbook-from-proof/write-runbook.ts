@@ -19,7 +19,7 @@ import { planPgBackRest, planRestic, planSqlite, planTar } from './plan-files.ts
 import { KEY_PASSPHRASE, planInput } from './plan-input.ts';
 import { planMariaDb, planMongoDb, planPostgres } from './plan-servers.ts';
 import type { BackupInput, PlannedStep, RestoreFacts, RestorePlan } from './restore-plan.ts';
-import { repositoryOf } from '../../proof/backup/formats.ts';
+import { repositoryOf, FORMATS } from '../../proof/backup/formats.ts';
 
 export const CHECK_ID = 'backup-restores';
 
@@ -62,16 +62,28 @@ const PLANNERS: Partial<Record<BackupEngine, (facts: RestoreFacts) => RestorePla
   },
 };
 
+/** The check still proves the backup every night. The person adds the commands. */
+const BY_HAND: RestorePlan = {
+  steps: [
+    {
+      title: 'Restore the backup',
+      id: 'restore',
+      prose: 'Replace this step with the commands of the program that made the backup.',
+      confirm: 'I restored the newest copy into a new place, and checked what came back.',
+    },
+  ],
+  cannotRehearse: 'Blackstart has no commands for this kind of backup or this address, so you have to write them.',
+};
+
 export function planRestore(content: RunbookContent): RestorePlan {
   const plan = isRemoteAddress(content.proof.backup.pattern) ? undefined : PLANNERS[content.engine];
-  if (plan !== undefined) return plan(content);
-  throw new EngineError('refused', 'Blackstart cannot write the steps that restore this kind of backup.', {
-    hint: 'Write its runbook with: blackstart runbook new',
-  });
+  return plan?.(content) ?? BY_HAND;
 }
 
-const isEncrypted = ({ engine, proof }: RunbookContent): boolean =>
-  repositoryOf(engine)?.isAlwaysEncrypted === true || proof.backup.cipher !== undefined;
+function isEncrypted({ engine, proof: { backup }, hasPassphrase }: RunbookContent): boolean {
+  if (repositoryOf(engine)?.isAlwaysEncrypted === true || backup.cipher !== undefined) return true;
+  return FORMATS[engine].mayHavePassword === true && (hasPassphrase || backup.source.key_file !== undefined);
+}
 
 function secretsOf(content: RunbookContent): Record<string, SecretSpec> | undefined {
   const { key_file: keyFile, passphrase_file: file, passphrase_env: env } = content.proof.backup.source;

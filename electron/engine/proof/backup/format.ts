@@ -101,6 +101,8 @@ interface About {
   title(server: ServerVersionText): string;
   marks: Marks;
   content: Content;
+  /** Whether its own program may ask for a password, which the first bytes do not show. */
+  mayHavePassword?: boolean;
   /** Whether `database` can choose among several. */
   mayHoldDatabases?: boolean;
   /** The server that it was made from, and when, as far as its first bytes say. */

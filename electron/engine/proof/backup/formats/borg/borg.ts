@@ -26,6 +26,7 @@ export const borg: RepositoryFormat = {
   title: () => 'Borg archive of files',
   marks: { folder: MARK, sureMember: /\/data\/\d+\/\d+$/u },
   content: FILES,
+  mayHavePassword: true,
   repository: {
     title: 'Borg repository',
     isAlwaysEncrypted: false,

@@ -27,6 +27,7 @@ export const duplicity: RepositoryFormat = {
     sureMember: /\.difftar/u,
   },
   content: FILES,
+  mayHavePassword: true,
   repository: { title: 'Duplicity chain', isAlwaysEncrypted: false, marksIn: () => [], prove: proveDuplicity },
 };
 

@@ -25,6 +25,7 @@ function archiveFormat(type: Archive['type'], bytes: RegExp): FileFormat {
     title: () => `${type} archive of files`,
     marks: { bytes },
     content: FILES,
+    mayHavePassword: true,
     needsPlainFile: true,
     isArchiveLayer: true,
     tryPassword: (path, context) => tryPassword(archiveAt(path, context), context),
