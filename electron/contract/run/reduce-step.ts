@@ -279,6 +279,7 @@ function results(run: RunState, step: StepState, data: RunEventOf<'step.result'>
   }
   step.fault = data.fault ?? null;
   step.said = data.said ?? null;
+  if (step.byHand !== null) step.searched = undefined; // The program was run elsewhere, so its absence is not the cause.
   step.survivors = data.survivors.map((pid) => ({ pid, what: 'it could not be ended' }));
   if (!data.ok && step.byHand !== null)
     return halts(run, step, 'failed', `${step.byHand}; but ${data.reason ?? 'it did not succeed'}`, at);
