@@ -4,7 +4,7 @@
  * SQLite file under a transaction, the one portable file lock that Node can take without native code of our own.
  */
 import Database from 'better-sqlite3';
-import { constants, openSync, writeSync } from 'node:fs';
+import { accessSync, constants, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { EngineError } from '../../../contract/errors.ts';
@@ -47,6 +47,7 @@ export class FolderLock {
 
   /** No other process appends while `work` runs. */
   inTurn<T>(work: () => T): T {
+    if (!this.#turn.open) throw new Error('The journal is closed.');
     if (this.#turn.inTransaction) return work();
     if (!this.#begin(this.#turn))
       throw new EngineError('disk', 'Another Blackstart has stopped in the middle of writing to the journal.', {
@@ -119,12 +120,12 @@ export class FolderLock {
   }
 
   #open(name: string, timeout: number): Database.Database {
-    const file = withDiskErrors(
-      'taking the lock on the data folder',
-      () => new Database(join(this.#dir, name), { timeout }),
-    );
-    this.#files.push(file);
-    return file;
+    return withDiskErrors('taking the lock on the data folder', () => {
+      const file = new Database(join(this.#dir, name), { timeout });
+      this.#files.push(file);
+      accessSync(file.name, constants.W_OK); // SQLite would open it only to read, and then keep nobody out.
+      return file;
+    });
   }
 
   /** @returns false when another process is in the way */
