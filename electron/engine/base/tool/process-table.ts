@@ -36,12 +36,7 @@ export function readProcess(pid: number): ProcessEntry | null {
 /** Whether the process that began then still runs. Without /proc a reused pid cannot be told from it. */
 export function isLiving({ pid, startTime }: { pid: number; startTime: string | null }): boolean {
   if (process.platform === 'linux') return startTime !== null && readProcess(pid)?.startTime === startTime;
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch {
-    return false;
-  }
+  return attempt(() => process.kill(pid, 0)) !== null;
 }
 
 /** Also of a process that has ended but was not yet reaped; null where it cannot be known. */

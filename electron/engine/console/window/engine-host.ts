@@ -9,43 +9,9 @@ import { openShellChannel, type ShellChannel } from './shell-channel.ts';
 import { findInstallation } from '../../base/tool/installation.ts';
 import { openConsoleEngine, type ConsoleEngine } from './page-engine.ts';
 import { servePage } from './serve-page.ts';
+import { serveParticipants } from './serve-participants.ts';
 import { setExamplesHidden } from '../../runbooks/format/examples.ts';
 import { defaultRunbookDirs } from '../data-folder/folder-options.ts';
-import type { Port } from '../../../contract/rpc.ts';
-import type { ParticipantsView } from '../../../contract/tabletop/view.ts';
-
-/** What this page is made of. */
-interface ParticipantsSource {
-  /** Null for a run that is no exercise, or that is not there. */
-  participants(run: string): ParticipantsView | null;
-  subscribe(listener: (event: { event: string; run?: string }) => void): () => void;
-}
-
-/** One view a frame, however many events come in it. */
-const FRAME_MS = 16;
-
-/** Until `closed` aborts, the page is told what it may know whenever that changes. Nothing that it says is read. */
-export function serveParticipants(port: Port, closed: AbortSignal, engine: ParticipantsSource, run: string): void {
-  port.onFrame(() => undefined); // whatever such a page sends goes nowhere
-  let timer: NodeJS.Timeout | undefined;
-  const send = (): void => {
-    timer = undefined;
-    const view = closed.aborted ? null : engine.participants(run);
-    if (view !== null) port.post({ events: [view] });
-  };
-  const unsubscribe = engine.subscribe((event) => {
-    if (event.event === 'run.changed' && event.run === run) timer ??= setTimeout(send, FRAME_MS);
-  });
-  closed.addEventListener(
-    'abort',
-    () => {
-      unsubscribe();
-      clearTimeout(timer);
-    },
-    { once: true },
-  );
-  send();
-}
 
 function open(channel: ShellChannel, { dataDir, node }: EngineProcessOptions): ConsoleEngine {
   const installation = findInstallation(node);

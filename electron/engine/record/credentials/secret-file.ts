@@ -19,6 +19,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { withFile } from '../../base/files/file-access.ts';
 import { makeOwnedFolder, orphanedFolders } from '../../base/tool/owned-folder.ts';
 import type { SecretHandle } from '../../base/secrets/secret.ts';
+import { attempt } from '../../base/platform/attempt.ts';
 
 export interface SecretFile {
   /** Absolute; says nothing about the secret but its name. */
@@ -71,12 +72,8 @@ function memoryFolders(): string[] {
 }
 
 function isMemory(folder: string): boolean {
-  try {
-    accessSync(folder, constants.W_OK | constants.X_OK);
-    return MEMORY_FILESYSTEMS.has(statfsSync(folder).type);
-  } catch {
-    return false;
-  }
+  const isWritable = attempt(() => accessSync(folder, constants.W_OK | constants.X_OK)) !== null;
+  return isWritable && attempt(() => MEMORY_FILESYSTEMS.has(statfsSync(folder).type)) === true;
 }
 
 function removeFolder(folder: string): void {

@@ -153,7 +153,7 @@ export class FolderLock {
     const verb = process.argv.slice(2).find((word) => /^[a-z][a-z-]*$/u.test(word)) ?? '';
     const text = `${process.pid}\n${verb}\n${purpose}\n`.padEnd(80);
     const open = (): number => openSync(join(this.#dir, 'lock.pid'), constants.O_WRONLY | constants.O_CREAT, 0o600);
-    attempt(() => withFile(open(), (file) => writeSync(file, text)));
+    attempt(() => withFile(open(), (file) => writeSync(file, text, 0)));
   }
 
   #readHolder(): { isBrief: boolean; refusal: EngineError } {

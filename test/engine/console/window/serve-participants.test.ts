@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { ParticipantsView } from '../../../../electron/contract/tabletop/view.ts';
 import { viewParticipants } from '../../../../electron/contract/tabletop/view-exercise.ts';
 import type { FacilitatorAction } from '../../../../electron/contract/tabletop/plan.ts';
-import { serveParticipants } from '../../../../electron/engine/console/window/engine-host.ts';
+import { serveParticipants } from '../../../../electron/engine/console/window/serve-participants.ts';
 import { openLab, step } from '../../../support/run-lab.ts';
 import { setClock } from '../../../support/set-clock.ts';
 
