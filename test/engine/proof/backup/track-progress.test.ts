@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { trackProgress } from '../../../../electron/engine/proof/backup/track-progress.ts';
-import { runProbe } from '../../../../electron/engine/proof/readiness/run-probe.ts';
+import { proveBackup } from '../../../../electron/engine/proof/backup/prove-backup.ts';
 import { makeBench } from '../../../support/probe.ts';
 
 it('the progress of a proof goes up its levels, also when the restore reads the file again', async () => {
@@ -13,13 +13,14 @@ it('the progress of a proof goes up its levels, also when the restore reads the 
   execFileSync('tar', ['-czf', 'a.tar.gz', 'a'], { cwd: bench.folder });
   const context = bench.context();
   const levels: string[] = [];
-  const { report, begin } = trackProgress(context.clock, ({ level }) => {
+  const progress = trackProgress(context.clock, ({ level }) => {
     if (levels.at(-1) !== level) levels.push(level);
   });
   const assert = [{ query: 'count *', number: { min: 1 } }];
-  await runProbe(
-    { kind: 'backup', engine: 'tar', at: 'a.tar.gz', level: 'asserted', assert },
-    { ...context, progress: report, observer: { began: begin } },
+  await proveBackup(
+    { kind: 'backup', engine: 'tar', at: 'a.tar.gz', level: 'restored' },
+    { ...context, progress: progress.report },
+    { name: 'a.tar.gz', madeMs: context.clock.now(), assert, progress },
   );
   expect(levels).toEqual(['seen', 'listed', 'restored', 'asserted']);
 });
