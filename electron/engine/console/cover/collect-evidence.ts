@@ -13,7 +13,6 @@ import { splitNote } from '../../base/signed-note/note.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { RestoredQuestions } from '../../proof/backup/contents/examine-restored.ts';
 import { withProofContext } from '../../proof/prove/proof-context.ts';
-import { listFilesForQuery } from '../../proof/backup/contents/folder-query.ts';
 import { readTar } from '../../proof/backup/formats/tar/read-tar.ts';
 import type { ProbeContext } from '../../proof/examine/probe.ts';
 import { runProbe } from '../../proof/readiness/run-probe.ts';
@@ -147,8 +146,10 @@ async function listByRestoring(
   if (restore === undefined || backup.proof === undefined) return null;
   const members = new Map<string, { size: number; sha256: string }>();
   const proof = await restore(backup.proof, async (_query, _tables, restored) => {
-    for (const { name, path, size } of restored === undefined ? [] : listFilesForQuery(restored))
-      members.set(name, sizes.has(size) ? await hashFile(path) : { size, sha256: '' });
+    if (restored === undefined) return;
+    const folder = await restored.onDisk(restored.list.filter(({ size }) => sizes.has(size)).map(({ name }) => name));
+    for (const { name, size } of restored.list)
+      members.set(name, sizes.has(size) ? await hashFile(join(folder, name)) : { size, sha256: '' });
   });
   Object.assign(backup, listKnownBackups([proof], [], options.clock.now())[0]);
   return backup.fault === null ? members : null;

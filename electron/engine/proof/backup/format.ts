@@ -7,6 +7,7 @@ import { FaultError, type FoundFault } from './fault.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
 import type { Content } from './contents/content.ts';
 import type { Place } from './sources/place.ts';
+import type { RestoredFiles } from '../examine/restored-files.ts';
 
 export interface ServerVersion {
   name: 'PostgreSQL' | 'MariaDB' | 'MySQL' | 'MongoDB';
@@ -43,8 +44,7 @@ export interface RestoredBackup {
   query(sql: string): Promise<string>;
   stop(): Promise<void>;
   detail: string;
-  /** Where the files lie, if files were restored. */
-  folder?: string;
+  files?: RestoredFiles;
   /** What a person should know although it is restored, as a sentence without its full stop. */
   warning?: string;
   /** How this laptop differs from the real server, as whole sentences. It is no warning. */

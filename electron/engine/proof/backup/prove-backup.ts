@@ -71,14 +71,14 @@ export async function proveBackup(
           loading: (table, isDone) => progress?.table(forPeople(table), isDone),
           chooseDatabase: (databases) =>
             content.chooseDatabase(databases, probe.database, (counting.assert ?? []).length > 0),
-          async judge(query, folder) {
+          async judge(query, files) {
             for (const one of counting.laterChecks ?? []) if (await isSubjectAbsent(one, query)) leftOut.push(one);
             const assert = counting.assert?.filter((one) => !leftOut.includes(one));
-            return content.examine(FORMATS[probe.engine], { ...counting, query, folder }, { ...counting, assert });
+            return content.examine(FORMATS[probe.engine], { ...counting, query, files }, { ...counting, assert });
           },
         }),
-    async openParts(folder) {
-      const parts = await openParts(folder, opener, context);
+    async openParts(files) {
+      const parts = await openParts(files, opener, context);
       const { nodes, verdict } = judgeParts(parts);
       inside.parts = nodes;
       inside.tables = parts.flatMap(({ tables }) => tables);

@@ -9,6 +9,7 @@ import type { Redactor } from '../../base/secrets/redactor.ts';
 import type { RunTool } from '../../base/tool/tool.ts';
 import type { StoredCredentials } from './credential-lookup.ts';
 import type { ProofLevel } from '../../../contract/vocabulary.ts';
+import type { RestoredFiles } from './restored-files.ts';
 
 /** A person's word for an `attest` check. */
 export interface Attestation {
@@ -65,11 +66,11 @@ export interface BackupObserver {
   chooseDatabase?(databases: readonly RestoredDatabase[]): string | undefined;
   /**
    * Judges the restored copy, in place of the check's `assert`.
-   * @param folder where restored files lie @returns the proof level `asserted`, or null when nothing was asked
+   * @returns the proof level `asserted`, or null when nothing was asked
    */
-  judge?(query: (sql: string) => Promise<string>, folder: string | undefined): Promise<LevelResult | null>;
+  judge?(query: (sql: string) => Promise<string>, files: RestoredFiles | undefined): Promise<LevelResult | null>;
   /** Proves the backups that lie among restored files. */
-  openParts?(folder: string): Promise<PartsVerdict>;
+  openParts?(files: RestoredFiles): Promise<PartsVerdict>;
 }
 
 export interface ProbeContext {

@@ -5,11 +5,11 @@ import { countCollections } from './count-collections.ts';
 import { countFiles } from './count-files.ts';
 import { countTables, type RestoredQuery } from './count-tables.ts';
 import { MYSQL, POSTGRES, SQLITE, type SqlDialect } from './sql-dialects.ts';
+import type { RestoredFiles } from '../../examine/restored-files.ts';
 
 export interface RestoredCopy {
   query: RestoredQuery;
-  /** Where the files lie, if files were restored. */
-  folder: string | undefined;
+  files: RestoredFiles | undefined;
   madeMs: number;
   now: number;
 }
@@ -74,9 +74,9 @@ export const MONGO_COLLECTIONS = databaseContent({ group: 'collection', item: 'd
 export const FILES: Content = {
   units: { group: 'folder', item: 'file' },
   isFiles: true,
-  async count({ folder, now }, onCounted) {
-    if (folder === undefined) throw new Error('A format of files restored no folder.');
-    const { folders, count, bytes } = countFiles(folder, now);
+  async count({ files, now }, onCounted) {
+    if (files === undefined) throw new Error('A format of files restored none.');
+    const { folders, count, bytes } = countFiles(files.list, now);
     folders.forEach(onCounted);
     return { isEmpty: bytes === 0, amount: `${countOf(count, 'file', 'files')} with ${formatBytes(bytes)}` };
   },

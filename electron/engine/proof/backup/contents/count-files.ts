@@ -1,6 +1,6 @@
 /** Restored files, counted by their top folders. */
 import type { CountedTable } from '../../../../contract/prove.ts';
-import { listFilesForQuery } from './folder-query.ts';
+import type { RestoredFile } from '../../examine/restored-files.ts';
 import { forPeople } from './count-tables.ts';
 import { escapePattern } from '../copies/series.ts';
 
@@ -13,9 +13,8 @@ export interface CountedFiles {
   bytes: number;
 }
 
-export function countFiles(folder: string, now: number): CountedFiles {
-  const files = listFilesForQuery(folder);
-  const common = commonFolder(files[0]?.name ?? '', files.at(-1)?.name ?? '');
+export function countFiles(files: readonly RestoredFile[], now: number): CountedFiles {
+  const common = commonFolder(files);
   const topOf = ({ name }: { name: string }): string => /^[^/]+\//u.exec(name.slice(common.length))?.[0] ?? '';
   const isWhole = new Set(files.map(topOf)).size > MOST_FOLDERS;
   const folders = [...Map.groupBy(files, (file) => (isWhole ? '' : topOf(file)))].map(([top, all]): CountedTable => {
@@ -41,8 +40,9 @@ export function countFiles(folder: string, now: number): CountedFiles {
   };
 }
 
-/** Of the first and the last of sorted names, and so of all. With its final slash, or empty. */
-export function commonFolder(first: string, last: string): string {
+/** @param sorted by name @returns it with its final slash, or nothing */
+export function commonFolder(sorted: readonly { name: string }[]): string {
+  const [first, last] = [sorted[0]?.name ?? '', sorted.at(-1)?.name ?? ''];
   let length = 0;
   while (length < first.length && first[length] === last[length]) length += 1;
   return first.slice(0, length).replace(/[^/]*$/u, '');

@@ -13,6 +13,7 @@ import type { ProgressTracker } from '../track-progress.ts';
 import type { BackupFault } from '../../../../contract/readiness.ts';
 import { faultEmpty } from '../fault.ts';
 import type { Format } from '../format.ts';
+import type { RestoredFiles } from '../../examine/restored-files.ts';
 
 export type ProofCheck = BackupProof['checks'][number];
 
@@ -23,7 +24,7 @@ export interface RestoredQuestions {
     | ((
         query: RestoredQuery,
         tables: readonly CountedTable[],
-        folder?: string,
+        files?: RestoredFiles,
       ) => Promise<readonly ProofCheck[] | void>)
     | undefined;
 }
@@ -71,15 +72,15 @@ export class RestoredContent {
   /** @returns the proof level `asserted`; null when there is data and nothing was asked */
   async examine(
     format: Format,
-    copy: { name: string; madeMs: number; query: RestoredQuery; folder: string | undefined },
+    copy: { name: string; madeMs: number; query: RestoredQuery; files: RestoredFiles | undefined },
     { assert = [], whileRestored }: RestoredQuestions,
   ): Promise<LevelResult | null> {
-    const { madeMs, query, folder } = copy;
+    const { madeMs, query, files } = copy;
     this.#progress?.report('counting what came back');
     try {
-      const counted = await format.content.count({ query, folder, madeMs, now: this.#context.clock.now() }, (table) => {
+      const counted = await format.content.count({ query, files, madeMs, now: this.#context.clock.now() }, (table) => {
         this.tables.push(table);
-        if (folder === undefined) this.#progress?.table(table.name, true, table.rows);
+        if (files === undefined) this.#progress?.table(table.name, true, table.rows);
       });
       [this.amount, this.isEmpty] = [counted.amount, counted.isEmpty];
       this.tables.sort((a, b) => b.rows - a.rows);
@@ -95,7 +96,7 @@ export class RestoredContent {
       format.mayHoldDatabases === true && this.tables.length === 0 && /globals|roles/iu.test(copy.name);
     if (assert.length > 0) this.#progress?.report('checking the restored data');
     for (const assertion of assert) this.checks.push(await this.#check(assertion, query, madeMs));
-    this.checks.push(...((await whileRestored?.(query, this.tables, folder)) ?? []));
+    this.checks.push(...((await whileRestored?.(query, this.tables, files)) ?? []));
     if (this.isEmpty && !this.isOnlyRoles)
       return levelFailed(
         'counting',
@@ -118,7 +119,7 @@ export class RestoredContent {
     for (const { name, query } of this.#others) {
       const [part, tables]: [string, CountedTable[]] = [forPeople(name), []];
       const { amount } = await content.count(
-        { query, folder: undefined, madeMs, now: this.#context.clock.now() },
+        { query, files: undefined, madeMs, now: this.#context.clock.now() },
         (table) => {
           tables.push({ ...table, part, units: content.units });
         },

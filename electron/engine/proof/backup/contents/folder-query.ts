@@ -10,40 +10,38 @@
  */
 import { createHash } from 'node:crypto';
 import { constants, readFileSync } from 'node:fs';
-import { posix, relative, sep } from 'node:path';
+import { join, posix } from 'node:path';
 import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../../../contract/nesting.ts';
 import { resolveJsonPointer } from '../../../base/assertion/json-pointer.ts';
-import { type FoundFile, listFiles, readChunks } from '../../../base/files/file-access.ts';
+import { readChunks } from '../../../base/files/file-access.ts';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import { QueryFailed, NoSuchFile } from '../../examine/probe.ts';
+import type { RestoredFile, RestoredFiles } from '../../examine/restored-files.ts';
 
 const ANSWER_BYTES = 16 * 1024 * 1024;
 const VERBS = ['count', 'size', 'files', 'newest', 'read', 'sha256', 'json'] as const;
 
-/** `name` is relative, with slashes. */
-type FileFound = FoundFile & { name: string };
-
 /** @throws QueryFailed when the question is none, or what it names is not there */
-export function queryFolder(folder: string, question: string): string {
+export async function queryFolder(files: RestoredFiles, question: string): Promise<string> {
   const [, verb, rest] = /^\s*(\S+)\s+(.+?)\s*$/su.exec(question) ?? [];
   const name = (rest ?? '').replace(/^(?:\.?\/)+/u, '');
   switch (VERBS.find((one) => one === verb)) {
     case 'count':
-      return String(matching(folder, name).length);
+      return String(matching(files, name).length);
     case 'size':
-      return String(matching(folder, name).reduce((sum, file) => sum + file.size, 0));
+      return String(matching(files, name).reduce((sum, file) => sum + file.size, 0));
     case 'files':
-      return matching(folder, name)
+      return matching(files, name)
         .map((file) => `${file.name}\t${file.size}`)
         .join('\n');
     case 'newest':
-      return newest(matching(folder, name), name);
+      return newest(matching(files, name), name);
     case 'read':
-      return content(only(folder, name));
+      return content(only(files, name), await files.onDisk([name]));
     case 'sha256':
-      return digest(only(folder, name));
+      return digest(only(files, name), await files.onDisk([name]));
     case 'json':
-      return pointed(folder, name);
+      return pointed(files, name);
     case undefined:
       throw new QueryFailed(
         `"${question}" is not a query of a folder: a query begins with ${VERBS.join(', ')}, and then names a path or a pattern`,
@@ -51,49 +49,43 @@ export function queryFolder(folder: string, question: string): string {
   }
 }
 
-/** Regular files below a folder, sorted by name; links, devices and pipes are none. */
-export function listFilesForQuery(folder: string): FileFound[] {
-  return listFiles(folder)
-    .map((file) => ({ ...file, name: relative(folder, file.path).split(sep).join('/') }))
-    .toSorted((a, b) => (a.name < b.name ? -1 : 1));
+function matching({ list }: RestoredFiles, pattern: string): RestoredFile[] {
+  return list.filter((file) => file.name === pattern || posix.matchesGlob(file.name, pattern));
 }
 
-function matching(folder: string, pattern: string): FileFound[] {
-  return listFilesForQuery(folder).filter((file) => file.name === pattern || posix.matchesGlob(file.name, pattern));
-}
-
-function only(folder: string, name: string): FileFound {
-  const found = listFilesForQuery(folder).find((file) => file.name === name);
+function only({ list }: RestoredFiles, name: string): RestoredFile {
+  const found = list.find((file) => file.name === name);
   if (found === undefined) throw new NoSuchFile(`the backup has no file ${name}`);
   return found;
 }
 
-function newest(files: readonly FileFound[], pattern: string): string {
+function newest(files: readonly RestoredFile[], pattern: string): string {
   if (files.length === 0) throw new NoSuchFile(`the backup has no file ${pattern}`);
   return new Date(files.reduce((latest, file) => Math.max(latest, file.mtimeMs), -Infinity)).toISOString();
 }
 
 /** One final newline is not part of the answer, as with a query. */
-function content({ path, name, size }: FileFound): string {
+function content({ name, size }: RestoredFile, folder: string): string {
   if (size > ANSWER_BYTES) throw new QueryFailed(`${name} is too large to be read (over 16 MiB)`);
-  return readFileSync(path, { encoding: 'utf8', flag: constants.O_RDONLY | constants.O_NOFOLLOW }).replace(
-    /\r?\n$/u,
-    '',
-  );
+  return readFileSync(join(folder, name), {
+    encoding: 'utf8',
+    flag: constants.O_RDONLY | constants.O_NOFOLLOW,
+  }).replace(/\r?\n$/u, '');
 }
 
 /** RFC 6901. */
-function pointed(folder: string, words: string): string {
+async function pointed(all: RestoredFiles, words: string): Promise<string> {
   const [, pattern, pointer] = /^(.+?)\s+(\/\S*)$/u.exec(words) ?? [];
   if (pattern === undefined || pointer === undefined)
     throw new QueryFailed(
       'json needs a pattern and a pointer, for example: json resources/secrets/**/*.json /data/password',
     );
-  const files = matching(folder, pattern);
+  const files = matching(all, pattern);
   if (files.length === 0) throw new NoSuchFile(`the backup has no file ${pattern}`);
+  const folder = await all.onDisk(files.map(({ name }) => name));
   return files
     .map((file) => {
-      const json = parseJson(content(file));
+      const json = parseJson(content(file, folder));
       if (json === undefined) throw new QueryFailed(`${file.name} is not valid JSON`);
       const found = resolveJsonPointer(json, pointer);
       if (found.found && isNestedTooDeeply(found.value)) throw new QueryFailed(`${file.name} is ${NESTED_TOO_DEEPLY}`);
@@ -107,8 +99,8 @@ function cell(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
-function digest({ path }: FileFound): string {
+function digest({ name }: RestoredFile, folder: string): string {
   const hash = createHash('sha256');
-  for (const chunk of readChunks(path, constants.O_RDONLY | constants.O_NOFOLLOW)) hash.update(chunk);
+  for (const chunk of readChunks(join(folder, name), constants.O_RDONLY | constants.O_NOFOLLOW)) hash.update(chunk);
   return hash.digest('hex');
 }

@@ -2,7 +2,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { countOf } from '../../../../contract/wording.ts';
-import { listFiles } from '../../../base/files/file-access.ts';
 import {
   createTemporaryFolder,
   makeAccessibleToOwner,
@@ -12,6 +11,7 @@ import type { ProbeContext } from '../../examine/probe.ts';
 import { fileSystemLimit } from '../../examine/system-limits.ts';
 import { type RestoredBackup, RestoreFailed } from '../format.ts';
 import { queryFolder } from './folder-query.ts';
+import { filesInFolder } from '../../examine/restored-files.ts';
 
 /** @param fill writes the files into `target`, and may keep its own in `scratch` */
 export async function restoreIntoFolder(
@@ -26,11 +26,12 @@ export async function restoreIntoFolder(
     context.progress('restoring into a folder');
     await fill(target, scratch);
     if (process.getuid?.() !== 0) makeAccessibleToOwner(target);
+    const files = filesInFolder(target);
     return {
-      query: async (question) => queryFolder(target, question),
+      query: (question) => queryFolder(files, question),
       stop,
-      folder: target,
-      detail: `${countOf(listFiles(target).length, 'file', 'files')} into a folder`,
+      files,
+      detail: `${countOf(files.list.length, 'file', 'files')} into a folder`,
     };
   } catch (thrown) {
     await stop();

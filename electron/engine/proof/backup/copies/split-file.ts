@@ -43,6 +43,8 @@ function readPieceName(file: string): PieceName | null {
   return worded !== null || hasBackupName(whole) ? { file, whole, prefix, counter, saysPart: worded !== null } : null;
 }
 
+export const mayBePiece = (path: string): boolean => readPieceName(basename(path)) !== null;
+
 /** Null for an ordinary file, and for one that is not on this laptop. */
 export function findSplitFile(path: string): SplitFile | null {
   const file = basename(path);
@@ -57,7 +59,7 @@ export function joinSplitFiles(files: readonly PlacedFile[]): PlacedFile[] {
   const folders = new Map<string, Map<string, SplitFile>>();
   const taken = new Set<SplitFile>();
   return files.flatMap((file) => {
-    if (readPieceName(basename(file.at)) === null) return [file];
+    if (!mayBePiece(file.at)) return [file];
     const folder = dirname(file.at);
     const inFolder = folders.get(folder) ?? splitFilesAmong(folder, namesInFolder(folder));
     folders.set(folder, inFolder);

@@ -26,7 +26,7 @@ import {
   createTemporaryFolder,
 } from '../../../base/tool/temporary-folder.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
-import { listFilesForQuery, queryFolder } from '../contents/folder-query.ts';
+import { queryFolder } from '../contents/folder-query.ts';
 import { applyMaxAge, judgeRestored, recordRestoreRate, type ProofInProgress } from '../levels/judge-restored.ts';
 import {
   levelFailed,
@@ -42,6 +42,7 @@ import { backupFailed, faultDamaged, faultEmpty, prefixFault } from '../fault.ts
 import type { RepositoryFormat } from '../format.ts';
 import { FILES } from '../contents/content.ts';
 import { isFile, isFolder } from '../../../base/files/file-access.ts';
+import { filesInFolder } from '../../examine/restored-files.ts';
 
 const Snapshots = z
   .array(
@@ -382,14 +383,14 @@ async function restoreAndJudge(repository: Repository, newest: Snapshot): Promis
     return ladder.fail('restored', 'restic restore', prefixFault('it cannot be restored', found));
   }
   if (process.getuid?.() !== 0) makeAccessibleToOwner(target);
-  const files = listFilesForQuery(target).length;
+  const files = filesInFolder(target);
   recordRestoreRate(repository, start, Number(evidence['size']));
-  if (files === 0)
+  if (files.list.length === 0)
     return ladder.fail('restored', 'restic restore', faultEmpty('the snapshot is empty: it contains no file'));
-  const detail = `${pluralize(files, 'file', 'files')} into a folder, each compared with the repository`;
+  const detail = `${pluralize(files.list.length, 'file', 'files')} into a folder, each compared with the repository`;
   const result = levelProven('restic restore --verify', detail);
   if (forbidden[0] !== undefined)
     result.warning = `Only root can restore ${forbidden[0]}${forbidden.length === 1 ? '' : ` and ${forbidden.length - 1} more`}, such as devices. Check as root to try them`;
   ladder.set('restored', result);
-  await judgeRestored(repository, async (question) => queryFolder(target, question), target);
+  await judgeRestored(repository, (question) => queryFolder(files, question), files);
 }

@@ -10,6 +10,7 @@ import { type ProofLadder, levelFailed, levelUnprovable } from './ladder.ts';
 import type { BackupTime } from '../copies/made-at.ts';
 import type { RestoredBackup } from '../format.ts';
 import { backupFailed } from '../fault.ts';
+import type { RestoredFiles } from '../../examine/restored-files.ts';
 
 export interface ProofInProgress {
   probe: BackupProbe;
@@ -22,12 +23,12 @@ export interface ProofInProgress {
 export async function judgeRestored(
   parts: ProofInProgress,
   query: RestoredBackup['query'],
-  folder?: string,
+  files?: RestoredFiles,
 ): Promise<void> {
   const { probe, context, ladder, evidence } = parts;
   context.observer?.began?.('asserted');
-  const observed = await context.observer?.judge?.(query, folder);
-  if (folder !== undefined && !(await judgeInnerParts(parts, folder))) return;
+  const observed = await context.observer?.judge?.(query, files);
+  if (files !== undefined && !(await judgeInnerParts(parts, files))) return;
   if (observed != null && !ladder.set('asserted', observed)) return;
   if (!ladder.wants('asserted')) return;
   if (probe.assert !== undefined) {
@@ -47,8 +48,8 @@ export async function judgeRestored(
 }
 
 /** Files that came back are not yet restored data, if some of them are backups themselves. @returns whether the proof goes on */
-async function judgeInnerParts({ context, ladder, evidence }: ProofInProgress, folder: string): Promise<boolean> {
-  const verdict = (await context.observer?.openParts?.(folder)) ?? { outcome: 'pass' };
+async function judgeInnerParts({ context, ladder, evidence }: ProofInProgress, files: RestoredFiles): Promise<boolean> {
+  const verdict = (await context.observer?.openParts?.(files)) ?? { outcome: 'pass' };
   if (verdict.outcome === 'pass') return true;
   const { outcome, text: detail, fault, reason, notRestored } = verdict;
   if (notRestored > 0) evidence['databases_not_restored'] = notRestored;

@@ -220,7 +220,7 @@ async function restoreAndJudge(parts: LocalFileProof, bytes: number, { dumpedFro
       recordRestoreRate(parts, start, bytes);
       ladder.set('restored', { ...levelProven('restore', detail), warning });
     } else ladder.set('restored', levelUnprovable('restore', detail));
-    await judgeRestored(parts, restored.query, restored.folder);
+    await judgeRestored(parts, restored.query, restored.files);
     if (unproven?.isPartial === true) ladder.withdraw('asserted');
     if (unproven !== undefined && !ladder.isBroken)
       throw new InconclusiveError(unproven.reason, unproven.message, { ...soFar(parts), ...unproven.evidence });

@@ -116,7 +116,7 @@ async function proveNewest(
       recordRestoreRate(proof, start, size);
       ladder.set('restored', levelProven(reader.program, restored.detail));
       if (!ladder.holds('intact')) ladder.set('intact', intact);
-      await judgeRestored({ ...proof, context: guarded }, restored.query, restored.folder);
+      await judgeRestored({ ...proof, context: guarded }, restored.query, restored.files);
     } finally {
       await restored.stop();
     }

@@ -2,20 +2,17 @@
  * Which of the restored files are backups themselves. A backup's own parts are not its users' files: a broken dump near the top
  * fails the backup, and a broken zip among the uploads was broken before.
  */
-import { openSync } from 'node:fs';
 import { posix } from 'node:path';
-import { readAt, withFile } from '../../../base/files/file-access.ts';
-import { attempt } from '../../../base/platform/attempt.ts';
 import { toSlashes } from '../../../base/platform/paths.ts';
 import { FILES } from '../contents/content.ts';
 import { commonFolder } from '../contents/count-files.ts';
-import { listFilesForQuery } from '../contents/folder-query.ts';
 import { joinFolders, type FoundCopy } from '../copies/find-copies.ts';
 import { hasBackupName } from '../copies/series.ts';
-import { findSplitFile } from '../copies/split-file.ts';
+import { findSplitFile, mayBePiece } from '../copies/split-file.ts';
 import { detectEngine, FORMATS } from '../formats.ts';
 import { detectCompression } from '../layers/compression.ts';
 import { detectUnopenedKind } from '../unopened-kinds.ts';
+import type { RestoredFiles } from '../../examine/restored-files.ts';
 
 export interface FoundPart extends FoundCopy {
   /** If it is broken, the backup fails. Any other part can only bring a warning. */
@@ -49,11 +46,29 @@ const BACKUP_WORD = /backup|dump|_databases\//iu;
 
 type Item = ReturnType<typeof joinFolders>[number] & { name: string };
 
-/** @returns the largest first */
-export function findParts(folder: string): FoundPart[] {
-  const root = toSlashes(folder);
-  const files = listFilesForQuery(folder);
-  const common = commonFolder(files[0]?.name ?? '', files.at(-1)?.name ?? '');
+/** Their files are put on the disk. @returns the largest first */
+export async function findParts(files: RestoredFiles): Promise<FoundPart[]> {
+  const names = files.list.map(({ name }) => name);
+  // Only their bytes tell the pieces of a split file from numbered copies.
+  const root = toSlashes(await files.onDisk(names.filter(mayBePiece)));
+  const parts = chooseParts(files, root);
+  const chosen = new Set(parts.map(({ name }) => name));
+  if (parts.length > 0) await files.onDisk(names.filter((name) => belongsTo(chosen, name)));
+  return parts;
+}
+
+/** A part has its own file, those below it if it is a folder, and those beside it such as `-wal` and `.sha256`. */
+function belongsTo(parts: ReadonlySet<string>, name: string): boolean {
+  return (
+    parts.has('.') ||
+    parts.has(name) ||
+    [...name.matchAll(/[/._-]/gu)].some(({ index }) => parts.has(name.slice(0, index)))
+  );
+}
+
+function chooseParts(restored: RestoredFiles, root: string): FoundPart[] {
+  const files = restored.list;
+  const common = commonFolder(files);
   const placed = files.map(({ name, size, mtimeMs }) => ({ at: `${root}/${name}`, size, mtimeMs }));
   const items = joinFolders(placed, root, { isInsideBackup: true })
     .map((item) => ({ ...item, name: item.at.slice(root.length + 1) || '.' }))
@@ -64,13 +79,13 @@ export function findParts(folder: string): FoundPart[] {
   return items.flatMap((item, rank) => {
     const path = item.name.slice(common.length);
     if (USERS_FOLDERS.test(path)) return [];
-    const named = nameSays(item);
+    const named = nameSays(item, restored);
     const hasWord = BACKUP_WORD.test(path);
     const depth = path.split('/').length;
     const isNear = depth <= NEAR_TOP || hasWord;
     // What `restic --stdin` or a pipe into tar has stored need not have any ending.
     const isAlone = items.length === 1 && (hasBackupName(item.name) || !posix.basename(item.name).includes('.'));
-    const isDatabase = (rank < MOST_SNIFFED || named !== null || hasWord) && looksLikeDatabase(item);
+    const isDatabase = (rank < MOST_SNIFFED || named !== null || hasWord) && looksLikeDatabase(item, restored);
     const isOwn =
       isAlone ||
       (named === 'archive' ? hasWord || (depth === 1 && !isCollection) : isNear && (named !== null || isDatabase)) ||
@@ -80,13 +95,13 @@ export function findParts(folder: string): FoundPart[] {
   });
 }
 
-function nameSays({ at, name, size, folder }: Item): FoundPart['named'] {
+function nameSays({ at, name, size, folder }: Item, files: RestoredFiles): FoundPart['named'] {
   const base = findSplitFile(at)?.name ?? posix.basename(name);
   if (folder !== undefined || base.startsWith('._')) return null;
   // borgmatic gives its dumps no ending.
   if (base === 'stdin' || /(?:^|\/)[a-z]+_databases\/[^/]+\/[^/]+$/u.test(name)) return 'dump';
   // Of the many files with this ending, those of Vault are in gzip.
-  if (base.endsWith('.snap') && (size === 0 || detectCompression(readHead(at) ?? Buffer.alloc(0)) === 'gzip'))
+  if (base.endsWith('.snap') && (size === 0 || detectCompression(files.head(name) ?? Buffer.alloc(0)) === 'gzip'))
     return 'dump';
   // Many programs call a file of their own format NAME.db.
   if (size === 0 && /(?<!thumbs)\.db$/iu.test(base)) return 'database';
@@ -95,13 +110,10 @@ function nameSays({ at, name, size, folder }: Item): FoundPart['named'] {
 
 const isSourceCode = (name: string): boolean => SOURCE_CODE.test(posix.basename(name)) && !BACKUP_WORD.test(name);
 
-const readHead = (at: string): Buffer | null =>
-  attempt(() => withFile(openSync(at, 'r'), (file) => readAt(file, 0, 1024)));
-
-function looksLikeDatabase({ at, name, folder }: Item): boolean {
+function looksLikeDatabase({ name, folder }: Item, files: RestoredFiles): boolean {
   if (folder !== undefined)
     return folder.engine === null ? folder.unopened?.isDatabase === true : FORMATS[folder.engine].content !== FILES;
-  const head = isSourceCode(name) ? null : readHead(at);
+  const head = isSourceCode(name) ? null : files.head(name);
   if (head === null) return false;
   const engine = detectEngine(head);
   return engine === null ? detectUnopenedKind(head)?.isDatabase === true : FORMATS[engine].content !== FILES;

@@ -10,6 +10,7 @@ import { BACKUP_SECRET } from '../probe-for.ts';
 import { THIS_LAPTOP } from '../sources/this-laptop.ts';
 import { findParts, type FoundPart } from './find-parts.ts';
 import type { OpenedPart } from './judge-parts.ts';
+import type { RestoredFiles } from '../../examine/restored-files.ts';
 
 /** Archives in archives, counted from the copy itself. */
 const DEEPEST = 6;
@@ -30,11 +31,15 @@ export interface PartOpener {
 }
 
 /** One after the other, so that the disk needs room for one of them only. */
-export async function openParts(folder: string, opener: PartOpener, context: ProbeContext): Promise<OpenedPart[]> {
+export async function openParts(
+  files: RestoredFiles,
+  opener: PartOpener,
+  context: ProbeContext,
+): Promise<OpenedPart[]> {
   const opened: OpenedPart[] = [];
-  for (const found of findParts(folder)) {
+  for (const found of await findParts(files)) {
     const part = await openPart(found, opener, context).catch((thrown: unknown) =>
-      found.named === null ? null : notOpened(found, findingOf(thrown, context.signal)),
+      notOpened(found, findingOf(thrown, context.signal)),
     );
     context.signal.throwIfAborted();
     if (part !== null) opened.push({ ...part, name: context.redactor.text(part.name) });

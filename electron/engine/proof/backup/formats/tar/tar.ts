@@ -11,7 +11,7 @@ import {
   createTemporaryFolder,
 } from '../../../../base/tool/temporary-folder.ts';
 import { openContent } from '../../layers/open-content.ts';
-import { queryFolder, listFilesForQuery } from '../../contents/folder-query.ts';
+import { queryFolder } from '../../contents/folder-query.ts';
 import { levelProven } from '../../levels/ladder.ts';
 import { ByteSource } from '../../layers/byte-source.ts';
 import { feedProgram } from '../../../../base/tool/pipe-through.ts';
@@ -22,6 +22,7 @@ import { fileSystemLimit } from '../../../examine/system-limits.ts';
 import { toSlashes } from '../../../../base/platform/paths.ts';
 import { faultCutOff, faultDamaged, faultEmpty, type FoundFault, prefixFault } from '../../fault.ts';
 import { FILES } from '../../contents/content.ts';
+import { filesInFolder, type RestoredFiles } from '../../../examine/restored-files.ts';
 
 export const tar: FileFormat = {
   title: () => 'tar archive of files',
@@ -59,11 +60,12 @@ export const tar: FileFormat = {
       mkdirSync(target, { mode: 0o700 });
       await unpack(path, target, folder, reading, context);
       if (process.getuid?.() !== 0) makeAccessibleToOwner(target);
-      compare(target, reading);
+      const files = filesInFolder(target);
+      compare(files, reading);
       return {
-        query: async (question) => queryFolder(target, question),
+        query: (question) => queryFolder(files, question),
         stop,
-        folder: target,
+        files,
         detail: `${reading.files.size} files with ${formatBytes(bytesOf(reading))} into a folder`,
       };
     } catch (thrown) {
@@ -111,8 +113,8 @@ async function unpack(
 }
 
 /** What lies there is what the archive lists: a tar that ends with 0 is not asked for more than that. */
-function compare(target: string, { files }: TarReading): void {
-  const found = new Map(listFilesForQuery(target).map((file) => [file.name, file.size]));
+function compare({ list }: RestoredFiles, { files }: TarReading): void {
+  const found = new Map(list.map((file) => [file.name, file.size]));
   const missing = [...files].find(([name, size]) => found.get(name) !== size);
   if (missing !== undefined)
     throw new RestoreFailed(

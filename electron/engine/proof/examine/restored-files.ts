@@ -1,0 +1,44 @@
+/** The files that came back. Whoever reads them asks here, and never assumes that all of them lie on the disk. */
+import { openSync } from 'node:fs';
+import { join, relative, sep } from 'node:path';
+import { listFiles, readAt, withFile } from '../../base/files/file-access.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+
+const HEAD_BYTES = 1024;
+const MOST_SAMPLED = 400;
+
+export interface RestoredFile {
+  /** Relative, with slashes. */
+  name: string;
+  size: number;
+  mtimeMs: number;
+}
+
+export interface RestoredFiles {
+  /** Regular files, sorted by name; links, devices and pipes are none. */
+  readonly list: readonly RestoredFile[];
+  /** The first bytes of a file; null where they are not at hand. */
+  head(name: string): Buffer | null;
+  /** The first bytes of some hundred files that are spread over all, and have at least that many. */
+  sample(): Buffer[];
+  /** Makes these files lie on the disk. @returns the folder in which they have their names, the same each time */
+  onDisk(names: readonly string[]): Promise<string>;
+}
+
+export function filesInFolder(folder: string): RestoredFiles {
+  const list = listFiles(folder)
+    .map(({ path, size, mtimeMs }) => ({ name: relative(folder, path).split(sep).join('/'), size, mtimeMs }))
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  const head = (name: string): Buffer | null =>
+    attempt(() => withFile(openSync(join(folder, name), 'r'), (file) => readAt(file, 0, HEAD_BYTES)));
+  return {
+    list,
+    head,
+    sample() {
+      const large = list.filter(({ size }) => size >= HEAD_BYTES);
+      const step = Math.ceil(large.length / MOST_SAMPLED);
+      return large.flatMap(({ name }, index) => (index % step === 0 ? (head(name) ?? []) : []));
+    },
+    onDisk: async () => folder,
+  };
+}
