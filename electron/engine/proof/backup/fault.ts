@@ -1,5 +1,6 @@
 /** What is wrong with a backup. The code that finds a fault gives it its code; nothing reads the words afterwards. */
 import type { BackupFault, Evidence, ProbeResult } from '../../../contract/readiness.ts';
+import { toSentence } from '../../../contract/wording.ts';
 import { fail } from '../examine/probe.ts';
 
 export interface FoundFault {
@@ -41,6 +42,10 @@ export class FaultError extends Error implements FoundFault {
     this.detail = detail;
   }
 }
+
+/** @param name null for a part, whose name stands beside the sentence in the tree */
+export const describeFault = (name: string | null, detail: string): string =>
+  name === null ? toSentence(detail) : `${name}: ${toSentence(detail)}`;
 
 export function backupFailed(fault: BackupFault, summary: string, evidence: Evidence): ProbeResult {
   return fail(summary, { ...evidence, fault });

@@ -32,6 +32,8 @@ export interface Counting extends RestoredQuestions {
 export interface BackupResult extends ProbeResult, Pick<BackupProof, 'tables' | 'checks'> {
   /** "3 tables with 1,204 rows" */
   amount: string;
+  /** Whether it is a database with rows, or holds one. */
+  hasRows: boolean;
   parts: ProofNode[];
   /** That was counted, where the backup names it. */
   database: string | undefined;
@@ -49,7 +51,7 @@ export async function proveBackup(
   const progress = counting?.progress;
   const content = new RestoredContent(context, progress);
   const leftOut: QueryAssertion[] = [];
-  const inside: Pick<BackupResult, 'parts' | 'tables'> = { parts: [], tables: [] };
+  const inside: Pick<BackupResult, 'parts' | 'tables' | 'hasRows'> = { parts: [], tables: [], hasRows: false };
   const passwordSecret = probe.cipher?.secret ?? context.passwordSecret;
   const opener: PartOpener = {
     depth,
@@ -64,6 +66,7 @@ export async function proveBackup(
       ),
   };
   const observer: BackupObserver = {
+    isPart: depth > 1,
     ...(counting === null
       ? {}
       : {
@@ -82,6 +85,7 @@ export async function proveBackup(
       const { nodes, verdict } = judgeParts(parts);
       inside.parts = nodes;
       inside.tables = parts.flatMap(({ tables }) => tables);
+      inside.hasRows = parts.some(({ hasRows }) => hasRows);
       return verdict;
     },
   };
@@ -92,6 +96,8 @@ export async function proveBackup(
     ...(counting === null ? found : warnOfLeftOut(withCounts(found, content), leftOut)),
     amount: content.amount,
     tables: [...content.tables, ...inside.tables],
+    hasRows:
+      FORMATS[probe.engine].content.isFiles === true ? inside.hasRows : content.tables.some(({ rows }) => rows > 0),
     checks: content.checks,
     parts: inside.parts,
     database: content.databases[0],

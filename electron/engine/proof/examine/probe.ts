@@ -57,6 +57,8 @@ export interface RestoredDatabase {
 
 /** For a caller that wants to know more of a backup than the result of its check. */
 export interface BackupObserver {
+  /** The backup lies inside another. */
+  isPart?: boolean;
   listed?(copies: readonly RepositoryCopy[]): void;
   /** The work on this proof level begins. */
   began?(level: ProofLevel): void;

@@ -37,7 +37,7 @@ export interface ProofRequest extends BackupAccess, RestoredQuestions {
   onProgress?: ((progress: ProofProgress) => void) | undefined;
 }
 
-type RestoreResult = Omit<BackupResult, 'amount' | 'parts'> & Pick<BackupProof, 'tree'>;
+type RestoreResult = Omit<BackupResult, 'amount' | 'parts' | 'hasRows'> & Pick<BackupProof, 'tree'>;
 
 /** Never throws: what cannot be told is `unknown`. */
 export async function restoreCopy(request: ProofRequest, copy: DatedCopy, given: ProbeContext): Promise<RestoreResult> {

@@ -18,6 +18,8 @@ export interface Content {
   units: Units;
   /** It is no database: it may be empty beside others, and its items do not show that the backup has data. */
   isFiles?: boolean;
+  /** One backup can hold hundreds of it. It starts no server and holds no further parts, so their number is not limited. */
+  isNumerous?: boolean;
   /** Of a content that takes SQL. */
   dialect?: SqlDialect;
   /** @returns `amount` as "3 tables with 1,204 rows" @throws QueryFailed */

@@ -18,10 +18,9 @@ import type { FoundCopy } from './find-copies.ts';
 import { findSplitFile, writeJoined } from './split-file.ts';
 import type { Place } from '../sources/place.ts';
 import { BACKUP_SECRET } from '../probe-for.ts';
-import { faultCutOff, faultEmpty, backupFailed, faultDamaged } from '../fault.ts';
+import { faultCutOff, faultEmpty, backupFailed, faultDamaged, describeFault } from '../fault.ts';
 import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
 import type { ProbeResult } from '../../../../contract/readiness.ts';
-import { toSentence } from '../../../../contract/wording.ts';
 import { KINDS_READ } from '../formats.ts';
 
 /** More than a block of any compression that is read. */
@@ -124,18 +123,18 @@ function identifyBeginning(
 /** Of a copy whose first bytes led to no format. @param isLikeOthers the other copies of its backup have a format */
 export function resultOfUnopened(
   kind: IdentifiedCopy,
-  copy: Pick<FoundCopy, 'name' | 'at' | 'size'>,
+  copy: Pick<FoundCopy, 'at' | 'size'> & { name: string | null },
   isLikeOthers = false,
 ): ProbeResult {
   const seen = { path: copy.at, size: copy.size, level: 'seen' };
   if (kind.needs !== undefined && kind.fault === undefined)
-    return unknown('secret-missing', `${copy.name} is encrypted, and its ${kind.needs} is missing.`, seen);
+    return unknown('secret-missing', `${copy.name ?? 'It'} is encrypted, and its ${kind.needs} is missing.`, seen);
   const isOdd = isLikeOthers && kind.advice === undefined;
   const found = kind.fault ?? (isOdd ? faultDamaged('it is damaged: it does not begin as the other copies do') : null);
   if (found === null)
-    return unknown('unsupported', `${copy.name} was not restored. ${kind.advice ?? KINDS_READ}`, seen);
+    return unknown('unsupported', `${copy.name ?? 'It'} was not restored. ${kind.advice ?? KINDS_READ}`, seen);
   const { fault, detail } = found;
-  return backupFailed(fault, `${copy.name}: ${toSentence(detail)}`, {
+  return backupFailed(fault, describeFault(copy.name, detail), {
     ...seen,
     rungs: [{ level: 'listed', ok: false, by: 'the first bytes', detail }],
   });

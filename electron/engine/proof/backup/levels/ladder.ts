@@ -8,7 +8,7 @@ import { toSentence } from '../../../../contract/wording.ts';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { ProofLevel } from '../../../../contract/vocabulary.ts';
 import { pass, warn, type BackupProbe, type LevelResult, type ProbeContext } from '../../examine/probe.ts';
-import { backupFailed, type FoundFault } from '../fault.ts';
+import { backupFailed, describeFault, type FoundFault } from '../fault.ts';
 
 export const PROOF_LEVELS = ProofLevel.options;
 
@@ -111,7 +111,8 @@ export class ProofLadder {
     const level = this.level;
     const found: Evidence = { ...evidence, level, wanted: this.wanted, rungs: this.rungs };
     const failed = PROOF_LEVELS.map((one) => this.#results.get(one)).find((result) => result?.ok === false);
-    if (failed !== undefined) return backupFailed(failed.fault, `${name}: ${toSentence(failed.detail)}`, found);
+    const shownName = this.#context.observer?.isPart === true ? null : name;
+    if (failed !== undefined) return backupFailed(failed.fault, describeFault(shownName, failed.detail), found);
     const reached = level !== null && PROOF_LEVELS.indexOf(level) >= PROOF_LEVELS.indexOf(this.wanted);
     const warnings = [...this.#results.values()].flatMap(({ warning }) =>
       warning === undefined ? [] : [toSentence(warning)],

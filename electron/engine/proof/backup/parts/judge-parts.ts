@@ -18,6 +18,8 @@ export interface OpenedPart {
   result: ProbeResult;
   /** Of its own summary: "2 tables with 320 rows". */
   amount: string;
+  /** Whether it is a database with rows, or holds one. */
+  hasRows: boolean;
   tables: CountedTable[];
   parts: ProofNode[];
 }
@@ -28,9 +30,7 @@ const MAINTENANCE =
 
 /** @returns a node for each part that is worth showing, and what the ladder is told */
 export function judgeParts(opened: readonly OpenedPart[]): { nodes: ProofNode[]; verdict: PartsVerdict } {
-  const hasData = opened.some(({ tables }) =>
-    tables.some(({ rows, units }) => rows > 0 && !['file', 'commit'].includes(units?.item ?? '')),
-  );
+  const hasData = opened.some(({ hasRows }) => hasRows);
   const judged = opened.flatMap((part) => {
     const node = toNode(part, hasData);
     return node === null ? [] : [{ part, node, means: meaningOf(part, node, hasData) }];
@@ -64,11 +64,13 @@ function describePart({ name, outcome, summary }: ProofNode): string {
 /** @param hasData whether some database of the backup has rows */
 function toNode(part: OpenedPart, hasData: boolean): ProofNode | null {
   const { found, name, title, holds, result, amount, parts } = part;
-  const node = (outcome: ProofOutcome, text: string): ProofNode => {
-    // The name stands beside the summary already.
-    const summary = capitalize(text.replace(`${posix.basename(name)}: `, ''));
-    return { name, title, outcome, summary, parts };
-  };
+  const node = (outcome: ProofOutcome, text: string): ProofNode => ({
+    name,
+    title,
+    outcome,
+    summary: capitalize(text),
+    parts,
+  });
   const isEmpty = result.evidence['fault'] === 'empty' && !parts.some(({ outcome }) => outcome === 'fail');
   const isMaintenance = hasData && MAINTENANCE.test(posix.basename(name));
   if (result.outcome === 'warn' && isMaintenance && part.tables.length === 0) return node('pass', 'It holds no table.');

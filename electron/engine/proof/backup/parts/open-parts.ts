@@ -27,7 +27,7 @@ export interface PartOpener {
   prove(
     probe: BackupProbe,
     part: FoundPart,
-  ): Promise<ProbeResult & Pick<OpenedPart, 'amount' | 'parts'> & Pick<BackupProof, 'tables'>>;
+  ): Promise<ProbeResult & Pick<OpenedPart, 'amount' | 'parts' | 'hasRows'> & Pick<BackupProof, 'tables'>>;
 }
 
 /** One after the other, so that the disk needs room for one of them only. */
@@ -58,8 +58,7 @@ async function openPart(found: FoundPart, opener: PartOpener, context: ProbeCont
     return notOpened(found, unknown('too-deep', `Blackstart opens at most ${DEEPEST} archives inside each other.`));
   if (opener.opened.count >= MOST_PARTS)
     return notOpened(found, unknown('too-many', `Blackstart opens at most ${MOST_PARTS} parts of one backup.`));
-  // A forge has hundreds of repositories. They start no server, and hold no further parts.
-  if (engine === null || FORMATS[engine].content.units.item !== 'commit') opener.opened.count += 1;
+  if (engine === null || FORMATS[engine].content.isNumerous !== true) opener.opened.count += 1;
   // The key of the backup need not be the key of this part, so a part that it does not open is not called damaged.
   const repository = repositoryOf(engine);
   if (kind.needs !== undefined || (repository !== null && repository.opensAsPart !== true)) {
@@ -67,7 +66,7 @@ async function openPart(found: FoundPart, opener: PartOpener, context: ProbeCont
     return notOpened(found, unknown('secret-missing', why), title);
   }
   if (engine === null) {
-    const result = resultOfUnopened(kind, { ...found, name: forPeople(found.name) });
+    const result = resultOfUnopened(kind, { ...found, name: null });
     return notOpened(found, result, title, kind.isDatabase);
   }
   const probe: BackupProbe = {
@@ -77,7 +76,7 @@ async function openPart(found: FoundPart, opener: PartOpener, context: ProbeCont
     level: 'restored',
     cipher: cipher === undefined ? undefined : { secret, answer: cipher },
   };
-  const { amount, parts, tables, ...result } = await opener.prove(probe, found);
+  const { amount, parts, tables, hasRows, ...result } = await opener.prove(probe, found);
   const { content } = FORMATS[engine];
   const name = forPeople(found.name);
   return {
@@ -88,6 +87,7 @@ async function openPart(found: FoundPart, opener: PartOpener, context: ProbeCont
     isDatabase: content.isFiles !== true || Number(result.evidence['databases_not_restored'] ?? 0) > 0,
     result,
     amount,
+    hasRows,
     parts,
     tables: tables.map((table) => ({
       ...table,
@@ -106,6 +106,7 @@ function notOpened(found: FoundPart, result: ProbeResult, title = 'Not opened', 
     isDatabase: isDatabase || found.named === 'dump' || found.named === 'database',
     result,
     amount: '',
+    hasRows: false,
     tables: [],
     parts: [],
   };

@@ -23,6 +23,7 @@ type Fill = (path: string, git: GitRunner, folder: string, context: ProbeContext
 export const COMMITS: Content = {
   units: { group: 'repo', item: 'commit' },
   isFiles: true,
+  isNumerous: true,
   async count({ query, now }, onCounted) {
     const rows = Number(await query('commits'));
     if (rows === 0) return { isEmpty: true, amount: '1 repository with 0 commits' };
