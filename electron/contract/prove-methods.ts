@@ -36,6 +36,8 @@ const ProofView = z.object({
   search: CopySearch.extend({ table: z.string().nullable() }).nullable(),
   /** Production data that an auditor's words chose: in memory only. */
   picked_rows: z.array(z.object({ title: z.string(), text: z.string() })),
+  /** Who said that the changes of its comparison are intended. */
+  accepted_by: z.string().nullable(),
   starter: z.object({ name: z.string(), title: z.string() }).nullable(),
 });
 export type ProofView = z.infer<typeof ProofView>;
@@ -92,6 +94,8 @@ export const PROVE_METHODS = {
   'prove.get': { params: id, result: ProofView },
   /** Since when it fails, or since when `table` is empty. */
   'prove.search': { params: id.extend({ table: z.string().nullable() }), result: none },
+  /** `id` is that of a comparison. */
+  'prove.accept': { params: id.extend({ by: Filled }), result: none },
   'prove.page': { params: id, result: z.object({ copy: z.string(), html: z.string() }) },
   'prove.write': { params: id.extend({ path: z.string() }), result: Written },
   /** Writes a ready recovery into a folder; never over a file. */

@@ -7,6 +7,7 @@ import { Timestamp } from './scalars.ts';
 import { ProofLevel } from './vocabulary.ts';
 import { ProofNode } from './proof-tree.ts';
 import { capitalize } from './wording.ts';
+import { Comparison } from './comparison.ts';
 
 const Count = z.int().nonnegative();
 
@@ -124,6 +125,8 @@ export const BackupProof = z.object({
   tables: z.array(CountedTable),
   /** Proofs of older versions have none. */
   tree: ProofNode.optional(),
+  /** With the copy before; none when no earlier copy was proven on this laptop. */
+  comparison: Comparison.optional(),
   /** `is_sample`: a row that was read for an auditor; nothing was expected of it. */
   checks: z.array(
     z.object({ title: z.string(), ok: z.boolean(), found: z.string(), is_sample: z.boolean().optional() }),

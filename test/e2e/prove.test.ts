@@ -11,6 +11,7 @@ import {
   ACCESS,
   CHOOSE,
   CHOSEN,
+  COMPARED,
   EARLIER,
   KEEP,
   KEPT,
@@ -209,6 +210,39 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
       .getByRole('row', { name: /cut\.db.*Failed/u })
       .waitFor();
     await look('tree-page');
+  });
+
+  it('compares a copy with the one before, and takes a person’s word that the change is intended', async () => {
+    const pack = (script: string, age: number): void =>
+      void execFileSync(
+        'sh',
+        [
+          '-ec',
+          `mkdir -p site; ${script}; tar -czf site-${day(age)}.tar.gz site; touch -d '${age} days ago' site-${day(age)}.tar.gz`,
+        ],
+        { cwd: folder },
+      );
+    pack('cp 1.db site/shop.db; echo KEY=1 > site/.env', 1);
+    await blackstart(['prove', at(`site-${day(1)}.tar.gz`), '--no-save', '--data-dir', at('data')], {
+      cwd: folder,
+      env: { PATH: process.env['PATH'] ?? '' },
+    });
+    pack('rm site/.env; sqlite3 site/shop.db "DELETE FROM orders WHERE id > 107"; echo text > site/page', 0);
+    await open(at(`site-${day(0)}.tar.gz`));
+    await button(CHOSEN.start).click();
+    await page.getByRole('row', { name: /Rows of orders 1,342 107 −92 %/u }).waitFor();
+    await look('compared');
+    await button(COMPARED.intended).click();
+    await page.getByLabel(COMPARED.by).fill('the operator');
+    await look('compared-accept');
+    await button(COMPARED.accept).click();
+    await page.getByText(COMPARED.acceptedBy('the operator')).waitFor();
+    await button(RESULT.page).click();
+    await page
+      .frameLocator('iframe.sheet')
+      .getByRole('row', { name: /Rows of orders.*−92 %/u })
+      .waitFor();
+    await look('compared-page');
   });
 
   it('stops a restore, removes its data, and lists it as not proven', async () => {

@@ -29,8 +29,9 @@ import { offerStarter } from '../starters.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
 import { isProven } from '../../contract/nightly.ts';
 import { proveBackup } from '../../engine/console/tasks/prove.ts';
+import { acceptChanges, compareInTerminal, type CompareOptions, withCompareOptions } from '../prove/compare.ts';
 
-interface Options extends SourceOptions, KeepOptions, KeepProvingOptions {
+interface Options extends SourceOptions, KeepOptions, KeepProvingOptions, CompareOptions {
   copy?: string;
   fullSize?: string;
   page?: string;
@@ -63,7 +64,9 @@ export function proveCommand(): CliCommand {
     .example('blackstart prove /mnt/nas/backups')
     .handle(async (session, paths: string[], options: Options) => {
       if (options.list === true) return listProofs(session);
-      if ((paths.length === 0 && options.all !== true) || paths.includes(''))
+      if (options.accept !== undefined) return acceptChanges(session, options.accept, options.by ?? accountName());
+      const places = typeof options.compare === 'string' ? [options.compare, ...paths] : paths;
+      if ((places.length === 0 && options.all !== true) || paths.includes(''))
         throw new EngineError('usage', 'No backup was named.', {
           hint: 'Name a file or a folder: blackstart prove /mnt/nas/backups',
         });
@@ -72,14 +75,17 @@ export function proveCommand(): CliCommand {
           hint: 'Leave out --page. Afterwards, run: blackstart report proof ID -o FILE.html',
         });
       session.shareFolder();
-      return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) => {
+      return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
         const named = { ...options, by: options.by ?? accountName() };
         if (options.all === true) return proveNight(session, named, signal);
         if (options.sinceWhen === true) return searchSinceWhen(session, paths[0] ?? '', named, signal);
-        return provePaths(session, paths, options, signal);
+        if (options.compare === undefined) return provePaths(session, paths, options, signal);
+        const proofs = await compareInTerminal(session, places, named, signal);
+        const pages = await writePages(session, proofs.slice(1), options.page);
+        return conclude(session, { proofs, runbooks: [], errors: [], unsaved: [] }, pages);
       });
     });
-  return withKeepProvingOptions(command);
+  return withCompareOptions(withKeepProvingOptions(command));
 }
 
 function parseSize(text: string): string {

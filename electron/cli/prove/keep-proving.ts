@@ -10,10 +10,10 @@ import type { AuditorPick } from '../../engine/console/nightly/auditor-pick.ts';
 import { deliverResult } from '../../engine/console/nightly/deliver-result.ts';
 import { nightWithoutProof, proveAll } from '../../engine/console/nightly/prove-all.ts';
 import type { CliCommand } from '../cli-command.ts';
-import { quoteForShell, quoteWord } from '../own-command.ts';
+import { quoteWord } from '../own-command.ts';
 import type { Session } from '../session.ts';
 import { withNightlyOptions } from './nightly-options.ts';
-import { openBackup, sourceOf, type SourceOptions } from './open-backup.ts';
+import { openBackup, refuseSeveral, sourceOf, type SourceOptions } from './open-backup.ts';
 import { isGoodNight, outcomeSign, printNight } from './print-night.ts';
 import { CLEAR_LINE, withProgressLine } from './print-proof.ts';
 import { findSinceWhen } from '../../engine/console/tasks/prove.ts';
@@ -53,6 +53,8 @@ const NEEDS = new Map<string, string[]>([
 const GOES_WITH = new Map<string, (other: string) => boolean>([
   ['--all', (other) => ['--by', ...NIGHT_FLAGS].includes(other)],
   ['--since-when', (other) => ['--by', '--cross-checks', '--runbook', ...SOURCE_FLAGS].includes(other)],
+  ['--compare', (other) => ['--by', '--copy', '--page', ...SOURCE_FLAGS].includes(other)],
+  ['--accept', (other) => other === '--by'],
   ['--pick', (other) => !['--copy', '--save', '--pick-qr'].includes(other)],
   ['--pick-qr', (other) => !['--copy', '--save'].includes(other)],
 ]);
@@ -92,6 +94,8 @@ function refuseIgnoredOptions(command: CliCommand): void {
   }
   if (given.includes('--all') && command.args.length > 0)
     refuse('--all takes no path: it proves the backups of your runbooks.');
+  if (given.includes('--accept') && command.args.length > 0)
+    refuse('--accept takes no path, only the id from the warning.');
   if (given.includes('--since-when') && command.args.length > 1)
     refuse('--since-when takes one path. Put a pattern in quotes.');
 }
@@ -125,18 +129,7 @@ export async function searchSinceWhen(
   signal: AbortSignal,
 ): Promise<ExitStatus> {
   const { terminal, io } = session;
-  const opened = await openBackup(
-    session,
-    sourceOf(session, path, options),
-    signal,
-    undefined,
-    ({ source, pattern, others }) => {
-      if (others.length > 0 && source.at !== pattern)
-        throw new EngineError('usage', `There are several backups at ${source.at}.`, {
-          hint: `Name one of: ${[pattern, ...others].map(quoteForShell).join(' ')}`,
-        });
-    },
-  );
+  const opened = await openBackup(session, sourceOf(session, path, options), signal, undefined, refuseSeveral);
   const { name, summary, copies, other_stanzas: stanzas = [] } = opened.backup;
   terminal.line(`${terminal.paint('bold', name)}: ${summary}`);
   const search = await withProgressLine(session, (onProgress) =>

@@ -7,6 +7,7 @@ import { MIN_SECRET_BYTES } from '../../engine/base/secrets/mask-forms.ts';
 import type { CliCommand } from '../cli-command.ts';
 import { askSecret, readNamedSecret } from '../secret-input.ts';
 import type { Session } from '../session.ts';
+import { quoteForShell } from '../own-command.ts';
 
 const TRIES = 3;
 const KEY_QUESTION = 'Path of the key file, or the key itself (not shown): ';
@@ -127,4 +128,12 @@ function stillClosed(opened: OpenedBackup): OpenedBackup {
   throw new EngineError(wasGiven ? 'bad' : 'waiting', toSentence(summary), {
     hint: HOW_TO_GIVE[needs ?? 'passphrase'],
   });
+}
+
+/** For what takes one backup. */
+export function refuseSeveral({ source, pattern, others }: RecognisedBackup): void {
+  if (others.length > 0 && source.at !== pattern)
+    throw new EngineError('usage', `There are several backups at ${source.at}.`, {
+      hint: `Name one of: ${[pattern, ...others].map(quoteForShell).join(' ')}`,
+    });
 }

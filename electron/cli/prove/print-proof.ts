@@ -20,6 +20,7 @@ import {
 import type { Session } from '../session.ts';
 import type { Colour, Terminal } from '../terminal.ts';
 import { describeNodeOutcome, flattenTree, type ProofNode } from '../../contract/proof-tree.ts';
+import { CHANGES_SHOWN, type Comparison, describeChange, formatCompared } from '../../contract/comparison.ts';
 
 const TABLES_SHOWN = 20;
 const GROUPS_SHOWN = 4;
@@ -78,6 +79,7 @@ export function printProof(terminal: Terminal, proof: BackupProof): void {
   terminal.line(`${terminal.paint(...VERDICTS[proof.outcome])}: ${proof.summary}`);
   if (proof.tree !== undefined && proof.tree.parts.length > 0) printTree(terminal, proof.tree);
   for (const group of groupTables(proof).slice(0, GROUPS_SHOWN)) printTables(terminal, group);
+  if (proof.comparison !== undefined) printComparison(terminal, proof.comparison);
   if (proof.tables.length > 0) terminal.line();
   for (const { title, ok, found } of proof.checks.filter(({ is_sample }) => is_sample !== true))
     terminal.line(`  ${ok ? terminal.paint('green', '✓') : terminal.paint('red', '✕')} ${title}: ${found}`);
@@ -134,6 +136,23 @@ function printTables(terminal: Terminal, group: TableGroup): void {
     terminal.line(
       `  and ${rest.length} more, ${rest.filter(({ rows }) => rows === 0).length} of them empty (--json lists all)`,
     );
+}
+
+function printComparison(terminal: Terminal, { before, counts, changes, is_accepted: isAccepted }: Comparison): void {
+  const lines = [
+    [`Compared with ${before.name}`, 'Before', 'Now', 'Change'],
+    ...counts.slice(0, TABLES_SHOWN).map((count) => [count.title, ...formatCompared(count)]),
+  ];
+  const width = (column: number): number => Math.max(...lines.map((cells) => cells[column]?.length ?? 0));
+  terminal.line();
+  for (const [index, cells] of lines.entries()) {
+    const line = cells.map((cell, column) => (column === 0 ? cell.padEnd(width(0)) : cell.padStart(width(column))));
+    const isWarning = counts[index - 1]?.is_warning === true && !isAccepted;
+    terminal.line(`  ${isWarning ? terminal.paint('amber', line.join('  ')) : line.join('  ')}`);
+  }
+  if (isAccepted) terminal.line('  These changes were accepted.');
+  // The summary tells only the first few.
+  else if (changes.length > CHANGES_SHOWN) for (const change of changes) terminal.line(`  ${describeChange(change)}`);
 }
 
 export function printProofList(terminal: Terminal, proofs: readonly BackupProof[]): void {

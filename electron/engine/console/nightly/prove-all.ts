@@ -192,6 +192,7 @@ function toItem(runbook: string, check: string | null, result: ProbeResult): Nig
 
 function describeBriefly({ outcome, evidence }: ProbeResult): string {
   const { fault, reason, databases_not_restored: unopened } = evidence;
+  if (outcome === 'warn' && evidence['changes'] !== undefined) return 'proven, but it differs from the copy before';
   if (outcome === 'warn' && unopened !== undefined) return 'proven, with a warning (a database in it was not restored)';
   if (isProven(outcome)) return outcome === 'pass' ? 'proven' : 'proven, with a warning';
   const cause = outcome === 'fail' ? BackupFault.safeParse(fault).data : reason;

@@ -5,12 +5,13 @@ import { describeCheck, type ProposedCheck } from '../../../contract/proposed-ch
 import { unitsOf, type BackupProof, type CountedTable, ownTables } from '../../../contract/prove.ts';
 import { HOUR_MS } from '../../../contract/wording.ts';
 import { FORMATS } from '../../proof/backup/formats.ts';
+import { isPassingTable } from '../../proof/backup/comparison/comes-and-goes.ts';
 
 const MOST_COUNTED = 3;
 const MOST_NOT_EMPTY = 4;
 const MOST_UNTICKED = 3;
 /** Tables that are emptied in ordinary use, or that are full in a database without data. */
-const SAYS_LITTLE = /(?<![a-z])(?:sessions?|caches?|te?mp|queues?|jobs?|locks?|tokens?|logs?|migrations?)$/iu;
+const MIGRATIONS = /(?<![a-z])migrations?$/iu;
 
 export function proposeRowCount({ backup }: BackupProof, { name, rows }: CountedTable, limit: number): ProposedCheck {
   const unit = unitsOf(backup).item;
@@ -22,7 +23,7 @@ export function proposeChecks(proof: BackupProof): ProposedCheck[] {
   const tables = ownTables(proof).toSorted((a, b) => b.rows - a.rows);
   if (engine === null || tables.length === 0) return [];
   const filled = tables.filter(({ rows }) => rows > 0);
-  const telling = filled.filter(({ name }) => !SAYS_LITTLE.test(name));
+  const telling = filled.filter(({ name }) => !isPassingTable(name) && !MIGRATIONS.test(name));
   const main = telling.length > 0 ? telling : filled;
   const count = tables.length;
   const all: ProposedCheck = {

@@ -21,6 +21,21 @@ export async function proveBackup(folder: DataFolder, { words, copy, ...request 
   return { proof: await proveWithKeptChecks(folder, request, copy), rows: [], earlier: [] };
 }
 
+/**
+ * Proves two copies, and holds the later against the earlier. They need not be of the same backup.
+ * @returns both proofs; the later has no `comparison` if one of them was not proven
+ */
+export async function compareTwoCopies(
+  folder: DataFolder,
+  earlier: CopiesRequest & { copy: string | undefined },
+  later: CopiesRequest & { copy: string | undefined },
+): Promise<[BackupProof, BackupProof]> {
+  let against: CopiesRequest['against'] = 'nothing';
+  const onCounted: CopiesRequest['onCounted'] = (counted) => void (against = counted);
+  const first = await proveWithKeptChecks(folder, { ...earlier, onCounted }, earlier.copy);
+  return [first, await proveWithKeptChecks(folder, { ...later, against }, later.copy)];
+}
+
 export function requireTable({ tables }: BackupProof, name: string): CountedTable {
   const table = tables.find((one) => one.name === name);
   if (table !== undefined) return table;

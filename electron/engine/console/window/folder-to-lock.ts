@@ -13,7 +13,7 @@ const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['readiness.secret', 'readiness.secrets', 'readiness.forget'] as const),
   ...(['prove.is-runbook', 'prove.recognise', 'prove.start', 'prove.keep', 'prove.search', 'prove.stop'] as const),
   ...(['prove.activity', 'prove.dismiss', 'prove.list', 'prove.get', 'prove.page', 'prove.write'] as const),
-  ...(['prove.starter', 'timer.view', 'timer.set', 'timer.remove'] as const),
+  ...(['prove.accept', 'prove.starter', 'timer.view', 'timer.set', 'timer.remove'] as const),
   ...(['escrow.view', 'escrow.record', 'escrow.network', 'escrow.samples', 'escrow.ceremony.abort'] as const),
   ...(['escrow.card', 'escrow.write', 'escrow.report'] as const),
   ...(['kit.view', 'kit.look', 'kit.sign', 'kit.cancel', 'outage.view', 'finding.plan'] as const),

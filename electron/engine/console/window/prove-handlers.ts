@@ -105,8 +105,13 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
         kept: runbook === null ? null : (kept.get(id) ?? null),
         search: searches.get(id) ?? null,
         picked_rows: pickedRows.get(id) ?? [],
+        accepted_by: proof.comparison?.id == null ? null : proofs.acceptedBy(proof.comparison.id),
         starter: starterFor(proof),
       };
+    },
+    'prove.accept': ({ id, by }) => {
+      proofs.accept(id, by);
+      return {};
     },
     'prove.page': ({ id }) => {
       const proof = proofs.get(id);

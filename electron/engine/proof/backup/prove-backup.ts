@@ -1,4 +1,4 @@
-/** The one way to prove a backup. `prove`, a runbook's checks and the night call it, and so does each archive for its parts. */
+/** The one way to prove a backup, which each archive also takes for its parts. */
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { ProofNode } from '../../../contract/proof-tree.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
@@ -19,6 +19,8 @@ import { proveRemoteBackup } from './sources/remote/prove-remote.ts';
 import { isRemoteAddress } from './sources/remote/remote-address.ts';
 import { isS3Address } from './sources/s3/s3-address.ts';
 import type { ProgressTracker } from './track-progress.ts';
+import type { Tally } from './comparison/tally.ts';
+import type { Content } from './contents/content.ts';
 
 /** For a proof that counts what came back. A runbook's check asks only its own queries, and counts only the parts. */
 export interface Counting extends RestoredQuestions {
@@ -39,14 +41,14 @@ export interface BackupResult extends ProbeResult, Pick<BackupProof, 'tables' | 
   database: string | undefined;
 }
 
-type Nesting = Pick<PartOpener, 'depth' | 'opened'>;
+type Nesting = Pick<PartOpener, 'depth' | 'opened'> & { tally?: Tally | undefined };
 
 /** Never throws: what cannot be told is `unknown`. */
 export async function proveBackup(
   probe: BackupProbe,
   context: ProbeContext,
   counting: Counting | null,
-  { depth, opened }: Nesting = { depth: 1, opened: { count: 0 } },
+  { depth, opened, tally }: Nesting = { depth: 1, opened: { count: 0 } },
 ): Promise<BackupResult> {
   const progress = counting?.progress;
   const content = new RestoredContent(context, progress);
@@ -62,14 +64,15 @@ export async function proveBackup(
         inner,
         { ...context, passwordSecret, hidesData: true },
         { name, madeMs: counting?.madeMs ?? madeMs, progress },
-        { depth: depth + 1, opened },
+        { depth: depth + 1, opened, tally: tally?.part(context.redactor.text(forPeople(name))) },
       ),
   };
   const observer: BackupObserver = {
     isPart: depth > 1,
     ...(counting === null
-      ? {}
+      ? tallyOnly(tally, FORMATS[probe.engine].content, context)
       : {
+          showsLevels: true,
           began: (level) => progress?.begin(level),
           loading: (table, isDone) => progress?.table(forPeople(table), isDone),
           chooseDatabase: (databases) =>
@@ -77,7 +80,10 @@ export async function proveBackup(
           async judge(query, files) {
             for (const one of counting.laterChecks ?? []) if (await isSubjectAbsent(one, query)) leftOut.push(one);
             const assert = counting.assert?.filter((one) => !leftOut.includes(one));
-            return content.examine(FORMATS[probe.engine], { ...counting, query, files }, { ...counting, assert });
+            const format = FORMATS[probe.engine];
+            const asserted = await content.examine(format, { ...counting, query, files }, { ...counting, assert });
+            if (files === undefined) tally?.noteTables(format.content, content.tables, content.databases[0]);
+            return asserted;
           },
         }),
     async openParts(files) {
@@ -86,6 +92,10 @@ export async function proveBackup(
       inside.parts = nodes;
       inside.tables = parts.flatMap(({ tables }) => tables);
       inside.hasRows = parts.some(({ hasRows }) => hasRows);
+      await tally?.noteFiles(
+        files,
+        nodes.map(({ name }) => name),
+      );
       return verdict;
     },
   };
@@ -101,6 +111,18 @@ export async function proveBackup(
     checks: content.checks,
     parts: inside.parts,
     database: content.databases[0],
+  };
+}
+
+/** A runbook's check chooses its database by itself, and its rows are counted only for the comparison. */
+function tallyOnly(tally: Tally | undefined, content: Content, { clock }: ProbeContext): BackupObserver {
+  if (tally === undefined) return {};
+  return {
+    chooseDatabase: (databases) => void tally.noteDatabases(databases),
+    async judge(query, files) {
+      if (files === undefined) await tally.countTables(content, { query, files, madeMs: 0, now: clock.now() });
+      return null;
+    },
   };
 }
 

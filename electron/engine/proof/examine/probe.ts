@@ -60,6 +60,8 @@ export interface BackupObserver {
   /** The backup lies inside another. */
   isPart?: boolean;
   listed?(copies: readonly RepositoryCopy[]): void;
+  /** The caller shows each proof level, so the summary need not say which could not be proven. */
+  showsLevels?: boolean;
   /** The work on this proof level begins. */
   began?(level: ProofLevel): void;
   /** The rows of a table begin to load, or are loaded. */

@@ -11,8 +11,11 @@ import { findProof, PROOF_ENDED, PROOF_STARTED, readProofs } from './read-proofs
 import { recogniseBackup } from './recognise.ts';
 import { type ProofRequest, restoreCopy } from './restore-copy.ts';
 import { BY_FILE_TIME } from '../backup/copies/made-at.ts';
+import { KeptCounts } from '../backup/comparison/kept-counts.ts';
 
 export type { ProofRequest } from './restore-copy.ts';
+
+const CHANGES_ACCEPTED = 'proof.accepted';
 
 export class BackupProofs {
   readonly #deps: ProofDeps;
@@ -45,6 +48,31 @@ export class BackupProofs {
   /** @param id or its first characters, or "last" */
   get(id: string): BackupProof {
     return findProof(this.list(), id);
+  }
+
+  /**
+   * A person says that the changes of a copy are intended. Later copies are held against this one.
+   * @param id of its comparison @returns the name of the copy
+   */
+  accept(id: string, by: string): string {
+    const kept = new KeptCounts(this.#deps.dataDir);
+    const found = kept.find(id);
+    if (found === null)
+      throw new EngineError('not-found', `This laptop knows no changes with the id "${id}".`, {
+        hint: 'Prove the backup again, and take the id from its warning.',
+      });
+    const { backup, copy } = found;
+    if (copy.standing !== 'doubted') return copy.name;
+    this.#deps.journal.append({ type: CHANGES_ACCEPTED, run: null, actor: by, data: { id, copy: copy.name } });
+    kept.keep(backup, { ...copy, standing: 'accepted' });
+    return copy.name;
+  }
+
+  /** Who accepted the changes of this comparison; null while nobody has. */
+  acceptedBy(id: string): string | null {
+    return (
+      [...this.#deps.journal.events({ types: [CHANGES_ACCEPTED] })].find(({ data }) => data['id'] === id)?.actor ?? null
+    );
   }
 
   async #record(request: ProofRequest, copy: DatedCopy, context: ProbeContext): Promise<BackupProof> {

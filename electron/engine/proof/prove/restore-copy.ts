@@ -14,12 +14,13 @@ import { probeFor, BACKUP_SECRET } from '../backup/probe-for.ts';
 import { trackProgress } from '../backup/track-progress.ts';
 import { backupFailed } from '../backup/fault.ts';
 import { repositoryOf } from '../backup/formats.ts';
-import { proveBackup, type BackupResult } from '../backup/prove-backup.ts';
+import { type Comparing, proveAndCompare } from '../backup/prove-and-compare.ts';
+import type { BackupResult } from '../backup/prove-backup.ts';
 import { backupTitle } from '../backup/copies/detect-content.ts';
 import { withStoredCredentials } from '../backup/sources/s3/stored-credentials.ts';
 import { isProven } from '../../../contract/nightly.ts';
 
-export interface ProofRequest extends BackupAccess, RestoredQuestions {
+export interface ProofRequest extends BackupAccess, RestoredQuestions, Omit<Comparing, 'pattern'> {
   backup: RecognisedBackup;
   /** One of `backup.copies`, or its name; default the newest. */
   copy?: DatedCopy | string | undefined;
@@ -37,7 +38,7 @@ export interface ProofRequest extends BackupAccess, RestoredQuestions {
   onProgress?: ((progress: ProofProgress) => void) | undefined;
 }
 
-type RestoreResult = Omit<BackupResult, 'amount' | 'parts' | 'hasRows'> & Pick<BackupProof, 'tree'>;
+type RestoreResult = Omit<BackupResult, 'amount' | 'parts' | 'hasRows'> & Pick<BackupProof, 'tree' | 'comparison'>;
 
 /** Never throws: what cannot be told is `unknown`. */
 export async function restoreCopy(request: ProofRequest, copy: DatedCopy, given: ProbeContext): Promise<RestoreResult> {
@@ -49,7 +50,9 @@ export async function restoreCopy(request: ProofRequest, copy: DatedCopy, given:
   const { amount, parts, ...result } =
     'outcome' in probe
       ? { ...probe, amount: '', parts: [], tables: [], checks: [], database: undefined }
-      : await withStoredCredentials(probe, context, (withKeys) => proveBackup(probe, withKeys, counting));
+      : await withStoredCredentials(probe, context, (withKeys) =>
+          proveAndCompare(probe, withKeys, counting, comparingOf(request)),
+        );
   const { outcome } = result;
   const title = 'outcome' in probe ? '' : backupTitle(probe.engine, request.backup.version ?? '');
   const summary = amount === '' || (parts.length === 0 && outcome !== 'pass') ? result.summary : `${amount} came back.`;
@@ -58,6 +61,12 @@ export async function restoreCopy(request: ProofRequest, copy: DatedCopy, given:
     request.copy === undefined || copy === request.backup.copies[0] ? (request.backup.warnings ?? []) : [];
   if (warnings.length === 0 || !isProven(outcome)) return { ...result, tree };
   return { ...result, outcome: 'warn', summary: [result.summary, ...warnings].join(' '), tree };
+}
+
+/** A copy that chance, a search or an auditor chose is far from any that was proven, and is no measure for the next. */
+function comparingOf({ backup, choice, against, onCounted }: ProofRequest): Comparing {
+  const isDrawn = choice !== undefined && choice.by !== 'newest' && choice.by !== 'person';
+  return { pattern: backup.pattern, against: isDrawn ? 'nothing' : against, onCounted };
 }
 
 /** An older copy may be of another kind than the newest. @returns a result where there is nothing to restore */

@@ -18,7 +18,7 @@ const BY_TOPIC = {
   runbooks: ['accepted', 'added', 'removed'],
   credential: ['changing', 'changed'],
   credentials: ['placed'],
-  proof: ['started', 'ended'],
+  proof: ['started', 'ended', 'accepted'],
   kit: ['pinned', 'signing', 'importing', 'imported', 'import-failed'],
   program: ['changing', 'changed'],
   escrow: [

@@ -20,11 +20,13 @@ import type { Journal } from '../../record/journal/journal.ts';
 import { isRestoredLevel } from '../../proof/backup/levels/ladder.ts';
 import { section, signPaper } from './paper.ts';
 import { describeNodeOutcome, flattenTree } from '../../../contract/proof-tree.ts';
+import { formatCompared } from '../../../contract/comparison.ts';
 
 /** Of checks and tables together; more do not fit on the sheet. */
 const MOST_ROWS = 10;
 const MOST_CHECKS = 8;
 const MOST_PARTS = 4;
+const MOST_COMPARED = 3;
 /** Makes room on the sheet for two long tables, the auditor's choice or the reason of a failure. */
 const DENSE_CSS =
   '@media print{.sheet{font-size:10.5px;line-height:1.3} h1{font-size:19px} h2{font-size:12px;margin:.45rem 0 .15rem;padding-bottom:2px} .sheet td,.sheet th{padding-top:1px;padding-bottom:1px;font-size:inherit} .results{margin-top:.5rem}}';
@@ -48,13 +50,18 @@ export function signProofPage({ journal, library }: PageSources, proof: BackupPr
     ...(isPlainPass ? [] : [h('p.finding', { class: tone }, shorten(proof.summary, 330))]),
     h('div.results', [timeResult(proof, target), newestResult(proof), checksResult(proof)]),
     ...treeSection(proof),
+    ...comparisonSection(proof),
     ...checksSection(proof),
     ...tablesSection(proof),
     ...timeSection(proof, target),
     backupSection(proof),
   ];
   const hasFewRows = proof.checks.length === 0 || proof.checks.length + proof.tables.length < MOST_CHECKS;
-  const hasRoom = isPlainPass && proof.choice.by !== 'auditor' && hasFewRows && treeSection(proof).length === 0;
+  const hasRoom =
+    isPlainPass &&
+    proof.choice.by !== 'auditor' &&
+    hasFewRows &&
+    treeSection(proof).length + comparisonSection(proof).length === 0;
   return signPaper(journal, { title, body, css: hasRoom ? '' : DENSE_CSS });
 }
 
@@ -152,6 +159,18 @@ function treeSection({ tree }: BackupProof): Element[] {
   ];
 }
 
+function comparisonSection({ comparison }: BackupProof): Element[] {
+  if (comparison === undefined) return [];
+  const { before, counts, changes, is_accepted: isAccepted } = comparison;
+  const rows = counts.slice(0, MOST_COMPARED).map((count) => [shorten(count.title, 48), ...formatCompared(count)]);
+  const found =
+    changes.length === 0
+      ? 'no large loss'
+      : `${pluralize(changes.length, 'change', 'changes')}${isAccepted ? ', accepted' : ''}`;
+  const title = `Compared with the copy of ${formatMinute(before.made_at)} UTC: ${found}`;
+  return [section(title, [renderTable(['Counted', 'Before', 'Now', 'Change'], rows)])];
+}
+
 /** Of the main content: the largest database, if there is one. */
 function tablesSection(proof: BackupProof): Element[] {
   const [main] = groupTables(proof);
@@ -161,7 +180,10 @@ function tablesSection(proof: BackupProof): Element[] {
     part,
     units: { group, item: unit },
   } = main;
-  const taken = Math.min(proof.checks.length, MOST_CHECKS) + Math.min(proof.tree?.parts.length ?? 0, MOST_PARTS);
+  const taken =
+    Math.min(proof.checks.length, MOST_CHECKS) +
+    Math.min(proof.tree?.parts.length ?? 0, MOST_PARTS) +
+    (proof.comparison === undefined ? 0 : MOST_COMPARED + 1);
   const rows = tables
     .toSorted((a, b) => b.rows - a.rows)
     .slice(0, Math.max(1, MOST_ROWS - taken))

@@ -24,6 +24,7 @@ import { ReturnedTables } from './ReturnedTables.tsx';
 import { StarterCard } from './StarterCard.tsx';
 import { KEEP, KEPT, NIGHTLY, proofStatus, RESULT } from './texts.ts';
 import { ProofTree } from './ProofTree.tsx';
+import { ComparisonCard } from './ComparisonCard.tsx';
 
 /** By proof, so that a look at the signed page does not undo them. */
 const editedChecks = new Map<string, CheckDraft[]>();
@@ -99,7 +100,7 @@ function ResultNotices({ view: { proof, kept } }: { view: ProofView }) {
   );
 }
 
-function Proof({ view }: { view: ProofView }) {
+function Proof({ view, reload }: { view: ProofView; reload(): void }) {
   const { proof, proposed, kept, runbook, starter } = view;
   const { id, backup } = proof;
   const { start } = useNavigation();
@@ -148,6 +149,9 @@ function Proof({ view }: { view: ProofView }) {
       <Levels title={RESULT.copy(proof)} levels={ladderLevels(proof)} />
       <div className={kept === null ? 'prove-halves even' : 'prove-halves'}>
         <div className="prove-column">
+          {proof.comparison !== undefined && (
+            <ComparisonCard view={view} comparison={proof.comparison} onAccepted={reload} />
+          )}
           {kept !== null && <KeptCard kept={kept} />}
           {groupTables(proof).map((group) => (
             <ReturnedTables key={group.part} group={group} />
@@ -179,6 +183,10 @@ function needsTypedPassphrase({ cipher, is_encrypted, source }: BackupProof['bac
 }
 
 export function ProofScreen({ route: { id } }: ScreenProps<'proof'>) {
-  const { result, error } = useQuery('prove.get', { id });
-  return result === null ? <LoadingPage texts={RESULT.loading} error={error} /> : <Proof view={result} />;
+  const { result, error, reload } = useQuery('prove.get', { id });
+  return result === null ? (
+    <LoadingPage texts={RESULT.loading} error={error} />
+  ) : (
+    <Proof view={result} reload={reload} />
+  );
 }

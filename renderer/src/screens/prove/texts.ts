@@ -21,6 +21,7 @@ import type { StatusLabel } from '../../components/texts.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatHourMinute, formatShortDay, formatStepClock } from '../../wording.ts';
 import { describeNodeOutcome, type ProofNode } from '../../../../electron/contract/proof-tree.ts';
+import type { Comparison } from '../../../../electron/contract/comparison.ts';
 
 export const formatCount = (count: number): string => count.toLocaleString('en-US');
 export const formatMoment = (at: string): string => `${formatShortDay(at, Date.now())} ${formatHourMinute(at)}`;
@@ -175,6 +176,20 @@ export const TREE = {
     ...proofStatus({ outcome: node.outcome, level: 'restored' }),
     word: describeNodeOutcome(node),
   }),
+};
+
+export const COMPARED = {
+  title: ({ before }: Comparison) => `Compared with the copy of ${formatMoment(before.made_at)} UTC`,
+  columns: ['Counted', { numeric: 'Before' }, { numeric: 'Now' }, { numeric: 'Change' }],
+  changed: { ...proofStatus({ outcome: 'warn', level: 'restored' }), word: 'Changed' },
+  accepted: { shape: 'sensed', tone: 'green', word: 'Accepted' } as const,
+  intended: 'This is intended…',
+  question: 'Accept these changes?',
+  meaning:
+    'The warning ends with the next proof, and later copies are compared with this one. The record keeps your name.',
+  by: 'Your name',
+  accept: 'Accept the changes',
+  acceptedBy: (name: string) => `Accepted by ${escapeInvisible(name)}. Later copies are compared with this one.`,
 };
 
 export const TABLES = {

@@ -22,6 +22,8 @@ export interface Content {
   isNumerous?: boolean;
   /** Of a content that takes SQL. */
   dialect?: SqlDialect;
+  /** Its items come and go on ordinary days, so only a loss of nearly all is a change against the copy before. */
+  isLoose?: boolean;
   /** @returns `amount` as "3 tables with 1,204 rows" @throws QueryFailed */
   count(copy: RestoredCopy, onCounted: (table: CountedTable) => void): Promise<{ amount: string; isEmpty: boolean }>;
 }

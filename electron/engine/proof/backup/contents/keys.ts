@@ -13,10 +13,11 @@ import { forPeople, type RestoredQuery } from './count-tables.ts';
 export type KeyCounts = ReadonlyMap<string, number>;
 
 export function keyContent(units: Units): Content {
-  return databaseContent(units, async ({ query }, onCounted) => {
+  const content = databaseContent(units, async ({ query }, onCounted) => {
     for (const name of z.array(z.string()).parse(JSON.parse(await query('groups'))))
       onCounted({ name, rows: Number(await query(`count ${name}`)), query: `count ${name}`, newest: null });
   });
+  return { ...content, isLoose: true };
 }
 
 export function queryKeyCounts(counts: KeyCounts): RestoredQuery {

@@ -21,6 +21,7 @@ export type GitRunner = (...words: string[]) => Promise<string>;
 type Fill = (path: string, git: GitRunner, folder: string, context: ProbeContext) => Promise<void>;
 
 export const COMMITS: Content = {
+  isLoose: true,
   units: { group: 'repo', item: 'commit' },
   isFiles: true,
   isNumerous: true,

@@ -1,0 +1,78 @@
+/** `prove --compare` and `prove --accept` in the terminal. */
+import { EngineError } from '../../contract/errors.ts';
+import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
+import type { BackupProof, RecognisedBackup } from '../../contract/prove.ts';
+import { compareTwoCopies } from '../../engine/console/tasks/prove.ts';
+import type { CliCommand } from '../cli-command.ts';
+import type { Session } from '../session.ts';
+import { openBackup, refuseSeveral, type OpenedBackup, sourceOf, type SourceOptions } from './open-backup.ts';
+import { printProof, withProgressLine } from './print-proof.ts';
+
+export interface CompareOptions extends SourceOptions {
+  compare?: string | true;
+  accept?: string;
+  copy?: string;
+}
+
+export function withCompareOptions(command: CliCommand): CliCommand {
+  return command
+    .optionsGroup('Against the copy before:')
+    .option(
+      '--compare [earlier]',
+      'prove an earlier copy too, by its name or path, and compare (default: the one before)',
+    )
+    .option('--accept <id>', 'say that the changes in a warning are intended');
+}
+
+export function acceptChanges(session: Session, id: string, by: string): ExitStatus {
+  session.shareFolder();
+  const copy = session.writer().proofs.accept(id, by);
+  session.terminal.document({ accepted: id, copy });
+  session.terminal.line(`The changes in ${copy} are accepted. Later copies are compared with this one.`);
+  return EXIT.good;
+}
+
+/** @param places the later copy last; before it, if at all, the path or the name of the earlier one */
+export async function compareInTerminal(
+  session: Session,
+  places: readonly string[],
+  options: CompareOptions & { by: string },
+  signal: AbortSignal,
+): Promise<BackupProof[]> {
+  if (places.length > 2)
+    throw new EngineError('usage', '--compare takes two copies at most.', { hint: 'Put a pattern in quotes.' });
+  const open = (path: string, typed?: Uint8Array): Promise<OpenedBackup> =>
+    openBackup(session, sourceOf(session, path, options), signal, typed, refuseSeveral);
+  const later = await open(places.at(-1) ?? '');
+  let earlier = later;
+  try {
+    let copy = places.length === 2 ? places[0] : nameOfCopyBefore(later.backup, options.copy);
+    if (copy !== undefined && !later.backup.copies.some(({ name }) => name === copy))
+      [earlier, copy] = [await open(copy, later.passphrase), undefined];
+    const proofs = await withProgressLine(session, (onProgress) => {
+      const request = { by: options.by, signal, onProgress };
+      const [first, second] = [
+        { ...earlier, ...request, copy },
+        { ...later, ...request, copy: options.copy },
+      ];
+      return compareTwoCopies(session.writer(), first, second);
+    });
+    for (const proof of proofs) {
+      printProof(session.terminal, proof);
+      session.terminal.line();
+    }
+    if (proofs[1].comparison === undefined) session.terminal.line('Only copies that are proven can be compared.');
+    return proofs;
+  } finally {
+    for (const { passphrase } of [earlier, later]) passphrase?.fill(0);
+  }
+}
+
+function nameOfCopyBefore({ copies, source }: RecognisedBackup, name: string | undefined): string {
+  const place = copies.findIndex((copy) => copy.name === name);
+  const before = copies[Math.max(0, place) + 1];
+  if (before !== undefined) return before.name;
+  throw new EngineError('usage', `There is no earlier copy at ${source.at}.`, {
+    hint: 'Name both copies: blackstart prove --compare EARLIER LATER',
+  });
+}

@@ -1,0 +1,12 @@
+/** Sessions, caches, queues and logs fill and empty on ordinary days. Their names are all that tells them from data. */
+
+const TABLE =
+  /(?<![a-z])(?:(?:sessions?|caches?|te?mp|queues?|logs?|outbox|nonces?|transients?)(?![a-z])|(?:jobs?|locks?|tokens?|notifications?|attempts?)$)/iu;
+const FOLDER =
+  /(?:^|\/)(?:[^/]*[._-])?(?:sessions?|(?:py)?caches?|te?mp|queues?|spool|logs?|locks?|trash(?:bin)?|thumb(?:nail)?s|previews?|indexers|git)_*\//iu;
+const FILE = /(?:\.(?:log|lock|pid|tmp|swp)(?:[.-][\d.-]+)?(?:\.gz)?|-(?:wal|shm|journal)|\.(?:git)?keep)$/iu;
+
+export const isPassingTable = (name: string): boolean => TABLE.test(name.replace(/(?<=[a-z])(?=[A-Z])/gu, '_'));
+/** @param path of a folder with its final slash, or of a file in it */
+export const isInPassingFolder = (path: string): boolean => FOLDER.test(path);
+export const isPassingFile = (name: string): boolean => FILE.test(name);
