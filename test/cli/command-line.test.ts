@@ -99,7 +99,7 @@ describe('exit statuses', () => {
       ['runbook', 'lint'],
       ['report'],
     ]) {
-      const { stdout } = await start(...command, '--help');
+      const { stdout } = await here.run(...command, '--help');
       expect(stdout, command.join(' ')).toContain('EXIT STATUS');
       expect(stdout, command.join(' ')).toContain('Example:');
     }

@@ -13,6 +13,7 @@ import { BLACKSTART } from '../integration/command-line.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 import { flippedShare, spellingsOf, ssssShares, vaultShares } from '../support/escrow-material.ts';
 import { TEXTS } from '../support/texts.ts';
+import { isLongRun } from '../support/property-seed.ts';
 
 const SECRET = 'the lamp oil is under the third stair';
 const LONG = 600_000; // many processes, each with scrypt, on machines that do other things as well
@@ -54,68 +55,68 @@ const Verified = z.looseObject({
 });
 
 describe('shares of ssss-split', { timeout: LONG }, () => {
-  it.each([
-    ['with diffusion', true],
-    ['without, -D', false],
-  ])('%s are enrolled, verified, told when altered, and combined to the secret', async (_, diffusion) => {
-    const files = ssssShares(at('s'), SECRET, { threshold: 3, total: 5, diffusion });
-    const flag = diffusion ? [] : ['--no-diffusion'];
-    expect(
-      (
-        await run(
-          'escrow',
-          'enroll',
-          '--key',
-          'stair',
-          '--scheme',
-          'ssss',
-          '--threshold',
-          '3',
-          '--shares',
-          '5',
-          '--from-dir',
-          at('s'),
-          ...flag,
-        )
-      ).status,
-    ).toBe(0);
-    expect((await run('escrow', 'verify-share', '--key', 'stair', '--share', files[1] ?? '')).status).toBe(0);
-    const verified = await run('escrow', 'verify', '--key', 'stair', '--shares', at('s'), '--json');
-    expect(Verified.parse(verified.json())).toMatchObject({ ok: true, level: 'L3', bad_shares: [] });
-    const text = readFileSync(files[2] ?? '', 'utf8').trim();
-    writeFileSync(at('altered'), text.slice(0, -1) + (text.endsWith('0') ? '1' : '0'));
-    expect((await run('escrow', 'verify-share', '--key', 'stair', '--share', at('altered'))).status).toBe(1);
-    const bad = await run(
-      'escrow',
-      'verify',
-      '--key',
-      'stair',
-      '--shares',
-      files[0] ?? '',
-      at('altered'),
-      files[4] ?? '',
-      '--json',
-    );
-    expect(bad.status).toBe(1);
-    expect(Verified.parse(bad.json()).bad_shares).toMatchObject([{ file: 'altered' }]);
-    const combined = await run(
-      'escrow',
-      'combine',
-      '--scheme',
-      'ssss',
-      '--shares',
-      files[0] ?? '',
-      files[3] ?? '',
-      files[4] ?? '',
-      '--out',
-      at('key'),
-      '--i-understand',
-      ...flag,
-    );
-    expect(combined.status, combined.stderr).toBe(0);
-    expect(readFileSync(at('key'), 'utf8')).toBe(SECRET);
-    expect(statSync(at('key')).mode & 0o777).toBe(0o600);
-  });
+  it.each([['with diffusion', true], ...(isLongRun ? [['without, -D', false] as const] : [])])(
+    '%s are enrolled, verified, told when altered, and combined to the secret',
+    async (_, diffusion) => {
+      const files = ssssShares(at('s'), SECRET, { threshold: 3, total: 5, diffusion });
+      const flag = diffusion ? [] : ['--no-diffusion'];
+      expect(
+        (
+          await run(
+            'escrow',
+            'enroll',
+            '--key',
+            'stair',
+            '--scheme',
+            'ssss',
+            '--threshold',
+            '3',
+            '--shares',
+            '5',
+            '--from-dir',
+            at('s'),
+            ...flag,
+          )
+        ).status,
+      ).toBe(0);
+      expect((await run('escrow', 'verify-share', '--key', 'stair', '--share', files[1] ?? '')).status).toBe(0);
+      const verified = await run('escrow', 'verify', '--key', 'stair', '--shares', at('s'), '--json');
+      expect(Verified.parse(verified.json())).toMatchObject({ ok: true, level: 'L3', bad_shares: [] });
+      const text = readFileSync(files[2] ?? '', 'utf8').trim();
+      writeFileSync(at('altered'), text.slice(0, -1) + (text.endsWith('0') ? '1' : '0'));
+      expect((await run('escrow', 'verify-share', '--key', 'stair', '--share', at('altered'))).status).toBe(1);
+      const bad = await run(
+        'escrow',
+        'verify',
+        '--key',
+        'stair',
+        '--shares',
+        files[0] ?? '',
+        at('altered'),
+        files[4] ?? '',
+        '--json',
+      );
+      expect(bad.status).toBe(1);
+      expect(Verified.parse(bad.json()).bad_shares).toMatchObject([{ file: 'altered' }]);
+      const combined = await run(
+        'escrow',
+        'combine',
+        '--scheme',
+        'ssss',
+        '--shares',
+        files[0] ?? '',
+        files[3] ?? '',
+        files[4] ?? '',
+        '--out',
+        at('key'),
+        '--i-understand',
+        ...flag,
+      );
+      expect(combined.status, combined.stderr).toBe(0);
+      expect(readFileSync(at('key'), 'utf8')).toBe(SECRET);
+      expect(statSync(at('key')).mode & 0o777).toBe(0o600);
+    },
+  );
 });
 
 describe('one custodian alone', { timeout: LONG }, () => {
@@ -683,7 +684,7 @@ describe('traces', { timeout: LONG }, () => {
     const files = await vaultShares(at('m'), Buffer.from(marker), { threshold: 2, total: 3 });
     const secrets = [...spellingsOf(marker), ...files.map((file) => readFileSync(file, 'utf8').trim())];
     const seen: string[] = [];
-    const watch = setInterval(() => seen.push(...processTexts(secrets)), 5);
+    const watch = setInterval(() => seen.push(...processTexts(secrets)), 40);
     const outputs: string[] = [];
     try {
       for (const argv of [

@@ -34,6 +34,7 @@ import {
 import { until } from '../lab/daemon.ts';
 import { ticked, typed } from '../lab/answers.ts';
 import { blackstart, RunAnswer, stepOf } from './command-line.ts';
+import { isLongRun } from '../support/property-seed.ts';
 
 const missing = [`${PG_BIN}/initdb`, '/usr/bin/jq'].filter((path) => !existsSync(path));
 if (missing.length > 0) process.stderr.write(`AKKO's drill is left out, this machine lacks ${missing.join(', ')}\n`);
@@ -186,18 +187,21 @@ describe.skipIf(missing.length > 0)('drill 1 of AKKO', { timeout: 120_000 }, () 
     expect(readFileSync(join(folder, 'cluster.json'), 'utf8')).toContain('"replicas":1');
   });
 
-  it('keeps the copy of the damaged database through a second run, which finds its dump in the kit below pg-data', async () => {
-    const lastGood = await dump();
-    sqlOn(server, 'DROP TABLE dashboards; CREATE TABLE newer_than_the_dump ()', DATABASE);
-    const outageAt = new Date().toISOString();
-    expect((await drill(lastGood, outageAt)).status).toBe(0);
-    const dumps = join(folder, 'data', 'akko-lab', 'dumps');
-    mkdirSync(dumps, { mode: 0o755 });
-    renameSync(join(folder, 'buckets', 'akko-backups', 'pg'), join(dumps, 'pg-data'));
-    expect((await drill(lastGood, outageAt, '--dead', 'object-storage')).status).toBe(0);
-    const copies = readdirSync(join(folder, 'backups')).map((name) => readFileSync(join(folder, 'backups', name)));
-    expect(copies.map((copy) => copy.includes('newer_than_the_dump'))).toEqual([true, false]);
-  });
+  it.runIf(isLongRun)(
+    'keeps the copy of the damaged database through a second run, which finds its dump in the kit below pg-data',
+    async () => {
+      const lastGood = await dump();
+      sqlOn(server, 'DROP TABLE dashboards; CREATE TABLE newer_than_the_dump ()', DATABASE);
+      const outageAt = new Date().toISOString();
+      expect((await drill(lastGood, outageAt)).status).toBe(0);
+      const dumps = join(folder, 'data', 'akko-lab', 'dumps');
+      mkdirSync(dumps, { mode: 0o755 });
+      renameSync(join(folder, 'buckets', 'akko-backups', 'pg'), join(dumps, 'pg-data'));
+      expect((await drill(lastGood, outageAt, '--dead', 'object-storage')).status).toBe(0);
+      const copies = readdirSync(join(folder, 'backups')).map((name) => readFileSync(join(folder, 'backups', name)));
+      expect(copies.map((copy) => copy.includes('newer_than_the_dump'))).toEqual([true, false]);
+    },
+  );
 
   it('drops nothing when the dump was cut off', async () => {
     const lastGood = await dump();

@@ -18,6 +18,7 @@ import {
 } from '../lab/ampora/ampora-lab.ts';
 import { asLabAccount, giveToLab } from '../lab/lab-account.ts';
 import { blackstart, ReadyAnswer, RunAnswer, stepOf, type CommandResult } from './command-line.ts';
+import { isLongRun } from '../support/property-seed.ts';
 
 const missing = missingForLab();
 if (missing.length > 0)
@@ -121,7 +122,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
     expect(forms.some((form) => whole.result.stdout.includes(form) || whole.result.stderr.includes(form))).toBe(false);
   });
 
-  it('does not announce that Ampora is back when one region is left to its peers', async () => {
+  it.runIf(isLongRun)('does not announce that Ampora is back when one region is left to its peers', async () => {
     const answers = join(lab.kit, 'region.yaml');
     const region = readFileSync(lab.answers, 'utf8').replace('lost: total', 'lost: region');
     writeFileSync(answers, `${region}  serve-by-peers: { note: Started. }\n`, { mode: 0o644 });
@@ -131,24 +132,27 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
     for (const id of ['tell-customers', 'tell-restored']) expect(stepOf(answer, id).state, id).not.toBe('succeeded');
   });
 
-  it('restores an archive that ends before the outage, and validates no Ampora at another address', async () => {
-    const answers = join(lab.kit, 'latest.yaml');
-    writeFileSync(answers, readFileSync(lab.answers, 'utf8').replace('restore: pgbackrest', 'restore: latest'), {
-      mode: 0o644,
-    });
-    const { values } = lab.copyKit(removeNewestWal);
-    // Still the lab's server, under a name that the runbook does not know as this machine.
-    const health_url = lab.healthUrl.replace('127.0.0.1', '127.1');
-    const answer = RunAnswer.parse(
-      (await rehearse(dataDir(), { ...values, health_url, tenants_min: '1' }, answers)).json(),
-    );
-    expect(answer.run.state).toBe('succeeded');
-    expect(stepOf(answer, 'count-tenants').assertions[0]?.actual).toContain(`enough: ${TENANTS - 50}`);
-    for (const id of ['live', 'ready']) expect(stepOf(answer, id).state, id).toBe('skipped');
-    expect(stepOf(answer, 'small-rollout').reason).toBe('Simulated');
-  });
+  it.runIf(isLongRun)(
+    'restores an archive that ends before the outage, and validates no Ampora at another address',
+    async () => {
+      const answers = join(lab.kit, 'latest.yaml');
+      writeFileSync(answers, readFileSync(lab.answers, 'utf8').replace('restore: pgbackrest', 'restore: latest'), {
+        mode: 0o644,
+      });
+      const { values } = lab.copyKit(removeNewestWal);
+      // Still the lab's server, under a name that the runbook does not know as this machine.
+      const health_url = lab.healthUrl.replace('127.0.0.1', '127.1');
+      const answer = RunAnswer.parse(
+        (await rehearse(dataDir(), { ...values, health_url, tenants_min: '1' }, answers)).json(),
+      );
+      expect(answer.run.state).toBe('succeeded');
+      expect(stepOf(answer, 'count-tenants').assertions[0]?.actual).toContain(`enough: ${TENANTS - 50}`);
+      for (const id of ['live', 'ready']) expect(stepOf(answer, id).state, id).toBe('skipped');
+      expect(stepOf(answer, 'small-rollout').reason).toBe('Simulated');
+    },
+  );
 
-  it('stops at the canary when the kit holds another key', async () => {
+  it.runIf(isLongRun)('stops at the canary when the kit holds another key', async () => {
     const { values } = lab.copyKit((folder) => {
       writeFileSync(join(folder, 'master.key'), 'another key, not the one of that time\n');
     });
@@ -213,31 +217,34 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
     expect(stepOf(run, 'have-backup').state).toBe('failed');
   });
 
-  it('is ready on the whole lab: the backup restores, the key opens a value of it, TLS, image and manifests hold', async () => {
-    const result = await ready(lab.values);
-    const answer = ReadyAnswer.parse(result.json());
-    expect(
-      answer.checks.filter(
-        ({ id, outcome }) =>
-          [
-            'repository',
-            'archive-fresh',
-            'newest-backup',
-            'key-canary',
-            'tls',
-            'manifests',
-            'image',
-            'agent-sample',
-            'tool-curl',
-            'tool-postgres',
-            'tool-pgbackrest',
-          ].includes(id) && outcome !== 'pass',
-      ),
-    ).toEqual([]);
-    expect(answer.checks.find(({ id }) => id === 'newest-backup')?.evidence.level).toBe('key-proven');
-    expect(answer.state).toBe('READY');
-    expect(result.status).toBe(0);
-  });
+  it.runIf(isLongRun)(
+    'is ready on the whole lab: the backup restores, the key opens a value of it, TLS, image and manifests hold',
+    async () => {
+      const result = await ready(lab.values);
+      const answer = ReadyAnswer.parse(result.json());
+      expect(
+        answer.checks.filter(
+          ({ id, outcome }) =>
+            [
+              'repository',
+              'archive-fresh',
+              'newest-backup',
+              'key-canary',
+              'tls',
+              'manifests',
+              'image',
+              'agent-sample',
+              'tool-curl',
+              'tool-postgres',
+              'tool-pgbackrest',
+            ].includes(id) && outcome !== 'pass',
+        ),
+      ).toEqual([]);
+      expect(answer.checks.find(({ id }) => id === 'newest-backup')?.evidence.level).toBe('key-proven');
+      expect(answer.state).toBe('READY');
+      expect(result.status).toBe(0);
+    },
+  );
 });
 
 /** Manifests are kept twice by pgBackRest, so one damaged copy is no damage yet. */

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { MODULES, ROOT } from '../../scripts/places.mjs';
+import { isLongRun } from '../support/property-seed.ts';
 
 const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
 const recipes = read('docs/dev/recipes.md')
@@ -34,24 +35,27 @@ it.each(recipes)('$title: the example is in every file that the recipe names', (
   expect(files.filter((file) => !new RegExp(`\\b${example}\\b`, 'u').test(read(file)))).toEqual([]);
 });
 
-it('after the first entry of a check, a step and a screen, the compiler asks for just the files of the recipes', () => {
-  const copy = mkdtempSync(join(tmpdir(), 'recipes-'));
-  onTestFinished(() => rmSync(copy, { recursive: true }));
-  for (const name of ['electron', 'renderer', 'package.json'])
-    cpSync(join(ROOT, name), join(copy, name), { recursive: true });
-  symlinkSync(MODULES, join(copy, 'node_modules'), 'junction');
-  for (const [file, before, entry] of ENTRIES)
-    writeFileSync(join(copy, file), read(file).replace(before, `${entry} ${before}`));
+it.runIf(isLongRun)(
+  'after the first entry of a check, a step and a screen, the compiler asks for just the files of the recipes',
+  () => {
+    const copy = mkdtempSync(join(tmpdir(), 'recipes-'));
+    onTestFinished(() => rmSync(copy, { recursive: true }));
+    for (const name of ['electron', 'renderer', 'package.json'])
+      cpSync(join(ROOT, name), join(copy, name), { recursive: true });
+    symlinkSync(MODULES, join(copy, 'node_modules'), 'junction');
+    for (const [file, before, entry] of ENTRIES)
+      writeFileSync(join(copy, file), read(file).replace(before, `${entry} ${before}`));
 
-  const compiler = join(MODULES, 'typescript-native', 'bin', 'tsc');
-  const { stdout } = spawnSync(process.execPath, [compiler, '-b', 'electron/cli', 'renderer', '--pretty', 'false'], {
-    cwd: copy,
-    encoding: 'utf8',
-  });
+    const compiler = join(MODULES, 'typescript-native', 'bin', 'tsc');
+    const { stdout } = spawnSync(process.execPath, [compiler, '-b', 'electron/cli', 'renderer', '--pretty', 'false'], {
+      cwd: copy,
+      encoding: 'utf8',
+    });
 
-  const isEntry = (file: string): boolean => ENTRIES.some(([entry]) => entry === file);
-  const named = recipes.flatMap(({ files }) => (files.some(isEntry) ? files : []));
-  expect(new Set(stdout.match(/^[\w/.-]+(?=\(\d+,\d+\): error)/gmu)), stdout).toEqual(
-    new Set(named.filter((file) => !isEntry(file) && !OWN_CODE.test(file))),
-  );
-});
+    const isEntry = (file: string): boolean => ENTRIES.some(([entry]) => entry === file);
+    const named = recipes.flatMap(({ files }) => (files.some(isEntry) ? files : []));
+    expect(new Set(stdout.match(/^[\w/.-]+(?=\(\d+,\d+\): error)/gmu)), stdout).toEqual(
+      new Set(named.filter((file) => !isEntry(file) && !OWN_CODE.test(file))),
+    );
+  },
+);

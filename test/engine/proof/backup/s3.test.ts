@@ -30,6 +30,7 @@ import { proveOnce } from '../../../support/prove.ts';
 import { ANSWER, KEY, SEALED } from '../../../support/sealed-canary.ts';
 import { writeVeleroBackup } from '../../../support/velero-backup.ts';
 import { TEXTS } from '../../../support/texts.ts';
+import { isLongRun } from '../../../support/property-seed.ts';
 
 const missing = missingForObjectStore();
 const PASSWORD = 'the lamp is lit at nine';
@@ -169,7 +170,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
     }
   });
 
-  it('of MariaDB climbs as one on this laptop', async () => {
+  it.runIf(isLongRun)('of MariaDB climbs as one on this laptop', async () => {
     const source = await startMariaDbSource();
     try {
       source.sql(`CREATE DATABASE kravn; USE kravn; ${SQL}`);
@@ -316,6 +317,8 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
         `lock-path=${home}/lock`,
         `spool-path=${home}/spool`,
         'start-fast=y',
+        // Without bundles there are a thousand objects, and the store takes a minute for them.
+        ...(isLongRun ? [] : ['repo1-bundle=y']),
         '[ampora]',
         `pg1-path=${home}/data`,
         'pg1-port=5498',
