@@ -48,6 +48,8 @@ export const BackupEvidence = z.looseObject({
   size: z.int().optional(), // of the backup as it lies there
   fetch_ms: z.int().optional(), // from an object store, with `fetch_rate` in bytes a second
   fetch_rate: z.int().optional(),
+  /** The files were read in full and counted, but not written. There is no time of a restore then. */
+  streamed: z.boolean().optional(),
   restored_bytes: z.int().optional(), // what the restore wrote, where the format tells it; else `size`
   restore_ms: z.int().optional(), // of the restore alone
   restore_rate: z.int().optional(), // `restored_bytes` a second

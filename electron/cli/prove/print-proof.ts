@@ -76,7 +76,11 @@ function formatProgress(
 }
 
 export function printProof(terminal: Terminal, proof: BackupProof): void {
-  terminal.line(`${terminal.paint(...VERDICTS[proof.outcome])}: ${proof.summary}`);
+  const isStreamed = proof.evidence['streamed'] === true;
+  const [colour, verdict] = VERDICTS[proof.outcome];
+  terminal.line(
+    `${terminal.paint(colour, isStreamed ? verdict.replace('Restored', 'Read') : verdict)}: ${proof.summary}`,
+  );
   if (proof.tree !== undefined && proof.tree.parts.length > 0) printTree(terminal, proof.tree);
   for (const group of groupTables(proof).slice(0, GROUPS_SHOWN)) printTables(terminal, group);
   if (proof.comparison !== undefined) printComparison(terminal, proof.comparison);
@@ -102,6 +106,10 @@ export function printProof(terminal: Terminal, proof: BackupProof): void {
         `  At this speed, the full size (${formatBytes(full)}) would take ${formatEstimate(projected)}.${took < SHORT_SAMPLE_MS ? ' A sample this small overstates the time.' : ''}`,
       );
   }
+  if (isStreamed)
+    terminal.line(
+      `  The files were read as a stream and not restored. To time a restore, add --full-size and the size of the backup.`,
+    );
   terminal.line(`  Recorded as proof ${proof.id}.${took === undefined ? '' : ' The restored data is removed.'}`);
 }
 

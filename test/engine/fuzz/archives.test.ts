@@ -6,7 +6,8 @@ import { describe, expect, it } from 'vitest';
 import { BsonFault, readDocument } from '../../../electron/engine/proof/backup/formats/mongodump/bson.ts';
 import { ByteSource } from '../../../electron/engine/proof/backup/layers/byte-source.ts';
 import { MongoArchive } from '../../../electron/engine/proof/backup/formats/mongodump/read-mongo-archive.ts';
-import { readMembers, TarFault } from '../../../electron/engine/proof/backup/formats/tar/tar-members.ts';
+import { TarFault } from '../../../electron/engine/proof/backup/formats/tar/tar-fault.ts';
+import { readMembers } from '../../../electron/engine/proof/backup/formats/tar/tar-members.ts';
 import { chunksOf, damaged, fuzz, streamOf } from '../../support/fuzz.ts';
 import { mongoArchive } from '../../support/mongo-dump.ts';
 

@@ -22,8 +22,10 @@ export async function* pipeThroughProgram(
   source: ByteSource,
   program: string,
   words: readonly string[],
-  run: { cwd: string; env: Environment; host: { env: Environment; marker: string } },
+  run: { cwd: string; env: Environment; host: { env: Environment; marker: string; signal?: AbortSignal } },
 ): AsyncGenerator<Buffer, PipeResult> {
+  const { signal } = run.host;
+  signal?.throwIfAborted();
   const child = spawn(program, words, {
     cwd: run.cwd,
     env: { ...run.host.env, ...run.env, [MARKER_NAME]: run.host.marker },
@@ -44,14 +46,18 @@ export async function* pipeThroughProgram(
     fault = { thrown };
     child.kill('SIGKILL');
   });
+  const stop = (): void => void child.kill('SIGKILL');
+  signal?.addEventListener('abort', stop);
   try {
     for await (const chunk of child.stdout) if (Buffer.isBuffer(chunk)) yield chunk;
+    signal?.throwIfAborted();
     const exitCode = await ended;
     await fed;
     rethrow(fault);
     return { exitCode, words: said };
   } finally {
-    child.kill('SIGKILL');
+    signal?.removeEventListener('abort', stop);
+    stop();
   }
 }
 

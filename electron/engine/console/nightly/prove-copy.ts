@@ -70,6 +70,7 @@ export function proveCopy(
     laterChecks: isLowered ? findLaterChecks(asked, dated, own, copy, folder.proofs.list()) : [],
     key,
     fullSize: request.fullSize ?? fullSize,
+    isTimed: own.runbook.front.targets?.rto !== undefined,
     // Without the age of the copy, its digest and a point in time: they describe the newest.
     check: {
       ...request.check,

@@ -64,6 +64,7 @@ export async function tryChecks(
       assert,
       key,
       check: { max_age },
+      isTimed: true, // for the time limits of the runbook's steps
       whileRestored: async (query) => void layouts.push(await readDumpLayout(backup, query)),
     });
     const [layout] = layouts;

@@ -139,7 +139,9 @@ export function writeRunbook(
 ): string {
   const { id, name, system, proof, now } = content;
   const { params, scratch, env_pass, steps } = plan;
-  const minutes = Math.max(5, Math.ceil((2 * Number(proof.evidence['projected_ms'] ?? 0)) / 60_000));
+  // A backup that is too large for this laptop was not timed, so a slow disk is assumed: 10 MB a second.
+  const expectedMs = Number(proof.evidence['projected_ms'] ?? Number(proof.evidence['size'] ?? 0) / 10_000);
+  const minutes = Math.max(5, Math.ceil((2 * expectedMs) / 60_000));
   const formatStep = (step: PlannedStep): string[] => {
     const { title, prose = '', id: stepId, ...fields } = step;
     const block = {

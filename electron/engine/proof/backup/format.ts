@@ -7,6 +7,7 @@ import { FaultError, type FoundFault } from './fault.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
 import type { Content } from './contents/content.ts';
 import type { Place } from './sources/place.ts';
+import type { FilePass } from './streamed/file-pass.ts';
 import type { RestoredFiles } from '../examine/restored-files.ts';
 
 export interface ServerVersion {
@@ -77,6 +78,8 @@ export interface BackupReader {
   /** What `inspect` would find if the restore succeeds, for a backup of which the restore checks every byte anyway; else null. */
   preview?(path: string, context: ProbeContext): Promise<BackupInspection | null>;
   inspect(path: string, context: ProbeContext): Promise<BackupInspection>;
+  /** Of a backup of files that can be proven without writing them. Its pass finds what `inspect` would. */
+  stream?(path: string): FilePass<BackupInspection>;
   /** @throws RestoreFailed when the backup is to blame, InconclusiveError when this laptop is, or when this version restores no such backup */
   restore(path: string, context: ProbeContext, options: RestoreOptions): Promise<RestoredBackup>;
 }

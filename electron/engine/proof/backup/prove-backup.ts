@@ -7,11 +7,13 @@ import { guardProbe } from '../examine/guard-probe.ts';
 import { type BackupObserver, type BackupProbe, type ProbeContext, unknown } from '../examine/probe.ts';
 import { forPeople } from './contents/count-tables.ts';
 import { RestoredContent, type RestoredQuestions } from './contents/examine-restored.ts';
+import { fileReadBy } from './contents/folder-query.ts';
 import { isSubjectAbsent, warnOfLeftOut } from './contents/later-checks.ts';
 import { findLocalBackups } from './copies/found-backup.ts';
 import { FORMATS } from './formats.ts';
 import { proveBackupFile } from './levels/prove-backup-file.ts';
 import { proveNewestBackup } from './levels/prove-newest-backup.ts';
+import { foreseePart } from './parts/find-parts.ts';
 import { judgeParts } from './parts/judge-parts.ts';
 import { openParts, type PartOpener } from './parts/open-parts.ts';
 import { proveS3Backup } from './sources/found-in-s3.ts';
@@ -62,11 +64,13 @@ export async function proveBackup(
     prove: (inner, { name, madeMs }) =>
       proveBackup(
         inner,
-        { ...context, passwordSecret, hidesData: true },
+        { ...context, passwordSecret, hidesData: true, streamsFiles: true },
         { name, madeMs: counting?.madeMs ?? madeMs, progress },
         { depth: depth + 1, opened, tally: tally?.part(context.redactor.text(forPeople(name))) },
       ),
   };
+  const questions = [...(counting?.assert ?? probe.assert ?? []), ...(probe.key === undefined ? [] : [probe.key])];
+  const asked = new Set(questions.map(({ query }) => fileReadBy(query)));
   const observer: BackupObserver = {
     isPart: depth > 1,
     ...(counting === null
@@ -86,6 +90,7 @@ export async function proveBackup(
             return asserted;
           },
         }),
+    foresee: (name) => (asked.has(name) ? 'content' : foreseePart(name)),
     async openParts(files) {
       const parts = await openParts(files, opener, context);
       const { nodes, verdict } = judgeParts(parts);

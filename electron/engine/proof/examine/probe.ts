@@ -73,6 +73,8 @@ export interface BackupObserver {
    * @returns the proof level `asserted`, or null when nothing was asked
    */
   judge?(query: (sql: string) => Promise<string>, files: RestoredFiles | undefined): Promise<LevelResult | null>;
+  /** What will probably be asked of a file that streams by: all of it, its first bytes, or nothing. */
+  foresee?(name: string): 'content' | 'head' | null;
   /** Proves the backups that lie among restored files. */
   openParts?(files: RestoredFiles): Promise<PartsVerdict>;
 }
@@ -94,6 +96,8 @@ export interface ProbeContext {
   scratchDir: string;
   /** The result quotes neither a damaged backup nor the answer to a query, except counts and ages. */
   hidesData?: boolean | undefined;
+  /** Nobody needs the time of a restore, so files are read as a stream where their format allows it. */
+  streamsFiles?: boolean | undefined;
   /** Whole environment of a tool; its PATH already begins with the kit's toolbox. */
   env: Readonly<Record<string, string>>;
   /** Where keys of an object store may stand (AWS_…, HOME): the engine's own environment; default `env`. */

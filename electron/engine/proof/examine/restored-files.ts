@@ -4,8 +4,8 @@ import { join, relative, sep } from 'node:path';
 import { listFiles, readAt, withFile } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 
-const HEAD_BYTES = 1024;
-const MOST_SAMPLED = 400;
+export const HEAD_BYTES = 1024;
+export const MOST_SAMPLED = 400;
 
 export interface RestoredFile {
   /** Relative, with slashes. */
@@ -25,12 +25,14 @@ export interface RestoredFiles {
   onDisk(names: readonly string[]): Promise<string>;
 }
 
+export const readHead = (path: string): Buffer | null =>
+  attempt(() => withFile(openSync(path, 'r'), (file) => readAt(file, 0, HEAD_BYTES)));
+
 export function filesInFolder(folder: string): RestoredFiles {
   const list = listFiles(folder)
     .map(({ path, size, mtimeMs }) => ({ name: relative(folder, path).split(sep).join('/'), size, mtimeMs }))
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
-  const head = (name: string): Buffer | null =>
-    attempt(() => withFile(openSync(join(folder, name), 'r'), (file) => readAt(file, 0, HEAD_BYTES)));
+  const head = (name: string): Buffer | null => readHead(join(folder, name));
   return {
     list,
     head,

@@ -35,6 +35,8 @@ export interface ProofRequest extends BackupAccess, RestoredQuestions, Omit<Comp
   runbook?: string | null | undefined;
   /** Of the production backup, where this is a sample: bytes, or "300GB". */
   fullSize?: number | string | undefined;
+  /** The time of a restore is needed, so files are written too, if there is room. */
+  isTimed?: boolean | undefined;
   onProgress?: ((progress: ProofProgress) => void) | undefined;
 }
 
@@ -43,7 +45,7 @@ type RestoreResult = Omit<BackupResult, 'amount' | 'parts' | 'hasRows'> & Pick<B
 /** Never throws: what cannot be told is `unknown`. */
 export async function restoreCopy(request: ProofRequest, copy: DatedCopy, given: ProbeContext): Promise<RestoreResult> {
   const progress = trackProgress(given.clock, request.onProgress);
-  const context = { ...given, hidesData: true, progress: progress.report };
+  const context = { ...given, hidesData: true, streamsFiles: request.isTimed !== true, progress: progress.report };
   progress.report('looking at the backup');
   const probe = await buildProbe(request, copy, given).catch((thrown: unknown) => findingOf(thrown, given.signal));
   const counting = { ...request, name: copy.name, madeMs: Date.parse(copy.made_at), progress };

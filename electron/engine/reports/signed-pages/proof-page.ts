@@ -65,10 +65,12 @@ export function signProofPage({ journal, library }: PageSources, proof: BackupPr
   return signPaper(journal, { title, body, css: hasRoom ? '' : DENSE_CSS });
 }
 
-function headline({ backup, outcome, level, checks }: BackupProof): string {
+function headline({ backup, outcome, level, checks, evidence }: BackupProof): string {
   const subject = `The ${shorten(backup.name, 30)} backup`;
   if (outcome === 'fail' || checks.some(({ ok }) => !ok)) return `${subject} failed its test`;
   if (outcome === 'unknown' || !isRestoredLevel(level)) return `${subject} is not proven`;
+  if (evidence['streamed'] === true)
+    return `${subject} was read in full${outcome === 'warn' ? ', with a warning' : ''}`;
   return outcome === 'warn' ? `${subject} was restored, with a warning` : `${subject} can be restored`;
 }
 
@@ -209,6 +211,15 @@ function more(count: number): Element[] {
 
 function timeSection(proof: BackupProof, target: number | null): Element[] {
   const times = timesOf(proof);
+  if (proof.evidence['streamed'] === true)
+    return [
+      section('What this means for a recovery', [
+        h(
+          'p',
+          'Every file was read and counted, but the files were not restored. The time of a restore was not measured.',
+        ),
+      ]),
+    ];
   if (times === null) return [];
   const projected =
     times.fullSize === null

@@ -209,10 +209,9 @@ export const RESULT = {
   loading: { title: 'Proof of a backup', loading: 'Loading the proof.' },
   head: ({ backup, outcome, summary, evidence }: BackupProof, isRestored: boolean, until: string | null) => {
     const took = evidence['restore_ms'];
-    const good =
-      until === null
-        ? `was restored${typeof took === 'number' ? ` in ${formatElapsed(took)}` : ''}`
-        : `is proven until ${formatMoment(until)} UTC`;
+    const restored = `was restored${typeof took === 'number' ? ` in ${formatElapsed(took)}` : ''}`;
+    const done = evidence['streamed'] === true ? 'was read in full' : restored;
+    const good = until === null ? done : `is proven until ${formatMoment(until)} UTC`;
     const verdict = outcome === 'fail' ? 'failed the test' : isRestored ? good : 'could not be proven on this laptop';
     return { title: `${named(backup.name)} ${verdict}`, detail: sentence(summary) };
   },

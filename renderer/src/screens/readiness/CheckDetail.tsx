@@ -25,6 +25,7 @@ const ON_THE_LADDER: ReadonlySet<string> = new Set([
   'level',
   'fetch_ms',
   'fetch_rate',
+  'streamed',
   'restored_bytes',
   'restore_ms',
   'restore_rate',

@@ -66,5 +66,5 @@ test('prove writes the page, and never over a backup', async () => {
   const [, written = ''] = /Signed page: (.*)/u.exec((await auditor.run('prove', 'site.tgz')).stdout) ?? [];
   await auditor.run('report', 'proof', 'last', '-o', 'again.html');
   for (const file of [written, 'again.html'])
-    expect((await auditor.run('report', 'verify', file)).stdout).toContain('valid: "The site backup can be restored"');
+    expect((await auditor.run('report', 'verify', file)).stdout).toContain('valid: "The site backup was read in full"');
 });

@@ -23,8 +23,7 @@ const VERBS = ['count', 'size', 'files', 'newest', 'read', 'sha256', 'json'] as 
 
 /** @throws QueryFailed when the question is none, or what it names is not there */
 export async function queryFolder(files: RestoredFiles, question: string): Promise<string> {
-  const [, verb, rest] = /^\s*(\S+)\s+(.+?)\s*$/su.exec(question) ?? [];
-  const name = (rest ?? '').replace(/^(?:\.?\/)+/u, '');
+  const { verb, name } = readQuestion(question);
   switch (VERBS.find((one) => one === verb)) {
     case 'count':
       return String(matching(files, name).length);
@@ -47,6 +46,18 @@ export async function queryFolder(files: RestoredFiles, question: string): Promi
         `"${question}" is not a query of a folder: a query begins with ${VERBS.join(', ')}, and then names a path or a pattern`,
       );
   }
+}
+
+/** The file whose content the question needs, where it names one. */
+export function fileReadBy(question: string): string | null {
+  const { verb, name } = readQuestion(question);
+  if (verb === 'json') return name.replace(/\s+\/\S*$/u, '');
+  return verb === 'read' || verb === 'sha256' ? name : null;
+}
+
+function readQuestion(question: string): { verb: string | undefined; name: string } {
+  const [, verb, rest = ''] = /^\s*(\S+)\s+(.+?)\s*$/su.exec(question) ?? [];
+  return { verb, name: rest.replace(/^(?:\.?\/)+/u, '') };
 }
 
 function matching({ list }: RestoredFiles, pattern: string): RestoredFile[] {

@@ -34,6 +34,7 @@ interface PieceName {
 
 const WITH_WORD = /^(?<prefix>(?<whole>.+)[._-]part[._-]?)(?<counter>\d{1,6}|[a-z]{2,6})$/u;
 const WITHOUT_WORD = /^(?<prefix>(?<whole>.+)[._-])(?<counter>\d{2,4}|[a-z]{2,4})$/u;
+const FIRST_COUNTER = /^(?:\d+|a+[a-z])$/u;
 /** A file with such a name begins with a mark. */
 const WITH_MARK = /\.(?:gz|tgz|zst|xz|bz2|lz4|tar|zip|7z|gpg|age)$/iu;
 
@@ -43,7 +44,18 @@ function readPieceName(file: string): PieceName | null {
   return worded !== null || hasBackupName(whole) ? { file, whole, prefix, counter, saysPart: worded !== null } : null;
 }
 
-export const mayBePiece = (path: string): boolean => readPieceName(basename(path)) !== null;
+const mayBePiece = (path: string): boolean => readPieceName(basename(path)) !== null;
+
+/** Those of these paths that lie beside a first piece. shop.sql.gz alone is none. */
+export function possiblePieces(paths: readonly string[]): string[] {
+  const named = paths.flatMap((path) => {
+    const piece = readPieceName(basename(path));
+    return piece === null ? [] : [{ ...piece, path }];
+  });
+  return [...Map.groupBy(named, ({ path, prefix }) => `${dirname(path)}/${prefix}`).values()]
+    .filter((group) => group.some(({ counter }) => FIRST_COUNTER.test(counter)))
+    .flatMap((group) => group.map(({ path }) => path));
+}
 
 /** Null for an ordinary file, and for one that is not on this laptop. */
 export function findSplitFile(path: string): SplitFile | null {
@@ -109,7 +121,7 @@ function inOrder(group: readonly PieceName[]): PieceName[] {
 
 function describeSplit(folder: string, names: readonly PieceName[]): SplitFile | null {
   const [first] = names;
-  if (first === undefined || !/^(?:\d+|a+[a-z])$/u.test(first.counter)) return null;
+  if (first === undefined || !FIRST_COUNTER.test(first.counter)) return null;
   const pieces = names.flatMap(({ file }) => {
     const at = `${folder}/${file}`;
     const state = statSync(join(folder, file), { throwIfNoEntry: false });

@@ -36,13 +36,16 @@ import {
   nothingProven,
   type FailedLevel,
 } from '../levels/ladder.ts';
+import { judgeStreamed, shouldStream, withStreamedFiles } from '../levels/prove-streamed.ts';
+import type { FilePass } from '../streamed/file-pass.ts';
+import { passOverPrintedTar } from './tar/printed-tar.ts';
 import { withFreeSpace } from '../levels/with-free-space.ts';
 import { fileSystemLimit } from '../../examine/system-limits.ts';
 import { backupFailed, faultDamaged, faultEmpty, prefixFault } from '../fault.ts';
 import type { RepositoryFormat } from '../format.ts';
 import { FILES } from '../contents/content.ts';
 import { isFile, isFolder } from '../../../base/files/file-access.ts';
-import { filesInFolder } from '../../examine/restored-files.ts';
+import { filesInFolder, type RestoredFiles } from '../../examine/restored-files.ts';
 
 const Snapshots = z
   .array(
@@ -63,6 +66,7 @@ const ASK_EVERY_MS = 60_000;
 
 interface Repository extends ProofInProgress {
   call(host: ProbeContext, ...args: string[]): Promise<ToolOutcome>;
+  passOver(snapshot: Snapshot): FilePass;
   scratch: string;
 }
 
@@ -192,8 +196,15 @@ async function unlockAndProve(probe: BackupProbe, context: ProbeContext, place: 
     const env = { ...place.env, TMPDIR: scratch, LC_ALL: 'C' };
     const call: Repository['call'] = (host, ...args) =>
       runProgram(host, { argv: [program, ...always, ...place.options, ...args], cwd: scratch, env });
+    const passOver: Repository['passOver'] = ({ id }) =>
+      passOverPrintedTar({
+        program,
+        words: [...always, ...place.options, 'dump', '--archive', 'tar', id, '/'],
+        cwd: scratch,
+        env,
+      });
     const ladder = new ProofLadder(probe.level, context);
-    return await proveRepository({ probe, context, ladder, evidence: { path: probe.at }, scratch, call });
+    return await proveRepository({ probe, context, ladder, evidence: { path: probe.at }, scratch, call, passOver });
   } finally {
     removeRestoredFolder(scratch);
     rmSync(hidden, { recursive: true, force: true });
@@ -214,19 +225,8 @@ async function proveRepository(repository: Repository): Promise<ProbeResult> {
   const series = probe.stanza === undefined ? '' : ` of ${probe.stanza}`;
   if (newest === undefined)
     return endWith(levelFailed('restic snapshots', faultEmpty(`the repository contains no snapshot${series}`)));
-  const stats = await askStats(repository, newest);
-  if ('ok' in stats) return endWith(stats);
-  Object.assign(evidence, evidenceOf(newest, snapshots, stats.total_size, context.clock.now()));
-  const detail = `snapshot ${newest.id.slice(0, 8)} of ${newest.hostname}, ${formatBytes(stats.total_size)}`;
-  if (stats.total_size === 0)
-    ladder.fail('listed', 'restic stats', faultEmpty('the snapshot is empty: it has 0 bytes'));
-  else ladder.set('listed', levelProven('restic snapshots', detail));
-  if (!ladder.isBroken && ladder.wants('intact')) ladder.set('intact', await check(repository));
-  if (!ladder.isBroken && ladder.wants('restored')) {
-    await withFreeSpace(context, stats.total_size, (guarded) =>
-      restoreAndJudge({ ...repository, context: guarded }, newest),
-    );
-  }
+  const unlisted = await proveSnapshot(repository, newest, snapshots);
+  if (unlisted !== null) return endWith(unlisted);
   return applyMaxAge(ladder.finding(`The snapshot ${newest.id.slice(0, 8)}`, evidence), {
     probe,
     outageMs: context.outageMs,
@@ -234,6 +234,54 @@ async function proveRepository(repository: Repository): Promise<ProbeResult> {
     mtimeMs: Date.parse(newest.time),
     copies: snapshots.map(({ time }) => Date.parse(time)),
     now: context.clock.now(),
+  });
+}
+
+/** A streamed proof checks the packs while it reads the files, which also tell the size. @returns why it cannot be listed */
+async function proveSnapshot(
+  repository: Repository,
+  newest: Snapshot,
+  snapshots: readonly Snapshot[],
+): Promise<LevelResult | null> {
+  const { context, ladder, evidence } = repository;
+  let checking: Promise<LevelResult> | null = null;
+  const isIntact = async (size: number): Promise<boolean> => {
+    Object.assign(evidence, evidenceOf(newest, snapshots, size, context.clock.now()));
+    const detail = `snapshot ${newest.id.slice(0, 8)} of ${newest.hostname}, ${formatBytes(size)}`;
+    if (size === 0) ladder.fail('listed', 'restic stats', faultEmpty('the snapshot is empty: it has 0 bytes'));
+    else ladder.set('listed', levelProven('restic snapshots', detail));
+    return !ladder.isBroken && ladder.wants('intact') && ladder.set('intact', await (checking ?? check(repository)));
+  };
+  try {
+    if (shouldStream(repository)) {
+      checking = check(repository);
+      checking.catch(() => {}); // it is awaited below
+      const sizeOf = ({ list }: RestoredFiles): number => list.reduce((sum, { size }) => sum + size, 0);
+      if (await proveStreamed(repository, newest, (files) => isIntact(sizeOf(files)))) return null;
+    }
+    const stats = await askStats(repository, newest);
+    if ('ok' in stats) return stats;
+    if (!(await isIntact(stats.total_size)) || !ladder.wants('restored')) return null;
+    const isTooLarge = checking === null && shouldStream(repository, stats.total_size);
+    if (isTooLarge && (await proveStreamed(repository, newest, async () => true))) return null;
+    await withFreeSpace(context, stats.total_size, (guarded) =>
+      restoreAndJudge({ ...repository, context: guarded }, newest),
+    );
+    return null;
+  } finally {
+    await Promise.allSettled([checking]);
+  }
+}
+
+/** @returns false if the snapshot has to be restored after all */
+function proveStreamed(
+  repository: Repository,
+  newest: Snapshot,
+  goesOn: (files: RestoredFiles) => Promise<boolean>,
+): Promise<boolean> {
+  repository.context.observer?.began?.('restored');
+  return withStreamedFiles(repository.passOver(newest), repository.context, async (files) => {
+    if (await goesOn(files)) await judgeStreamed(repository, files, 'restic dump');
   });
 }
 

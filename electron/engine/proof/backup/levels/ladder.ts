@@ -30,14 +30,14 @@ export function nothingProven({ at, level }: BackupProbe, path = at): Evidence {
 }
 
 /** Each completes "The backup is …". */
-const LEVEL_WORDS: Readonly<Record<ProofLevel, string>> = {
+const levelWords = (done: string): Readonly<Record<ProofLevel, string>> => ({
   seen: 'there',
   listed: 'readable as an archive',
   intact: 'intact',
-  restored: 'restored as a test',
-  asserted: 'restored as a test, and its content is as expected',
-  'key-proven': 'restored as a test, its content is as expected, and the key opens it',
-};
+  restored: done,
+  asserted: `${done}, and its content is as expected`,
+  'key-proven': `${done}, its content is as expected, and the key opens it`,
+});
 
 type LadderContext = Pick<ProbeContext, 'clock' | 'hidesData' | 'observer'>;
 
@@ -118,15 +118,16 @@ export class ProofLadder {
       warning === undefined ? [] : [toSentence(warning)],
     );
     const notes = typeof evidence['note'] === 'string' ? [evidence['note']] : [];
+    const words = levelWords(evidence['streamed'] === true ? 'read in full without a restore' : 'restored as a test');
     if (reached)
       return (warnings.length === 0 ? pass : warn)(
-        [`${name} is ${LEVEL_WORDS[level]}${this.#notes()}.`, ...warnings, ...notes].join(' '),
+        [`${name} is ${words[level]}${this.#notes()}.`, ...warnings, ...notes].join(' '),
         found,
       );
     const short = this.#results.get(this.wanted);
     return backupFailed(
       level === null ? 'missing' : 'unproven',
-      `${name} is ${level === null ? 'not there' : LEVEL_WORDS[level]}, but not ${this.wanted}: ${toSentence(short?.detail ?? 'the proof was not reached')}`,
+      `${name} is ${level === null ? 'not there' : words[level]}, but not ${this.wanted}: ${toSentence(short?.detail ?? 'the proof was not reached')}`,
       found,
     );
   }

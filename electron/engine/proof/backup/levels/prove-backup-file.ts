@@ -21,6 +21,7 @@ import { detectOtherContent } from '../copies/detect-other-content.ts';
 import { decryptSealedBackup, proofBySeal } from '../layers/open-seal.ts';
 import { intactByCompression, readOrDescribeFault, withUnpackedFile } from '../layers/read-compressed.ts';
 import { type BackupReader, type BackupInspection, type RestoredBackup, RestoreFailed } from '../format.ts';
+import { judgeStreamed, shouldStream, withStreamedFiles } from './prove-streamed.ts';
 import { withFreeSpace } from './with-free-space.ts';
 import { faultEmpty, faultUnproven, prefixFault } from '../fault.ts';
 
@@ -152,6 +153,7 @@ async function unpackAndProve(parts: LocalFileProof): Promise<void> {
 /** A preview saves one reading. Only a restore that succeeds confirms it; after any other end the backup is read after all. */
 async function inspectAndProve(parts: LocalFileProof): Promise<void> {
   const { reader, path, context, ladder } = parts;
+  if (shouldStream(parts) && (await proveStreamed(parts))) return;
   const preview = ladder.wants('restored') ? await reader.preview?.(path, context) : null;
   if (preview == null) return proveInspected(parts, await inspectOrName(parts));
   const [attempt] = await Promise.allSettled([proveInspected(parts, preview)]);
@@ -168,23 +170,45 @@ async function inspectAndProve(parts: LocalFileProof): Promise<void> {
 
 /** What can be said without restoring, then the restore. */
 async function proveInspected(parts: LocalFileProof, inspection: BackupInspection): Promise<void> {
+  if (!noteInspection(parts, inspection)) return;
+  const bytes = inspection.restoredSize ?? Number(parts.evidence['size']);
+  const needed = Math.max(Number(parts.evidence['size']), bytes);
+  if (!shouldStream(parts) && shouldStream(parts, needed) && (await proveStreamed(parts))) return;
+  await withFreeSpace(parts.context, needed, (guarded) =>
+    restoreAndJudge({ ...parts, context: guarded }, bytes, inspection),
+  );
+}
+
+/** @returns false if the backup has to be restored after all */
+async function proveStreamed(parts: LocalFileProof): Promise<boolean> {
+  const pass = parts.reader.stream?.(parts.path);
+  if (pass === undefined) return false;
+  return withStreamedFiles(pass, parts.context, async (files, inspection) => {
+    if (noteInspection(parts, await nameOtherContent(parts, inspection)))
+      await judgeStreamed(parts, files, 'reading as a stream');
+  });
+}
+
+/** @returns whether the proof goes on to the content */
+function noteInspection(parts: LocalFileProof, inspection: BackupInspection): boolean {
   const { context, ladder } = parts;
   if (inspection.evidence !== undefined) Object.assign(parts.evidence, inspection.evidence);
   const { dumpedFrom } = inspection;
   if (dumpedFrom !== undefined) parts.evidence['dumped_from'] = `${dumpedFrom.name} ${dumpedFrom.series ?? ''}`.trim();
   noteTime(parts.dating, inspection);
   parts.evidence['age_s'] = ageSeconds(parts.dating.madeAt.at, context.clock.now());
-  if (!setInspection(ladder, inspection, parts.outside)) return;
-  if (!ladder.wants('restored') || parts.dating.isOlderThanNext) return;
-  const bytes = inspection.restoredSize ?? Number(parts.evidence['size']);
-  await withFreeSpace(context, Math.max(Number(parts.evidence['size']), bytes), (guarded) =>
-    restoreAndJudge({ ...parts, context: guarded }, bytes, inspection),
-  );
+  return setInspection(ladder, inspection, parts.outside) && ladder.wants('restored') && !parts.dating.isOlderThanNext;
+}
+
+async function inspectOrName(parts: LocalFileProof): Promise<BackupInspection> {
+  return nameOtherContent(parts, await parts.reader.inspect(parts.path, parts.context));
 }
 
 /** A file that is no backup of the expected kind is named for what it is, if that can be told. */
-async function inspectOrName({ probe, reader, path, context }: LocalFileProof): Promise<BackupInspection> {
-  const inspection = await reader.inspect(path, context);
+async function nameOtherContent(
+  { probe, reader, path, context }: LocalFileProof,
+  inspection: BackupInspection,
+): Promise<BackupInspection> {
   if (inspection.listed.ok === true || reader.isArchiveLayer === true || !statSync(path).isFile()) return inspection;
   const other = await detectOtherContent(path, probe.engine, context);
   return other === null ? inspection : { ...inspection, listed: levelFailed('the first bytes', other) };

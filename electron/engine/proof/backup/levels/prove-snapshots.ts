@@ -9,6 +9,8 @@ import { FaultError, faultEmpty } from '../fault.ts';
 import { isS3Address } from '../sources/s3/s3-address.ts';
 import { applyMaxAge, judgeRestored, type ProofInProgress, recordRestoreRate } from './judge-restored.ts';
 import { levelProven, PROOF_LEVELS, ProofLadder } from './ladder.ts';
+import { judgeStreamed, shouldStream, withStreamedFiles } from './prove-streamed.ts';
+import type { FilePass } from '../streamed/file-pass.ts';
 import { withFreeSpace } from './with-free-space.ts';
 
 /** Each step throws FaultError when the backup is to blame, and InconclusiveError when this laptop is. */
@@ -26,6 +28,8 @@ export interface SnapshotReader {
 export interface OpenedSnapshot {
   /** Bytes that a restore writes at the least. */
   size: number;
+  /** Where its program can give the files without writing them. It needs `check`. */
+  pass?: FilePass;
   restore(target: string, context: ProbeContext): Promise<void>;
 }
 
@@ -108,8 +112,11 @@ async function proveNewest(
     ladder.set('intact', intact);
     if (!ladder.wants('restored')) return;
   }
+  context.observer?.began?.('restored');
+  if (opened.pass !== undefined && shouldStream(proof, size)) {
+    if (await withStreamedFiles(opened.pass, context, (files) => judgeStreamed(proof, files, reader.program))) return;
+  }
   await withFreeSpace(context, size, async (guarded) => {
-    context.observer?.began?.('restored');
     const start = context.clock.uptime();
     const restored = await restoreIntoFolder(guarded, (target) => opened.restore(target, guarded));
     try {

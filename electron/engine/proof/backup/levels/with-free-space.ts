@@ -5,8 +5,10 @@ import { attempt } from '../../../base/platform/attempt.ts';
 import { type ProbeContext, InconclusiveError } from '../../examine/probe.ts';
 
 /** Bytes that stay free for the journal and its outputs. */
-const RESERVE = 256 * 1024 * 1024;
+export const RESERVE = 256 * 1024 * 1024;
 const LOOK_MS = 250;
+
+export const hasRoom = ({ dataDir }: ProbeContext, size: number): boolean => freeBytes(dataDir) >= size + RESERVE;
 
 /**
  * Runs `work` with a signal that also ends it when the data folder's disk runs low.

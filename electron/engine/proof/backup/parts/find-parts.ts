@@ -8,7 +8,7 @@ import { FILES } from '../contents/content.ts';
 import { commonFolder } from '../contents/count-files.ts';
 import { joinFolders, type FoundCopy } from '../copies/find-copies.ts';
 import { hasBackupName } from '../copies/series.ts';
-import { findSplitFile, mayBePiece } from '../copies/split-file.ts';
+import { findSplitFile, possiblePieces } from '../copies/split-file.ts';
 import { detectEngine, FORMATS } from '../formats.ts';
 import { detectCompression } from '../layers/compression.ts';
 import { detectUnopenedKind } from '../unopened-kinds.ts';
@@ -43,6 +43,8 @@ const USERS_FOLDERS =
 const SOURCE_CODE =
   /(?:^|[\d._-])(?:init|schema|structure|setup|seed|install|upgrade|update|create|migrat)[^/]*\.sql$/iu;
 const BACKUP_WORD = /backup|dump|_databases\//iu;
+/** One quick look, which most names fail. */
+const MAY_BE_PART = /backup|dump|_databases\/|stdin|\.(?:sql|rdb|db|snap|tar|tgz|zip|7z|bundle)/iu;
 
 type Item = ReturnType<typeof joinFolders>[number] & { name: string };
 
@@ -50,11 +52,22 @@ type Item = ReturnType<typeof joinFolders>[number] & { name: string };
 export async function findParts(files: RestoredFiles): Promise<FoundPart[]> {
   const names = files.list.map(({ name }) => name);
   // Only their bytes tell the pieces of a split file from numbered copies.
-  const root = toSlashes(await files.onDisk(names.filter(mayBePiece)));
+  const root = toSlashes(await files.onDisk(possiblePieces(names)));
   const parts = chooseParts(files, root);
   const chosen = new Set(parts.map(({ name }) => name));
   if (parts.length > 0) await files.onDisk(names.filter((name) => belongsTo(chosen, name)));
   return parts;
+}
+
+/** By its name alone, while an archive streams: a file that is plainly a part is written at once, which saves a second pass. */
+export function foreseePart(name: string): 'content' | 'head' | null {
+  if (!MAY_BE_PART.test(name)) return null;
+  const ending = NAMES.find(([, pattern]) => pattern.test(name))?.[0];
+  const isPlain =
+    ending === 'archive'
+      ? name.split('/').length <= 2 || BACKUP_WORD.test(name)
+      : ending !== undefined || /(?:^|\/)stdin$|_databases\/|(?<!thumbs)\.db$|-(?:wal|shm)$|\.sha256$/iu.test(name);
+  return isPlain && !USERS_FOLDERS.test(name) && !isSourceCode(name) ? 'content' : 'head';
 }
 
 /** A part has its own file, those below it if it is a folder, and those beside it such as `-wal` and `.sha256`. */

@@ -98,6 +98,7 @@ async function openArchive(run: BorgRunner, archive: string, home: string): Prom
   }
   return {
     size,
+    pass: run.passOver(archive),
     async restore(target, context) {
       const leftOut = join(home, 'left-out');
       writeFileSync(leftOut, specials.join(''));

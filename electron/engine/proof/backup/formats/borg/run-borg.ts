@@ -7,14 +7,19 @@ import { InconclusiveError, type ProbeContext } from '../../../examine/probe.ts'
 import { runProgram } from '../../../examine/run-program.ts';
 import { FaultError } from '../../fault.ts';
 import { BACKUP_SECRET } from '../../probe-for.ts';
+import type { FilePass } from '../../streamed/file-pass.ts';
+import { passOverPrintedTar } from '../tar/printed-tar.ts';
 
 /** The list of some million files. */
 const MOST_LISTED_BYTES = 400 * 1024 * 1024;
 const DAMAGE =
   /integrity ?error|checksum mismatch|mismatch|not found in repository|missing|no manifest|not a valid repository|valid configuration|problems found|errors found|check needed|inconsisten|FileNotFoundError|corrupt/iu;
 
-/** @returns what it prints @throws FaultError, InconclusiveError */
-export type BorgRunner = (words: readonly string[], host?: ProbeContext, cwd?: string) => Promise<string>;
+export interface BorgRunner {
+  /** @returns what it prints @throws FaultError, InconclusiveError */
+  (words: readonly string[], host?: ProbeContext, cwd?: string): Promise<string>;
+  passOver(archive: string): FilePass;
+}
 
 /** Borg replaces {now} and the like in the names that it is given. */
 export const withoutPlaceholders = (text: string): string => text.replace(/[{}]/gu, '$&$&');
@@ -43,7 +48,7 @@ export function borgRunner(repository: string, home: string, hidden: string, con
     TZ: 'UTC',
     LC_ALL: 'C.UTF-8',
   };
-  return async (words, host = context, cwd = home) => {
+  const run = async (words: readonly string[], host = context, cwd = home): Promise<string> => {
     const { ok, stdout, stderr } = await runProgram(host, {
       argv: [program, ...words],
       cwd,
@@ -56,6 +61,9 @@ export function borgRunner(repository: string, home: string, hidden: string, con
     if (ok) return stdout.text;
     throw errorOfBorg(stderr.text, { name, hasPassphrase: passphrase !== undefined, isKey }, words[0] ?? '');
   };
+  const passOver = (archive: string): FilePass =>
+    passOverPrintedTar({ program, words: ['export-tar', archive, '-'], cwd: home, env, stdin: passphrase });
+  return Object.assign(run, { passOver });
 }
 
 /** It names no file: the names of files may be data. */

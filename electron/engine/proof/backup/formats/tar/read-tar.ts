@@ -4,9 +4,8 @@ import type { ProbeContext } from '../../../examine/probe.ts';
 import { ByteSource } from '../../layers/byte-source.ts';
 import { openContent } from '../../layers/open-content.ts';
 import type { CompressionFacts } from '../../layers/read-compressed.ts';
+import type { EntryVisitor } from '../../streamed/file-pass.ts';
 import { type Member, readMembers } from './tar-members.ts';
-
-export { TarFault } from './tar-members.ts';
 
 export interface TarReading extends CompressionFacts {
   members: number;
@@ -27,11 +26,12 @@ export interface TarReading extends CompressionFacts {
 /** Takes the content of chosen members; @returns null to pass one over */
 export type MemberReader = (name: string, size: number) => ((chunk: Buffer) => void) | null;
 
-/** @throws TarFault, or ContentFault when its compression is damaged or cut off */
+/** @param visit is given every member, in place of `read` @throws TarFault, or ContentFault when its compression is damaged or cut off */
 export async function readTar(
   path: string,
   context: ProbeContext,
   read: MemberReader = () => null,
+  visit?: EntryVisitor,
 ): Promise<TarReading> {
   const opened = await openContent(path, context);
   const source = new ByteSource(opened.content);
@@ -50,6 +50,7 @@ export async function readTar(
   try {
     const { ended } = await readMembers(source, (member) => {
       note(reading, member, links);
+      if (visit !== undefined) return visit(member);
       return member.type === 'file' && !member.isSparse ? read(plainName(member.name), member.size) : null;
     });
     return { ...reading, checksummed: opened.checksummed, ended };
@@ -79,7 +80,7 @@ function note(reading: TarReading, { name, type, size, stored, target, mtimeMs }
 
 /** A leading slash is dropped at a restore, by every tar; `..` is not. */
 function isOutside(name: string): boolean {
-  return name.split(/[/\\]/u).includes('..') || name.includes('\0');
+  return /(?:^|[/\\])\.\.(?:[/\\]|$)|\0/u.test(name);
 }
 
 function plainName(name: string): string {

@@ -3,28 +3,18 @@
  * Sources: POSIX.1-2017 "pax Interchange Format", GNU tar manual "Storing Sparse Files" and "Basic Tar Format".
  */
 import type { ByteSource } from '../../layers/byte-source.ts';
-import { FaultError } from '../../fault.ts';
+import type { ContentSink, PassedEntry } from '../../streamed/file-pass.ts';
+import { placeSparseContent } from './sparse-content.ts';
+import { TarFault } from './tar-fault.ts';
 
 const BLOCK = 512;
+const EMPTY_BLOCK = Buffer.alloc(BLOCK);
 /** Long names and pax records are kilobytes. */
 const MOST_HEADER = 16 * 1024 * 1024;
 
-/** The archive itself is not as tar writes it. */
-export class TarFault extends FaultError {
-  override readonly name = 'TarFault';
-}
-
 const cutOff = (): TarFault => new TarFault('it ends inside a member', 'cut-off');
 
-export interface Member {
-  name: string;
-  type: 'file' | 'link' | 'symlink' | 'folder' | 'special' | 'other';
-  target: string;
-  /** Of the restored file: of a sparse one with its holes. */
-  size: number;
-  mtimeMs: number;
-  /** Bytes in the archive; for a sparse file without its holes, but perhaps with a map of them. */
-  stored: number;
+export interface Member extends PassedEntry {
   isSparse: boolean;
 }
 
@@ -34,15 +24,14 @@ export interface TarEnd {
 }
 
 type Records = ReadonlyMap<string, string>;
+const NO_RECORDS: Records = new Map();
+const SPARSE_MAP = 'GNU.sparse.map';
 
 /** @param visit is given each member, and may take its bytes as they come @throws TarFault */
-export async function readMembers(
-  source: ByteSource,
-  visit: (member: Member) => ((chunk: Buffer) => void) | null,
-): Promise<TarEnd> {
-  let [empty, global, records]: [number, Records, Records] = [0, new Map(), new Map()];
+export async function readMembers(source: ByteSource, visit: (member: Member) => ContentSink | null): Promise<TarEnd> {
+  let [empty, global, records] = [0, NO_RECORDS, NO_RECORDS];
   for (let block = await takeBlock(source); block !== null; block = await takeBlock(source)) {
-    if (block.every((byte) => byte === 0)) {
+    if (block.equals(EMPTY_BLOCK)) {
       empty += 1;
       continue;
     }
@@ -64,10 +53,12 @@ export async function readMembers(
         continue;
       default:
     }
-    if (header.flag === 'S') await skipMaps(source, block);
-    const member = describe(header, block, new Map([...global, ...records]));
-    records = new Map();
-    await passContent(source, member.stored, visit(member));
+    const map = header.flag === 'S' ? await takeOldMap(source, block) : records.get(SPARSE_MAP)?.split(',').map(Number);
+    const member = describe(header, block, global.size === 0 ? records : new Map([...global, ...records]));
+    records = NO_RECORDS;
+    const sink = visit(member);
+    const take = sink !== null && member.isSparse ? placeSparseContent(map ?? null, member.size, sink) : sink;
+    await passContent(source, member.stored, take);
   }
   return { ended: empty >= 2 };
 }
@@ -82,16 +73,17 @@ interface Header {
 
 function readHeader(block: Buffer): Header {
   const said = numberIn(block, 148, 8);
-  const sum = block.reduce((total, byte, index) => total + (index >= 148 && index < 156 ? 0x20 : byte), 0);
+  let sum = 0;
+  for (let index = 0; index < BLOCK; index++) sum += index >= 148 && index < 156 ? 0x20 : (block[index] ?? 0);
   if (sum !== said) throw new TarFault('the checksum of a header is wrong');
-  const name = untilZero(block.subarray(0, 100));
-  const prefix = block.toString('latin1', 257, 263) === 'ustar\0' ? untilZero(block.subarray(345, 500)) : '';
+  const name = untilZero(block, 0, 100);
+  const prefix = block.toString('latin1', 257, 263) === 'ustar\0' ? untilZero(block, 345, 500) : '';
   return {
     name: prefix === '' ? name : `${prefix}/${name}`,
     flag: String.fromCharCode(block[156] ?? 0),
     size: numberIn(block, 124, 12),
     mtime: numberIn(block, 136, 12),
-    target: untilZero(block.subarray(157, 257)),
+    target: untilZero(block, 157, 257),
   };
 }
 
@@ -143,24 +135,28 @@ function typeOf(flag: string, name: string): Member['type'] {
 }
 
 /** GNU's old sparse files have the rest of their map in blocks of their own, each of which says whether another follows. */
-async function skipMaps(source: ByteSource, header: Buffer): Promise<void> {
+async function takeOldMap(source: ByteSource, header: Buffer): Promise<number[]> {
+  const numbersIn = (block: Buffer, at: number, count: number): number[] =>
+    Array.from({ length: count }, (_, index) => numberIn(block, at + 12 * index, 12));
+  const map = numbersIn(header, 386, 8);
   for (let more = header[482] !== 0; more;) {
     const block = await takeBlock(source);
     if (block === null) throw cutOff();
+    map.push(...numbersIn(block, 0, 42));
     more = block[504] !== 0;
   }
+  return map;
 }
 
-async function passContent(source: ByteSource, size: number, take: ((chunk: Buffer) => void) | null): Promise<void> {
-  let left = size;
-  while (left > 0) {
+async function passContent(source: ByteSource, size: number, take: ContentSink | null): Promise<void> {
+  const padded = Math.ceil(size / BLOCK) * BLOCK;
+  for (let at = 0; at < padded;) {
     const chunk = await source.next();
     if (chunk === null) throw cutOff();
-    take?.(chunk.subarray(0, left));
-    source.giveBack(chunk.subarray(left));
-    left -= Math.min(left, chunk.length);
+    if (at < size) take?.(chunk.subarray(0, size - at), at);
+    source.giveBack(chunk.subarray(padded - at));
+    at += chunk.length;
   }
-  if (!(await source.skip((BLOCK - (size % BLOCK)) % BLOCK))) throw cutOff();
 }
 
 async function takeContent(source: ByteSource, size: number): Promise<Buffer> {
@@ -171,6 +167,12 @@ async function takeContent(source: ByteSource, size: number): Promise<Buffer> {
 }
 
 async function takeBlock(source: ByteSource): Promise<Buffer | null> {
+  const chunk = await source.next();
+  if (chunk !== null && chunk.length >= BLOCK) {
+    source.giveBack(chunk.subarray(BLOCK));
+    return chunk.subarray(0, BLOCK);
+  }
+  if (chunk !== null) source.giveBack(chunk);
   const block = await source.peek(BLOCK);
   if (block.length === 0) return null;
   if (block.length < BLOCK) throw cutOff();
@@ -180,16 +182,17 @@ async function takeBlock(source: ByteSource): Promise<Buffer | null> {
 
 /** Octal digits, or bytes of a large number where the first bit is set. */
 function numberIn(block: Buffer, at: number, length: number): number {
+  if (((block[at] ?? 0) & 0x80) === 0) return Number.parseInt(untilZero(block, at, at + length).trim() || '0', 8);
   const field = block.subarray(at, at + length);
-  if (((field[0] ?? 0) & 0x80) === 0) return Number.parseInt(untilZero(field).trim() || '0', 8);
   return field
     .subarray(1)
     .reduce((value, byte) => value * 256 + byte, (field[0] ?? 0) & 0x40 ? 0 : (field[0] ?? 0) & 0x3f);
 }
 
-function untilZero(bytes: Buffer): string {
-  const end = bytes.indexOf(0);
-  return bytes.toString('utf8', 0, end < 0 ? bytes.length : end);
+function untilZero(bytes: Buffer, from = 0, to = bytes.length): string {
+  let end = from;
+  while (end < to && bytes[end] !== 0) end += 1;
+  return bytes.toString('utf8', from, end);
 }
 
 /** `LENGTH KEY=VALUE\n`, where the length counts the whole record in bytes. */
@@ -201,7 +204,14 @@ function paxRecords(bytes: Buffer): Map<string, string> {
     const equals = bytes.indexOf(0x3d, at);
     if (space < 0 || !Number.isInteger(length) || length < 5 || at + length > bytes.length || equals < 0)
       throw new TarFault('a pax record has no end');
-    records.set(bytes.toString('utf8', space + 1, equals), bytes.toString('utf8', equals + 1, at + length - 1));
+    const [key, value] = [
+      bytes.toString('utf8', space + 1, equals),
+      bytes.toString('utf8', equals + 1, at + length - 1),
+    ];
+    // The first version of sparse files repeats two keys, where the next has one list.
+    if (key === 'GNU.sparse.offset' || key === 'GNU.sparse.numbytes')
+      records.set(SPARSE_MAP, records.has(SPARSE_MAP) ? `${records.get(SPARSE_MAP)},${value}` : value);
+    else records.set(key, value);
     at += length;
   }
   return records;

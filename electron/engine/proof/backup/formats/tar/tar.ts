@@ -1,4 +1,4 @@
-/** `tar`: an archive of files, as it is or compressed, restored with tar itself into a folder of its own. */
+/** `tar`: an archive of files, as it is or compressed. It is read as a stream, or restored with tar itself into a folder of its own. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatBytes } from '../../../../../contract/wording.ts';
@@ -16,11 +16,13 @@ import { levelProven } from '../../levels/ladder.ts';
 import { ByteSource } from '../../layers/byte-source.ts';
 import { feedProgram } from '../../../../base/tool/pipe-through.ts';
 import { intactByCompression, readOrDescribeFault } from '../../layers/read-compressed.ts';
-import { type MemberReader, type TarReading, readTar, TarFault } from './read-tar.ts';
+import { type MemberReader, type TarReading, readTar } from './read-tar.ts';
+import { TarFault } from './tar-fault.ts';
 import { type BackupInspection, type RestoredBackup, RestoreFailed, notListed, type FileFormat } from '../../format.ts';
 import { fileSystemLimit } from '../../../examine/system-limits.ts';
 import { toSlashes } from '../../../../base/platform/paths.ts';
 import { faultCutOff, faultDamaged, faultEmpty, type FoundFault, prefixFault } from '../../fault.ts';
+import type { EntryVisitor } from '../../streamed/file-pass.ts';
 import { FILES } from '../../contents/content.ts';
 import { filesInFolder, type RestoredFiles } from '../../../examine/restored-files.ts';
 
@@ -28,26 +30,11 @@ export const tar: FileFormat = {
   title: () => 'tar archive of files',
   marks: { bytes: /^[^\0].{256}ustar[\0 ]/su },
   content: FILES,
-  async inspect(path, context): Promise<BackupInspection> {
-    const reading = await readTarOrFault(path, context);
-    if ('fault' in reading) return notListed(reading);
-    const fault = describeTarFault(reading);
-    if (fault !== null) return notListed(fault);
-    const size = bytesOf(reading);
-    return {
-      listed: levelProven(
-        'reading to the end',
-        `${reading.files.size} files with ${formatBytes(size)}, and the empty blocks with which tar ends an archive`,
-      ),
-      intact: intactByCompression(reading, 'tar has checksums for its headers only'),
-      restoredSize: size,
-      // data that nobody changes may be older than its backup, so that this is no more than a hint
-      evidence: {
-        files: reading.files.size,
-        ...(reading.newestMs === null ? {} : { newest_file: new Date(reading.newestMs).toISOString() }),
-        ...(reading.specials.length === 0 ? {} : { left_out: reading.specials.length }),
-      },
-    };
+  inspect: (path, context) => inspect(path, context),
+  stream: (path) => async (visit, context, isRepeated) => {
+    const inspection = await inspect(path, context, visit);
+    if (isRepeated && inspection.listed.ok === false) throw new RestoreFailed(inspection.listed.detail);
+    return inspection;
   },
 
   /** Owners and modes are not taken over, devices and pipes are left out; links stay links and are never followed. */
@@ -74,6 +61,28 @@ export const tar: FileFormat = {
     }
   },
 };
+
+async function inspect(path: string, context: ProbeContext, visit?: EntryVisitor): Promise<BackupInspection> {
+  const reading = await readTarOrFault(path, context, undefined, visit);
+  if ('fault' in reading) return notListed(reading);
+  const fault = describeTarFault(reading);
+  if (fault !== null) return notListed(fault);
+  const size = bytesOf(reading);
+  return {
+    listed: levelProven(
+      'reading to the end',
+      `${reading.files.size} files with ${formatBytes(size)}, and the empty blocks with which tar ends an archive`,
+    ),
+    intact: intactByCompression(reading, 'tar has checksums for its headers only'),
+    restoredSize: size,
+    // data that nobody changes may be older than its backup, so that this is no more than a hint
+    evidence: {
+      files: reading.files.size,
+      ...(reading.newestMs === null ? {} : { newest_file: new Date(reading.newestMs).toISOString() }),
+      ...(reading.specials.length === 0 ? {} : { left_out: reading.specials.length }),
+    },
+  };
+}
 
 async function unpack(
   path: string,
@@ -128,9 +137,10 @@ export async function readTarOrFault(
   path: string,
   context: ProbeContext,
   member?: MemberReader,
+  visit?: EntryVisitor,
 ): Promise<TarReading | FoundFault> {
   try {
-    return await readOrDescribeFault(() => readTar(path, context, member), context.signal, 'archive');
+    return await readOrDescribeFault(() => readTar(path, context, member, visit), context.signal, 'archive');
   } catch (thrown) {
     if (!(thrown instanceof TarFault)) throw thrown;
     return prefixFault(

@@ -5,6 +5,7 @@ import { diskFull } from '../../../examine/laptop-faults.ts';
 import { InconclusiveError, type ProbeContext } from '../../../examine/probe.ts';
 import { type ProgramRequest, runProgram } from '../../../examine/run-program.ts';
 import { faultCutOff, faultDamaged, type FoundFault } from '../../fault.ts';
+import type { PassedEntry } from '../../streamed/file-pass.ts';
 
 const PROGRAMS = ['7zz', '7z', '7za'];
 /** The list of a million files. */
@@ -21,30 +22,46 @@ export interface ArchiveListing {
   bytes: number;
   /** The first file that has a password and any content. */
   firstLocked: string | null;
+  /** In the order of the archive. */
+  entries: PassedEntry[];
 }
 
-/** @param words the command and its switches @param members all, if none are named */
+/** @param command with its switches @param members all, if none are named */
 export function runSevenZip(
-  { type, path, password }: Archive,
-  words: readonly string[],
+  archive: Archive,
+  command: readonly string[],
   context: ProbeContext,
   { members = [], ...limits }: Pick<ProgramRequest, 'timeoutMs' | 'keepBytes'> & { members?: string[] } = {},
 ): Promise<ToolOutcome> {
+  const { program, words, line, ...place } = sevenZipCall(archive, command, context);
+  return runProgram(context, {
+    argv: [program, ...words, ...members],
+    ...place,
+    stdin: { bytes: line },
+    ...limits,
+  }).finally(() => line.fill(0));
+}
+
+/** `line` is its standard input, and holds the password. */
+export function sevenZipCall(
+  { type, path, password }: Archive,
+  command: readonly string[],
+  context: ProbeContext,
+): { program: string; words: string[]; cwd: string; env: Record<string, string>; line: Buffer } {
   const program = PROGRAMS.map((name) => findProgramPath(name, context.env)).find((found) => found !== null);
   if (program === undefined)
     throw new InconclusiveError(
       'tool-missing',
       `The backup is a ${type} archive, and this laptop does not have 7-Zip. Install the package 7zip, or put 7zz into the kit's toolbox.`,
     );
-  const line = Buffer.concat([password ?? Buffer.alloc(0), Buffer.from('\n')]);
-  return runProgram(context, {
+  return {
+    program,
     // -spd: no name is a pattern
-    argv: [program, ...words, `-t${type}`, '-y', '-bd', '-spd', '--', path, ...members],
+    words: [...command, `-t${type}`, '-y', '-bd', '-spd', '--', path],
     cwd: context.dataDir,
     env: { LC_ALL: 'C.UTF-8' },
-    stdin: { bytes: line },
-    ...limits,
-  }).finally(() => line.fill(0));
+    line: Buffer.concat([password ?? Buffer.alloc(0), Buffer.from('\n')]),
+  };
 }
 
 export async function listArchive(archive: Archive, context: ProbeContext): Promise<ArchiveListing | FoundFault> {
@@ -56,15 +73,34 @@ export async function listArchive(archive: Archive, context: ProbeContext): Prom
       'The archive has more files than Blackstart can list. Test it with: 7zz t',
     );
   const text = outcome.stdout.text.replaceAll('\r\n', '\n');
-  const listing: ArchiveListing = { files: 0, bytes: 0, firstLocked: null };
+  const listing: ArchiveListing = { files: 0, bytes: 0, firstLocked: null, entries: [] };
   for (const [member] of text.slice(text.indexOf('\n----------\n')).matchAll(/^Path = .*(?:\n.+)*/gmu)) {
-    if (/^(?:Folder = \+|Attributes = (?:[A-Z]*D|.* [^-][-r][-w].{7}$))/mu.test(member)) continue;
-    const size = Number(/^Size = (\d+)/mu.exec(member)?.[1] ?? 0);
+    const entry = readEntry(member);
+    const { type, size, name } = entry;
+    listing.entries.push(entry);
+    if (type !== 'file') continue;
     listing.files += 1;
     listing.bytes += size;
-    if (size > 0 && /^Encrypted = \+/mu.test(member)) listing.firstLocked ??= /^Path = (.*)/u.exec(member)?.[1] ?? '';
+    if (size > 0 && /^Encrypted = \+/mu.test(member)) listing.firstLocked ??= name;
   }
   return listing;
+}
+
+/** Links count as devices do: a restore leaves them out. */
+function readEntry(member: string): PassedEntry {
+  const isFolder = /^(?:Folder = \+|Attributes = [A-Z]*D)/mu.test(member);
+  const isSpecial = /^Attributes = .* [^-][-r][-w].{7}$/mu.test(member);
+  const size = Number(/^Size = (\d+)/mu.exec(member)?.[1] ?? 0);
+  const [, day, time] = /^Modified = (\S+) (\S+)/mu.exec(member) ?? [];
+  return {
+    name: /^Path = (.*)/u.exec(member)?.[1] ?? '',
+    type: isFolder ? 'folder' : isSpecial ? 'special' : 'file',
+    target: '',
+    size,
+    stored: size,
+    // 7-Zip prints every time with the offset that this laptop has today.
+    mtimeMs: Date.parse(`${day}T${time}Z`) + new Date().getTimezoneOffset() * 60_000,
+  };
 }
 
 /** It names no file: the names of files may be data. @throws InconclusiveError when this laptop is to blame */

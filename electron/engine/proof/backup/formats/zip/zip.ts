@@ -1,4 +1,4 @@
-/** `zip` and `7z`: archives of files, with or without a password, restored by 7-Zip. Links are left out. */
+/** `zip` and `7z`: archives of files, with or without a password, read or restored by 7-Zip. Links are left out. */
 import { countOf, formatBytes } from '../../../../../contract/wording.ts';
 import { type ProbeContext, requireSecret } from '../../../examine/probe.ts';
 import { FILES } from '../../contents/content.ts';
@@ -7,7 +7,9 @@ import { faultEmpty, type FoundFault } from '../../fault.ts';
 import { type BackupInspection, type FileFormat, notListed, RestoreFailed } from '../../format.ts';
 import { levelProven } from '../../levels/ladder.ts';
 import { BACKUP_SECRET } from '../../probe-for.ts';
-import { type Archive, faultOfSevenZip, listArchive, runSevenZip } from './seven-zip.ts';
+import { NotStreamable } from '../../streamed/entry-tree.ts';
+import { passOverPrintedFiles } from './printed-files.ts';
+import { type Archive, type ArchiveListing, faultOfSevenZip, listArchive, runSevenZip } from './seven-zip.ts';
 
 /** A wrong password shows in the first bytes of a file. A large file need not be read to its end for that. */
 const PASSWORD_TRY_MS = 3000;
@@ -40,6 +42,15 @@ function archiveFormat(type: Archive['type'], bytes: RegExp): FileFormat {
       const outcome = await runSevenZip(archiveAt(path, context), ['t'], context);
       return outcome.ok ? inspection : notListed(faultOfSevenZip(outcome));
     },
+    stream(path) {
+      let listing: ArchiveListing | FoundFault | null = null;
+      return async (visit, context) => {
+        listing ??= await listArchive(archiveAt(path, context), context);
+        if ('fault' in listing) throw new NotStreamable(listing.detail);
+        await passOverPrintedFiles(archiveAt(path, context), listing.entries, visit, context);
+        return inspectListing(type, listing);
+      };
+    },
     restore: (path, context) =>
       restoreIntoFolder(context, async (target) => {
         const outcome = await runSevenZip(archiveAt(path, context), ['x', '-snl-', `-o${target}`], context);
@@ -55,12 +66,14 @@ async function inspectList(archive: Archive, context: ProbeContext): Promise<Bac
   const listing = await listArchive(archive, context);
   const isLocked = 'fault' in listing ? listing.fault === 'wrong-key' : listing.firstLocked !== null;
   if (isLocked) requireSecret(context, context.passwordSecret ?? BACKUP_SECRET, 'the archive cannot be opened');
-  if ('fault' in listing) return notListed(listing);
-  const { files, bytes } = listing;
+  return 'fault' in listing ? notListed(listing) : inspectListing(archive.type, listing);
+}
+
+function inspectListing(type: Archive['type'], { files, bytes }: ArchiveListing): BackupInspection {
   if (files === 0) return notListed(faultEmpty('the archive is empty: it contains no file'));
   return {
     listed: levelProven('reading to the end', `${countOf(files, 'file', 'files')} with ${formatBytes(bytes)}`),
-    intact: levelProven(`${archive.type} checksums`, 'the checksum of every file is correct'),
+    intact: levelProven(`${type} checksums`, 'the checksum of every file is correct'),
     restoredSize: bytes,
     evidence: { files },
   };

@@ -1,0 +1,55 @@
+/**
+ * A proof of files that are read and not restored. It is the fast way for a sound backup: where a pass fails, the caller goes
+ * the way of a restore, which tells whose fault it is.
+ */
+import { countOf } from '../../../../contract/wording.ts';
+import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
+import type { ProbeContext } from '../../examine/probe.ts';
+import type { RestoredFiles } from '../../examine/restored-files.ts';
+import { queryFolder } from '../contents/folder-query.ts';
+import type { FilePass } from '../streamed/file-pass.ts';
+import { StreamedFiles } from '../streamed/streamed-files.ts';
+import { judgeRestored, type ProofInProgress } from './judge-restored.ts';
+import { levelProven } from './ladder.ts';
+import { hasRoom, withFreeSpace } from './with-free-space.ts';
+
+/** @param bytes what a restore would write, where that is known. Without room for it, only a check with `full_size` insists on it */
+export function shouldStream({ probe, context, ladder }: ProofInProgress, bytes?: number): boolean {
+  if (!ladder.wants('restored') || probe.full_size !== undefined) return false;
+  return context.streamsFiles === true || (bytes !== undefined && !hasRoom(context, bytes));
+}
+
+/** @param judge runs while the files take queries @returns false if the pass failed, and nothing was judged */
+export async function withStreamedFiles<Result>(
+  pass: FilePass<Result>,
+  context: ProbeContext,
+  judge: (files: RestoredFiles, result: Result) => Promise<void>,
+): Promise<boolean> {
+  const folder = createTemporaryFolder(context.scratchDir);
+  try {
+    const read = await withFreeSpace(context, 0, async () => {
+      try {
+        const passed = await StreamedFiles.read(pass, folder, context);
+        passed.files.requirePlain();
+        return passed;
+      } catch {
+        context.signal.throwIfAborted();
+        return null;
+      }
+    });
+    if (read !== null) await judge(read.files, read.result);
+    return read !== null;
+  } finally {
+    removeRestoredFolder(folder);
+  }
+}
+
+/** No time is recorded: reading says nothing of how long a restore takes. @param by what has read the files */
+export async function judgeStreamed(proof: ProofInProgress, files: RestoredFiles, by: string): Promise<void> {
+  proof.evidence['streamed'] = true;
+  proof.ladder.set(
+    'restored',
+    levelProven(by, `${countOf(files.list.length, 'file', 'files')} read in full and counted, without a restore`),
+  );
+  await judgeRestored(proof, (question) => queryFolder(files, question), files);
+}
