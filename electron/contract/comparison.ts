@@ -46,6 +46,9 @@ export function describeChange({ path, text }: CopyChange): string {
 export const needsAccepting = ({ id, changes, is_accepted }: Comparison): boolean =>
   id !== null && changes.length > 0 && !is_accepted;
 
+export const howToAccept = ({ id }: Comparison): string =>
+  `If that is intended, run: blackstart prove --accept ${id ?? ''}`;
+
 /** @returns the count before, the count now, and "−92 %" or "same" */
 export function formatCompared({ before, now, is_bytes }: ComparedCount): [string, string, string] {
   const format = (count: number): string => (is_bytes ? formatBytes(count) : count.toLocaleString('en-US'));

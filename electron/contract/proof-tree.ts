@@ -36,3 +36,6 @@ export function describeNodeOutcome({ outcome, parts }: ProofNode): string {
   if (outcome === 'unknown') return parts.length === 0 ? 'Not opened' : 'Not proven';
   return outcome === 'pass' ? 'Proven' : 'Warning';
 }
+
+/** Of a part or a folder. */
+export const nameForPeople = (name: string): string => (name === '.' ? '(top folder)' : name);

@@ -55,7 +55,7 @@ const Verified = z.looseObject({
 });
 
 describe('shares of ssss-split', { timeout: LONG }, () => {
-  it.each([['with diffusion', true], ...(isLongRun ? [['without, -D', false] as const] : [])])(
+  it.each([['with diffusion', true] as const, ...(isLongRun ? [['without, -D', false] as const] : [])])(
     '%s are enrolled, verified, told when altered, and combined to the secret',
     async (_, diffusion) => {
       const files = ssssShares(at('s'), SECRET, { threshold: 3, total: 5, diffusion });

@@ -7,7 +7,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { NightlyResult } from '../../electron/contract/nightly.ts';
 import { BackupProof } from '../../electron/contract/prove.ts';
-import { commandFolder } from '../support/command-folder.ts';
+import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { proveIn } from '../support/prove.ts';
 import { filesWith } from '../support/secret-traces.ts';
 
@@ -36,6 +36,18 @@ function pack(site: string, age: number, change = ':'): string {
 
 afterAll(() => place.remove());
 
+it('a runbook’s check without queries warns of a database without rows', async () => {
+  shell('sqlite3 hollow.db "CREATE TABLE orders(id)"');
+  const check =
+    '{ id: dump, title: The dump, kind: backup, engine: sqlite, at: hollow.db, level: restored, severity: blocker, expires: 1d, remedy: Fetch it again. }';
+  const step = wikiStep('greet', 'kind: run\nrun: [echo, hello]\nverify:\n  - { stdout: { equals: hello } }');
+  const runbook = place.write(
+    'hollow.runbook.md',
+    wikiRunbook(`\`\`\`yaml check\n${check}\n\`\`\`\n\n## Work\n${step}`),
+  );
+  expect((await place.run('ready', runbook, '--json')).json()).toMatchObject({ checks: [{ outcome: 'warn' }] });
+});
+
 describe('a copy against the one before', () => {
   it('warns with both numbers, night after night, until a person accepts it', async () => {
     expect((await proveIn(place, pack('shop', 3))).proof.comparison).toBeUndefined();
@@ -55,7 +67,7 @@ describe('a copy against the one before', () => {
     const next = (await proveIn(place, pack('shop', 1))).proof;
     expect([next.outcome, next.comparison?.before.name]).toEqual(['warn', `shop-${day(3)}.tar.gz`]);
     const id = next.comparison?.id ?? '';
-    expect(next.summary).toContain(`blackstart prove --accept ${id}`);
+    expect((await place.run('prove', 'nas-shop', '--no-save')).stdout).toContain(`prove --accept ${id}`);
     expect((await place.run('prove', '--accept', id, '--by', 'the operator')).status).toBe(0);
     const again = (await proveIn(place, 'nas-shop')).proof;
     expect([again.outcome, again.comparison?.is_accepted]).toEqual(['pass', true]);
@@ -71,7 +83,7 @@ describe('a copy against the one before', () => {
       JSON.parse((await place.run('prove', '--all', '--older-every', '0', '--json')).stdout),
     );
     expect(night.backups).toMatchObject([
-      { outcome: 'warn', summary: expect.stringContaining('wiki/.env has changed') },
+      { outcome: 'warn', summary: expect.stringMatching(/wiki\/\.env has changed.*prove --accept \w{8}/u) },
     ]);
     const counts = readdirSync(join(place.data, 'counts')).filter((name) => name.endsWith('.json'));
     const kept = readFileSync(join(place.data, 'counts', counts[0] ?? ''), 'utf8');

@@ -3,7 +3,7 @@ import { pluralize, formatDuration, formatUtcDateTime, formatUtcTime } from '../
 import type { IncidentMember, IncidentMode, IncidentView } from '../../contract/incident-view.ts';
 import type { Colour, Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
-import { writeIncidentReport } from '../../engine/console/tasks/outage.ts';
+import { writeIncidentReport } from '../../engine/console/tasks/export-report.ts';
 import { wholeNumber } from '../option-values.ts';
 
 const INCIDENT = 'id of the incident, the first characters of it, or "last" for the newest open one';

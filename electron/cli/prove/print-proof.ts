@@ -19,8 +19,15 @@ import {
 } from '../../contract/wording.ts';
 import type { Session } from '../session.ts';
 import type { Colour, Terminal } from '../terminal.ts';
-import { describeNodeOutcome, flattenTree, type ProofNode } from '../../contract/proof-tree.ts';
-import { CHANGES_SHOWN, type Comparison, describeChange, formatCompared } from '../../contract/comparison.ts';
+import { describeNodeOutcome, flattenTree, type ProofNode, nameForPeople } from '../../contract/proof-tree.ts';
+import {
+  CHANGES_SHOWN,
+  type Comparison,
+  describeChange,
+  formatCompared,
+  howToAccept,
+  needsAccepting,
+} from '../../contract/comparison.ts';
 
 const TABLES_SHOWN = 20;
 const GROUPS_SHOWN = 4;
@@ -118,7 +125,7 @@ function printTree(terminal: Terminal, tree: ProofNode): void {
   for (const { depth, ...node } of flattenTree(tree)) {
     const [colour, verdict] = VERDICTS[node.outcome];
     const state = terminal.paint(colour, `${verdict.slice(0, 1)} ${describeNodeOutcome(node)}`);
-    terminal.line(`${'  '.repeat(depth + 1)}${state}: ${node.name} (${node.title}). ${node.summary}`);
+    terminal.line(`${'  '.repeat(depth + 1)}${state}: ${nameForPeople(node.name)} (${node.title}). ${node.summary}`);
   }
 }
 
@@ -130,7 +137,7 @@ function printTables(terminal: Terminal, group: TableGroup): void {
     ...tables
       .slice(0, TABLES_SHOWN)
       .map(({ name, rows, newest }) => [
-        name,
+        nameForPeople(name),
         rows.toLocaleString('en-US'),
         newest === null ? '' : formatUtcDateTime(newest.at),
       ]),
@@ -146,7 +153,8 @@ function printTables(terminal: Terminal, group: TableGroup): void {
     );
 }
 
-function printComparison(terminal: Terminal, { before, counts, changes, is_accepted: isAccepted }: Comparison): void {
+function printComparison(terminal: Terminal, comparison: Comparison): void {
+  const { before, counts, changes, is_accepted: isAccepted } = comparison;
   const lines = [
     [`Compared with ${before.name}`, 'Before', 'Now', 'Change'],
     ...counts.slice(0, TABLES_SHOWN).map((count) => [count.title, ...formatCompared(count)]),
@@ -161,6 +169,7 @@ function printComparison(terminal: Terminal, { before, counts, changes, is_accep
   if (isAccepted) terminal.line('  These changes were accepted.');
   // The summary tells only the first few.
   else if (changes.length > CHANGES_SHOWN) for (const change of changes) terminal.line(`  ${describeChange(change)}`);
+  if (needsAccepting(comparison)) terminal.line(`  ${howToAccept(comparison)}`);
 }
 
 export function printProofList(terminal: Terminal, proofs: readonly BackupProof[]): void {

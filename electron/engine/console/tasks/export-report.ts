@@ -1,9 +1,11 @@
-/** Exports the report of a run of this laptop, or of an imported one. It only reads the data folder. */
+/** Exports the report of a run, of this laptop or imported, or that of an incident. It only reads the data folder. */
 import type { ReportFormat } from '../../reports/run-report/render-report.ts';
 import type { ReportFile } from '../../reports/run-report/report-files.ts';
 import { writeReport } from '../../reports/run-report/write-report.ts';
 import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
 import { readOwnOrImported } from './own-or-imported.ts';
+import { IncidentReport } from '../../../contract/incident.ts';
+import { renderIncidentReport } from '../../recovery/incident/incident-report.ts';
 
 interface ExportRequest {
   run: string;
@@ -23,4 +25,11 @@ export async function exportReport(
   );
   if (path !== undefined) writeReport(path, file.text);
   return file;
+}
+
+export function writeIncidentReport(report: IncidentReport, format: 'html' | 'json', path: string): void {
+  writeReport(
+    path,
+    format === 'html' ? renderIncidentReport(report) : `${JSON.stringify(IncidentReport.parse(report), null, 2)}\n`,
+  );
 }

@@ -4,7 +4,7 @@ import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
 import { renderIncidentReport } from '../../recovery/incident/incident-report.ts';
 import type { Handlers } from './serve-page.ts';
-import { writeIncidentReport } from '../tasks/outage.ts';
+import { writeIncidentReport } from '../tasks/export-report.ts';
 
 /** @param changed called after each word about an incident */
 export function incidentHandlers(

@@ -35,6 +35,16 @@ export async function proveAndCompare(
   const { outcome, evidence } = result;
   const counts = tally?.counts;
   if (counts === undefined || (counts.database ?? counts.files) === undefined || !isProven(outcome)) return result;
+  if (
+    counting === null &&
+    probe.assert === undefined &&
+    counts.database?.tables.every(({ rows }) => rows === 0) === true
+  )
+    return {
+      ...result,
+      outcome: 'warn',
+      summary: `${result.summary} But it is empty. Check what the backup job reads.`,
+    };
   const { made_at: madeAt, age_s: age = 0, size = 0 } = evidence;
   const madeMs =
     typeof madeAt === 'string' ? Date.parse(madeAt) : (counting?.madeMs ?? context.clock.now() - Number(age) * 1000);

@@ -19,7 +19,7 @@ import { sheetHeader } from '../../base/document/sheet.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { isRestoredLevel } from '../../proof/backup/levels/ladder.ts';
 import { section, signPaper } from './paper.ts';
-import { describeNodeOutcome, flattenTree } from '../../../contract/proof-tree.ts';
+import { describeNodeOutcome, flattenTree, nameForPeople } from '../../../contract/proof-tree.ts';
 import { formatCompared } from '../../../contract/comparison.ts';
 
 /** Of checks and tables together; more do not fit on the sheet. */
@@ -115,7 +115,7 @@ function newestResult(proof: BackupProof): Element {
 
 function checksResult(proof: BackupProof): Element {
   const checks = proof.checks.filter(({ is_sample }) => is_sample !== true);
-  if (checks.length === 0) return result('Checks', 'None', statusMark('quiet', 'Nothing was compared'));
+  if (checks.length === 0) return result('Checks', 'None', statusMark('quiet', 'No query was asked'));
   const failed = checks.filter(({ ok }) => !ok).length;
   const mark = failed === 0 ? statusMark('good', 'Counted and compared') : statusMark('bad', `${failed} failed`);
   return result('Checks', `${checks.length - failed} of ${checks.length}`, mark);
@@ -152,8 +152,8 @@ function treeSection({ tree }: BackupProof): Element[] {
   const rows = nodes
     .filter((node) => kept.includes(node))
     .map((node) => [
-      `${'› '.repeat(node.depth - 1)}${shorten(node.name, 40)}`,
-      shorten(node.summary, 60),
+      `${'› '.repeat(node.depth - 1)}${shorten(nameForPeople(node.name), 40)}`,
+      shorten(node.summary, 90),
       statusMark(NODE_TONES[node.outcome], describeNodeOutcome(node)),
     ]);
   return [
@@ -190,7 +190,7 @@ function tablesSection(proof: BackupProof): Element[] {
     .toSorted((a, b) => b.rows - a.rows)
     .slice(0, Math.max(1, MOST_ROWS - taken))
     .map((one) => [
-      shorten(one.name, 48),
+      shorten(nameForPeople(one.name), 48),
       formatCount(one.rows),
       one.newest === null ? '–' : formatMinute(one.newest.at),
     ]);

@@ -112,6 +112,8 @@ function Proof({ view, reload }: { view: ProofView; reload(): void }) {
   const isGood = isRestored(proof);
   const canKeep = isGood && runbook === null;
   const until = kept?.good_until != null && Date.parse(kept.good_until) > now ? kept.good_until : null;
+  const tree = proof.tree?.parts.length === 0 ? undefined : proof.tree;
+  const levels = <Levels title={RESULT.copy(proof)} levels={ladderLevels(proof)} />;
   const edit = (changed: CheckDraft[]): void => {
     editedChecks.set(id, changed);
     setChecks(changed);
@@ -145,8 +147,7 @@ function Proof({ view, reload }: { view: ProofView; reload(): void }) {
       </PageHead>
       <ResultNotices view={view} />
       {timer.result !== null && <Notice tone="green">{NIGHTLY.isSet(timer.result)}</Notice>}
-      {proof.tree !== undefined && proof.tree.parts.length > 0 && <ProofTree tree={proof.tree} />}
-      <Levels title={RESULT.copy(proof)} levels={ladderLevels(proof)} />
+      {tree === undefined ? levels : <ProofTree tree={tree} />}
       <div className={kept === null ? 'prove-halves even' : 'prove-halves'}>
         <div className="prove-column">
           {proof.comparison !== undefined && (
@@ -170,6 +171,7 @@ function Proof({ view, reload }: { view: ProofView; reload(): void }) {
           {isGood && starter !== null && <StarterCard {...starter} id={id} />}
         </div>
       </div>
+      {tree !== undefined && levels}
       {dialog === 'keep' && <KeepDialog view={view} checks={checks} onClose={close} />}
       {dialog === 'nightly' && (
         <NightlyDialog timer={timer.result} needsPassphrase={needsTypedPassphrase(backup)} onClose={close} />

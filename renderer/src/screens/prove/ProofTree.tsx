@@ -1,4 +1,4 @@
-import { flattenTree, type ProofNode } from '../../../../electron/contract/proof-tree.ts';
+import { flattenTree, nameForPeople, type ProofNode } from '../../../../electron/contract/proof-tree.ts';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { escapeInvisible } from '../../escape-invisible.ts';
@@ -13,7 +13,7 @@ export function ProofTree({ tree }: { tree: ProofNode }) {
           <tr key={index}>
             <td className="anywhere">
               <span className="block" data-depth={node.depth} style={{ marginInlineStart: `${node.depth}rem` }}>
-                <b className="med">{escapeInvisible(node.name)}</b>
+                <b className="med">{escapeInvisible(nameForPeople(node.name))}</b>
                 <span className="block s12 t2">{node.title}</span>
               </span>
             </td>

@@ -4,6 +4,7 @@ import { Button } from '../../components/Buttons.tsx';
 import { Table } from '../../components/Table.tsx';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatCount, formatMoment, TABLES } from './texts.ts';
+import { nameForPeople } from '../../../../electron/contract/proof-tree.ts';
 
 const LARGEST = 8;
 const EMPTY = 3;
@@ -24,7 +25,7 @@ export function ReturnedTables({ group }: { group: TableGroup }) {
       <Table columns={TABLES.columns(group)} className="counted">
         {shown.map(({ name, rows, newest }) => (
           <tr key={name}>
-            <td className="med anywhere">{escapeInvisible(name)}</td>
+            <td className="med anywhere">{escapeInvisible(nameForPeople(name))}</td>
             <td className="num">{rows === 0 ? TABLES.empty : formatCount(rows)}</td>
             <td className="num t2 nw">{newest === null ? TABLES.noDate : formatMoment(newest.at)}</td>
           </tr>

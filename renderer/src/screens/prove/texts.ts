@@ -21,7 +21,7 @@ import type { StatusLabel } from '../../components/texts.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatHourMinute, formatShortDay, formatStepClock } from '../../wording.ts';
 import { describeNodeOutcome, type ProofNode } from '../../../../electron/contract/proof-tree.ts';
-import type { Comparison } from '../../../../electron/contract/comparison.ts';
+import { type Comparison, needsAccepting } from '../../../../electron/contract/comparison.ts';
 
 export const formatCount = (count: number): string => count.toLocaleString('en-US');
 export const formatMoment = (at: string): string => `${formatShortDay(at, Date.now())} ${formatHourMinute(at)}`;
@@ -207,11 +207,17 @@ export const TABLES = {
 
 export const RESULT = {
   loading: { title: 'Proof of a backup', loading: 'Loading the proof.' },
-  head: ({ backup, outcome, summary, evidence }: BackupProof, isRestored: boolean, until: string | null) => {
+  head: (
+    { backup, outcome, summary, evidence, comparison }: BackupProof,
+    isRestored: boolean,
+    until: string | null,
+  ) => {
     const took = evidence['restore_ms'];
     const restored = `was restored${typeof took === 'number' ? ` in ${formatElapsed(took)}` : ''}`;
     const done = evidence['streamed'] === true ? 'was read in full' : restored;
     const good = until === null ? done : `is proven until ${formatMoment(until)} UTC`;
+    if (comparison !== undefined && needsAccepting(comparison))
+      return { title: `${named(backup.name)} differs from the copy before`, detail: sentence(summary) };
     const verdict = outcome === 'fail' ? 'failed the test' : isRestored ? good : 'could not be proven on this laptop';
     return { title: `${named(backup.name)} ${verdict}`, detail: sentence(summary) };
   },

@@ -44,7 +44,11 @@ function compareParts(before: Counts, now: Counts, path: string[], found: Found)
   }
   if (before.files === undefined || now.files === undefined) return;
   add(findChangesOfFiles(before.files, now.files));
-  total('files', before.files.folders[0]?.files ?? 0, now.files.folders[0]?.files ?? 0);
+  total(
+    now.parts.length === 0 ? 'files' : 'other files',
+    before.files.folders[0]?.files ?? 0,
+    now.files.folders[0]?.files ?? 0,
+  );
   const { common } = before.files;
   const earlier = bySeries(before.parts, renamerOf(before.files, now.files));
   const present = bySeries(now.parts, (name) => name);

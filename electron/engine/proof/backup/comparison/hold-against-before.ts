@@ -1,12 +1,6 @@
 /** Every proven copy is held against the last one before it that raised no doubt, and its own counts are kept. */
 import { posix } from 'node:path';
-import {
-  CHANGES_SHOWN,
-  type Comparison,
-  type CopyChange,
-  describeChange,
-  needsAccepting,
-} from '../../../../contract/comparison.ts';
+import { CHANGES_SHOWN, type Comparison, type CopyChange, describeChange } from '../../../../contract/comparison.ts';
 import type { ProofNode } from '../../../../contract/proof-tree.ts';
 import type { Evidence } from '../../../../contract/readiness.ts';
 import { pluralize } from '../../../../contract/wording.ts';
@@ -55,7 +49,7 @@ export function holdAgainstBefore(
 
 /** @returns sentences; null where there is nothing to warn of */
 export function describeChanges(comparison: Comparison): string | null {
-  const { id, before, changes, is_accepted: isAccepted } = comparison;
+  const { before, changes, is_accepted: isAccepted } = comparison;
   if (changes.length === 0 || isAccepted) return null;
   const shown = changes.slice(0, CHANGES_SHOWN).map(describeChange);
   const more = changes.length - shown.length;
@@ -63,7 +57,6 @@ export function describeChanges(comparison: Comparison): string | null {
     `It differs from ${before.name}.`,
     ...shown,
     ...(more === 0 ? [] : [`The comparison found ${pluralize(more, 'more change', 'more changes')}.`]),
-    ...(needsAccepting(comparison) ? [`If that is intended, run: blackstart prove --accept ${id}`] : []),
   ].join(' ');
 }
 
@@ -76,7 +69,7 @@ export function markChangedParts(parts: readonly ProofNode[], changes: readonly 
     return {
       ...node,
       outcome: node.outcome === 'pass' ? 'warn' : node.outcome,
-      summary: [node.summary, ...own.map(({ text }) => text)].join(' '),
+      summary: [...own.map(({ text }) => text), node.summary].join(' '),
       parts: markChangedParts(node.parts, inside, depth + 1),
     };
   });

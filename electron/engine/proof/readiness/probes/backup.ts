@@ -2,8 +2,11 @@
 import { Evidence } from '../../../../contract/readiness.ts';
 import { proveAndCompare } from '../../backup/prove-and-compare.ts';
 import type { ProbeRunner } from '../../examine/probe.ts';
+import { howToAccept, needsAccepting } from '../../../../contract/comparison.ts';
 
 export const probeBackup: ProbeRunner<'backup'> = async (probe, context) => {
-  const { outcome, summary, evidence, parts } = await proveAndCompare(probe, context, null);
+  const { outcome, evidence, parts, comparison, ...result } = await proveAndCompare(probe, context, null);
+  const isDoubted = comparison !== undefined && needsAccepting(comparison);
+  const summary = isDoubted ? `${result.summary} ${howToAccept(comparison)}` : result.summary;
   return { outcome, summary, evidence: parts.length === 0 ? evidence : { ...evidence, ...Evidence.parse({ parts }) } };
 };
