@@ -26,7 +26,7 @@ const kindsOf = ({ comparison }: BackupProof): string[] | undefined =>
 function pack(site: string, age: number, change = ':'): string {
   shell(`if [ ! -d ${site} ]; then
       mkdir -p ${site}/{uploads,cache} nas-${site}; echo ${KEY} > ${site}/.env
-      for n in $(seq 12); do seq $n 900 > ${site}/uploads/$n.txt; echo $n > ${site}/cache/$n; done
+      for n in $(seq 12); do seq $n 90 > ${site}/uploads/$n.txt; echo $n > ${site}/cache/$n; done
       sqlite3 ${site}/app.sqlite3 "${rows('orders', 400)}${rows('users', 30)}${rows('sessions', 90)}"
     fi
     (cd ${site}; ${change})

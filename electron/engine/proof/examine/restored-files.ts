@@ -6,6 +6,8 @@ import { attempt } from '../../base/platform/attempt.ts';
 
 export const HEAD_BYTES = 1024;
 export const MOST_SAMPLED = 400;
+/** Fewer bytes do not show whether they are random. */
+export const SMALLEST_SAMPLED = 96;
 
 export interface RestoredFile {
   /** Relative, with slashes. */
@@ -19,7 +21,7 @@ export interface RestoredFiles {
   readonly list: readonly RestoredFile[];
   /** The first bytes of a file; null where they are not at hand. */
   head(name: string): Buffer | null;
-  /** The first bytes of some hundred files that are spread over all, and have at least that many. */
+  /** The first bytes of some hundred files that are spread over all. */
   sample(): Buffer[];
   /** Makes these files lie on the disk. @returns the folder in which they have their names, the same each time */
   onDisk(names: readonly string[]): Promise<string>;
@@ -37,7 +39,7 @@ export function filesInFolder(folder: string): RestoredFiles {
     list,
     head,
     sample() {
-      const large = list.filter(({ size }) => size >= HEAD_BYTES);
+      const large = list.filter(({ size }) => size >= SMALLEST_SAMPLED);
       const step = Math.ceil(large.length / MOST_SAMPLED);
       return large.flatMap(({ name }, index) => (index % step === 0 ? (head(name) ?? []) : []));
     },

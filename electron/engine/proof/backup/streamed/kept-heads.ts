@@ -1,5 +1,5 @@
 /** The first bytes of those files that somebody may ask for. Their number does not grow with the backup. */
-import { HEAD_BYTES, MOST_SAMPLED } from '../../examine/restored-files.ts';
+import { HEAD_BYTES, MOST_SAMPLED, SMALLEST_SAMPLED } from '../../examine/restored-files.ts';
 
 /** Far more than the search for parts looks at. */
 const MOST_LARGEST = 2000;
@@ -36,7 +36,7 @@ export class KeptHeads {
   /** @param place of the file in the pass @param isNamed its name suggests a part @returns what to fill, if its head is kept */
   offer(place: number, size: number, isNamed: boolean): Buffer | null {
     const largest = isNamed ? this.#named : this.#any;
-    const isSampled = size >= HEAD_BYTES && this.#takesSample();
+    const isSampled = size >= SMALLEST_SAMPLED && this.#takesSample();
     if (!isSampled && !largest.wants(size)) return null;
     const head = { place, size, bytes: Buffer.alloc(Math.min(size, HEAD_BYTES)) };
     if (isSampled) this.#sample.push(head);
