@@ -40,6 +40,14 @@ export const DatedCopy = z.object({
 });
 export type DatedCopy = z.infer<typeof DatedCopy>;
 
+/** What lies in the named place and is not proven, for one reason. `names` are the first few of `count`. */
+export const PassedOver = z.object({
+  reason: z.enum(['unfinished', 'unreadable', 'too-many', 'unknown-kind', 'too-deep', 'note']),
+  names: z.array(z.string()),
+  count: Count,
+});
+export type PassedOver = z.infer<typeof PassedOver>;
+
 export const RecognisedBackup = z.object({
   source: BackupSource,
   /** What people would call it: "shop". */
@@ -64,8 +72,9 @@ export const RecognisedBackup = z.object({
   copies: z.array(DatedCopy),
   /** Patterns of the other backups in the same place. */
   others: z.array(z.string()),
-  /** Signs in the place that a newer copy is missing. The proof of the newest copy is at best a warning then. */
+  /** Signs in the place that a newer copy is missing, or that a backup is not proven. The proof of the newest copy is at best a warning then. */
   warnings: z.array(z.string()).optional(),
+  passed_over: z.array(PassedOver).optional(),
   /** The other backups in the same repository, each as `source.stanza` takes it. */
   other_stanzas: z.array(z.string()).optional(),
   /** Also when the one that was given does not open it; `summary` says so then. */
@@ -135,6 +144,24 @@ export const BackupProof = z.object({
   runbook: z.string().nullable(),
 });
 export type BackupProof = z.infer<typeof BackupProof>;
+
+const WHY_PASSED_OVER: Readonly<Record<PassedOver['reason'], string>> = {
+  unfinished: 'not finished',
+  unreadable: 'cannot be read',
+  'too-many': 'too many files to look into',
+  'unknown-kind': 'no kind of backup that Blackstart knows',
+  'too-deep': 'more than five levels down',
+  note: 'checksums, logs or notes',
+};
+
+/** One line, or null when nothing was passed over. */
+export function describePassedOver({ passed_over: all = [] }: Pick<RecognisedBackup, 'passed_over'>): string | null {
+  const groups = all.map(({ reason, names, count }) => {
+    const more = count > names.length ? ` and ${count - names.length} more` : '';
+    return `${names.join(', ')}${more} (${WHY_PASSED_OVER[reason]})`;
+  });
+  return groups.length === 0 ? null : `Passed over: ${groups.join('; ')}.`;
+}
 
 export function unitsOf({ units, engine }: Pick<RecognisedBackup, 'units' | 'engine'>): Units {
   if (units !== undefined) return units;

@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { globSync, mkdirSync, readdirSync } from 'node:fs';
+import { appendFileSync, globSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findInstallation } from '../../electron/engine/base/tool/installation.ts';
@@ -59,6 +59,53 @@ describe('prove', () => {
       outcome: 'fail',
       choice: { by: 'person', among: 2 },
     });
+  });
+
+  it('names what it passes over, and warns only of what looks like a backup', async () => {
+    shell(`mkdir odd; cd odd; cp ../wiki wiki.db; echo 'echo hello' > backup.sh; echo done > job.log`);
+    const { outcome, proof } = await prove('odd');
+    expect([outcome, proof.backup.passed_over]).toEqual([
+      'pass',
+      [
+        { reason: 'unknown-kind', names: ['backup.sh'], count: 1 },
+        { reason: 'note', names: ['job.log'], count: 1 },
+      ],
+    ]);
+    shell('head -c 9000 noise > odd/mail.vbk; cp site.tgz odd/site.tgz.part');
+    const { status, stdout } = await place.run('prove', 'odd');
+    expect(status).toBe(0);
+    expect(stdout).toMatch(/with a warning.*site\.tgz\.part and 1 more look like backups/su);
+    expect(stdout).toMatch(/Passed over: site\.tgz\.part \(not finished\); mail\.vbk, backup\.sh/u);
+  });
+
+  it('goes on beside a repository that cannot be listed, and beside 600 other files', async () => {
+    shell(`mkdir -p full/docs full/chain; cd full; cp ../wiki wiki.db; touch -d '1 hour ago' wiki.db; touch chain/duplicity-full.x
+      for n in $(seq 600); do echo text > docs/letter$n.odt; done`);
+    const { status, proof, errors } = await prove('full');
+    expect([status, proof.outcome, errors.length]).toEqual([1, 'warn', 1]);
+    expect(proof.backup.passed_over).toMatchObject([{ reason: 'too-many', count: 100 }, { count: 500 }]);
+  });
+
+  it('skips a copy that still grows', async () => {
+    shell('mkdir busy; cp site.tgz busy/site-2020-01-01.tgz; head -c 50 site.tgz > busy/site-2020-01-02.tgz');
+    const writer = setInterval(() => appendFileSync(join(place.folder, 'busy/site-2020-01-02.tgz'), 'x'), 20);
+    const { proof } = await prove('busy').finally(() => clearInterval(writer));
+    expect(proof).toMatchObject({
+      outcome: 'pass',
+      copy: { name: 'site-2020-01-01.tgz' },
+      backup: { passed_over: [{ reason: 'unfinished', names: ['site-2020-01-02.tgz'] }] },
+    });
+  });
+
+  it('knows a bare git repository by its objects, and names a zip in volumes', async () => {
+    shell(`git init -q work; git -C work -c user.name=Kim -c user.email=kim@example.org commit -q --allow-empty -m first
+      git clone -q --bare work mirrors/tools; mkdir volumes; head -c 200000 noise > some; zip -q -s 64k volumes/site.zip some`);
+    expect((await prove('mirrors')).proofs).toMatchObject([{ outcome: 'pass', backup: { engine: 'git-bare' } }]);
+    expect((await prove('volumes')).proofs).toMatchObject([
+      { outcome: 'unknown', evidence: { reason: 'unsupported' } },
+    ]);
+    shell('rm volumes/site.z02');
+    expect((await prove('volumes')).proofs).toMatchObject([{ outcome: 'fail', evidence: { fault: 'cut-off' } }]);
   });
 
   it.each([

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from 'commander';
 import { describeError, EngineError, type ErrorEnvelope, toEnvelope } from '../../contract/errors.ts';
 import { EXIT, exitStatusOf, type ExitStatus } from '../../contract/exit-codes.ts';
-import type { BackupProof, BackupSource } from '../../contract/prove.ts';
+import { type BackupProof, type BackupSource, describePassedOver } from '../../contract/prove.ts';
 import type { KeptRunbook } from '../../contract/proposed-check.ts';
 import { Size } from '../../contract/scalars.ts';
 import { CliCommand } from '../cli-command.ts';
@@ -180,6 +180,8 @@ async function proveOne(
   const { proof } = result;
   if (words !== undefined) printPick(session, result, recordRows);
   printProof(terminal, proof);
+  const passedOver = describePassedOver(opened.backup);
+  if (passedOver !== null) terminal.line(`  ${passedOver}`);
   if (proof.runbook !== null) terminal.line(`  The checks are those of the runbook ${proof.runbook}.`);
   if (proof.outcome === 'fail' && opened.backup.copies.length > 1)
     terminal.line('  To find the last good copy, run this command again with --since-when.');

@@ -1,6 +1,7 @@
 /** Backups that are still being written, by the names that programs and scripts give them until they are whole. */
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 
 /** wiki.sql.gz.part, .filepart (WinSCP), .crdownload (browsers), .tmp.4711, wiki.in-progress.sql.gz, wiki.sql.gz~ */
 const NAMES =
@@ -24,4 +25,15 @@ export function isBeingWritten(path: string, before: { size: number; mtimeMs: nu
     state.isFile() &&
     (state.size !== before.size || state.mtimeMs !== before.mtimeMs || now - state.mtimeMs < QUIET_MS)
   );
+}
+
+/** A writer that is busy writes again within this time. */
+const BUSY_MS = 1000;
+
+/** Waits only for a file that was written to within the last second. @param before size and time when it was found */
+export async function isGrowing(path: string, before: { size: number; mtimeMs: number }): Promise<boolean> {
+  const quietMs = Date.now() - before.mtimeMs;
+  if (Math.abs(quietMs) > QUIET_MS) return false;
+  await setTimeout(Math.min(BUSY_MS, Math.max(0, BUSY_MS - quietMs)));
+  return (statSync(path, { throwIfNoEntry: false })?.size ?? 0) > before.size;
 }

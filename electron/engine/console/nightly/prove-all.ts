@@ -1,4 +1,5 @@
 /** The night: the newest copy of each of a person's own backups, and now and then an older one. */
+import { STALE_DAYS } from '../../proof/backup/copies/missing-copies.ts';
 import { randomInt } from 'node:crypto';
 import { hostname } from 'node:os';
 import { describeError } from '../../../contract/errors.ts';
@@ -13,8 +14,6 @@ import { proveCopy } from './prove-copy.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 
 const OLDER_EVERY_DAYS = 7;
-/** More than a weekly job leaves between two copies. */
-const STALE_DAYS = 8;
 
 export interface NightRequest {
   by: string;

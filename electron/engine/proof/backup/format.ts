@@ -69,12 +69,8 @@ export interface BackupReader {
   tryPassword?(path: string, context: ProbeContext): Promise<FoundFault | null>;
   /** How the names of files end that lie beside the backup and belong to it. */
   beside?: readonly string[];
-  /** Size and time of a folder that is one backup as a whole, or null; without it backups are files. */
-  folder?(path: string): { size: number; mtimeMs: number; madeAt?: StatedBackupTime } | null;
-  /** The folder at or below `at` in which backups lie side by side; default `at` itself. */
-  within?(at: string): string;
-  /** Which backup in an object store a key belongs to: the prefix of a folder, the key itself, or null for none. Default: every key but companions. */
-  backupOf?(key: string): string | null;
+  /** Of a folder of this laptop that is one backup: when it says that it was made. */
+  statedTime?(folder: string): StatedBackupTime | undefined;
   /** What `inspect` would find if the restore succeeds, for a backup of which the restore checks every byte anyway; else null. */
   preview?(path: string, context: ProbeContext): Promise<BackupInspection | null>;
   inspect(path: string, context: ProbeContext): Promise<BackupInspection>;
@@ -91,6 +87,12 @@ export interface Marks {
   weakBytes?: RegExp;
   /** Of a folder that is one backup as a whole: what follows its path in the path of a telling file. */
   folder?: RegExp;
+  /** Stands in for `folder` where a check has named the kind. */
+  folderOfCheck?: RegExp;
+  /** How many levels of such a folder a check has to list; default all. */
+  depth?: number;
+  /** Its program keeps the copies in a folder of this name, beside other data. */
+  within?: string;
   /** Of such a folder, only these files belong to the backup. */
   members?: RegExp;
   /** Among the files of another backup, the folder counts only if it has such a file. */

@@ -1,25 +1,29 @@
 /** The one way to prove a backup, which each archive also takes for its parts. */
+import { basename } from 'node:path';
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { ProofNode } from '../../../contract/proof-tree.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
+import { toSlashes } from '../../base/platform/paths.ts';
 import { guardProbe } from '../examine/guard-probe.ts';
 import { type BackupObserver, type BackupProbe, type ProbeContext, unknown } from '../examine/probe.ts';
 import { forPeople } from './contents/count-tables.ts';
 import { RestoredContent, type RestoredQuestions } from './contents/examine-restored.ts';
 import { fileReadBy } from './contents/folder-query.ts';
 import { isSubjectAbsent, warnOfLeftOut } from './contents/later-checks.ts';
-import { findLocalBackups } from './copies/found-backup.ts';
+import { findCopies } from './copies/find-copies.ts';
 import { FORMATS } from './formats.ts';
 import { proveBackupFile } from './levels/prove-backup-file.ts';
 import { proveNewestBackup } from './levels/prove-newest-backup.ts';
 import { foreseePart } from './parts/find-parts.ts';
 import { judgeParts } from './parts/judge-parts.ts';
 import { openParts, type PartOpener } from './parts/open-parts.ts';
-import { proveS3Backup } from './sources/found-in-s3.ts';
 import { proveRemoteBackup } from './sources/remote/prove-remote.ts';
 import { isRemoteAddress } from './sources/remote/remote-address.ts';
+import { proveS3Backup } from './sources/s3/prove-in-s3.ts';
 import { isS3Address } from './sources/s3/s3-address.ts';
+import { takeLocalCopy } from './sources/taken-copy.ts';
+import { THIS_LAPTOP } from './sources/this-laptop.ts';
 import type { ProgressTracker } from './track-progress.ts';
 import type { Tally } from './comparison/tally.ts';
 import type { Content } from './contents/content.ts';
@@ -145,10 +149,13 @@ async function proveByFormat(probe: BackupProbe, context: ProbeContext, isPart: 
     );
   if ('repository' in format) return format.repository.prove(probe, context);
   if (isS3Address(probe.at)) return proveS3Backup(probe, format, context);
+  const found = await findCopies(toSlashes(context.resolve(probe.at)), THIS_LAPTOP, probe.engine);
   // A part has no other copies, and nobody is still writing it.
-  const [part] = isPart ? findLocalBackups(probe.at, format, context.clock.now()) : [];
-  if (part !== undefined) return (await proveBackupFile(probe, part, format, context)).finding;
-  return proveNewestBackup(probe, context.resolve(probe.at), format, context);
+  const [part] = isPart ? found.copies : [];
+  if (part === undefined)
+    return proveNewestBackup(probe, { place: THIS_LAPTOP, found, take: takeLocalCopy }, format, context);
+  const taken = { ...part, ...takeLocalCopy(part), name: basename(part.at), others: [] };
+  return (await proveBackupFile(probe, taken, format, context)).finding;
 }
 
 /** Passing a level that nothing was asked for would prove nothing. */

@@ -31,6 +31,15 @@ const dataFolder = (server: string, folder: RegExp, dump: string): UnopenedKind 
   advice: `Blackstart cannot start a copied data folder of ${server}. Back the database up with ${dump} too, and prove that.`,
 });
 
+/** Known by the names of its volumes. */
+export const SPANNED_ZIP: UnopenedKind = {
+  title: 'zip archive in several volumes',
+  marks: {},
+  isDatabase: false,
+  advice:
+    'Blackstart cannot open a zip in several volumes. Join them, and prove that file: zip -s 0 NAME.zip --out JOINED.zip',
+};
+
 export const UNOPENED_KINDS: readonly UnopenedKind[] = [
   byItsProgram(
     'Kopia repository',

@@ -1,11 +1,25 @@
 /** What lies at an address. Of ten thousand copies, only the beginning of the newest is read. */
 import { EngineError } from '../../../contract/errors.ts';
-import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
+import {
+  type BackupSource,
+  describePassedOver,
+  type PassedOver,
+  type RecognisedBackup,
+} from '../../../contract/prove.ts';
 import { errorCode, errorMessage } from '../../base/platform/attempt.ts';
 import { dateBackup } from '../backup/copies/made-at.ts';
 import { InconclusiveError, type ProbeContext } from '../examine/probe.ts';
 import { describeBackup, traitsOf } from './describe-backup.ts';
-import { type CopySeries, findSeries } from '../backup/copies/find-copies.ts';
+import { findCopies, type FoundCopies, type FoundCopy } from '../backup/copies/find-copies.ts';
+import { type CopySeries, groupSeries } from '../backup/copies/group-series.ts';
+import {
+  isUnfinishedOf,
+  listPassedOver,
+  looksLikeBackup,
+  type PassedFiles,
+  warnOfUnprovenBackups,
+} from '../backup/copies/passed-over.ts';
+import { isGrowing } from '../../base/files/unfinished.ts';
 import { identifyCopy } from '../backup/copies/identify-copy.ts';
 import type { Place } from '../backup/sources/place.ts';
 import { withPlace, normalizeAddress } from '../backup/sources/with-place.ts';
@@ -14,7 +28,7 @@ import { backupName, hasBackupName } from '../backup/copies/series.ts';
 import { FORMATS, KINDS_READ } from '../backup/formats.ts';
 import { warnOfMissingCopies } from '../backup/copies/missing-copies.ts';
 
-/** A folder with more files that have to be opened one by one is no folder of backups. */
+/** Of files whose names say nothing, only so many are opened. */
 const MOST_OPENED = 500;
 
 export async function recogniseBackup(given: BackupSource, context: ProbeContext): Promise<RecognisedBackup> {
@@ -50,40 +64,129 @@ export async function recogniseBackup(given: BackupSource, context: ProbeContext
 }
 
 async function recogniseAt(source: BackupSource, place: Place, context: ProbeContext): Promise<RecognisedBackup> {
-  const found = await findSeries(source.at, place);
-  const [series, ...rest] = found[0]?.newest.at === source.at ? found : await onlyBackups(found, place, context);
-  if (series === undefined)
-    throw new EngineError('not-found', `There is no backup at ${source.at}.`, {
-      hint:
-        found.length === 0
-          ? 'The place is empty or missing. Check the path, and that the disk or share is mounted.'
-          : KINDS_READ,
+  const found = await withoutGrowingCopies(await findCopies(source.at, place), place);
+  const all = await groupSeries(found, place);
+  const { backups, passed } = await onlyBackups(all, found, place, context);
+  // One that cannot be opened is named among the others, and says why when its turn comes.
+  const errors: unknown[] = [];
+  for (const series of backups) {
+    const backup = await recogniseOne(source, series, place, context).catch(
+      (thrown: unknown) => void errors.push(thrown),
+    );
+    context.signal.throwIfAborted();
+    // The place itself has no turn of its own.
+    if (backup === undefined && found.isNamedAlone) break;
+    if (backup === undefined) continue;
+    const rest = backups.filter((other) => other !== series);
+    const unfinished = found.unfinished.filter((file) => isUnfinishedOf(file, series.newest));
+    const warnings = [
+      ...(found.isNamedAlone ? [] : await warnOfMissingCopies(series, unfinished, rest, place)),
+      ...warnOfUnprovenBackups(
+        passed,
+        backups.map(({ newest }) => newest),
+      ),
+    ];
+    const passedOver = listPassedOver(passed);
+    const closed = found.others.filter((file) => file.closed === 'unreadable');
+    return {
+      ...backup,
+      others: [...rest.map(({ pattern }) => pattern), ...closed.map(({ at }) => at)],
+      ...(warnings.length === 0 ? {} : { warnings }),
+      ...(passedOver.length === 0 ? {} : { passed_over: passedOver }),
+    };
+  }
+  if (errors.length > 0) throw errors[0];
+  throw errorOfNoBackup(source.at, passed);
+}
+
+function errorOfNoBackup(at: string, passed: PassedFiles): EngineError {
+  const line = describePassedOver({ passed_over: listPassedOver(passed) });
+  if (line === null)
+    return new EngineError('not-found', `There is no backup at ${at}.`, {
+      hint: 'The place is empty or missing. Check the path, and that the disk or share is mounted.',
     });
-  const others = rest.map(({ pattern }) => pattern);
+  const { unreadable = [], 'too-many': unseen = [] } = passed;
+  if (unreadable.length > 0)
+    return new EngineError('refused', `Your account may not read all that lies at ${at}. ${line}`, {
+      hint: 'Give your account the permission, or prove a copy.',
+    });
+  return new EngineError(unseen.length > 0 ? 'refused' : 'not-found', `There is no backup at ${at}. ${line}`, {
+    hint: unseen.length > 0 ? "Name the backup itself, its own folder, or a pattern such as 'shop-*'." : KINDS_READ,
+  });
+}
+
+function recogniseOne(
+  source: BackupSource,
+  series: CopySeries,
+  place: Place,
+  context: ProbeContext,
+): Promise<Omit<RecognisedBackup, 'others'>> {
   const engine = series.newest.folder?.engine ?? null;
   const format = engine === null ? null : FORMATS[engine];
-  const backup =
-    engine !== null && format !== null && 'repository' in format
-      ? await recogniseRepository(source, series.newest, { engine, format }, place, context)
-      : await recogniseSeries(source, series, place, context);
-  const isNamedAlone = series.newest.at === source.at;
-  const warnings = isNamedAlone ? [] : await warnOfMissingCopies(series, rest, place);
-  return { ...backup, others, ...(warnings.length === 0 ? {} : { warnings }) };
+  return engine !== null && format !== null && 'repository' in format
+    ? recogniseRepository(source, series.newest, { engine, format }, place, context)
+    : recogniseSeries(source, series, place, context);
+}
+
+/** A script may write to the final name of a copy. */
+async function withoutGrowingCopies(found: FoundCopies, place: Place): Promise<FoundCopies> {
+  if (!place.isLocal || found.copies.length < 2) return found;
+  const files = found.copies.filter(({ folder, split }) => (folder ?? split) === undefined);
+  const answers = await Promise.all(files.map((copy) => isGrowing(copy.at, copy)));
+  const growing = files.filter((_, index) => answers[index]);
+  return {
+    ...found,
+    copies: found.copies.filter((copy) => !growing.includes(copy)),
+    unfinished: [...growing, ...found.unfinished],
+  };
 }
 
 /** Scripts and notes are passed over. What is named like a backup stays, so that a broken one is reported. */
-async function onlyBackups(all: readonly CopySeries[], place: Place, context: ProbeContext): Promise<CopySeries[]> {
-  const doubtful = new Set(all.filter(({ newest }) => newest.folder === undefined && !hasBackupName(newest.name)));
-  if (doubtful.size > MOST_OPENED)
-    throw new EngineError('refused', `This folder holds ${doubtful.size} different files.`, {
-      hint: "Name the backup itself, its own folder, or a pattern such as 'shop-*'.",
-    });
-  for (const series of doubtful)
+async function onlyBackups(
+  all: readonly CopySeries[],
+  { at, unfinished, others }: FoundCopies,
+  place: Place,
+  context: ProbeContext,
+): Promise<{ backups: CopySeries[]; passed: PassedFiles }> {
+  const likelihood = ({ newest }: CopySeries): number => Number(looksLikeBackup(newest));
+  const doubtful = all
+    .filter(
+      ({ newest }) =>
+        newest.at !== at && newest.folder === undefined && !hasBackupName(newest.split?.name ?? newest.name),
+    )
+    .toSorted((a, b) => likelihood(b) - likelihood(a) || b.newest.size - a.newest.size);
+  const reasons = new Map<CopySeries, PassedOver['reason']>();
+  for (const [index, series] of doubtful.entries()) {
+    const reason = index < MOST_OPENED ? await whyNoBackup(series, place, context) : 'too-many';
+    if (reason !== null) reasons.set(series, reason);
+  }
+  const files = [
+    ...unfinished.map((file) => ({ file, reason: 'unfinished' as const })),
+    ...others.map((file) => ({ file, reason: file.closed ?? ('note' as const) })),
+    ...[...reasons].flatMap(([{ copies }, reason]) => copies.map((file) => ({ file, reason }))),
+  ];
+  const passed: Partial<Record<PassedOver['reason'], FoundCopy[]>> = {};
+  for (const { file, reason } of files) (passed[reason] ??= []).push(file);
+  return { backups: all.filter((series) => !reasons.has(series)), passed };
+}
+
+/** @returns null for a backup */
+async function whyNoBackup(
+  series: CopySeries,
+  place: Place,
+  context: ProbeContext,
+): Promise<PassedOver['reason'] | null> {
+  try {
     for (const copy of new Set([series.newest, ...series.copies.slice(-1)])) {
       const { engine, layers, advice } = await identifyCopy(copy, place, context);
-      if (engine !== null || layers.length > 0 || advice !== undefined) doubtful.delete(series);
+      if (engine !== null || layers.length > 0 || advice !== undefined) return null;
     }
-  return all.filter((series) => !doubtful.has(series));
+    return 'unknown-kind';
+  } catch (thrown) {
+    context.signal.throwIfAborted();
+    // It began as a backup does, or the place fell silent: its own proof says which.
+    return thrown instanceof InconclusiveError ? null : 'unreadable';
+  }
 }
 
 async function recogniseSeries(

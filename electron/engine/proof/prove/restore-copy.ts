@@ -6,7 +6,7 @@ import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { BackupProbe, ProbeContext } from '../examine/probe.ts';
 import { findingOf } from '../examine/guard-probe.ts';
 import type { RestoredQuestions } from '../backup/contents/examine-restored.ts';
-import { findSeries } from '../backup/copies/find-copies.ts';
+import { findCopies } from '../backup/copies/find-copies.ts';
 import { identifyCopy, resultOfUnopened } from '../backup/copies/identify-copy.ts';
 import { withPlace } from '../backup/sources/with-place.ts';
 import type { BackupAccess } from './proof-context.ts';
@@ -95,8 +95,8 @@ async function buildProbe(
   const at = copy.at ?? backup.source.at;
   if (check?.cipher !== undefined && backup.engine !== null) return probeOf(backup.engine, at, undefined);
   const kind = await withPlace(backup.source, context, async (place) => {
-    const [series] = await findSeries(at, place);
-    return series === undefined ? null : identifyCopy(series.newest, place, context);
+    const [found] = (await findCopies(at, place)).copies;
+    return found === undefined ? null : identifyCopy(found, place, context);
   });
   if (kind === null) return backupFailed('missing', `There is no backup at ${at}.`, { path: at, level: null });
   if (kind.engine !== null) return probeOf(kind.engine, at, kind.cipher);

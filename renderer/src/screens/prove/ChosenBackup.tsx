@@ -1,6 +1,6 @@
 /** What was recognised, what is still missing, and what a restore will do. */
 import { useState } from 'react';
-import type { BackupSource, RecognisedBackup } from '../../../../electron/contract/prove.ts';
+import { type BackupSource, describePassedOver, type RecognisedBackup } from '../../../../electron/contract/prove.ts';
 import { Size } from '../../../../electron/contract/scalars.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
@@ -28,7 +28,8 @@ function OtherBackups({ dropped, backup }: { dropped: readonly string[]; backup:
     ...[...new Set([...dropped, ...(backup?.others ?? [])])].map((at) => ({ at, endpoint, region, credentials })),
     ...(backup?.other_stanzas?.map((stanza) => ({ ...backup.source, stanza })) ?? []),
   ];
-  if (sources.length === 0) return null;
+  const passedOver = backup && describePassedOver(backup);
+  if (sources.length === 0 && passedOver === null) return null;
   return (
     <Card title={CHOSEN.others}>
       <div className="body stack s13 anywhere">
@@ -42,6 +43,7 @@ function OtherBackups({ dropped, backup }: { dropped: readonly string[]; backup:
             {escapeInvisible(source.stanza ?? source.at.replace(/^.*[/\\](?=.)/u, ''))}
           </ScreenLink>
         ))}
+        {passedOver !== null && <p className="t2">{escapeInvisible(passedOver)}</p>}
       </div>
     </Card>
   );

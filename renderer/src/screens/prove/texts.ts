@@ -105,7 +105,7 @@ export const CHOSEN = {
   name: 'Your name, for the signed page',
   fullSize: 'Is the real backup larger? Its size, to estimate the restore time (such as 300 GB)',
   needSize: 'Write the size as 300 GB.',
-  others: 'Other backups here',
+  others: 'Also in this place',
 };
 
 export const COPIES = {

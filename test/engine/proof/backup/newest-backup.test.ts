@@ -1,4 +1,4 @@
-import { appendFileSync, mkdirSync, utimesSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -104,6 +104,36 @@ describe('of several copies', () => {
     const old = await bench.probe({ ...probe, engine: 'tar', level: 'seen', rpo: '24h' });
     expect(old).toMatchObject({ outcome: 'fail', evidence: { fault: 'too-old' } });
     expect(old.summary).toContain('according to its name');
+  });
+
+  it('warns of a link to a copy that is not there, and of a copy that nobody finished', async () => {
+    put('wiki-2026-04-20.sql', dump(50), 50);
+    expect((await bench.probe(probe)).outcome).toBe('pass');
+    symlinkSync('wiki-2026-04-21.sql', join(bench.folder, 'nightly', 'latest.sql'));
+    put('wiki-2026-04-21.sql.part', dump(26, { end: false }), 26);
+    const { outcome, summary } = await bench.probe(probe);
+    expect(outcome).toBe('warn');
+    expect(summary).toMatch(/latest\.sql leads to wiki-2026-04-21\.sql.*unfinished wiki-2026-04-21\.sql\.part/u);
+  });
+
+  it('warns of a later night without the dump, unless that night is still being written', async () => {
+    for (const night of ['2026-04-20', '2026-04-21']) mkdirSync(join(bench.folder, 'nightly', night));
+    const path = put('2026-04-20/wiki.sql', dump(25), 25);
+    const nights = { ...probe, at: 'nightly/*/wiki.sql' };
+    const found = await bench.probe(nights);
+    expect(found).toMatchObject({ outcome: 'warn', evidence: { path } });
+    expect(found.summary).toContain('2026-04-21');
+    put('2026-04-21/wiki.sql.part', '', 0);
+    expect((await bench.probe(nights)).outcome).toBe('pass');
+  });
+
+  it('a folder means what lies directly in it, also through a link', async () => {
+    mkdirSync(join(bench.folder, 'nightly', 'old'));
+    put('old/wiki.sql', dump(1), 1);
+    expect((await bench.probe(probe)).evidence['fault']).toBe('missing');
+    const path = join(bench.folder, 'nightly', 'latest.sql');
+    symlinkSync('old/wiki.sql', path);
+    expect(await bench.probe(probe)).toMatchObject({ outcome: 'pass', evidence: { path } });
   });
 
   it('only an unfinished one is none, and is named', async () => {

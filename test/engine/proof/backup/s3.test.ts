@@ -131,6 +131,20 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
     ]);
   });
 
+  it.each([
+    ['letters', ['aa', 'ab', 'ac']],
+    ['digits', ['001', '002', '003']],
+  ])('in pieces with %s is joined, and fails without one of them', async (folder, counters) => {
+    const size = 1_200_000;
+    for (const [index, counter] of counters.entries())
+      await put(`${folder}/site.tgz.${counter}`, archive.subarray(index * size, (index + 1) * size));
+    const check = { at: `s3://kit/${folder}/` };
+    expect(await probe(check)).toMatchObject({ outcome: 'pass', evidence: { size: archive.length } });
+    expect((await proveOnce(store.env, check.at, '--endpoint', store.endpoint)).outcome).toBe('pass');
+    await store.client.send(new DeleteObjectCommand({ Bucket: 'kit', Key: `${folder}/site.tgz.${counters[1]}` }));
+    expect(await probe(check)).toMatchObject({ outcome: 'fail', evidence: { fault: 'cut-off' } });
+  });
+
   it('of PostgreSQL and of SQLite climbs as one on this laptop', async () => {
     const source = await startSource(bench, SQL);
     try {

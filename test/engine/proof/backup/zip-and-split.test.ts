@@ -1,7 +1,8 @@
 import { mkdirSync, readFileSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { findSplitFile } from '../../../../electron/engine/proof/backup/copies/split-file.ts';
+import { findCopies } from '../../../../electron/engine/proof/backup/copies/find-copies.ts';
+import { THIS_LAPTOP } from '../../../../electron/engine/proof/backup/sources/this-laptop.ts';
 import { commandFolder, type CommandFolder } from '../../../support/command-folder.ts';
 import { flipped } from '../../../support/damage.ts';
 import { type Bench, makeBench } from '../../../support/probe.ts';
@@ -11,6 +12,7 @@ import { ITEMS, LAMPS_SQL, PASSPHRASE, runIn, writeDocuments } from './conforman
 let here: CommandFolder;
 let bench: Bench;
 const at = (name: string): string => join(here.folder, name);
+const splitOf = async (path: string) => (await findCopies(path, THIS_LAPTOP)).copies.map(({ split }) => split);
 const pack = (...argv: string[]): string => runIn(at('app'), argv);
 
 beforeAll(() => {
@@ -88,14 +90,14 @@ describe('a split file', () => {
     expect(await bench.probe(probe)).toMatchObject({ outcome: 'fail', evidence: { fault: 'cut-off' } });
   });
 
-  it('has a fault if a piece in the middle is short', () => {
+  it('has a fault if a piece in the middle is short', async () => {
     const prefix = split('short', '.', '-b1000');
     truncateSync(`${prefix}ab`, 500);
-    expect(findSplitFile(`${prefix}aa`)?.fault?.fault).toBe('cut-off');
+    expect(await splitOf(`${prefix}aa`)).toMatchObject([{ fault: { fault: 'cut-off' } }]);
   });
 
-  it('is not seen in numbered copies', () => {
+  it('is not seen in numbered copies', async () => {
     for (const day of ['01', '02', '04']) writeFileSync(at(`day.tar.gz.${day}`), readFileSync(at('app.tar.gz')));
-    expect(findSplitFile(at('day.tar.gz.01'))).toBeNull();
+    expect(await splitOf(at('day.tar.gz.01'))).toEqual([undefined]);
   });
 });

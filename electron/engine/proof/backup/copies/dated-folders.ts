@@ -46,6 +46,15 @@ export function findDatedFolders(at: string, items: readonly Item[]): PlacedFile
   });
 }
 
+/** For a check that names this kind: the folders that its address means, or the copies in it. */
+export function findFoldersOfCheck(at: string): PlacedFile[] {
+  const copies = isDated(posix.basename(at)) ? [] : foldersIn(at);
+  const named = isPattern(at) && !existsSync(at) ? globSync(at).map((path) => toSlashes(path)) : [at];
+  return (copies.length > 0 ? copies : named)
+    .filter((path) => isFolder(path))
+    .map((path) => ({ at: path, size: bytesOf(listFiles(path)), mtimeMs: timeOfFolder(path) }));
+}
+
 const foldersIn = (folder: string): string[] =>
   namesInFolder(folder)
     .filter((name) => !name.startsWith('.'))

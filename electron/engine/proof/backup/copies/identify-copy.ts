@@ -15,13 +15,14 @@ import {
   unopenedContent,
 } from './detect-content.ts';
 import type { FoundCopy } from './find-copies.ts';
-import { findSplitFile, writeJoined } from './split-file.ts';
+import { writeJoined } from './split-file.ts';
 import type { Place } from '../sources/place.ts';
 import { BACKUP_SECRET } from '../probe-for.ts';
 import { faultCutOff, faultEmpty, backupFailed, faultDamaged, describeFault } from '../fault.ts';
 import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
 import type { ProbeResult } from '../../../../contract/readiness.ts';
 import { KINDS_READ } from '../formats.ts';
+import { SPANNED_ZIP } from '../unopened-kinds.ts';
 
 /** More than a block of any compression that is read. */
 const BEGINNING_BYTES = 6 * 1024 * 1024;
@@ -51,12 +52,13 @@ export async function identifyCopy(
     return { ...UNKNOWN_CONTENT, engine: folder.engine, title: backupTitle(folder.engine) };
   }
   if (copy.size === 0) return faultyContent(faultEmpty('the backup is empty: 0 bytes'));
-  const split = place.isLocal ? findSplitFile(copy.at) : null;
-  if (split === null) return identifyFile(copy, place, { ...context, passwordSecret: secret }, secret);
+  const { split } = copy;
+  if (split?.isSpannedZip === true && split.fault === null) return unopenedContent(SPANNED_ZIP);
+  if (split === undefined) return identifyFile(copy, place, { ...context, passwordSecret: secret }, secret);
   const joined: Place = {
     ...place,
     isLocal: false,
-    copyBeginning: (_at, bytes, to) => writeJoined(split, to, context.signal, bytes),
+    copyBeginning: (_at, bytes, to) => writeJoined(split, to, context.signal, bytes, place),
   };
   const found =
     split.fault === null

@@ -5,20 +5,28 @@ import { parseTimeInName } from '../../../base/files/date-in-name.ts';
 import { hasUnfinishedName } from '../../../base/files/unfinished.ts';
 import { forPeople } from '../contents/count-tables.ts';
 import type { Place } from '../sources/place.ts';
-import type { CopySeries, FoundCopy } from './find-copies.ts';
+import type { FoundCopy } from './find-copies.ts';
+import type { CopySeries } from './group-series.ts';
 import { backupName, seriesPattern } from './series.ts';
 
 /** More than a weekly job leaves between two copies. */
-const APART_DAYS = 8;
+export const STALE_DAYS = 8;
 
-/** @param others the other backups of the place that was named @returns whole sentences */
+type Copies = Omit<CopySeries, 'pattern'>;
+
+/**
+ * @param unfinished the unfinished files of this backup @param others the other backups of the place that was named
+ * @returns whole sentences
+ */
 export async function warnOfMissingCopies(
-  series: CopySeries,
+  series: Copies,
+  unfinished: readonly FoundCopy[],
   others: readonly CopySeries[],
   place: Place,
 ): Promise<string[]> {
   return [
     ...warnOfDanglingLink(series, place),
+    ...warnOfAbandonedCopy(series, unfinished),
     ...(await warnOfNightsWithout(series, place)),
     ...warnOfOlderBackups(series, others),
   ];
@@ -27,7 +35,7 @@ export async function warnOfMissingCopies(
 const placeOf = ({ at, name }: FoundCopy): string => at.slice(0, -name.length - 1);
 const timeOf = (folder: string): number => parseTimeInName(posix.basename(folder))?.from ?? Number.NaN;
 
-function warnOfDanglingLink({ newest }: CopySeries, place: Place): string[] {
+function warnOfDanglingLink({ newest }: Copies, place: Place): string[] {
   const names = newest.name.split('/').map(seriesPattern);
   const link = place
     .danglingLinks?.(placeOf(newest))
@@ -36,14 +44,21 @@ function warnOfDanglingLink({ newest }: CopySeries, place: Place): string[] {
   return [`The link ${forPeople(link.name)} leads to ${forPeople(link.target)}, which is not there.`];
 }
 
-/** The folder around a copy that is named after its night. */
+/** The wall clock of the files decides, not that of the check. */
+function warnOfAbandonedCopy({ newest }: Copies, unfinished: readonly FoundCopy[]): string[] {
+  const left = unfinished.find(({ mtimeMs }) => mtimeMs > newest.mtimeMs && Date.now() - mtimeMs > DAY_MS);
+  if (left === undefined) return [];
+  return [`Nothing was written to the unfinished ${forPeople(left.name)} for over a day. Look at the backup job.`];
+}
+
+/** The folder that is named after the night of a copy: one around it, or the copy itself. */
 function nightOf(copy: FoundCopy | undefined): string | undefined {
-  const folders = copy?.name.split('/').slice(0, -1) ?? [];
+  const folders = copy?.name.split('/').slice(0, copy.folder === undefined ? -1 : undefined) ?? [];
   const index = folders.findIndex((name) => !Number.isNaN(timeOf(name)));
   return copy === undefined || index < 0 ? undefined : [placeOf(copy), ...folders.slice(0, index + 1)].join('/');
 }
 
-async function warnOfNightsWithout({ copies }: CopySeries, place: Place): Promise<string[]> {
+async function warnOfNightsWithout({ copies }: Copies, place: Place): Promise<string[]> {
   const [last, before] = [nightOf(copies[0]), nightOf(copies[1])];
   if (last === undefined) return [];
   const depth = last.split('/').length;
@@ -53,7 +68,9 @@ async function warnOfNightsWithout({ copies }: CopySeries, place: Place): Promis
   if (before !== undefined && nights.some((night) => timeOf(night) > timeOf(before) && timeOf(night) < timeOf(last)))
     return [];
   const later = nights.filter((night) => timeOf(night) > timeOf(last)).toSorted((a, b) => timeOf(b) - timeOf(a));
-  const isBeingWritten = later[0] !== undefined && (await place.list(later[0])).some(({ at }) => hasUnfinishedName(at));
+  // A folder that cannot be listed shows no copy either.
+  const inLatest = later[0] === undefined ? [] : await place.list(later[0]).catch(() => []);
+  const isBeingWritten = inLatest.some(({ at, mtimeMs }) => hasUnfinishedName(at) && Date.now() - mtimeMs <= DAY_MS);
   const [newest, ...more] = later.slice(isBeingWritten ? 1 : 0);
   if (newest === undefined) return [];
   const folders = `${forPeople(posix.basename(newest))}${more.length === 0 ? '' : ` and ${more.length} more`}`;
@@ -62,14 +79,14 @@ async function warnOfNightsWithout({ copies }: CopySeries, place: Place): Promis
   ];
 }
 
-function warnOfOlderBackups({ newest }: CopySeries, others: readonly CopySeries[]): string[] {
+function warnOfOlderBackups({ newest }: Copies, others: readonly CopySeries[]): string[] {
   const [oldest] = others
     .map((other) => other.newest)
     // The files of a repository say little about its newest snapshot.
     .filter(({ folder }) => folder === undefined)
     .toSorted((a, b) => a.madeMs - b.madeMs);
   const days = Math.floor((newest.madeMs - (oldest?.madeMs ?? newest.madeMs)) / DAY_MS);
-  if (oldest === undefined || days < APART_DAYS) return [];
+  if (oldest === undefined || days < STALE_DAYS) return [];
   return [
     `The newest copy of ${forPeople(backupName(oldest.name))} in the same place is ${pluralize(days, 'day', 'days')} older. If both belong to one system, they do not fit together.`,
   ];

@@ -1,7 +1,8 @@
-/** One backup that was cut into numbered files: by `split` (.aa, .part-00), by 7-Zip or by a file manager (.001). */
-import { createReadStream, createWriteStream, statSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+/** One backup that was cut into numbered files: by `split` (.aa, .part-00), by 7-Zip or by a file manager (.001), or by zip (.z01). */
+import { createReadStream, createWriteStream, rmSync, statSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
+import { HOUR_MS } from '../../../../contract/wording.ts';
 import { namesInFolder } from '../../../base/files/file-access.ts';
 import { isCompanionFile } from '../../../base/files/is-companion-file.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
@@ -9,7 +10,7 @@ import { faultCutOff, type FoundFault } from '../fault.ts';
 import { detectEngine } from '../formats.ts';
 import { detectCompression } from '../layers/compression.ts';
 import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
-import type { PlacedFile } from '../sources/place.ts';
+import type { Place, PlacedFile } from '../sources/place.ts';
 import { hasBackupName } from './series.ts';
 
 export interface SplitFile {
@@ -21,7 +22,11 @@ export interface SplitFile {
   mtimeMs: number;
   /** What names and sizes show. That the last piece is missing, only the content can tell. */
   fault: FoundFault | null;
+  /** The volumes of `zip -s` do not give an archive when they are joined. */
+  isSpannedZip?: boolean;
 }
+
+export type JoinedFile = PlacedFile & { split?: SplitFile };
 
 interface PieceName {
   file: string;
@@ -35,6 +40,9 @@ interface PieceName {
 const WITH_WORD = /^(?<prefix>(?<whole>.+)[._-]part[._-]?)(?<counter>\d{1,6}|[a-z]{2,6})$/u;
 const WITHOUT_WORD = /^(?<prefix>(?<whole>.+)[._-])(?<counter>\d{2,4}|[a-z]{2,4})$/u;
 const FIRST_COUNTER = /^(?:\d+|a+[a-z])$/u;
+const ZIP_VOLUME = /\.z\d{2,3}$/u;
+/** The pieces of one file are stored within this time. */
+const UPLOAD_MS = 6 * HOUR_MS;
 /** A file with such a name begins with a mark. */
 const WITH_MARK = /\.(?:gz|tgz|zst|xz|bz2|lz4|tar|zip|7z|gpg|age)$/iu;
 
@@ -44,7 +52,7 @@ function readPieceName(file: string): PieceName | null {
   return worded !== null || hasBackupName(whole) ? { file, whole, prefix, counter, saysPart: worded !== null } : null;
 }
 
-const mayBePiece = (path: string): boolean => readPieceName(basename(path)) !== null;
+const mayBePiece = (path: string): boolean => readPieceName(basename(path)) !== null || ZIP_VOLUME.test(path);
 
 /** Those of these paths that lie beside a first piece. shop.sql.gz alone is none. */
 export function possiblePieces(paths: readonly string[]): string[] {
@@ -52,44 +60,63 @@ export function possiblePieces(paths: readonly string[]): string[] {
     const piece = readPieceName(basename(path));
     return piece === null ? [] : [{ ...piece, path }];
   });
-  return [...Map.groupBy(named, ({ path, prefix }) => `${dirname(path)}/${prefix}`).values()]
+  const pieces = [...Map.groupBy(named, ({ path, prefix }) => `${dirname(path)}/${prefix}`).values()]
     .filter((group) => group.some(({ counter }) => FIRST_COUNTER.test(counter)))
     .flatMap((group) => group.map(({ path }) => path));
+  const zips = new Set(paths.filter((path) => ZIP_VOLUME.test(path)).map((path) => path.replace(ZIP_VOLUME, '.zip')));
+  return zips.size === 0 ? pieces : [...pieces, ...paths.filter((path) => zips.has(path.replace(ZIP_VOLUME, '.zip')))];
 }
 
-/** Null for an ordinary file, and for one that is not on this laptop. */
-export function findSplitFile(path: string): SplitFile | null {
-  const file = basename(path);
-  const prefix = readPieceName(file)?.prefix;
-  if (prefix === undefined) return null;
-  const names = namesInFolder(dirname(path)).filter((name) => name.startsWith(prefix));
-  return splitFilesAmong(dirname(path), names).get(file) ?? null;
+/** For a place that is not this laptop: all that lies in the folders in which a split file may begin. */
+export async function listBesidePieces(files: readonly PlacedFile[], place: Place): Promise<PlacedFile[]> {
+  const mayBegin = ({ at }: PlacedFile): boolean =>
+    FIRST_COUNTER.test(readPieceName(basename(at))?.counter ?? '') || /\.z01$/iu.test(at);
+  const beside: PlacedFile[][] = [];
+  for (const folder of new Set(files.filter(mayBegin).map(({ at }) => dirname(at))))
+    beside.push((await place.list(`${folder}/`, { depth: 1 })).filter(({ at }) => dirname(at) === folder));
+  return beside.flat();
 }
 
-/** The pieces of each split file become one entry, also where a pattern has found only some of them. */
-export function joinSplitFiles(files: readonly PlacedFile[]): PlacedFile[] {
+/**
+ * The pieces of each split file become one entry, also where a pattern has found only some of them.
+ * @param beside of `listBesidePieces`; without it the files are on this laptop
+ */
+export function joinSplitFiles(files: readonly PlacedFile[], beside?: readonly PlacedFile[]): JoinedFile[] {
   const folders = new Map<string, Map<string, SplitFile>>();
+  const listed = Map.groupBy(beside ?? [], ({ at }) => dirname(at));
   const taken = new Set<SplitFile>();
-  return files.flatMap((file) => {
-    if (!mayBePiece(file.at)) return [file];
+  return files.flatMap((file): JoinedFile[] => {
+    if (!mayBePiece(file.at) && !/\.zip$/iu.test(file.at)) return [file];
     const folder = dirname(file.at);
-    const inFolder = folders.get(folder) ?? splitFilesAmong(folder, namesInFolder(folder));
+    const inFolder =
+      folders.get(folder) ??
+      splitFilesAmong(beside === undefined ? folderHere(folder) : folderElsewhere(listed.get(folder) ?? []));
     folders.set(folder, inFolder);
     const split = inFolder.get(basename(file.at));
     if (split === undefined) return [file];
     if (taken.has(split)) return [];
     taken.add(split);
-    return split.pieces.slice(0, 1).map(({ at }) => ({ at, size: split.size, mtimeMs: split.mtimeMs }));
+    return split.pieces.slice(0, 1).map(({ at }) => ({ at, size: split.size, mtimeMs: split.mtimeMs, split }));
   });
 }
 
-/** @param bytes at least so many are written, if there are so many */
-export function writeJoined({ pieces }: SplitFile, to: string, signal: AbortSignal, bytes = Infinity): Promise<void> {
+/** @param bytes at least so many are written, if there are so many @param place where the pieces lie, if not on this laptop */
+export function writeJoined(
+  { pieces }: Pick<SplitFile, 'pieces'>,
+  to: string,
+  signal: AbortSignal,
+  bytes = Infinity,
+  place?: Place,
+): Promise<void> {
+  const fetched = place?.isLocal === false ? `${to}.piece` : null;
   return pipeline(
     async function* () {
       let left = bytes;
       for (const { at, size } of pieces) {
-        if (left > 0) yield* createReadStream(at, { end: left - 1, highWaterMark: 1024 * 1024 });
+        if (left <= 0) return;
+        if (fetched !== null) await place?.copyBeginning(at, Math.min(left, size), fetched);
+        yield* createReadStream(fetched ?? at, { end: left - 1, highWaterMark: 1024 * 1024 });
+        if (fetched !== null) rmSync(fetched);
         left -= size;
       }
     },
@@ -98,16 +125,68 @@ export function writeJoined({ pieces }: SplitFile, to: string, signal: AbortSign
   );
 }
 
+interface Folder {
+  names: readonly string[];
+  file(name: string): PlacedFile | undefined;
+  /** Whether the first bytes of its files can be looked at. */
+  isLocal: boolean;
+}
+
+function folderHere(folder: string): Folder {
+  return {
+    names: namesInFolder(folder),
+    file(name) {
+      const at = `${folder}/${name}`;
+      const state = attempt(() => statSync(at));
+      return state?.isFile() === true ? { at, size: state.size, mtimeMs: state.mtimeMs } : undefined;
+    },
+    isLocal: true,
+  };
+}
+
+function folderElsewhere(files: readonly PlacedFile[]): Folder {
+  const byName = new Map(files.map((file) => [basename(file.at), file]));
+  return { names: [...byName.keys()], file: (name) => byName.get(name), isLocal: false };
+}
+
 /** @returns by the name of each piece */
-function splitFilesAmong(folder: string, files: readonly string[]): Map<string, SplitFile> {
-  const names = files.flatMap((file) => readPieceName(file) ?? []);
-  const found = new Map<string, SplitFile>();
-  for (const group of Map.groupBy(names, ({ prefix, counter }) => `${prefix}/${isDigits(counter)}`).values()) {
-    const ordered = inOrder(group);
-    const split = describeSplit(folder, ordered);
-    if (split !== null) for (const { file } of ordered) found.set(file, split);
-  }
-  return found;
+function splitFilesAmong(folder: Folder): Map<string, SplitFile> {
+  const names = folder.names.flatMap((file) => readPieceName(file) ?? []);
+  const groups = Map.groupBy(names, ({ prefix, counter }) => `${prefix}/${isDigits(counter)}`);
+  const splits = [...groups.values()].flatMap((group) => describeSplit(folder, inOrder(group)) ?? []);
+  return new Map(
+    [...splits, ...findSpannedZips(folder)].flatMap((split) =>
+      split.pieces.map(({ at }) => [basename(at), split] as const),
+    ),
+  );
+}
+
+/** `zip -s` writes shop.z01, shop.z02 and at last shop.zip. */
+function findSpannedZips(folder: Folder): SplitFile[] {
+  const volumes = folder.names.filter((name) => ZIP_VOLUME.test(name));
+  return [...Map.groupBy(volumes, (name) => name.replace(ZIP_VOLUME, ''))].map(([stem, own]) => {
+    const numbered = own.map((_, index) => `${stem}.z${String(index + 1).padStart(2, '0')}`);
+    const names = [...own.toSorted(), `${stem}.zip`];
+    const absent = [...numbered, `${stem}.zip`].find((name) => folder.file(name) === undefined);
+    const fault = absent === undefined ? null : faultCutOff(`the volume ${absent} of the split zip is missing`);
+    return {
+      ...sumUp(
+        `${stem}.zip`,
+        names.flatMap((name) => folder.file(name) ?? []),
+      ),
+      fault,
+      isSpannedZip: true,
+    };
+  });
+}
+
+function sumUp(name: string, pieces: PlacedFile[]): Omit<SplitFile, 'fault'> {
+  return {
+    name,
+    pieces,
+    size: pieces.reduce((sum, { size }) => sum + size, 0),
+    mtimeMs: pieces.reduce((newest, { mtimeMs }) => Math.max(newest, mtimeMs), 0),
+  };
 }
 
 /** shop.sql.gz beside shop.sql.aa is no piece, unless shop.sql.gy is there too. */
@@ -119,23 +198,22 @@ function inOrder(group: readonly PieceName[]): PieceName[] {
   );
 }
 
-function describeSplit(folder: string, names: readonly PieceName[]): SplitFile | null {
+function describeSplit(folder: Folder, names: readonly PieceName[]): SplitFile | null {
   const [first] = names;
   if (first === undefined || !FIRST_COUNTER.test(first.counter)) return null;
-  const pieces = names.flatMap(({ file }) => {
-    const at = `${folder}/${file}`;
-    const state = statSync(join(folder, file), { throwIfNoEntry: false });
-    return state?.isFile() === true ? [{ at, size: state.size, mtimeMs: state.mtimeMs }] : [];
-  });
+  const pieces = names.flatMap(({ file }) => folder.file(file) ?? []);
   if (pieces.length < names.length) return null;
-  if (!first.saysPart && isDigits(first.counter) && areNumberedCopies(first, pieces)) return null;
-  return {
-    name: first.whole,
-    pieces,
-    size: pieces.reduce((sum, { size }) => sum + size, 0),
-    mtimeMs: pieces.reduce((newest, { mtimeMs }) => Math.max(newest, mtimeMs), 0),
-    fault: findGap(names, pieces),
-  };
+  const areCopies = folder.isLocal ? areNumberedCopies : seemNumberedCopies;
+  if (!first.saysPart && isDigits(first.counter) && areCopies(first, pieces)) return null;
+  return { ...sumUp(first.whole, pieces), fault: findGap(names, pieces, folder.isLocal) };
+}
+
+/** Without their bytes: pieces are stored together, and all have one size but the last, which is smaller. */
+function seemNumberedCopies({ counter }: PieceName, pieces: readonly PlacedFile[]): boolean {
+  const [head, last] = [pieces[0], pieces.at(-1)];
+  if (!counter.startsWith('0') || head === undefined || last === undefined) return true;
+  const isCutEvenly = last.size < head.size && pieces.slice(0, -1).every(({ size }) => size === head.size);
+  return !isCutEvenly || pieces.some(({ mtimeMs }) => Math.abs(mtimeMs - head.mtimeMs) > UPLOAD_MS);
 }
 
 /** shop.sql.01 to shop.sql.31 may be the days of a month. Copies begin alike, and pieces do not. */
@@ -152,7 +230,7 @@ function beginsAsBackup({ at }: PlacedFile): boolean {
   return head !== null && (detectCompression(head) ?? detectEngine(head) ?? detectEncryption(at)) !== null;
 }
 
-function findGap(names: readonly PieceName[], pieces: readonly PlacedFile[]): FoundFault | null {
+function findGap(names: readonly PieceName[], pieces: readonly PlacedFile[], isLocal: boolean): FoundFault | null {
   const missing = (where: string): FoundFault => faultCutOff(`a piece of the split file is missing ${where}`);
   const [head, second] = pieces;
   for (const [index, { file, whole, counter }] of names.entries()) {
@@ -161,7 +239,7 @@ function findGap(names: readonly PieceName[], pieces: readonly PlacedFile[]): Fo
     if (before !== undefined || valueOf(counter) === 0) continue;
     // Numbers begin with 0 or with 1.
     const mayBeFirst = isDigits(counter) && valueOf(counter) === 1;
-    if (!mayBeFirst || (WITH_MARK.test(whole) && head !== undefined && !beginsAsBackup(head)))
+    if (!mayBeFirst || (isLocal && WITH_MARK.test(whole) && head !== undefined && !beginsAsBackup(head)))
       return missing(`before ${file}`);
   }
   // Only a round size shows that it was cut by bytes and not by lines.

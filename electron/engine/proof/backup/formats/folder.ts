@@ -1,15 +1,13 @@
 /** `folder`: plain files in a dated or rotated folder, as rsync and rsnapshot leave them. They are read where they lie; restoring is copying. */
 import { closeSync, constants, openSync, readSync } from 'node:fs';
-import { basename, relative } from 'node:path';
+import { relative } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { countOf, formatBytes } from '../../../../contract/wording.ts';
-import { type FoundFile, isFolder, listFiles, namesInFolder } from '../../../base/files/file-access.ts';
+import { type FoundFile, isFolder, listFiles } from '../../../base/files/file-access.ts';
 import { toSlashes } from '../../../base/platform/paths.ts';
 import { FILES } from '../contents/content.ts';
 import { copyFiles } from '../contents/copy-files.ts';
 import { restoreIntoFolder } from '../contents/restore-into-folder.ts';
-import { timeOfFolder } from '../copies/folder-time.ts';
-import { isDated } from '../copies/series.ts';
 import { faultDamaged } from '../fault.ts';
 import { type BackupInspection, type FileFormat, notListed } from '../format.ts';
 import { levelProven, levelUnprovable } from '../levels/ladder.ts';
@@ -25,13 +23,6 @@ export const folder: FileFormat = {
   // It has no marks: `copies/dated-folders.ts` knows it by its name and by what it does not hold.
   marks: {},
   content: FILES,
-  folder(path) {
-    const holdsCopies =
-      !isDated(basename(path)) && namesInFolder(path).some((name) => isDated(name) && isFolder(`${path}/${name}`));
-    return holdsCopies
-      ? null
-      : { size: listFiles(path).reduce((sum, { size }) => sum + size, 0), mtimeMs: timeOfFolder(path) };
-  },
   async inspect(path) {
     if (!isFolder(path)) return notListed(faultDamaged('it is a file, and the check expects a folder'));
     return inspectFiles(listFiles(path));

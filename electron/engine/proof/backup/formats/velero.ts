@@ -9,12 +9,11 @@
  * Source: Velero documentation, "Output file format".
  */
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { basename, join, posix } from 'node:path';
+import { basename, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { z } from 'zod';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import type { Evidence } from '../../../../contract/readiness.ts';
-import { listFiles } from '../../../base/files/file-access.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import { parseJson, attempt } from '../../../base/platform/attempt.ts';
 import { type ProbeContext, InconclusiveError } from '../../examine/probe.ts';
@@ -63,20 +62,13 @@ const NO_CLUSTER = {
 
 export const velero: FileFormat = {
   title: () => 'Velero backup',
-  marks: { bytes: /^metadata\/version\0.{240}ustar/su, folder: /\/velero-backup\.json$/u },
+  marks: { bytes: /^metadata\/version\0.{240}ustar/su, folder: /\/velero-backup\.json$/u, depth: 2, within: 'backups' },
   content: FILES,
-  folder(path) {
-    if (!existsSync(join(path, RECORD))) return null;
+  statedTime(path) {
     const { completionTimestamp, startTimestamp } = recordOf(path)?.status ?? {};
     const time = completionTimestamp ?? startTimestamp;
-    const size = listFiles(path).reduce((sum, file) => sum + file.size, 0);
-    const { mtimeMs } = statSync(join(path, RECORD));
-    return time === undefined || time === null
-      ? { size, mtimeMs }
-      : { size, mtimeMs: Date.parse(time), madeAt: { at: Date.parse(time), by: RECORD } };
+    return time == null ? undefined : { at: Date.parse(time), by: RECORD };
   },
-  within: (at) => (existsSync(join(at, 'backups')) ? join(at, 'backups') : at),
-  backupOf: (key) => (posix.basename(key) === RECORD ? posix.dirname(key) : null),
   inspect: (path, context) =>
     statSync(path).isDirectory() ? inspectFolder(path, context) : inspectTarball(path, null, context),
 

@@ -12,7 +12,7 @@ import {
   findChecksum,
   describeWeakness,
 } from '../../examine/sums.ts';
-import type { FetchedBackup } from '../copies/found-backup.ts';
+import type { FetchedBackup } from '../sources/taken-copy.ts';
 import { levelFailed, levelProven, type LevelResult } from './ladder.ts';
 import { faultDamaged, faultUnproven } from '../fault.ts';
 

@@ -12,7 +12,7 @@ import {
 } from '../../../base/tool/temporary-folder.ts';
 import { unpackCompanions } from '../copies/companion-files.ts';
 import { judgeFileSums } from './file-sums.ts';
-import type { FetchedBackup, FoundBackup } from '../copies/found-backup.ts';
+import type { FetchedBackup, TakenCopy } from '../sources/taken-copy.ts';
 import { judgeFolderSums } from './folder-sums.ts';
 import { applyMaxAge, judgeRestored, recordRestoreRate, type ProofInProgress } from './judge-restored.ts';
 import { type BackupTime, dateBackup } from '../copies/made-at.ts';
@@ -24,6 +24,16 @@ import { type BackupReader, type BackupInspection, type RestoredBackup, RestoreF
 import { judgeStreamed, shouldStream, withStreamedFiles } from './prove-streamed.ts';
 import { withFreeSpace } from './with-free-space.ts';
 import { faultEmpty, faultUnproven, prefixFault } from '../fault.ts';
+
+export interface FoundBackup extends TakenCopy {
+  name: string;
+  size: number;
+  mtimeMs: number;
+  /** By its name or its file; reading it may tell better. */
+  madeAt: BackupTime;
+  /** When the other copies were made. */
+  others: number[];
+}
 
 export interface FileProofResult {
   finding: ProbeResult;
@@ -39,7 +49,7 @@ export async function proveBackupFile(
   found: FoundBackup,
   reader: BackupReader,
   context: ProbeContext,
-  next: FoundBackup | null = null,
+  next: Dating['next'] = null,
 ): Promise<FileProofResult> {
   const { name, evidence } = found;
   const dating: Dating = { found, next, madeAt: found.madeAt, isOlderThanNext: false };
@@ -74,7 +84,7 @@ type FileProof = ProofInProgress & { reader: BackupReader; dating: Dating };
 
 interface Dating extends Omit<FileProofResult, 'finding'> {
   found: FoundBackup;
-  next: FoundBackup | null;
+  next: { madeAt: BackupTime } | null;
 }
 
 /** What was fetched is removed afterwards. */

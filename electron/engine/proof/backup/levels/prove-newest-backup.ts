@@ -1,55 +1,105 @@
 /** Of several copies the newest whole one is judged: one that is still being written, or was only copied last, is passed over. */
 import { basename } from 'node:path';
 import type { ProbeResult } from '../../../../contract/readiness.ts';
-import { type ProbeContext, type BackupProbe } from '../../examine/probe.ts';
+import { toSentence } from '../../../../contract/wording.ts';
+import { isProven } from '../../../../contract/nightly.ts';
+import { isBeingWritten } from '../../../base/files/unfinished.ts';
+import { ageSeconds } from '../../examine/age.ts';
+import { type BackupProbe, InconclusiveError, type ProbeContext, unknown } from '../../examine/probe.ts';
+import type { FoundCopies, FoundCopy, PlacedCopy } from '../copies/find-copies.ts';
+import { warnOfMissingCopies } from '../copies/missing-copies.ts';
+import { warnOfUnreadable } from '../copies/passed-over.ts';
+import { backupFailed } from '../fault.ts';
+import type { BackupReader } from '../format.ts';
+import type { Place } from '../sources/place.ts';
+import type { TakenCopy } from '../sources/taken-copy.ts';
+import { SPANNED_ZIP } from '../unopened-kinds.ts';
 import { nothingProven } from './ladder.ts';
 import { proveBackupFile, type FileProofResult } from './prove-backup-file.ts';
-import { type FoundBackup, findLocalBackups } from '../copies/found-backup.ts';
-import { type BackupCopy, findUnfinishedCopies } from '../copies/pick-backup.ts';
-import type { BackupReader } from '../format.ts';
-import { isBeingWritten } from '../../../base/files/unfinished.ts';
-import { backupFailed } from '../fault.ts';
 
-/** @param at an absolute path or a pattern */
+export interface CopySource {
+  place: Place;
+  found: FoundCopies;
+  /** @returns a result where the place cannot give this copy */
+  take(copy: FoundCopy): TakenCopy | Promise<TakenCopy | ProbeResult>;
+}
+
 export async function proveNewestBackup(
   probe: BackupProbe,
-  at: string,
+  source: CopySource,
   reader: BackupReader,
   context: ProbeContext,
 ): Promise<ProbeResult> {
-  const unfinished = findUnfinishedCopies(at, reader);
-  let copies = findLocalBackups(at, reader, context.clock.now());
-  if (copies.length === 0) return nothing(at, probe, unfinished);
-  const passedOver = unfinished
+  const { at, copies, unfinished, others, isNamedAlone } = source.found;
+  const [newest] = copies;
+  const unreadable = warnOfUnreadable(others);
+  if (newest === undefined)
+    return unreadable.length > 0
+      ? unknown('no-permission', unreadable.join(' '), nothingProven(probe, at))
+      : nothing(source.place.isLocal ? at : probe.at, probe, unfinished);
+  const finding = await proveFirstWhole(probe, source, reader, context);
+  if (isNamedAlone || !isProven(finding.outcome)) return finding;
+  const missing = await warnOfMissingCopies({ newest, copies }, unfinished, [], source.place).catch(
+    (thrown: unknown) => {
+      // The keys of a check need not be allowed to list what lies beside its address.
+      if (thrown instanceof InconclusiveError && thrown.reason === 'denied') return [];
+      throw thrown;
+    },
+  );
+  const warnings = [...unreadable, ...missing];
+  return warnings.length === 0
+    ? finding
+    : { ...finding, outcome: 'warn', summary: [finding.summary, ...warnings].join(' ') };
+}
+
+async function proveFirstWhole(
+  probe: BackupProbe,
+  source: CopySource,
+  reader: BackupReader,
+  context: ProbeContext,
+): Promise<ProbeResult> {
+  const { place, found } = source;
+  let { copies } = found;
+  const passedOver = found.unfinished
     .filter(({ mtimeMs }) => mtimeMs > (copies[0]?.mtimeMs ?? 0))
-    .map(({ path }) => basename(path));
+    .map(({ at }) => basename(at));
   for (;;) {
-    const [first, next = null] = copies;
+    // From another place only one copy is fetched.
+    const [first, next = null] = place.isLocal ? copies : copies.slice(0, 1);
     if (first === undefined) throw new Error('a backup stood aside for none');
-    const proof = await proveBackupFile(probe, first, reader, context, next);
+    const name = basename(first.at);
+    if (first.split?.isSpannedZip === true) return resultOfSpannedZip(first, probe);
+    const taken = await source.take(first);
+    if ('outcome' in taken) return taken;
+    taken.evidence['age_s'] = ageSeconds(first.madeMs, context.clock.now());
+    const others = found.copies.filter(({ at }) => at !== first.at).map(({ madeMs }) => madeMs);
+    const proof = await proveBackupFile(probe, { ...first, ...taken, name, others }, reader, context, next);
     if (next !== null && proof.isOlderThanNext)
       copies = newestFirst([{ ...first, madeAt: proof.madeAt }, ...copies.slice(1)]);
-    else if (!isUnderWay(first, proof)) return withPassedOver(proof.finding, passedOver);
-    else if (next === null) return mayBeUnderWay(withPassedOver(proof.finding, passedOver), first.name);
+    else if (!place.isLocal || !isUnderWay(first, proof)) return withPassedOver(proof.finding, passedOver);
+    else if (next === null) return mayBeUnderWay(withPassedOver(proof.finding, passedOver), name);
     else {
-      passedOver.push(first.name);
+      passedOver.push(name);
       copies = copies.slice(1);
     }
   }
 }
 
-function newestFirst(copies: readonly FoundBackup[]): FoundBackup[] {
+function resultOfSpannedZip({ at, split }: FoundCopy, probe: BackupProbe): ProbeResult {
+  const evidence = nothingProven(probe, at);
+  return split?.fault == null
+    ? unknown('unsupported', SPANNED_ZIP.advice, evidence)
+    : backupFailed(split.fault.fault, `${split.name}: ${toSentence(split.fault.detail)}`, evidence);
+}
+
+function newestFirst(copies: readonly PlacedCopy[]): PlacedCopy[] {
   return copies.toSorted((a, b) => b.madeAt.at - a.madeAt.at);
 }
 
 /** What is cut off, and was written to only now, is no backup yet. The wall clock of the files decides, not that of the check. */
-function isUnderWay(found: FoundBackup, { finding }: FileProofResult): boolean {
+function isUnderWay(copy: FoundCopy, { finding }: FileProofResult): boolean {
   const fault = finding.evidence['fault'];
-  return (
-    (fault === 'cut-off' || fault === 'empty') &&
-    typeof found.evidence['path'] === 'string' &&
-    isBeingWritten(found.evidence['path'], found, Date.now())
-  );
+  return (fault === 'cut-off' || fault === 'empty') && isBeingWritten(copy.at, copy, Date.now());
 }
 
 function mayBeUnderWay(finding: ProbeResult, name: string): ProbeResult {
@@ -59,11 +109,11 @@ function mayBeUnderWay(finding: ProbeResult, name: string): ProbeResult {
   };
 }
 
-function nothing(at: string, probe: BackupProbe, [unfinished]: readonly BackupCopy[]): ProbeResult {
+function nothing(at: string, probe: BackupProbe, [unfinished]: readonly FoundCopy[]): ProbeResult {
   const why =
     unfinished === undefined
       ? ''
-      : ` ${basename(unfinished.path)} is not finished: by its name, it is still being written, or writing was stopped.`;
+      : ` ${basename(unfinished.at)} is not finished: by its name, it is still being written, or writing was stopped.`;
   return backupFailed('missing', `There is no backup at ${at}.${why}`, nothingProven(probe, at));
 }
 

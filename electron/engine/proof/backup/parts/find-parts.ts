@@ -6,9 +6,10 @@ import { posix } from 'node:path';
 import { toSlashes } from '../../../base/platform/paths.ts';
 import { FILES } from '../contents/content.ts';
 import { commonFolder } from '../contents/count-files.ts';
-import { joinFolders, type FoundCopy } from '../copies/find-copies.ts';
+import type { FoundCopy } from '../copies/find-copies.ts';
+import { joinFolders } from '../copies/join-folders.ts';
 import { hasBackupName } from '../copies/series.ts';
-import { findSplitFile, possiblePieces } from '../copies/split-file.ts';
+import { possiblePieces } from '../copies/split-file.ts';
 import { detectEngine, FORMATS } from '../formats.ts';
 import { detectCompression } from '../layers/compression.ts';
 import { detectUnopenedKind } from '../unopened-kinds.ts';
@@ -108,8 +109,8 @@ function chooseParts(restored: RestoredFiles, root: string): FoundPart[] {
   });
 }
 
-function nameSays({ at, name, size, folder }: Item, files: RestoredFiles): FoundPart['named'] {
-  const base = findSplitFile(at)?.name ?? posix.basename(name);
+function nameSays({ name, size, folder, split }: Item, files: RestoredFiles): FoundPart['named'] {
+  const base = split?.name ?? posix.basename(name);
   if (folder !== undefined || base.startsWith('._')) return null;
   // borgmatic gives its dumps no ending.
   if (base === 'stdin' || /(?:^|\/)[a-z]+_databases\/[^/]+\/[^/]+$/u.test(name)) return 'dump';

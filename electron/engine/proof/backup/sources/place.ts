@@ -4,11 +4,21 @@ export interface PlacedFile {
   at: string;
   size: number;
   mtimeMs: number;
+  /** Of a folder that stands in the list because its files could not be listed. */
+  closed?: 'unreadable' | 'too-deep';
+}
+
+/** How a runbook's check reads its address: a link is a file too, and in an object store the address is the beginning of keys. */
+export interface CheckScope {
+  /** Levels of folders that are listed. */
+  depth: number;
 }
 
 export interface Place {
   isLocal: boolean;
-  list(at: string): Promise<PlacedFile[]>;
+  /** An object store has keys, and no folders. */
+  isStore?: boolean;
+  list(at: string, scope?: CheckScope): Promise<PlacedFile[]>;
   /** Paths of what lies beside one file. */
   neighbours(at: string): Promise<string[]>;
   /** The links in a folder that lead nowhere. Only a file system has links. */

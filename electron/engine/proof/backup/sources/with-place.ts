@@ -1,17 +1,15 @@
 /** From an address to its place: this laptop, an object store or a remote of rclone. */
-import { createWriteStream } from 'node:fs';
 import { resolve, sep } from 'node:path';
-import { pipeline } from 'node:stream/promises';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { BackupSource } from '../../../../contract/prove.ts';
 import type { ProbeContext } from '../../examine/probe.ts';
-import { isS3Address, listedPrefix, matchesAddress, readS3Address, writeS3Address } from './s3/s3-address.ts';
+import { isS3Address, readS3Address, writeS3Address } from './s3/s3-address.ts';
 import { NoSuchBucket } from './s3/s3-faults.ts';
-import { openS3, type S3Store } from './s3/s3-store.ts';
+import { placeInStore } from './s3/s3-place.ts';
+import { openS3 } from './s3/s3-store.ts';
 import { withStoredCredentials } from './s3/stored-credentials.ts';
 import { probeFor } from '../probe-for.ts';
-
-import type { Place, PlacedFile } from './place.ts';
+import type { Place } from './place.ts';
 import { isRemoteAddress } from './remote/remote-address.ts';
 import { RemotePlace } from './remote/remote-place.ts';
 import { THIS_LAPTOP } from './this-laptop.ts';
@@ -39,7 +37,7 @@ export async function withPlace<T>(
   return withStoredCredentials(probeFor(source, 'tar'), context, async (withKeys) => {
     const store = await openS3({ bucket, endpoint, region, credentials }, withKeys);
     try {
-      return await work(inStore(store, context.signal));
+      return await work(placeInStore(store, context));
     } catch (thrown) {
       if (!(thrown instanceof NoSuchBucket)) throw thrown;
       throw new EngineError('not-found', `There is no bucket ${bucket}.`, {
@@ -49,44 +47,4 @@ export async function withPlace<T>(
       store.close();
     }
   });
-}
-
-function inStore(store: S3Store, signal: AbortSignal): Place {
-  const below = async (prefix: string): Promise<(PlacedFile & { key: string })[]> => {
-    const files = [];
-    for await (const { key, size, modifiedMs } of store.list(prefix))
-      if (!key.endsWith('/'))
-        files.push({ key, at: writeS3Address({ bucket: store.bucket, key }), size, mtimeMs: modifiedMs });
-    return files;
-  };
-  return {
-    isLocal: false,
-    async list(at) {
-      const address = readS3Address(at);
-      const all = await below(listedPrefix(address.key));
-      const exact = all.filter(({ key }) => key === address.key || key.startsWith(`${address.key}/`));
-      if (exact.length > 0) return exact;
-      return all.filter(
-        ({ key }) => matchesAddress(address, key) || matchesAddress({ ...address, key: `${address.key}/**` }, key),
-      );
-    },
-    neighbours: async (at) => (await below(readS3Address(at).key.replace(/\d[^/]*$/u, ''))).map((file) => file.at),
-    async copyBeginning(at, bytes, to) {
-      const head = await store.head(readS3Address(at).key);
-      if (head === null)
-        throw new EngineError('not-found', `There is no backup at ${at}.`, { hint: 'Check the address.' });
-      const body: AsyncIterable<Buffer> = await store.read(head, 0, signal);
-      await pipeline(
-        async function* () {
-          let taken = 0;
-          for await (const chunk of body) {
-            yield chunk;
-            taken += chunk.length;
-            if (taken >= bytes) return;
-          }
-        },
-        createWriteStream(to, { mode: 0o600 }),
-      );
-    },
-  };
 }

@@ -1,7 +1,7 @@
 /** `git-bundle` and `git-bare`: the history of a repository, restored and checked by git itself. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { isFolder, listFiles, newestTime, tryReadText } from '../../../../base/files/file-access.ts';
+import { isFolder, listFiles, tryReadText } from '../../../../base/files/file-access.ts';
 import { InconclusiveError } from '../../../examine/probe.ts';
 import { copyFiles } from '../../contents/copy-files.ts';
 import { type FileFormat, RestoreFailed } from '../../format.ts';
@@ -11,6 +11,7 @@ import { COMMITS, type GitRunner, restoredByGit } from './scratch-repository.ts'
 /** Objects and references only: no configuration, no hooks, and no list of other folders with objects. */
 const DATA =
   /^(?:packed-refs$|shallow$|refs\/(?!.*\.lock$)|objects\/(?:[0-9a-f]{2}\/[0-9a-f]+|pack\/[^/]+\.(?:pack|idx))$)/u;
+const OBJECT = String.raw`objects/(?:pack/pack-[0-9a-f]{40,64}\.(?:pack|idx)|[0-9a-f]{2}/[0-9a-f]{38})`;
 /** Old programs wrote such commits and trees. They are part of the history, and no damage of its backup. */
 const OLD_MISTAKES = `badDate badDateOverflow badEmail badName badTimezone missingEmail missingNameBeforeEmail
   missingSpaceBeforeDate missingSpaceBeforeEmail zeroPaddedDate multipleAuthors duplicateEntries treeNotSorted gitmodulesName
@@ -39,14 +40,16 @@ export const gitBundle: FileFormat = {
 
 export const gitBare: FileFormat = {
   title: () => 'bare git repository',
-  marks: { folder: /(?<=[^/]\.git)\/(?:HEAD|config|packed-refs)$/u },
-  content: COMMITS,
-  folder(path) {
-    if (!['HEAD', 'objects'].some((name) => existsSync(join(path, name)))) return null;
-    const files = listFiles(path);
-    return { size: files.reduce((sum, { size }) => sum + size, 0), mtimeMs: Math.max(0, newestTime(files)) };
+  marks: {
+    // Whatever its name, its objects show it. A folder `.git` belongs to somebody's files.
+    folder: new RegExp(
+      String.raw`(?:(?<=[^/]\.git)/(?:HEAD|config|packed-refs)|/(?=objects/)(?<!/\.git/.*)${OBJECT})$`,
+      'u',
+    ),
+    folderOfCheck: new RegExp(`/(?:HEAD|${OBJECT})$`, 'u'),
+    ownsInnerFolders: true,
   },
-  backupOf: (key) => /^(.*?[^/]\.git)\//u.exec(key)?.[1] ?? null,
+  content: COMMITS,
   ...restoredByGit(async (path, git, folder, { signal }) => {
     if (!isFolder(path)) throw new RestoreFailed('it is a file, and a bare repository is a folder');
     const config = tryReadText(join(path, 'config')) ?? '';

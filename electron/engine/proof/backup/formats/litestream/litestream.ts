@@ -3,7 +3,6 @@ import { appendFile, copyFile, mkdir, readFile, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { pluralize } from '../../../../../contract/wording.ts';
-import { isFolder, newestTime } from '../../../../base/files/file-access.ts';
 import { findProgramPath } from '../../../../base/tool/find-program.ts';
 import { InconclusiveError, type ProbeContext } from '../../../examine/probe.ts';
 import { lastErrorLine, runProgram } from '../../../examine/run-program.ts';
@@ -13,7 +12,7 @@ import { detectEncryption } from '../../layers/detect-encryption.ts';
 import { readCompressed, readOrDescribeFault } from '../../layers/read-compressed.ts';
 import { levelProven, levelUnprovable } from '../../levels/ladder.ts';
 import { askSqlite, faultText, restoreSqlite } from '../sqlite/ask-sqlite.ts';
-import { findChain, listReplica, REPLICA_FILE, type ReplicaChain, type ReplicaFile } from './replica-chain.ts';
+import { findChain, REPLICA_FILE, type ReplicaChain, type ReplicaFile } from './replica-chain.ts';
 
 const RESTORE_MS = 6 * 3_600_000;
 
@@ -21,13 +20,6 @@ export const litestream: FileFormat = {
   title: () => 'Litestream replica of SQLite',
   marks: { folder: REPLICA_FILE },
   content: SQLITE_TABLES,
-  folder(path) {
-    const mayBeReplica = ['generations', 'ltx', '0000', '0001', '0009'].some((name) => isFolder(join(path, name)));
-    const files = mayBeReplica ? listReplica(path) : [];
-    if (files.length === 0) return null;
-    return { size: files.reduce((sum, { size }) => sum + size, 0), mtimeMs: newestTime(files) };
-  },
-  backupOf: (key) => (REPLICA_FILE.test(key) ? key.replace(REPLICA_FILE, '') : null),
 
   async inspect(path) {
     const chain = findChain(path);

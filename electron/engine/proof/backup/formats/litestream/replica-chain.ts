@@ -26,7 +26,7 @@ export type ReplicaChain =
   | { layout: 'wal'; files: ReplicaFile[]; snapshot: ReplicaFile; logs: ReplicaFile[][] }
   | { layout: 'ltx'; files: ReplicaFile[] };
 
-export function listReplica(folder: string): ReplicaFile[] {
+function listReplica(folder: string): ReplicaFile[] {
   return listFiles(folder).flatMap((file) => {
     const found = REPLICA_FILE.exec(toSlashes(file.path).slice(toSlashes(folder).replace(/\/$/u, '').length));
     if (found?.index !== 0) return [];

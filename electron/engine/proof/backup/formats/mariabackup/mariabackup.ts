@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../../../contract/errors.ts';
 import { countOf, formatBytes } from '../../../../../contract/wording.ts';
-import { isFolder, listFiles, namesInFolder, newestTime, tryReadText } from '../../../../base/files/file-access.ts';
+import { isFolder, tryReadText } from '../../../../base/files/file-access.ts';
 import { findProgramPath } from '../../../../base/tool/find-program.ts';
 import { mariaDbLaptopFault } from '../../../examine/laptop-faults.ts';
 import { InconclusiveError, type ProbeContext, QueryFailed } from '../../../examine/probe.ts';
@@ -39,12 +39,6 @@ export const mariabackup: FileFormat = {
   },
   content: MYSQL_TABLES,
   mayHoldDatabases: true,
-
-  folder(path) {
-    if (!namesInFolder(path).some((name) => MARK.test(`/${name}`))) return null;
-    const files = listFiles(path);
-    return { size: files.reduce((sum, { size }) => sum + size, 0), mtimeMs: newestTime(files) };
-  },
 
   async inspect(path, context) {
     try {

@@ -2,11 +2,11 @@
  * `mongodump`: an archive, or a folder with a folder for each database, as they are or in gzip. Structure and checksums are
  * judged here, without a server.
  */
-import { existsSync, readdirSync, statSync } from 'node:fs';
-import { basename, dirname, join, posix, relative } from 'node:path';
+import { existsSync, statSync } from 'node:fs';
+import { basename, dirname, join, relative } from 'node:path';
 import type { Evidence } from '../../../../../contract/readiness.ts';
 import { pluralize } from '../../../../../contract/wording.ts';
-import { listFiles, isFolder, newestTime } from '../../../../base/files/file-access.ts';
+import { listFiles } from '../../../../base/files/file-access.ts';
 import { mongoSeries, restoreMongodump } from '../../contents/mongodb/restore-mongodump.ts';
 import type { ProbeContext } from '../../../examine/probe.ts';
 import { BsonFault, DocumentStream, readDocument } from './bson.ts';
@@ -34,38 +34,13 @@ export const mongodump: FileFormat = {
   marks: {
     bytes: /^\x6d\xe2\x99\x81/u,
     folder: /\/[^/]+\/[^/]+\.metadata\.json(?:\.gz)?$/u,
+    folderOfCheck: /\/(?:oplog\.bson|[^/]+\/(?!oplog\.bson)[^/]+\.(?:bson|metadata\.json))(?:\.gz)?$/u,
     members: /\.[bj]son(?:\.gz)?$/u,
     sureMember: /\.bson(?:\.gz)?$/u,
   },
   mayHoldDatabases: true,
   origin: originBy(/server_version\0.{4}([\w.-]+)/su),
   content: MONGO_COLLECTIONS,
-  folder(path) {
-    const files = listFiles(path).filter((file) => PART.test(file.path));
-    const isDump = readdirSync(path).some(
-      (name) =>
-        /^oplog\.bson/u.test(name) ||
-        (isFolder(join(path, name)) && readdirSync(join(path, name)).some((one) => PART.test(one))),
-    );
-    if (!isDump && !readdirSync(path).some((name) => PART.test(name))) return null;
-    // of several dumps side by side none is the whole
-    if (files.some((file) => relative(path, file.path).split(/[/\\]/u).length > 2)) return null;
-    return {
-      size: files.reduce((sum, file) => sum + file.size, 0),
-      mtimeMs: newestTime(files),
-    };
-  },
-
-  /** ROOT/DATABASE/COLLECTION.bson; what is no part of a folder is an archive. */
-  backupOf(key) {
-    if (/(?:^|\/)oplog\.bson(?:\.gz)?$/u.test(key)) return posix.dirname(key);
-    if (PART.test(key)) return posix.dirname(posix.dirname(key));
-    return /(?:^|\/)prelude\.json(?:\.gz)?$/u.test(key) ||
-      /\.(?:sha\d+|sha\d+sums?|md5|sig|asc|txt|md|json|log|part|tmp)$/iu.test(key) ||
-      /(?:^|\/)(?:SHA\d+SUMS|MD5SUMS)/u.test(key)
-      ? null
-      : key;
-  },
 
   inspect: (path, context) =>
     statSync(path).isDirectory() ? inspectFolder(path, context) : inspectArchive(path, context),

@@ -1,6 +1,5 @@
 /** `mydumper`: a folder with files of SQL for each table. They are restored as one text, so myloader is not needed. */
-import { createWriteStream, readdirSync, statSync } from 'node:fs';
-import { join, posix } from 'node:path';
+import { createWriteStream, readdirSync } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { pluralize } from '../../../../../contract/wording.ts';
 import { isFolder } from '../../../../base/files/file-access.ts';
@@ -23,18 +22,6 @@ export const mydumper: FileFormat = {
   marks: { folder: CREATES_DATABASE, sureMember: /\/metadata(?:\.partial)?$/u },
   mayHoldDatabases: true,
   content: MYSQL_TABLES,
-
-  folder(path) {
-    const names = readdirSync(path);
-    if (!names.some((name) => CREATES_DATABASE.test(`/${name}`))) return null;
-    const files = names.flatMap((name) => statSync(join(path, name), { throwIfNoEntry: false }) ?? []);
-    return {
-      size: files.reduce((sum, { size }) => sum + size, 0),
-      mtimeMs: files.reduce((newest, { mtimeMs }) => Math.max(newest, mtimeMs), 0),
-    };
-  },
-
-  backupOf: (key) => (CREATES_DATABASE.test(`/${key}`) ? posix.dirname(key) : null),
 
   async inspect(path, context) {
     if (!isFolder(path)) return notListed(faultDamaged('it is a file, and a dump of mydumper is a folder'));

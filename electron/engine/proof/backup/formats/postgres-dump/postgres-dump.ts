@@ -1,8 +1,7 @@
 /** Dumps of pg_dump and pg_dumpall in every format, read here and restored over PostgreSQL's protocol: no psql, no pg_restore. */
-import { createReadStream, openSync, statSync, readdirSync } from 'node:fs';
+import { createReadStream, openSync, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { join } from 'node:path';
-import { readAt, withFile } from '../../../../base/files/file-access.ts';
+import { listFiles, readAt, withFile } from '../../../../base/files/file-access.ts';
 import { postgresLaptopFault } from '../../../examine/laptop-faults.ts';
 import { chooseRestoredDatabase } from '../../contents/postgres/choose-restored-database.ts';
 import { findPostgresGaps } from '../../contents/postgres/find-gaps.ts';
@@ -92,6 +91,8 @@ export const postgresCustom: FileFormat = {
   marks: {
     bytes: /^(?:toc\.dat\0.{504})?PGDMP/su,
     folder: /\/(?:toc\.dat|\d+\.dat(?:\.(?:gz|lz4|zst))?)$/u,
+    folderOfCheck: /\/toc\.dat$/u,
+    depth: 1,
     sureMember: /\/toc\.dat$/u,
   },
   async origin(head) {
@@ -101,13 +102,6 @@ export const postgresCustom: FileFormat = {
     return { server: found?.server ?? '', madeMs: found?.madeAt?.getTime() };
   },
   preview: previewArchive,
-  /** The directory format is a folder with a file for each table. */
-  folder(path) {
-    const contents = statSync(join(path, 'toc.dat'), { throwIfNoEntry: false });
-    if (contents === undefined) return null;
-    const sizes = readdirSync(path).map((name) => statSync(join(path, name), { throwIfNoEntry: false })?.size ?? 0);
-    return { size: sizes.reduce((sum, size) => sum + size, 0), mtimeMs: contents.mtimeMs };
-  },
 };
 
 /** From the table of contents of a large archive that lies here as pg_dump wrote it. */
@@ -228,7 +222,7 @@ function intactByBlocks(compression: Archive['head']['compression'], format: Arc
 
 function jobsFor(path: string): number {
   const found = statSync(path);
-  const size = found.isDirectory() ? (postgresCustom.folder?.(path)?.size ?? 0) : found.size;
+  const size = found.isDirectory() ? listFiles(path).reduce((sum, file) => sum + file.size, 0) : found.size;
   return size < PARALLEL_FROM_BYTES ? 1 : Math.max(2, restoreJobs());
 }
 

@@ -1,7 +1,7 @@
 /** `postgres-files`: a backup of pg_basebackup, plain or as tar archives, or a copied data folder. It brings its own WAL. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { isFile, listFiles, namesInFolder, newestTime } from '../../../../base/files/file-access.ts';
+import { isFile, namesInFolder } from '../../../../base/files/file-access.ts';
 import { pathBelow } from '../../../../base/platform/paths.ts';
 import { InconclusiveError, type ProbeContext } from '../../../examine/probe.ts';
 import { POSTGRES_TABLES } from '../../contents/content.ts';
@@ -25,18 +25,6 @@ export const postgresFiles: FileFormat = {
   marks: { folder: MARK },
   content: POSTGRES_TABLES,
   mayHoldDatabases: true,
-
-  folder(path) {
-    const names = [...namesInFolder(path), ...namesInFolder(join(path, 'global')).map((name) => `global/${name}`)];
-    if (!names.some((name) => MARK.test(`/${name}`))) return null;
-    const files = listFiles(path);
-    return { size: files.reduce((sum, { size }) => sum + size, 0), mtimeMs: newestTime(files) };
-  },
-
-  backupOf(key) {
-    const ofFolder = /(?:^|(?<=\/))(?:global\/pg_control|backup_manifest|(?:base|pg_wal)\.tar(?:\.\w+)*)$/u;
-    return ofFolder.test(key) ? key.replace(ofFolder, '') : null;
-  },
 
   async inspect(path, context): Promise<BackupInspection> {
     try {

@@ -1,16 +1,16 @@
 /** A backup on a remote is fetched into a scratch folder, and proven there as any other. */
 import { join, posix } from 'node:path';
-import type { ProbeResult } from '../../../../../contract/readiness.ts';
+import type { Evidence, ProbeResult } from '../../../../../contract/readiness.ts';
 import { isCompanionFile } from '../../../../base/files/is-companion-file.ts';
 import { createTemporaryFolder, removeAfter } from '../../../../base/tool/temporary-folder.ts';
-import { type BackupProbe, InconclusiveError, type ProbeContext } from '../../../examine/probe.ts';
-import { findSeries, type FoundCopy } from '../../copies/find-copies.ts';
-import { findLocalBackups } from '../../copies/found-backup.ts';
+import type { BackupProbe, ProbeContext } from '../../../examine/probe.ts';
+import { findCopies, type FoundCopy } from '../../copies/find-copies.ts';
 import { backupFailed } from '../../fault.ts';
 import type { Format } from '../../format.ts';
 import { nothingProven } from '../../levels/ladder.ts';
-import { proveBackupFile } from '../../levels/prove-backup-file.ts';
+import { proveNewestBackup } from '../../levels/prove-newest-backup.ts';
 import { withFreeSpace } from '../../levels/with-free-space.ts';
+import { joinPieces, type TakenCopy } from '../taken-copy.ts';
 import { RemotePlace } from './remote-place.ts';
 
 export async function proveRemoteBackup(
@@ -18,42 +18,47 @@ export async function proveRemoteBackup(
   format: Format,
   context: ProbeContext,
 ): Promise<ProbeResult> {
-  const [series] = await findSeries(probe.at, new RemotePlace(probe.credentials, context));
-  if (series === undefined) return backupFailed('missing', `There is no backup at ${probe.at}.`, nothingProven(probe));
-  if ('repository' in format && format.repository.readsRemotes === true) return format.repository.prove(probe, context);
-  const { newest, copies } = series;
+  const place = new RemotePlace(probe.credentials, context);
+  const found = await findCopies(probe.at, place, probe.engine);
+  const take = (copy: FoundCopy): TakenCopy => takeRemoteCopy(copy, probe.credentials);
+  if (!('repository' in format)) return proveNewestBackup(probe, { place, found, take }, format, context);
+  const repository = found.copies.find(({ folder }) => folder !== undefined);
+  if (repository === undefined)
+    return backupFailed('missing', `There is no backup at ${probe.at}.`, nothingProven(probe));
+  if (format.repository.readsRemotes === true) return format.repository.prove(probe, context);
+  const taken = take(repository);
   return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
-    context.progress('fetching the backup');
-    const start = context.clock.uptime();
-    const at = await withFreeSpace(context, newest.size, (guarded) =>
-      fetchCopy(newest, folder, new RemotePlace(probe.credentials, guarded)),
-    );
-    const place = { path: newest.at, fetch_ms: Math.round(context.clock.uptime() - start) };
-    if ('repository' in format) {
-      const found = await format.repository.prove({ ...probe, at }, context);
-      return { ...found, evidence: { ...found.evidence, ...place } };
-    }
-    const [fetched] = findLocalBackups(at, format, context.clock.now());
-    if (fetched === undefined)
-      throw new InconclusiveError('refused', `${newest.at} is no backup of this kind. Name the backup itself.`);
-    const others = copies.slice(1).map(({ madeMs }) => madeMs);
-    const found = { ...fetched, others, evidence: { ...fetched.evidence, ...place } };
-    return (await proveBackupFile(probe, found, format, context)).finding;
+    const { path } = await withFreeSpace(context, taken.toFetch, (guarded) => taken.fetch(folder, guarded));
+    const finding = await format.repository.prove({ ...probe, at: path }, context);
+    const { fetch_ms: fetchMs = null } = taken.evidence;
+    return { ...finding, evidence: { ...finding.evidence, path: repository.at, fetch_ms: fetchMs } };
   });
 }
 
-/** A file comes with its checksums, its journal and its other pieces. @returns its path on this laptop */
-async function fetchCopy(copy: FoundCopy, folder: string, place: RemotePlace): Promise<string> {
+function takeRemoteCopy(copy: FoundCopy, credentials: string | undefined): TakenCopy {
+  const { at, size, split } = copy;
+  const evidence: Evidence = { path: at, size };
+  return {
+    evidence,
+    toFetch: split === undefined ? size : 2 * size,
+    async fetch(folder, context) {
+      context.progress('fetching the backup');
+      const [start, from] = [context.clock.uptime(), join(folder, 'fetched')];
+      await fetchCopy(copy, from, new RemotePlace(credentials, context));
+      evidence['fetch_ms'] = Math.round(context.clock.uptime() - start);
+      if (split !== undefined) return joinPieces(split, folder, context.signal, from);
+      return { path: join(from, posix.basename(at)), folder: copy.folder !== undefined, proof: null, sha256: null };
+    },
+  };
+}
+
+/** A file comes with its checksums, its journal and its other pieces. */
+async function fetchCopy(copy: FoundCopy, folder: string, place: RemotePlace): Promise<void> {
   const name = posix.basename(copy.at);
-  if (copy.folder !== undefined) await place.copyFolder(copy.at, join(folder, name));
-  else {
-    const [alone] = await place.list(copy.at);
-    const stem = alone?.size === copy.size ? null : name.replace(/[^.-]*$/u, '');
-    const belongs = (other: string): boolean =>
-      (stem !== null && other.startsWith(stem)) ||
-      (isCompanionFile(other) && (other.startsWith(name) || /SUMS|\.sha\d+/u.test(other)));
-    const beside = (await place.neighbours(copy.at)).map((other) => posix.basename(other)).filter(belongs);
-    await place.copyFolder(posix.dirname(copy.at), folder, [...new Set([name, ...beside])]);
-  }
-  return join(folder, name);
+  if (copy.folder !== undefined) return place.copyFolder(copy.at, join(folder, name));
+  const belongs = (other: string): boolean =>
+    isCompanionFile(other) && (other.startsWith(name.replace(/\.[^.]*$/u, '')) || /SUMS|\.sha\d+/u.test(other));
+  const beside = (await place.neighbours(copy.at)).map((other) => posix.basename(other)).filter(belongs);
+  const own = (copy.split?.pieces ?? [copy]).map(({ at }) => posix.basename(at));
+  await place.copyFolder(posix.dirname(copy.at), folder, [...new Set([...own, ...beside])]);
 }

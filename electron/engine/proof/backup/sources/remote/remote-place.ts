@@ -34,23 +34,25 @@ export class RemotePlace implements Place {
     [this.#credentials, this.#context, this.#program] = [credentials, context, program];
   }
 
-  async list(address: string): Promise<PlacedFile[]> {
+  async list(address: string, { depth } = { depth: DEEPEST }): Promise<PlacedFile[]> {
     const at = address.replace(/\/+$/u, '');
     if (isPattern(at)) {
       const base = posix.dirname(at.replace(/[*?[{].*$/su, '*'));
       const pattern = at.slice(base.length + 1);
-      return (await this.#below(base, DEEPEST + pattern.split('/').length)).filter((file) =>
+      return (await this.#below(base, depth + pattern.split('/').length)).filter((file) =>
         [pattern, `${pattern}/**`].some((one) => posix.matchesGlob(file.at.slice(base.length + 1), one)),
       );
     }
     const answer = await this.#run('lsjson', at, ['--stat', '--no-mimetype']);
     if (answer === null) return [];
     const entry = Entry.parse(JSON.parse(answer));
-    return entry.IsDir ? this.#below(at, DEEPEST) : [toPlaced(at, entry)];
+    return entry.IsDir ? this.#below(at, depth) : [toPlaced(at, entry)];
   }
 
   async neighbours(at: string): Promise<string[]> {
-    return (await this.#below(posix.dirname(at), 1)).map((file) => file.at);
+    const folder = posix.dirname(at);
+    const names = await this.#run('lsf', folder, ['--dir-slash=false']);
+    return (names ?? '').split('\n').flatMap((name) => (name === '' ? [] : [`${folder}/${name}`]));
   }
 
   async copyBeginning(at: string, bytes: number, to: string): Promise<void> {

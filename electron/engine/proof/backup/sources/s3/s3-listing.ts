@@ -9,31 +9,24 @@ export interface ObjectListing {
   times: number[];
 }
 
-/**
- * A key that is exactly the address stands alone; otherwise every key that it means counts.
- * @param named what a key counts as: itself, the folder of many that are one, or null to leave it out, such as checksums beside backups
- * @param timeOf when an object was made, if not when it was stored; of two of the same second the later name wins
- */
+/** A key that is exactly the address stands alone; otherwise every key that it means counts. Of two of the same second the later name wins. */
 export async function listMatchingObjects(
   store: S3Store,
   address: S3Address,
   context: ProbeContext,
-  named: (key: string) => string | null = (key) => key,
-  timeOf: (object: StoredObject) => number = ({ modifiedMs }) => modifiedMs,
 ): Promise<ObjectListing> {
-  const times = new Map<string, number>();
+  const times: number[] = [];
   let newest: StoredObject | null = null;
   const isNewer = (one: StoredObject, other: StoredObject): boolean =>
-    timeOf(one) > timeOf(other) || (timeOf(one) === timeOf(other) && one.key > other.key);
+    one.modifiedMs > other.modifiedMs || (one.modifiedMs === other.modifiedMs && one.key > other.key);
   for await (const object of store.list(listedPrefix(address.key))) {
-    if (object.key === address.key && !object.key.endsWith('/')) return { newest: object, times: [timeOf(object)] };
-    const name = object.key.endsWith('/') ? null : named(object.key);
-    if (name === null || !(matchesAddress(address, name) || matchesAddress(address, object.key))) continue;
-    times.set(name, Math.max(times.get(name) ?? 0, timeOf(object)));
+    if (!matchesAddress(address, object.key)) continue;
+    if (object.key === address.key) return { newest: object, times: [object.modifiedMs] };
+    times.push(object.modifiedMs);
     if (newest === null || isNewer(object, newest)) newest = object;
-    context.progress('listing the object store', times.size, undefined, 'items');
+    context.progress('listing the object store', times.length, undefined, 'items');
   }
-  return { newest, times: [...times.values()] };
+  return { newest, times };
 }
 
 export interface DeletedObjects {
