@@ -22,13 +22,14 @@ import {
   searchSinceWhen,
   withKeepProvingOptions,
 } from '../prove/keep-proving.ts';
-import { printProof, printProofList, withProgressLine } from '../prove/print-proof.ts';
+import { printAmended, printProof, printProofList, withProgressLine } from '../prove/print-proof.ts';
 import { parsePageFile, writePages } from '../prove/write-page.ts';
 import type { Session } from '../session.ts';
 import { offerStarter } from '../starters.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
 import { isProven } from '../../contract/nightly.ts';
-import { proveBackup } from '../../engine/console/tasks/prove.ts';
+import { proveBackup, type ProveRequest } from '../../engine/console/tasks/prove.ts';
+import { ProvenSystem } from '../../engine/proof/prove/proven-system.ts';
 import { acceptChanges, compareInTerminal, type CompareOptions, withCompareOptions } from '../prove/compare.ts';
 
 interface Options extends SourceOptions, KeepOptions, KeepProvingOptions, CompareOptions {
@@ -112,6 +113,7 @@ async function provePaths(
   const results: Results = { proofs: [], runbooks: [], errors: [], unsaved: [] };
   const sources = paths.map((path) => sourceOf(session, path, options));
   const typed: Uint8Array[] = [];
+  const system = new ProvenSystem();
   session.writer();
   try {
     for (const source of sources) {
@@ -121,7 +123,12 @@ async function provePaths(
           if (options.copy === undefined) sources.push(...otherSources(source, backup, sources));
         });
         if (opened.passphrase !== undefined) typed.push(opened.passphrase);
-        const first = await proveOne(session, opened, options, signal);
+        const first = await proveOne(
+          session,
+          { ...opened, system: sources.length > 1 ? system : undefined },
+          options,
+          signal,
+        );
         const proven = { proof: first, passphrase: opened.passphrase, signal };
         const kept = await keepInTerminal(session, proven, options).catch((thrown: unknown) => {
           if (!(thrown instanceof EngineError) || signal.aborted || sources.length === 1) throw thrown;
@@ -140,6 +147,7 @@ async function provePaths(
           : thrown;
         if (sources.length === 1) throw cause;
         const error = toEnvelope(cause);
+        system.add(null);
         results.errors.push({ path: source.at, error });
         session.terminal.line(
           `${session.terminal.paint('amber', '? Not proven')}: ${source.at}\n  ${error.message} ${error.hint ?? ''}`,
@@ -149,6 +157,13 @@ async function provePaths(
     }
   } finally {
     for (const passphrase of typed) passphrase.fill(0);
+  }
+  for (const amended of await session.writer().proofs.judgeTogether(system, signal)) {
+    printAmended(session.terminal, amended);
+    // Saving a runbook has proven the copy again, and that proof stands in its place.
+    const index = results.proofs.findIndex(({ id }) => id === amended.proof.id);
+    if (index >= 0) results.proofs[index] = amended.proof;
+    else if (amended.nodes.some(({ outcome }) => outcome !== 'pass')) results.proofs.push(amended.proof);
   }
   return conclude(session, results, await writePages(session, results.proofs, options.page));
 }
@@ -166,7 +181,7 @@ function otherSources(
 
 async function proveOne(
   session: Session,
-  opened: OpenedBackup,
+  opened: OpenedBackup & Pick<ProveRequest, 'system'>,
   options: Options,
   signal: AbortSignal,
 ): Promise<BackupProof> {

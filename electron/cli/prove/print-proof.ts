@@ -17,6 +17,7 @@ import {
   formatDuration,
   formatUtcDateTime,
 } from '../../contract/wording.ts';
+import type { AmendedProof } from '../../engine/proof/prove/proven-system.ts';
 import type { Session } from '../session.ts';
 import type { Colour, Terminal } from '../terminal.ts';
 import { describeNodeOutcome, flattenTree, type ProofNode, nameForPeople } from '../../contract/proof-tree.ts';
@@ -120,13 +121,24 @@ export function printProof(terminal: Terminal, proof: BackupProof): void {
   terminal.line(`  Recorded as proof ${proof.id}.${took === undefined ? '' : ' The restored data is removed.'}`);
 }
 
+/** What the other backups of the same command say of one that is printed already. */
+export function printAmended(terminal: Terminal, { proof, nodes }: AmendedProof): void {
+  terminal.line(
+    `${terminal.paint(...VERDICTS[proof.outcome])}: ${proof.copy.name}, judged together with the other backups.`,
+  );
+  for (const node of nodes) printNode(terminal, node, 0);
+  terminal.line();
+}
+
 function printTree(terminal: Terminal, tree: ProofNode): void {
   terminal.line();
-  for (const { depth, ...node } of flattenTree(tree)) {
-    const [colour, verdict] = VERDICTS[node.outcome];
-    const state = terminal.paint(colour, `${verdict.slice(0, 1)} ${describeNodeOutcome(node)}`);
-    terminal.line(`${'  '.repeat(depth + 1)}${state}: ${nameForPeople(node.name)} (${node.title}). ${node.summary}`);
-  }
+  for (const { depth, ...node } of flattenTree(tree)) printNode(terminal, node, depth);
+}
+
+function printNode(terminal: Terminal, node: ProofNode, depth: number): void {
+  const [colour, verdict] = VERDICTS[node.outcome];
+  const state = terminal.paint(colour, `${verdict.slice(0, 1)} ${describeNodeOutcome(node)}`);
+  terminal.line(`${'  '.repeat(depth + 1)}${state}: ${nameForPeople(node.name)} (${node.title}). ${node.summary}`);
 }
 
 function printTables(terminal: Terminal, group: TableGroup): void {

@@ -14,7 +14,7 @@ const LOWERED = ' (for the newest copy; this older one needs only 1)';
 /** What the search and the auditor's pick take. `runbook` is its id or path; default the one that checks this backup. */
 export type CopiesRequest = Pick<
   ProofRequest,
-  'backup' | 'passphrase' | 'by' | 'fullSize' | 'onProgress' | 'signal' | 'against' | 'onCounted'
+  'backup' | 'passphrase' | 'by' | 'fullSize' | 'onProgress' | 'signal' | 'against' | 'onCounted' | 'onInventory'
 > & {
   runbook?: string | undefined;
 };

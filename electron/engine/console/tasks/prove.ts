@@ -3,6 +3,8 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { CopySearch } from '../../../contract/nightly.ts';
 import type { BackupProof, CountedTable } from '../../../contract/prove.ts';
 import { judgeAge } from '../../proof/examine/age.ts';
+import type { Inventory } from '../../proof/backup/together/inventory.ts';
+import type { ProvenSystem } from '../../proof/prove/proven-system.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';
 import { proveAuditorPick, type AuditorPick, type PickRequest } from '../nightly/auditor-pick.ts';
@@ -14,9 +16,20 @@ export interface ProveRequest extends Omit<PickRequest, 'words'> {
   /** An auditor's words choose the copy; else `copy` names it; else it is the newest. */
   words?: string | undefined;
   copy?: string | undefined;
+  /** Of a backup that is proven beside others. The caller judges them together afterwards. */
+  system?: ProvenSystem | undefined;
 }
 
-export async function proveBackup(folder: DataFolder, { words, copy, ...request }: ProveRequest): Promise<AuditorPick> {
+export async function proveBackup(folder: DataFolder, { system, ...request }: ProveRequest): Promise<AuditorPick> {
+  // Older copies of several backups are not of the same night.
+  if (system === undefined || (request.words ?? request.copy) !== undefined) return proveChosenCopy(folder, request);
+  const taken: Inventory[] = [];
+  const result = await proveChosenCopy(folder, { ...request, onInventory: (inventory) => taken.push(inventory) });
+  system.add(result.proof, taken.at(-1));
+  return result;
+}
+
+async function proveChosenCopy(folder: DataFolder, { words, copy, ...request }: ProveRequest): Promise<AuditorPick> {
   if (words !== undefined) return proveAuditorPick(folder, { ...request, words });
   return { proof: await proveWithKeptChecks(folder, request, copy), rows: [], earlier: [] };
 }

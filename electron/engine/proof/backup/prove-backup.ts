@@ -24,6 +24,9 @@ import { proveS3Backup } from './sources/s3/prove-in-s3.ts';
 import { isS3Address } from './sources/s3/s3-address.ts';
 import { takeLocalCopy } from './sources/taken-copy.ts';
 import { THIS_LAPTOP } from './sources/this-laptop.ts';
+import type { Inventory } from './together/inventory.ts';
+import { InventoryTaker } from './together/inventory-taker.ts';
+import { type Judged, judgeLayouts, judgeTogether, withProblems } from './together/judge-together.ts';
 import type { ProgressTracker } from './track-progress.ts';
 import type { Tally } from './comparison/tally.ts';
 import type { Content } from './contents/content.ts';
@@ -35,6 +38,8 @@ export interface Counting extends RestoredQuestions {
   /** Those of `assert` that are newer than the copy. Where it lacks their subject, that is a warning. */
   laterChecks?: readonly QueryAssertion[] | undefined;
   progress?: ProgressTracker | undefined;
+  /** For a caller that judges it together with other backups, or other parts. */
+  onInventory?: ((inventory: Inventory) => void) | undefined;
 }
 
 export interface BackupResult extends ProbeResult, Pick<BackupProof, 'tables' | 'checks'> {
@@ -61,15 +66,21 @@ export async function proveBackup(
   const leftOut: QueryAssertion[] = [];
   const inside: Pick<BackupResult, 'parts' | 'tables' | 'hasRows'> = { parts: [], tables: [], hasRows: false };
   const passwordSecret = probe.cipher?.secret ?? context.passwordSecret;
+  const taker = new InventoryTaker(counting?.name ?? probe.at, counting?.onInventory === undefined);
   const opener: PartOpener = {
     depth,
     opened,
     secret: passwordSecret,
-    prove: (inner, { name, madeMs }) =>
+    prove: (inner, { name, madeMs, mtimeMs }) =>
       proveBackup(
         inner,
         { ...context, passwordSecret, hidesData: true, streamsFiles: true },
-        { name, madeMs: counting?.madeMs ?? madeMs, progress },
+        {
+          name,
+          madeMs: counting?.madeMs ?? madeMs,
+          progress,
+          onInventory: (part) => taker.inventory.addPart(part, name, mtimeMs),
+        },
         { depth: depth + 1, opened, tally: tally?.part(context.redactor.text(forPeople(name))) },
       ),
   };
@@ -83,20 +94,23 @@ export async function proveBackup(
           showsLevels: true,
           began: (level) => progress?.begin(level),
           loading: (table, isDone) => progress?.table(forPeople(table), isDone),
-          chooseDatabase: (databases) =>
-            content.chooseDatabase(databases, probe.database, (counting.assert ?? []).length > 0),
+          chooseDatabase: (databases) => {
+            taker.databases = databases;
+            return content.chooseDatabase(databases, probe.database, (counting.assert ?? []).length > 0);
+          },
           async judge(query, files) {
             for (const one of counting.laterChecks ?? []) if (await isSubjectAbsent(one, query)) leftOut.push(one);
             const assert = counting.assert?.filter((one) => !leftOut.includes(one));
             const format = FORMATS[probe.engine];
             const asserted = await content.examine(format, { ...counting, query, files }, { ...counting, assert });
             if (files === undefined) tally?.noteTables(format.content, content.tables, content.databases[0]);
-            return asserted;
+            if (asserted?.ok === false) return asserted;
+            return (await taker.takeDatabase(format.content, query, content.tables)) ?? asserted;
           },
         }),
     foresee: (name) => (asked.has(name) ? 'content' : foreseePart(name)),
     async openParts(files) {
-      const parts = await openParts(files, opener, context);
+      const parts = await openParts(files, await taker.takeFiles(files, context.signal), opener, context);
       const { nodes, verdict } = judgeParts(parts);
       inside.parts = nodes;
       inside.tables = parts.flatMap(({ tables }) => tables);
@@ -105,20 +119,27 @@ export async function proveBackup(
         files,
         nodes.map(({ name }) => name),
       );
+      await taker.takeParts(files, parts, nodes);
       return verdict;
     },
   };
   const found = await guardProbe(probe, context, () =>
     proveByFormat(probe, { ...context, passwordSecret, observer }, depth > 1),
   );
+  counting?.onInventory?.(taker.inventory);
+  const judged = depth > 1 ? [] : await judgeInventory(taker.inventory, counting, context);
+  const counted = counting === null ? found : warnOfLeftOut(withCounts(found, content), leftOut);
   return {
-    ...(counting === null ? found : warnOfLeftOut(withCounts(found, content), leftOut)),
+    ...withProblems(
+      counted,
+      judged.flatMap(({ problems }) => problems),
+    ),
     amount: content.amount,
     tables: [...content.tables, ...inside.tables],
     hasRows:
       FORMATS[probe.engine].content.isFiles === true ? inside.hasRows : content.tables.some(({ rows }) => rows > 0),
     checks: content.checks,
-    parts: inside.parts,
+    parts: [...inside.parts, ...judged.map(({ node }) => node)],
     database: content.databases[0],
   };
 }
@@ -133,6 +154,15 @@ function tallyOnly(tally: Tally | undefined, content: Content, { clock }: ProbeC
       return null;
     },
   };
+}
+
+async function judgeInventory(
+  inventory: Inventory,
+  counting: Counting | null,
+  context: ProbeContext,
+): Promise<Judged[]> {
+  if (context.signal.aborted) return [];
+  return counting?.onInventory === undefined ? judgeTogether(inventory, [], context) : judgeLayouts(inventory);
 }
 
 /** Refuses what makes no sense or is not supported before anything is read; everything else is said by the ladder. */

@@ -7,6 +7,7 @@ import { toSentence } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { ProbeContext } from '../examine/probe.ts';
 import { type BackupAccess, type ProofDeps, removeLeftoverData, withProofContext } from './proof-context.ts';
+import type { AmendedProof, ProvenSystem } from './proven-system.ts';
 import { findProof, PROOF_ENDED, PROOF_STARTED, readProofs } from './read-proofs.ts';
 import { recogniseBackup } from './recognise.ts';
 import { type ProofRequest, restoreCopy } from './restore-copy.ts';
@@ -38,6 +39,14 @@ export class BackupProofs {
     return withProofContext(this.#deps, request.backup.source, request, (context) =>
       this.#record(request, copy, context),
     );
+  }
+
+  /** Each proof of which the others say more is recorded again, under its id. */
+  async judgeTogether(system: ProvenSystem, signal: AbortSignal): Promise<AmendedProof[]> {
+    const { clock, nodePath } = this.#deps;
+    const amended = await system.judge({ clock, nodePath, signal });
+    for (const { proof } of amended) this.#recordResult(proof);
+    return amended;
   }
 
   /** The oldest first. */
@@ -115,6 +124,13 @@ export class BackupProofs {
       ended_at: new Date(clock.now()).toISOString(),
       level: ProofLevel.safeParse(level).data ?? null,
     });
+    this.#recordResult(proof);
+    return proof;
+  }
+
+  #recordResult(proof: BackupProof): void {
+    const { journal } = this.#deps;
+    const about = { id: proof.id, name: proof.backup.name, copy: proof.copy.name };
     const blob = journal.blobs.put(Buffer.from(JSON.stringify(proof), 'utf8'));
     journal.append({
       type: PROOF_ENDED,
@@ -122,7 +138,6 @@ export class BackupProofs {
       actor: 'engine',
       data: { ...about, outcome: proof.outcome, level: proof.level, proof: { sha256: blob.sha256, size: blob.size } },
     });
-    return proof;
   }
 }
 

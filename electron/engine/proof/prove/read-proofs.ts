@@ -13,15 +13,16 @@ export const PROOF_ENDED = 'proof.ended';
 
 const Ended = z.object({ proof: z.object({ sha256: z.string() }) });
 
-/** Those that ended, in the order of the record: the oldest first. */
+/** Those that ended, in the order of the record: the oldest first. One that was amended has its latest form. */
 export function readProofs(journal: Pick<JournalReader, 'events' | 'blobs'>): BackupProof[] {
-  return [...journal.events({ types: [PROOF_ENDED] })].flatMap(({ data }) => {
+  const proofs = [...journal.events({ types: [PROOF_ENDED] })].flatMap(({ data }) => {
     const digest = Ended.safeParse(data).data?.proof.sha256 ?? '';
     const text = readBlobText(journal.blobs, digest) ?? '';
     // a blob that was changed is no proof; `record verify` reports it
     if (hash('sha256', text) !== digest) return [];
     return BackupProof.safeParse(parseJson(text)).data ?? [];
   });
+  return [...new Map(proofs.map((proof) => [proof.id, proof])).values()];
 }
 
 /** @param wanted its id, the first characters of it, or "last" */

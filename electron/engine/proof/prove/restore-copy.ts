@@ -15,12 +15,13 @@ import { trackProgress } from '../backup/track-progress.ts';
 import { backupFailed } from '../backup/fault.ts';
 import { repositoryOf } from '../backup/formats.ts';
 import { type Comparing, proveAndCompare } from '../backup/prove-and-compare.ts';
-import type { BackupResult } from '../backup/prove-backup.ts';
+import type { BackupResult, Counting } from '../backup/prove-backup.ts';
 import { backupTitle } from '../backup/copies/detect-content.ts';
 import { withStoredCredentials } from '../backup/sources/s3/stored-credentials.ts';
 import { isProven } from '../../../contract/nightly.ts';
 
-export interface ProofRequest extends BackupAccess, RestoredQuestions, Omit<Comparing, 'pattern'> {
+export interface ProofRequest
+  extends BackupAccess, RestoredQuestions, Omit<Comparing, 'pattern'>, Pick<Counting, 'onInventory'> {
   backup: RecognisedBackup;
   /** One of `backup.copies`, or its name; default the newest. */
   copy?: DatedCopy | string | undefined;

@@ -39,21 +39,32 @@ export async function countTables(
   }
 }
 
-async function listTables(dialect: SqlDialect, query: RestoredQuery): Promise<Table[]> {
+/** By their table. The names are as `dialect.quote` takes them. */
+export async function listColumns(
+  dialect: SqlDialect,
+  query: RestoredQuery,
+): Promise<Map<string, { name: string; type: string }[]>> {
   const text = (json: string): string => z.string().parse(JSON.parse(json));
   const rows = (await query(dialect.columns))
     .split('\n')
     .filter((line) => line.startsWith('"'))
     .map((line) => line.split('\t'));
-  return [...Map.groupBy(rows, ([table = '']) => text(table))].map(([name, columns]) => ({
+  const tables = [...Map.groupBy(rows, ([table = '']) => text(table))];
+  return new Map(
+    tables.map(([table, all]) => [table, all.map(([, name = '', type = '']) => ({ name: text(name), type }))]),
+  );
+}
+
+async function listTables(dialect: SqlDialect, query: RestoredQuery): Promise<Table[]> {
+  return [...(await listColumns(dialect, query))].map(([name, columns]) => ({
     name: forPeople(name),
     from: dialect.quote(name),
     dates: columns
-      .flatMap(([, json = '', type = '']) => {
-        const instant = dialect.instant(dialect.quote(text(json)), type);
-        return instant === null || PLANNED.test(json.replace(/(?<=[a-z])(?=[A-Z])/gu, '_'))
+      .flatMap(({ name: column, type }) => {
+        const instant = dialect.instant(dialect.quote(column), type);
+        return instant === null || PLANNED.test(column.replace(/(?<=[a-z])(?=[A-Z])/gu, '_'))
           ? []
-          : [{ column: forPeople(text(json)), instant }];
+          : [{ column: forPeople(column), instant }];
       })
       .toSorted((a, b) => Number(WRITTEN.test(b.column)) - Number(WRITTEN.test(a.column)))
       .slice(0, DATES_PER_TABLE),

@@ -8,7 +8,7 @@ const DEEPEST = 4;
 const MOST_FILES = 200;
 
 const SETTINGS =
-  /(?:^|\/)(?:\.env(?:\.(?!example|sample|dist|template)[\w-]+)?|[^/]+\.env|app\.ini|gitlab\.rb|[\w.-]*(?:config|configuration|settings|secrets?|compose)(?:\.[\w-]+)?\.(?:php|json|ya?ml|toml|ini|conf|py|xml)|[^/]+\.(?:conf|key|pem|p12|pfx|jks|keytab)|rsa_key[^/]*|id_(?:rsa|ed25519|ecdsa))$/iu;
+  /(?:^|\/)(?:\.env(?:\.(?!example|sample|dist|template)[\w-]+)?|[^/]+\.env|app\.ini|airflow\.cfg|gitlab\.rb|[\w.-]*(?:config|configuration|settings|secrets?|compose)(?:\.[\w-]+)?\.(?:php|json|ya?ml|toml|ini|conf|py|xml)|[^/]+\.(?:conf|key|pem|p12|pfx|jks|keytab)|rsa_key[^/]*|id_(?:rsa|ed25519|ecdsa))$/iu;
 /** Programs bring such files of their own, and people upload them. Certificates are renewed all the time. */
 const NOT_OURS =
   /(?:^|\/)(?:uploads?|attachments?|filestore|media|documents|downloads|node_modules|vendor|site-packages|plugins|themes|apps|\.git|[^/]+\.git|\.?cache|tmp|tests?|fixtures|examples?|letsencrypt|acme[^/]*|certs?|certificates|files)\/|(?:^|\/)(?:(?:full)?chain|cert|ca)[^/]*\.pem$/iu;

@@ -9,6 +9,8 @@ export interface SqlDialect {
   /** The column as a point in time; null when its type holds none. */
   instant(column: string, type: string): string | null;
   now: string;
+  /** The first characters of a value of any type, as a string of JSON. */
+  json(value: string, characters: number): string;
   /** Seconds since 1970. */
   seconds(instant: string): string;
 }
@@ -38,6 +40,7 @@ export const POSTGRES: SqlDialect = {
     return /^int[48]$/u.test(type) && isTimeName(column) ? `to_timestamp(${asSeconds(column)})` : null;
   },
   now: 'now()',
+  json: (value, characters) => `to_json(substr(${value}::text, 1, ${characters}))::text`,
   seconds: (instant) => `extract(epoch FROM ${instant})`,
 };
 
@@ -52,6 +55,7 @@ export const MYSQL: SqlDialect = {
     return /^(?:big)?int$/u.test(type) && isTimeName(column) ? `from_unixtime(${asSeconds(column)})` : null;
   },
   now: 'now()',
+  json: (value, characters) => `json_quote(substr(cast(${value} AS char), 1, ${characters}))`,
   seconds: (instant) => `unix_timestamp(${instant})`,
 };
 
@@ -66,5 +70,6 @@ export const SQLITE: SqlDialect = {
     return `CASE WHEN ${column} LIKE '____-%' THEN datetime(${column}) ELSE datetime(${asSeconds(column)}, 'unixepoch') END`;
   },
   now: "datetime('now')",
+  json: (value, characters) => `json_quote(substr(cast(${value} AS text), 1, ${characters}))`,
   seconds: (instant) => `strftime('%s', ${instant})`,
 };

@@ -4,8 +4,10 @@
  */
 import { posix } from 'node:path';
 import { toSlashes } from '../../../base/platform/paths.ts';
+import { type FoundLayout, isRebuilt, layoutOfPart } from '../applications/find-layouts.ts';
 import { FILES } from '../contents/content.ts';
 import { commonFolder } from '../contents/count-files.ts';
+import { USERS_FOLDERS } from '../contents/users-folders.ts';
 import type { FoundCopy } from '../copies/find-copies.ts';
 import { joinFolders } from '../copies/join-folders.ts';
 import { hasBackupName } from '../copies/series.ts';
@@ -22,6 +24,8 @@ export interface FoundPart extends FoundCopy {
   named: 'dump' | 'database' | 'archive' | null;
   /** Its share of the restored bytes, from 0 to 1. */
   share: number;
+  /** Of the application that names it as one of its parts. */
+  layout?: FoundLayout;
 }
 
 /** Levels below the folder that all files have in common. */
@@ -37,9 +41,6 @@ const NAMES = [
   ['database', new RegExp(String.raw`\.sqlite3?${WRAPPINGS}`, 'iu')],
   ['archive', new RegExp(String.raw`\.(?:tar|tgz|zip|7z|bundle)${WRAPPINGS}`, 'iu')],
 ] as const;
-/** Where people and programs put files of any kind. */
-const USERS_FOLDERS =
-  /(?:^|\/)(?:uploads?|attachments?|filestore|media|documents|downloads|originals?|sends|lfs|wp-content|node_modules|vendor|site-packages|\.git|\.?cache|migrations?|tests?|fixtures|examples?)\//iu;
 /** SQL that comes with a program, and is no backup. */
 const SOURCE_CODE =
   /(?:^|[\d._-])(?:init|schema|structure|setup|seed|install|upgrade|update|create|migrat)[^/]*\.sql$/iu;
@@ -50,11 +51,11 @@ const MAY_BE_PART = /backup|dump|_databases\/|stdin|\.(?:sql|rdb|db|snap|tar|tgz
 type Item = ReturnType<typeof joinFolders>[number] & { name: string };
 
 /** Their files are put on the disk. @returns the largest first */
-export async function findParts(files: RestoredFiles): Promise<FoundPart[]> {
+export async function findParts(files: RestoredFiles, layouts: readonly FoundLayout[]): Promise<FoundPart[]> {
   const names = files.list.map(({ name }) => name);
   // Only their bytes tell the pieces of a split file from numbered copies.
   const root = toSlashes(await files.onDisk(possiblePieces(names)));
-  const parts = chooseParts(files, root);
+  const parts = chooseParts(files, root, layouts);
   const chosen = new Set(parts.map(({ name }) => name));
   if (parts.length > 0) await files.onDisk(names.filter((name) => belongsTo(chosen, name)));
   return parts;
@@ -80,7 +81,7 @@ function belongsTo(parts: ReadonlySet<string>, name: string): boolean {
   );
 }
 
-function chooseParts(restored: RestoredFiles, root: string): FoundPart[] {
+function chooseParts(restored: RestoredFiles, root: string, layouts: readonly FoundLayout[]): FoundPart[] {
   const files = restored.list;
   const common = commonFolder(files);
   const placed = files.map(({ name, size, mtimeMs }) => ({ at: `${root}/${name}`, size, mtimeMs }));
@@ -90,9 +91,12 @@ function chooseParts(restored: RestoredFiles, root: string): FoundPart[] {
   const bytes = files.reduce((sum, { size }) => sum + size, 0);
   const atTop = items.filter(({ name }) => !name.includes('/', common.length)).length;
   const isCollection = atTop > MOST_AT_TOP || USERS_FOLDERS.test(common);
-  return items.flatMap((item, rank) => {
+  return items.flatMap((item, rank): FoundPart[] => {
+    const found = { ...item, madeMs: item.mtimeMs, share: bytes === 0 ? 1 : item.size / bytes };
+    const layout = layoutOfPart(layouts, item.name);
+    if (layout !== undefined) return [{ ...found, isOwn: true, named: nameSays(item, restored), layout }];
     const path = item.name.slice(common.length);
-    if (USERS_FOLDERS.test(path)) return [];
+    if (USERS_FOLDERS.test(path) || isRebuilt(layouts, item.name)) return [];
     const named = nameSays(item, restored);
     const hasWord = BACKUP_WORD.test(path);
     const depth = path.split('/').length;
@@ -105,7 +109,7 @@ function chooseParts(restored: RestoredFiles, root: string): FoundPart[] {
       (named === 'archive' ? hasWord || (depth === 1 && !isCollection) : isNear && (named !== null || isDatabase)) ||
       (hasWord && (hasBackupName(item.name) || item.folder !== undefined));
     if (!isOwn && !isDatabase) return [];
-    return [{ ...item, madeMs: item.mtimeMs, isOwn, named, share: bytes === 0 ? 1 : item.size / bytes }];
+    return [{ ...found, isOwn, named }];
   });
 }
 

@@ -83,13 +83,13 @@ function toNode(part: OpenedPart, hasData: boolean): ProofNode | null {
   if (holds === 'files' && found.share < 1) return node('pass', 'It holds no file.');
   if (holds === 'database' && isMaintenance) return node('pass', 'It holds no rows.');
   // An empty dump is a job that failed. An empty database beside a full one may never have been used.
-  const mayBeUnused = hasData && (holds === 'database' || found.named === 'database');
+  const mayBeUnused = hasData && found.layout === undefined && (holds === 'database' || found.named === 'database');
   return node(mayBeUnused ? 'warn' : 'fail', result.summary);
 }
 
 /** The main content decides the whole; of a side part it is enough to warn. */
 function meaningOf({ found, isDatabase }: OpenedPart, { outcome }: ProofNode, hasData: boolean): ProofOutcome {
   if (outcome === 'pass' || outcome === 'warn') return outcome;
-  const isMain = found.share > 0.5 || (isDatabase && !hasData);
+  const isMain = found.share > 0.5 || found.layout?.isLocked === true || (isDatabase && !hasData);
   return found.isOwn && (outcome === 'fail' || isMain) ? outcome : 'warn';
 }

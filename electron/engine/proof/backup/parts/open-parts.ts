@@ -3,8 +3,10 @@ import type { BackupProof } from '../../../../contract/prove.ts';
 import type { ProbeResult } from '../../../../contract/readiness.ts';
 import { findingOf } from '../../examine/guard-probe.ts';
 import { type BackupProbe, type ProbeContext, unknown } from '../../examine/probe.ts';
+import type { FoundLayout } from '../applications/find-layouts.ts';
 import { forPeople } from '../contents/count-tables.ts';
 import { identifyCopy, resultOfUnopened } from '../copies/identify-copy.ts';
+import { faultDamaged } from '../fault.ts';
 import { FORMATS, repositoryOf } from '../formats.ts';
 import { BACKUP_SECRET } from '../probe-for.ts';
 import { THIS_LAPTOP } from '../sources/this-laptop.ts';
@@ -33,11 +35,12 @@ export interface PartOpener {
 /** One after the other, so that the disk needs room for one of them only. */
 export async function openParts(
   files: RestoredFiles,
+  layouts: readonly FoundLayout[],
   opener: PartOpener,
   context: ProbeContext,
 ): Promise<OpenedPart[]> {
   const opened: OpenedPart[] = [];
-  for (const found of await findParts(files)) {
+  for (const found of await findParts(files, layouts)) {
     const part = await openPart(found, opener, context).catch((thrown: unknown) =>
       notOpened(found, findingOf(thrown, context.signal)),
     );
@@ -49,6 +52,11 @@ export async function openParts(
 
 /** @returns null for a file that is no backup after all */
 async function openPart(found: FoundPart, opener: PartOpener, context: ProbeContext): Promise<OpenedPart | null> {
+  if (found.layout?.isLocked === true) {
+    const { name } = found.layout.application;
+    const why = `${name} has encrypted it in its own way. To prove it, download the backup from ${name} without encryption.`;
+    return notOpened(found, unknown('unsupported', why), 'Encrypted archive');
+  }
   const { secret = BACKUP_SECRET } = opener;
   const kind = await identifyCopy(found, THIS_LAPTOP, context, secret);
   const { engine, title, cipher } = kind;
@@ -66,7 +74,11 @@ async function openPart(found: FoundPart, opener: PartOpener, context: ProbeCont
     return notOpened(found, unknown('secret-missing', why), title);
   }
   if (engine === null) {
-    const result = resultOfUnopened(kind, { ...found, name: null });
+    // Its application writes it in a format that is opened.
+    const isOdd = found.layout !== undefined && !isKnown;
+    const fault =
+      kind.fault ?? (isOdd ? faultDamaged('it is damaged: it does not begin as such a file does') : undefined);
+    const result = resultOfUnopened({ ...kind, fault }, { ...found, name: null });
     return notOpened(found, result, title, kind.isDatabase);
   }
   const probe: BackupProbe = {

@@ -1,0 +1,58 @@
+/** The fields of a manifest. A list in JSON is read one entry at a time, since it can be a whole database. */
+import { createReadStream, readFileSync, statSync } from 'node:fs';
+import { parse as parseYaml } from 'yaml';
+import { attempt } from '../../../base/platform/attempt.ts';
+
+const MOST_YAML_BYTES = 1024 * 1024;
+const MOST_ENTRY_CHARACTERS = 64 * 1024 * 1024;
+
+/** @returns whether it could be read to its end */
+export async function readManifest(
+  path: string,
+  onEntry: (entry: unknown) => void,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (!path.endsWith('.yml')) return readJsonEntries(path, onEntry, signal);
+  if (statSync(path).size > MOST_YAML_BYTES) return false;
+  const entry = attempt((): unknown => parseYaml(readFileSync(path, 'utf8'), { logLevel: 'error' }));
+  onEntry(entry);
+  return typeof entry === 'object' && entry !== null;
+}
+
+/** The entries are the outermost objects. */
+async function readJsonEntries(path: string, onEntry: (entry: unknown) => void, signal: AbortSignal): Promise<boolean> {
+  let [entry, objects, lists, entries] = ['', 0, 0, 0];
+  let [isInText, isEscaped] = [false, false];
+  for await (const piece of createReadStream(path, { encoding: 'utf8', signal })) {
+    const text = String(piece);
+    let start = 0;
+    for (let at = 0; at < text.length; at += 1) {
+      const character = text[at];
+      if (isEscaped) isEscaped = false;
+      else if (character === '"') isInText = !isInText;
+      else if (isInText) isEscaped = character === '\\';
+      else if (character === '[' || character === ']') lists += character === '[' ? 1 : -1;
+      else if (character === '{' && ++objects === 1) start = at;
+      else if (character === '}' && --objects === 0) {
+        const whole = entry + text.slice(start, at + 1);
+        const value = attempt((): unknown => JSON.parse(whole));
+        if (value === null) return false;
+        onEntry(value);
+        [entry, entries] = ['', entries + 1];
+      }
+    }
+    if (objects > 0) entry += text.slice(start);
+    if (entry.length > MOST_ENTRY_CHARACTERS) return false;
+  }
+  return entries > 0 && objects === 0 && lists === 0 && !isInText;
+}
+
+/** @param field a path with dots, which passes through lists */
+export function valuesOf(entry: unknown, field: string): string[] {
+  const step = (values: unknown[], key: string): unknown[] =>
+    values.flatMap((value): unknown => (typeof value === 'object' && value !== null ? Reflect.get(value, key) : []));
+  return field
+    .split('.')
+    .reduce(step, [entry])
+    .flatMap((value) => (typeof value === 'string' || typeof value === 'boolean' ? String(value) : []));
+}
