@@ -124,6 +124,21 @@ export interface ServerVersionText {
 /** Each copy is a file, or a folder that is one backup as a whole. */
 export interface FileFormat extends About, BackupReader {}
 
+/** A snapshot or a backup set. `series` are the words by which `stanza` can choose it. */
+export interface RepositoryCopy {
+  name: string;
+  size: number;
+  madeMs: number;
+  series: readonly string[];
+}
+
+export interface RepositoryListing {
+  /** Newest first. A size that takes long to learn is 0, except that of the newest. */
+  copies: RepositoryCopy[];
+  /** Of the server that they were made from. */
+  version?: string | undefined;
+}
+
 /** All copies lie in one repository, which its own program lists and restores. */
 export interface RepositoryFormat extends About {
   repository: {
@@ -131,10 +146,10 @@ export interface RepositoryFormat extends About {
     title: string;
     /** It has a password, though no `cipher.answer`. */
     isAlwaysEncrypted: boolean;
-    /** It needs no key of its own, so it is also proven inside another backup. */
-    opensAsPart?: boolean;
-    /** Its program reads through rclone. Any other repository on a remote is fetched as a whole. */
+    /** Its program reads through rclone. Any other repository on a remote is fetched as a whole for its proof. */
     readsRemotes?: boolean;
+    /** Of all its files, those that `copies` reads. Of the others it needs only the names and sizes. */
+    indexOf?(paths: readonly string[]): string[];
     /** Of a folder of this laptop with a million files, the few files or folders that show that it is such a repository. */
     marksIn(path: string): string[];
     /** What can be told before its program is asked. @param marks the files that fit `marks.folder` */
@@ -144,7 +159,9 @@ export interface RepositoryFormat extends About {
       place: Place,
       context: ProbeContext,
     ): Promise<Pick<RecognisedBackup, 'source' | 'cipher' | 'other_stanzas'>>;
-    /** Tells `context.observer` its copies, and proves the newest, or the one that `restore.set` names. */
+    /** Those of `stanza`, or all. @returns a result that says why, where they cannot be listed */
+    copies(probe: BackupProbe, context: ProbeContext): Promise<RepositoryListing | ProbeResult>;
+    /** Proves the newest, or the one that `restore.set` names. */
     prove(probe: BackupProbe, context: ProbeContext): Promise<ProbeResult>;
   };
 }

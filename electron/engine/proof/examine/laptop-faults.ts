@@ -4,12 +4,16 @@ import { InconclusiveError } from './probe.ts';
 const NO_SPACE = 'The disk of this laptop is full, so the restore stopped. Free some space and check again.';
 const NO_MEMORY = 'This laptop has too little memory for the restore. Close other programs and check again.';
 
+/** @param text what a program said */
+export const saysDiskFull = (text: string): boolean =>
+  /No space left|dis[kc] quota exceeded|Insufficient free space/iu.test(text);
+
 export const diskFull = (): InconclusiveError => new InconclusiveError('no-space', NO_SPACE);
 
 /** @param texts what the tool and the server said @returns null when the backup itself is to blame */
 export function postgresLaptopFault(...texts: readonly string[]): InconclusiveError | null {
   const text = texts.join('\n');
-  if (/No space left on device|could not extend file|disk quota exceeded/iu.test(text)) return diskFull();
+  if (saysDiskFull(text) || /could not extend file/iu.test(text)) return diskFull();
   const library =
     /extension "([^"]+)" is not available|could not open extension control file "[^"]*?([^/"]+)\.control"|could not access file "(\$libdir\/[^"]+)"/u.exec(
       text,
@@ -35,7 +39,7 @@ export function postgresLaptopFault(...texts: readonly string[]): InconclusiveEr
 /** @param texts what the client and the server said @returns null when the dump itself is to blame */
 export function mariaDbLaptopFault(...texts: readonly string[]): InconclusiveError | null {
   const text = texts.join('\n');
-  if (/No space left on device|errno: 28\b|Disk full|The table '[^']*' is full/iu.test(text)) return diskFull();
+  if (saysDiskFull(text) || /errno: 28\b|Disk full|The table '[^']*' is full/iu.test(text)) return diskFull();
   const plugin =
     /Unknown storage engine '([^']+)'|Plugin '([^']+)' is not loaded|Can't open shared library '([^']+)'/iu.exec(text);
   if (plugin !== null)

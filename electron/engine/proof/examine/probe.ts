@@ -25,14 +25,6 @@ export interface LastClockReading {
   boot: string;
 }
 
-/** A snapshot or a backup set. `series` are the words by which `stanza` can choose it. */
-export interface RepositoryCopy {
-  name: string;
-  size: number;
-  madeMs: number;
-  series: readonly string[];
-}
-
 /** One proof level: it holds, it cannot be proven here (`ok: null`), or it failed, with the code of its fault. */
 export type LevelResult = {
   /** What proves it: "sha256 in SHA256SUMS", "pg_restore --list". */
@@ -59,7 +51,6 @@ export interface RestoredDatabase {
 export interface BackupObserver {
   /** The backup lies inside another. */
   isPart?: boolean;
-  listed?(copies: readonly RepositoryCopy[]): void;
   /** The caller shows each proof level, so the summary need not say which could not be proven. */
   showsLevels?: boolean;
   /** The work on this proof level begins. */

@@ -1,19 +1,16 @@
 /** A repository, listed by its own program. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
-import { InconclusiveError, type ProbeContext, type RepositoryCopy } from '../examine/probe.ts';
+import { type ProbeContext } from '../examine/probe.ts';
 import { describeBackup, traitsOf } from './describe-backup.ts';
 import { backupTitle } from '../backup/copies/detect-content.ts';
 import type { FoundCopy } from '../backup/copies/find-copies.ts';
+import { listRepository } from '../backup/copies/list-repository.ts';
 import type { Place } from '../backup/sources/place.ts';
-import { probeFor, BACKUP_SECRET } from '../backup/probe-for.ts';
+import { BACKUP_SECRET } from '../backup/probe-for.ts';
 import { backupName } from '../backup/copies/series.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { RepositoryFormat } from '../backup/format.ts';
-import { guardProbe } from '../examine/guard-probe.ts';
-import { proveRemoteBackup } from '../backup/sources/remote/prove-remote.ts';
-import { isRemoteAddress } from '../backup/sources/remote/remote-address.ts';
-import { withStoredCredentials } from '../backup/sources/s3/stored-credentials.ts';
 
 export async function recogniseRepository(
   given: BackupSource,
@@ -23,9 +20,9 @@ export async function recogniseRepository(
   context: ProbeContext,
 ): Promise<RecognisedBackup> {
   const { at, folder } = repository;
-  const source = { ...given, at };
-  const { title, isAlwaysEncrypted, look } = format.repository;
-  const known = (await look?.(source, folder?.marks ?? [], place, context)) ?? { source };
+  const found = { source: { ...given, at }, engine, format, marks: folder?.marks ?? [] };
+  const listed = await listRepository(found, place, context, BACKUP_SECRET);
+  const [{ known }, { title }] = [listed, format.repository];
   const closed: RecognisedBackup = {
     name: backupName(known.source.stanza?.replaceAll('*', '') ?? at),
     summary: `${title}, encrypted`,
@@ -38,37 +35,19 @@ export async function recogniseRepository(
     needs: 'passphrase',
     ...known,
   };
-  const isEncrypted = isAlwaysEncrypted || closed.cipher !== undefined;
-  if (isEncrypted && context.secrets.get(BACKUP_SECRET) === null) return closed;
-  const listed: RepositoryCopy[] = [];
-  const probe = {
-    ...probeFor(closed.source, engine),
-    ...(isEncrypted ? { cipher: { secret: BACKUP_SECRET, answer: closed.cipher } } : {}),
-  };
-  const { outcome, summary, evidence } = await withStoredCredentials(probe, context, (withKeys) =>
-    guardProbe(probe, withKeys, () => {
-      const listing: ProbeContext = { ...withKeys, observer: { listed: (all) => void listed.push(...all) } };
-      return isRemoteAddress(at) ? proveRemoteBackup(probe, format, listing) : format.repository.prove(probe, listing);
-    }),
-  );
-  const { reason, fault, postgres, size } = evidence;
-  // Some repositories show only to their program whether they are encrypted.
-  if (reason === 'secret-missing' && !isEncrypted)
-    return evidence['needs'] === 'key'
-      ? { ...closed, summary: `${title}, whose key is kept outside it`, needs: 'key' }
-      : closed;
-  if (outcome === 'unknown') throw new InconclusiveError(typeof reason === 'string' ? reason : 'fault', summary);
-  if (fault === 'wrong-key' && (isEncrypted || context.secrets.get(BACKUP_SECRET) !== null))
-    return { ...closed, summary: `${title}: the passphrase does not open it` };
-  if (listed.length === 0) throw new EngineError('bad', summary, { hint: 'Look at the job that writes this backup.' });
-  const { own, stanzas } = splitSeries(listed);
-  const copies = own.map((copy, index) => ({
-    name: copy.name,
-    size: index === 0 && typeof size === 'number' ? size : copy.size,
-    made_at: new Date(copy.madeMs).toISOString(),
+  if (listed.state === 'failed')
+    throw new EngineError('bad', listed.result.summary, { hint: 'Look at the job that writes this backup.' });
+  if (listed.state === 'locked') {
+    if (listed.lack === 'key') return { ...closed, summary: `${title}, whose key is kept outside it`, needs: 'key' };
+    return listed.lack === 'passphrase' ? closed : { ...closed, summary: `${title}: the passphrase does not open it` };
+  }
+  const copies = listed.copies.map(({ name, size, madeMs }) => ({
+    name,
+    size,
+    made_at: new Date(madeMs).toISOString(),
   }));
-  const version = typeof postgres === 'string' ? postgres : null;
-  const [stanza = '', ...others] = stanzas;
+  const { version } = listed;
+  const [stanza = '', ...others] = listed.stanzas;
   return {
     ...closed,
     engine,
@@ -81,14 +60,4 @@ export async function recogniseRepository(
       ? {}
       : { name: backupName(stanza.replaceAll('*', '')), source: { ...closed.source, stanza }, other_stanzas: others }),
   };
-}
-
-/** Snapshots of another host or other paths are no older copies. Each series is named by the first word that only it has. */
-function splitSeries(listed: readonly RepositoryCopy[]): { own: RepositoryCopy[]; stanzas: string[] } {
-  const groups = [...Map.groupBy(listed, ({ series }) => series.join('\n')).values()];
-  const words = groups.map(([newest]) => newest?.series ?? []);
-  const stanzas = words.flatMap(
-    (own) => own.find((word) => words.every((other) => other === own || !other.includes(word))) ?? [],
-  );
-  return { own: groups[0] ?? [], stanzas };
 }

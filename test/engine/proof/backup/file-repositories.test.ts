@@ -40,6 +40,15 @@ describe('Borg', () => {
     expect(rowsOf(proof)).toMatchObject({ lamps: ITEMS, srv: ITEMS });
   });
 
+  it.runIf(IS_LONG)('inside an archive is opened with the key of the backup, and stays closed without', async () => {
+    runIn(here.folder, ['tar', '-cf', 'offsite.tar', 'borg', 'app/srv']);
+    const closed = (await proveIn(here, 'offsite.tar')).proof;
+    expect(closed.tree?.parts).toMatchObject([{ name: 'borg', outcome: 'unknown' }]);
+    expect(closed.outcome).not.toBe('pass');
+    const { proof } = await proveIn(here, 'offsite.tar', ...RIGHT);
+    expect([proof.outcome, rowsOf(proof)['lamps']], proof.summary).toEqual(['pass', ITEMS]);
+  });
+
   it.runIf(IS_LONG)('asks for its passphrase, and says when it is wrong', async () => {
     expect((await here.run('prove', 'borg')).status).toBe(5);
     expect((await here.run('prove', 'borg', '--passphrase-env', 'WRONG')).status).toBe(1);
@@ -67,6 +76,23 @@ describe('Borg', () => {
       expect([cut.status, errorOf(cut).message]).toEqual([1, expect.stringContaining('cut off')]);
     },
   );
+});
+
+describe('a Borg repository without a key, inside an archive', () => {
+  it('has each of its series proven', async () => {
+    const borg = (...words: string[]): string =>
+      runIn(at('app'), ['borg', ...words], { BORG_UNKNOWN_UNENCRYPTED_REPO_ACCESS_IS_OK: 'yes' });
+    borg('init', '-e', 'none', at('open'));
+    borg('create', `${at('open')}::mail-1`, made('nothing'));
+    borg('create', `${at('open')}::web-1`, 'srv');
+    runIn(here.folder, ['tar', '-cf', 'open.tar', 'open']);
+    const { proof } = await proveIn(here, 'open.tar');
+    expect(proof.tree?.parts).toMatchObject([
+      { name: 'open (web-*)', outcome: 'pass' },
+      { name: 'open (mail-*)', outcome: 'fail' },
+    ]);
+    expect([proof.outcome, rowsOf(proof)['srv']]).toEqual(['fail', ITEMS]);
+  });
 });
 
 describe.runIf(IS_LONG)('an encrypted chain of Duplicity', () => {

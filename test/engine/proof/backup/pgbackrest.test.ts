@@ -147,6 +147,13 @@ describe('a pgBackRest repository', () => {
     });
   });
 
+  it.runIf(process.env['BLACKSTART_LONG_TESTS'] === '1')('is opened inside an archive', async () => {
+    const archive = join(home, 'offsite.tar');
+    run('tar', ['-cf', archive, 'repo']);
+    const { proof } = await proveOnce({ KEY: PASSPHRASE }, archive, '--passphrase-env', 'KEY');
+    expect(proof.tables).toContainEqual(expect.objectContaining({ name: 'tenants', part: 'repo' }));
+  });
+
   it('fails when the wanted moment lies after its last log', async () => {
     const found = await bench.probe({
       ...probe,

@@ -7,13 +7,8 @@ import { pluralize, formatBytes } from '../../../../contract/wording.ts';
 import { nonEmptyLines } from '../../../base/files/characters.ts';
 import { isDated, seriesPattern } from '../copies/series.ts';
 import { ageSeconds } from '../../examine/age.ts';
-import {
-  type ProbeContext,
-  InconclusiveError,
-  type BackupProbe,
-  type RepositoryCopy,
-  requireSecret,
-} from '../../examine/probe.ts';
+import { type ProbeContext, InconclusiveError, type BackupProbe, requireSecret } from '../../examine/probe.ts';
+import { diskFull, saysDiskFull } from '../../examine/laptop-faults.ts';
 import { lastErrorLine, runProgram, requireProgram } from '../../examine/run-program.ts';
 import { isRemoteAddress, readRemoteAddress } from '../sources/remote/remote-address.ts';
 import { isS3Address, readS3Address } from '../sources/s3/s3-address.ts';
@@ -39,10 +34,11 @@ import {
 import { judgeStreamed, shouldStream, withStreamedFiles } from '../levels/prove-streamed.ts';
 import type { FilePass } from '../streamed/file-pass.ts';
 import { passOverPrintedTar } from './tar/printed-tar.ts';
+import { notListable } from '../levels/prove-snapshots.ts';
 import { withFreeSpace } from '../levels/with-free-space.ts';
 import { fileSystemLimit } from '../../examine/system-limits.ts';
 import { backupFailed, faultDamaged, faultEmpty, prefixFault } from '../fault.ts';
-import type { RepositoryFormat } from '../format.ts';
+import type { RepositoryCopy, RepositoryFormat, RepositoryListing } from '../format.ts';
 import { FILES } from '../contents/content.ts';
 import { isFile, isFolder } from '../../../base/files/file-access.ts';
 import { filesInFolder, type RestoredFiles } from '../../examine/restored-files.ts';
@@ -70,9 +66,11 @@ interface Repository extends ProofInProgress {
   scratch: string;
 }
 
+type Work<T> = (repository: Repository) => Promise<T>;
+
 export const restic: RepositoryFormat = {
   title: () => 'restic snapshot of files',
-  marks: { folder: /\/keys\/[0-9a-f]{64}$/u },
+  marks: { folder: /\/keys\/[0-9a-f]{64}$/u, sureMember: /\/(?:snapshots|index|data\/\w\w)\/[0-9a-f]{64}$/u },
   content: FILES,
   repository: {
     title: 'restic repository',
@@ -80,12 +78,13 @@ export const restic: RepositoryFormat = {
     readsRemotes: true,
     marksIn: (path) =>
       isFolder(`${path}/keys`) && isFolder(`${path}/data`) && isFile(`${path}/config`) ? [`${path}/keys`] : [],
-    prove: probeRestic,
+    copies: (probe, context) => withRestic(probe, context, listRepository),
+    prove: (probe, context) => withRestic(probe, context, proveRepository),
   },
 };
 
 /** `cipher.secret` is the password; `stanza` names a tag, a host, a path or HOST:PATH where a repository has several series; `restore.set` one snapshot. */
-async function probeRestic(probe: BackupProbe, context: ProbeContext): Promise<ProbeResult> {
+async function withRestic<T>(probe: BackupProbe, context: ProbeContext, work: Work<T>): Promise<T | ProbeResult> {
   if (probe.sums !== undefined || probe.sha256 !== undefined)
     throw new InconclusiveError(
       'refused',
@@ -93,12 +92,12 @@ async function probeRestic(probe: BackupProbe, context: ProbeContext): Promise<P
     );
   if (isRemoteAddress(probe.at)) {
     const { target, env } = readRemoteAddress(probe.at, probe.credentials, context);
-    return unlockAndProve(probe, context, { repository: `rclone:${target}`, env, options: [] });
+    return withUnlocked(probe, context, { repository: `rclone:${target}`, env, options: [] }, work);
   }
-  if (!isS3Address(probe.at)) return probeHere(probe, context);
+  if (!isS3Address(probe.at)) return withLocalRestic(probe, context, work);
   const address = readS3Address(probe.at);
   const evidence = nothingProven(probe);
-  return withS3(probe, address, context, evidence, async (store) => {
+  return withS3<T>(probe, address, context, evidence, async (store) => {
     const prefix = address.key.replace(/\/+$/u, '');
     const askConfig = (): Promise<unknown> => store.head(prefix === '' ? 'config' : `${prefix}/config`);
     if ((await askConfig()) === null)
@@ -107,9 +106,9 @@ async function probeRestic(probe: BackupProbe, context: ProbeContext): Promise<P
       repository: `s3:${store.endpoint ?? 'https://s3.amazonaws.com'}/${store.bucket}${prefix === '' ? '' : `/${prefix}`}`,
       env: storeEnv(store),
       options: storeOptions(store, context),
+      evidence: { endpoint: store.endpoint, credentials: store.source },
     };
-    const finding = await whileStoreAnswers(askConfig, context, (watched) => unlockAndProve(probe, watched, place));
-    return { ...finding, evidence: { ...finding.evidence, endpoint: store.endpoint, credentials: store.source } };
+    return whileStoreAnswers(askConfig, context, (watched) => withUnlocked(probe, watched, place, work));
   });
 }
 
@@ -135,7 +134,7 @@ async function whileStoreAnswers<T>(
   }
 }
 
-async function probeHere(probe: BackupProbe, context: ProbeContext): Promise<ProbeResult> {
+async function withLocalRestic<T>(probe: BackupProbe, context: ProbeContext, work: Work<T>): Promise<T | ProbeResult> {
   const path = context.resolve(probe.at);
   const config = statSync(join(path, 'config'), { throwIfNoEntry: false });
   if (config === undefined)
@@ -146,13 +145,14 @@ async function probeHere(probe: BackupProbe, context: ProbeContext): Promise<Pro
       `The restic repository at ${path} is damaged: its file config is empty.`,
       nothingProven(probe, path),
     );
-  return unlockAndProve({ ...probe, at: path }, context, { repository: path, env: {}, options: [] });
+  return withUnlocked({ ...probe, at: path }, context, { repository: path, env: {}, options: [] }, work);
 }
 
 interface Place {
   repository: string;
   env: Readonly<Record<string, string>>;
   options: readonly string[];
+  evidence?: Evidence;
 }
 
 function storeEnv({ access, region }: S3Store): Record<string, string> {
@@ -178,7 +178,7 @@ function storeOptions({ endpoint }: S3Store, context: ProbeContext): string[] {
 }
 
 /** The password lies in a 0600 file, in memory where it can, and is removed afterwards. */
-async function unlockAndProve(probe: BackupProbe, context: ProbeContext, place: Place): Promise<ProbeResult> {
+async function withUnlocked<T>(probe: BackupProbe, context: ProbeContext, place: Place, work: Work<T>): Promise<T> {
   const program = requireProgram('restic', context);
   if (probe.cipher === undefined)
     throw new InconclusiveError(
@@ -204,11 +204,31 @@ async function unlockAndProve(probe: BackupProbe, context: ProbeContext, place: 
         env,
       });
     const ladder = new ProofLadder(probe.level, context);
-    return await proveRepository({ probe, context, ladder, evidence: { path: probe.at }, scratch, call, passOver });
+    return await work({
+      probe,
+      context,
+      ladder,
+      evidence: { path: probe.at, ...place.evidence },
+      scratch,
+      call,
+      passOver,
+    });
   } finally {
     removeRestoredFolder(scratch);
     rmSync(hidden, { recursive: true, force: true });
   }
+}
+
+async function listRepository(repository: Repository): Promise<RepositoryListing | ProbeResult> {
+  const snapshots = await askSnapshots(repository);
+  if (!Array.isArray(snapshots)) return notListable(repository.probe, snapshots);
+  const copies = snapshots.map(toRepositoryCopy);
+  // Before restic 0.17, a snapshot does not say its size.
+  if (snapshots[0] !== undefined && copies[0]?.size === 0) {
+    const stats = await askStats(repository, snapshots[0]);
+    if (!('ok' in stats)) copies[0].size = stats.total_size;
+  }
+  return { copies };
 }
 
 async function proveRepository(repository: Repository): Promise<ProbeResult> {
@@ -220,7 +240,6 @@ async function proveRepository(repository: Repository): Promise<ProbeResult> {
   ladder.set('seen', levelProven('config', 'a repository is there'));
   const snapshots = await askSnapshots(repository);
   if (!Array.isArray(snapshots)) return endWith(snapshots);
-  context.observer?.listed?.(snapshots.map(toRepositoryCopy));
   const [newest] = snapshots;
   const series = probe.stanza === undefined ? '' : ` of ${probe.stanza}`;
   if (newest === undefined)
@@ -318,7 +337,7 @@ function evidenceOf(newest: Snapshot, snapshots: readonly Snapshot[], size: numb
 }
 
 /** Newest first, of the series and the snapshot that the check names. */
-async function askSnapshots({ call, probe, context }: Repository): Promise<Snapshot[] | LevelResult> {
+async function askSnapshots({ call, probe, context }: Repository): Promise<Snapshot[] | FailedLevel> {
   context.observer?.began?.('listed');
   context.progress('opening the repository');
   const outcome = await call(context, 'snapshots', '--json');
@@ -363,11 +382,7 @@ async function check({ call, probe, context }: Repository): Promise<LevelResult>
 function refused({ at }: BackupProbe, outcome: ToolOutcome, wrongPassword: string, by = 'restic'): FailedLevel {
   const text = `${outcome.stderr.text}\n${outcome.stdout.text}`;
   if (/wrong password|no key found/iu.test(text)) return levelFailed(by, { fault: 'wrong-key', detail: wrongPassword });
-  if (/no space left|disk quota/iu.test(text))
-    throw new InconclusiveError(
-      'no-space',
-      'The disk of this laptop is full, so restic stopped. Free some space and check again.',
-    );
+  if (saysDiskFull(text)) throw diskFull();
   // A pack that is cut off also ends with EOF.
   const mayBeNetwork = (isS3Address(at) || isRemoteAddress(at)) && !/unexpected file size/iu.test(text);
   if (

@@ -1,11 +1,12 @@
 /** The proof levels of a repository of files: its snapshots are listed, it is checked, and the newest is restored. */
 import { basename } from 'node:path';
 import type { ProbeResult } from '../../../../contract/readiness.ts';
-import { formatBytes } from '../../../../contract/wording.ts';
+import { formatBytes, toSentence } from '../../../../contract/wording.ts';
 import { ageSeconds } from '../../examine/age.ts';
-import { type BackupProbe, InconclusiveError, type ProbeContext, type RepositoryCopy } from '../../examine/probe.ts';
+import { type BackupProbe, InconclusiveError, type ProbeContext } from '../../examine/probe.ts';
+import type { RepositoryCopy, RepositoryListing } from '../format.ts';
 import { restoreIntoFolder } from '../contents/restore-into-folder.ts';
-import { FaultError, faultEmpty } from '../fault.ts';
+import { backupFailed, FaultError, faultEmpty, type FoundFault } from '../fault.ts';
 import { isS3Address } from '../sources/s3/s3-address.ts';
 import { applyMaxAge, judgeRestored, type ProofInProgress, recordRestoreRate } from './judge-restored.ts';
 import { levelProven, PROOF_LEVELS, ProofLadder } from './ladder.ts';
@@ -24,6 +25,8 @@ export interface SnapshotReader {
   open(snapshot: RepositoryCopy): Promise<OpenedSnapshot>;
   check?(): Promise<void>;
 }
+
+export type SnapshotWork<T> = (probe: BackupProbe, reader: SnapshotReader, context: ProbeContext) => Promise<T>;
 
 export interface OpenedSnapshot {
   /** Bytes that a restore writes at the least. */
@@ -48,7 +51,36 @@ export function localRepositoryPath(probe: BackupProbe, title: string, context: 
   return context.resolve(probe.at);
 }
 
-/** `stanza` chooses a series, and `restore.set` one snapshot. */
+/** Newest first. `stanza` chooses a series, and `restore.set` one snapshot. */
+async function chooseSnapshots(probe: BackupProbe, reader: SnapshotReader): Promise<RepositoryCopy[]> {
+  return (await reader.list())
+    .filter(({ series }) => probe.stanza === undefined || series.includes(probe.stanza))
+    .filter(({ name }) => probe.restore?.set === undefined || name === probe.restore.set)
+    .toSorted((a, b) => b.madeMs - a.madeMs);
+}
+
+export async function listSnapshots(
+  probe: BackupProbe,
+  reader: SnapshotReader,
+): Promise<RepositoryListing | ProbeResult> {
+  try {
+    const [newest, ...older] = await chooseSnapshots(probe, reader);
+    if (newest === undefined) return { copies: [] };
+    const opened = await reader.open(newest).catch((thrown: unknown) => {
+      // A broken snapshot is still a copy, and its proof says what is wrong.
+      if (thrown instanceof FaultError && thrown.fault !== 'wrong-key') return newest;
+      throw thrown;
+    });
+    return { copies: [{ ...newest, size: opened.size }, ...older] };
+  } catch (thrown) {
+    if (!(thrown instanceof FaultError)) throw thrown;
+    return notListable(probe, thrown);
+  }
+}
+
+export const notListable = ({ at }: BackupProbe, { fault, detail }: FoundFault): ProbeResult =>
+  backupFailed(fault, `The repository ${basename(at)}: ${toSentence(detail)}`, {});
+
 export async function proveSnapshots(
   probe: BackupProbe,
   reader: SnapshotReader,
@@ -61,11 +93,7 @@ export async function proveSnapshots(
   try {
     context.observer?.began?.('listed');
     context.progress('opening the repository');
-    snapshots = (await reader.list())
-      .filter(({ series }) => probe.stanza === undefined || series.includes(probe.stanza))
-      .filter(({ name }) => probe.restore?.set === undefined || name === probe.restore.set)
-      .toSorted((a, b) => b.madeMs - a.madeMs);
-    context.observer?.listed?.(snapshots);
+    snapshots = await chooseSnapshots(probe, reader);
     await proveNewest(proof, reader, snapshots);
   } catch (thrown) {
     if (!(thrown instanceof FaultError)) throw thrown;

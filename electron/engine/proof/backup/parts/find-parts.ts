@@ -12,7 +12,7 @@ import type { FoundCopy } from '../copies/find-copies.ts';
 import { joinFolders } from '../copies/join-folders.ts';
 import { hasBackupName } from '../copies/series.ts';
 import { possiblePieces } from '../copies/split-file.ts';
-import { detectEngine, FORMATS } from '../formats.ts';
+import { detectEngine, FORMATS, repositoryOf } from '../formats.ts';
 import { detectCompression } from '../layers/compression.ts';
 import { detectUnopenedKind } from '../unopened-kinds.ts';
 import type { RestoredFiles } from '../../examine/restored-files.ts';
@@ -104,11 +104,13 @@ function chooseParts(restored: RestoredFiles, root: string, layouts: readonly Fo
     // What `restic --stdin` or a pipe into tar has stored need not have any ending.
     const isAlone = items.length === 1 && (hasBackupName(item.name) || !posix.basename(item.name).includes('.'));
     const isDatabase = (rank < MOST_SNIFFED || named !== null || hasWord) && looksLikeDatabase(item, restored);
+    const isRepository = repositoryOf(item.folder?.engine) !== null;
     const isOwn =
       isAlone ||
+      (isRepository && isNear) ||
       (named === 'archive' ? hasWord || (depth === 1 && !isCollection) : isNear && (named !== null || isDatabase)) ||
       (hasWord && (hasBackupName(item.name) || item.folder !== undefined));
-    if (!isOwn && !isDatabase) return [];
+    if (!isOwn && !isDatabase && !isRepository) return [];
     return [{ ...found, isOwn, named }];
   });
 }

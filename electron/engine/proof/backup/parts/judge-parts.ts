@@ -5,6 +5,7 @@ import type { CountedTable } from '../../../../contract/prove.ts';
 import { BackupFault, type ProbeResult } from '../../../../contract/readiness.ts';
 import { capitalize, pluralize } from '../../../../contract/wording.ts';
 import type { PartsVerdict } from '../../examine/probe.ts';
+import { repositoryOf } from '../formats.ts';
 import type { FoundPart } from './find-parts.ts';
 
 export interface OpenedPart {
@@ -80,7 +81,8 @@ function toNode(part: OpenedPart, hasData: boolean): ProofNode | null {
   if (!isEmpty) return node(result.outcome, result.summary);
   if (!found.isOwn) return null;
   // GitLab packs an archive for each of its features, also for those that nobody uses.
-  if (holds === 'files' && found.share < 1) return node('pass', 'It holds no file.');
+  const isArchive = holds === 'files' && repositoryOf(found.folder?.engine) === null;
+  if (isArchive && found.share < 1) return node('pass', 'It holds no file.');
   if (holds === 'database' && isMaintenance) return node('pass', 'It holds no rows.');
   // An empty dump is a job that failed. An empty database beside a full one may never have been used.
   const mayBeUnused = hasData && found.layout === undefined && (holds === 'database' || found.named === 'database');

@@ -7,11 +7,12 @@ import type { FoundLayout } from '../applications/find-layouts.ts';
 import { forPeople } from '../contents/count-tables.ts';
 import { identifyCopy, resultOfUnopened } from '../copies/identify-copy.ts';
 import { faultDamaged } from '../fault.ts';
-import { FORMATS, repositoryOf } from '../formats.ts';
-import { BACKUP_SECRET } from '../probe-for.ts';
+import { FORMATS } from '../formats.ts';
+import { BACKUP_SECRET, probeFor } from '../probe-for.ts';
 import { THIS_LAPTOP } from '../sources/this-laptop.ts';
 import { findParts, type FoundPart } from './find-parts.ts';
 import type { OpenedPart } from './judge-parts.ts';
+import { checksOfRepository, hasOwnKey } from './open-repository.ts';
 import type { RestoredFiles } from '../../examine/restored-files.ts';
 
 /** Archives in archives, counted from the copy itself. */
@@ -41,17 +42,21 @@ export async function openParts(
 ): Promise<OpenedPart[]> {
   const opened: OpenedPart[] = [];
   for (const found of await findParts(files, layouts)) {
-    const part = await openPart(found, opener, context).catch((thrown: unknown) =>
+    const parts = await openPart(found, opener, context).catch((thrown: unknown) =>
       notOpened(found, findingOf(thrown, context.signal)),
     );
     context.signal.throwIfAborted();
-    if (part !== null) opened.push({ ...part, name: context.redactor.text(part.name) });
+    opened.push(...[parts ?? []].flat().map((part) => ({ ...part, name: context.redactor.text(part.name) })));
   }
   return opened;
 }
 
-/** @returns null for a file that is no backup after all */
-async function openPart(found: FoundPart, opener: PartOpener, context: ProbeContext): Promise<OpenedPart | null> {
+/** @returns null for a file that is no backup after all, and several for a repository with several backups */
+async function openPart(
+  found: FoundPart,
+  opener: PartOpener,
+  context: ProbeContext,
+): Promise<OpenedPart | OpenedPart[] | null> {
   if (found.layout?.isLocked === true) {
     const { name } = found.layout.application;
     const why = `${name} has encrypted it in its own way. To prove it, download the backup from ${name} without encryption.`;
@@ -67,12 +72,7 @@ async function openPart(found: FoundPart, opener: PartOpener, context: ProbeCont
   if (opener.opened.count >= MOST_PARTS)
     return notOpened(found, unknown('too-many', `Blackstart opens at most ${MOST_PARTS} parts of one backup.`));
   if (engine === null || FORMATS[engine].content.isNumerous !== true) opener.opened.count += 1;
-  // The key of the backup need not be the key of this part, so a part that it does not open is not called damaged.
-  const repository = repositoryOf(engine);
-  if (kind.needs !== undefined || (repository !== null && repository.opensAsPart !== true)) {
-    const why = 'It has a key of its own. Restore the backup, and prove this part with its key.';
-    return notOpened(found, unknown('secret-missing', why), title);
-  }
+  if (kind.needs !== undefined) return notOpened(found, hasOwnKey(), title);
   if (engine === null) {
     // Its application writes it in a format that is opened.
     const isOdd = found.layout !== undefined && !isKnown;
@@ -81,16 +81,31 @@ async function openPart(found: FoundPart, opener: PartOpener, context: ProbeCont
     const result = resultOfUnopened({ ...kind, fault }, { ...found, name: null });
     return notOpened(found, result, title, kind.isDatabase);
   }
-  const probe: BackupProbe = {
-    kind: 'backup',
-    engine,
-    at: found.at,
-    level: 'restored',
-    cipher: cipher === undefined ? undefined : { secret, answer: cipher },
-  };
+  const format = FORMATS[engine];
+  const source = { at: found.at };
+  const probes: BackupProbe[] | ProbeResult =
+    'repository' in format
+      ? await checksOfRepository({ source, engine, format, marks: found.folder?.marks ?? [] }, context, secret)
+      : [{ ...probeFor(source, engine), level: 'restored', cipher: cipher && { secret, answer: cipher } }];
+  if (!Array.isArray(probes)) return notOpened(found, probes, title, format.content.isFiles !== true);
+  const parts: OpenedPart[] = [];
+  for (const probe of probes) {
+    const name = probes.length === 1 ? found.name : `${found.name} (${probe.stanza ?? ''})`;
+    const part = await provePart(probe, { found, name: forPeople(name), title }, opener);
+    // Duplicity shows only in its restore that the key is not its own.
+    const isLocked = 'repository' in format && part.result.evidence['fault'] === 'wrong-key';
+    parts.push(isLocked ? notOpened(found, hasOwnKey(), title) : part);
+  }
+  return parts;
+}
+
+async function provePart(
+  probe: BackupProbe,
+  { found, name, title }: Pick<OpenedPart, 'found' | 'name' | 'title'>,
+  opener: PartOpener,
+): Promise<OpenedPart> {
   const { amount, parts, tables, hasRows, ...result } = await opener.prove(probe, found);
-  const { content } = FORMATS[engine];
-  const name = forPeople(found.name);
+  const { content } = FORMATS[probe.engine];
   return {
     found,
     name,

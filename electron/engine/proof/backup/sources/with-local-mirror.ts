@@ -1,8 +1,9 @@
 /** A repository of PostgreSQL's backups in an object store: what the level needs is fetched, then judged as if it lay here. */
-import { chmodSync, chownSync, mkdirSync } from 'node:fs';
+import { chmodSync, chownSync, mkdirSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, posix } from 'node:path';
+import { join, posix, sep } from 'node:path';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
+import { copyFiles } from '../contents/copy-files.ts';
 import { serverAccount } from '../contents/postgres/account.ts';
 import { type ProbeContext, type BackupProbe } from '../../examine/probe.ts';
 import { readS3Address } from './s3/s3-address.ts';
@@ -17,30 +18,32 @@ import { segmentOf } from '../contents/postgres-files/wal-names.ts';
 import { withFreeSpace } from '../levels/with-free-space.ts';
 import { backupFailed } from '../fault.ts';
 
-type ProveHere = (probe: BackupProbe, context: ProbeContext) => Promise<ProbeResult>;
+type WorkHere<T> = (probe: BackupProbe, context: ProbeContext) => Promise<T | ProbeResult>;
+
+const isResult = (answer: object): answer is ProbeResult => 'outcome' in answer;
 
 /** @param index the keys that are enough up to `listed`; of the rest only the names are needed then */
-export async function proveLocalMirror(
+export async function withLocalMirror<T extends object>(
   probe: BackupProbe,
   context: ProbeContext,
   index: RegExp,
-  prove: ProveHere,
-): Promise<ProbeResult> {
+  work: WorkHere<T>,
+): Promise<T | ProbeResult> {
   const address = readS3Address(probe.at);
   const evidence = nothingProven(probe);
-  return withS3(probe, address, context, evidence, (store) =>
-    judgeMirrored(store, address.key, probe, context, { index, prove }),
+  return withS3<T>(probe, address, context, evidence, (store) =>
+    judgeMirrored(store, address.key, probe, context, { index, work }),
   );
 }
 
 /** The finding names the address, not the folder that goes with the check. PostgreSQL's account has to be able to read it. */
-async function judgeMirrored(
+async function judgeMirrored<T extends object>(
   store: S3Store,
   prefix: string,
   probe: BackupProbe,
   context: ProbeContext,
-  { index, prove }: { index: RegExp; prove: ProveHere },
-): Promise<ProbeResult> {
+  { index, work }: { index: RegExp; work: WorkHere<T> },
+): Promise<T | ProbeResult> {
   const place: Evidence = { path: probe.at, endpoint: store.endpoint, credentials: store.source };
   const objects = await listObjectsBelow(store, prefix, context);
   if (objects.length === 0)
@@ -65,14 +68,7 @@ async function judgeMirrored(
     !shallow || index.test(key) || newestWal.includes(key) ? 'fetch' : 'name';
   const size = objects.reduce((sum, object) => sum + (choose(object.key) === 'fetch' ? object.size : 0), 0);
   const open = process.getuid?.() === 0;
-  return removeAfter(createTemporaryFolder(open ? tmpdir() : context.scratchDir), async (folder) => {
-    const account = serverAccount();
-    if (account !== null) {
-      chownSync(folder, 0, account.gid);
-      chmodSync(folder, 0o710);
-    }
-    const to = join(folder, 'fetched');
-    mkdirSync(to, { mode: open ? 0o755 : 0o700 });
+  return withServersFolder(context, async (to) => {
     const start = context.clock.uptime();
     const proof = await withFreeSpace(context, size, (guarded) =>
       mirrorObjects(store, prefix, objects, to, guarded, { open, choose }),
@@ -90,11 +86,43 @@ async function judgeMirrored(
         wanted: probe.level,
         rungs: [{ level: 'intact', ok: false, by: proof.by, detail: proof.detail.slice(0, 300) }],
       });
-    const finding = await prove({ ...probe, at: to }, context);
+    const finding = await work({ ...probe, at: to }, context);
+    if (!isResult(finding)) return finding;
     return {
       ...finding,
       summary: finding.summary.replaceAll(to, probe.at),
       evidence: { ...finding.evidence, ...place, ...fetched },
     };
+  });
+}
+
+/** Root runs PostgreSQL's programs under another account, which may not enter our scratch folders. It gets a copy of a repository there. */
+export function withReadableRepository<T>(
+  probe: BackupProbe,
+  context: ProbeContext,
+  work: WorkHere<T>,
+): Promise<T | ProbeResult> {
+  const path = context.resolve(probe.at);
+  const account = path.startsWith(join(context.scratchDir, sep)) ? serverAccount() : null;
+  if (account === null) return work(probe, context);
+  return withServersFolder(context, async (to) => {
+    await copyFiles(path, to, context.signal);
+    for (const name of readdirSync(to, { recursive: true, encoding: 'utf8' }))
+      chownSync(join(to, name), account.uid, account.gid);
+    return work({ ...probe, at: to }, context);
+  });
+}
+
+/** An empty folder that only we and PostgreSQL's account can enter. */
+function withServersFolder<T>(context: ProbeContext, work: (folder: string) => Promise<T>): Promise<T> {
+  const account = serverAccount();
+  return removeAfter(createTemporaryFolder(account === null ? context.scratchDir : tmpdir()), (folder) => {
+    if (account !== null) {
+      chownSync(folder, 0, account.gid);
+      chmodSync(folder, 0o710);
+    }
+    const to = join(folder, 'fetched');
+    mkdirSync(to, { mode: account === null ? 0o700 : 0o755 });
+    return work(to);
   });
 }

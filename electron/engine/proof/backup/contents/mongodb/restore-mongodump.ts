@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { isFolder, listFiles } from '../../../../base/files/file-access.ts';
 import { withUnpackedFile } from '../../layers/read-compressed.ts';
 import { RestoreFailed, type RestoredBackup, type RestoreOptions } from '../../format.ts';
-import { diskFull } from '../../../examine/laptop-faults.ts';
+import { diskFull, saysDiskFull } from '../../../examine/laptop-faults.ts';
 import { InconclusiveError, type ProbeContext } from '../../../examine/probe.ts';
 import { mongoCommands } from './mongo-command.ts';
 import { queryMongo } from './mongo-query.ts';
@@ -35,7 +35,7 @@ export async function restoreMongodump(
       : withUnpackedFile(path, context, (plain) =>
           scratch.mongorestore([...OPTIONS, '--archive'], { stdin: { file: plain.path } }),
         ));
-    if (!ok && /No space left on device/u.test(scratch.log())) throw diskFull();
+    if (!ok && saysDiskFull(scratch.log())) throw diskFull();
     if (!ok) throw explainFailure(stderr.text, series, dumpedFrom?.series ?? null);
     // it skips files that it does not expect, and still ends well
     if (/\s0 document\(s\) restored|don't know what to do with file .*\.bson\b/u.test(stderr.text))

@@ -1,6 +1,6 @@
 /** `barman`: the backups of one server by Barman or barman-cloud, recovered to the end of their archive. Barman is not needed. */
 import { existsSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { ProbeResult } from '../../../../../contract/readiness.ts';
 import { pluralize } from '../../../../../contract/wording.ts';
 import { isFile } from '../../../../base/files/file-access.ts';
@@ -19,13 +19,13 @@ import { fetchFromFolder, findLastCommit } from '../../contents/postgres-files/w
 import { findWalGap, segmentOf } from '../../contents/postgres-files/wal-names.ts';
 import { makeFolderFor } from '../../contents/postgres/account.ts';
 import { backupFailed, FaultError, faultDamaged, type FoundFault } from '../../fault.ts';
-import { type RepositoryFormat, RestoreFailed } from '../../format.ts';
+import { type RepositoryFormat, type RepositoryListing, RestoreFailed } from '../../format.ts';
 import { readCompressed, readOrDescribeFault } from '../../layers/read-compressed.ts';
 import type { ProofInProgress } from '../../levels/judge-restored.ts';
 import { levelProven, nothingProven, ProofLadder } from '../../levels/ladder.ts';
 import { withFreeSpace } from '../../levels/with-free-space.ts';
 import { isS3Address } from '../../sources/s3/s3-address.ts';
-import { proveLocalMirror } from '../../sources/with-local-mirror.ts';
+import { withLocalMirror } from '../../sources/with-local-mirror.ts';
 import { type InspectedDataFiles, inspectDataFiles } from '../postgres-files/inspect-data-files.ts';
 import { restoreDataFiles } from '../postgres-files/restore-data-files.ts';
 import {
@@ -38,6 +38,8 @@ import {
   listWal,
 } from './barman-catalog.ts';
 
+const INDEX = /(?:backup\.info|xlog\.db)$/u;
+
 export const barman: RepositoryFormat = {
   title: ({ major }) => `Barman backup of PostgreSQL ${major}`,
   marks: { folder: /\/(?:base\/\d{8}T\d{6}\/|meta\/\d{8}T\d{6}-)backup\.info$/u, ownsInnerFolders: true },
@@ -46,15 +48,15 @@ export const barman: RepositoryFormat = {
   repository: {
     title: 'Barman repository',
     isAlwaysEncrypted: false,
-    opensAsPart: true,
     marksIn: (path) =>
       listBackupIds(path)
         .flatMap((id) => infoFilesOf(path, id))
         .filter((file) => existsSync(file)),
+    indexOf: (paths) => paths.filter((path) => INDEX.test(path)),
+    copies: (probe, context) =>
+      isS3Address(probe.at) ? withLocalMirror(probe, context, INDEX, listServer) : listServer(probe, context),
     prove: (probe, context) =>
-      isS3Address(probe.at)
-        ? proveLocalMirror(probe, context, /(?:backup\.info|xlog\.db)$/u, proveServer)
-        : proveServer(probe, context),
+      isS3Address(probe.at) ? withLocalMirror(probe, context, INDEX, proveServer) : proveServer(probe, context),
   },
 };
 
@@ -65,6 +67,14 @@ interface BarmanProof extends ProofInProgress {
   backup: BarmanBackup;
   wal: BarmanWal;
   isNewest: boolean;
+}
+
+async function listServer(probe: BackupProbe, context: ProbeContext): Promise<RepositoryListing> {
+  const backups = listBackups(context.resolve(probe.at)).filter(({ status }) => !UNDER_WAY.has(status));
+  return {
+    copies: backups.map(({ id, size, endedMs }) => ({ name: id, size, madeMs: endedMs, series: [] })),
+    version: backups[0]?.major?.toString(),
+  };
 }
 
 async function proveServer(probe: BackupProbe, context: ProbeContext): Promise<ProbeResult> {
@@ -79,8 +89,6 @@ async function proveServer(probe: BackupProbe, context: ProbeContext): Promise<P
       `There is no finished backup of Barman that fits at ${path}.`,
       nothingProven(probe, path),
     );
-  const series = [basename(path)];
-  context.observer?.listed?.(backups.map(({ id, size, endedMs }) => ({ name: id, size, madeMs: endedMs, series })));
   const wal = listWal(path);
   const unfinished = all.filter(({ id, status }) => id > backup.id && UNDER_WAY.has(status)).map(({ id }) => id);
   const evidence = {

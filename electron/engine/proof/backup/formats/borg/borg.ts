@@ -9,17 +9,25 @@ import {
   createTemporaryFolder,
   removeAfter,
 } from '../../../../base/tool/temporary-folder.ts';
-import type { BackupProbe, ProbeContext, RepositoryCopy } from '../../../examine/probe.ts';
+import type { BackupProbe, ProbeContext } from '../../../examine/probe.ts';
 import { FILES } from '../../contents/content.ts';
 import { isDated, seriesPattern } from '../../copies/series.ts';
 import { backupFailed, FaultError } from '../../fault.ts';
-import type { RepositoryFormat } from '../../format.ts';
+import type { RepositoryCopy, RepositoryFormat } from '../../format.ts';
 import { nothingProven } from '../../levels/ladder.ts';
-import { localRepositoryPath, type OpenedSnapshot, proveSnapshots } from '../../levels/prove-snapshots.ts';
+import {
+  localRepositoryPath,
+  listSnapshots,
+  type OpenedSnapshot,
+  proveSnapshots,
+  type SnapshotWork,
+} from '../../levels/prove-snapshots.ts';
 import { type BorgRunner, borgRunner, withoutPlaceholders } from './run-borg.ts';
 import { lastTransaction, makeShadowRepository } from './shadow-repository.ts';
 
 const MARK = /\/(?:integrity|hints)\.\d+$/u;
+/** The list of archives is written last, before the segments that commit it. */
+const LAST_SEGMENTS = 3;
 const Archives = z.object({ archives: z.array(z.object({ name: z.string(), start: z.string() })) });
 
 export const borg: RepositoryFormat = {
@@ -36,11 +44,17 @@ export const borg: RepositoryFormat = {
             .map((name) => `${path}/${name}`)
             .filter((file) => MARK.test(file))
         : [],
-    prove: proveBorg,
+    indexOf(paths) {
+      const segmentOf = (path: string): number => Number(/\/data\/\d+\/(\d+)$/u.exec(path)?.[1] ?? -1);
+      const segments = paths.filter((path) => segmentOf(path) >= 0).toSorted((a, b) => segmentOf(a) - segmentOf(b));
+      return [...paths.filter((path) => segmentOf(path) < 0), ...segments.slice(-LAST_SEGMENTS)];
+    },
+    copies: (probe, context) => withBorg(probe, context, listSnapshots),
+    prove: (probe, context) => withBorg(probe, context, proveSnapshots),
   },
 };
 
-async function proveBorg(probe: BackupProbe, context: ProbeContext): Promise<ProbeResult> {
+async function withBorg<T>(probe: BackupProbe, context: ProbeContext, work: SnapshotWork<T>): Promise<T | ProbeResult> {
   const at = localRepositoryPath(probe, 'Borg repository', context);
   if (!isFile(join(at, 'config')))
     return backupFailed(
@@ -53,7 +67,7 @@ async function proveBorg(probe: BackupProbe, context: ProbeContext): Promise<Pro
       const shadow = join(home, 'repository');
       const run = borgRunner(shadow, home, hidden, context);
       await makeShadowRepository(at, shadow);
-      return proveSnapshots(
+      return work(
         { ...probe, at },
         {
           program: 'borg',

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findProgramPath } from '../../../../base/tool/find-program.ts';
-import { diskFull } from '../../../examine/laptop-faults.ts';
+import { diskFull, saysDiskFull } from '../../../examine/laptop-faults.ts';
 import { InconclusiveError, type ProbeContext } from '../../../examine/probe.ts';
 import { runProgram } from '../../../examine/run-program.ts';
 import { FaultError } from '../../fault.ts';
@@ -72,7 +72,7 @@ function errorOfBorg(
   key: { name: string; hasPassphrase: boolean; isKey: boolean },
   command: string,
 ): Error {
-  if (/No space left|disk quota|Insufficient free space/iu.test(text)) return diskFull();
+  if (saysDiskFull(text)) return diskFull();
   if (/passphrase supplied .* is incorrect/iu.test(text))
     return key.hasPassphrase
       ? new FaultError('the passphrase does not open it', 'wrong-key')

@@ -5,7 +5,7 @@ import type { ProbeResult } from '../../../../../contract/readiness.ts';
 import { isFile, tryReadText } from '../../../../base/files/file-access.ts';
 import { findProgramPath } from '../../../../base/tool/find-program.ts';
 import { createTemporaryFolder, removeAfter } from '../../../../base/tool/temporary-folder.ts';
-import { diskFull } from '../../../examine/laptop-faults.ts';
+import { diskFull, saysDiskFull } from '../../../examine/laptop-faults.ts';
 import { type BackupProbe, InconclusiveError, type ProbeContext, requireSecret } from '../../../examine/probe.ts';
 import { runProgram } from '../../../examine/run-program.ts';
 import { FILES } from '../../contents/content.ts';
@@ -13,7 +13,13 @@ import { backupFailed, FaultError } from '../../fault.ts';
 import type { RepositoryFormat } from '../../format.ts';
 import { detectEncryption } from '../../layers/detect-encryption.ts';
 import { nothingProven } from '../../levels/ladder.ts';
-import { localRepositoryPath, type OpenedSnapshot, proveSnapshots } from '../../levels/prove-snapshots.ts';
+import {
+  localRepositoryPath,
+  listSnapshots,
+  type OpenedSnapshot,
+  proveSnapshots,
+  type SnapshotWork,
+} from '../../levels/prove-snapshots.ts';
 import { BACKUP_SECRET } from '../../probe-for.ts';
 import { chainOf, findBackupSets, timeOfSet, volumeMissing } from './backup-sets.ts';
 
@@ -28,15 +34,26 @@ export const duplicity: RepositoryFormat = {
   },
   content: FILES,
   mayHavePassword: true,
-  repository: { title: 'Duplicity chain', isAlwaysEncrypted: false, marksIn: () => [], prove: proveDuplicity },
+  repository: {
+    title: 'Duplicity chain',
+    isAlwaysEncrypted: false,
+    marksIn: () => [],
+    indexOf: (paths) => paths.filter((path) => path.includes('.manifest')),
+    copies: (probe, context) => withDuplicity(probe, context, listSnapshots),
+    prove: (probe, context) => withDuplicity(probe, context, proveSnapshots),
+  },
 };
 
-async function proveDuplicity(probe: BackupProbe, context: ProbeContext): Promise<ProbeResult> {
+async function withDuplicity<T>(
+  probe: BackupProbe,
+  context: ProbeContext,
+  work: SnapshotWork<T>,
+): Promise<T | ProbeResult> {
   const at = localRepositoryPath(probe, 'Duplicity chain', context);
   const sets = findBackupSets(at);
   if (sets.length === 0)
     return backupFailed('missing', `There is no Duplicity chain at ${at}.`, nothingProven(probe, at));
-  return proveSnapshots(
+  return work(
     { ...probe, at },
     {
       program: 'duplicity',
@@ -109,7 +126,7 @@ async function restoreChain(home: string, passphrase: Uint8Array | undefined, co
     env: { HOME: home, GNUPGHOME: home, LC_ALL: 'C.UTF-8', PASSPHRASE: Buffer.from(passphrase ?? []).toString('utf8') },
   });
   const text = `${stderr.text}\n${stdout.text}`;
-  if (/No space left|disk quota/iu.test(text)) throw diskFull();
+  if (saysDiskFull(text)) throw diskFull();
   // After these it goes on without the file, and ends with 0.
   if (/^Error '.*' patching /mu.test(text)) throw new FaultError('it is damaged: an increment does not fit its file');
   if (ok) return;

@@ -3,7 +3,7 @@ import { devNull } from 'node:os';
 import { countOf } from '../../../../../contract/wording.ts';
 import { findProgramPath } from '../../../../base/tool/find-program.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../../../base/tool/temporary-folder.ts';
-import { diskFull } from '../../../examine/laptop-faults.ts';
+import { diskFull, saysDiskFull } from '../../../examine/laptop-faults.ts';
 import { InconclusiveError, type ProbeContext, QueryFailed } from '../../../examine/probe.ts';
 import { runProgram } from '../../../examine/run-program.ts';
 import type { Content } from '../../contents/content.ts';
@@ -89,7 +89,7 @@ async function restoreBy(fill: Fill, path: string, context: ProbeContext): Promi
 }
 
 function errorOfGit(text: string, hasExited: boolean): Error {
-  if (/No space left|disk quota/iu.test(text)) return diskFull();
+  if (saysDiskFull(text)) return diskFull();
   if (!hasExited || /out of memory/iu.test(text))
     return new InconclusiveError('no-memory', 'git was stopped, perhaps for lack of memory. Check again.');
   if (/early EOF/u.test(text)) return new RestoreFailed('it is cut off: it ends in the middle', 'cut-off');

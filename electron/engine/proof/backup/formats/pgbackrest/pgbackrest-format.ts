@@ -12,8 +12,8 @@ import type { RepositoryFormat } from '../../format.ts';
 import { detectEncryption } from '../../layers/detect-encryption.ts';
 import type { Place } from '../../sources/place.ts';
 import { isS3Address } from '../../sources/s3/s3-address.ts';
-import { probePgBackRest } from './pgbackrest.ts';
-import { proveLocalMirror } from '../../sources/with-local-mirror.ts';
+import { listPgBackRest, probePgBackRest } from './pgbackrest.ts';
+import { withLocalMirror, withReadableRepository } from '../../sources/with-local-mirror.ts';
 
 const INDEX = /(?:\.info(?:\.copy)?|backup\.manifest(?:\.copy)?|backup\.history\/.*)$/u;
 
@@ -30,10 +30,15 @@ export const pgbackrest: RepositoryFormat = {
         .map((stanza) => `${path}/backup/${stanza}/backup.info`)
         .filter((index) => existsSync(index)),
     look: readStanzas,
+    indexOf: (paths) => paths.filter((path) => INDEX.test(path)),
+    copies: (probe, context) =>
+      isS3Address(probe.at)
+        ? withLocalMirror(probe, context, INDEX, listPgBackRest)
+        : withReadableRepository(probe, context, listPgBackRest),
     prove: (probe, context) =>
       isS3Address(probe.at)
-        ? proveLocalMirror(probe, context, INDEX, probePgBackRest)
-        : probePgBackRest(probe, context),
+        ? withLocalMirror(probe, context, INDEX, probePgBackRest)
+        : withReadableRepository(probe, context, probePgBackRest),
   },
 };
 

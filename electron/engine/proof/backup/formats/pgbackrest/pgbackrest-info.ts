@@ -1,7 +1,8 @@
 /** `pgbackrest info --output=json`, read for what a check needs. */
 import { z } from 'zod';
 import { parseJson } from '../../../../base/platform/attempt.ts';
-import type { BackupProbe, RepositoryCopy } from '../../../examine/probe.ts';
+import type { BackupProbe } from '../../../examine/probe.ts';
+import type { RepositoryCopy } from '../../format.ts';
 import { faultDamaged, faultEmpty, faultUnproven, type FoundFault } from '../../fault.ts';
 
 const Status = z.object({ code: z.int(), message: z.string() });

@@ -19,12 +19,13 @@ import { startDataFiles, type StartedDataFiles } from '../../contents/postgres-f
 import { findLastCommit } from '../../contents/postgres-files/wal-archive.ts';
 import { findWalGap, segmentOf } from '../../contents/postgres-files/wal-names.ts';
 import { type ProbeContext, InconclusiveError, type BackupProbe, requireSecret } from '../../../examine/probe.ts';
-import { RestoreFailed } from '../../format.ts';
+import { type RepositoryListing, RestoreFailed } from '../../format.ts';
 import { lastErrorLine, runProgram, requireProgram } from '../../../examine/run-program.ts';
 import { levelFailed, levelProven, ProofLadder, type LevelResult, nothingProven } from '../../levels/ladder.ts';
 import type { ProofInProgress } from '../../levels/judge-restored.ts';
 import { parsePgBackRestInfo, type RepositoryInfo } from './pgbackrest-info.ts';
 import { requirePgBackRestVersion, type CallPgBackRest } from './pgbackrest-version.ts';
+import { notListable } from '../../levels/prove-snapshots.ts';
 import { withFreeSpace } from '../../levels/with-free-space.ts';
 import { backupFailed, faultDamaged, type FoundFault } from '../../fault.ts';
 
@@ -36,15 +37,30 @@ interface Repository extends ProofInProgress, ScratchPlace {
   call: CallPgBackRest;
 }
 
+export const probePgBackRest = (probe: BackupProbe, context: ProbeContext): Promise<ProbeResult> =>
+  withRepository(probe, context, proveRepository);
+
+export const listPgBackRest = (probe: BackupProbe, context: ProbeContext): Promise<RepositoryListing | ProbeResult> =>
+  withRepository(probe, context, async (repository) => {
+    const info = await askInfo(repository);
+    if (!('fault' in info)) return { copies: info.copies.toReversed(), version: info.version };
+    await requirePgBackRestVersion(repository.path, repository.call);
+    return notListable(probe, info);
+  });
+
 /** Everything that the repository's programs write goes into a scratch folder, which is removed at the end. */
-export async function probePgBackRest(probe: BackupProbe, context: ProbeContext): Promise<ProbeResult> {
+async function withRepository<T>(
+  probe: BackupProbe,
+  context: ProbeContext,
+  work: (repository: Repository) => Promise<T>,
+): Promise<T | ProbeResult> {
   const path = context.resolve(probe.at);
   if (!isFolder(path))
     return backupFailed('missing', `There is no pgBackRest repository at ${path}.`, nothingProven(probe, path));
   const { account, folder } = makeScratchPlace(context);
   try {
     const ladder = new ProofLadder(probe.level, context);
-    return await proveRepository(withProgram({ probe, context, ladder, evidence: { path }, path, account, folder }));
+    return await work(withProgram({ probe, context, ladder, evidence: { path }, path, account, folder }));
   } finally {
     folder.remove();
   }
@@ -58,7 +74,6 @@ async function proveRepository(repository: Repository): Promise<ProbeResult> {
     await requirePgBackRestVersion(path, repository.call);
     return ladder.finding(`The repository ${basename(path)}`, evidence);
   }
-  context.observer?.listed?.(info.copies.toReversed());
   Object.assign(evidence, evidenceOf(info, context.clock.now()), { dumped_from: `PostgreSQL ${info.major}` });
   ladder.set('seen', levelProven('pgbackrest info', `${info.backups} backups, newest ${info.label}`));
   const detail = `${info.type} backup ${info.label} of PostgreSQL ${info.version}, WAL up to ${info.walMax ?? 'none'}`;

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatBytes } from '../../../../../contract/wording.ts';
-import { diskFull } from '../../../examine/laptop-faults.ts';
+import { diskFull, saysDiskFull } from '../../../examine/laptop-faults.ts';
 import type { ProbeContext } from '../../../examine/probe.ts';
 import { runProgram, mostTellingLine, requireProgram } from '../../../examine/run-program.ts';
 import {
@@ -117,7 +117,7 @@ async function unpack(
     host: context,
   });
   if (end.exitCode === 0) return;
-  if (/No space left on device/u.test(end.words)) throw diskFull();
+  if (saysDiskFull(end.words)) throw diskFull();
   throw new RestoreFailed(mostTellingLine(end.words) ?? `tar ended with exit code ${end.exitCode ?? 'unknown'}`);
 }
 

@@ -1,7 +1,7 @@
 /** Asks 7-Zip about an archive. The password goes to its standard input, never into its arguments. */
 import { findProgramPath } from '../../../../base/tool/find-program.ts';
 import type { ToolOutcome } from '../../../../base/tool/tool.ts';
-import { diskFull } from '../../../examine/laptop-faults.ts';
+import { diskFull, saysDiskFull } from '../../../examine/laptop-faults.ts';
 import { InconclusiveError, type ProbeContext } from '../../../examine/probe.ts';
 import { type ProgramRequest, runProgram } from '../../../examine/run-program.ts';
 import { faultCutOff, faultDamaged, type FoundFault } from '../../fault.ts';
@@ -106,7 +106,7 @@ function readEntry(member: string): PassedEntry {
 /** It names no file: the names of files may be data. @throws InconclusiveError when this laptop is to blame */
 export function faultOfSevenZip({ stdout, stderr, stages, how }: ToolOutcome): FoundFault {
   const text = `${stderr.text}\n${/^ERRORS:\s+.*/mu.exec(stdout.text)?.[0] ?? ''}`;
-  if (/No space left|disk quota/iu.test(text)) throw diskFull();
+  if (saysDiskFull(text)) throw diskFull();
   if (/Permission denied/iu.test(text))
     throw new InconclusiveError('no-permission', 'Your account may not read the archive. Allow it, or check as root.');
   if (how !== 'exited' || stages[0]?.exitCode === 8 || /Can't allocate/iu.test(text))

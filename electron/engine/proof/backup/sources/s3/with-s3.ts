@@ -10,13 +10,13 @@ import { backupFailed } from '../../fault.ts';
 type OpensStore = Pick<ProbeOf<'backup' | 's3-object'>, 'endpoint' | 'region' | 'credentials'>;
 
 /** @param evidence is told which store and whose keys; a fault of the store keeps what is known by then */
-export async function withS3(
+export async function withS3<T = ProbeResult>(
   { endpoint, region, credentials }: OpensStore,
   { bucket }: S3Address,
   context: ProbeContext,
   evidence: Evidence,
-  work: (store: S3Store) => Promise<ProbeResult>,
-): Promise<ProbeResult> {
+  work: (store: S3Store) => Promise<T | ProbeResult>,
+): Promise<T | ProbeResult> {
   const store = await openS3({ bucket, endpoint, region, credentials }, context);
   Object.assign(evidence, { endpoint: store.endpoint, credentials: store.source });
   try {

@@ -1,0 +1,78 @@
+/** The backups in a repository and their copies, as its own program lists them. */
+import type { BackupEngine } from '../../../../contract/check.ts';
+import type { BackupSource, RecognisedBackup } from '../../../../contract/prove.ts';
+import type { ProbeResult } from '../../../../contract/readiness.ts';
+import { type BackupProbe, InconclusiveError, type ProbeContext } from '../../examine/probe.ts';
+import { backupFailed } from '../fault.ts';
+import type { RepositoryCopy, RepositoryFormat } from '../format.ts';
+import { probeFor } from '../probe-for.ts';
+import type { Place } from '../sources/place.ts';
+import { listRemoteCopies } from '../sources/remote/list-remote.ts';
+import { isRemoteAddress } from '../sources/remote/remote-address.ts';
+import { withStoredCredentials } from '../sources/s3/stored-credentials.ts';
+
+export interface FoundRepository {
+  source: BackupSource;
+  engine: BackupEngine;
+  format: RepositoryFormat;
+  /** The files that showed it. */
+  marks: readonly string[];
+}
+
+export type ListedRepository = {
+  known: Pick<RecognisedBackup, 'source' | 'cipher' | 'other_stanzas'>;
+  /** The check that proves its newest copy, but for the level. */
+  probe: BackupProbe;
+} & (
+  | { state: 'locked'; lack: 'passphrase' | 'key' | 'right-key' }
+  | { state: 'failed'; result: ProbeResult }
+  /** `copies` are those of the newest backup. `stanzas` name it and the others, if there are others. */
+  | { state: 'listed'; copies: RepositoryCopy[]; stanzas: string[]; version: string | null }
+);
+
+/** @param secret the name of what opens it, if it is encrypted @throws InconclusiveError when this laptop is to blame */
+export async function listRepository(
+  { source, engine, format, marks }: FoundRepository,
+  place: Place,
+  context: ProbeContext,
+  secret: string,
+): Promise<ListedRepository> {
+  const { isAlwaysEncrypted, look } = format.repository;
+  const known = (await look?.(source, marks, place, context)) ?? { source };
+  const isEncrypted = isAlwaysEncrypted || known.cipher !== undefined;
+  const probe = {
+    ...probeFor(known.source, engine),
+    ...(isEncrypted ? { cipher: { secret, answer: known.cipher } } : {}),
+  };
+  const [about, hasSecret] = [{ known, probe }, context.secrets.get(secret) !== null];
+  if (isEncrypted && !hasSecret) return { ...about, state: 'locked', lack: 'passphrase' };
+  const listed = await withStoredCredentials(probe, { ...context, passwordSecret: secret }, (withKeys) =>
+    isRemoteAddress(probe.at) ? listRemoteCopies(probe, format, withKeys) : format.repository.copies(probe, withKeys),
+  ).catch((thrown: unknown) => {
+    // Some repositories show only to their program whether they are encrypted.
+    if (thrown instanceof InconclusiveError && thrown.reason === 'secret-missing') return thrown;
+    throw thrown;
+  });
+  if (listed instanceof InconclusiveError)
+    return { ...about, state: 'locked', lack: listed.evidence['needs'] === 'key' ? 'key' : 'passphrase' };
+  if ('outcome' in listed)
+    return listed.evidence['fault'] === 'wrong-key' && hasSecret
+      ? { ...about, state: 'locked', lack: 'right-key' }
+      : { ...about, state: 'failed', result: { ...listed, summary: context.redactor.text(listed.summary) } };
+  if (listed.copies.length === 0) {
+    const series = probe.stanza === undefined ? '' : ` of ${probe.stanza}`;
+    const result = backupFailed('empty', `The ${format.repository.title} contains no finished backup${series}.`, {});
+    return { ...about, state: 'failed', result };
+  }
+  return { ...about, state: 'listed', ...splitSeries(listed.copies), version: listed.version ?? null };
+}
+
+/** Snapshots of another host or other paths are no older copies. Each series is named by the first word that only it has. */
+function splitSeries(listed: readonly RepositoryCopy[]): { copies: RepositoryCopy[]; stanzas: string[] } {
+  const groups = [...Map.groupBy(listed, ({ series }) => series.join('\n')).values()];
+  const words = groups.map(([newest]) => newest?.series ?? []);
+  const stanzas = words.flatMap(
+    (own) => own.find((word) => words.every((other) => other === own || !other.includes(word))) ?? [],
+  );
+  return { copies: groups[0] ?? [], stanzas: groups.length > 1 ? stanzas : [] };
+}
