@@ -14,6 +14,8 @@ import {
 import { KeptCounts } from './comparison/kept-counts.ts';
 import { Tally } from './comparison/tally.ts';
 import { type BackupResult, type Counting, proveBackup } from './prove-backup.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { isRestoredLevel } from './levels/ladder.ts';
 
 export interface Comparing {
   /** Finds all copies of the backup: its pattern or its repository. Default: `at` of the check. */
@@ -30,7 +32,9 @@ export async function proveAndCompare(
   { pattern, against, onCounted }: Comparing = {},
 ): Promise<BackupResult & { comparison?: Comparison }> {
   const kept = new KeptCounts(context.dataDir);
-  const tally = against === 'nothing' ? undefined : new Tally(() => kept.key());
+  // Where the data folder cannot be written, the copy is proven all the same.
+  const key = against !== 'nothing' && isRestoredLevel(probe.level) ? attempt(() => kept.key()) : null;
+  const tally = key === null ? undefined : new Tally(key);
   const result = await proveBackup(probe, context, counting, { depth: 1, opened: { count: 0 }, tally });
   const { outcome, evidence } = result;
   const counts = tally?.counts;

@@ -181,7 +181,7 @@ describe('a streamed proof', () => {
       expect(await bench.probe({ ...check, full_size: '1GB' }, disk)).toMatchObject({
         evidence: { reason: 'no-space' },
       });
-      expect(readdirSync(small.path)).toEqual([]);
+      expect(readdirSync(small.path)).toEqual(['counts']);
     } finally {
       small.unmount();
     }

@@ -9,11 +9,11 @@ import { measureFiles } from './measure-files.ts';
 
 export class Tally {
   readonly counts: Counts;
-  readonly #key: () => Buffer;
+  readonly #key: Buffer;
   #databases: readonly RestoredDatabase[] = [];
 
   /** @param key of the fingerprints */
-  constructor(key: () => Buffer, name = '') {
+  constructor(key: Buffer, name = '') {
     this.#key = key;
     this.counts = { name, parts: [] };
   }
@@ -54,6 +54,6 @@ export class Tally {
   async noteFiles(files: RestoredFiles, parts: readonly string[]): Promise<void> {
     const opened = new Map(this.counts.parts.map((part) => [part.name, part]));
     this.counts.parts = parts.map((name) => opened.get(name) ?? { name, parts: [] });
-    this.counts.files = await measureFiles(files, parts, this.#key());
+    this.counts.files = await measureFiles(files, parts, this.#key);
   }
 }
