@@ -1,8 +1,11 @@
+import { randomBytes } from 'node:crypto';
 import { globSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ProbeResult } from '../../../../../electron/contract/readiness.ts';
+import { RowSpool } from '../../../../../electron/engine/proof/backup/formats/postgres-dump/row-spool.ts';
 import { startSource, type Source } from '../../../../support/postgres.ts';
 import { makeBench } from '../../../../support/probe.ts';
 
@@ -31,15 +34,44 @@ afterAll(async () => {
   bench.remove();
 });
 
-async function prove(at: string): Promise<ProbeResult> {
+async function prove(
+  at: string,
+  engine: 'postgres-custom' | 'postgres-plain' = 'postgres-custom',
+): Promise<ProbeResult> {
   const assert = [{ query: CONTENT, stdout: { equals: await source.server.query(CONTENT) } }];
-  return bench.probe({ kind: 'backup', engine: 'postgres-custom', at, level: 'asserted', assert });
+  return bench.probe({ kind: 'backup', engine, at, level: 'asserted', assert });
 }
 
 describe('a dump that is large enough for several sessions', () => {
   it.each(['custom', 'directory'])('comes back whole, in its order and encoding: %s', async (format) => {
     source.dump([`--format=${format}`, '-Z0', '--encoding=LATIN1', '-f', join(bench.folder, format)]);
     expect(await prove(format)).toMatchObject({ outcome: 'pass' });
+  });
+
+  it('comes back whole from plain SQL', async () => {
+    source.dump(['--encoding=LATIN1', '-f', join(bench.folder, 'plain.sql')]);
+    expect(await prove('plain.sql', 'postgres-plain')).toMatchObject({ outcome: 'pass' });
+  });
+
+  it.each<[string, (text: string) => string, object]>([
+    ['a wrong row', (text) => text.replace('\t5002\tKim', '\t500x\tKim'), { level: 'listed' }],
+    [
+      'no end',
+      (text) => text.slice(0, text.indexOf('-- PostgreSQL database dump complete')),
+      { level: 'seen', fault: 'cut-off' },
+    ],
+  ])('fails as plain SQL with %s', async (_name, change, evidence) => {
+    writeFileSync(join(bench.folder, 'changed.sql'), change(source.dump([]).toString()));
+    expect(await prove('changed.sql', 'postgres-plain')).toMatchObject({ outcome: 'fail', evidence });
+  });
+
+  it('passes its rows in order through a spool that is smaller than they are', async () => {
+    const [spool, rows] = [new RowSpool(join(bench.folder, 'spool'), 1000), randomBytes(7777)];
+    const read = buffer(spool.read());
+    for (const part of [rows.subarray(0, 300), rows.subarray(300)]) await spool.write(part);
+    spool.end();
+    expect(await read).toEqual(rows);
+    spool.close();
   });
 
   it('is not called intact when a checksum is wrong, in a table of the second session', async () => {

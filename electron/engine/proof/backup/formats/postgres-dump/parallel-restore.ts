@@ -22,6 +22,9 @@ export function parallelKind(sql: Buffer): 'index' | 'foreign-key' | null {
   return key !== undefined || /^CREATE (?:UNIQUE )?INDEX (?!CONCURRENTLY)/u.test(head) ? 'index' : null;
 }
 
+/** With its schema; null for a COPY that is not as pg_dump writes it. */
+export const copiedTable = (sql: Buffer): string | null => COPY.exec(sql.toString('latin1'))?.[1] ?? null;
+
 /** Rows for a table that was emptied in the same transaction are not logged, and frozen ones are not written again when first read. */
 export async function fastestCopy(session: SqlSession, sql: Buffer): Promise<Buffer> {
   const [copy, table] = COPY.exec(sql.toString('latin1')) ?? [];

@@ -4,6 +4,8 @@ import { isDatabaseError } from '../../contents/postgres/sql-session.ts';
 import type { DumpItem, DumpItems } from './dump-item.ts';
 import { RestoreFailed } from '../../format.ts';
 import { fastestCopy, loadTables, parallelKind, runInParallel } from './parallel-restore.ts';
+import type { RowSpool } from './row-spool.ts';
+import { SpooledTables } from './spooled-tables.ts';
 import { ScratchCluster } from './scratch-cluster.ts';
 import type { MissingExtensions } from './missing-extensions.ts';
 import { isInsert } from './statement.ts';
@@ -26,16 +28,18 @@ type Statement = Extract<DumpItem, { type: 'statement' }>;
 /** Statements of one kind that go in one message: a dump written with --inserts has millions. */
 const BATCH_BYTES = 128 * 1024;
 
-/** @throws RestoreFailed when the dump is to blame, InconclusiveError when this laptop is */
+/** @param isText it has no further readers, so its tables load side by side through a spool @throws RestoreFailed when the dump is to blame, InconclusiveError when this laptop is */
 export async function restoreDump(
   items: DumpItems,
   server: ScratchPostgres,
   signal: AbortSignal,
   jobs = 1,
+  isText = false,
 ): Promise<RestoredDump> {
   const cluster = await ScratchCluster.open(server, signal);
+  let restore: DumpRestore | undefined;
   try {
-    const restore = new DumpRestore(cluster, jobs);
+    restore = new DumpRestore(cluster, jobs, isText);
     for await (const group of items) {
       for (const item of group) {
         const waiting = restore.take(item);
@@ -47,6 +51,7 @@ export async function restoreDump(
     await cluster.openForQueries();
     return restored;
   } finally {
+    restore?.close();
     await cluster.close();
   }
 }
@@ -55,6 +60,7 @@ class DumpRestore {
   readonly #cluster: ScratchCluster;
   readonly #runner: StatementRunner;
   readonly #jobs: number;
+  readonly #spooled: SpooledTables | null;
   /** Tables that other sessions are loading. */
   #loading: Promise<unknown> | null = null;
   /** Indexes or foreign keys that wait to be made together. */
@@ -65,17 +71,25 @@ class DumpRestore {
   #rows:
     | { to: 'copy'; sql: Buffer; at: string | number }
     | { to: 'large-object'; oid: number; at: string | number; offset: number }
+    | { to: 'spool'; spool: RowSpool }
     | { to: 'nowhere' } = { to: 'nowhere' };
 
-  constructor(cluster: ScratchCluster, jobs: number) {
+  constructor(cluster: ScratchCluster, jobs: number, isText: boolean) {
     this.#jobs = jobs;
     this.#cluster = cluster;
     this.#runner = new StatementRunner(cluster);
+    this.#spooled = isText && jobs > 1 ? new SpooledTables(cluster, this.#runner, jobs) : null;
+  }
+
+  close(): void {
+    this.#spooled?.close();
   }
 
   /** @returns null when there is nothing to wait for, which is so for most of ten million rows */
   take(item: DumpItem): Promise<void> | null {
     if (item.type === 'rows' && this.#rows.to === 'copy') return this.#cluster.session.sendRows(item.bytes);
+    if (item.type === 'rows' && this.#rows.to === 'spool')
+      return this.#spooled?.write(this.#rows.spool, item.bytes) ?? null;
     if (item.type === 'statement' && item.sql.length < BATCH_BYTES && isInsert(item.sql)) {
       this.#batch.push(item);
       this.#batchBytes += item.sql.length;
@@ -111,13 +125,11 @@ class DumpRestore {
         await this.#connect(item.database);
         return;
       case 'statement':
+        this.#spooled?.noteStatement(item.sql);
         await this.#runner.run(item.sql, item.at);
         return;
       case 'copy':
-        this.#rows = (await this.#runner.startCopy(await this.#copyStatement(item.sql), item.at))
-          ? { to: 'copy', sql: item.sql, at: item.at }
-          : { to: 'nowhere' };
-        return;
+        return this.#startCopy(item);
       case 'large-object':
         if (item.create) await this.#runner.run(Buffer.from(`SELECT pg_catalog.lo_create(${item.oid})`), item.at);
         this.#rows = { to: 'large-object', oid: item.oid, at: item.at, offset: 0 };
@@ -130,8 +142,16 @@ class DumpRestore {
     }
   }
 
-  async #copyStatement(sql: Buffer): Promise<Buffer> {
-    return this.#jobs === 1 ? sql : fastestCopy(this.#cluster.session, sql);
+  async #startCopy(copy: Extract<DumpItem, { type: 'copy' }>): Promise<void> {
+    const spool = (await this.#spooled?.begin(copy)) ?? null;
+    if (spool !== null) {
+      this.#rows = { to: 'spool', spool };
+      return;
+    }
+    await this.#spooled?.finish();
+    const { sql, at } = copy;
+    const statement = this.#jobs === 1 ? sql : await fastestCopy(this.#cluster.session, sql);
+    this.#rows = (await this.#runner.startCopy(statement, at)) ? { to: 'copy', sql, at } : { to: 'nowhere' };
   }
 
   async #startLoading(readers: readonly DumpItems[]): Promise<void> {
@@ -154,6 +174,7 @@ class DumpRestore {
   }
 
   async #finishParallelWork(): Promise<void> {
+    await this.#spooled?.finish();
     await this.#loading;
     this.#loading = null;
     await this.#cluster.closeMoreSessions();
@@ -203,6 +224,7 @@ class DumpRestore {
   async #endRows(): Promise<void> {
     const rows = this.#rows;
     this.#rows = { to: 'nowhere' };
+    if (rows.to === 'spool') rows.spool.end();
     if (rows.to !== 'copy') return;
     const fault = await this.#cluster.session.endCopy();
     if (fault !== null) throw this.#runner.judge(fault, rows.sql, rows.at);

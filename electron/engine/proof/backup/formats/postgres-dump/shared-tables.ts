@@ -3,7 +3,7 @@ import type { ArchiveBlock } from './archive-blocks.ts';
 import type { ArchiveEntry } from './archive-contents.ts';
 
 /** A rule that calls a function of the dump may read other tables, so the order of loading matters. */
-const CALLS_OWN_FUNCTION = /\b(?:CHECK|GENERATED ALWAYS AS) \(.*[\w"]\.[\w"]+\(/u;
+export const CALLS_OWN_FUNCTION = /\b(?:CHECK|GENERATED ALWAYS AS) \(.*[\w"]\.[\w"]+\(/u;
 
 export class SharedTables {
   readonly #ids: ReadonlySet<number>;
