@@ -85,13 +85,17 @@ function chooseParts(restored: RestoredFiles, root: string, layouts: readonly Fo
   const files = restored.list;
   const common = commonFolder(files);
   const placed = files.map(({ name, size, mtimeMs }) => ({ at: `${root}/${name}`, size, mtimeMs }));
-  const items = joinFolders(placed, root, { isInsideBackup: true })
-    .map((item) => ({ ...item, name: item.at.slice(root.length + 1) || '.' }))
-    .toSorted((a, b) => b.size - a.size);
+  const items = joinFolders(placed, root, { isInsideBackup: true }).toSorted((a, b) => b.size - a.size);
   const bytes = files.reduce((sum, { size }) => sum + size, 0);
-  const atTop = items.filter(({ name }) => !name.includes('/', common.length)).length;
+  const atTop = items.filter(({ at }) => !at.includes('/', root.length + 1 + common.length)).length;
   const isCollection = atTop > MOST_AT_TOP || USERS_FOLDERS.test(common);
-  return items.flatMap((item, rank): FoundPart[] => {
+  // Most of a million files end here. The largest keep their ranks.
+  const candidates = items.flatMap((item, rank): Item[] => {
+    const name = item.at.slice(root.length + 1) || '.';
+    const mayBePart = rank < MOST_SNIFFED || item.folder !== undefined || MAY_BE_PART.test(name);
+    return mayBePart || layoutOfPart(layouts, name) !== undefined ? [{ ...item, name }] : [];
+  });
+  return candidates.flatMap((item, rank): FoundPart[] => {
     const found = { ...item, madeMs: item.mtimeMs, share: bytes === 0 ? 1 : item.size / bytes };
     const layout = layoutOfPart(layouts, item.name);
     if (layout !== undefined) return [{ ...found, isOwn: true, named: nameSays(item, restored), layout }];
