@@ -3,21 +3,14 @@
  * Run: BENCH_MB=1000 BENCH_ROUNDS=3 npm run bench prove-dump. The size is that of the compressed dump; a fifth of it is measured too.
  * Mark: ≤ 1.1 × at 1 GB. That takes many minutes, so the default is 50 MB, where making the server weighs much more.
  */
-import { execFileSync } from 'node:child_process';
 import { statSync } from 'node:fs';
-import { loadavg } from 'node:os';
 import { join } from 'node:path';
-import { runAsAccount, serverAccount } from '../../electron/engine/proof/backup/contents/postgres/account.ts';
-import { makeScratchFolder } from '../../electron/engine/proof/backup/contents/postgres/scratch-folder.ts';
-import { findPostgres } from '../../electron/engine/proof/backup/contents/postgres/find-postgres.ts';
-import { startPostgresServer } from '../../electron/engine/proof/backup/contents/postgres/server.ts';
-import { LAUNCHER, median, say, sayGrowth, sayMark, secondsOf, type TimeAtSize } from '../support/bench-figures.ts';
-import { makeBench } from '../support/probe.ts';
+import { makeBenchFolder, say, sayGrowth, sayMark, type TimeAtSize } from '../support/bench-figures.ts';
+import { type PeerServer, withPeerServer } from '../support/bench-postgres.ts';
+import { compareWithPeer, measureProof } from '../support/bench-proof.ts';
 
-const ROUNDS = Number(process.env['BENCH_ROUNDS'] ?? '1');
 const MEGABYTES = Number(process.env['BENCH_MB'] ?? '50');
 const CUSTOMERS_A_MEGABYTE = 1_180;
-const DEFAULTS = { fsync: 'on', synchronous_commit: 'on', full_page_writes: 'on' };
 
 /** No table is most of it, so that both jobs of pg_restore have work. */
 function shopSql(customers: number): string {
@@ -37,73 +30,26 @@ function shopSql(customers: number): string {
   CREATE INDEX ON events (created_at);`;
 }
 
-const bench = makeBench();
-const context = bench.context();
-const [programs, account] = [findPostgres(context.env) ?? endWithoutPeer(), serverAccount()];
-const folder = makeScratchFolder(account);
-const dump = join(bench.folder, 'shop.dump');
-const run = ([program = '', ...args]: string[]): string =>
-  execFileSync(program, args, { cwd: folder.base, env: context.env, encoding: 'utf8', stdio: 'pipe' });
-const client = (name: string, ...args: string[]): string =>
-  run([join(programs.folder, name), '-h', folder.socketDir, '-U', 'postgres', ...args]);
+const folder = makeBenchFolder('dump');
 
-function endWithoutPeer(): never {
-  say('PostgreSQL is missing, so nothing is measured. Install it: sudo apt install postgresql');
-  bench.remove();
-  process.exit(0);
-}
-
-async function measureRound(rows: number): Promise<{ ours: number; peer: number }> {
-  const peer = await secondsOf(() => {
-    client('createdb', 'copy');
-    client('pg_restore', '--jobs=2', '--exit-on-error', '-d', 'copy', dump);
-  });
-  client('dropdb', 'copy');
-  const ours = await secondsOf(() => {
-    const printed = run([LAUNCHER, 'prove', dump, '--data-dir', join(bench.folder, 'proofs')]);
-    if (!printed.includes(`${rows.toLocaleString('en')} rows`)) throw new Error(`Rows are missing: ${printed}`);
-  });
-  say(
-    `prove ${ours.toFixed(1)} s   pg_restore ${peer.toFixed(1)} s   ${(ours / peer).toFixed(2)} ×   load ${loadavg()[0]?.toFixed(1)}`,
-  );
-  return { ours, peer };
-}
-
-async function measure(size: number): Promise<TimeAtSize & { ratio: number }> {
+async function measure({ major, shell }: PeerServer, size: number): Promise<TimeAtSize & { ratio: number }> {
   const customers = Math.round(size * CUSTOMERS_A_MEGABYTE);
-  client('createdb', 'shop');
-  client('psql', '-X', '-c', shopSql(customers), 'shop');
-  client('pg_dump', '-Fc', '-f', dump, 'shop');
-  client('dropdb', 'shop');
-  say(`PostgreSQL ${programs.major}, ${Math.round(statSync(dump).size / 1e6)} MB, ${13 * customers} rows`);
-  const rounds: { ours: number; peer: number }[] = [];
-  for (let round = 0; round < ROUNDS; round += 1) rounds.push(await measureRound(13 * customers));
-  return {
-    size,
-    seconds: median(rounds.map(({ ours }) => ours)),
-    ratio: median(rounds.map(({ ours, peer }) => ours / peer)),
+  const rows = `${(13 * customers).toLocaleString('en')} rows`;
+  shell('createdb shop && psql -X -c "$1" shop && pg_dump -Fc -f shop.dump shop && dropdb shop', shopSql(customers));
+  say(`PostgreSQL ${major}, ${Math.round(statSync(join(folder, 'shop.dump')).size / 1e6)} MB, ${rows}`);
+  const peer = {
+    name: 'pg_restore',
+    run: () => shell('createdb copy && pg_restore --jobs=2 --exit-on-error -d copy shop.dump'),
+    tidy: () => shell('dropdb copy'),
   };
+  return { size, ...(await compareWithPeer(peer, () => measureProof(folder, 'shop.dump', rows))) };
 }
 
-try {
-  const options = ['-D', folder.dataDir, '-U', 'postgres', '-A', 'trust', '-E', 'UTF8', '--locale=C'];
-  run(runAsAccount(account, [join(programs.folder, 'initdb'), ...options]));
-  const server = await startPostgresServer(
-    context,
-    { programs, account, folder },
-    { withinMs: 60_000, settings: DEFAULTS },
-  );
-  try {
-    const small = await measure(MEGABYTES / 5);
-    const large = await measure(MEGABYTES);
-    sayGrowth('MB', small, large);
-    if (MEGABYTES >= 1000)
-      sayMark('at most 1.1 × pg_restore', large.ratio <= 1.1, 'a proof also makes a server and counts the rows');
-    else say('mark: at most 1.1 × pg_restore at 1 GB: not judged at this size; set BENCH_MB=1000');
-  } finally {
-    await server.stop();
-  }
-} finally {
-  folder.remove();
-  bench.remove();
-}
+await withPeerServer(folder, async (server) => {
+  const small = await measure(server, MEGABYTES / 5);
+  const large = await measure(server, MEGABYTES);
+  sayGrowth('MB', small, large);
+  if (MEGABYTES >= 1000)
+    sayMark('at most 1.1 × pg_restore', large.ratio <= 1.1, 'a proof also makes a server and counts the rows');
+  else say('mark: at most 1.1 × pg_restore at 1 GB: not judged at this size; set BENCH_MB=1000');
+});

@@ -1,0 +1,20 @@
+/** The proof of a dump inside a tar inside restic, against the stock commands in turn. Mark: ≤ 1 ×. */
+import { benchSize, hasPeer, makeBenchFolder } from '../support/bench-figures.ts';
+import { dumpSixTables, withPeerServer } from '../support/bench-postgres.ts';
+import { compareWithPeer, measureProof, sayAtMost } from '../support/bench-proof.ts';
+
+const STOCK = `restic -r repo restore latest --target copy --verify && cd copy && tar -xf backup.tar &&
+  createdb copy && zcat shop.sql.gz | psql -Xq -v ON_ERROR_STOP=1 copy`;
+
+const folder = makeBenchFolder('nested');
+if (hasPeer('restic', 'restic'))
+  await withPeerServer(folder, async (server) => {
+    const rows = `${dumpSixTables(server, benchSize(500_000)).toLocaleString('en')} rows`;
+    server.shell('tar -cf backup.tar shop.sql.gz && restic -r repo init && restic -r repo backup backup.tar');
+    const peer = {
+      name: 'restic restore, tar, zcat | psql',
+      run: () => server.shell(STOCK),
+      tidy: () => server.shell('dropdb copy && rm -r copy'),
+    };
+    sayAtMost(1, await compareWithPeer(peer, () => measureProof(folder, 'repo', rows)));
+  });

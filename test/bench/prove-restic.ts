@@ -1,0 +1,16 @@
+/** The proof of a restic snapshot of 40,000 files, against `restic restore --verify`. Mark: ≤ 1.1 ×. */
+import { join } from 'node:path';
+import { benchSize, hasPeer, makeBenchFolder } from '../support/bench-figures.ts';
+import { compareWithPeer, measureProof, runShell, sayAtMost, writeManyFiles } from '../support/bench-proof.ts';
+
+if (hasPeer('restic', 'restic')) {
+  const folder = makeBenchFolder('restic');
+  const files = await writeManyFiles(join(folder, 'site.tar.gz'), benchSize(40_000), 4000);
+  runShell(folder, 'tar -xzf site.tar.gz && restic -r repo init && restic -r repo backup site && rm -r site');
+  const peer = {
+    name: 'restic restore --verify',
+    run: () => runShell(folder, 'restic -r repo restore latest --target copy --verify'),
+    tidy: () => runShell(folder, 'rm -r copy'),
+  };
+  sayAtMost(1.1, await compareWithPeer(peer, () => measureProof(folder, 'repo', files)));
+}

@@ -1,0 +1,9 @@
+/** The proof of a tar.gz of 40,000 files, against `tar -xzf` and `rm -r`. Mark: ≤ 1 ×. */
+import { join } from 'node:path';
+import { benchSize, makeBenchFolder } from '../support/bench-figures.ts';
+import { compareWithPeer, measureProof, runShell, sayAtMost, writeManyFiles } from '../support/bench-proof.ts';
+
+const folder = makeBenchFolder('tar');
+const files = await writeManyFiles(join(folder, 'site.tar.gz'), benchSize(40_000), 4000);
+const peer = { name: 'tar -xzf, rm -r', run: () => runShell(folder, 'tar -xzf site.tar.gz && rm -r site') };
+sayAtMost(1, await compareWithPeer(peer, () => measureProof(folder, 'site.tar.gz', files)));

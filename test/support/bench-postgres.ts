@@ -1,0 +1,64 @@
+/** A running server with PostgreSQL's defaults, for the measurements of dumps: it makes them, and the stock commands restore into it. */
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { runAsAccount, serverAccount } from '../../electron/engine/proof/backup/contents/postgres/account.ts';
+import { findPostgres } from '../../electron/engine/proof/backup/contents/postgres/find-postgres.ts';
+import { makeScratchFolder } from '../../electron/engine/proof/backup/contents/postgres/scratch-folder.ts';
+import { startPostgresServer } from '../../electron/engine/proof/backup/contents/postgres/server.ts';
+import { say } from './bench-figures.ts';
+import { runShell } from './bench-proof.ts';
+import { makeBench } from './probe.ts';
+
+const DEFAULTS = { fsync: 'on', synchronous_commit: 'on', full_page_writes: 'on' };
+
+export interface PeerServer {
+  major: number;
+  /** Runs a line of the shell in which PostgreSQL's programs reach this server. The words are `$1` and so on. */
+  shell: (line: string, ...words: string[]) => void;
+}
+
+export async function withPeerServer(cwd: string, work: (server: PeerServer) => Promise<void>): Promise<void> {
+  const bench = makeBench();
+  const context = bench.context();
+  const [programs, account] = [findPostgres(context.env), serverAccount()];
+  const folder = makeScratchFolder(account);
+  try {
+    if (programs === null)
+      return say('PostgreSQL is missing, so nothing is measured. Install it: sudo apt install postgresql');
+    const options = ['-D', folder.dataDir, '-U', 'postgres', '-A', 'trust', '-E', 'UTF8', '--locale=C'];
+    const [program = '', ...words] = runAsAccount(account, [join(programs.folder, 'initdb'), ...options]);
+    execFileSync(program, words, { cwd: folder.base, env: context.env, stdio: 'pipe' });
+    const server = await startPostgresServer(
+      context,
+      { programs, account, folder },
+      { withinMs: 60_000, settings: DEFAULTS },
+    );
+    const env = { PATH: `${programs.folder}:${process.env['PATH']}`, PGHOST: folder.socketDir, PGUSER: 'postgres' };
+    try {
+      await work({ major: programs.major, shell: (line, ...given) => runShell(cwd, line, given, env) });
+    } finally {
+      await server.stop();
+    }
+  } finally {
+    folder.remove();
+    bench.remove();
+  }
+}
+
+/** Writes shop.sql.gz: six tables of so many rows, each with a primary key and two more indexes. @returns the rows of all */
+export function dumpSixTables({ shell }: PeerServer, rowsEach: number): number {
+  const tables = ['customers', 'events', 'invoices', 'messages', 'orders', 'payments'].map(
+    (name) => `
+    CREATE UNLOGGED TABLE ${name} AS SELECT n AS id, md5(n || '${name}') || '@example.org' AS email, 'Entry ' || n AS title,
+      (random() * 900)::numeric(8, 2) AS total, now() - random() * interval '900 days' AS created_at FROM generate_series(1, ${rowsEach}) n;
+    ALTER TABLE ${name} ADD PRIMARY KEY (id);
+    CREATE INDEX ON ${name} (email);
+    CREATE INDEX ON ${name} (created_at);`,
+  );
+  // Unlogged tables are made sooner. The dump is that of ordinary ones.
+  shell(
+    `createdb shop && psql -Xq -c "$1" shop && pg_dump shop | sed 's/^CREATE UNLOGGED/CREATE/' | gzip -1 > shop.sql.gz && dropdb shop`,
+    tables.join(''),
+  );
+  return 6 * rowsEach;
+}

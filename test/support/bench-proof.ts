@@ -1,0 +1,82 @@
+/** What the measurements of `blackstart prove` share: the proof with its time and memory, many files, and the comparison. */
+import { execFileSync, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { createWriteStream, mkdtempSync } from 'node:fs';
+import { loadavg } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import { createGzip } from 'node:zlib';
+import { pack } from 'tar-stream';
+import { tryReadText } from '../../electron/engine/base/files/file-access.ts';
+import { LAUNCHER, median, say, sayMark, secondsOf } from './bench-figures.ts';
+
+const ROUNDS = Number(process.env['BENCH_ROUNDS'] ?? '1');
+const RESTIC = { RESTIC_PASSWORD: 'the password of a bench' };
+
+/** @param words are `$1` and so on */
+export function runShell(cwd: string, line: string, words: readonly string[] = [], env: object = {}): void {
+  execFileSync('bash', ['-o', 'pipefail', '-c', line, 'bash', ...words], {
+    cwd,
+    env: { ...process.env, ...RESTIC, RESTIC_CACHE_DIR: join(cwd, 'cache'), ...env },
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
+}
+
+/** The whole command, with a new data folder. Memory is that of Blackstart's own process, on Linux. @param expected in what it prints */
+export async function measureProof(
+  folder: string,
+  backup: string,
+  expected: string,
+): Promise<{ seconds: number; megabytes: number }> {
+  const words = ['prove', join(folder, backup), '--data-dir', mkdtempSync(join(folder, 'data-'))];
+  const start = performance.now();
+  const child = spawn(LAUNCHER, words, { env: { ...process.env, ...RESTIC }, stdio: ['ignore', 'pipe', 'ignore'] });
+  let megabytes = 0;
+  const watch = setInterval(() => {
+    const most = /VmHWM:\s+(\d+)/u.exec(tryReadText(`/proc/${child.pid}/status`) ?? '')?.[1];
+    if (most !== undefined) megabytes = Math.round((Number(most) * 1024) / 1e6);
+  }, 50);
+  const [printed] = await Promise.all([text(child.stdout), once(child, 'close')]);
+  clearInterval(watch);
+  if (child.exitCode !== 0 || !printed.includes(expected)) throw new Error(`The proof lacks "${expected}": ${printed}`);
+  return { seconds: (performance.now() - start) / 1000, megabytes };
+}
+
+/** Runs both in turn, BENCH_ROUNDS times. @returns the median of the proof's time as a multiple of the peer's */
+export async function compareWithPeer(
+  peer: { name: string; run(): void; tidy?(): void },
+  prove: () => Promise<{ seconds: number; megabytes: number }>,
+): Promise<{ ratio: number; seconds: number }> {
+  const rounds: { ratio: number; seconds: number }[] = [];
+  for (let round = 0; round < ROUNDS; round += 1) {
+    const theirs = await secondsOf(() => peer.run());
+    peer.tidy?.();
+    const { seconds, megabytes } = await prove();
+    say(
+      `prove ${seconds.toFixed(1)} s, ${megabytes} MB   ${peer.name} ${theirs.toFixed(1)} s   ${(seconds / theirs).toFixed(2)} ×   load ${loadavg()[0]?.toFixed(1)}`,
+    );
+    rounds.push({ ratio: seconds / theirs, seconds });
+  }
+  return { ratio: median(rounds.map(({ ratio }) => ratio)), seconds: median(rounds.map(({ seconds }) => seconds)) };
+}
+
+export function sayAtMost(most: number, { ratio }: { ratio: number }): void {
+  sayMark(`at most ${most} × (${ratio.toFixed(2)} ×)`, ratio <= most);
+}
+
+/** Writes a tar.gz of text files, a hundred in a folder. @param bytes of a file, on average @returns what a proof says of them */
+export async function writeManyFiles(path: string, count: number, bytes: number): Promise<string> {
+  const archive = pack();
+  const written = pipeline(archive, createGzip({ level: 1 }), createWriteStream(path));
+  for (let id = 0; id < count; id++) {
+    const content = randomBytes(Math.ceil((bytes * (1 + (id % 19))) / 20)).toString('hex');
+    await new Promise((resolve) => {
+      archive.entry({ name: `site/uploads/${Math.floor(id / 100)}/document-${id}.txt` }, content, resolve);
+    });
+  }
+  archive.finalize();
+  await written;
+  return `${count.toLocaleString('en')} files`;
+}
