@@ -12,6 +12,7 @@ import { kitCommand } from './commands/kit.ts';
 import { outageCommand } from './commands/outage.ts';
 import { peopleCommand } from './commands/people.ts';
 import { proveCommand } from './commands/prove.ts';
+import { restoreCommand } from './commands/restore.ts';
 import { readyCommand } from './commands/ready.ts';
 import { recordCommand } from './commands/record.ts';
 import { replicateCommand } from './commands/replicate.ts';
@@ -53,6 +54,7 @@ export function buildProgram(runAction: CommandRunner): Command {
     );
   for (const make of [
     proveCommand,
+    restoreCommand,
     runbookCommand,
     readyCommand,
     coverCommand,

@@ -23,6 +23,7 @@ export const ErrorReason = z.enum([
   'not-signed', // the folder has no manifest
   'not-a-kit', // its manifest signs runbooks only
   'unknown-signer', // no key that this laptop knows signed it
+  'password-needed', // the server of a restore asks for a password, or refuses the one that was given
 ]);
 export type ErrorReason = z.infer<typeof ErrorReason>;
 

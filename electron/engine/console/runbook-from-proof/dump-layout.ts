@@ -1,6 +1,7 @@
 /** What a dump expects of a server, asked of its restored copy. Our reader provides it silently; psql and mariadb do not. */
 import type { BackupProof } from '../../../contract/prove.ts';
 import type { RestoredQuery } from '../../proof/backup/contents/count-tables.ts';
+import { POSTGRES_ROLES } from '../../proof/backup/contents/postgres/postgres-client.ts';
 
 export interface DumpLayout {
   /** The database that was counted, where the dump creates it by itself. */
@@ -27,8 +28,6 @@ export async function readDumpLayout({ engine }: BackupProof['backup'], query: R
   const database = await query('SELECT current_database()');
   return {
     database: database === 'restored' || engine === 'postgres-custom' ? null : database,
-    accounts: await rows(
-      "SELECT quote_ident(rolname) FROM pg_roles WHERE rolname !~ '^(pg_|postgres$|blackstart_)' ORDER BY 1",
-    ),
+    accounts: await rows(POSTGRES_ROLES.list),
   };
 }

@@ -5,14 +5,11 @@ import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { BACKUP_SECRET } from '../../proof/backup/probe-for.ts';
 import { isS3Address } from '../../proof/backup/sources/s3/s3-address.ts';
 import { AWS_VARIABLES, KEY_FILE, TEMPORARY_FOLDER } from './plan-input.ts';
-import {
-  type BackupInput,
-  countStep,
-  feed,
-  type PlannedStep,
-  type RestoreFacts,
-  type RestorePlan,
-} from './restore-plan.ts';
+import { type BackupInput, countStep, type PlannedStep, type RestoreFacts, type RestorePlan } from './restore-plan.ts';
+import { extractTar } from '../../proof/backup/formats/tar/tar-commands.ts';
+import { writePlain } from '../../proof/backup/stock/stock-command.ts';
+import { resticRestore } from '../../proof/backup/formats/restic-commands.ts';
+import { pgBackRestRestore } from '../../proof/backup/formats/pgbackrest/pgbackrest-commands.ts';
 
 function intoNewFolder({ into, system }: RestoreFacts, steps: PlannedStep[]): RestorePlan {
   const prose =
@@ -50,14 +47,13 @@ function countFiles({ counts }: RestoreFacts): PlannedStep {
 }
 
 export function planTar(facts: RestoreFacts, input: BackupInput): RestorePlan {
-  const program = feed(input, ['tar', '--extract', '--ignore-zeros', '--file=-', '--directory={{folder}}']);
+  const program = extractTar(input, '{{folder}}');
   return intoNewFolder(facts, [{ title: 'Unpack the archive', id: 'restore', ...program }, countFiles(facts)]);
 }
 
 export function planSqlite(facts: RestoreFacts, input: BackupInput): RestorePlan {
   const file = `{{folder}}/${facts.system}.db`;
-  const program =
-    input.stages.length === 0 ? { run: ['cp', input.file, file] } : feed(input, ['dd', 'bs=65536', `of=${file}`]);
+  const program = writePlain(input, file);
   const journals = ['wal', 'journal']
     .filter((end) => existsSync(`${facts.proof.copy.at ?? ''}-${end}`))
     .map((end) => ({
@@ -85,7 +81,6 @@ export function planRestic(facts: RestoreFacts): RestorePlan {
     backup: { pattern, source },
     evidence,
   } = facts.proof;
-  const repository = pattern.replace(/^s3:\/\//u, () => `s3:${source.endpoint ?? 'https://s3.amazonaws.com'}/`);
   const { stanza } = source;
   const [tags = [], paths = []] = [evidence['tags'], evidence['paths']].map((list) =>
     [list].flat().filter((one) => typeof one === 'string'),
@@ -96,15 +91,9 @@ export function planRestic(facts: RestoreFacts): RestorePlan {
       : [];
   const named = paths.filter((path) => stanza?.includes(path)).map((path) => `--path=${path}`);
   const series = stanza !== undefined && tags.includes(stanza) ? [`--tag=${stanza}`] : [...host, ...named];
-  const restic = [
-    'restic',
-    `--repo=${escapeTemplate(repository)}`,
-    `--password-file=${KEY_FILE}`,
-    '--no-lock',
-    '--no-cache',
-    ...(source.region === undefined ? [] : [`--option=s3.region=${escapeTemplate(source.region)}`]),
-  ];
-  const run = [...restic, 'restore', '{{snapshot}}', ...series.map(escapeTemplate), '--target={{folder}}', '--verify'];
+  const region = source.region === undefined ? undefined : escapeTemplate(source.region);
+  const repository = { at: escapeTemplate(pattern), source: { ...source, region }, keyFile: KEY_FILE };
+  const run = resticRestore({ ...repository, copy: '{{snapshot}}', folder: '{{folder}}' }, series.map(escapeTemplate));
   const plan = intoNewFolder(facts, [{ title: 'Restore the snapshot', id: 'restore', run }, countFiles(facts)]);
   return {
     ...plan,
@@ -117,7 +106,7 @@ export function planPgBackRest(facts: RestoreFacts): RestorePlan {
   const { backup, evidence } = facts.proof;
   const stanza = typeof evidence['stanza'] === 'string' ? evidence['stanza'] : '';
   const isRemote = isS3Address(backup.pattern);
-  const repository = isRemote ? [] : ['--no-config', `--repo1-path=${escapeTemplate(backup.pattern)}`];
+  const repository = isRemote ? null : escapeTemplate(backup.pattern);
   const env = { PGBACKREST_REPO1_CIPHER_TYPE: 'aes-256-cbc', PGBACKREST_REPO1_CIPHER_PASS: { secret: BACKUP_SECRET } };
   const plan = intoNewFolder(facts, [
     {
@@ -128,16 +117,7 @@ export function planPgBackRest(facts: RestoreFacts): RestorePlan {
     {
       title: 'Restore the newest backup',
       id: 'restore',
-      run: [
-        'pgbackrest',
-        ...repository,
-        `--stanza=${escapeTemplate(stanza)}`,
-        '--pg1-path={{folder}}/data',
-        '--tablespace-map-all={{folder}}/tablespaces',
-        '--archive-mode=off',
-        '--log-level-file=off',
-        'restore',
-      ],
+      run: pgBackRestRestore(repository, escapeTemplate(stanza), '{{folder}}'),
       ...(backup.cipher === undefined ? {} : { env }),
       verify: [{ file: '{{folder}}/data/global/pg_control', exists: true }],
     },

@@ -2,12 +2,13 @@
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import { BACKUP_SECRET } from '../../proof/backup/probe-for.ts';
 import { isS3Address } from '../../proof/backup/sources/s3/s3-address.ts';
 import type { BackupInput, RestoreFacts } from './restore-plan.ts';
+import { awsCommand } from '../../proof/backup/stock/fetch-commands.ts';
+import { gpgUnlock, hasAgeIdentity, through, throughLayer } from '../../proof/backup/stock/layer-commands.ts';
 
 export const KEY_FILE = `{{secret_file:${BACKUP_SECRET}}}`;
 export const KEY_PASSPHRASE = `${BACKUP_SECRET}_passphrase`;
@@ -51,12 +52,7 @@ function withWorkFolder(input: BackupInput): BackupInput {
 function fromStore({ proof: { backup } }: RestoreFacts): BackupInput {
   const [bucket = '', ...path] = backup.pattern.slice('s3://'.length).split('/');
   const pattern = path.join('/');
-  const { endpoint, region } = backup.source;
-  const aws = [
-    'aws',
-    ...(endpoint === undefined ? [] : [`--endpoint-url=${endpoint}`]),
-    ...(region === undefined ? [] : [`--region=${region}`]),
-  ];
+  const aws = awsCommand(backup.source);
   const expression = pattern.replace(
     /\[[^\]]+\]|[*?.+^$(){}|\\]/gu,
     (sign) => ({ '*': '[^/]*', '?': '.' })[sign] ?? (sign.length > 1 ? sign : `\\${sign}`),
@@ -100,17 +96,13 @@ function fromStore({ proof: { backup } }: RestoreFacts): BackupInput {
 }
 
 function openLayer(input: BackupInput, layer: string, facts: RestoreFacts): BackupInput {
-  const { cipher } = facts.proof.backup;
+  const { cipher, source } = facts.proof.backup;
   if (layer === 'split')
     throw new EngineError('refused', 'Blackstart cannot write the steps that join a split file.', {
       hint: 'Write its runbook with: blackstart runbook new',
     });
-  if (layer === 'gpg') return openGpg(input, facts);
-  if (layer === 'openssl' && cipher?.kind === 'openssl-enc') return through(input, opensslCommand(cipher), '-in');
-  if (layer === 'zip') return through(input, input.stages.length === 0 ? ['unzip', '-p'] : ['funzip']);
-  if (layer !== 'age') return through(input, [layer, '-dc']);
-  if (cipher?.kind === 'age' && cipher.identity === 'identity')
-    return through(input, ['age', '--decrypt', '-i', KEY_FILE]);
+  if (layer === 'gpg' && source.key_file !== undefined) return openGpgByKey(input, facts);
+  if (layer !== 'age' || hasAgeIdentity(cipher)) return throughLayer(input, layer, cipher, KEY_FILE);
   const file = '{{work}}/decrypted';
   return withWorkFolder({
     ...input,
@@ -124,37 +116,7 @@ function openLayer(input: BackupInput, layer: string, facts: RestoreFacts): Back
   });
 }
 
-/** @param flag what stands before the name of the file */
-function through(input: BackupInput, argv: string[], ...flag: string[]): BackupInput {
-  return { ...input, stages: [...input.stages, input.stages.length === 0 ? [...argv, ...flag, input.file] : argv] };
-}
-
-function opensslCommand({
-  cipher,
-  kdf,
-  digest,
-  iterations,
-  encoding,
-}: Extract<KnownAnswer, { kind: 'openssl-enc' }>): string[] {
-  const derivation = kdf === 'pbkdf2' ? ['-pbkdf2', '-iter', String(iterations ?? 10_000)] : [];
-  return [
-    'openssl',
-    'enc',
-    '-d',
-    `-${cipher}`,
-    '-md',
-    digest,
-    ...derivation,
-    ...(encoding === 'base64' ? ['-a'] : []),
-    '-pass',
-    `file:${KEY_FILE}`,
-  ];
-}
-
-function openGpg(input: BackupInput, { proof, hasPassphrase }: RestoreFacts): BackupInput {
-  const unlock = (file: string): string[] => ['--pinentry-mode=loopback', `--passphrase-file=${file}`];
-  if (proof.backup.source.key_file === undefined)
-    return through(input, ['gpg', '--batch', '--no-keyring', '--no-symkey-cache', ...unlock(KEY_FILE), '--decrypt']);
+function openGpgByKey(input: BackupInput, { hasPassphrase }: RestoreFacts): BackupInput {
   const gpg = ['gpg', '--batch', '--homedir={{keyring}}'];
   const keyring = {
     type: 'string',
@@ -165,7 +127,7 @@ function openGpg(input: BackupInput, { proof, hasPassphrase }: RestoreFacts): Ba
   const steps = [...input.steps, { title: 'Import the key', id: 'import-key', run: [...gpg, '--import', KEY_FILE] }];
   return through({ ...input, steps, params: { ...input.params, keyring }, scratch: TEMPORARY_FOLDER }, [
     ...gpg,
-    ...(hasPassphrase ? unlock(`{{secret_file:${KEY_PASSPHRASE}}}`) : []),
+    ...(hasPassphrase ? gpgUnlock(`{{secret_file:${KEY_PASSPHRASE}}}`) : []),
     '--decrypt',
   ]);
 }

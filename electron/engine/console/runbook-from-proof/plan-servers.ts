@@ -5,15 +5,15 @@ import type { Param } from '../../../contract/front-matter.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import { firstBytes } from '../../proof/backup/layers/detect-encryption.ts';
-import { folderOptions } from '../../proof/backup/contents/mongodb/restore-mongodump.ts';
+import { folderOptions, restoreByMongorestore } from '../../proof/backup/contents/mongodb/restore-mongodump.ts';
+import { type BackupInput, countStep, type PlannedStep, type RestoreFacts, type RestorePlan } from './restore-plan.ts';
+import { createMariaDbDatabase, mariaDb, restoreMysqlSql } from '../../proof/backup/contents/mariadb/mariadb-client.ts';
+import { createDatabase, POSTGRES_ROLES } from '../../proof/backup/contents/postgres/postgres-client.ts';
 import {
-  type BackupInput,
-  countStep,
-  feed,
-  type PlannedStep,
-  type RestoreFacts,
-  type RestorePlan,
-} from './restore-plan.ts';
+  restoreArchive,
+  restoreServerSql,
+  restoreSql,
+} from '../../proof/backup/formats/postgres-dump/postgres-dump-commands.ts';
 
 const CREATE = {
   title: 'Create the database',
@@ -53,19 +53,15 @@ export function planPostgres(facts: RestoreFacts, input: BackupInput): RestorePl
   const ask = ['psql', '-XAt', `--dbname=${databaseOf(facts)}`, '-c'];
   const inUse =
     "SELECT count(*) + (SELECT count(*) FROM pg_stat_user_tables) FROM pg_database WHERE NOT datistemplate AND datname <> 'postgres'";
-  const createRole = (role: string): string[] => [
-    '-c',
-    `DO 'BEGIN CREATE ROLE ${escapeTemplate(role).replaceAll("'", "''")}; EXCEPTION WHEN duplicate_object THEN NULL; END'`,
-  ];
   const roles = {
     title: 'Create the roles that the dump names',
     id: 'roles',
     prose: 'Roles that exist stay as they are. New ones cannot log in until you allow it with ALTER ROLE.',
-    run: ['psql', '-X', '--set=ON_ERROR_STOP=1', '--dbname=postgres', ...layout.accounts.flatMap(createRole)],
+    run: POSTGRES_ROLES.create(layout.accounts.map(escapeTemplate)),
   };
   const steps: PlannedStep[] = [
     layout.database === null
-      ? { ...CREATE, run: ['createdb', '--template=template0', '{{database}}'] }
+      ? { ...CREATE, run: createDatabase('{{database}}') }
       : { ...REQUIRE_EMPTY, run: ['psql', '-XAt', '--dbname=postgres', '-c', inUse] },
     ...(layout.accounts.length === 0 || proof.backup.engine === 'postgres-dumpall' ? [] : [roles]),
     { ...restorePostgres(facts, input), verify: hasTables([...ask, 'SELECT count(*) FROM pg_stat_user_tables']) },
@@ -97,47 +93,31 @@ export function planPostgres(facts: RestoreFacts, input: BackupInput): RestorePl
 
 function restorePostgres({ proof, layout }: RestoreFacts, input: BackupInput): PlannedStep {
   if (proof.backup.engine === 'postgres-custom') {
-    const restore = [
-      'pg_restore',
-      '--exit-on-error',
-      '--no-owner',
-      '--no-privileges',
-      '--no-tablespaces',
-      '--dbname={{database}}',
-    ];
     const prose = 'Everything then belongs to the user who restores. Give your application its rights afterwards.';
-    if (input.stages.length > 0) return { ...RESTORE, prose, ...feed(input, restore) };
     const { at = '' } = proof.copy;
     // pg_restore refuses several jobs for its tar format
     const isParallel =
-      input.file === '{{backup}}' && (isFolder(at) || firstBytes(at).toString('latin1', 0, 5) === 'PGDMP');
-    return { ...RESTORE, prose, run: [...restore, ...(isParallel ? ['--jobs=4'] : []), input.file] };
+      input.stages.length === 0 &&
+      input.file === '{{backup}}' &&
+      (isFolder(at) || firstBytes(at).toString('latin1', 0, 5) === 'PGDMP');
+    return { ...RESTORE, prose, ...restoreArchive(input, '{{database}}', isParallel ? ['--jobs=4'] : []) };
   }
-  // terse: the details of an error quote rows, and the record keeps the output
-  const psql = ['psql', '-Xq', '--set=ON_ERROR_STOP=1', '--set=VERBOSITY=terse'];
   if (layout.database === null) {
-    const once = [...psql, '--single-transaction', '--dbname={{database}}', '--file=-'];
-    if (proof.evidence['drops_first'] !== true) return { ...RESTORE, ...feed(input, once) };
-    return {
-      ...RESTORE,
-      prose: 'sed leaves out what the dump removes first, because a new database does not have it.',
-      ...feed(input, ['sed', '-E', '1,/^CREATE /{/^(DROP|ALTER .* DROP) /d;}'], once),
-    };
+    const dropsFirst = proof.evidence['drops_first'] === true;
+    const prose = 'sed leaves out what the dump removes first, because a new database does not have it.';
+    return { ...RESTORE, ...(dropsFirst ? { prose } : {}), ...restoreSql(input, '{{database}}', dropsFirst) };
   }
   return {
     ...RESTORE,
     prose: 'sed leaves out what fails on a new server. Roles in the dump get their old passwords back.',
-    ...feed(
-      input,
-      ['sed', '-E', '-e', '1,/^.connect /{/ template1;/b', '-e', '/^(DROP |CREATE ROLE "?{{user}}"?;)/d;}'],
-      [...psql, '--dbname=postgres'],
-    ),
+    ...restoreServerSql(input, '{{user}}'),
   };
 }
 
 export function planMariaDb(facts: RestoreFacts, input: BackupInput): RestorePlan {
   const { database, accounts } = facts.layout;
-  const client = ['mariadb', '--defaults-file={{login}}', '--default-character-set=utf8mb4'];
+  const login = ['--defaults-file={{login}}'];
+  const client = mariaDb(login);
   const inside = [...client, `--database=${databaseOf(facts)}`];
   const tables = 'SELECT count(*) FROM information_schema.tables WHERE table_schema';
   const provide = (account: string): string =>
@@ -162,7 +142,7 @@ export function planMariaDb(facts: RestoreFacts, input: BackupInput): RestorePla
     scratch: { db: { kind: 'mariadb' } },
     steps: [
       database === null
-        ? { ...CREATE, run: [...client, '-e', 'CREATE DATABASE `{{database}}` CHARACTER SET utf8mb4'] }
+        ? { ...CREATE, run: createMariaDbDatabase(login, '{{database}}') }
         : {
             ...REQUIRE_EMPTY,
             run: [...client, '-Ne', `${tables} NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')`],
@@ -170,12 +150,7 @@ export function planMariaDb(facts: RestoreFacts, input: BackupInput): RestorePla
       ...(accounts.length === 0 ? [] : [definers]),
       {
         ...RESTORE,
-        ...feed(input, [
-          ...(database === null ? inside : client),
-          '--binary-mode',
-          '--loose-skip-print-query-on-error',
-          '--max-allowed-packet=1G',
-        ]),
+        ...restoreMysqlSql(input, login, database === null ? '{{database}}' : null),
         verify: hasTables([...inside, '-Ne', `${tables} = database()`]),
       },
       countStep(facts, [...inside, '-Ne']),
@@ -192,11 +167,9 @@ export function planMongoDb({ proof }: RestoreFacts, input: BackupInput): Restor
     '--eval',
     "db.getMongo().getDBNames().filter(name => !['admin', 'config', 'local'].includes(name)).length",
   ];
-  const restore = ['mongorestore', '--uri={{server}}', '--stopOnError', '--bypassDocumentValidation'];
-  const program =
-    input.params?.['backup']?.type === 'directory'
-      ? { run: [...restore, `--dir=${input.file}`, ...folderOptions(at).slice(1).map(escapeTemplate)] }
-      : feed(input, [...restore, '--archive']);
+  const ofFolder =
+    input.params?.['backup']?.type === 'directory' ? folderOptions(at).slice(1).map(escapeTemplate) : null;
+  const program = restoreByMongorestore(input, '{{server}}', ofFolder);
   const modes = { rehearsal: 'simulate' } as const;
   return {
     params: {

@@ -4,6 +4,7 @@ import type { FrontMatter } from '../../../contract/front-matter.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import type { StepOf } from '../../../contract/step.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
+import type { StockInput } from '../../proof/backup/stock/stock-command.ts';
 import type { DumpLayout } from './dump-layout.ts';
 
 export interface RestoreFacts {
@@ -28,21 +29,7 @@ export interface RestorePlan extends Pick<FrontMatter, 'params' | 'scratch' | 'e
 }
 
 /** With the way to the plain content of the newest copy. */
-export interface BackupInput extends RestorePlan {
-  file: string;
-  /** Programs that print the content, when `file` cannot be read as it is. */
-  stages: string[][];
-}
-
-/** Gives the content to programs that read their standard input. */
-export function feed(
-  { file, stages }: BackupInput,
-  first: string[],
-  ...rest: string[][]
-): Pick<StepOf<'run'>, 'run' | 'pipe' | 'stdin'> {
-  if (stages.length > 0) return { pipe: [...stages, first, ...rest] };
-  return { ...(rest.length === 0 ? { run: first } : { pipe: [first, ...rest] }), stdin: { file } };
-}
+export interface BackupInput extends RestorePlan, StockInput {}
 
 const MOST_COUNTS = 3;
 

@@ -1,6 +1,6 @@
 /** What a kind of backup says of itself: how it is recognised, inspected, restored and counted. */
 import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
-import type { ProbeContext, BackupProbe } from '../examine/probe.ts';
+import type { ProbeContext, BackupProbe, DatabaseExport } from '../examine/probe.ts';
 import { type LevelResult, levelFailed } from './levels/ladder.ts';
 import type { StatedBackupTime } from './copies/made-at.ts';
 import { FaultError, type FoundFault } from './fault.ts';
@@ -9,6 +9,7 @@ import type { Content } from './contents/content.ts';
 import type { Place } from './sources/place.ts';
 import type { FilePass } from './streamed/file-pass.ts';
 import type { RestoredFiles } from '../examine/restored-files.ts';
+import type { StockCommand, StockInput, StockPlaces, StockProgram } from './stock/stock-command.ts';
 
 export interface ServerVersion {
   name: 'PostgreSQL' | 'MariaDB' | 'MySQL' | 'MongoDB';
@@ -46,6 +47,7 @@ export interface RestoredBackup {
   stop(): Promise<void>;
   detail: string;
   files?: RestoredFiles;
+  exported?: DatabaseExport;
   /** What a person should know although it is restored, as a sentence without its full stop. */
   warning?: string;
   /** How this laptop differs from the real server, as whole sentences. It is no warning. */
@@ -106,6 +108,24 @@ interface About {
   title(server: ServerVersionText): string;
   marks: Marks;
   content: Content;
+  /** How stock programs restore it: files into `places.folder`, a dump into `places.database`. */
+  stockCommands(places: StockPlaces): StockCommand[];
+  /** A compression that belongs to the format, and is never taken off. */
+  ownLayer?: string;
+  /** Its files are of no use as they lie. A folder gets the database or the data folder that a restore makes of them. */
+  isRestoredFirst?: boolean;
+  /**
+   * Fills the folder of a restore, where unpacking the backup would not do.
+   * @returns the name of the one file that it wrote, or null for a data folder
+   */
+  writeOut?(path: string, into: { folder: string; name: string }, context: ProbeContext): Promise<string | null>;
+  /** What a person should know of such a folder, as whole sentences. */
+  noteOnFolder?: string;
+  /** Of a dump that can go into an empty database as it is. Any other is written again by the scratch server. */
+  loadOriginal?: {
+    keepsOwners: boolean;
+    program(input: StockInput, database: string, evidence: Evidence): StockProgram;
+  };
   /** Whether its own program may ask for a password, which the first bytes do not show. */
   mayHavePassword?: boolean;
   /** Whether `database` can choose among several. */

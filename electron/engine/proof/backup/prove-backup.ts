@@ -166,7 +166,7 @@ async function judgeInventory(
 }
 
 /** Refuses what makes no sense or is not supported before anything is read; everything else is said by the ladder. */
-async function proveByFormat(probe: BackupProbe, context: ProbeContext, isPart: boolean): Promise<ProbeResult> {
+export async function proveByFormat(probe: BackupProbe, context: ProbeContext, isPart: boolean): Promise<ProbeResult> {
   const senseless = senselessLevel(probe);
   if (senseless !== null) return unknown('refused', senseless);
   const format = FORMATS[probe.engine];

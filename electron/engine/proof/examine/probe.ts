@@ -47,6 +47,18 @@ export interface RestoredDatabase {
   query: (sql: string) => Promise<string>;
 }
 
+/** How data leaves a scratch copy of a database. */
+export interface DatabaseExport {
+  /** The one that takes the queries. */
+  database: string;
+  /** The backup creates its databases by itself, so it cannot be loaded under another name as it is. */
+  isNamed: boolean;
+  /** What the scratch copy of this database does not have as the backup has it; null for nothing. */
+  findMissing?(database: string): Promise<string | null>;
+  /** As SQL that creates only what the database has, and replaces no table; of SQLite, as a database file. */
+  write(file: string, database: string, table: string | null): Promise<void>;
+}
+
 /** For a caller that wants to know more of a backup than the result of its check. */
 export interface BackupObserver {
   /** The backup lies inside another. */
@@ -66,6 +78,11 @@ export interface BackupObserver {
   judge?(query: (sql: string) => Promise<string>, files: RestoredFiles | undefined): Promise<LevelResult | null>;
   /** What will probably be asked of a file that streams by: all of it, its first bytes, or nothing. */
   foresee?(name: string): 'content' | 'head' | null;
+  /** The decrypted backup has been read without a fault. It stays at this path until its proof ends. */
+  inspected?(path: string): Promise<void>;
+  /** PostgreSQL has replayed its log and has been shut down. Nothing else has been changed in these files yet. */
+  recovered?(dataDir: string): Promise<void>;
+  restored?(exported: DatabaseExport, query: (sql: string) => Promise<string>): Promise<void>;
   /** Proves the backups that lie among restored files. */
   openParts?(files: RestoredFiles): Promise<PartsVerdict>;
 }
@@ -89,6 +106,8 @@ export interface ProbeContext {
   hidesData?: boolean | undefined;
   /** Nobody needs the time of a restore, so files are read as a stream where their format allows it. */
   streamsFiles?: boolean | undefined;
+  /** Restored files are going to stay, so they keep their modes and links, and under root their owners. */
+  keepsFiles?: boolean;
   /** Whole environment of a tool; its PATH already begins with the kit's toolbox. */
   env: Readonly<Record<string, string>>;
   /** Where keys of an object store may stand (AWS_…, HOME): the engine's own environment; default `env`. */

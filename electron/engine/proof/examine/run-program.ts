@@ -17,6 +17,8 @@ export interface ProgramHost {
 
 export interface ProgramRequest {
   argv: readonly string[];
+  /** Programs of a pipe that ends in `argv`. */
+  before?: readonly (readonly string[])[];
   cwd: string;
   /** On top of the host's environment. */
   env?: Readonly<Record<string, string>>;
@@ -30,7 +32,7 @@ export interface ProgramRequest {
 export async function runProgram(host: ProgramHost, run: ProgramRequest): Promise<ToolOutcome> {
   host.signal?.throwIfAborted();
   const outcome = await host.runTool({
-    stages: [run.argv],
+    stages: [...(run.before ?? []), run.argv],
     cwd: run.cwd,
     env: { ...host.env, ...run.env },
     marker: host.marker,

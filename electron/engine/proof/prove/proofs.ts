@@ -49,6 +49,15 @@ export class BackupProofs {
     return amended;
   }
 
+  /** For other work on a backup, with its secrets and the toolbox. `work` also gets the engine's own environment. */
+  withContext<T>(
+    source: BackupSource,
+    access: BackupAccess,
+    work: (context: ProbeContext, env: ProofDeps['env']) => Promise<T>,
+  ): Promise<T> {
+    return withProofContext(this.#deps, source, access, (context) => work(context, this.#deps.env));
+  }
+
   /** The oldest first. */
   list(): BackupProof[] {
     return readProofs(this.#deps.journal);
@@ -141,7 +150,7 @@ export class BackupProofs {
   }
 }
 
-function chooseCopy({ backup, copy }: ProofRequest): DatedCopy {
+export function chooseCopy({ backup, copy }: Pick<ProofRequest, 'backup' | 'copy'>): DatedCopy {
   const [newest] = backup.copies;
   if (newest === undefined)
     throw new EngineError('refused', toSentence(backup.summary), {

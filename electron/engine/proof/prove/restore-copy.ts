@@ -73,8 +73,8 @@ function comparingOf({ backup, choice, against, onCounted }: ProofRequest): Comp
 }
 
 /** An older copy may be of another kind than the newest. @returns a result where there is nothing to restore */
-async function buildProbe(
-  request: ProofRequest,
+export async function buildProbe(
+  request: Pick<ProofRequest, 'backup' | 'key' | 'fullSize' | 'check'>,
   copy: DatedCopy,
   context: ProbeContext,
 ): Promise<BackupProbe | ProbeResult> {

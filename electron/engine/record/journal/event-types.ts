@@ -19,6 +19,7 @@ const BY_TOPIC = {
   credential: ['changing', 'changed'],
   credentials: ['placed'],
   proof: ['started', 'ended', 'accepted'],
+  restore: ['started', 'ended'],
   kit: ['pinned', 'signing', 'importing', 'imported', 'import-failed'],
   program: ['changing', 'changed'],
   escrow: [

@@ -25,7 +25,7 @@ export async function restoreIntoFolder(
     mkdirSync(target, { mode: 0o700 });
     context.progress('restoring into a folder');
     await fill(target, scratch);
-    if (process.getuid?.() !== 0) makeAccessibleToOwner(target);
+    if (process.getuid?.() !== 0 && context.keepsFiles !== true) makeAccessibleToOwner(target);
     const files = filesInFolder(target);
     return {
       query: (question) => queryFolder(files, question),

@@ -1,6 +1,11 @@
 /** How each database lists its tables and reads its dates. */
+import { MARIADB_CLIENT } from './mariadb/mariadb-client.ts';
+import { POSTGRES_CLIENT } from './postgres/postgres-client.ts';
+import type { ServerClient } from './server-client.ts';
 
 export interface SqlDialect {
+  /** Of its server; SQLite has none. */
+  client?: ServerClient;
   /** Rows of table, column and type. Names come as JSON, since they can hold a tab or a new line. */
   columns: string;
   /** Short enough for a runbook; it finds at least the tables of `columns`. */
@@ -26,6 +31,7 @@ const isTimeName = (column: string): boolean =>
   ) && !/(?:by|id)\W?$/iu.test(column);
 
 export const POSTGRES: SqlDialect = {
+  client: POSTGRES_CLIENT,
   tableCount: `SELECT count(*) FROM pg_class WHERE relkind IN ('r', 'p') AND NOT relispartition AND relnamespace::regnamespace::text !~ '^(pg_|information_schema$)'`,
   columns: `SELECT to_json(c.oid::regclass::text)::text, to_json(quote_ident(a.attname)), t.typname
     FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
@@ -45,6 +51,7 @@ export const POSTGRES: SqlDialect = {
 };
 
 export const MYSQL: SqlDialect = {
+  client: MARIADB_CLIENT,
   tableCount: `SELECT count(*) FROM information_schema.tables WHERE table_schema = database() AND table_type NOT IN ('VIEW', 'SEQUENCE')`,
   columns: `SELECT json_quote(table_name), json_quote(column_name), data_type FROM information_schema.columns WHERE table_schema = database()
     AND table_name IN (SELECT table_name FROM information_schema.tables WHERE table_schema = database() AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED'))

@@ -11,6 +11,8 @@ import { restoreIntoFolder } from '../contents/restore-into-folder.ts';
 import { faultDamaged } from '../fault.ts';
 import { type BackupInspection, type FileFormat, notListed } from '../format.ts';
 import { levelProven, levelUnprovable } from '../levels/ladder.ts';
+import { copyFolder } from '../stock/stock-command.ts';
+import { copyTree } from '../contents/copy-tree.ts';
 import { NotStreamable } from '../streamed/entry-tree.ts';
 import type { FilePass } from '../streamed/file-pass.ts';
 
@@ -23,12 +25,16 @@ export const folder: FileFormat = {
   // It has no marks: `copies/dated-folders.ts` knows it by its name and by what it does not hold.
   marks: {},
   content: FILES,
+  stockCommands: ({ input, folder: to }) => [copyFolder(input.file, to)],
   async inspect(path) {
     if (!isFolder(path)) return notListed(faultDamaged('it is a file, and the check expects a folder'));
     return inspectFiles(listFiles(path));
   },
   stream: passOverFolder,
-  restore: (path, context) => restoreIntoFolder(context, (target) => copyFiles(path, target, context.signal)),
+  restore: (path, context) =>
+    restoreIntoFolder(context, (target) =>
+      (context.keepsFiles === true ? copyTree : copyFiles)(path, target, context.signal),
+    ),
 };
 
 function inspectFiles(files: readonly FoundFile[]): BackupInspection {

@@ -42,6 +42,7 @@ import type { RepositoryCopy, RepositoryFormat, RepositoryListing } from '../for
 import { FILES } from '../contents/content.ts';
 import { isFile, isFolder } from '../../../base/files/file-access.ts';
 import { filesInFolder, type RestoredFiles } from '../../examine/restored-files.ts';
+import { resticRestore } from './restic-commands.ts';
 
 const Snapshots = z
   .array(
@@ -72,6 +73,9 @@ export const restic: RepositoryFormat = {
   title: () => 'restic snapshot of files',
   marks: { folder: /\/keys\/[0-9a-f]{64}$/u, sureMember: /\/(?:snapshots|index|data\/\w\w)\/[0-9a-f]{64}$/u },
   content: FILES,
+  stockCommands: ({ input, keyFile, ...places }) => [
+    { run: resticRestore({ ...places, at: input.file, keyFile: keyFile ?? 'PASSPHRASE_FILE' }) },
+  ],
   repository: {
     title: 'restic repository',
     isAlwaysEncrypted: true,
@@ -445,7 +449,7 @@ async function restoreAndJudge(repository: Repository, newest: Snapshot): Promis
     if (limit !== null) throw limit;
     return ladder.fail('restored', 'restic restore', prefixFault('it cannot be restored', found));
   }
-  if (process.getuid?.() !== 0) makeAccessibleToOwner(target);
+  if (process.getuid?.() !== 0 && context.keepsFiles !== true) makeAccessibleToOwner(target);
   const files = filesInFolder(target);
   recordRestoreRate(repository, start, Number(evidence['size']));
   if (files.list.length === 0)

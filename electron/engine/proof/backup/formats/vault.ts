@@ -6,6 +6,7 @@
  *   SHA256SUMS          of those two
  *   SHA256SUMS.sealed   the same, sealed; Vault restores no snapshot without it
  */
+import { createGzip } from 'node:zlib';
 import { createHash, type Hash } from 'node:crypto';
 import { z } from 'zod';
 import { countOf } from '../../../../contract/wording.ts';
@@ -17,6 +18,8 @@ import { type FileFormat, notListed, RestoreFailed } from '../format.ts';
 import { levelProven } from '../levels/ladder.ts';
 import { readDelimited, readEntryKey } from './protobuf.ts';
 import { describeTarFault, readTarOrFault } from './tar/tar.ts';
+import { withPlainFile } from '../stock/stock-command.ts';
+import { readCompressed } from '../layers/read-compressed.ts';
 
 const SUMMED = ['meta.json', 'state.bin'] as const;
 const MEMBERS = [...SUMMED, 'SHA256SUMS', 'SHA256SUMS.sealed'];
@@ -34,6 +37,15 @@ export const vault: FileFormat = {
   title: () => 'Vault snapshot',
   marks: { bytes: /^meta\.json\0.{502}\{"Version":\d+,"ID":"bolt-snapshot"/su },
   content: keyContent({ group: 'path', item: 'sealed value' }),
+  stockCommands: (places) => [
+    { comment: 'This replaces all data of the Vault in VAULT_ADDR. Afterwards it needs the old unseal keys.' },
+    ...withPlainFile(places, (file) => [{ run: ['vault', 'operator', 'raft', 'snapshot', 'restore', '-force', file] }]),
+  ],
+  ownLayer: 'gzip',
+  async writeOut(path, { folder, name }, context) {
+    await readCompressed(path, { unpackTo: `${folder}/${name}`, change: createGzip() }, context);
+    return name;
+  },
 
   async inspect(path, context) {
     const state = await readSnapshot(path, context);

@@ -24,6 +24,7 @@ import { type BackupInspection, type RestoredBackup, notListed, type FileFormat 
 import { readTarOrFault, tar, describeTarFault } from './tar/tar.ts';
 import { faultDamaged, faultEmpty, type FoundFault, prefixFault } from '../fault.ts';
 import { FILES } from '../contents/content.ts';
+import { extractTar } from './tar/tar-commands.ts';
 
 const RECORD = 'velero-backup.json';
 /** One object of Kubernetes; etcd itself takes no more than 1.5 MiB. */
@@ -64,6 +65,12 @@ export const velero: FileFormat = {
   title: () => 'Velero backup',
   marks: { bytes: /^metadata\/version\0.{240}ustar/su, folder: /\/velero-backup\.json$/u, depth: 2, within: 'backups' },
   content: FILES,
+  stockCommands: ({ input, isFolder, folder }) => [
+    isFolder
+      ? { run: ['tar', '--extract', `--file=${tarballIn(input.file)}`, `--directory=${folder}`] }
+      : extractTar(input, folder),
+    { comment: 'To bring the objects back into a cluster: velero restore create --from-backup NAME' },
+  ],
   statedTime(path) {
     const { completionTimestamp, startTimestamp } = recordOf(path)?.status ?? {};
     const time = completionTimestamp ?? startTimestamp;

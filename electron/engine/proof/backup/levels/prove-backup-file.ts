@@ -164,7 +164,8 @@ async function unpackAndProve(parts: LocalFileProof): Promise<void> {
 async function inspectAndProve(parts: LocalFileProof): Promise<void> {
   const { reader, path, context, ladder } = parts;
   if (shouldStream(parts) && (await proveStreamed(parts))) return;
-  const preview = ladder.wants('restored') ? await reader.preview?.(path, context) : null;
+  const mayPreview = ladder.wants('restored') && context.observer?.inspected === undefined;
+  const preview = mayPreview ? await reader.preview?.(path, context) : null;
   if (preview == null) return proveInspected(parts, await inspectOrName(parts));
   const [attempt] = await Promise.allSettled([proveInspected(parts, preview)]);
   if (!ladder.holds('restored')) {
@@ -180,7 +181,9 @@ async function inspectAndProve(parts: LocalFileProof): Promise<void> {
 
 /** What can be said without restoring, then the restore. */
 async function proveInspected(parts: LocalFileProof, inspection: BackupInspection): Promise<void> {
-  if (!noteInspection(parts, inspection)) return;
+  const goesOn = noteInspection(parts, inspection);
+  if (!parts.ladder.isBroken) await parts.context.observer?.inspected?.(parts.path);
+  if (!goesOn) return;
   const bytes = inspection.restoredSize ?? Number(parts.evidence['size']);
   const needed = Math.max(Number(parts.evidence['size']), bytes);
   if (!shouldStream(parts) && shouldStream(parts, needed) && (await proveStreamed(parts))) return;
@@ -255,6 +258,7 @@ async function restoreAndJudge(parts: LocalFileProof, bytes: number, { dumpedFro
       ladder.set('restored', { ...levelProven('restore', detail), warning });
     } else ladder.set('restored', levelUnprovable('restore', detail));
     await judgeRestored(parts, restored.query, restored.files);
+    if (restored.exported !== undefined) await context.observer?.restored?.(restored.exported, restored.query);
     if (unproven?.isPartial === true) ladder.withdraw('asserted');
     if (unproven !== undefined && !ladder.isBroken)
       throw new InconclusiveError(unproven.reason, unproven.message, { ...soFar(parts), ...unproven.evidence });

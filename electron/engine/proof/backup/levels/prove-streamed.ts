@@ -15,7 +15,7 @@ import { hasRoom, withFreeSpace } from './with-free-space.ts';
 
 /** @param bytes what a restore would write, where that is known. Without room for it, only a check with `full_size` insists on it */
 export function shouldStream({ probe, context, ladder }: ProofInProgress, bytes?: number): boolean {
-  if (!ladder.wants('restored') || probe.full_size !== undefined) return false;
+  if (!ladder.wants('restored') || probe.full_size !== undefined || context.keepsFiles === true) return false;
   return context.streamsFiles === true || (bytes !== undefined && !hasRoom(context, bytes));
 }
 

@@ -16,7 +16,7 @@ import { checksOfRepository, hasOwnKey } from './open-repository.ts';
 import type { RestoredFiles } from '../../examine/restored-files.ts';
 
 /** Archives in archives, counted from the copy itself. */
-const DEEPEST = 6;
+export const DEEPEST = 6;
 /** Of one proof, at any depth. */
 const MOST_PARTS = 100;
 

@@ -17,6 +17,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { BackupProof } from '../../../../../electron/contract/prove.ts';
+import { BackupRestore } from '../../../../../electron/contract/restore.ts';
 import { listFiles, namesInFolder } from '../../../../../electron/engine/base/files/file-access.ts';
 import { ENGINES } from '../../../../../electron/engine/proof/backup/formats.ts';
 import { commandFolder, type CommandFolder } from '../../../../support/command-folder.ts';
@@ -119,6 +120,19 @@ function testSample(engine: string, sample: Sample): void {
 
   it('is proven when sound', async () => {
     expect((await expectSound(made)).map(({ backup }) => backup.engine)).toEqual([engine]);
+  });
+
+  it.runIf(IS_LONG)('is restored into a folder, and nothing of a damaged one is', async () => {
+    const restore = (folder: string, to: string) =>
+      here.run('restore', folder, '--to', to, '--json', '--passphrase-env', 'PASSPHRASE');
+    const [before, to] = [fingerprint(made), newFolder()];
+    const sound = await restore(made, to);
+    expect(sound.status, sound.stdout + sound.stderr).toBe(0);
+    const { files, commands } = BackupRestore.parse(sound.json());
+    expect([files?.count, fingerprint(made)]).toEqual([listFiles(to).length, before]);
+    expect(Math.min(files?.bytes ?? 0, commands.length)).toBeGreaterThan(0);
+    const [cut, empty] = [damaged('cut'), newFolder()];
+    if (cut !== null) expect([(await restore(cut, empty)).status, namesInFolder(empty)]).toEqual([1, []]);
   });
 
   it.for(Object.keys(DAMAGES))('fails when %s', async (damage, { skip }) => {

@@ -30,6 +30,8 @@ export interface ScratchMariaDb {
   server: MysqlServer;
   /** A file for `--defaults-file`, with which a client reaches this server and reads no other settings. */
   options: string;
+  /** The program that dumps a database of this server. */
+  dumper: string;
   /** Runs SQL text, stopping at the first error and printing every warning. The client's own commands (`\!`, `source`, `tee`) are not obeyed. */
   feed(text: ToolInput, database: string): Promise<ToolOutcome>;
   /** Makes the accounts that views and routines run as. @param accounts each quoted, as the dump writes it */
@@ -85,6 +87,7 @@ export async function startScratchMariaDb(
     });
     return {
       options,
+      dumper: `${programs.client}-dump`,
       server: version,
       feed: (text, database) =>
         client(parts, ['--binary-mode', '--batch', '--show-warnings', `--database=${database}`], { stdin: text }),

@@ -1,8 +1,7 @@
 /** A dump goes into a scratch MongoDB by mongorestore, with its indexes, views and time series. */
-import { readdirSync } from 'node:fs';
 import { basename } from 'node:path';
 import { z } from 'zod';
-import { isFolder, listFiles } from '../../../../base/files/file-access.ts';
+import { isFolder, listFiles, namesInFolder } from '../../../../base/files/file-access.ts';
 import { withUnpackedFile } from '../../layers/read-compressed.ts';
 import { RestoreFailed, type RestoredBackup, type RestoreOptions } from '../../format.ts';
 import { diskFull, saysDiskFull } from '../../../examine/laptop-faults.ts';
@@ -10,6 +9,7 @@ import { InconclusiveError, type ProbeContext } from '../../../examine/probe.ts'
 import { mongoCommands } from './mongo-command.ts';
 import { queryMongo } from './mongo-query.ts';
 import { startScratchMongoDb } from './scratch-mongodb.ts';
+import { feed, type StockInput, type StockProgram } from '../../stock/stock-command.ts';
 
 /** A collection may hold documents that are older than its validator. */
 const OPTIONS = ['--stopOnError', '--bypassDocumentValidation'];
@@ -54,12 +54,20 @@ export async function restoreMongodump(
   }
 }
 
+/** For a server that stays. @param ofFolder the options for a folder, without its path; null for an archive */
+export function restoreByMongorestore(input: StockInput, server: string, ofFolder: string[] | null): StockProgram {
+  const restore = ['mongorestore', `--uri=${server}`, ...OPTIONS];
+  return ofFolder === null
+    ? feed(input, [...restore, '--archive'])
+    : { run: [...restore, `--dir=${input.file}`, ...ofFolder] };
+}
+
 /** The folder comes first. */
 export function folderOptions(path: string): string[] {
-  const isOneDatabase = readdirSync(path).some((name) => /\.metadata\.json(?:\.gz)?$/u.test(name));
+  const isOneDatabase = namesInFolder(path).some((name) => /\.metadata\.json(?:\.gz)?$/u.test(name));
   return [
     `--dir=${path}`,
-    ...(listFiles(path).some((file) => file.path.endsWith('.bson.gz')) ? ['--gzip'] : []),
+    ...(isFolder(path) && listFiles(path).some((file) => file.path.endsWith('.bson.gz')) ? ['--gzip'] : []),
     ...(isOneDatabase ? [`--db=${basename(path).replace(/[\s."$]/gu, '_')}`] : []),
   ];
 }

@@ -44,6 +44,7 @@ export async function proveRecovery(proof: ProofInProgress, recovery: Recovery):
       ladder.set('restored', { ...levelProven(recovery.by, detail), warning });
       if (earlyEnd !== null) ladder.warn('restored', earlyEnd);
       await judgeRestored(proof, restored.query);
+      if (restored.exported !== undefined) await context.observer?.restored?.(restored.exported, restored.query);
     }
     return lastCommitMs ?? -Infinity;
   } finally {

@@ -15,6 +15,7 @@ import { checkPageChecksums, checkRelations } from './check-data-files.ts';
 import { runServerProgram, serverProgram, writePrivateFile } from './cluster-programs.ts';
 import { CREATES_TABLESPACE, findEarlyEnd, type WalArchive, writeRestoreCommand } from './wal-archive.ts';
 import { segmentOf } from './wal-names.ts';
+import { exportPostgres } from '../postgres/export-postgres.ts';
 
 /** Replaying a day of write-ahead log takes hours on a laptop. */
 const RECOVERY_MS = 6 * 3_600_000;
@@ -32,6 +33,13 @@ const TAKE_OVER = [
   "UPDATE pg_database SET datallowconn = true WHERE datname <> 'template0'",
   'CREATE DATABASE postgres',
 ];
+
+/** What the formats of data files say of a restore into a folder. */
+export const RECOVERED_FOLDER = {
+  isRestoredFirst: true,
+  noteOnFolder:
+    'This is a data folder whose log has been replayed. Give it to the account of PostgreSQL. Before you start it, check postgresql.conf and pg_hba.conf, above all archive_command; the settings of ALTER SYSTEM are not taken over.',
+};
 
 interface StartOptions {
   /** Without one, only the WAL among the data files is replayed. */
@@ -80,6 +88,7 @@ async function recoverAndCheck(
   await (await startPostgresServer(context, cluster, { withinMs: RECOVERY_MS, settings, alone })).close(RESTART_MS);
   const log = readServerLog(cluster.folder.log);
   const hasChecksums = await checkPageChecksums(context, cluster, control('Data page checksum version') !== '0');
+  await context.observer?.recovered?.(cluster.folder.dataDir);
   await takeOver(context, cluster, settings);
   const server = await startPostgresServer(context, cluster, {
     withinMs: RESTART_MS,
@@ -96,6 +105,7 @@ async function recoverAndCheck(
     return {
       query: restored.query,
       stop: restored.stop,
+      exported: exportPostgres(restored, context, { database: restored.database, isNamed: true }),
       detail: `into a scratch PostgreSQL ${cluster.programs.major}, recovery ended, database ${restored.database}; ${hasChecksums ? 'page checksums are correct' : 'the server kept no page checksums'}; ${checked}`,
       ...(warning === null ? {} : { warning }),
       lastCommitMs: committed === undefined ? null : Date.parse(`${committed[1] ?? ''}T${committed[2] ?? ''}Z`),

@@ -14,7 +14,11 @@ import {
   withPrograms,
 } from '../../contents/postgres-files/cluster-programs.ts';
 import { judgeDataLoss, proveRecovery } from '../../contents/postgres-files/prove-recovery.ts';
-import { startDataFiles, type StartedDataFiles } from '../../contents/postgres-files/start-data-files.ts';
+import {
+  startDataFiles,
+  type StartedDataFiles,
+  RECOVERED_FOLDER,
+} from '../../contents/postgres-files/start-data-files.ts';
 import { fetchFromFolder, findLastCommit } from '../../contents/postgres-files/wal-archive.ts';
 import { findWalGap, segmentOf } from '../../contents/postgres-files/wal-names.ts';
 import { makeFolderFor } from '../../contents/postgres/account.ts';
@@ -44,6 +48,12 @@ export const barman: RepositoryFormat = {
   title: ({ major }) => `Barman backup of PostgreSQL ${major}`,
   marks: { folder: /\/(?:base\/\d{8}T\d{6}\/|meta\/\d{8}T\d{6}-)backup\.info$/u, ownsInnerFolders: true },
   content: POSTGRES_TABLES,
+  stockCommands: ({ input, copy, folder }) => [
+    { comment: 'Run this where Barman is set up for the repository.' },
+    { run: ['barman', 'recover', input.file.replace(/^.*\//su, ''), copy, folder] },
+    { run: ['pg_ctl', `--pgdata=${folder}`, 'start'] },
+  ],
+  ...RECOVERED_FOLDER,
   mayHoldDatabases: true,
   repository: {
     title: 'Barman repository',

@@ -1,6 +1,6 @@
 /** `borg`: a repository of Borg 1 on this laptop, listed, checked and restored by Borg itself. */
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import { z } from 'zod';
 import type { ProbeResult } from '../../../../../contract/readiness.ts';
 import { isFile, isFolder, namesInFolder } from '../../../../base/files/file-access.ts';
@@ -34,6 +34,9 @@ export const borg: RepositoryFormat = {
   title: () => 'Borg archive of files',
   marks: { folder: MARK, sureMember: /\/data\/\d+\/\d+$/u },
   content: FILES,
+  stockCommands: ({ input, copy, folder }) => [
+    { cwd: folder, run: ['borg', 'extract', `${isAbsolute(input.file) ? '' : '../'}${input.file}::${copy}`] },
+  ],
   mayHavePassword: true,
   repository: {
     title: 'Borg repository',

@@ -33,6 +33,15 @@ export const duplicity: RepositoryFormat = {
     sureMember: /\.difftar/u,
   },
   content: FILES,
+  stockCommands: ({ input, copy, folder, keyFile }) => [
+    {
+      run: [
+        ...['duplicity', 'restore', ...(keyFile === null ? ['--no-encryption'] : [])],
+        `--time=${copy.replace(/^.*(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z.*$/u, '$1-$2-$3T$4:$5:$6Z')}`,
+        ...[`file://${input.file}`, folder],
+      ],
+    },
+  ],
   mayHavePassword: true,
   repository: {
     title: 'Duplicity chain',

@@ -14,6 +14,7 @@ import { type FileFormat, notListed, RestoreFailed } from '../../format.ts';
 import { levelFailed, levelProven, type LevelResult } from '../../levels/ladder.ts';
 import { readEntryKey } from '../protobuf.ts';
 import { BOLT_MARK, BoltFile } from './bolt-file.ts';
+import { withPlainFile } from '../../stock/stock-command.ts';
 
 const HASH_BYTES = 32;
 /** The key of a change is its revision. That of a deletion has one byte more. */
@@ -24,6 +25,8 @@ export const etcd: FileFormat = {
   title: () => 'etcd snapshot',
   marks: { bytes: BOLT_MARK },
   content: keyContent({ group: 'key range', item: 'key' }),
+  stockCommands: (places) =>
+    withPlainFile(places, (file) => [{ run: ['etcdutl', 'snapshot', 'restore', file, `--data-dir=${places.folder}`] }]),
   needsPlainFile: true,
 
   async inspect(path, context) {

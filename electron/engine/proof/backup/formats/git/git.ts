@@ -7,6 +7,7 @@ import { copyFiles } from '../../contents/copy-files.ts';
 import { type FileFormat, RestoreFailed } from '../../format.ts';
 import { firstBytes } from '../../layers/detect-encryption.ts';
 import { COMMITS, type GitRunner, restoredByGit } from './scratch-repository.ts';
+import { withPlainFile } from '../../stock/stock-command.ts';
 
 /** Objects and references only: no configuration, no hooks, and no list of other folders with objects. */
 const DATA =
@@ -24,6 +25,8 @@ export const gitBundle: FileFormat = {
   title: () => 'git bundle',
   marks: { bytes: /^# v[23] git bundle\n/u },
   content: COMMITS,
+  stockCommands: (places) =>
+    withPlainFile(places, (file) => [{ run: ['git', 'clone', '--mirror', file, places.folder] }]),
   needsPlainFile: true,
   ...restoredByGit(async (path, git) => {
     const [head = ''] = firstBytes(path).toString('latin1').split('\n\n');
@@ -40,6 +43,7 @@ export const gitBundle: FileFormat = {
 
 export const gitBare: FileFormat = {
   title: () => 'bare git repository',
+  stockCommands: ({ input, folder }) => [{ run: ['git', 'clone', '--mirror', '--no-local', input.file, folder] }],
   marks: {
     // Whatever its name, its objects show it. A folder `.git` belongs to somebody's files.
     folder: new RegExp(

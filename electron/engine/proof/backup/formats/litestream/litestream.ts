@@ -20,6 +20,8 @@ export const litestream: FileFormat = {
   title: () => 'Litestream replica of SQLite',
   marks: { folder: REPLICA_FILE },
   content: SQLITE_TABLES,
+  stockCommands: ({ input, database }) => [{ run: ['litestream', 'restore', '-o', database, `file://${input.file}`] }],
+  isRestoredFirst: true,
 
   async inspect(path) {
     const chain = findChain(path);

@@ -23,6 +23,8 @@ import { levelProven, levelUnprovable } from '../../levels/ladder.ts';
 import { chooseDatabase } from '../mysqldump/restore-text.ts';
 import { readFacts, writeFiles } from './backup-files.ts';
 import { XBSTREAM_MARK } from './read-xbstream.ts';
+import { copyFolder, feed } from '../../stock/stock-command.ts';
+import { exportMariaDb } from '../../contents/mariadb/export-mariadb.ts';
 
 /** Of the backup's own configuration, only what says how its files are laid out is taken, and never a path. */
 const LAYOUT = /^innodb_(?:page_size=\d+|undo_tablespaces=\d+|data_file_path=[\w:;]+)$/u;
@@ -38,6 +40,16 @@ export const mariabackup: FileFormat = {
     folder: MARK,
   },
   content: MYSQL_TABLES,
+  stockCommands: ({ input, isFolder, folder }) => [
+    isFolder ? copyFolder(input.file, folder) : feed(input, ['mbstream', '--extract', `--directory=${folder}`]),
+    { run: ['mariabackup', '--prepare', `--target-dir=${folder}`] },
+    { comment: 'Give the folder to the account of MariaDB, and start the server with it as its datadir.' },
+  ],
+  async writeOut(path, { folder }, context) {
+    await writeFiles(path, { dataDir: folder, account: null }, context);
+    return null;
+  },
+  noteOnFolder: 'The files are not prepared yet. Run mariabackup --prepare on them before a server starts.',
   mayHoldDatabases: true,
 
   async inspect(path, context) {
@@ -74,6 +86,7 @@ export const mariabackup: FileFormat = {
       return {
         query: (sql) => server.query(sql, inside),
         stop: () => server.stop(),
+        exported: exportMariaDb(server, context, { database: inside, isNamed: true }),
         detail: `prepared, and started in a scratch ${serverSeries(server.server)}; CHECK TABLE read ${countOf(checked, 'table', 'tables')}`,
       };
     } catch (thrown) {

@@ -7,7 +7,12 @@ import { basename, dirname, join, relative } from 'node:path';
 import type { Evidence } from '../../../../../contract/readiness.ts';
 import { pluralize } from '../../../../../contract/wording.ts';
 import { listFiles } from '../../../../base/files/file-access.ts';
-import { mongoSeries, restoreMongodump } from '../../contents/mongodb/restore-mongodump.ts';
+import {
+  mongoSeries,
+  restoreMongodump,
+  folderOptions,
+  restoreByMongorestore,
+} from '../../contents/mongodb/restore-mongodump.ts';
 import type { ProbeContext } from '../../../examine/probe.ts';
 import { BsonFault, DocumentStream, readDocument } from './bson.ts';
 import { levelProven, levelUnprovable } from '../../levels/ladder.ts';
@@ -41,6 +46,10 @@ export const mongodump: FileFormat = {
   mayHoldDatabases: true,
   origin: originBy(/server_version\0.{4}([\w.-]+)/su),
   content: MONGO_COLLECTIONS,
+  stockCommands: ({ input, isFolder }) => [
+    { comment: 'The dump names its own databases, and adds to what they hold. Use an empty server.' },
+    restoreByMongorestore(input, 'mongodb://localhost:27017', isFolder ? folderOptions(input.file).slice(1) : null),
+  ],
 
   inspect: (path, context) =>
     statSync(path).isDirectory() ? inspectFolder(path, context) : inspectArchive(path, context),

@@ -22,6 +22,7 @@ export const mydumper: FileFormat = {
   marks: { folder: CREATES_DATABASE, sureMember: /\/metadata(?:\.partial)?$/u },
   mayHoldDatabases: true,
   content: MYSQL_TABLES,
+  stockCommands: ({ input, connection }) => [{ run: ['myloader', ...connection, `--directory=${input.file}`] }],
 
   async inspect(path, context) {
     if (!isFolder(path)) return notListed(faultDamaged('it is a file, and a dump of mydumper is a folder'));

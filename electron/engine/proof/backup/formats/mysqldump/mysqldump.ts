@@ -9,6 +9,7 @@ import { type BackupInspection, type ServerVersion, notListed, type FileFormat, 
 import { faultCutOff, faultDamaged, faultEmpty, type FoundFault } from '../../fault.ts';
 import { MYSQL_TABLES } from '../../contents/content.ts';
 import { listedXormText } from '../xorm-text.ts';
+import { createMariaDbDatabase, restoreMysqlSql } from '../../contents/mariadb/mariadb-client.ts';
 
 export const mysqldump: FileFormat = {
   title: ({ text, series }) => `${text.includes('MariaDB') ? 'MariaDB' : 'MySQL'} ${series} dump`,
@@ -19,6 +20,11 @@ export const mysqldump: FileFormat = {
   mayHoldDatabases: true,
   origin: originBy(/^-- (?:Server version:?|Adminer\S* \S+ \w+)\s+(\d[\w.-]*)/mu),
   content: MYSQL_TABLES,
+  stockCommands: ({ input, connection, database }) => [
+    { run: createMariaDbDatabase(connection, database) },
+    { comment: 'A dump with a line USE overwrites the database that it names there.' },
+    restoreMysqlSql(input, connection, database),
+  ],
   /** Reads it all once: a cut or a damage shows before a server is started for it. */
   async inspect(path, context): Promise<BackupInspection> {
     const reading = await readOrDescribeFault(() => readMysqlDump(path, null, context), context.signal);

@@ -16,6 +16,7 @@ import { mariaDbComplaint, type ScratchMariaDb, startScratchMariaDb } from '../.
 import { withLoadProgress } from '../../contents/mariadb/with-load-progress.ts';
 import { type RestoredBackup, RestoreFailed } from '../../format.ts';
 import type { MysqlText } from './read-mysqldump.ts';
+import { exportMariaDb } from '../../contents/mariadb/export-mariadb.ts';
 
 /** Takes what names no database itself. */
 const OWN_DATABASE = 'blackstart_scratch';
@@ -54,6 +55,7 @@ export async function restoreMysqlText(
     return {
       query: (sql) => scratch.query(sql, inside),
       stop,
+      exported: exportMariaDb(scratch, context, { database: inside, isNamed: (await scratch.databases()).length > 1 }),
       detail: `into a scratch ${server}`,
       ...(warnings.length === 0 ? {} : { warning: warnings.join('. ') }),
       ...(mysql === undefined ? {} : { note: describeStandIn(server, mysql, text) }),

@@ -14,6 +14,8 @@ import type { Place } from '../../sources/place.ts';
 import { isS3Address } from '../../sources/s3/s3-address.ts';
 import { listPgBackRest, probePgBackRest } from './pgbackrest.ts';
 import { withLocalMirror, withReadableRepository } from '../../sources/with-local-mirror.ts';
+import { RECOVERED_FOLDER } from '../../contents/postgres-files/start-data-files.ts';
+import { pgBackRestCommands } from './pgbackrest-commands.ts';
 
 const INDEX = /(?:\.info(?:\.copy)?|backup\.manifest(?:\.copy)?|backup\.history\/.*)$/u;
 
@@ -21,6 +23,8 @@ export const pgbackrest: RepositoryFormat = {
   title: ({ major }) => `pgBackRest backup of PostgreSQL ${major}`,
   marks: { folder: /\/backup\/[^/]+\/backup\.info$/u, ownsInnerFolders: true },
   content: POSTGRES_TABLES,
+  stockCommands: pgBackRestCommands,
+  ...RECOVERED_FOLDER,
   mayHoldDatabases: true,
   repository: {
     title: 'pgBackRest repository',

@@ -6,13 +6,14 @@ import { pathBelow } from '../../../../base/platform/paths.ts';
 import { InconclusiveError, type ProbeContext } from '../../../examine/probe.ts';
 import { POSTGRES_TABLES } from '../../contents/content.ts';
 import { makeScratchPlace, withPrograms } from '../../contents/postgres-files/cluster-programs.ts';
-import { startDataFiles } from '../../contents/postgres-files/start-data-files.ts';
+import { startDataFiles, RECOVERED_FOLDER } from '../../contents/postgres-files/start-data-files.ts';
 import { FaultError, faultDamaged } from '../../fault.ts';
 import { type BackupInspection, type FileFormat, notListed } from '../../format.ts';
 import { levelProven } from '../../levels/ladder.ts';
 import { type DataPiece, findLinkedPieces, findTarPieces } from './data-files.ts';
 import { inspectDataFiles } from './inspect-data-files.ts';
 import { restoreDataFiles } from './restore-data-files.ts';
+import { postgresFilesCommands } from './postgres-files-commands.ts';
 
 /** Several, so that a backup which has lost one of them is still known, and fails. */
 const MARK = /\/(?:global\/pg_(?:control|filenode\.map)|backup_manifest|pg_wal\.tar(?:\.\w+)*)$/u;
@@ -24,6 +25,8 @@ export const postgresFiles: FileFormat = {
   title: ({ major }) => `PostgreSQL ${major} data files`,
   marks: { folder: MARK },
   content: POSTGRES_TABLES,
+  stockCommands: postgresFilesCommands,
+  ...RECOVERED_FOLDER,
   mayHoldDatabases: true,
 
   async inspect(path, context): Promise<BackupInspection> {

@@ -11,6 +11,7 @@ import { type FileFormat, notListed, originBy } from '../../format.ts';
 import { levelFailed, levelProven, levelUnprovable, type LevelResult } from '../../levels/ladder.ts';
 import { Crc64 } from '../../sources/s3/s3-crc.ts';
 import { loadIntoRedis } from './load-into-redis.ts';
+import { writePlain } from '../../stock/stock-command.ts';
 
 const MARK = /^(?:REDIS\d{4}|VALKEY\d{3})/u;
 const HEAD_BYTES = 512;
@@ -37,6 +38,10 @@ export const redis: FileFormat = {
   title: ({ series }) => `Redis ${series} snapshot`,
   marks: { bytes: MARK },
   content: KEYS_AND_EXPIRED,
+  stockCommands: ({ input, folder }) => [
+    writePlain(input, `${folder}/dump.rdb`),
+    { run: ['redis-server', '--dir', folder, '--appendonly', 'no'] },
+  ],
   origin: originBy(/\xfa\x09redis-ver.([\d.]+)/su),
   needsPlainFile: true,
 

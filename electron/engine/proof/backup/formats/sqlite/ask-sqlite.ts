@@ -1,5 +1,6 @@
 /** Puts questions to the database child, and makes a restored backup of a private SQLite file. */
 import { rmSync } from 'node:fs';
+import { copyFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { EngineError } from '../../../../../contract/errors.ts';
 import { capitalize } from '../../../../../contract/wording.ts';
@@ -43,6 +44,7 @@ export async function restoreSqlite(
     return {
       query: (sql) => rowsOf(copy, sql, context),
       stop,
+      exported: { database: 'main', isNamed: false, write: (file, _, table) => writeCopy(copy, file, table, context) },
       detail: `${how}, and SQLite finds no damage in it`,
       ...(notes.length === 0 ? {} : { warning: spokenNotes(notes) }),
     };
@@ -50,6 +52,17 @@ export async function restoreSqlite(
     await stop();
     throw thrown;
   }
+}
+
+/** The integrity check has written the log into the copy, so the one file is whole. */
+async function writeCopy(path: string, into: string, table: string | null, context: ProbeContext): Promise<void> {
+  if (table === null) return copyFile(path, into);
+  const answer = await askSqlite({ ask: 'table', path, table, into }, context);
+  if (answer.said !== 'rows')
+    throw new InconclusiveError(
+      'unsupported',
+      `The table cannot be copied alone (${faultText(answer)}). Restore the whole database.`,
+    );
 }
 
 function spokenNotes([first = '', ...others]: readonly string[]): string {

@@ -19,6 +19,7 @@ const ANSWER_CHARACTERS = 16 * 1024 * 1024;
 function answer(question: SqliteQuestion): SqliteAnswer {
   if (question.ask === 'text') return answerOfText(question.path, question.into);
   if (question.ask === 'replay') return { said: 'replayed', whole: replayLogs(question.path, question.logs) };
+  if (question.ask === 'table') return { said: 'rows', text: String(copyTable(question)) };
   const database = new Database(question.path, { fileMustExist: true });
   try {
     database.pragma('trusted_schema = OFF');
@@ -31,6 +32,28 @@ function answer(question: SqliteQuestion): SqliteAnswer {
       case 'query':
         return { said: 'rows', text: query(database, question.sql) };
     }
+  } finally {
+    database.close();
+  }
+}
+
+function copyTable({ path, table, into }: Extract<SqliteQuestion, { ask: 'table' }>): number {
+  const database = new Database(into);
+  try {
+    database.exec('PRAGMA trusted_schema = OFF; PRAGMA foreign_keys = OFF; PRAGMA ignore_check_constraints = ON');
+    database.prepare('ATTACH ? AS backup').run(path);
+    const lines = (sql: string): string[] => Lines.parse(database.prepare(sql).pluck().all(table));
+    const create = (type: string): void => {
+      const sql = `SELECT sql FROM backup.sqlite_schema WHERE tbl_name = ? AND type = '${type}' AND sql IS NOT NULL`;
+      for (const statement of lines(sql)) database.prepare(statement).run();
+    };
+    const quote = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+    const columns = lines("SELECT name FROM pragma_table_xinfo(?, 'backup') WHERE hidden = 0").map(quote).join(', ');
+    create('table');
+    const insert = `INSERT INTO main.${quote(table)} (${columns}) SELECT ${columns} FROM backup.${quote(table)}`;
+    const { changes } = database.prepare(insert).run();
+    create('index');
+    return changes;
   } finally {
     database.close();
   }

@@ -7,6 +7,8 @@ export const SqliteQuestion = z.discriminatedUnion('ask', [
   /** `PRAGMA integrity_check`, table by table where one needs what only its application has, and foreign keys. */
   z.object({ ask: z.literal('integrity'), path: z.string() }),
   z.object({ ask: z.literal('query'), path: z.string(), sql: z.string() }),
+  /** Writes one table with its indexes into a new database. It is answered with the number of its rows. */
+  z.object({ ask: z.literal('table'), path: z.string(), table: z.string(), into: z.string() }),
   /** Writes these write-ahead logs into the database, in order, and uses them up. */
   z.object({ ask: z.literal('replay'), path: z.string(), logs: z.array(z.string()) }),
   /** Reads SQL text to its end, and loads it into a new database if one is named. */

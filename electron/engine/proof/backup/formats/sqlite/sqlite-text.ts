@@ -6,6 +6,7 @@ import { faultEmpty, type FoundFault } from '../../fault.ts';
 import { type FileFormat, notListed, RestoreFailed } from '../../format.ts';
 import { levelProven, levelUnprovable } from '../../levels/ladder.ts';
 import { askSqlite, faultText, restoreSqlite } from './ask-sqlite.ts';
+import { feed } from '../../stock/stock-command.ts';
 
 export const sqliteText: FileFormat = {
   title: () => 'SQLite database as SQL text',
@@ -15,6 +16,7 @@ export const sqliteText: FileFormat = {
     weakBytes: /^BEGIN TRANSACTION;\r?\nCREATE TABLE /u,
   },
   content: SQLITE_TABLES,
+  stockCommands: ({ input, database }) => [feed(input, ['sqlite3', '-bail', database])],
   needsPlainFile: true,
 
   async inspect(path, context) {

@@ -7,6 +7,7 @@ import { checkSqliteHeader } from './sqlite-header.ts';
 import { createTemporaryFolder, removeAfter } from '../../../../base/tool/temporary-folder.ts';
 import { faultDamaged, faultEmpty } from '../../fault.ts';
 import { SQLITE_TABLES } from '../../contents/content.ts';
+import { writePlain } from '../../stock/stock-command.ts';
 
 const COPY_SAFELY =
   'If it was copied while the application was running, copy its -wal and -journal files with it, or make the copy with: sqlite3 FILE ".backup COPY"';
@@ -15,6 +16,12 @@ export const sqlite: FileFormat = {
   title: () => 'SQLite database',
   marks: { bytes: /^SQLite format 3\0/u },
   content: SQLITE_TABLES,
+  stockCommands: ({ input, database }) => [
+    writePlain(input, database),
+    { comment: 'If a file with -wal or -journal behind its name lies beside the backup, copy that one too.' },
+    { run: ['sqlite3', database, 'PRAGMA integrity_check'] },
+  ],
+  isRestoredFirst: true,
   needsPlainFile: true,
   beside: ['-wal', '-journal'],
 

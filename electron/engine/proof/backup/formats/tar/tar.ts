@@ -25,11 +25,13 @@ import { faultCutOff, faultDamaged, faultEmpty, type FoundFault, prefixFault } f
 import type { EntryVisitor } from '../../streamed/file-pass.ts';
 import { FILES } from '../../contents/content.ts';
 import { filesInFolder, type RestoredFiles } from '../../../examine/restored-files.ts';
+import { extractTar } from './tar-commands.ts';
 
 export const tar: FileFormat = {
   title: () => 'tar archive of files',
   marks: { bytes: /^[^\0].{256}ustar[\0 ]/su },
   content: FILES,
+  stockCommands: ({ input, folder }) => [extractTar(input, folder, '--preserve-permissions')],
   inspect: (path, context) => inspect(path, context),
   stream: (path) => async (visit, context, isRepeated) => {
     const inspection = await inspect(path, context, visit);
@@ -46,7 +48,7 @@ export const tar: FileFormat = {
       const target = join(folder, 'restored');
       mkdirSync(target, { mode: 0o700 });
       await unpack(path, target, folder, reading, context);
-      if (process.getuid?.() !== 0) makeAccessibleToOwner(target);
+      if (process.getuid?.() !== 0 && context.keepsFiles !== true) makeAccessibleToOwner(target);
       const files = filesInFolder(target);
       compare(files, reading);
       return {
@@ -100,7 +102,7 @@ async function unpack(
   );
   const careful = gnu
     ? [
-        '--no-same-permissions',
+        context.keepsFiles === true ? '--preserve-permissions' : '--no-same-permissions',
         '--no-overwrite-dir',
         '--delay-directory-restore',
         '--anchored',
@@ -109,7 +111,8 @@ async function unpack(
       ]
     : [];
   const { content } = await openContent(path, context);
-  const words = ['-x', '-f', '-', '-C', toSlashes(target), ...careful, '--no-same-owner'];
+  const words = ['-x', '-f', '-', '-C', toSlashes(target), ...careful];
+  if (context.keepsFiles !== true) words.push('--no-same-owner');
   if (specials.length > 0) words.push('-X', without);
   const end = await feedProgram(new ByteSource(content), program, words, {
     cwd: folder,

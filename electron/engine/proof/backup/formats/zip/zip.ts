@@ -10,6 +10,7 @@ import { BACKUP_SECRET } from '../../probe-for.ts';
 import { NotStreamable } from '../../streamed/entry-tree.ts';
 import { passOverPrintedFiles } from './printed-files.ts';
 import { type Archive, type ArchiveListing, faultOfSevenZip, listArchive, runSevenZip } from './seven-zip.ts';
+import { withPlainFile } from '../../stock/stock-command.ts';
 
 /** A wrong password shows in the first bytes of a file. A large file need not be read to its end for that. */
 const PASSWORD_TRY_MS = 3000;
@@ -27,6 +28,8 @@ function archiveFormat(type: Archive['type'], bytes: RegExp): FileFormat {
     title: () => `${type} archive of files`,
     marks: { bytes },
     content: FILES,
+    stockCommands: (places) => withPlainFile(places, (file) => [{ run: ['7zz', 'x', `-o${places.folder}`, file] }]),
+    noteOnFolder: `Links in a ${type} archive are not made, because they could lead outside the folder.`,
     mayHavePassword: true,
     needsPlainFile: true,
     isArchiveLayer: true,

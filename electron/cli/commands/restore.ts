@@ -1,0 +1,108 @@
+import { EngineError } from '../../contract/errors.ts';
+import { EXIT } from '../../contract/exit-codes.ts';
+import { isProven } from '../../contract/nightly.ts';
+import type { RecognisedBackup } from '../../contract/prove.ts';
+import type { BackupRestore } from '../../contract/restore.ts';
+import { accountName } from '../../engine/base/platform/account-name.ts';
+import { restoreBackup } from '../../engine/console/tasks/restore.ts';
+import { parseTarget } from '../../engine/proof/backup/restore/restore-target.ts';
+import type { RestoreRequest } from '../../engine/proof/prove/restore-to-target.ts';
+import { CliCommand } from '../cli-command.ts';
+import { interruptible } from '../interruptible.ts';
+import { openBackup, sourceOf, type SourceOptions, withSourceOptions } from '../prove/open-backup.ts';
+import { withProgressLine } from '../prove/print-proof.ts';
+import { askSecret } from '../secret-input.ts';
+import type { Session } from '../session.ts';
+
+const PASSWORD_TRIES = 3;
+
+interface Options extends SourceOptions {
+  to: string;
+  only?: string;
+  copy?: string;
+  by?: string;
+}
+
+export function restoreCommand(): CliCommand {
+  const command = new CliCommand('restore')
+    .description('get the data out of a backup, into a folder or a database; never replaces what is there')
+    .argument('<backup>', 'what `prove` takes: a file, a folder of dated copies, a repository or an address')
+    .requiredOption(
+      '--to <folder-or-database>',
+      'a new or empty folder, postgres://USER@HOST/NAME, mysql://USER@HOST/NAME, or a new file NAME.sqlite',
+    )
+    .option('--only <table-or-path>', 'restore only this table, or the files with this path or pattern')
+    .option('--copy <name>', 'restore this file, snapshot or backup set (default: the newest)')
+    .option('--by <name>', 'your name, for the record (default: your account)');
+  return withSourceOptions(command)
+    .example('blackstart restore /mnt/nas/backups --to postgres://postgres@localhost/shop --only orders')
+    .handle(async (session, path: string, options: Options) => {
+      const { copy, only, by = accountName() } = options;
+      if (path === '' || only?.trim() === '')
+        throw new EngineError('usage', path === '' ? 'No backup was named.' : '--only names nothing.', {
+          hint: 'Check that the variables in your command are set.',
+        });
+      const target = parseTarget(options.to, session.path);
+      session.shareFolder();
+      return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
+        const opened = await openBackup(session, sourceOf(session, path, options), signal);
+        try {
+          refuseSeveral(opened.backup, copy);
+          session.terminal.line(`${session.terminal.paint('bold', opened.backup.name)}: ${opened.backup.summary}`);
+          const restore = await restoreWithPassword(session, { ...opened, target, only, copy, by, signal });
+          printRestore(session, restore);
+          return isProven(restore.outcome) ? EXIT.good : EXIT.bad;
+        } finally {
+          opened.passphrase?.fill(0);
+        }
+      });
+    });
+}
+
+/** A proof takes every backup of a place. A restore must not guess which one is meant. */
+function refuseSeveral(
+  { pattern, others, other_stanzas: stanzas = [], source }: RecognisedBackup,
+  copy?: string,
+): void {
+  if (others.length > 0)
+    throw new EngineError('usage', `There are ${others.length + 1} different backups at ${source.at}.`, {
+      hint: `Name one of these, in quotes: ${[pattern, ...others].join(', ')}.`,
+    });
+  if (stanzas.length > 0 && copy === undefined)
+    throw new EngineError('usage', `The repository holds ${stanzas.length + 1} different backups.`, {
+      hint: `Choose one of these with --stanza: ${[source.stanza ?? '', ...stanzas].join(', ')}.`,
+    });
+}
+
+/** The server is asked before the backup is read, so a wrong password costs no time. */
+async function restoreWithPassword(session: Session, request: RestoreRequest, tries = 0): Promise<BackupRestore> {
+  try {
+    return await withProgressLine(session, (onProgress) => restoreBackup(session.writer(), { ...request, onProgress }));
+  } catch (thrown) {
+    const mayAsk = session.terminal.interactive && tries < PASSWORD_TRIES;
+    if (!(thrown instanceof EngineError) || thrown.reason !== 'password-needed' || !mayAsk) throw thrown;
+    if (tries > 0) session.terminal.progress(thrown.message);
+    const password = await askSecret(session.io, `Password for ${request.target.at}: `);
+    if (password === null) throw thrown;
+    return await restoreWithPassword(session, { ...request, password }, tries + 1).finally(() => password.fill(0));
+  }
+}
+
+function printRestore({ terminal }: Session, restore: BackupRestore): void {
+  const { outcome, written, summary, copy, parts, notes, commands } = restore;
+  terminal.document(restore);
+  const verdict = {
+    pass: terminal.paint('green', '✓ Restored'),
+    warn: terminal.paint('amber', '! Restored, with a warning'),
+    fail: terminal.paint('red', '✕ Damaged'),
+    unknown: terminal.paint('amber', written === 'nothing' ? '? Not restored' : '? Restored in part'),
+  }[outcome];
+  terminal.line(`${verdict}: ${summary}`);
+  if (written !== 'nothing') terminal.line(`  From ${copy.name}${parts.length === 0 ? '' : `: ${parts.join(', ')}`}`);
+  for (const note of notes) terminal.line(`  ${note}`);
+  if (outcome === 'fail') terminal.line('  To find the last good copy, run: blackstart prove BACKUP --since-when');
+  if (commands.length === 0) return;
+  terminal.line();
+  terminal.line(written === 'nothing' ? 'To open it by hand:' : 'The same with stock programs:');
+  for (const command of commands) terminal.line(`  ${command}`);
+}

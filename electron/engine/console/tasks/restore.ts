@@ -1,0 +1,33 @@
+/** Getting data out of a backup, into a place that stays. The record says what was asked before anything is written. */
+import { randomBytes } from 'node:crypto';
+import { toEnvelope } from '../../../contract/errors.ts';
+import { BackupRestore } from '../../../contract/restore.ts';
+import { chooseCopy } from '../../proof/prove/proofs.ts';
+import { checkTarget, type RestoreRequest, restoreToTarget } from '../../proof/prove/restore-to-target.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+
+/**
+ * A damaged backup, a server that refuses the data and a restore that was stopped are results.
+ * @throws EngineError when nothing was written because of the request: the place is taken, a password is needed, a table is not there
+ */
+export async function restoreBackup({ proofs, journal }: DataFolder, request: RestoreRequest): Promise<BackupRestore> {
+  const { backup, target, only = null, by } = request;
+  const copy = chooseCopy(request);
+  const about = { id: randomBytes(6).toString('hex'), name: backup.name, to: target.at, only };
+  const record = (type: 'restore.started' | 'restore.ended', data: Record<string, string>): void => {
+    journal.append({ type, run: null, actor: 'engine', data: { ...about, copy: copy.name, ...data } });
+  };
+  return proofs.withContext(backup.source, request, async (context, env) => {
+    const free = await checkTarget(request, env, context);
+    record('restore.started', { at: backup.pattern, by });
+    const result = await restoreToTarget(request, copy, free, context).catch((thrown: unknown) => {
+      record('restore.ended', { outcome: 'unknown', error: toEnvelope(thrown).code });
+      throw thrown;
+    });
+    // A newer copy that should be there matters to a restore as much as to a proof.
+    const missing = copy === backup.copies[0] ? (backup.warnings ?? []) : [];
+    const outcome = missing.length > 0 && result.outcome === 'pass' ? 'warn' : result.outcome;
+    record('restore.ended', { outcome, written: result.written });
+    return BackupRestore.parse({ ...about, ...result, copy, outcome, notes: [...missing, ...result.notes] });
+  });
+}

@@ -1,0 +1,72 @@
+/** A database of a scratch server, or one of its tables, as SQL that creates and drops nothing else. */
+import { appendFileSync, createReadStream, createWriteStream, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { type DatabaseExport, InconclusiveError, type ProbeContext } from '../../../examine/probe.ts';
+import { lastErrorLine, runProgram } from '../../../examine/run-program.ts';
+import { POSTGRES_CLIENT } from './postgres-client.ts';
+import type { ScratchPostgres } from './scratch-postgres.ts';
+
+/** They lead to other tables and to functions, which a single table comes without. */
+const LEADS_ELSEWHERE = /^\d+; \d+ \d+ (?:FK CONSTRAINT|(?:COMMENT \S+ )?TRIGGER|PUBLICATION TABLE) /u;
+
+type Runner = (argv: string[]) => Promise<string>;
+
+export function exportPostgres(
+  scratch: ScratchPostgres,
+  context: ProbeContext,
+  about: Pick<DatabaseExport, 'database' | 'isNamed' | 'findMissing'>,
+): DatabaseExport {
+  return {
+    ...about,
+    async write(file, database, table) {
+      const env = { PGHOST: scratch.host, PGPORT: String(scratch.port), PGUSER: scratch.user, PGDATABASE: database };
+      const run: Runner = async ([program = '', ...words]) => {
+        const argv = [join(scratch.programs.folder, program), ...words];
+        const outcome = await runProgram(context, { argv, env, cwd: dirname(file) });
+        if (outcome.ok) return outcome.stdout.text;
+        throw new InconclusiveError('not-exported', `${program} failed on this laptop: ${lastErrorLine(outcome)}.`);
+      };
+      // The name goes by the environment, where it cannot be taken for the address of another server.
+      const dump = POSTGRES_CLIENT.dump(database, null).slice(0, -1);
+      if (table === null) await run([...dump, `--file=${file}`]);
+      else await writeTable(table, file, { dump, run, ask: (sql) => scratch.query(sql, database) });
+    },
+  };
+}
+
+async function writeTable(
+  table: string,
+  file: string,
+  { dump, run, ask }: { dump: string[]; run: Runner; ask: (sql: string) => Promise<string> },
+): Promise<void> {
+  const rows = async (select: string): Promise<string[]> =>
+    (await ask(`${withPartitions(table)} ${select}`)).split('\n').filter((row) => row !== '');
+  const tables = await rows(
+    "SELECT format('--table=%I.%I', nspname, relname) FROM tree JOIN pg_class c USING (oid) JOIN pg_namespace n ON n.oid = relnamespace",
+  );
+  if (tables.length === 0) throw new InconclusiveError('not-exported', `pg_dump cannot find the table ${table}.`);
+  const [archive, list, text] = [`${file}.dump`, `${file}.list`, `${file}.text`];
+  await run([...dump, ...tables, '--format=custom', '--compress=0', `--file=${archive}`]);
+  const entries = (await run(['pg_restore', '--list', archive])).split('\n');
+  writeFileSync(list, entries.filter((entry) => !LEADS_ELSEWHERE.test(entry)).join('\n'));
+  await run(['pg_restore', ...dump.slice(1), `--use-list=${list}`, `--file=${text}`, archive]);
+  writeFileSync(file, "SET client_encoding = 'UTF8';\n", { mode: 0o600 });
+  for (const statement of [...(await rows(SCHEMAS)), ...(await rows(ENUMS))]) appendFileSync(file, `${statement}\n`);
+  await pipeline(createReadStream(text), createWriteStream(file, { flags: 'a' }));
+  for (const path of [archive, list, text]) rmSync(path);
+}
+
+/** @param table as the proof lists it */
+const withPartitions = (table: string): string => `WITH RECURSIVE tree AS (
+    SELECT oid FROM pg_class WHERE relkind IN ('r', 'p') AND replace(oid::regclass::text, '"', '') = E'${table.replace(/['\\]/gu, '$&$&')}'
+    UNION SELECT inhrelid FROM pg_inherits JOIN tree ON inhparent = tree.oid),
+  enums AS (SELECT DISTINCT t.oid, t.typname, t.typnamespace FROM tree JOIN pg_attribute ON attrelid = tree.oid
+    JOIN pg_type t ON atttypid IN (t.oid, t.typarray) WHERE t.typtype = 'e')`;
+
+/** pg_dump leaves out the schema of a table and the types of its columns. The target may have them already. */
+const SCHEMAS = `SELECT format('DO %L;', format('BEGIN IF to_regnamespace(%L) IS NULL THEN CREATE SCHEMA %I; END IF; END', quote_ident(nspname), nspname))
+  FROM pg_namespace WHERE oid IN (SELECT relnamespace FROM tree JOIN pg_class USING (oid) UNION SELECT typnamespace FROM enums)`;
+const ENUMS = `SELECT format('DO %L;', format('BEGIN CREATE TYPE %s.%I AS ENUM (%s); EXCEPTION WHEN duplicate_object THEN NULL; END',
+  typnamespace::regnamespace, typname,
+  (SELECT string_agg(quote_literal(enumlabel), ', ' ORDER BY enumsortorder) FROM pg_enum WHERE enumtypid = enums.oid))) FROM enums`;

@@ -1,0 +1,24 @@
+/** How restic itself restores a snapshot. */
+import { rcloneTarget, scpAddress } from '../stock/fetch-commands.ts';
+import type { StockPlaces } from '../stock/stock-command.ts';
+
+type Repository = Pick<StockPlaces, 'source' | 'folder' | 'copy'> & { at: string; keyFile: string };
+
+/** @param series options that say of which backup `latest` is the newest */
+export function resticRestore({ at, source, keyFile, copy, folder }: Repository, series: string[] = []): string[] {
+  return [
+    'restic',
+    `--repo=${resticAddress(at, source.endpoint)}`,
+    `--password-file=${keyFile}`,
+    '--no-lock',
+    '--no-cache',
+    ...(source.region === undefined ? [] : [`--option=s3.region=${source.region}`]),
+    ...['restore', copy, ...series, `--target=${folder}`, '--verify'],
+  ];
+}
+
+function resticAddress(at: string, endpoint = 'https://s3.amazonaws.com'): string {
+  if (at.startsWith('rclone://')) return `rclone:${rcloneTarget(at)}`;
+  if (at.startsWith('sftp://')) return scpAddress(at).replace(/^scp/u, 'sftp');
+  return at.replace(/^s3:\/\//u, () => `s3:${endpoint}/`);
+}

@@ -1,0 +1,5 @@
+/** How tar itself unpacks an archive. */
+import { feed, type StockInput, type StockProgram } from '../../stock/stock-command.ts';
+
+export const extractTar = (input: StockInput, folder: string, ...options: string[]): StockProgram =>
+  feed(input, ['tar', '--extract', '--ignore-zeros', ...options, '--file=-', `--directory=${folder}`]);

@@ -1,0 +1,35 @@
+/** The stock programs that bring a backup from another machine. */
+import { posix } from 'node:path';
+import type { StockCommand, StockPlaces } from './stock-command.ts';
+
+export function awsCommand({ endpoint, region }: StockPlaces['source']): string[] {
+  return [
+    'aws',
+    ...(endpoint === undefined ? [] : [`--endpoint-url=${endpoint}`]),
+    ...(region === undefined ? [] : [`--region=${region}`]),
+  ];
+}
+
+export const rcloneTarget = (address: string): string => address.replace(/^rclone:\/\/([^/]+)\/?/u, '$1:');
+
+/** @returns no commands for a path of this laptop */
+export function fetchCommands(
+  at: string,
+  isFolder: boolean,
+  source: StockPlaces['source'],
+): { commands: StockCommand[]; file: string } {
+  if (!/^\w+:\/\//u.test(at)) return { commands: [], file: at };
+  const file = `./${posix.basename(at)}`;
+  if (at.startsWith('rclone://')) return { commands: [{ run: ['rclone', 'copyto', rcloneTarget(at), file] }], file };
+  const recursive = (flag: string): string[] => (isFolder ? [flag] : []);
+  const run = at.startsWith('s3://')
+    ? [...awsCommand(source), 's3', 'cp', ...recursive('--recursive'), at, file]
+    : ['scp', '-p', ...recursive('-r'), scpAddress(at), file];
+  return { commands: [{ run }], file };
+}
+
+/** For scp, a path is below the home unless it begins with a second slash. */
+export const scpAddress = (address: string): string =>
+  address.replace(/^sftp:\/\/([^/]+)\/(~\/)?/u, (_, host: string, home?: string) =>
+    home === undefined ? `scp://${host}//` : `scp://${host}/`,
+  );

@@ -1,0 +1,126 @@
+/** `restore` into a real PostgreSQL and a real MariaDB that stay. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { commandFolder, errorOf } from '../support/command-folder.ts';
+import { isLongRun } from '../support/property-seed.ts';
+import { type MariaDbSource, startMariaDbSource } from '../support/mariadb.ts';
+import { type Source, startSource } from '../support/postgres.ts';
+import { makeBench } from '../support/probe.ts';
+import { restoreIn, shellIn } from '../support/restore.ts';
+import { filesWith } from '../support/secret-traces.ts';
+
+const [ROW, PASSWORD] = ['keeper.private@example.org', 'a password of kim'];
+const place = commandFolder({ MYSQL_PWD: PASSWORD });
+const restore = (...words: string[]) => restoreIn(place, ...words);
+const refusal = async (...words: string[]) => errorOf(await place.run('restore', ...words, '--json'));
+const save = (name: string, bytes: Buffer): void => writeFileSync(join(place.folder, name), bytes);
+
+afterAll(() => {
+  const traces = [ROW, PASSWORD].flatMap((text) => filesWith(place.data, text));
+  place.remove();
+  expect(traces).toEqual([]);
+});
+
+describe('PostgreSQL', () => {
+  const bench = makeBench();
+  let source: Source;
+  const address = (name: string): string =>
+    `postgres://postgres@:${source.server.port}/${name}?host=${source.server.host}`;
+  const ask = (database: string, sql: string) => source.server.query(sql, database);
+
+  beforeAll(async () => {
+    source = await startSource(
+      bench,
+      `CREATE ROLE shop; CREATE TYPE mood AS ENUM ('new', 'it''s paid'); CREATE TABLE users(id serial PRIMARY KEY, mail text);
+      CREATE TABLE orders(id serial PRIMARY KEY, owner int REFERENCES users, state mood); ALTER TABLE users OWNER TO shop;
+      INSERT INTO users(mail) VALUES ('${ROW}'); INSERT INTO orders(owner, state) SELECT 1, 'new' FROM generate_series(1, 30)`,
+    );
+    save('shop.dump', source.dump(['-Fc']));
+    save('clean.sql', source.dump(['--clean']));
+    save('named.sql', source.dump(['--create']));
+  });
+  afterAll(async () => {
+    await source.server.stop();
+    bench.remove();
+  });
+
+  it('takes one table of a dump inside an archive, beside the tables that it has', async () => {
+    shellIn(place, 'tar -czf night.tar.gz shop.dump');
+    await ask('postgres', 'CREATE DATABASE busy');
+    await ask('busy', 'CREATE TABLE users(name text)');
+    const result = await restore('night.tar.gz', '--to', address('busy'), '--only', 'orders');
+    expect(result).toMatchObject({ status: 0, parts: ['shop.dump'], tables: [{ name: 'orders', rows: 30 }] });
+    expect(await ask('busy', "INSERT INTO orders(state) VALUES ('it''s paid') RETURNING id")).toBe('31');
+    expect(await ask('busy', 'SELECT count(name) FROM users')).toBe('0');
+  });
+
+  it('keeps a table of the same name as it is', async () => {
+    await ask('ampora', 'DELETE FROM orders WHERE id > 5');
+    expect(await refusal('clean.sql', '--to', address('ampora'))).toMatchObject({ code: 'refused' });
+    expect(await ask('ampora', 'SELECT count(*) FROM orders')).toBe('5');
+  });
+
+  it.runIf(isLongRun).each(['shop.dump', 'clean.sql', 'named.sql'])('takes %s into a new database', async (file) => {
+    const name = file.replace('.', '_');
+    await ask('ampora', 'DROP OWNED BY shop CASCADE; DROP ROLE shop').catch(() => {});
+    const { status, commands } = await restore(file, '--to', address(name));
+    expect([status, await ask(name, 'SELECT count(*) FROM orders JOIN users ON users.id = owner')]).toEqual([0, '30']);
+    if (file === 'named.sql') return;
+    await ask('postgres', `DROP DATABASE ${name}`);
+    shellIn(place, commands.join('\n'));
+    expect(await ask(name, 'SELECT count(*) FROM orders')).toBe('30');
+  });
+
+  it.runIf(isLongRun)('is left as it was when it refuses a part', async () => {
+    await ask('postgres', 'CREATE DATABASE typed');
+    await ask('typed', "CREATE TYPE mood AS ENUM ('other')");
+    const result = await restore('shop.dump', '--to', address('typed'), '--only', 'orders');
+    expect(result).toMatchObject({ status: 1, outcome: 'unknown', written: 'nothing' });
+    expect(await ask('typed', "SELECT to_regclass('orders') IS NULL")).toBe('t');
+  });
+});
+
+describe.runIf(isLongRun)('MariaDB', () => {
+  let source: MariaDbSource;
+  const address = (name: string, user = 'kim'): string => `mysql://${user}@/${name}?socket=${source.socket}`;
+
+  beforeAll(async () => {
+    source = await startMariaDbSource();
+    source.sql(`CREATE DATABASE shop CHARACTER SET utf8mb4; USE shop; CREATE TABLE users(id int PRIMARY KEY, mail text, seal blob);
+      CREATE TABLE orders(id int PRIMARY KEY, owner int REFERENCES users(id)); CREATE VIEW mails AS SELECT mail FROM users;
+      CREATE FUNCTION twice(n int) RETURNS int DETERMINISTIC RETURN n * 2;
+      CREATE TRIGGER numbered BEFORE INSERT ON orders FOR EACH ROW SET NEW.id = NEW.id + 0;
+      INSERT INTO users VALUES (1, '${ROW} 🕯 DEFINER=\`a\`@\`b\`', 0xff00); INSERT INTO orders SELECT seq, 1 FROM seq_1_to_30;
+      CREATE USER kim@localhost IDENTIFIED BY '${PASSWORD}', lee@localhost IDENTIFIED BY 'another password';
+      GRANT ALL ON \`new%\`.* TO kim@localhost; GRANT CREATE, DROP, SELECT ON \`poor%\`.* TO kim@localhost`);
+    save('shop.sql', source.dump(['--routines', '--databases', 'shop']));
+    source.sql('DELETE FROM shop.orders WHERE id > 5');
+  });
+  afterAll(() => source.stop());
+
+  it('takes a dump under another name, and leaves the database that the dump names alone', async () => {
+    expect(await restore('shop.sql', '--to', address('newshop'))).toMatchObject({ status: 0 });
+    const counts = 'SELECT (SELECT count(*) FROM shop.orders), newshop.twice(count(*)) FROM newshop.orders';
+    expect(source.sql(counts).trim()).toBe('5\t60');
+    expect(source.sql('SELECT mail, hex(seal) FROM newshop.users JOIN newshop.mails USING (mail)')).toBe(
+      source.sql('SELECT mail, hex(seal) FROM shop.users'),
+    );
+    expect(await refusal('shop.sql', '--to', address('newshop'), '--only', 'orders')).toMatchObject({
+      code: 'refused',
+    });
+    source.sql('DROP TABLE newshop.orders');
+    expect(await restore('shop.sql', '--to', address('newshop'), '--only', 'orders')).toMatchObject({ status: 0 });
+    expect(source.sql(counts).trim()).toBe('5\t60');
+  });
+
+  it('loses a new database that it did not fill, and says what is left in an old one', async () => {
+    expect(await restore('shop.sql', '--to', address('poor'))).toMatchObject({ status: 1, written: 'nothing' });
+    source.sql('CREATE DATABASE poor');
+    expect(await restore('shop.sql', '--to', address('poor'))).toMatchObject({ status: 1, written: 'some' });
+  });
+
+  it('asks for the right password before the backup is read', async () => {
+    expect(await refusal('shop.sql', '--to', address('newother', 'lee'))).toMatchObject({ reason: 'password-needed' });
+  });
+});
