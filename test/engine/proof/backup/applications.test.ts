@@ -128,6 +128,10 @@ describe('a missing part fails', () => {
     expect((await prove({ 'export.tar.gz': inner })).evidence['fault']).toBe('damaged');
   });
 
+  it('as does a database of the layout that has become text', async () => {
+    expect((await prove({ ...sound['Gitea'], 'data/gitea.db': 'No space left' })).evidence['fault']).toBe('damaged');
+  });
+
   it('but not in a backup that a user has uploaded', async () => {
     expect((await prove({ page: 'a', 'uploads/kim/backup_information.yml': information })).outcome).toBe('pass');
   });

@@ -92,6 +92,7 @@ function chooseParts(restored: RestoredFiles, root: string, layouts: readonly Fo
   // Most of a million files end here. The largest keep their ranks.
   const candidates = items.flatMap((item, rank): Item[] => {
     const name = item.at.slice(root.length + 1) || '.';
+    if (isRebuilt(layouts, name)) return [];
     const mayBePart = rank < MOST_SNIFFED || item.folder !== undefined || MAY_BE_PART.test(name);
     return mayBePart || layoutOfPart(layouts, name) !== undefined ? [{ ...item, name }] : [];
   });
@@ -100,7 +101,7 @@ function chooseParts(restored: RestoredFiles, root: string, layouts: readonly Fo
     const layout = layoutOfPart(layouts, item.name);
     if (layout !== undefined) return [{ ...found, isOwn: true, named: nameSays(item, restored), layout }];
     const path = item.name.slice(common.length);
-    if (USERS_FOLDERS.test(path) || isRebuilt(layouts, item.name)) return [];
+    if (USERS_FOLDERS.test(path)) return [];
     const named = nameSays(item, restored);
     const hasWord = BACKUP_WORD.test(path);
     const depth = path.split('/').length;

@@ -5,7 +5,7 @@ import { findingOf } from '../../examine/guard-probe.ts';
 import { type BackupProbe, type ProbeContext, unknown } from '../../examine/probe.ts';
 import type { FoundLayout } from '../applications/find-layouts.ts';
 import { forPeople } from '../contents/count-tables.ts';
-import { identifyCopy, resultOfUnopened } from '../copies/identify-copy.ts';
+import { type IdentifiedCopy, identifyCopy, resultOfUnopened } from '../copies/identify-copy.ts';
 import { faultDamaged } from '../fault.ts';
 import { FORMATS } from '../formats.ts';
 import { BACKUP_SECRET, probeFor } from '../probe-for.ts';
@@ -66,21 +66,14 @@ async function openPart(
   const kind = await identifyCopy(found, THIS_LAPTOP, context, secret);
   const { engine, title, cipher } = kind;
   const isKnown = engine !== null || kind.advice !== undefined || kind.needs !== undefined;
-  if (!isKnown && found.named === null) return null;
+  if (!isKnown && found.named === null && found.layout === undefined) return null;
   if (opener.depth >= DEEPEST)
     return notOpened(found, unknown('too-deep', `Blackstart opens at most ${DEEPEST} archives inside each other.`));
   if (opener.opened.count >= MOST_PARTS)
     return notOpened(found, unknown('too-many', `Blackstart opens at most ${MOST_PARTS} parts of one backup.`));
   if (engine === null || FORMATS[engine].content.isNumerous !== true) opener.opened.count += 1;
   if (kind.needs !== undefined) return notOpened(found, hasOwnKey(), title);
-  if (engine === null) {
-    // Its application writes it in a format that is opened.
-    const isOdd = found.layout !== undefined && !isKnown;
-    const fault =
-      kind.fault ?? (isOdd ? faultDamaged('it is damaged: it does not begin as such a file does') : undefined);
-    const result = resultOfUnopened({ ...kind, fault }, { ...found, name: null });
-    return notOpened(found, result, title, kind.isDatabase);
-  }
+  if (engine === null) return withoutFormat(found, kind);
   const format = FORMATS[engine];
   const source = { at: found.at };
   const probes: BackupProbe[] | ProbeResult =
@@ -97,6 +90,14 @@ async function openPart(
     parts.push(isLocked ? notOpened(found, hasOwnKey(), title) : part);
   }
   return parts;
+}
+
+/** An application writes its own parts in a format that is known, so one of no format is damaged. */
+function withoutFormat(found: FoundPart, kind: IdentifiedCopy): OpenedPart {
+  const isOdd = found.layout !== undefined && kind.advice === undefined;
+  const fault =
+    kind.fault ?? (isOdd ? faultDamaged('it is damaged: it does not begin as such a file does') : undefined);
+  return notOpened(found, resultOfUnopened({ ...kind, fault }, { ...found, name: null }), kind.title, kind.isDatabase);
 }
 
 async function provePart(
