@@ -89,6 +89,7 @@ export class StreamedFiles implements RestoredFiles {
   }
 
   #visit(entry: PassedEntry, place: number): ContentSink | null {
+    this.#context.signal.throwIfAborted();
     this.#writer.finish();
     const name = this.#tree.add(entry, place);
     if (name === null) return null;
@@ -132,6 +133,7 @@ export class StreamedFiles implements RestoredFiles {
     const wanted = Map.groupBy(missing, ({ place }) => place);
     let place = 0;
     const visit = (entry: PassedEntry): ContentSink | null => {
+      this.#context.signal.throwIfAborted();
       this.#writer.finish();
       if (wanted.size === 0) throw new AllFetched();
       const files = wanted.get(place);
