@@ -156,7 +156,11 @@ export class SqlSplitter {
       if (at + 5 > length && !final) return this.#keepRows(at);
       if (this.#endsRows(at + 1)) return true;
     }
-    return this.#keepRows(final ? length : Math.max(this.#at, length - 4));
+    // Only what may begin the end mark is held back, because any rest makes a copy of the next chunk.
+    const held = final
+      ? undefined
+      : [2, 1].find((count) => this.#bytes.subarray(-count).equals(END_OF_ROWS.subarray(0, count)));
+    return this.#keepRows(Math.max(this.#at, length - (held ?? 0)));
   }
 
   /** Whether the line that begins at `at` is `\.` alone. */
