@@ -1,20 +1,27 @@
-// `node scripts/pin-servers.mjs`: makes the table of the packages that `kit add` accepts. Needs micromamba and a network.
+// `node scripts/pin-servers.mjs postgres` (or `mysql`): makes the table of the packages that `kit add` accepts.
+// Needs micromamba and a network.
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ROOT, say, stop } from './places.mjs';
 
-const MAJORS = [13, 14, 15, 16, 17, 18];
+const SERVERS = new Map([
+  // the extension uuid-ossp needs libuuid, and the package does not say so
+  ['postgres', { series: ['13', '14', '15', '16', '17', '18'], versioned: ['postgresql'], further: ['libuuid'] }],
+  ['mysql', { series: ['8.0', '8.4', '9.6'], versioned: ['mysql-server', 'mysql-client'], further: [] }],
+]);
+const name = process.argv[2] ?? '';
+const server = SERVERS.get(name) ?? stop('name a server: postgres or mysql');
 /** Only Linux: on macOS a program with a changed path must be signed again, which `kit add` does not do. */
 const PLATFORMS = { 'linux-x64': 'linux-64', 'linux-arm64': 'linux-aarch64' };
 /** The oldest C library that Node runs on. */
 const env = { ...process.env, CONDA_OVERRIDE_GLIBC: '2.28' };
 
-function resolvePackages(subdir, major) {
+function resolvePackages(subdir, series) {
   const where = ['-p', join(tmpdir(), 'never-made'), '--platform', subdir, '--override-channels', '-c', 'conda-forge'];
-  // the extension uuid-ossp needs libuuid, and the package does not say so
-  const args = ['create', '--dry-run', '--json', '-y', ...where, `postgresql=${major}`, 'libuuid'];
+  const wanted = [...server.versioned.map((one) => `${one}=${series}`), ...server.further];
+  const args = ['create', '--dry-run', '--json', '-y', ...where, ...wanted];
   const { error, status, stdout } = spawnSync('micromamba', args, { env, encoding: 'utf8' });
   if (error !== undefined) stop(`micromamba could not be started: ${error.message}`);
   return status === 0 ? JSON.parse(stdout).actions.LINK : [];
@@ -23,19 +30,16 @@ function resolvePackages(subdir, major) {
 const table = {};
 for (const [platform, subdir] of Object.entries(PLATFORMS)) {
   const rows = new Map();
-  for (const major of MAJORS) {
-    const packages = resolvePackages(subdir, major);
-    say(`${platform}, PostgreSQL ${major}: ${packages.length} packages`);
+  for (const series of server.series) {
+    const packages = resolvePackages(subdir, series);
+    say(`${platform}, ${name} ${series}: ${packages.length} packages`);
     for (const { subdir: folder, fn, size, sha256 } of packages) {
       if (!fn.endsWith('.conda')) stop(`${fn} has a format that kit add does not read`);
       const row = `${folder}/${fn} ${size} ${sha256}`;
-      rows.set(row, [...(rows.get(row) ?? []), major]);
+      rows.set(row, [...(rows.get(row) ?? []), series]);
     }
   }
-  if (rows.size > 0) table[platform] = [...rows].map(([row, majors]) => `${row} ${majors.join(',')}`).sort();
+  if (rows.size > 0) table[platform] = [...rows].map(([row, all]) => `${row} ${all.join(',')}`).sort();
 }
 if (Object.keys(table).length === 0) stop('nothing could be resolved, so the table stays as it is');
-writeFileSync(
-  join(ROOT, 'electron/engine/proof/servers/postgres-packages.json'),
-  `${JSON.stringify(table, null, 2)}\n`,
-);
+writeFileSync(join(ROOT, `electron/engine/proof/servers/${name}-packages.json`), `${JSON.stringify(table, null, 2)}\n`);

@@ -6,11 +6,12 @@ import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { parseSource } from '../package-source.ts';
 import type { Session } from '../session.ts';
+import { type ServerName, SERVERS } from '../../engine/proof/servers/pinned-builds.ts';
 
 export function kitAddCommand(): CliCommand {
   return new CliCommand('add')
-    .description('add a PostgreSQL server with psql and pg_restore, for restores without a network')
-    .argument('<server>', 'such as postgres@16; with --container, mariadb@11.8 or mongodb@8.0')
+    .description('add a PostgreSQL or MySQL server with its client programs, for restores without a network')
+    .argument('<server>', 'such as postgres@16 or mysql@8.4; with --container, mariadb@11.8 or mongodb@8.0')
     .option(
       '--from <address-or-folder>',
       'the channel conda-forge, a mirror, or a folder with the packages; default: BLACKSTART_PACKAGES; if that is not set, download with micromamba, mamba or conda',
@@ -22,23 +23,22 @@ export function kitAddCommand(): CliCommand {
     )
     .example('blackstart kit add postgres@16')
     .handle(async (session, server: string, options: { from?: string; save?: string; container?: string }) => {
-      if (options.container !== undefined || /^(?:maria|mysql|mongo)/iu.test(server))
+      if (options.container !== undefined || /^(?:maria|mongo)/iu.test(server))
         return addAsImage(session, server, options.container);
       const { terminal, dataDir, io } = session;
-      const { addPostgres, requirePinnedBuild } = await import('../../engine/proof/servers/add-postgres.ts');
-      const build = requirePinnedBuild(parseMajor(server));
+      const { addServer, requirePinnedBuild } = await import('../../engine/proof/servers/add-server.ts');
+      const build = requirePinnedBuild(...parseServer(server));
+      const { title } = SERVERS[build.name];
       const from = parseSource(session, options.from ?? io.env['BLACKSTART_PACKAGES'] ?? '', 'BLACKSTART_PACKAGES');
       const save = options.save === undefined ? undefined : session.path(options.save);
       const size = build.packages.reduce((sum, one) => sum + one.size, 0);
-      terminal.progress(`PostgreSQL ${build.version}: ${build.packages.length} packages, ${formatBytes(size)}`);
+      terminal.progress(`${title} ${build.version}: ${build.packages.length} packages, ${formatBytes(size)}`);
       const progress = (doing: string): void => terminal.progress(`  ${doing}`);
       const { folder } = await interruptible(['SIGINT', 'SIGTERM'], (signal) =>
-        addPostgres(build, { dataDir, from, save, env: io.env, signal, progress }),
+        addServer(build, { dataDir, from, save, env: io.env, signal, progress }),
       );
-      terminal.document({ server: { name: 'postgres', ...build, folder } });
-      terminal.line(
-        `PostgreSQL ${build.version} is added. Proofs, checks and runbooks find it, also without a network.`,
-      );
+      terminal.document({ server: { ...build, folder } });
+      terminal.line(`${title} ${build.version} is added. Proofs, checks and runbooks find it, also without a network.`);
       terminal.line(`Its programs are in ${folder}/bin.`);
       if (save !== undefined) terminal.line(`The packages are saved in ${save}.`);
     });
@@ -51,7 +51,7 @@ async function addAsImage(
 ): Promise<void> {
   const name = /^mongo/iu.test(server) ? 'mongodb' : 'mariadb';
   if (engine === undefined || process.platform !== 'linux')
-    throw new EngineError('usage', 'Blackstart brings only PostgreSQL by itself.', {
+    throw new EngineError('usage', 'Blackstart brings only PostgreSQL and MySQL by itself.', {
       hint: name === 'mongodb' ? mongoDbAdvice() : mariaDbAdvice(),
     });
   const version = /^(?:mariadb|mongo(?:db)?)@(\d[\d.]*)$/iu.exec(server)?.[1];
@@ -67,10 +67,12 @@ async function addAsImage(
   terminal.line(`The image ${added.image} is added. Proofs and checks restore in it from now on.`);
 }
 
-function parseMajor(server: string): number {
+function parseServer(server: string): [ServerName, string] {
   const major = /^(?:postgres(?:ql)?|pg)[@-]?(\d{1,2})$/iu.exec(server)?.[1];
-  if (major !== undefined) return Number(major);
+  if (major !== undefined) return ['postgres', String(Number(major))];
+  const series = /^mysql[@-]?(\d{1,2}(?:\.\d{1,2})?)$/iu.exec(server)?.[1];
+  if (series !== undefined) return ['mysql', series];
   throw new EngineError('usage', `"${server}" is not a server that can be added.`, {
-    hint: 'Write postgres@ and the major version, such as postgres@16. `kit status` shows which one your backups need.',
+    hint: 'Write the server and its version, such as postgres@16 or mysql@8.4. `kit status` shows which one your backups need.',
   });
 }

@@ -21,7 +21,7 @@ import {
 } from '../../engine/console/installation/pack-kit.ts';
 import { describeWaitingUpdate } from '../../engine/console/installation/program-rows.ts';
 import { listAddedServers } from '../../engine/proof/servers/added-servers.ts';
-import { listBuildsIn } from '../../engine/proof/servers/pinned-builds.ts';
+import { listBuildsIn, SERVER_NAMES, seriesOf, SERVERS } from '../../engine/proof/servers/pinned-builds.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { BY_OPTION } from '../option-values.ts';
@@ -80,11 +80,7 @@ export function kitPackCommand(): CliCommand {
         if (problem !== null) terminal.line(`  ! ${problem}`);
         printPackedRunbooks(session, runbooks);
         terminal.line(`People: ${people.join(', ') || 'nobody'}.`);
-        for (const { major } of listAddedServers(dataDir))
-          if (!listBuildsIn(folder).some((build) => build.major === major))
-            terminal.line(
-              `  ! PostgreSQL ${major} is not in the kit. With a network, run: ${session.command(['kit', 'add', `postgres@${major}`, '--save', join(folder, 'servers')])}`,
-            );
+        printMissingServers(session, folder);
         terminal.line(`Add backups and tools to the folder, then run: ${session.command(['kit', 'sign', folder])}`);
       } catch (thrown) {
         throw toDiskError(thrown, `writing ${folder}`);
@@ -153,4 +149,15 @@ export function kitRollbackCommand(): CliCommand {
       session.terminal.document({ program });
       session.terminal.line(`Blackstart ${program.version} is in use again.`);
     });
+}
+
+function printMissingServers(session: Session, kit: string): void {
+  const inKit = listBuildsIn(kit).map(({ name, version }) => `${name}@${seriesOf(name, version)}`);
+  for (const name of SERVER_NAMES)
+    for (const { version } of listAddedServers(session.dataDir, name)) {
+      const series = seriesOf(name, version);
+      const add = session.command(['kit', 'add', `${name}@${series}`, '--save', join(kit, 'servers')]);
+      if (!inKit.includes(`${name}@${series}`))
+        session.terminal.line(`  ! ${SERVERS[name].title} ${series} is not in the kit. With a network, run: ${add}`);
+    }
 }

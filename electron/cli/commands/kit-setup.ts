@@ -19,7 +19,7 @@ import { addCommand } from '../../engine/console/installation/first-install.ts';
 import { SIGNER_FILE } from '../../engine/console/installation/pack-kit.ts';
 import { setExamplesHidden } from '../../engine/runbooks/format/examples.ts';
 import { listAddedServers } from '../../engine/proof/servers/added-servers.ts';
-import { listBuildsIn } from '../../engine/proof/servers/pinned-builds.ts';
+import { listBuildsIn, SERVER_NAMES, SERVERS } from '../../engine/proof/servers/pinned-builds.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { BY_OPTION, requireFolder, TRUST_OPTION } from '../option-values.ts';
@@ -108,15 +108,15 @@ function enrolPeople({ dataDir, writer, terminal }: Session, kit: string): Peopl
   return people;
 }
 
-/** @returns the versions of PostgreSQL that the kit has and this laptop did not */
+/** @returns the versions of the servers that the kit has and this laptop did not */
 async function addServers({ dataDir, io, terminal }: Session): Promise<string[]> {
-  const present = listAddedServers(dataDir).map(({ version }) => version);
+  const present = SERVER_NAMES.flatMap((name) => listAddedServers(dataDir, name)).map(({ version }) => version);
   const builds = listBuildsIn(kitRoot(dataDir)).filter(({ version }) => !present.includes(version));
   for (const build of builds) {
-    const { addPostgres } = await import('../../engine/proof/servers/add-postgres.ts');
+    const { addServer } = await import('../../engine/proof/servers/add-server.ts');
     const request = { dataDir, from: join(kitRoot(dataDir), 'servers'), env: io.env, progress: () => undefined };
-    await interruptible(['SIGINT', 'SIGTERM'], (signal) => addPostgres(build, { ...request, signal }));
-    terminal.line(`PostgreSQL ${build.version} is added, for restores on this laptop.`);
+    await interruptible(['SIGINT', 'SIGTERM'], (signal) => addServer(build, { ...request, signal }));
+    terminal.line(`${SERVERS[build.name].title} ${build.version} is added, for restores on this laptop.`);
   }
   return builds.map(({ version }) => version);
 }

@@ -5,12 +5,13 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { readAddedImage } from '../servers/added-images.ts';
 import { listAddedServers } from '../servers/added-servers.ts';
 import { mariaDbAdvice, mongoDbAdvice, postgresAdvice } from '../servers/install-advice.ts';
-import { requireMariaDb } from '../backup/contents/mariadb/find-mariadb.ts';
+import { findMySqlFor, requireMariaDb } from '../backup/contents/mariadb/find-mariadb.ts';
 import { findMongoDb } from '../backup/contents/mongodb/scratch-mongodb.ts';
 import { findPostgresForDump } from '../backup/contents/postgres/find-postgres.ts';
 import type { ProbeContext } from '../examine/probe.ts';
 import { scratchServerLimit } from '../examine/system-limits.ts';
 import { describeError } from '../../../contract/errors.ts';
+import { SERVER_NAMES, seriesOf, SERVERS } from '../servers/pinned-builds.ts';
 
 type Laptop = Pick<ProbeContext, 'env' | 'dataDir'>;
 type Availability = Pick<KitRow, 'state' | 'found'>;
@@ -23,7 +24,12 @@ export interface KnownBackup {
 
 export function listNeededServers(backups: readonly KnownBackup[], laptop: Laptop): KitRow[] {
   const needs = new Map<string, KnownBackup[]>(
-    listAddedServers(laptop.dataDir).map(({ major }) => [`PostgreSQL ${major}`, []]),
+    SERVER_NAMES.flatMap((name) =>
+      listAddedServers(laptop.dataDir, name).map(({ version }) => [
+        `${SERVERS[name].title} ${seriesOf(name, version)}`,
+        [],
+      ]),
+    ),
   );
   for (const backup of backups) {
     const server = backup.evidence['dumped_from'];
@@ -34,7 +40,8 @@ export function listNeededServers(backups: readonly KnownBackup[], laptop: Lapto
     const [name = '', series] = what.split(' ');
     const isExact = users.some(({ evidence }) => evidence['reason'] === 'version' || 'stanza' in evidence);
     const { state, found } =
-      judgeSystem(name) ?? (name === 'PostgreSQL' ? judgePostgres(series, isExact, laptop) : judgeOther(name, laptop));
+      judgeSystem(name) ??
+      (name === 'PostgreSQL' ? judgePostgres(series, isExact, laptop) : judgeOther(name, series, laptop));
     const names = [...new Set(users.map((one) => one.name))].join(', ');
     const need = names === '' ? 'No known backup needs it.' : `Needed for ${names}.`;
     return { what, state, found: `${need} ${found}`, verified_at: null, good_until: null };
@@ -56,7 +63,9 @@ function judgePostgres(series: string | undefined, isExact: boolean, { env }: La
   return { state: 'unknown', found: `It is missing. ${postgresAdvice(major, isExact ? 'exact' : 'or-newer')}` };
 }
 
-function judgeOther(name: string, { env, dataDir }: Laptop): Availability {
+function judgeOther(name: string, series: string | undefined, { env, dataDir }: Laptop): Availability {
+  const mysql = name === 'MySQL' ? findMySqlFor(series ?? null, { env, dataDir }) : null;
+  if (mysql !== null) return { state: 'measured', found: `The added MySQL ${mysql.version} is used.` };
   const isMongo = name === 'MongoDB';
   const added = readAddedImage(dataDir, isMongo ? 'mongodb' : 'mariadb');
   if (added !== null) return { state: 'said', found: `The image ${added.image} was added; its engine must run.` };

@@ -3,11 +3,13 @@
  *
  *     DATA/servers/postgres-16/{bin,lib,share}
  *     DATA/servers/postgres-16/added.json      the version, and the folder that is written into its programs
+ *     DATA/servers/mysql-8.4/…
  */
 import { join } from 'node:path';
 import { z } from 'zod';
 import { namesInFolder, tryReadText } from '../../base/files/file-access.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
+import type { ServerName } from './pinned-builds.ts';
 
 export const ADDED_NOTE = 'added.json';
 
@@ -25,9 +27,9 @@ export function readAddedServer(folder: string): AddedServer | null {
 }
 
 /** Newest first. */
-export function listAddedServers(dataDir: string): AddedServer[] {
+export function listAddedServers(dataDir: string, server: ServerName): AddedServer[] {
   return namesInFolder(serversFolder(dataDir))
-    .filter((name) => /^postgres-\d+$/u.test(name))
+    .filter((name) => /^(\w+)-[\d.]+$/u.exec(name)?.[1] === server)
     .flatMap((name) => readAddedServer(join(serversFolder(dataDir), name)) ?? [])
-    .toSorted((a, b) => b.major - a.major);
+    .toSorted((a, b) => b.version.localeCompare(a.version, 'en', { numeric: true }));
 }

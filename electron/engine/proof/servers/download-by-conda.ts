@@ -4,7 +4,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import type { FetchContext } from './fetch-package.ts';
-import { splitPackageName, type PinnedBuild } from './pinned-builds.ts';
+import { seriesOf, SERVERS, splitPackageName, type PinnedBuild } from './pinned-builds.ts';
 import { runSetupProgram } from './run-setup-program.ts';
 
 export const CONDA_FORGE = ['--override-channels', '--channel', 'conda-forge'];
@@ -60,13 +60,14 @@ export async function downloadByConda(
   return conda.download(build.packages.map(splitPackageName).map((one) => `${one.name}=${one.version}=${one.build}`));
 }
 
-function noSource({ major }: PinnedBuild): EngineError {
-  return new EngineError('not-found', `Blackstart does not know where to get PostgreSQL ${major}.`, {
+function noSource({ name, version }: PinnedBuild): EngineError {
+  const series = seriesOf(name, version);
+  return new EngineError('not-found', `Blackstart does not know where to get ${SERVERS[name].title} ${series}.`, {
     hint: [
       'Do one of these:',
       '1. Add --from ADDRESS: the address of the package channel conda-forge, or of your mirror of it.',
       '2. Install micromamba, mamba or conda, and run this command again.',
-      `3. Without a network: run \`blackstart kit add postgres@${major} --save FOLDER\` on another laptop, bring the folder, and add --from FOLDER here.`,
+      `3. Without a network: run \`blackstart kit add ${name}@${series} --save FOLDER\` on another laptop, bring the folder, and add --from FOLDER here.`,
     ].join('\n  '),
   });
 }

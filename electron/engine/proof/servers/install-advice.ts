@@ -1,6 +1,6 @@
 /** What to type on this laptop to get a database server that it lacks. */
 import { tryReadText } from '../../base/files/file-access.ts';
-import { pinnedBuilds } from './pinned-builds.ts';
+import { pinnedBuilds, seriesOf } from './pinned-builds.ts';
 
 const IN_WSL = 'On Windows, run Blackstart in WSL for this.';
 
@@ -16,7 +16,7 @@ function systemFamily(): SystemFamily {
 
 /** @param major without it any version will do @param fit a dump also goes into a newer server; a copy of a server's files does not */
 export function postgresAdvice(major?: number, fit: 'exact' | 'or-newer' = 'exact'): string {
-  const builds = pinnedBuilds();
+  const builds = pinnedBuilds('postgres');
   const build =
     major === undefined
       ? builds.at(-1)
@@ -34,6 +34,12 @@ export function installPostgresAdvice(major: number): string {
     windows: IN_WSL,
     other: `Install PostgreSQL ${major}, and put the folder with initdb on the PATH.`,
   }[systemFamily()];
+}
+
+/** @returns null where no build of this series can be added */
+export function mySqlAdvice(series: string): string | null {
+  const isPinned = pinnedBuilds('mysql').some(({ version }) => seriesOf('mysql', version) === series);
+  return isPinned ? `Run \`blackstart kit add mysql@${series}\` while there is a network.` : null;
 }
 
 export function mariaDbAdvice(): string {

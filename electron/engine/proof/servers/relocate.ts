@@ -19,7 +19,7 @@ import type { AddedServer } from './added-servers.ts';
 /** In place. Each C string keeps its length, so that nothing behind it moves. */
 export function replacePlaceholder(program: Buffer, placeholder: string, prefix: string): void {
   if (Buffer.byteLength(prefix) > placeholder.length)
-    throw new EngineError('refused', `The path ${prefix} is too long for PostgreSQL's programs.`, {
+    throw new EngineError('refused', `The path ${prefix} is too long for the server's programs.`, {
       hint: 'Use a data folder with a shorter path.',
     });
   replaceInStrings(program, placeholder, prefix);
@@ -38,10 +38,11 @@ function replaceInStrings(program: Buffer, from: string, to: string): void {
 /**
  * The same server in another folder, open to every account.
  * @param target shorter than the placeholder was, whose room is still there
+ * @param programs those that have to know the new folder
  */
-export function mirrorServer({ folder, prefix }: AddedServer, target: string): void {
+export function mirrorServer({ folder, prefix }: AddedServer, target: string, programs: readonly string[]): void {
   mirrorFolder(folder, target);
-  for (const name of ['postgres', 'initdb']) {
+  for (const name of programs) {
     const path = join(target, 'bin', name);
     const program = readFileSync(path);
     replaceInStrings(program, prefix, target);

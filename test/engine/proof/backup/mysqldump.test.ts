@@ -317,7 +317,7 @@ describe('a dump of MariaDB', () => {
     write('mysql8.sql', MYSQL8.replace('DEFAULT NULL', 'DEFAULT (uuid_to_bin(uuid()))'));
     const found = await bench.probe({ ...probe, at: 'mysql8.sql', level: 'restored' });
     expect(found).toMatchObject({ outcome: 'unknown', evidence: { reason: 'server-missing' } });
-    expect(found.summary).toMatch(/comes from MySQL 8\.4.*Restore it on a machine with MySQL 8\.4/u);
+    expect(found.summary).toMatch(/comes from MySQL 8\.4.*(?:kit add mysql@|a machine with MySQL )8\.4/u);
     expect(mariaDbLaptopFault("ERROR 1114 (HY000): The table 't' is full")?.reason).toBe('no-space');
     expect(mariaDbLaptopFault("ERROR 1286 (42000): Unknown storage engine 'ROCKSDB'")?.reason).toBe('plugin-missing');
     expect(mariaDbLaptopFault('ERROR 5 (HY000): Out of memory (Needed 128 bytes)')?.reason).toBe('no-memory');

@@ -122,7 +122,7 @@ function lastCommands(journey: Journey, level: Level, places: StockPlaces): Stoc
     makeFolder(target.at),
     level.isFolder ? copyFolder(places.input.file, file) : writePlain(places.input, file),
     { comment: 'Blackstart stops here. To load it:' },
-    ...intoFolder(level, { ...places, input: { file, stages: [] }, folder: SPARE_DATABASE }),
+    ...intoFolder(level, { ...places, input: { file, stages: [] }, folder: 'restored-data' }),
   ];
 }
 

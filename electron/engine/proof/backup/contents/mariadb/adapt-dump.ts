@@ -1,7 +1,7 @@
 /**
- * The text of a dump as this laptop's MariaDB takes it, line by line. Left out is what only concerns the server that it was taken
+ * The text of a dump as this laptop's server takes it, line by line. Left out is what only concerns the server that it was taken
  * from: its place in a replication, which must not begin here, its accounts, and the tables of its own system, where they are of another version.
- * Names of MySQL's collations are replaced by MariaDB's nearest, and its indexes on expressions are left out. Rows are passed on as they are.
+ * For MariaDB, names of MySQL's collations are replaced by the nearest, and its indexes on expressions are left out. Rows are passed on as they are.
  */
 import { Transform } from 'node:stream';
 import { type MysqlServer, isSameSystem, parseServerVersion } from './mysql-server.ts';
@@ -103,13 +103,19 @@ class DumpText {
     if (version !== undefined) this.#server = parseServerVersion(version);
     const database = /^-- Current Database: `(.*)`\s*$/u.exec(head)?.[1];
     if (database !== undefined)
-      this.#inSystem = database === 'mysql' && (this.#server === null || !isSameSystem(this.#server, this.#laptop));
+      this.#inSystem =
+        database === 'mysql' && (this.#server?.kind !== 'MariaDB' || !isSameSystem(this.#server, this.#laptop));
     // what ends the dump gives the session its settings back
     if (/^(?:\/\*!\d+ SET (?:TIME_ZONE|SQL_MODE)=@OLD|-- Dump completed)/u.test(head)) this.#inSystem = false;
   }
 
   #translate(bytes: Buffer): Buffer {
     const text = bytes.toString('latin1');
+    // MySQL 8 no longer knows this mode, with which MySQL 5 dumps every trigger and routine
+    if (this.#laptop.kind === 'MySQL')
+      return /^\/\*!\d+ SET sql_mode /u.test(text)
+        ? Buffer.from(text.replace(/NO_AUTO_CREATE_USER,?|,NO_AUTO_CREATE_USER/u, ''), 'latin1')
+        : bytes;
     // a rule that always holds takes its place, because the line before it ends with a comma
     if (INDEX_ON_EXPRESSION.test(text)) return Buffer.from(`  CHECK (1)${text.trimEnd().endsWith(',') ? ',' : ''}\n`);
     if (!text.includes('_0900_')) return bytes;

@@ -1,8 +1,11 @@
-/** Where the MariaDB programs lie; the server's is often outside an operator's PATH. */
+/** Where the MariaDB programs lie; the server's is often outside an operator's PATH. And which MySQL of `kit add` takes a dump. */
 import { delimiter, isAbsolute } from 'node:path';
 import { EngineError } from '../../../../../contract/errors.ts';
 import { mariaDbAdvice } from '../../../servers/install-advice.ts';
 import { findProgramPath } from '../../../../base/tool/find-program.ts';
+import { type AddedServer, listAddedServers } from '../../../servers/added-servers.ts';
+import { attempt } from '../../../../base/platform/attempt.ts';
+import { MYSQL_8_OR_NEWER, parseServerVersion } from './mysql-server.ts';
 
 export interface MariaDbPrograms {
   server: string;
@@ -22,7 +25,7 @@ const FOLDERS = [
   '/usr/local/opt/mariadb/bin',
 ];
 
-/** EngineError `not-found` in words when a program is missing. MySQL's own programs will not do: they make their data folder another way. */
+/** EngineError `not-found` in words when a program is missing. */
 export function requireMariaDb(env: Readonly<Record<string, string>>): MariaDbPrograms {
   const path = [env['PATH'] ?? '', ...FOLDERS].filter((folder) => folder !== '').join(delimiter);
   const find = (name: string): string | null => {
@@ -38,4 +41,15 @@ export function requireMariaDb(env: Readonly<Record<string, string>>): MariaDbPr
     `MariaDB is not installed on this laptop, so nothing can be restored (missing: ${missing.join(', ')}).`,
     { hint: mariaDbAdvice() },
   );
+}
+
+/** The oldest that is new enough, else the newest. MariaDB is closer to MySQL 5 than MySQL 8 is. @param series of the dump */
+export function findMySqlFor(
+  series: string | null,
+  { env, dataDir }: { env: Readonly<Record<string, string>>; dataDir: string },
+): AddedServer | null {
+  const wanted = parseServerVersion(series ?? '').version;
+  if (wanted > 0 && wanted < MYSQL_8_OR_NEWER.version && attempt(() => requireMariaDb(env)) !== null) return null;
+  const added = listAddedServers(dataDir, 'mysql');
+  return added.findLast(({ version }) => parseServerVersion(version).version >= wanted) ?? added[0] ?? null;
 }

@@ -27,7 +27,8 @@ export function isSameSystem(one: MysqlServer, other: MysqlServer): boolean {
   return one.kind === other.kind && one.version === other.version;
 }
 
-/** Whether a laptop's server knows everything that a dump of another may hold. */
+/** Whether a laptop's server knows everything that a dump of another may hold. MySQL removes things from series to series. */
 export function canRestoreDumpOf(laptop: MysqlServer, server: MysqlServer): boolean {
+  if (laptop.kind === 'MySQL') return server !== MYSQL_8_OR_NEWER && isSameSystem(laptop, server);
   return laptop.kind === server.kind && laptop.version >= server.version;
 }

@@ -1,5 +1,5 @@
 /**
- * A MariaDB server of our own for a restore: an empty data folder, a private socket, no TCP, gone afterwards.
+ * A MariaDB or MySQL server of our own for a restore: an empty data folder, a private socket, no TCP, gone afterwards.
  *
  * No account may change the server itself, whose log could otherwise be any file of this laptop, and none can be given that right:
  * the accounts that a dump of all databases brings lie in their table, and are never read. Definers are made before the dump comes.
@@ -8,6 +8,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../../../contract/errors.ts';
 import { readAddedImage } from '../../../servers/added-images.ts';
+import type { AddedServer } from '../../../servers/added-servers.ts';
 import { ON_LAPTOP, type ServerRuntime, startContainer } from '../server-runtime.ts';
 import { mariaDbLaptopFault } from '../../../examine/laptop-faults.ts';
 import { QueryFailed } from '../../../examine/probe.ts';
@@ -20,6 +21,7 @@ import { type MariaDbPrograms, requireMariaDb } from './find-mariadb.ts';
 import { type MysqlServer, parseServerVersion } from './mysql-server.ts';
 import { parseXmlRows } from './read-rows.ts';
 import { scratchServerLimit } from '../../../examine/system-limits.ts';
+import { limitMySqlRoot, mySqlFlavour, type ServerFlavour } from './scratch-mysql.ts';
 
 const IN_IMAGE = { server: 'mariadbd', installer: 'mariadb-install-db', client: 'mariadb' };
 const START_MS = 60_000;
@@ -49,7 +51,7 @@ export type FillDataFolder = (account: SystemAccount | null, folder: ScratchFold
 
 interface Parts {
   host: ScratchHost;
-  programs: MariaDbPrograms;
+  flavour: ServerFlavour;
   account: SystemAccount | null;
   folder: ScratchFolder;
   runtime: ServerRuntime;
@@ -59,18 +61,22 @@ interface Parts {
 export async function startScratchMariaDb(
   host: ScratchHost & { dataDir?: string },
   dataParent: string,
-  fill?: FillDataFolder,
+  { fill, mysql = null }: { fill?: FillDataFolder; mysql?: AddedServer | null } = {},
 ): Promise<ScratchMariaDb> {
   const limit = scratchServerLimit('MariaDB');
   if (limit !== null) throw limit;
-  const image = host.dataDir === undefined ? null : readAddedImage(host.dataDir, 'mariadb');
-  const programs = image === null ? requireMariaDb(host.env) : IN_IMAGE;
+  const image = host.dataDir === undefined || mysql !== null ? null : readAddedImage(host.dataDir, 'mariadb');
   const account = serverAccount('MariaDB', ['mysql', 'nobody']);
   removeLeftoverScratchFolders(dataParent);
   const folder = makeScratchFolder(account, dataParent, 'bs-my');
-  const parts = { host, programs, account, folder, runtime: ON_LAPTOP };
+  let runtime = ON_LAPTOP;
   try {
-    if (image !== null) parts.runtime = await startContainer(host, image, folder);
+    const flavour =
+      mysql === null
+        ? mariaDbFlavour(image === null ? requireMariaDb(host.env) : IN_IMAGE)
+        : mySqlFlavour(mysql, account, folder);
+    if (image !== null) runtime = await startContainer(host, image, folder);
+    const parts = { host, flavour, account, folder, runtime };
     for (const path of [plugins(folder), files(folder)]) makeFolderFor(account, path);
     if (fill === undefined) await install(parts);
     // Nobody here knows the passwords of a copied server, and the plugins and functions that it lists are not loaded.
@@ -87,7 +93,7 @@ export async function startScratchMariaDb(
     });
     return {
       options,
-      dumper: `${programs.client}-dump`,
+      dumper: flavour.programs.dumper,
       server: version,
       feed: (text, database) =>
         client(parts, ['--binary-mode', '--batch', '--show-warnings', `--database=${database}`], { stdin: text }),
@@ -96,23 +102,31 @@ export async function startScratchMariaDb(
       databases: () => databases(parts),
       log: () => readServerLog(folder.log),
       async stop() {
-        await parts.runtime.stop();
+        await runtime.stop();
         await server.stop();
         folder.remove();
       },
     };
   } catch (thrown) {
-    await parts.runtime.stop();
+    await runtime.stop();
     folder.remove();
     throw thrown;
   }
 }
 
+function mariaDbFlavour(programs: MariaDbPrograms): ServerFlavour {
+  return {
+    name: 'MariaDB',
+    programs: { ...programs, dumper: `${programs.client}-dump` },
+    installOptions: ['--auth-root-authentication-method=normal', '--skip-test-db', '--skip-name-resolve'],
+    serverOptions: ['--skip-slave-start', '--skip-symbolic-links', '--innodb-log-file-size=256M'],
+  };
+}
+
 async function install(parts: Parts): Promise<void> {
-  const { host, programs, account, folder } = parts;
+  const { host, flavour, account, folder } = parts;
   const dataDir = `--datadir=${folder.dataDir}`;
-  const options = ['--auth-root-authentication-method=normal', '--skip-test-db', '--skip-name-resolve'];
-  const argv = [programs.installer, '--no-defaults', dataDir, ...options];
+  const argv = [flavour.programs.installer, '--no-defaults', dataDir, ...flavour.installOptions];
   const outcome = await runProgram(host, {
     ...parts.runtime.command(account, argv, { env: environment(host, folder) }),
     cwd: folder.base,
@@ -121,23 +135,21 @@ async function install(parts: Parts): Promise<void> {
   if (outcome.ok) return;
   throw (
     mariaDbLaptopFault(outcome.stderr.text, outcome.stdout.text) ??
-    new EngineError('bad', `The scratch MariaDB server could not be prepared: ${lastErrorLine(outcome)}.`)
+    new EngineError('bad', `The scratch ${flavour.name} server could not be prepared: ${lastErrorLine(outcome)}.`)
   );
 }
 
 function startServer(parts: Parts, more: readonly string[]): Promise<ScratchServer> {
-  const { host, programs, account, folder } = parts;
+  const { host, flavour, account, folder } = parts;
   const { log } = folder;
   const argv = [
-    programs.server,
+    flavour.programs.server,
     '--no-defaults',
     `--datadir=${folder.dataDir}`,
     `--socket=${socket(folder)}`,
     `--pid-file=${join(folder.dataDir, 'pid')}`,
     '--skip-networking',
     '--skip-log-bin',
-    '--skip-slave-start',
-    '--skip-symbolic-links',
     '--event-scheduler=OFF',
     '--skip-name-resolve',
     '--default-time-zone=+00:00',
@@ -151,14 +163,14 @@ function startServer(parts: Parts, more: readonly string[]): Promise<ScratchServ
     '--innodb-doublewrite=OFF',
     '--loose-debug-no-sync',
     '--loose-innodb-flush-method=nosync',
-    '--innodb-log-file-size=256M',
     '--innodb-buffer-pool-size=256M',
     '--max-allowed-packet=1G',
+    ...flavour.serverOptions,
     ...more,
   ];
   return startScratchServer({
     clock: host.clock,
-    name: 'MariaDB',
+    name: flavour.name,
     ...parts.runtime.command(account, argv, { env: environment(host, folder), dieWithParent: true }),
     cwd: folder.base,
     log,
@@ -175,9 +187,9 @@ function client(
   args: readonly string[],
   run: { stdin?: ToolInput; timeoutMs?: number } = {},
 ): Promise<ToolOutcome> {
-  const { host, programs, account, folder } = parts;
+  const { host, flavour, account, folder } = parts;
   const argv = [
-    programs.client,
+    flavour.programs.client,
     '--no-defaults',
     `--socket=${socket(folder)}`,
     '--user=root',
@@ -204,7 +216,8 @@ async function ask(parts: Parts, sql: string, database = 'mysql'): Promise<strin
 }
 
 /** Older servers have one right for this and for making views of others, which dumps need. */
-async function limitAccounts(parts: Parts, { version }: MysqlServer): Promise<void> {
+async function limitAccounts(parts: Parts, { kind, version }: MysqlServer): Promise<void> {
+  if (kind === 'MySQL') return limitMySqlRoot((sql) => ask(parts, sql));
   if (version < 1005) return;
   const superusers = "SELECT grantee FROM information_schema.user_privileges WHERE privilege_type = 'SUPER'";
   const accounts = (await ask(parts, superusers)).split('\n');

@@ -41,8 +41,9 @@ export function findPostgresForDump(env: Readonly<Record<string, string>>, major
 
 /** The parts of a PATH on which the newest pg_restore is found first, since an older one cannot read newer dumps. */
 export function withAddedServers(path: string, dataDir: string): string[] {
-  const added = listAddedServers(dataDir);
-  const own = path === '' ? [] : [path];
+  const added = listAddedServers(dataDir, 'postgres');
+  const mysql = listAddedServers(dataDir, 'mysql').map(({ folder }) => join(folder, 'bin'));
+  const own = [...(path === '' ? [] : [path]), ...mysql];
   if (added[0] === undefined) return own;
   const installed = Math.max(0, ...[...onPath({ PATH: path }), ...versioned()].map(({ major }) => major));
   const folders = added.map(({ folder }) => join(folder, 'bin'));

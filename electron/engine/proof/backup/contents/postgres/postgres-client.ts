@@ -51,7 +51,7 @@ export const POSTGRES_CLIENT: ServerClient = {
   drop: (_, database) => ['dropdb', database],
   dump: (database, table) => [
     ...['pg_dump', '--no-owner', '--no-privileges', '--no-tablespaces', '--no-subscriptions'],
-    ...(table === null ? [] : [`--table=${table}`]),
+    ...(table === null ? [] : [`--table=${table.replace(/[^.]*[^a-z\d_.][^.]*/gu, '"$&"')}`]),
     database,
   ],
   load: (_, database, file) => ({ run: [...PSQL, '--single-transaction', `--dbname=${database}`, `--file=${file}`] }),

@@ -106,7 +106,7 @@ export function withinReach(
 ): PostgresPrograms {
   const added = readAddedServer(dirname(programs.folder));
   if (added === null || (account === null && added.prefix === added.folder)) return programs;
-  mirrorServer(added, join(base, 'programs'));
+  mirrorServer(added, join(base, 'programs'), ['postgres', 'initdb']);
   return { ...programs, folder: join(base, 'programs', 'bin') };
 }
 

@@ -79,7 +79,7 @@ export const mariabackup: FileFormat = {
     try {
       // An added image is passed over: the server has to be the one that came with this mariabackup.
       const { dataDir: _, ...host } = context;
-      const server = await startScratchMariaDb(host, context.scratchDir, prepareCopy(path, program, context));
+      const server = await startScratchMariaDb(host, context.scratchDir, { fill: prepareCopy(path, program, context) });
       scratch = server;
       const checked = await checkTables(server, context);
       const inside = await chooseDatabase(server, database, context);

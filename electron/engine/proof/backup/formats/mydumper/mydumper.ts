@@ -57,7 +57,7 @@ export const mydumper: FileFormat = {
     };
   },
 
-  async restore(path, context, { database }) {
+  async restore(path, context, options) {
     const restored = await restoreMysqlText(
       async (file, change) => {
         const notes = new MysqlNotes();
@@ -71,7 +71,7 @@ export const mydumper: FileFormat = {
         return notes.end();
       },
       context,
-      database,
+      options,
     );
     try {
       const metadata = readMetadata(path);

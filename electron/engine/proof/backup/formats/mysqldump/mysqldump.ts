@@ -1,4 +1,4 @@
-/** `mysqldump`: SQL text of mysqldump, mariadb-dump, Adminer or Gitea, as it is or compressed, restored into a scratch MariaDB. */
+/** `mysqldump`: SQL text of mysqldump, mariadb-dump, Adminer or Gitea, as it is or compressed, restored into a scratch server. */
 import { serverSeries } from '../../contents/mariadb/mysql-server.ts';
 import { levelProven, levelUnprovable } from '../../levels/ladder.ts';
 import type { StatedBackupTime } from '../../copies/made-at.ts';
@@ -40,8 +40,8 @@ export const mysqldump: FileFormat = {
     };
   },
 
-  restore: (path, context, { database }) =>
-    restoreMysqlText((file, change) => readMysqlDump(path, file, context, change), context, database),
+  restore: (path, context, options) =>
+    restoreMysqlText((file, change) => readMysqlDump(path, file, context, change), context, options),
 };
 
 function dumpedFrom({ servers: [server] }: MysqlReading): ServerVersion {

@@ -1,4 +1,4 @@
-/** SQL text for MySQL or MariaDB, whichever program wrote it, restored into a scratch MariaDB. */
+/** SQL text for MySQL or MariaDB, whichever program wrote it, restored into a scratch server. */
 import { createReadStream, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -11,12 +11,19 @@ import { mysqlMessageWithoutValues } from '../../../examine/without-values.ts';
 import { listSome } from '../../contents/list-some.ts';
 import { adaptDump } from '../../contents/mariadb/adapt-dump.ts';
 import { findMariaDbGaps } from '../../contents/mariadb/find-gaps.ts';
-import { canRestoreDumpOf, type MysqlServer, serverSeries } from '../../contents/mariadb/mysql-server.ts';
+import {
+  canRestoreDumpOf,
+  type MysqlServer,
+  serverSeries,
+  MYSQL_8_OR_NEWER,
+} from '../../contents/mariadb/mysql-server.ts';
 import { mariaDbComplaint, type ScratchMariaDb, startScratchMariaDb } from '../../contents/mariadb/scratch-mariadb.ts';
 import { withLoadProgress } from '../../contents/mariadb/with-load-progress.ts';
-import { type RestoredBackup, RestoreFailed } from '../../format.ts';
+import { type RestoredBackup, RestoreFailed, type RestoreOptions } from '../../format.ts';
 import type { MysqlText } from './read-mysqldump.ts';
 import { exportMariaDb } from '../../contents/mariadb/export-mariadb.ts';
+import { findMySqlFor } from '../../contents/mariadb/find-mariadb.ts';
+import { mySqlAdvice } from '../../../servers/install-advice.ts';
 
 /** Takes what names no database itself. */
 const OWN_DATABASE = 'blackstart_scratch';
@@ -30,13 +37,15 @@ type TextWriter = (file: string, change: Transform) => Promise<MysqlText>;
 export async function restoreMysqlText(
   write: TextWriter,
   context: ProbeContext,
-  database: string | undefined,
+  { database, dumpedFrom }: RestoreOptions,
 ): Promise<RestoredBackup> {
   const folder = createTemporaryFolder(context.scratchDir);
   let stop = async (): Promise<void> => rmSync(folder, { recursive: true, force: true });
   try {
     context.progress('starting a scratch server');
-    const scratch = await startScratchMariaDb(context, context.scratchDir);
+    const scratch = await startScratchMariaDb(context, context.scratchDir, {
+      mysql: dumpedFrom?.name === 'MySQL' ? findMySqlFor(dumpedFrom.series, context) : null,
+    });
     const removeFolder = stop;
     stop = async () => {
       await scratch.stop();
@@ -46,7 +55,7 @@ export async function restoreMysqlText(
     const text = await write(file, adaptDump(scratch.server));
     const printed = await feed(file, text, scratch, context);
     const inside = await chooseDatabase(scratch, database, context);
-    const mysql = text.servers.find(({ kind }) => kind === 'MySQL');
+    const mysql = text.servers.find((one) => one.kind === 'MySQL' && isStandIn(scratch.server, one));
     const warnings = [
       ...(mysql === undefined ? [] : findRefusedByMysql(printed)),
       ...(await findMariaDbGaps(scratch, text.charset)),
@@ -58,7 +67,7 @@ export async function restoreMysqlText(
       exported: exportMariaDb(scratch, context, { database: inside, isNamed: (await scratch.databases()).length > 1 }),
       detail: `into a scratch ${server}`,
       ...(warnings.length === 0 ? {} : { warning: warnings.join('. ') }),
-      ...(mysql === undefined ? {} : { note: describeStandIn(server, mysql, text) }),
+      ...(mysql === undefined ? {} : { note: describeStandIn(scratch.server, mysql, text) }),
     };
   } catch (thrown) {
     await stop();
@@ -86,9 +95,15 @@ async function feed(file: string, text: MysqlText, scratch: ScratchMariaDb, cont
   return outcome.stdout.text;
 }
 
-function describeStandIn(server: string, mysql: MysqlServer, { indexesOnExpressions: left }: MysqlText): string {
-  const without = left === 0 ? '' : ` It left out ${pluralize(left, 'index', 'indexes')} on an expression.`;
-  return `${server} stood in for ${serverSeries(mysql)}.${without}`;
+const isStandIn = (laptop: MysqlServer, server: MysqlServer): boolean =>
+  laptop.kind !== server.kind || (server !== MYSQL_8_OR_NEWER && laptop.version !== server.version);
+
+function describeStandIn(laptop: MysqlServer, mysql: MysqlServer, { indexesOnExpressions: left }: MysqlText): string {
+  const without =
+    left === 0 || laptop.kind === 'MySQL'
+      ? ''
+      : ` It left out ${pluralize(left, 'index', 'indexes')} on an expression.`;
+  return `${serverSeries(laptop)} stood in for ${serverSeries(mysql)}.${without}`;
 }
 
 function findRefusedByMysql(printed: string): string[] {
@@ -117,9 +132,11 @@ async function refusal(
   const line = /^ERROR 1064 .*? at line (\d+)/u.exec(complaint)?.[1];
   if (line !== undefined && /^(?:INSERT|REPLACE)\b/u.test(await lineOf(text, Number(line))))
     return new RestoreFailed(complaint);
+  const added = foreign.kind === 'MySQL' ? mySqlAdvice(serverSeries(foreign).slice('MySQL '.length)) : null;
+  const advice = `Restore it on a machine with ${serverSeries(foreign)}${foreign.kind === laptop.kind ? ', or install that version here' : ''}.`;
   return new InconclusiveError(
     'server-missing',
-    `The dump comes from ${serverSeries(foreign)}, but this laptop only has ${serverSeries(laptop)}, which refused a part of it: ${complaint}. Restore it on a machine with ${serverSeries(foreign)}${foreign.kind === laptop.kind ? ', or install that version here' : ''}.`,
+    `The dump comes from ${serverSeries(foreign)}, but this laptop only has ${serverSeries(laptop)}, which refused a part of it: ${complaint}. ${added ?? advice}`,
   );
 }
 

@@ -1,4 +1,4 @@
-/** `kit add postgres@16`: fetched, compared with the pins, unpacked, and put in place by a rename. */
+/** `kit add postgres@16` and `mysql@8.4`: fetched, compared with the pins, unpacked, and put in place by a rename. */
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -6,8 +6,16 @@ import { createPrivateFolder, toDiskError, writeFileDurably } from '../../base/f
 import { ADDED_NOTE, serversFolder, type AddedServer } from './added-servers.ts';
 import { downloadByConda } from './download-by-conda.ts';
 import { fetchPackage, savePackage, type FetchContext } from './fetch-package.ts';
-import { installPostgresAdvice } from './install-advice.ts';
-import { pinnedBuilds, splitPackageName, type PinnedBuild, type PinnedPackage } from './pinned-builds.ts';
+import { installPostgresAdvice, mariaDbAdvice } from './install-advice.ts';
+import {
+  pinnedBuilds,
+  seriesOf,
+  type ServerName,
+  SERVERS,
+  splitPackageName,
+  type PinnedBuild,
+  type PinnedPackage,
+} from './pinned-builds.ts';
 import { putInPlace } from './put-in-place.ts';
 import { unpackPackage } from './unpack-package.ts';
 
@@ -24,23 +32,31 @@ export interface AddServerRequest extends FetchContext {
   progress(doing: string): void;
 }
 
-/** @throws EngineError `not-found` with what to install in its place */
-export function requirePinnedBuild(major: number): PinnedBuild {
-  const builds = pinnedBuilds();
-  const build = builds.find((one) => one.major === major);
+/** @param series of MySQL also a major version, for its newest build @throws EngineError `not-found` with what to install in its place */
+export function requirePinnedBuild(server: ServerName, series: string): PinnedBuild {
+  const builds = pinnedBuilds(server);
+  const build = builds.findLast(({ version }) => version.startsWith(`${series}.`));
   if (build !== undefined) return build;
-  const offer =
-    builds.length === 0 ? '' : ` It has ${builds.map((one) => one.major).join(', ')}; each also takes older dumps.`;
-  throw new EngineError('not-found', `Blackstart has no build of PostgreSQL ${major} for this system.${offer}`, {
-    hint: installPostgresAdvice(major),
-  });
+  const all = builds.map(({ version }) => seriesOf(server, version)).join(', ');
+  const offer = builds.length === 0 ? '' : ` It has ${all}; each also takes older dumps.`;
+  throw new EngineError(
+    'not-found',
+    `Blackstart has no build of ${SERVERS[server].title} ${series} for this system.${offer}`,
+    {
+      hint:
+        server === 'postgres'
+          ? installPostgresAdvice(Number(series))
+          : `MariaDB can stand in for it. ${mariaDbAdvice()}`,
+    },
+  );
 }
 
-/** Replaces the same major version, so that a second call repairs it. */
-export async function addPostgres(build: PinnedBuild, request: AddServerRequest): Promise<AddedServer> {
+/** Replaces the same series, so that a second call repairs it. */
+export async function addServer(build: PinnedBuild, request: AddServerRequest): Promise<AddedServer> {
+  const series = seriesOf(build.name, build.version);
   try {
     createPrivateFolder(serversFolder(request.dataDir));
-    const folder = join(realpathSync(serversFolder(request.dataDir)), `postgres-${build.major}`);
+    const folder = join(realpathSync(serversFolder(request.dataDir)), `${build.name}-${series}`);
     const note = { major: build.major, version: build.version, prefix: folder };
     await putInPlace(folder, async (into, work) => {
       const from = request.from ?? (await downloadByConda(build, work, request));
@@ -49,17 +65,16 @@ export async function addPostgres(build: PinnedBuild, request: AddServerRequest)
         request.progress(`${index + 1} of ${build.packages.length}: ${splitPackageName(pinned).name}`);
         const bytes = await fetchPackage(from, pinned, request);
         if (request.save !== undefined) savePackage(request.save, pinned, bytes);
-        await unpackPackage(bytes, { into, prefix: folder, isWanted: (path) => isWanted(pinned, path) });
+        await unpackPackage(bytes, { into, prefix: folder, isWanted: (path) => isWanted(build, pinned, path) });
       }
       writeFileDurably(join(into, ADDED_NOTE), JSON.stringify(note));
     });
     return { ...note, folder };
   } catch (thrown) {
-    throw toDiskError(thrown, `adding PostgreSQL ${build.major}`);
+    throw toDiskError(thrown, `adding ${SERVERS[build.name].title} ${series}`);
   }
 }
 
-/** `bin` goes on the PATH of runbooks, where the openssl of a library's package must not hide the system's. */
-function isWanted(pinned: PinnedPackage, path: string): boolean {
-  return path.startsWith('bin/') ? splitPackageName(pinned).name === 'postgresql' : !UNUSED.test(path);
+function isWanted({ name }: PinnedBuild, pinned: PinnedPackage, path: string): boolean {
+  return path.startsWith('bin/') ? SERVERS[name].isProgram(splitPackageName(pinned).name, path) : !UNUSED.test(path);
 }

@@ -11,7 +11,7 @@ import { ZipFile } from 'yazl';
 import { z } from 'zod';
 import { findPostgresForDump } from '../../../../electron/engine/proof/backup/contents/postgres/find-postgres.ts';
 import { withToolbox } from '../../../../electron/engine/proof/readiness/readiness.ts';
-import { addPostgres, type AddServerRequest } from '../../../../electron/engine/proof/servers/add-postgres.ts';
+import { addServer, type AddServerRequest } from '../../../../electron/engine/proof/servers/add-server.ts';
 import type { AddedServer } from '../../../../electron/engine/proof/servers/added-servers.ts';
 import { pinnedBuilds, type PinnedPackage } from '../../../../electron/engine/proof/servers/pinned-builds.ts';
 import { mirrorServer } from '../../../../electron/engine/proof/servers/relocate.ts';
@@ -65,8 +65,8 @@ async function add(major: number, request: Partial<AddServerRequest> = {}): Prom
   ];
   packagesOf.set(major, packages);
   const { signal } = new AbortController();
-  return addPostgres(
-    { major, version: `${major}.1`, packages },
+  return addServer(
+    { name: 'postgres', major, version: `${major}.1`, packages },
     { dataDir: cli.data, env: {}, signal, from: address('good'), progress() {}, ...request },
   );
 }
@@ -108,7 +108,7 @@ describe('a server that is added', () => {
 
   it('is mirrored for another account without a change to the original', async () => {
     const [added, mirror] = [await add(90), join(cli.folder, 'mirror')];
-    mirrorServer(added, mirror);
+    mirrorServer(added, mirror, ['postgres']);
     expect(readFileSync(join(mirror, 'bin/postgres'), 'utf8')).toBe(programIn(mirror));
     expect(readFileSync(join(added.folder, 'bin/postgres'), 'utf8')).toBe(programIn(added.folder));
   });
@@ -124,10 +124,12 @@ describe('a server that is added', () => {
   });
 });
 
-it.runIf(pinnedBuilds().length > 0).each([
+it.runIf(pinnedBuilds('postgres').length > 0).each([
   [['postgres@16'], '--save FOLDER'],
   [['postgres@16', '--from', 'nowhere'], 'neither a folder nor'],
   [['postgres@9'], '13, 14, 15, 16, 17, 18'],
+  [['mysql@8'], 'kit add mysql@8.4 --save FOLDER'],
+  [['mysql@5.7'], '8.0, 8.4, 9.6'],
   [['postgres'], 'such as postgres@16'],
 ])('kit add %j says what to do', async (words, advice) => {
   expect(JSON.stringify(errorOf(await cli.run('kit', 'add', ...words, '--json')))).toContain(advice);
