@@ -31,6 +31,7 @@ import { isProven } from '../../contract/nightly.ts';
 import { proveBackup, type ProveRequest } from '../../engine/console/tasks/prove.ts';
 import { ProvenSystem } from '../../engine/proof/prove/proven-system.ts';
 import { acceptChanges, compareInTerminal, type CompareOptions, withCompareOptions } from '../prove/compare.ts';
+import { hasServersOwnName } from '../../engine/proof/backup/contents/servers-own.ts';
 
 interface Options extends SourceOptions, KeepOptions, KeepProvingOptions, CompareOptions {
   copy?: string;
@@ -114,6 +115,7 @@ async function provePaths(
   const sources = paths.map((path) => sourceOf(session, path, options));
   const typed: Uint8Array[] = [];
   const system = new ProvenSystem();
+  const putOff = new Set<BackupSource>();
   session.writer();
   try {
     for (const source of sources) {
@@ -123,6 +125,12 @@ async function provePaths(
           if (options.copy === undefined) sources.push(...otherSources(source, backup, sources));
         });
         if (opened.passphrase !== undefined) typed.push(opened.passphrase);
+        // Roles and maintenance databases come last: they are sound if data lies beside them.
+        if (hasServersOwnName(opened.backup.name) && source !== sources.at(-1) && !putOff.has(source)) {
+          putOff.add(source);
+          sources.push(source);
+          continue;
+        }
         const first = await proveOne(
           session,
           { ...opened, system: sources.length > 1 ? system : undefined },

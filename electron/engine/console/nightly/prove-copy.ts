@@ -14,7 +14,16 @@ const LOWERED = ' (for the newest copy; this older one needs only 1)';
 /** What the search and the auditor's pick take. `runbook` is its id or path; default the one that checks this backup. */
 export type CopiesRequest = Pick<
   ProofRequest,
-  'backup' | 'passphrase' | 'by' | 'fullSize' | 'onProgress' | 'signal' | 'against' | 'onCounted' | 'onInventory'
+  | 'backup'
+  | 'passphrase'
+  | 'by'
+  | 'fullSize'
+  | 'onProgress'
+  | 'signal'
+  | 'against'
+  | 'onCounted'
+  | 'onInventory'
+  | 'isBesideData'
 > & {
   runbook?: string | undefined;
 };

@@ -24,7 +24,11 @@ export async function proveBackup(folder: DataFolder, { system, ...request }: Pr
   // Older copies of several backups are not of the same night.
   if (system === undefined || (request.words ?? request.copy) !== undefined) return proveChosenCopy(folder, request);
   const taken: Inventory[] = [];
-  const result = await proveChosenCopy(folder, { ...request, onInventory: (inventory) => taken.push(inventory) });
+  const result = await proveChosenCopy(folder, {
+    ...request,
+    isBesideData: system.hasDataLike(request.backup),
+    onInventory: (inventory) => taken.push(inventory),
+  });
   system.add(result.proof, taken.at(-1));
   return result;
 }

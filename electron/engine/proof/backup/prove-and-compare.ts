@@ -37,7 +37,8 @@ export async function proveAndCompare(
   const tally = key === null ? undefined : new Tally(key);
   const result = await proveBackup(probe, context, counting, { depth: 1, opened: { count: 0 }, tally });
   const { outcome, evidence } = result;
-  const counts = tally?.counts;
+  // An increment holds only what has changed, so it is no measure and has none.
+  const counts = evidence['is_increment'] === true ? undefined : tally?.counts;
   if (counts === undefined || (counts.database ?? counts.files) === undefined || !isProven(outcome)) return result;
   if (
     counting === null &&

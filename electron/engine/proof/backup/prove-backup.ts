@@ -30,6 +30,7 @@ import { type Judged, judgeLayouts, judgeTogether, withProblems } from './togeth
 import type { ProgressTracker } from './track-progress.ts';
 import type { Tally } from './comparison/tally.ts';
 import type { Content } from './contents/content.ts';
+import { ONLY_SERVERS_OWN } from './contents/servers-own.ts';
 
 /** For a proof that counts what came back. A runbook's check asks only its own queries, and counts only the parts. */
 export interface Counting extends RestoredQuestions {
@@ -137,7 +138,9 @@ export async function proveBackup(
     amount: content.amount,
     tables: [...content.tables, ...inside.tables],
     hasRows:
-      FORMATS[probe.engine].content.isFiles === true ? inside.hasRows : content.tables.some(({ rows }) => rows > 0),
+      FORMATS[probe.engine].content.isFiles === true
+        ? inside.hasRows
+        : !content.isOnlyRoles && content.tables.some(({ rows }) => rows > 0),
     checks: content.checks,
     parts: [...inside.parts, ...judged.map(({ node }) => node)],
     database: content.databases[0],
@@ -206,6 +209,7 @@ function withCounts(
   const sentences = [
     found.summary,
     ...(found.outcome === 'fail' ? [] : [`${amount} came back.`]),
+    ...(isOnlyRoles ? [ONLY_SERVERS_OWN] : []),
     ...(amountsByDatabase === '' ? [] : [amountsByDatabase]),
   ];
   return {

@@ -1,5 +1,5 @@
 /** The files that came back. Whoever reads them asks here, and never assumes that all of them lie on the disk. */
-import { openSync } from 'node:fs';
+import { openSync, readdirSync, readlinkSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { listFiles, readAt, withFile } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -19,6 +19,8 @@ export interface RestoredFile {
 export interface RestoredFiles {
   /** Regular files, sorted by name; links, devices and pipes are none. */
   readonly list: readonly RestoredFile[];
+  /** Symbolic links, with their targets. */
+  links(): ReadonlyMap<string, string>;
   /** The first bytes of a file; null where they are not at hand. */
   head(name: string): Buffer | null;
   /** The first bytes of some hundred files that are spread over all. */
@@ -38,6 +40,7 @@ export function filesInFolder(folder: string): RestoredFiles {
   return {
     list,
     head,
+    links: () => linksBelow(folder, ''),
     sample() {
       const large = list.filter(({ size }) => size >= SMALLEST_SAMPLED);
       const step = Math.ceil(large.length / MOST_SAMPLED);
@@ -45,4 +48,13 @@ export function filesInFolder(folder: string): RestoredFiles {
     },
     onDisk: async () => folder,
   };
+}
+
+function linksBelow(root: string, folder: string, found = new Map<string, string>()): Map<string, string> {
+  for (const entry of attempt(() => readdirSync(join(root, folder), { withFileTypes: true })) ?? []) {
+    const name = `${folder}${entry.name}`;
+    if (entry.isDirectory()) linksBelow(root, `${name}/`, found);
+    if (entry.isSymbolicLink()) found.set(name, attempt(() => readlinkSync(join(root, name))) ?? '');
+  }
+  return found;
 }

@@ -4,6 +4,8 @@ import { isProven } from '../../../contract/nightly.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { Inventory } from '../backup/together/inventory.ts';
 import { type JudgingContext, judgeTogether, withProblems } from '../backup/together/judge-together.ts';
+import { hasServersOwnName } from '../backup/contents/servers-own.ts';
+import { FORMATS } from '../backup/formats.ts';
 
 export interface AmendedProof {
   proof: BackupProof;
@@ -13,6 +15,19 @@ export interface AmendedProof {
 
 export class ProvenSystem {
   readonly #members: { inventory: Inventory; proof: BackupProof | null }[] = [];
+
+  /** Whether a backup of the same kind of server has come back with rows. */
+  hasDataLike({ engine }: Pick<BackupProof['backup'], 'engine'>): boolean {
+    const contentOf = (one: typeof engine) => (one === null ? null : FORMATS[one].content);
+    return this.#members.some(
+      ({ proof }) =>
+        proof !== null &&
+        isProven(proof.outcome) &&
+        contentOf(proof.backup.engine) === contentOf(engine) &&
+        contentOf(engine)?.dialect !== undefined &&
+        !hasServersOwnName(proof.backup.name),
+    );
+  }
 
   /** @param proof null for a backup whose proof could not begin */
   add(proof: BackupProof | null, inventory = new Inventory()): void {

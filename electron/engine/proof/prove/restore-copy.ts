@@ -19,6 +19,7 @@ import type { BackupResult, Counting } from '../backup/prove-backup.ts';
 import { backupTitle } from '../backup/copies/detect-content.ts';
 import { withStoredCredentials } from '../backup/sources/s3/stored-credentials.ts';
 import { isProven } from '../../../contract/nightly.ts';
+import { excuseServersOwn } from '../backup/contents/servers-own.ts';
 
 export interface ProofRequest
   extends BackupAccess, RestoredQuestions, Omit<Comparing, 'pattern'>, Pick<Counting, 'onInventory'> {
@@ -33,6 +34,8 @@ export interface ProofRequest
   laterChecks?: readonly QueryAssertion[] | undefined;
   /** More of a runbook's check. Paths in it are absolute. */
   check?: Partial<Pick<BackupProbe, 'max_age' | 'rpo' | 'sums' | 'sha256' | 'restore' | 'cipher'>> | undefined;
+  /** Another backup of the same place, of the same kind of server, has rows. */
+  isBesideData?: boolean | undefined;
   runbook?: string | null | undefined;
   /** Of the production backup, where this is a sample: bytes, or "300GB". */
   fullSize?: number | string | undefined;
@@ -50,12 +53,14 @@ export async function restoreCopy(request: ProofRequest, copy: DatedCopy, given:
   progress.report('looking at the backup');
   const probe = await buildProbe(request, copy, given).catch((thrown: unknown) => findingOf(thrown, given.signal));
   const counting = { ...request, name: copy.name, madeMs: Date.parse(copy.made_at), progress };
-  const { amount, parts, ...result } =
+  const { amount, parts, hasRows, ...found } =
     'outcome' in probe
-      ? { ...probe, amount: '', parts: [], tables: [], checks: [], database: undefined }
+      ? { ...probe, amount: '', hasRows: false, parts: [], tables: [], checks: [], database: undefined }
       : await withStoredCredentials(probe, context, (withKeys) =>
           proveAndCompare(probe, withKeys, counting, comparingOf(request)),
         );
+  const mayBeExcused = request.isBesideData === true && !hasRows && !('outcome' in probe);
+  const result = mayBeExcused ? { ...found, ...excuseServersOwn(found, copy.name) } : found;
   const { outcome } = result;
   const title = 'outcome' in probe ? '' : backupTitle(probe.engine, request.backup.version ?? '');
   const summary = amount === '' || (parts.length === 0 && outcome !== 'pass') ? result.summary : `${amount} came back.`;

@@ -30,9 +30,12 @@ export function findChangesOfFiles(before: FileCounts, now: FileCounts): FoundCh
 
 function findNoise(before: FileCounts, now: FileCounts): FoundChange[] {
   if (Math.min(before.sampled, now.sampled) < FEWEST_SAMPLED) return [];
-  const [had = 0, has = 0] = [before, now].map(({ noise, sampled }) => Math.round((100 * noise) / sampled));
-  const text = `${has} % of the files that were looked at are random bytes, as after ransomware; before, ${had} % were.`;
-  return has >= 50 && has - had >= 40 ? [{ kind: 'noise', text }] : [];
+  return (['noise', 'blank'] as const).flatMap((sort) => {
+    const [had = 0, has = 0] = [before, now].map((one) => Math.round((100 * one[sort]) / one.sampled));
+    const what = sort === 'noise' ? 'random bytes, as after ransomware' : 'filled with zeros';
+    const text = `${has} % of the files that were looked at are ${what}; before, ${had} % were.`;
+    return has >= 50 && has - had >= 40 ? [{ kind: 'noise', text }] : [];
+  });
 }
 
 function changesOfFolders(before: FileCounts, now: FileCounts): FoundChange[] {

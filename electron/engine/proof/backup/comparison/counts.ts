@@ -16,6 +16,8 @@ const FileCounts = z.object({
   sampled: z.number(),
   /** Of the sampled files, those that look like random bytes. */
   noise: z.number(),
+  /** And those that begin with nothing but zeros. */
+  blank: z.number(),
 });
 export type FileCounts = z.infer<typeof FileCounts>;
 

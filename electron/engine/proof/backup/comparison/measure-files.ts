@@ -33,6 +33,7 @@ export async function measureFiles(files: RestoredFiles, parts: readonly string[
     })),
     sampled: sample.length,
     noise: sample.filter(looksLikeNoise).length,
+    blank: sample.filter((head) => head.every((byte) => byte === 0)).length,
   };
 }
 

@@ -14,6 +14,7 @@ import type { BackupFault } from '../../../../contract/readiness.ts';
 import { faultEmpty } from '../fault.ts';
 import type { Format } from '../format.ts';
 import type { RestoredFiles } from '../../examine/restored-files.ts';
+import { holdsOnlyServersOwn } from './servers-own.ts';
 
 export type ProofCheck = BackupProof['checks'][number];
 
@@ -43,7 +44,7 @@ export class RestoredContent {
   /** A sentence, where there are several. */
   amountsByDatabase = '';
   isEmpty = false;
-  /** Made to lie beside the dumps of the databases, as its name says. */
+  /** It has only what every server has, and is made to lie beside the dumps of the databases. */
   isOnlyRoles = false;
   /** Of the first check that failed. */
   #fault: BackupFault | undefined;
@@ -72,7 +73,12 @@ export class RestoredContent {
   /** @returns the proof level `asserted`; null when there is data and nothing was asked */
   async examine(
     format: Format,
-    copy: { name: string; madeMs: number; query: RestoredQuery; files: RestoredFiles | undefined },
+    copy: {
+      name: string;
+      madeMs: number;
+      query: RestoredQuery;
+      files: RestoredFiles | undefined;
+    },
     { assert = [], whileRestored }: RestoredQuestions,
   ): Promise<LevelResult | null> {
     const { madeMs, query, files } = copy;
@@ -92,8 +98,7 @@ export class RestoredContent {
         `The backup restores, but its rows cannot be counted: ${queryFaultWithoutValues(thrown)}.`,
       );
     }
-    this.isOnlyRoles =
-      format.mayHoldDatabases === true && this.tables.length === 0 && /globals|roles/iu.test(copy.name);
+    this.isOnlyRoles = format.mayHoldDatabases === true && holdsOnlyServersOwn(this.tables, copy.name);
     if (assert.length > 0) this.#progress?.report('checking the restored data');
     for (const assertion of assert) this.checks.push(await this.#check(assertion, query, madeMs));
     this.checks.push(...((await whileRestored?.(query, this.tables, files)) ?? []));

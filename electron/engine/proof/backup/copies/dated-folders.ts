@@ -1,4 +1,4 @@
-/** Which dated or rotated folders are copies of plain files. A night's folder with a dump in it is none: there the dump is the backup. */
+/** Which dated or rotated folders are copies of plain files. A night's folder with only dumps in it is none: there each dump is a backup. */
 import { existsSync, globSync, readdirSync } from 'node:fs';
 import { posix } from 'node:path';
 import { type FoundFile, isFolder, listFiles, namesInFolder } from '../../../base/files/file-access.ts';
@@ -10,7 +10,9 @@ import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
 import type { PlacedFile } from '../sources/place.ts';
 import { detectUnopenedKind } from '../unopened-kinds.ts';
 import { ROTATED, timeOfFolder } from './folder-time.ts';
-import { hasBackupName, isDated, isPattern, seriesPattern } from './series.ts';
+import { hasBackupName, isDated, isPattern, seriesPattern, untaggedPattern } from './series.ts';
+import { isCompanionFile } from '../../../base/files/is-companion-file.ts';
+import { joinFolders } from './join-folders.ts';
 
 /** With fewer files, a dated folder is more likely what a failed job has left. */
 const FEWEST_FILES = 6;
@@ -38,7 +40,8 @@ export function findDatedFolders(at: string, items: readonly Item[]): PlacedFile
       ? foldersIn(posix.dirname(at)).filter((path) => seriesOf(path) === seriesOf(at))
       : series;
     const judged = [...new Set([...copies.slice(0, 1).map((copy) => copy.at), ...all.slice(0, 1), ...all.slice(-2)])];
-    if (judged.some((path) => holdsBackups(path, items)) || !judged.some(holdsFiles)) return [];
+    const isPlain = !judged.some((path) => holdsBackups(path, items)) && judged.some(holdsFiles);
+    if (!isPlain && !areWholeSystems(judged, at, items)) return [];
     return copies.map((copy, index) => ({
       ...copy,
       size: bytesOf(index === 0 ? listFiles(copy.at) : below(copy.at, items)),
@@ -65,16 +68,47 @@ const below = (folder: string, items: readonly Item[]): Item[] =>
   items.filter(({ at }) => `${at}/`.startsWith(`${folder}/`));
 const bytesOf = (files: readonly Pick<FoundFile, 'size'>[]): number => files.reduce((sum, { size }) => sum + size, 0);
 
+const isBackup = (item: Item): boolean => item.folder !== undefined || hasBackupName(item.at);
+
 /** Any backup in the two top levels, or more backups than other files. */
 function holdsBackups(folder: string, items: readonly Item[]): boolean {
   if (items.some((item) => item.folder !== undefined && folder.startsWith(`${item.at}/`))) return true;
   const inside = below(folder, items).filter(({ at }) => !NOTES.test(at));
-  const isBackup = (item: Item): boolean => item.folder !== undefined || hasBackupName(item.at);
   const near = inside.filter(({ at }) => at.slice(folder.length + 1).split('/').length <= 2);
   const largest = (inside.length < FEWEST_FILES ? inside : near)
     .toSorted((a, b) => b.size - a.size)
     .slice(0, MOST_SNIFFED);
   return near.some(isBackup) || inside.filter(isBackup).length * 2 > inside.length || largest.some(beginsAsBackup);
+}
+
+/**
+ * A dump with the application's folders beside it: the night's folder is the backup, and the dump is its part.
+ * @param folders the newest first. If it lacks a dump that the others have, the dumps stay backups, so that this is noticed
+ */
+function areWholeSystems(folders: readonly string[], named: string, items: readonly Item[]): boolean {
+  if (items.some((item) => item.folder !== undefined && folders.some((one) => `${one}/`.startsWith(`${item.at}/`))))
+    return false;
+  const nights = folders.map((folder) => {
+    // Where one night is named, the others were not listed.
+    const all = folders.includes(named) && folder !== named ? listNight(folder) : below(folder, items);
+    const inside = all
+      .filter(({ at }) => !NOTES.test(at))
+      .map((item) => ({ name: item.at.slice(folder.length + 1), isBackup: isBackup(item) }));
+    const backups = inside.filter((one) => one.isBackup).map(({ name }) => name);
+    const plain = inside.filter((one) => !one.isBackup && one.name.includes('/') && !isCompanionFile(one.name)).length;
+    const near = backups.filter((name) => name.split('/').length <= 2).map((name) => untaggedPattern(name));
+    return { near, hasFiles: plain >= FEWEST_FILES && plain > backups.length && near.length > 0 };
+  });
+  const newest = new Set(nights[0]?.near);
+  return nights.some(({ hasFiles }) => hasFiles) && nights.every(({ near }) => near.every((name) => newest.has(name)));
+}
+
+function listNight(folder: string): Item[] {
+  const files = attempt(() => listFiles(folder)) ?? [];
+  return joinFolders(
+    files.map(({ path, ...file }) => ({ ...file, at: toSlashes(path) })),
+    folder,
+  );
 }
 
 /** Documents of office programs are zips too. */

@@ -75,6 +75,10 @@ export async function detectOtherContent(
       : faultDamaged(
           `the file is ${kind.name}: the check needs the engine ${kind.engines[0] ?? engine}, not ${engine}`,
         );
+  if (!isWrapped && isTextBeforeGzip(path, text))
+    return faultDamaged(
+      'the file is damaged: it begins with text, and not as gzip does. Keep messages out of it: remove `2>&1` from the job',
+    );
   const message = messageIn(bytes.toString('utf8'), isAll);
   return message === null
     ? null
@@ -96,6 +100,12 @@ async function headOf(
     if (thrown instanceof ContentFault) return null;
     throw thrown;
   }
+}
+
+/** As `tar -czvf - … > FILE 2>&1` writes it. */
+function isTextBeforeGzip(path: string, head: string): boolean {
+  const at = head.indexOf('\n\x1f\x8b\x08');
+  return at > 0 && /\.t?gz$/iu.test(path) && !head.slice(0, at).includes('\0');
 }
 
 /** By its mark, or by a NUL beside every letter. */

@@ -15,10 +15,11 @@ import {
 import type { FetchedBackup } from '../sources/taken-copy.ts';
 import { levelFailed, levelProven, type LevelResult } from './ladder.ts';
 import { faultDamaged, faultUnproven } from '../fault.ts';
+import { judgeSumsBeside } from './sums-beside.ts';
 
 type Sums = Pick<ProbeOf<'backup'>, 'sums' | 'sha256'>;
 
-/** Null when no checksum was given. The file's own SHA-256 goes into the evidence either way. */
+/** Null when no checksum was given or lies beside it. The file's own SHA-256 goes into the evidence either way. */
 export async function judgeFileSums(
   probe: Sums,
   fetched: FetchedBackup,
@@ -33,7 +34,9 @@ export async function judgeFileSums(
       faultDamaged('the backup was changed or is damaged: its SHA-256 is not the recorded one'),
     );
   if (probe.sums === undefined)
-    return probe.sha256 === undefined ? null : levelProven('sha256', 'its SHA-256 is the recorded one');
+    return probe.sha256 === undefined
+      ? judgeSumsBeside(fetched.path, sha256, context)
+      : levelProven('sha256', 'its SHA-256 is the recorded one');
   const sums = basename(probe.sums);
   const by = `sums ${sums}`;
   const listed = findChecksum(readChecksumFile(context.resolve(probe.sums)), fetched.path, sha256);

@@ -11,6 +11,7 @@ import type { BackupTime } from '../copies/made-at.ts';
 import type { RestoredBackup } from '../format.ts';
 import { backupFailed } from '../fault.ts';
 import type { RestoredFiles } from '../../examine/restored-files.ts';
+import { findGapsInFiles } from '../contents/gaps-in-files.ts';
 
 export interface ProofInProgress {
   probe: BackupProbe;
@@ -50,6 +51,7 @@ export async function judgeRestored(
 /** Files that came back are not yet restored data, if some of them are backups themselves. @returns whether the proof goes on */
 async function judgeInnerParts({ context, ladder, evidence }: ProofInProgress, files: RestoredFiles): Promise<boolean> {
   const verdict = (await context.observer?.openParts?.(files)) ?? { outcome: 'pass' };
+  for (const gap of await findGapsInFiles(files, context)) ladder.warn('restored', gap);
   if (verdict.outcome === 'pass') return true;
   const { outcome, text: detail, fault, reason, notRestored } = verdict;
   if (notRestored > 0) evidence['databases_not_restored'] = notRestored;

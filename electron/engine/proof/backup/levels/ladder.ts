@@ -136,7 +136,9 @@ export class ProofLadder {
   #notes(): string {
     const missing = PROOF_LEVELS.filter((one) => this.#results.get(one)?.ok === null);
     // A proof that counts what came back shows its levels itself, and few backups have a checksum.
-    const isUsual = this.#context.observer?.showsLevels === true && missing.every((one) => one === 'intact');
+    const isUsual =
+      this.#context.observer?.showsLevels === true &&
+      missing.every((one) => one === 'intact' || this.#results.get(one)?.warning !== undefined);
     return missing.length === 0 || isUsual ? '' : ` (${missing.join(' and ')} could not be proven)`;
   }
 }

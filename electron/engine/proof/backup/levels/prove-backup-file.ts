@@ -110,7 +110,11 @@ async function proveFetched(parts: FileProof, fetched: FetchedBackup): Promise<v
       'refused',
       'The check gives a `cipher`, but this backup is a folder. Only a single file can be encrypted: pack the folder first.',
     );
-  await decryptAndProve({ ...parts, path: fetched.path, outside: proof?.ok === true ? proof : null });
+  await decryptAndProve({
+    ...parts,
+    path: fetched.path,
+    outside: proof?.ok === true || proof?.warning !== undefined ? proof : null,
+  });
 }
 
 interface LocalFileProof extends FileProof {

@@ -10,12 +10,13 @@ import { commonFolder } from '../contents/count-files.ts';
 import { USERS_FOLDERS } from '../contents/users-folders.ts';
 import type { FoundCopy } from '../copies/find-copies.ts';
 import { joinFolders } from '../copies/join-folders.ts';
-import { hasBackupName } from '../copies/series.ts';
+import { hasBackupName, seriesPattern } from '../copies/series.ts';
 import { possiblePieces } from '../copies/split-file.ts';
 import { detectEngine, FORMATS, repositoryOf } from '../formats.ts';
 import { detectCompression } from '../layers/compression.ts';
 import { detectUnopenedKind } from '../unopened-kinds.ts';
 import type { RestoredFiles } from '../../examine/restored-files.ts';
+import { isChecksumList } from '../levels/sums-beside.ts';
 
 export interface FoundPart extends FoundCopy {
   /** If it is broken, the backup fails. Any other part can only bring a warning. */
@@ -24,6 +25,10 @@ export interface FoundPart extends FoundCopy {
   named: 'dump' | 'database' | 'archive' | null;
   /** Its share of the restored bytes, from 0 to 1. */
   share: number;
+  /** A later dump of the same series lies beside it, so it is no longer what would be restored. */
+  isSuperseded?: boolean;
+  /** Of a dump: how much older it is than the newest file of the backup. */
+  lagMs?: number;
   /** Of the application that names it as one of its parts. */
   layout?: FoundLayout;
 }
@@ -57,8 +62,26 @@ export async function findParts(files: RestoredFiles, layouts: readonly FoundLay
   const root = toSlashes(await files.onDisk(possiblePieces(names)));
   const parts = chooseParts(files, root, layouts);
   const chosen = new Set(parts.map(({ name }) => name));
-  if (parts.length > 0) await files.onDisk(names.filter((name) => belongsTo(chosen, name)));
-  return parts;
+  const folders = new Set(parts.map(({ name }) => posix.dirname(name)));
+  const isListBeside = (name: string): boolean => isChecksumList(name) && folders.has(posix.dirname(name));
+  if (parts.length > 0) await files.onDisk(names.filter((name) => belongsTo(chosen, name) || isListBeside(name)));
+  return withTimes(parts, files);
+}
+
+function withTimes(parts: readonly FoundPart[], { list }: RestoredFiles): FoundPart[] {
+  const now = Date.now();
+  const newestMs = list.reduce((newest, { mtimeMs }) => (mtimeMs > now ? newest : Math.max(newest, mtimeMs)), 0);
+  const common = commonFolder(list);
+  const dumps = parts.filter(({ named }) => named === 'dump' || named === 'database');
+  const series = Map.groupBy(dumps, ({ name }) => seriesPattern(name));
+  return parts.map((part) => {
+    const isSuperseded = series.get(seriesPattern(part.name))?.some(({ mtimeMs }) => mtimeMs > part.mtimeMs) === true;
+    // Further down, an old dump may be one that somebody once made by hand.
+    const isOfJob =
+      part.named === 'dump' &&
+      (!part.name.includes('/', common.length) || BACKUP_WORD.test(part.name.slice(common.length)));
+    return { ...part, isSuperseded, lagMs: isOfJob && part.mtimeMs > 0 ? newestMs - part.mtimeMs : 0 };
+  });
 }
 
 /** By its name alone, while an archive streams: a file that is plainly a part is written at once, which saves a second pass. */

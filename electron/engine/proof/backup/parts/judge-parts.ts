@@ -3,10 +3,14 @@ import { posix } from 'node:path';
 import type { ProofNode, ProofOutcome } from '../../../../contract/proof-tree.ts';
 import type { CountedTable } from '../../../../contract/prove.ts';
 import { BackupFault, type ProbeResult } from '../../../../contract/readiness.ts';
-import { capitalize, pluralize } from '../../../../contract/wording.ts';
+import { capitalize, DAY_MS, pluralize } from '../../../../contract/wording.ts';
 import type { PartsVerdict } from '../../examine/probe.ts';
 import { repositoryOf } from '../formats.ts';
 import type { FoundPart } from './find-parts.ts';
+import { STALE_DAYS } from '../copies/missing-copies.ts';
+import { excuseServersOwn } from '../contents/servers-own.ts';
+import { isPassingTable } from '../comparison/comes-and-goes.ts';
+import type { Content } from '../contents/content.ts';
 
 export interface OpenedPart {
   found: FoundPart;
@@ -14,7 +18,7 @@ export interface OpenedPart {
   name: string;
   title: string;
   /** Null when its bytes are of no format that is opened. */
-  holds: 'files' | 'database' | null;
+  content: Content | null;
   isDatabase: boolean;
   result: ProbeResult;
   /** Of its own summary: "2 tables with 320 rows". */
@@ -25,15 +29,11 @@ export interface OpenedPart {
   parts: ProofNode[];
 }
 
-/** Databases that are empty on most servers. */
-const MAINTENANCE =
-  /(?<![a-z])(?:postgres|template[01]|globals|roles|mysql|sys|caches?|sessions?|queues?|te?mp)(?![a-z])/iu;
-
 /** @returns a node for each part that is worth showing, and what the ladder is told */
 export function judgeParts(opened: readonly OpenedPart[]): { nodes: ProofNode[]; verdict: PartsVerdict } {
   const hasData = opened.some(({ hasRows }) => hasRows);
   const judged = opened.flatMap((part) => {
-    const node = toNode(part, hasData);
+    const node = toNode(excused(part, opened), hasData);
     return node === null ? [] : [{ part, node, means: meaningOf(part, node, hasData) }];
   });
   const nodes = judged.map(({ node }) => node);
@@ -54,7 +54,25 @@ export function judgeParts(opened: readonly OpenedPart[]): { nodes: ProofNode[];
       },
     };
   }
-  return { nodes, verdict: { outcome: 'pass' } };
+  return { nodes, verdict: judgeAge(opened) };
+}
+
+/** The job that packs the files may go on long after the one that dumps the database has stopped. */
+function judgeAge(opened: readonly OpenedPart[]): PartsVerdict {
+  const [freshest] = opened
+    .filter(({ hasRows }) => hasRows)
+    .toSorted((a, b) => (a.found.lagMs ?? 0) - (b.found.lagMs ?? 0));
+  const days = Math.floor((freshest?.found.lagMs ?? 0) / DAY_MS);
+  if (freshest === undefined || days < STALE_DAYS) return { outcome: 'pass' };
+  const text = `Its newest dump, ${freshest.name}, is ${days} days older than its newest file. Check the job that dumps the database.`;
+  return { outcome: 'warn', text, fault: 'too-old', reason: 'unsupported', notRestored: 0 };
+}
+
+function excused(part: OpenedPart, all: readonly OpenedPart[]): OpenedPart {
+  const isBesideData = all.some(({ content, hasRows }) => hasRows && content === part.content);
+  if (part.hasRows || part.content?.dialect === undefined || !isBesideData) return part;
+  const result = excuseServersOwn(part.result, part.name);
+  return result === part.result ? part : { ...part, result, amount: '' };
 }
 
 function describePart({ name, outcome, summary }: ProofNode): string {
@@ -64,7 +82,7 @@ function describePart({ name, outcome, summary }: ProofNode): string {
 
 /** @param hasData whether some database of the backup has rows */
 function toNode(part: OpenedPart, hasData: boolean): ProofNode | null {
-  const { found, name, title, holds, result, amount, parts } = part;
+  const { found, name, title, content, result, amount, parts } = part;
   const node = (outcome: ProofOutcome, text: string): ProofNode => ({
     name,
     title,
@@ -73,17 +91,19 @@ function toNode(part: OpenedPart, hasData: boolean): ProofNode | null {
     parts,
   });
   const isEmpty = result.evidence['fault'] === 'empty' && !parts.some(({ outcome }) => outcome === 'fail');
-  const isMaintenance = hasData && MAINTENANCE.test(posix.basename(name));
-  if (result.outcome === 'warn' && isMaintenance && part.tables.length === 0) return node('pass', 'It holds no table.');
+  const holds = content === null ? null : content.isFiles === true ? 'files' : 'database';
   const { note } = result.evidence;
   if (result.outcome === 'pass')
-    return node('pass', `${amount} came back.${typeof note === 'string' ? ` ${note}` : ''}`);
+    return node(
+      'pass',
+      amount === '' ? result.summary : `${amount} came back.${typeof note === 'string' ? ` ${note}` : ''}`,
+    );
   if (!isEmpty) return node(result.outcome, result.summary);
   if (!found.isOwn) return null;
   // GitLab packs an archive for each of its features, also for those that nobody uses.
   const isArchive = holds === 'files' && repositoryOf(found.folder?.engine) === null;
   if (isArchive && found.share < 1) return node('pass', 'It holds no file.');
-  if (holds === 'database' && isMaintenance) return node('pass', 'It holds no rows.');
+  if (holds === 'database' && hasData && isPassingTable(posix.basename(name))) return node('pass', 'It holds no rows.');
   // An empty dump is a job that failed. An empty database beside a full one may never have been used.
   const mayBeUnused = hasData && found.layout === undefined && (holds === 'database' || found.named === 'database');
   return node(mayBeUnused ? 'warn' : 'fail', result.summary);
@@ -93,5 +113,5 @@ function toNode(part: OpenedPart, hasData: boolean): ProofNode | null {
 function meaningOf({ found, isDatabase }: OpenedPart, { outcome }: ProofNode, hasData: boolean): ProofOutcome {
   if (outcome === 'pass' || outcome === 'warn') return outcome;
   const isMain = found.share > 0.5 || found.layout?.isLocked === true || (isDatabase && !hasData);
-  return found.isOwn && (outcome === 'fail' || isMain) ? outcome : 'warn';
+  return found.isOwn && found.isSuperseded !== true && (outcome === 'fail' || isMain) ? outcome : 'warn';
 }

@@ -16,6 +16,7 @@ import { THIS_LAPTOP } from '../sources/this-laptop.ts';
 import { matchesPath, tableAskedOf } from './selection.ts';
 import type { Level, RestoreOrder } from './staged.ts';
 import { findLayouts } from '../applications/find-layouts.ts';
+import { hasServersOwnName } from '../contents/servers-own.ts';
 
 /** With `finding` if it cannot be opened. */
 export type InnerBackup = Pick<FoundPart, 'name' | 'isOwn'> &
@@ -89,7 +90,7 @@ export function chooseParts(all: readonly InnerBackup[], above: string, order: R
   if (database !== undefined) prefer(({ name }) => name.includes(database));
   if (only === null || named.length > 0) {
     prefer(({ isOwn }) => isOwn);
-    prefer(({ name }) => !/(?:globals|roles)[^/]*$/iu.test(name));
+    prefer(({ name }) => !hasServersOwnName(name));
     if (databases.length > 1) throw severalDatabases(databases.map(({ name }) => `${above}${name}`));
   }
   const closed = parts.filter((part) => 'finding' in part);

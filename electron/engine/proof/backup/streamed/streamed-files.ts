@@ -73,6 +73,10 @@ export class StreamedFiles implements RestoredFiles {
     return this.#heads.get(this.#tree.files.get(name)?.place ?? -1) ?? null;
   }
 
+  links(): ReadonlyMap<string, string> {
+    return this.#tree.symlinks;
+  }
+
   sample(): Buffer[] {
     return this.#kept.sample();
   }

@@ -11,6 +11,9 @@ export interface JudgedRows {
 
 /** One file that is found may be chance. */
 const FEWEST_FOUND = 2;
+/** In a column that is named like files, so many of its values are no chance. A greater loss must not look better than a small one. */
+const FEWEST_OF_NAMED = { count: 3, share: 0.2 };
+const NAMES_FILES = /\.\w*(?:file|path)\w*$/iu;
 
 /** @param beside the other backups of the same place */
 export function findMissingFiles(own: Inventory, beside: readonly Inventory[]): JudgedRows[] {
@@ -26,6 +29,8 @@ export function findMissingFiles(own: Inventory, beside: readonly Inventory[]): 
       paths.filter((path) => some.some((one) => foundIn.get(one)?.has(path))).length;
     const holdsThem = (some: readonly Inventory[]): boolean =>
       (countIn(some) * 2 > paths.length && countIn(some) >= (known === null ? FEWEST_FOUND : 1)) ||
+      (NAMES_FILES.test(rows.label) &&
+        countIn(some) >= Math.max(FEWEST_OF_NAMED.count, FEWEST_OF_NAMED.share * paths.length)) ||
       some.some(({ layouts }) => layouts.some(({ application }) => application === known?.application));
     const missing = paths.length - countIn(system);
     const mayLieElsewhere = (holdsThem([own]) ? [own] : system).some(({ hasUnlistedFiles }) => hasUnlistedFiles);
@@ -34,7 +39,7 @@ export function findMissingFiles(own: Inventory, beside: readonly Inventory[]): 
   });
   // A table often has both the name that a file was uploaded with and the name that it is stored under.
   const best = [...Map.groupBy(judged, ({ rows }) => rows.table).values()].flatMap((columns) =>
-    columns.toSorted((a, b) => a.missing - b.missing).slice(0, 1),
+    columns.toSorted((a, b) => Number(b.isCompared) - Number(a.isCompared) || a.missing - b.missing).slice(0, 1),
   );
   return best.map(({ rows, missing, isCompared }) => ({
     rows,

@@ -198,7 +198,7 @@ describe.skipIf(process.getuid?.() !== 0 || process.platform !== 'linux')('a ful
         summary: expect.stringContaining('to leave space for the record'),
         evidence: { reason: 'no-space' },
       });
-      expect(readdirSync(dataDir)).toEqual([]);
+      expect(readdirSync(dataDir).filter((name) => name !== 'counts')).toEqual([]);
     });
     await onSmallDisk('200m', async (dataDir) => {
       expect(await bench.probe(probe, { dataDir, scratchDir: dataDir })).toMatchObject({

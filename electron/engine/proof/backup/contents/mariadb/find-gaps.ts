@@ -12,7 +12,11 @@ const Names = z.tuple([z.string(), z.string(), z.string()]);
 /** @param charset in which the rows were dumped, if the dump says @returns warnings, each without its last full stop */
 export async function findMariaDbGaps(scratch: ScratchMariaDb, charset: string | null): Promise<string[]> {
   try {
-    return [...(await findLostText(scratch, charset)), ...(await findAbsentRoutines(scratch))];
+    return [
+      ...(await findLostText(scratch, charset)),
+      ...(await findAbsentTables(scratch)),
+      ...(await findAbsentRoutines(scratch)),
+    ];
   } catch (thrown) {
     if (!(thrown instanceof QueryFailed)) throw thrown;
     return [`Its texts and triggers could not be checked: ${queryFaultWithoutValues(thrown)}`];
@@ -46,6 +50,21 @@ async function findLostText(scratch: ScratchMariaDb, charset: string | null): Pr
   if (names.length === 0) return [];
   return [
     `Text may be lost: the dump was written in ${charset}, which turns ${charset.startsWith('utf8') ? 'emoji' : 'many letters'} into "?", and there are question marks in ${listSome(names)}. Dump with --default-character-set=utf8mb4`,
+  ];
+}
+
+/** A dump turns the checks of foreign keys off, so it restores without the tables that they refer to. */
+async function findAbsentTables(scratch: ScratchMariaDb): Promise<string[]> {
+  const absent = await askNames(
+    scratch,
+    `SELECT json_array(constraint_schema, table_name, referenced_table_name) FROM information_schema.referential_constraints
+     WHERE constraint_schema = unique_constraint_schema AND constraint_schema NOT IN ${SYSTEM}
+     AND concat(constraint_schema, '.', lower(referenced_table_name)) NOT IN (SELECT concat(table_schema, '.', lower(table_name)) FROM information_schema.tables)`,
+  );
+  if (absent.length === 0) return [];
+  const names = [...new Set(absent.map(([, , name]) => name))];
+  return [
+    `Foreign keys refer to tables that were not restored: ${listSome(names)}. Check which tables the dump leaves out`,
   ];
 }
 

@@ -81,7 +81,14 @@ async function restoreBy(fill: Fill, path: string, context: ProbeContext): Promi
   };
   try {
     await fill(path, git, folder, context);
-    return { stop, detail: 'into a new repository', query: (question) => ask(git, question) };
+    const isShallow = (await git('rev-parse', '--is-shallow-repository')) === 'true';
+    const warning = 'It is a shallow clone, so it lacks the older history. Clone with --mirror, and without --depth';
+    return {
+      stop,
+      ...(isShallow ? { warning } : {}),
+      detail: 'into a new repository',
+      query: (question) => ask(git, question),
+    };
   } catch (thrown) {
     await stop();
     throw thrown;

@@ -10,6 +10,7 @@ import { faultCutOff, faultDamaged, faultEmpty, type FoundFault } from '../../fa
 import { MYSQL_TABLES } from '../../contents/content.ts';
 import { listedXormText } from '../xorm-text.ts';
 import { createMariaDbDatabase, restoreMysqlSql } from '../../contents/mariadb/mariadb-client.ts';
+import { pluralize } from '../../../../../contract/wording.ts';
 
 export const mysqldump: FileFormat = {
   title: ({ text, series }) => `${text.includes('MariaDB') ? 'MariaDB' : 'MySQL'} ${series} dump`,
@@ -55,14 +56,17 @@ function listedBy({
   inserts,
   adminer,
   isOfXorm,
+  filteredTables,
 }: MysqlReading): Pick<BackupInspection, 'listed' | 'evidence'> {
   const by = 'reading to the end';
   const content = `${tables} tables, ${inserts === 0 ? 'no row' : `${inserts} statements with rows`}`;
   if (isOfXorm) return listedXormText(content);
   if (parts.length > 0 || adminer.isSeen) {
     const writer = adminer.isSeen ? 'Adminer' : parts[0]?.hasComments === true ? 'mysqldump' : 'the program';
+    const filtered = `It says that it has only some of the rows of ${pluralize(filteredTables, 'table', 'tables')}. Dump without --where`;
+    const warning = filteredTables === 0 ? adminer.warning : { warning: filtered };
     return {
-      listed: { ...levelProven(by, `${content}, and the line with which ${writer} ends a dump`), ...adminer.warning },
+      listed: { ...levelProven(by, `${content}, and the line with which ${writer} ends a dump`), ...warning },
     };
   }
   return {

@@ -31,6 +31,8 @@ export interface MysqlText {
   expectedDatabases: readonly string[];
   tables: number;
   indexesOnExpressions: number;
+  /** Tables of which it says that only the rows of a condition were dumped. */
+  filteredTables: number;
   inserts: number; // statements, each of many rows
   /** Accounts that views and routines run as, each as it is written there: "`app`@`%`". */
   definers: readonly string[];
@@ -79,6 +81,7 @@ export class MysqlNotes {
   #message: MysqlReading['message'] = null;
   #isOfXorm = false;
   #indexesOnExpressions = 0;
+  #filteredTables = 0;
   #names: string | null = null;
   #charset: string | null = null;
   #hasMysqlCollation = false;
@@ -113,6 +116,7 @@ export class MysqlNotes {
       adminer: this.#adminer,
       isOfXorm: this.#isOfXorm,
       indexesOnExpressions: this.#indexesOnExpressions,
+      filteredTables: this.#filteredTables,
       servers: servers.length === 0 && this.#hasMysqlCollation ? [MYSQL_8_OR_NEWER] : servers,
       // Adminer reads in utf8mb4, and says so before the first table that needs it
       charset: this.#adminer.isSeen ? null : this.#charset,
@@ -182,6 +186,7 @@ export class MysqlNotes {
   #noteComment(line: string): void {
     if (/^-- (?:MySQL|MariaDB) dump \d/u.test(line)) this.#beginPart(true);
     this.#adminer.take(line, this.#number);
+    if (/^-- WHERE: +(?!(?:1|1 ?= ?1|true)$)\S/iu.test(line)) this.#filteredTables += 1;
     const server = /^-- Server version:?\s+(\S+)/u.exec(line)?.[1];
     if (server !== undefined) this.#servers.push(server);
     const part = this.#parts.at(-1);

@@ -13,6 +13,8 @@ export interface TarReading extends CompressionFacts {
   files: Map<string, number>;
   /** Bytes of sparse files that take no room on a disk. */
   holes: number;
+  /** Files that an incremental archive lists and does not hold. */
+  notPacked: number;
   /** When the newest file was changed; the archive is not older. */
   newestMs: number | null;
   /** Devices and pipes, which no restore of a check makes. */
@@ -41,6 +43,7 @@ export async function readTar(
     members: 0,
     files: new Map(),
     holes: 0,
+    notPacked: 0,
     newestMs: null,
     specials: [],
     unsafe: null,
@@ -50,6 +53,12 @@ export async function readTar(
   try {
     const { ended } = await readMembers(source, (member) => {
       note(reading, member, links);
+      if (member.type === 'folder') {
+        visit?.(member);
+        const count = countNotPacked(reading);
+        count(Buffer.from(member.listing ?? ''));
+        return count;
+      }
       if (visit !== undefined) return visit(member);
       return member.type === 'file' && !member.isSparse ? read(plainName(member.name), member.size) : null;
     });
@@ -76,6 +85,17 @@ function note(reading: TarReading, { name, type, size, stored, target, mtimeMs }
   reading.files.set(plain, size);
   reading.holes += Math.max(0, size - stored);
   if (Number.isFinite(mtimeMs)) reading.newestMs = Math.max(reading.newestMs ?? 0, mtimeMs);
+}
+
+/** Each entry of a folder's listing ends in a zero, and begins with N if the file was left out. */
+function countNotPacked(reading: TarReading): (chunk: Buffer) => void {
+  let last = 0;
+  return (chunk) => {
+    for (const byte of chunk) {
+      if (last === 0 && byte === 0x4e) reading.notPacked += 1;
+      last = byte;
+    }
+  };
 }
 
 /** A leading slash is dropped at a restore, by every tar; `..` is not. */

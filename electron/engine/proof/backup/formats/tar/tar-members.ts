@@ -16,6 +16,8 @@ const cutOff = (): TarFault => new TarFault('it ends inside a member', 'cut-off'
 
 export interface Member extends PassedEntry {
   isSparse: boolean;
+  /** Of a folder in an incremental archive of pax: its entries. GNU's own format has them as content. */
+  listing?: string | undefined;
 }
 
 export interface TarEnd {
@@ -106,6 +108,7 @@ function describe(header: Header, block: Buffer, records: Records): Member {
     mtimeMs: Number(records.get('mtime') ?? header.mtime) * 1000,
     stored,
     isSparse,
+    listing: records.get('GNU.dumpdir'),
   };
 }
 

@@ -1,7 +1,7 @@
 /** `tar`: an archive of files, as it is or compressed. It is read as a stream, or restored with tar itself into a folder of its own. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatBytes } from '../../../../../contract/wording.ts';
+import { countOf, formatBytes } from '../../../../../contract/wording.ts';
 import { diskFull, saysDiskFull } from '../../../examine/laptop-faults.ts';
 import type { ProbeContext } from '../../../examine/probe.ts';
 import { runProgram, mostTellingLine, requireProgram } from '../../../examine/run-program.ts';
@@ -71,19 +71,29 @@ async function inspect(path: string, context: ProbeContext, visit?: EntryVisitor
   if (fault !== null) return notListed(fault);
   const size = bytesOf(reading);
   return {
-    listed: levelProven(
-      'reading to the end',
-      `${reading.files.size} files with ${formatBytes(size)}, and the empty blocks with which tar ends an archive`,
-    ),
+    listed: {
+      ...levelProven(
+        'reading to the end',
+        `${reading.files.size} files with ${formatBytes(size)}, and the empty blocks with which tar ends an archive`,
+      ),
+      warning: describeIncrement(reading),
+    },
     intact: intactByCompression(reading, 'tar has checksums for its headers only'),
     restoredSize: size,
     // data that nobody changes may be older than its backup, so that this is no more than a hint
     evidence: {
       files: reading.files.size,
+      ...(describeIncrement(reading) === undefined ? {} : { is_increment: true }),
       ...(reading.newestMs === null ? {} : { newest_file: new Date(reading.newestMs).toISOString() }),
       ...(reading.specials.length === 0 ? {} : { left_out: reading.specials.length }),
     },
   };
+}
+
+/** A full archive lists its excluded files in the same way, so only a majority of them shows an increment. */
+function describeIncrement({ notPacked, files }: TarReading): string | undefined {
+  if (notPacked <= files.size) return undefined;
+  return `It is an increment: ${countOf(notPacked, 'file that it lists is', 'files that it lists are')} in earlier archives, which were not opened. Prove the full archive with --copy`;
 }
 
 async function unpack(
