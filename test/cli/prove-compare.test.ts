@@ -98,6 +98,7 @@ describe('a copy against the one before', () => {
     ['lost', 'rm -r uploads .env', ['gone', 'gone']],
     ['hollow', 'truncate -s 0 uploads/*', ['emptied']],
     ['ransom', 'for f in uploads/*; do openssl enc -aes-256-ctr -pbkdf2 -k x -in $f -out $f.x; rm $f; done', ['noise']],
+    ['zeros', 'for f in uploads/*; do n=$(stat -c%s $f); head -c $n /dev/zero > $f; done', ['noise']],
     ['dropped', 'sqlite3 app.sqlite3 "DROP TABLE users"', ['dropped/app.sqlite3 gone']],
     ['nodump', 'rm app.sqlite3', ['gone']],
     [

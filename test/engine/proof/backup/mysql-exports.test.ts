@@ -57,6 +57,21 @@ describe('a restored dump of mariadb-dump', () => {
     expect(summary).toContain('generated columns of sums.');
     expect(outcome).toBe('warn');
   });
+
+  it('warns of rows and tables that its options have left out', async () => {
+    source.sql(`CREATE DATABASE dock; USE dock; CREATE TABLE owners (id int PRIMARY KEY); INSERT INTO owners VALUES (1);
+      CREATE TABLE boats (owner int, FOREIGN KEY (owner) REFERENCES owners (id)); INSERT INTO boats VALUES (1), (1)`);
+    writeFileSync(at('b.sql'), source.dump(['--ignore-table=dock.owners', '--where=1 limit 1', 'dock']));
+    const { outcome, summary } = await proveCounting(bench, 'mysqldump', 'b.sql');
+    expect(summary).toContain('only some of the rows of 1 table.');
+    expect(summary).toContain('tables that were not restored: owners.');
+    expect(outcome).toBe('warn');
+  });
+
+  it('of the database mysql alone has no data of an application', async () => {
+    writeFileSync(at('c.sql'), source.dump(['mysql']));
+    expect(await proveCounting(bench, 'mysqldump', 'c.sql')).toMatchObject({ outcome: 'warn', hasRows: false });
+  });
 });
 
 describe('a folder of mydumper', () => {

@@ -1,11 +1,13 @@
 import { execFileSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { BackupEngine } from '../../../../../electron/contract/check.ts';
 import { type Source, startSource } from '../../../../support/postgres.ts';
 import { type Bench, makeBench } from '../../../../support/probe.ts';
 import { proveCounting } from '../../../../support/prove-counting.ts';
+import { commandFolder } from '../../../../support/command-folder.ts';
+import { proveIn } from '../../../../support/prove.ts';
 
 const HARBOUR = `
   CREATE EXTENSION hstore; CREATE EXTENSION pg_trgm; CREATE SCHEMA audit; CREATE ROLE keeper LOGIN;
@@ -98,6 +100,30 @@ describe('a restored dump of PostgreSQL', () => {
 });
 
 describe('a dump of a whole server', () => {
+  it('in several files is sound with its roles and its empty database postgres, but no other may be empty', async () => {
+    const { programs, host, user } = source.server;
+    const dump = (program: string, ...words: string[]) =>
+      execFileSync(join(programs.folder, program), ['-h', host, '-U', user, ...words]);
+    const place = commandFolder();
+    onTestFinished(() => place.remove());
+    const empty = dump('pg_dump', '-Fc', 'template1');
+    const files = {
+      'shop.sql': source.dump([]),
+      'shop-postgres.dump': empty,
+      'postgres.dump': empty,
+      'globals.sql': dump('pg_dumpall', '-g'),
+    };
+    mkdirSync(join(place.folder, 'nas'));
+    for (const [name, bytes] of Object.entries(files)) writeFileSync(join(place.folder, 'nas', name), bytes);
+    const { proofs } = await proveIn(place, 'nas');
+    expect(Object.fromEntries(proofs.map(({ copy, outcome }) => [copy.name, outcome]))).toEqual({
+      'shop.sql': 'pass',
+      'shop-postgres.dump': 'fail',
+      'postgres.dump': 'pass',
+      'globals.sql': 'pass',
+    });
+  });
+
   it('has all its databases counted, and is empty only where a person names an empty one', async () => {
     const { server } = source;
     await server.query('CREATE DATABASE unused');
