@@ -40,7 +40,16 @@ export const JsonAssertion = z
     (test) => [test.equals, test.min, test.max, test.matches, test.exists].some((value) => value !== undefined),
     'say what the value must be: equals, min, max, matches or exists',
   );
-export const NumberAssertion = z.strictObject({ number: NumberTest, ...label });
+/** A number, or one value that is a number. */
+const Bound = z
+  .union([z.number(), z.string().regex(/^\{\{[a-z][\w.]*\}\}$/u, 'write a number, or {{name}}')])
+  .optional();
+export const NumberAssertion = z.strictObject({
+  number: z
+    .strictObject({ min: Bound, max: Bound, equals: Bound })
+    .refine((test) => Object.keys(test).length > 0, 'say what the number must be: min, max or equals'),
+  ...label,
+});
 export const FileAssertion = z
   .strictObject({
     file: z.string(),

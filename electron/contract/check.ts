@@ -81,6 +81,13 @@ function defineKind<K extends string, S extends z.ZodRawShape>(kind: K, fields: 
   };
 }
 
+const commandKind = defineKind('command', {
+  run: Argv,
+  verify: z.array(Assertion).min(1),
+  timeout: Duration.optional(),
+});
+export const CommandCheck = commandKind.check;
+
 /** Every kind of check with its own fields. The first stands apart because zod wants a list that cannot be empty. */
 const [firstKind, ...otherKinds] = [
   defineKind('tool', {
@@ -164,7 +171,7 @@ const [firstKind, ...otherKinds] = [
     profile: z.string().optional(),
   }),
   defineKind('contacts', { path: z.string(), max_age: Period.optional() }),
-  defineKind('command', { run: Argv, verify: z.array(Assertion).min(1), timeout: Duration.optional() }),
+  commandKind,
   defineKind('disk', { path: z.string().default('{{data_dir}}'), free: Size }),
   defineKind('memory', { free: Size }),
   defineKind('clock', { max_skew: Duration.default('5s') }),

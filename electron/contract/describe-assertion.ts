@@ -1,9 +1,9 @@
 /** Assertions in plain words, before they are judged. */
-import type { Assertion, NumberTest, QueryAssertion, TextTest } from './assertion.ts';
+import type { Assertion, NumberAssertion, QueryAssertion, TextTest } from './assertion.ts';
 import type { z } from 'zod';
 
 export type TextRule = z.infer<typeof TextTest>;
-export type NumberRule = z.infer<typeof NumberTest>;
+export type NumberRule = z.infer<typeof NumberAssertion>['number'];
 export type JsonAssertion = Extract<Assertion, { json: string }>;
 export type FileAssertion = Extract<Assertion, { file: string }>;
 export type RunAssertion = Extract<Assertion, { run: string[] }>;

@@ -145,7 +145,9 @@ export const StepView = RunStepDocument.extend({
   waiting_since: z.string().nullable(),
   /** The program as it will run or ran: one argv per stage of a pipe, secrets as `‹secret NAME, N bytes›`. */
   commands: z.array(z.array(z.string())),
-  /** Of a step with a table: `commands` then says `‹COLUMN›` where the rows differ. */
+  /** Where the step acts, for people. */
+  place: z.string().optional(),
+  /** Of a step with a table or with several actions. With a table, `commands` says `‹COLUMN›` where the rows differ. */
   rows: z
     .array(
       z.object({

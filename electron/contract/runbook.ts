@@ -2,10 +2,11 @@
 import { z } from 'zod';
 import { ChannelName } from './notification-channel.ts';
 import { CheckBlock, CheckKindName } from './check.ts';
-import { FrontMatter, Targets } from './front-matter.ts';
+import { FrontMatter, Param, ScratchSpec, Targets } from './front-matter.ts';
 import { Day, Duration, Id, Name } from './scalars.ts';
 import { StepBlock } from './step.ts';
 import { TypedDay } from './typed-time.ts';
+import { WrittenCheck, WrittenStep } from './written-step.ts';
 
 export const PhaseBlock = z.strictObject({ budget: Duration.optional() });
 export const SymptomsBlock = z
@@ -96,7 +97,28 @@ const FormerIdsBlock = z.strictObject({
   renamed: z.record(FormerPath, FormerPath).optional(),
   removed: z.array(FormerPath).optional(),
 });
-export type FormerIds = z.infer<typeof FormerIdsBlock>;
+const FormerIds = FormerIdsBlock.extend({ checks: z.record(Id, Id).optional() });
+export type FormerIds = z.infer<typeof FormerIds>;
+
+/** `former.yaml`, beside a system file: names that command lines and answers files may still use. */
+export const FormerFile = z.strictObject({
+  renamed_values: z.record(Name, Name).optional(),
+  /** They are accepted and not used. Each has its type, or the list of its choices. */
+  unused_values: z
+    .record(
+      Name,
+      z.union([
+        z.enum(['string', 'int', 'bool', 'datetime', 'duration', 'file', 'directory', 'host', 'url']),
+        z.array(z.string()).min(1),
+      ]),
+    )
+    .optional(),
+  /** Renamed checks, for all runbooks that have the new one. */
+  checks: FormerIds.shape.checks,
+  /** By the id of a runbook or of a part. */
+  runbooks: z.record(Id, FormerIds).optional(),
+});
+export type FormerFile = z.infer<typeof FormerFile>;
 
 const PartBlock = FormerIdsBlock.extend({
   id: Id,
@@ -131,8 +153,8 @@ export const PartSummary = PartBlock.pick({
 /** What a `yaml WORD` fence may be, by word. */
 export const BLOCKS = {
   phase: PhaseBlock,
-  step: StepBlock,
-  check: CheckBlock,
+  step: WrittenStep,
+  check: WrittenCheck,
   symptoms: SymptomsBlock,
   audience: AudienceBlock,
   inject: InjectBlock,
@@ -170,6 +192,8 @@ export const Step = z.object({
   sha256: z.string(), // of the step's block: measured times belong to it
   needs: z.array(Id),
   block: StepBlock,
+  /** The block as a rehearsal carries it out, where the step has a place. */
+  rehearsed: StepBlock.optional(),
 });
 export type Step = z.infer<typeof Step>;
 
@@ -184,10 +208,44 @@ export const Phase = z.object({
 });
 export type Phase = z.infer<typeof Phase>;
 
-export const Check = z.object({ id: Id, line: z.int(), block: CheckBlock });
+export const Check = z.object({
+  id: Id,
+  line: z.int(),
+  block: CheckBlock,
+  /** Of a check that nobody wrote: the steps that it follows from. */
+  follows: z.array(Id).optional(),
+});
 export type Check = z.infer<typeof Check>;
 
-export const Runbook = z.object({
+/** A cluster whose context and address a run holds on to. */
+export const PinnedPlace = z.object({
+  name: Id,
+  /** Prints the context and the address, a line each. */
+  ask: z.array(z.string()),
+  /** The same for the context that was pinned. */
+  ask_again: z.array(z.string()),
+  kubeconfig: z.string(),
+  is_new: z.boolean(),
+});
+export type PinnedPlace = z.infer<typeof PinnedPlace>;
+
+/** What a runbook has from its system file, beyond its front matter, steps and checks. */
+const SystemShare = z.object({
+  file: z.string(),
+  title: z.string(),
+  /** Of all values of the system. */
+  values: z.array(Name),
+  /** Those to which this runbook gives a default of its own. */
+  own: z.array(Name),
+  /** Values that it does not use, as the system declares them. As its parameters they are accepted, and not asked for. */
+  unasked: z.record(Name, Param),
+  renamed: z.record(Name, Name),
+  pins: z.array(PinnedPlace),
+  rehearsal: z.object({ pins: z.array(PinnedPlace), scratch: z.record(Name, ScratchSpec) }),
+});
+export type SystemShare = z.infer<typeof SystemShare>;
+
+const RunbookFields = z.object({
   path: z.string(),
   sha256: z.string(),
   front: FrontMatter,
@@ -199,11 +257,14 @@ export const Runbook = z.object({
   audiences: z.array(AudienceBlock),
   injects: z.array(InjectBlock),
   findings: FindingsBlock.or(z.array(z.never()).max(0)),
-  former: FormerIdsBlock.optional(),
+  system: SystemShare.optional(),
+  former: FormerIds.optional(),
   parts: z.array(PartSummary).optional(),
   part_of: Id.optional(), // of a part: the id of the whole
 });
-export type Runbook = z.infer<typeof Runbook>;
+/** It has a name of its own, because written out it is too long for the compiler. */
+export interface Runbook extends z.infer<typeof RunbookFields> {}
+export const Runbook: z.ZodType<Runbook> = RunbookFields;
 
 /** Whether somebody trusted vouches for the bytes of a runbook. */
 export const SignatureState = z.object({

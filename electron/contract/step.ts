@@ -1,4 +1,4 @@
-/** Steps as a runbook writes them (block `yaml step`). */
+/** Steps as a run carries them out. What an author may write beyond this is in `written-step.ts`. */
 import { z } from 'zod';
 import { Argv, Assertion, WaitUntil } from './assertion.ts';
 import { Probe } from './check.ts';
@@ -24,14 +24,23 @@ export const Capture = z
   );
 export type Capture = z.infer<typeof Capture>;
 
-const ModeRule = z.union([
-  z.enum(['run', 'simulate', 'skip']),
-  z.strictObject({ run: Argv }),
-  z.strictObject({ pipe: z.array(Argv).min(2) }),
-]);
+export const ModeWord = z.enum(['run', 'simulate', 'skip']);
+const ModeRule = z.union([ModeWord, z.strictObject({ run: Argv }), z.strictObject({ pipe: z.array(Argv).min(2) })]);
+
+/** Where a step acts. */
+const StepPlace = z.strictObject({
+  name: Id,
+  /** For people; a template. */
+  title: z.string(),
+  /** The kind of step that its author wrote, where that is not `run`. */
+  does: z.string().optional(),
+  /** Of a rehearsal: all that the step changes lies in a sandbox or a temporary place. */
+  confined: z.literal(true).optional(),
+});
 
 const common = {
   id: Id,
+  at: StepPlace.optional(),
   /** It was imported and nobody has read it yet: no run of the runbook starts. */
   unreviewed: z.literal(true).optional(),
   role: z.string().optional(),
@@ -42,9 +51,9 @@ const common = {
   when: z.string().max(1024).optional(),
   modes: z
     .strictObject({
-      live: z.enum(['run', 'simulate', 'skip']).optional(),
+      live: ModeWord.optional(),
       rehearsal: ModeRule.optional(),
-      tabletop: z.enum(['run', 'simulate', 'skip']).optional(),
+      tabletop: ModeWord.optional(),
     })
     .optional(),
   /** Of a step that a rehearsal leaves out: what would prove it. */
@@ -74,7 +83,10 @@ const common = {
   target: Id.optional(),
 };
 
+export const COMMON_STEP_FIELDS = common;
+
 export const EnvValue = z.union([z.string(), z.strictObject({ secret: Name })]);
+export type EnvValue = z.infer<typeof EnvValue>;
 const Stdin = z.union([
   z.strictObject({ file: z.string() }),
   z.strictObject({ secret: Name, binary: z.boolean().optional() }),
@@ -92,12 +104,25 @@ const program = {
   ok_exit_codes: z.array(z.int().min(0).max(255)).min(1).optional(),
 };
 
+/** One command of a step that takes several. Each is recorded as it happens, and another attempt goes on with the first that is not done. */
+export const StepAction = z.strictObject({
+  title: z.string(),
+  ...program,
+  run: Argv.optional(),
+  pipe: z.array(Argv).min(2).max(16).optional(),
+  wait_until: WaitUntil.optional(),
+  verify: common.verify,
+  capture: common.capture,
+});
+export type StepAction = z.infer<typeof StepAction>;
+
 export const RunStep = z.strictObject({
   kind: z.literal('run'),
   ...common,
   ...program,
   run: Argv.optional(),
   pipe: z.array(Argv).min(2).max(16).optional(),
+  actions: z.array(StepAction).min(1).optional(),
   /** The command and its `verify` are carried out for each row, with `{{row.COLUMN}}`. */
   for_each: z
     .array(z.record(Name, z.string().max(1024)))
@@ -109,41 +134,45 @@ export const RunStep = z.strictObject({
   /** A live run leaves the program running, unless it `ends_with_run`; a rehearsal always ends it. */
   background: z.strictObject({ stop: Argv, ends_with_run: z.boolean().optional() }).optional(),
 });
-export const StepBlock = z.discriminatedUnion('kind', [
-  RunStep,
-  z.strictObject({ kind: z.literal('check'), ...common, check: z.union([Id, Probe]) }),
-  z.strictObject({
+export const WaitStep = z.strictObject({
+  kind: z.literal('wait'),
+  ...common,
+  for: Duration.optional(),
+  wait_until: WaitUntil.optional(),
+});
+export const OTHER_STEPS = {
+  check: z.strictObject({ kind: z.literal('check'), ...common, check: z.union([Id, Probe]) }),
+  manual: z.strictObject({
     kind: z.literal('manual'),
     ...common,
     confirm: z.string(),
     evidence: z.enum(['note', 'file', 'photo']).optional(),
     checklist: z.array(z.string()).min(1).max(100).optional(),
   }),
-  z.strictObject({
+  decide: z.strictObject({
     kind: z.literal('decide'),
     ...common,
     question: z.string(),
     as: Name,
     options: z.record(Id, z.strictObject({ label: z.string(), goto: Id.optional() })),
   }),
-  z.strictObject({
-    kind: z.literal('approve'),
-    ...common,
-    by: z.array(z.string()).min(1),
-    quorum: z.int().min(1).max(20).default(1),
-    not_self: z.boolean().default(true),
-  }),
-  z.strictObject({ kind: z.literal('secret'), ...common, ...program, secret: Name, run: Argv.optional() }),
-  z.strictObject({ kind: z.literal('wait'), ...common, for: Duration.optional(), wait_until: WaitUntil.optional() }),
-  z.strictObject({
+  approve: z.strictObject({ kind: z.literal('approve'), ...common, ...Approval.shape }),
+  secret: z.strictObject({ kind: z.literal('secret'), ...common, ...program, secret: Name, run: Argv.optional() }),
+  notify: z.strictObject({
     kind: z.literal('notify'),
     ...common,
     audience: Id,
     template: z.string().optional(),
     template_file: z.string().optional(),
   }),
-  z.strictObject({ kind: z.literal('call'), ...common, runbook: Id, params: z.record(Name, z.string()).optional() }),
-]);
+  call: z.strictObject({
+    kind: z.literal('call'),
+    ...common,
+    runbook: Id,
+    params: z.record(Name, z.string()).optional(),
+  }),
+};
+export const StepBlock = z.discriminatedUnion('kind', [RunStep, WaitStep, ...Object.values(OTHER_STEPS)]);
 export type StepBlock = z.infer<typeof StepBlock>;
 export type StepKind = StepBlock['kind'];
 export type StepOf<K extends StepKind> = Extract<StepBlock, { kind: K }>;
@@ -160,4 +189,18 @@ export function describeFallback(
 export function ownPrograms(block: StepBlock): string[][] {
   if (block.kind === 'run') return block.pipe ?? (block.run === undefined ? [] : [block.run]);
   return block.kind === 'secret' && block.run !== undefined ? [block.run] : [];
+}
+
+export function actionsOf(block: StepBlock): readonly StepAction[] {
+  return (block.kind === 'run' ? block.actions : undefined) ?? [];
+}
+
+/** What a step takes from the output of its programs, by name. */
+export function capturesOf(block: StepBlock): Record<string, Capture> {
+  return Object.fromEntries([block, ...actionsOf(block)].flatMap(({ capture = {} }) => Object.entries(capture)));
+}
+
+/** All that must hold for a step to succeed. */
+export function assertionsIn(block: StepBlock): Assertion[] {
+  return [block, ...actionsOf(block)].flatMap(({ verify = [] }) => verify);
 }

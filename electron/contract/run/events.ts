@@ -125,6 +125,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
   defineEvent('inject.fired', { inject: Id, by: z.string(), h_ms: z.int().optional() }), // by `schedule` when its time came; `h_ms` on the exercise clock
   ...EXERCISE_EVENTS,
   defineEvent('rpo.measured', { newest_at: z.string(), achieved_ms: z.int(), ...step }),
+  /** `asked`: the command that told where the place is, as JSON. `values` are its `{{place.NAME.FIELD}}`. */
+  defineEvent('place.pinned', { name: Id, asked: z.string(), values: z.record(z.string(), z.string()) }),
   defineEvent('scratch.started', { name: Name, kind: z.string(), values: z.record(z.string(), z.string()) }),
   defineEvent('scratch.gone', { name: Name, checked: z.boolean(), detail: z.string() }),
 
@@ -156,9 +158,15 @@ export const RunEventBody = z.discriminatedUnion('type', [
     alternate: z.boolean(),
     marker: z.string(),
   }),
-  /** Of a step with `for_each`: a row is about to run, and it has succeeded. `row` is its first column, as written. */
+  /** Of a step with `for_each` or actions: a row is about to run, and it has succeeded. `row` is its first column or its title, as written. */
   defineEvent('step.row-intent', { ...step, attempt: z.int(), row: z.string(), commands: Blob }),
-  defineEvent('step.row-done', { ...step, attempt: z.int(), row: z.string(), assertions: Blob }),
+  defineEvent('step.row-done', {
+    ...step,
+    attempt: z.int(),
+    row: z.string(),
+    assertions: Blob,
+    captures: z.record(z.string(), z.string()).optional(),
+  }),
   defineEvent('step.process', {
     ...step,
     attempt: z.int(),

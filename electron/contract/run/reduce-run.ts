@@ -59,6 +59,7 @@ export function createRunState(
     clockSetBack: { inAll: 0, untilRestored: 0 },
     rpos: new Map(),
     dead: [...new Set([...(plan.snapshot.root.runbook.front.lost ?? []), ...(data.dead ?? [])])],
+    pins: [],
     scratch: new Map(),
     present: data.operator === null ? [] : [data.operator],
     notes: [],
@@ -208,6 +209,9 @@ function applyRun(
         newestAt: event.data.newest_at,
         achievedMs: event.data.achieved_ms,
       });
+      return;
+    case 'place.pinned':
+      run.pins.unshift(event.data);
       return;
     case 'scratch.started':
       run.scratch.set(event.data.name, {

@@ -44,6 +44,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       return;
     case 'step.row-done':
       step.rowsDone = [...step.rowsDone, event.data.row];
+      step.captures = { ...step.captures, ...event.data.captures };
       return;
     case 'step.process':
       step.effect?.processes.push({ stage: event.data.stage, pid: event.data.pid, startTime: event.data.start_time });
@@ -235,7 +236,7 @@ function intends(run: RunState, step: StepState, data: RunEventOf<'step.intent'>
       fault: null,
       assertions: null,
       output: null,
-      captures: {},
+      captures: step.rowsDone.length > 0 ? step.captures : {},
       stopped: false,
     });
   }

@@ -132,6 +132,8 @@ export interface RunState {
   /** What was measured, by the scope whose runbook says from what: a recovery is as old as the oldest of its parts. */
   rpos: Map<string, { newestAt: string; achievedMs: number }>;
   dead: readonly string[];
+  /** The newest first. */
+  pins: RunEventOf<'place.pinned'>['data'][];
   scratch: Map<
     string,
     { kind: string; values: Readonly<Record<string, string>>; gone: boolean; checked: boolean; left?: string }

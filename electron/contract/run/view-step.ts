@@ -4,7 +4,7 @@ import type { Audience } from '../runbook.ts';
 import type { RunStepDocument, TimelineSpan, StepView } from '../run.ts';
 import { durationSeconds } from '../scalars.ts';
 import { symptomRelevance, type ObservedFault } from '../suspect.ts';
-import { ownPrograms, describeFallback } from '../step.ts';
+import { assertionsIn, ownPrograms, describeFallback } from '../step.ts';
 import { stepTimeWindow } from './step-time-window.ts';
 import { wholeSeconds, stepClockMs } from './clocks.ts';
 import { type BlobReference, BlobSchemas } from './events.ts';
@@ -150,7 +150,8 @@ export function viewStep(run: RunState, step: StepState, given: StepSources): St
     ...(step.searched === undefined ? {} : { searched: [...step.searched] }),
     other_way: otherWayOf(run, step, fill),
     simulated: step.simulated || isAboutToBeSimulated(run, step, sources),
-    expected: (plan.block.verify ?? []).map(
+    ...(plan.block.at === undefined ? {} : { place: fill(plan.block.at.title) }),
+    expected: assertionsIn(plan.block).map(
       (assertion) => sources.words?.(step, assertion) ?? JSON.stringify(assertion),
     ),
     output: step.output,

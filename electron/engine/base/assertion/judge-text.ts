@@ -33,7 +33,14 @@ export function judgeNumberTest(test: NumberRule, output: CapturedText): TestVer
   if (output.truncated) return outputTooLarge(output);
   const value = parseStrictNumber(output.text);
   if (value === null) return fails(`${quote(removeLastNewline(output.text))}, which is not one number`);
-  return { ok: inRange(test, value), actual: String(value) };
+  return { ok: inRange(boundsOf(test), value), actual: String(value) };
+}
+
+/** A bound whose value was no number is met by nothing. */
+function boundsOf(test: NumberRule): Record<string, number> {
+  return Object.fromEntries(
+    Object.entries(test).flatMap(([name, bound]) => (bound === undefined ? [] : [[name, Number(bound)]])),
+  );
 }
 
 export async function judgeJsonAssertion(assertion: JsonAssertion, output: CapturedText): Promise<TestVerdict> {
@@ -100,7 +107,7 @@ export function outputTooLarge(output: CapturedText): TestVerdict {
   return fails(`too large: more than ${Math.floor(output.text.length / MEBIBYTE)} MiB of output`);
 }
 
-function inRange(test: NumberRule, value: number): boolean {
+function inRange(test: { [B in keyof NumberRule]?: number | undefined }, value: number): boolean {
   return (
     (test.equals === undefined || value === test.equals) &&
     (test.min === undefined || value >= test.min) &&

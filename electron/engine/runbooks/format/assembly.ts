@@ -12,7 +12,7 @@ import {
   BLOCKS,
   PartSummary,
 } from '../../../contract/runbook.ts';
-import { StepBlock } from '../../../contract/step.ts';
+import { WrittenStep } from '../../../contract/written-step.ts';
 import { isBlockType } from './block-fence.ts';
 import type { RunbookDraft, FieldLocator } from './draft.ts';
 import { type TextPosition, errorAt, closestWord, warningAt } from '../../base/files/lint-finding.ts';
@@ -21,6 +21,10 @@ import { isRecord, valueAt } from '../../base/files/plain-data.ts';
 import { validateBlock } from '../../base/files/validate.ts';
 import { type ParsedBlock, parseBlock } from '../../base/files/yaml-block.ts';
 import { judgeLost, crowdedAssertions } from './outline-findings.ts';
+import type { ReadBeside } from './includes.ts';
+import { SystemJoiner } from './system/join-system.ts';
+import { findSystem, type SystemLookup } from './system/read-system.ts';
+import { withSharedFront } from './system/shared-values.ts';
 
 export interface Assembled {
   /** What could be read; null when the front matter is wrong. */
@@ -28,10 +32,13 @@ export interface Assembled {
   findings: LintFinding[];
   id: string | null;
   parts: Located<typeof BLOCKS.part>[];
+  lookup: SystemLookup;
+  /** The parameters that the front matter itself declares. */
+  ownParams: string[];
 }
 
 const BLOCK_WORDS = Object.keys(BLOCKS);
-const STEP_KINDS = StepBlock.options.map(({ shape }) => shape.kind.value).join('|');
+const STEP_KINDS = WrittenStep.options.map(({ shape }) => shape.kind.value).join('|');
 const CHECK_KINDS = CheckKindName.options.join('|');
 /** A block says of itself what it is, whatever its fence says. */
 const kindLine = (kinds: string): RegExp => new RegExp(`^kind: *["']?(?:${kinds})["']? *$`, 'mu');
@@ -63,26 +70,34 @@ export class Assembly {
   private readonly former: Located<(typeof BLOCKS)['former-ids']>[] = [];
   private introduction = '';
   private id: string | null = null;
+  private lookup: SystemLookup = { system: null, faults: [], digests: {} };
+  private joiner = new SystemJoiner(null, this.findings);
+  private ownParams: string[] = [];
 
   private readonly outline: Outline;
   private readonly path: string;
-  private readonly sha256: string;
+  private readonly readBeside: ReadBeside;
 
-  constructor(outline: Outline, path: string, sha256: string) {
+  constructor(outline: Outline, path: string, readBeside: ReadBeside) {
     this.outline = outline;
     this.path = path;
-    this.sha256 = sha256;
+    this.readBeside = readBeside;
   }
 
+  /** The runbook has no digest yet: its system file is a part of that. */
   finish(): Assembled {
     const front = this.readFrontMatter();
+    const { lookup, ownParams } = this;
+    // Every step would be wrong for the same reason.
+    if (lookup.faults.length > 0)
+      return { draft: null, findings: this.findings, id: this.id, parts: [], lookup, ownParams };
     for (const { info, line, column } of this.outline.nested) this.judgeNested(info, { line, column });
     for (const lost of this.outline.lost) this.findings.push(judgeLost(lost));
     for (const section of this.outline.sections) this.readSection(section, front?.value.title ?? '');
     const draft = front === null ? null : this.draft(front.value, front.locate);
     for (const { locate } of this.former.slice(1))
       this.refuse(locate([]).line, 'former-ids', 'The runbook has more than one former-ids block.', 'Join them.');
-    return { draft, findings: this.findings, id: this.id, parts: this.parts };
+    return { draft, findings: this.findings, id: this.id, parts: this.parts, lookup, ownParams };
   }
 
   private refuse(line: number, rule: string, message: string, fix: string): void {
@@ -93,17 +108,19 @@ export class Assembly {
     const { audience, inject, symptoms, findings } = this.lists;
     const steps = [...this.steps.keys()];
     fillNeeds(steps, this.statesNeeds);
+    const joined = this.joiner.finish({ front, steps, checks: [...this.checks.keys()] });
+    for (const check of joined.checks) if (!this.checks.has(check)) this.checks.set(check, () => locate(['system']));
     const [former] = this.former;
     const parts = this.parts.map(({ value }) => PartSummary.parse(value));
     return {
       runbook: {
         path: this.path,
-        sha256: this.sha256,
+        sha256: '',
         front,
         introduction: this.introduction,
         phases: this.phases,
         steps,
-        checks: [...this.checks.keys()],
+        ...joined,
         symptoms: symptoms.flatMap((block) => block.value),
         audiences: audience.map((block) => block.value),
         injects: inject.map((block) => block.value),
@@ -141,10 +158,23 @@ export class Assembly {
     const id = valueAt(block.data, ['id']);
     this.id = typeof id === 'string' ? id : null;
     if (block.data === undefined) return null;
-    const checked = validateBlock(FrontMatter, block);
+    const data = isRecord(block.data) ? this.joinSystem(block.data, block.locate) : block.data;
+    if (this.lookup.faults.length > 0) return null;
+    const checked = validateBlock(FrontMatter, { ...block, data });
     if (checked.ok) return { value: checked.value, locate: block.locate };
     this.findings.push(...checked.findings);
     return null;
+  }
+
+  /** @returns the front matter with what the system file adds to it */
+  private joinSystem(own: Record<string, unknown>, locate: FieldLocator): Record<string, unknown> {
+    this.lookup = findSystem(own['system'], this.readBeside);
+    const { system, faults } = this.lookup;
+    for (const { file, line, rule, message, fix } of faults)
+      this.findings.push(errorAt(locate(['system']), rule, `In ${file}, line ${line}: ${message}`, fix));
+    this.joiner = new SystemJoiner(system, this.findings);
+    this.ownParams = isRecord(own['params']) ? Object.keys(own['params']) : [];
+    return system === null ? own : withSharedFront(own, system);
   }
 
   private readSection(section: Section, title: string): void {
@@ -268,7 +298,11 @@ export class Assembly {
         return;
       case 'check': {
         const read = this.readBlock(fence, BLOCKS.check);
-        for (const { value, locate } of read) this.checks.set({ id: value.id, line: fence.line, block: value }, locate);
+        for (const { value, locate } of read) {
+          const block = this.joiner.check(value, locate);
+          if (block === null) this.broken.add(value.id);
+          else this.checks.set({ id: value.id, line: fence.line, block }, locate);
+        }
         return;
       }
       case 'symptoms':
@@ -305,10 +339,11 @@ export class Assembly {
   private readStep(fence: Fence, section: Section, prose: string, title: string): void {
     const [read] = this.readBlock(fence, BLOCKS.step);
     if (read === undefined) return;
+    const block = this.joiner.step(read.value, read.locate);
+    if (block === null) return this.noteBroken(read.value, fence.text);
     if (this.phases.length === 0) this.phases.push({ id: 'steps', title, prose: '', line: section.line, steps: [] });
     const phase = this.phases.at(-1);
     if (phase === undefined) throw new Error('a phase was just opened');
-    const block = read.value;
     const step: Step = {
       id: block.id,
       title: section.title,

@@ -106,7 +106,11 @@ function collect(argv: readonly string[], index: number, inside: readonly string
     const started = commands.flatMap(({ words, input: own }) =>
       collect(words, programIndex(words), [...inside, program], own ?? (given === null ? undefined : input)),
     );
-    return [here, ...started.map((inner) => ({ ...inner, index }))];
+    // `sh -c '… exec "$@"' NAME PROGRAM …` goes on with its own arguments.
+    const handedOn = script.endsWith('exec "$@"')
+      ? collect(argv, argv.indexOf(script, index) + 2, [...inside, 'exec'], input)
+      : [];
+    return [here, ...started.map((inner) => ({ ...inner, index })), ...handedOn];
   }
   const inner = innerIndex(program, argv, index);
   if (inner === null) return [here];

@@ -7,6 +7,7 @@ import { durationSeconds } from '../../../contract/scalars.ts';
 import { parseTypedTime } from '../../../contract/typed-time.ts';
 import { runWithTimeLimit } from '../../base/assertion/within-limit.ts';
 import { attempt, errorMessage } from '../../base/platform/attempt.ts';
+import { capturesOf } from '../../../contract/step.ts';
 
 export type ValueType = 'string' | 'int' | 'number' | 'bool' | 'datetime' | 'duration';
 export type ValueTypes = ReadonlyMap<string, ValueType>;
@@ -164,7 +165,7 @@ export function valueTypes(runbook: Pick<Runbook, 'front' | 'steps'>): Map<strin
   for (const [name, param] of Object.entries(runbook.front.params ?? {})) types.set(name, PARAM_TYPES[param.type]);
   for (const { block } of runbook.steps) {
     if (block.kind === 'decide') types.set(block.as, 'string');
-    for (const [name, capture] of Object.entries(block.capture ?? {})) types.set(name, capture.type);
+    for (const [name, capture] of Object.entries(capturesOf(block))) types.set(name, capture.type);
   }
   return types;
 }

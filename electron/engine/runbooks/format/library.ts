@@ -152,7 +152,7 @@ function readOnce(bytes: Uint8Array, path: string, readBeside: ReadBeside): Runb
   const sha256 = hash('sha256', bytes);
   const key = `${sha256} ${path}`;
   const before = known.get(key) ?? readAhead(sha256, path);
-  const isSame = Object.entries(before?.included ?? {}).every(
+  const isSame = Object.entries({ ...before?.included, ...before?.passedOver }).every(
     ([file, digest]) => digestOf(readBeside(file)) === digest,
   );
   const read = before !== undefined && isSame ? before : parseRunbook(bytes, path, readBeside);

@@ -11,7 +11,7 @@ const NEVER_FILLED: ReadonlySet<string> = new Set([
 ]);
 
 /** A mapping with every text in it filled, at any depth. */
-export function fillNestedTemplates(value: unknown, text: (written: string) => string): unknown {
+export function fillNestedTemplates(value: unknown, text: (written: string) => string | number): unknown {
   if (typeof value === 'string') return text(value);
   if (Array.isArray(value)) return value.map((item) => fillNestedTemplates(item, text));
   if (typeof value !== 'object' || value === null) return value;
@@ -20,7 +20,12 @@ export function fillNestedTemplates(value: unknown, text: (written: string) => s
       name,
       NEVER_FILLED.has(name) || (name === 'query' && !String(item).includes('{{'))
         ? item
-        : fillNestedTemplates(item, text),
+        : fillNestedTemplates(item, name === 'number' ? (bound) => asNumber(text(bound), bound) : text),
     ]),
   );
+}
+
+/** A bound that is no number stays as it is written, and no output meets it. */
+function asNumber(filled: string | number, written: string): number | string {
+  return /^-?\d+(?:\.\d+)?$/u.test(String(filled)) ? Number(filled) : written;
 }

@@ -20,6 +20,7 @@ import { closestWord } from '../../base/files/lint-finding.ts';
 import { orderBackups } from '../../base/files/order-backups.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { fillTemplate, variablesIn } from './template.ts';
+import { withRenamedValues } from './system/shared-values.ts';
 
 export interface ParamContext {
   /** Values of `runbook_dir`, `data_dir`, `blackstart`; `run_dir` when it exists already. */
@@ -46,16 +47,17 @@ export interface ResolvedParams {
 type Checked = { ok: true; value: string } | { ok: false; problem: string };
 
 /**
- * @param given text by name; a name that the runbook does not have is refused
+ * @param named text by name; a name that the runbook does not have is refused
  * @throws EngineError `usage` for an unknown name
  */
 export function resolveParams(
-  runbook: Pick<Runbook, 'front' | 'path'>,
-  given: Readonly<Record<string, string>>,
+  runbook: Pick<Runbook, 'front' | 'path' | 'system'>,
+  named: Readonly<Record<string, string>>,
   mode: Mode,
   context: ParamContext,
 ): ResolvedParams {
   const params = runbook.front.params ?? {};
+  const given = withRenamedValues(runbook, named);
   for (const name of Object.keys(given))
     if (!Object.hasOwn(params, name)) throw unknownParam(name, Object.keys(params));
   const base = context.base ?? dirname(runbook.path);

@@ -16,6 +16,8 @@ import { noSteps } from './outline-findings.ts';
 import { readPart } from './parts.ts';
 import { repeated } from './rules/identity-rules.ts';
 import { STRUCTURE_RULES } from './rules/structure-rules.ts';
+import { FORMER_FILE } from './system/read-system.ts';
+import { withSystemNames } from './system/shared-values.ts';
 
 /** A runbook as it is used, or why it cannot be. */
 export interface RunbookReadResult {
@@ -23,10 +25,12 @@ export interface RunbookReadResult {
   findings: LintFinding[];
   /** The id in the front matter, also of a broken runbook when it can be made out. */
   id: string | null;
-  /** Of the file. With includes: of its digest and theirs, a line each. */
+  /** Of the file. With includes or a system file: of its digest and theirs, a line each. */
   sha256: string;
   /** Digest of each included file, by name. */
   included: Record<string, string>;
+  /** The same of files that were looked at as its system file and are not that; empty for those that are not there. */
+  passedOver: Record<string, string>;
   parts: Runbook[];
 }
 
@@ -42,15 +46,33 @@ const hasError = (findings: readonly LintFinding[]): boolean => findings.some(({
 /** @param path named in the result and in messages; only included files are read, from its folder */
 export function parseRunbook(bytes: Uint8Array, path: string, readBeside = readBesideOnDisk(path)): ParsedRunbook {
   const ofFile = hash('sha256', bytes);
-  const unread = { runbook: null, draft: null, id: null, sha256: ofFile, included: {}, parts: [], origins: [] };
+  const unread = {
+    runbook: null,
+    draft: null,
+    id: null,
+    sha256: ofFile,
+    included: {},
+    passedOver: {},
+    parts: [],
+    origins: [],
+  };
   const decoded = decodeRunbook(bytes);
   if ('finding' in decoded) return { ...unread, findings: [decoded.finding] };
   const own = parseOutline(decoded.text);
   const { outline, included, origins, findings: refusals } = insertIncludes(own, readBeside);
   if (outline === null)
-    return { ...unread, id: new Assembly(own, path, ofFile).finish().id, included, findings: refusals };
-  const sha256 = origins.length === 0 ? ofFile : hash('sha256', [ofFile, ...Object.values(included)].join('\n'));
-  const { draft, findings, id, parts: blocks } = new Assembly(outline, path, sha256).finish();
+    return { ...unread, id: new Assembly(own, path, readBeside).finish().id, included, findings: refusals };
+  const { draft, findings, id, parts: blocks, lookup, ownParams } = new Assembly(outline, path, readBeside).finish();
+  const { system } = lookup;
+  const passedOver: Record<string, string> = {};
+  for (const [file, digest] of Object.entries(lookup.digests))
+    (digest !== '' && (file === system?.file || file === FORMER_FILE) ? included : passedOver)[file] = digest;
+  const digests = Object.values(included);
+  const sha256 = digests.length === 0 ? ofFile : hash('sha256', [ofFile, ...digests].join('\n'));
+  const finished = (runbook: Runbook, ownDefaults: object = {}): Runbook => {
+    const placed = withWrittenLines({ ...runbook, sha256 }, origins);
+    return system === null ? placed : withSystemNames(placed, system, [...ownParams, ...Object.keys(ownDefaults)]);
+  };
   const parts: Runbook[] = [];
   if (draft !== null) {
     for (const rule of STRUCTURE_RULES) findings.push(...rule(draft));
@@ -64,15 +86,15 @@ export function parseRunbook(bytes: Uint8Array, path: string, readBeside = readB
     );
     for (const { value, locate } of hasError(findings) ? [] : blocks) {
       const part = readPart(draft, value, locate);
-      parts.push(withWrittenLines(part.runbook, origins));
+      parts.push(finished(part.runbook, value.defaults));
       findings.push(...part.findings);
     }
   }
   const placed = sortAndDeduplicate(findings).map((finding) => placeFinding(finding, origins));
-  const read = { findings: placed, draft, id, sha256, included, origins };
+  const read = { findings: placed, draft, id, sha256, included, passedOver, origins };
   return draft === null || hasError(findings)
     ? { ...read, runbook: null, parts: [] }
-    : { ...read, runbook: withWrittenLines(draft.runbook, origins), parts };
+    : { ...read, runbook: finished(draft.runbook), parts };
 }
 
 function withWrittenLines(runbook: Runbook, origins: readonly LineOrigin[]): Runbook {

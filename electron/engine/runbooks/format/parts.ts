@@ -1,9 +1,10 @@
 /** `yaml part`: some steps of a runbook under an id of their own. A part is a runbook, and is held to the same rules. */
-import type { FrontMatter, Param } from '../../../contract/front-matter.ts';
+import type { FrontMatter } from '../../../contract/front-matter.ts';
 import type { LintFinding, Part, Runbook, Step } from '../../../contract/runbook.ts';
 import { closestWord, errorAt } from '../../base/files/lint-finding.ts';
 import type { FieldLocator, RunbookDraft } from './draft.ts';
 import { STRUCTURE_RULES } from './rules/structure-rules.ts';
+import { withoutDemands } from './system/shared-values.ts';
 
 /** @param whole a runbook without errors */
 export function readPart(
@@ -51,14 +52,21 @@ function* unknownNames({ steps, checks, front }: Runbook, part: Part, locate: Fi
 
 function cutOut(whole: Runbook, part: Part): Runbook {
   const steps = stepsOf(whole, part);
-  const checks = whole.checks.filter(({ id }) => part.checks?.includes(id) ?? true);
+  const checks = whole.checks.filter(({ id, follows }) => {
+    if (follows === undefined) return part.checks?.includes(id) ?? true;
+    const isNamed = steps.some(({ block }) => block.kind === 'check' && block.check === id);
+    return isNamed || part.checks?.includes(id) === true || follows.some((step) => part.steps.includes(step));
+  });
   const kept = new Set([...steps, ...checks].map(({ id }) => id));
   const suspected = new Set([...steps, ...checks].flatMap(({ block }) => block.suspects ?? []));
   const audiences = whole.audiences.filter(({ id }) =>
     steps.some(({ block }) => block.kind === 'notify' && block.audience === id),
   );
   const { parts: _, ...shared } = whole;
-  const blocks = [...steps, ...checks].map(({ block }) => block);
+  const blocks = [
+    ...[...steps, ...checks].map(({ block }) => block),
+    ...steps.flatMap(({ rehearsed }) => rehearsed ?? []),
+  ];
   return {
     ...shared,
     front: frontOf(whole.front, part, JSON.stringify([blocks, audiences, whole.front.secrets])),
@@ -130,12 +138,4 @@ function frontOf(whole: FrontMatter, part: Part, blocks: string): FrontMatter {
       covered_by: [covered_by].flat().filter((check) => part.checks?.includes(check)),
     }));
   return front;
-}
-
-/** A parameter that the part does not use is accepted, but nobody is asked for it and no file is looked for. */
-function withoutDemands(param: Param): Param {
-  if (param.type === 'file' || param.type === 'directory') return { type: param.type };
-  const relaxed = { ...param, required: false, confirm: false };
-  delete relaxed.rehearsal;
-  return relaxed;
 }

@@ -12,8 +12,8 @@ export function prepareRunbooks(folder: string): PreparedRunbooks {
     runbookPaths(folder).flatMap((relative) => {
       const path = join(folder, relative);
       const bytes = readRunbookBytes(path);
-      const { runbook, findings, id, sha256, included, parts } = parseRunbook(bytes, '', readBesideOnDisk(path));
-      return runbook === null ? [] : [[digestOf(bytes), { runbook, findings, id, sha256, included, parts }]];
+      const { draft: _draft, origins: _origins, ...read } = parseRunbook(bytes, '', readBesideOnDisk(path));
+      return read.runbook === null ? [] : [[digestOf(bytes), read]];
     }),
   );
 }

@@ -1,11 +1,12 @@
 /** The published JSON Schema (2020-12) of the front matter and of every block, made from the very types that the parser uses. */
-import { BLOCKS, Contacts } from '../../../contract/runbook.ts';
+import { BLOCKS, Contacts, FormerFile } from '../../../contract/runbook.ts';
 import { FrontMatter } from '../../../contract/front-matter.ts';
 import { z } from 'zod';
+import { SystemFile } from '../../../contract/system.ts';
 
 /** One document: `$defs` holds `front-matter`, each block by its word, and `contacts`; the whole accepts any of them. */
 export function buildRunbookSchema(): Record<string, unknown> {
-  const named = { 'front-matter': FrontMatter, ...BLOCKS, contacts: Contacts };
+  const named = { 'front-matter': FrontMatter, ...BLOCKS, contacts: Contacts, system: SystemFile, former: FormerFile };
   // Generated as one object so that what several blocks share is written once and referred to.
   const { properties, $defs } = z.toJSONSchema(z.object(named), {
     io: 'input',
@@ -17,7 +18,7 @@ export function buildRunbookSchema(): Record<string, unknown> {
     $id: 'urn:blackstart:runbook:v1',
     title: 'Blackstart runbook, format version 1',
     description:
-      'Front matter and fenced YAML blocks of NAME.runbook.md. Choose the definition by the block: front-matter, step, check, phase, symptoms, audience, inject, findings, include, part, former-ids; contacts is contacts.yaml.',
+      'Front matter and fenced YAML blocks of NAME.runbook.md. Choose the definition by the block: front-matter, step, check, phase, symptoms, audience, inject, findings, include, part, former-ids; contacts, system and former are contacts.yaml, system.yaml and former.yaml.',
     anyOf: Object.keys(named).map((name) => ({ $ref: `#/$defs/${name}` })),
     $defs: { ...properties, ...$defs },
   };

@@ -1,15 +1,16 @@
 /**
  * `{{name}}` in a runbook's text: one pass, a value is never expanded again and never splits an element.
  *
- * `{{{{` is a literal `{{`. Names are those of params, captures and decisions, the built-ins, `scratch.X.Y`, `row.X`, and in argv
- * and env `secret_file:NAME`.
+ * `{{{{` is a literal `{{`. Names are those of params, captures and decisions, the built-ins, `scratch.X.Y`, `row.X`,
+ * `place.X.Y`, and in argv and env `secret_file:NAME`. `{{name|sh}}` quotes the value: see `contract/quoting.ts`.
  */
 import { EngineError } from '../../../contract/errors.ts';
+import { isQuoting, quoteValue } from '../../../contract/quoting.ts';
 
 export const BUILT_IN_VARIABLES = ['runbook_dir', 'run_dir', 'data_dir', 'blackstart'] as const;
 
 const NAME =
-  /^(?:(?:row\.)?[a-z][a-z0-9_]{0,63}|scratch\.[a-z][a-z0-9_]{0,63}\.[a-z]{1,16}|secret_file:[a-z][a-z0-9_]{0,63})$/u;
+  /^(?:(?:row\.)?[a-z][a-z0-9_]{0,63}|scratch\.[a-z][a-z0-9_]{0,63}\.[a-z]{1,16}|place\.[a-z][a-z0-9_-]{0,63}\.[a-z]{1,16}|secret_file:[a-z][a-z0-9_]{0,63})$/u;
 const SECRET_FILE = 'secret_file:';
 
 /** What a scratch resource of each kind offers as `{{scratch.NAME.FIELD}}`. */
@@ -22,7 +23,7 @@ export const SCRATCH_FIELDS = {
 /** Where a filled text goes; it decides what may be in it. */
 export type TemplatePlace = 'argv' | 'env' | 'cwd' | 'stdin' | 'path' | 'url' | 'expected' | 'text';
 
-export type TemplatePart = { literal: string } | { name: string };
+export type TemplatePart = { literal: string } | { name: string; marks?: string };
 /** `offset` counts UTF-16 units from the start of the text. */
 export interface TemplateFault {
   offset: number;
@@ -77,9 +78,10 @@ export function parseTemplate(text: string): ParsedTemplate {
       continue;
     }
     const close = text.indexOf('}}', open);
-    const name = close < 0 ? '' : text.slice(open + 2, close);
-    if (!NAME.test(name)) return { ok: false, fault: { offset: open, message: faultMessage(text, open, close) } };
-    parts.push({ name });
+    const [name = '', ...quotings] = close < 0 ? [] : text.slice(open + 2, close).split('|');
+    if (!NAME.test(name) || !quotings.every(isQuoting) || (quotings.length > 0 && secretNameIn(name) !== null))
+      return { ok: false, fault: { offset: open, message: faultMessage(text, open, close) } };
+    parts.push(quotings.length === 0 ? { name } : { name, marks: `|${quotings.join('|')}` });
     at = close + 2;
   }
   if (at < text.length) parts.push({ literal: text.slice(at) });
@@ -110,7 +112,11 @@ export function fillTemplate(text: string, values: Readonly<Record<string, strin
       hint: 'If you mean the characters {{ themselves, write {{{{.',
     });
   const filled = parsed.parts
-    .map((part, index) => ('literal' in part ? part.literal : valueOf(part.name, index === 0, values, options)))
+    .map((part, index, parts) =>
+      'literal' in part
+        ? part.literal
+        : quoteValue(valueOf(part.name, beginsArgument(parts[index - 1], part), values, options), part.marks ?? ''),
+    )
     .join('');
   if (options.in !== 'text' && options.in !== 'stdin' && options.in !== 'expected' && filled.includes('\0')) {
     throw new EngineError('refused', `A NUL character cannot be part of ${WORDING[options.in]}.`, {
@@ -118,6 +124,19 @@ export function fillTemplate(text: string, values: Readonly<Record<string, strin
     });
   }
   return filled;
+}
+
+/** In a line for a shell, an argument begins after its opening quote. */
+function beginsArgument(before: TemplatePart | undefined, { marks = '' }: { marks?: string }): boolean {
+  return before === undefined || (marks.endsWith('|sh') && 'literal' in before && before.literal.endsWith(" '"));
+}
+
+/** A command without the arguments in which a value that is marked `|optional` is empty. */
+export function withoutEmptyOptions(argv: readonly string[], values: Readonly<Record<string, string>>): string[] {
+  return argv.filter((word) => {
+    const name = /^[^{]*\{\{([\w.-]+)\|optional\}\}$/u.exec(word)?.[1];
+    return name === undefined || values[name] !== '';
+  });
 }
 
 const WORDING: Readonly<Record<TemplatePlace, string>> = {

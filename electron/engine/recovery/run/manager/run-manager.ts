@@ -62,6 +62,7 @@ import type { OutageCorrectionRequest } from '../../../../contract/outage-correc
 import { judgeOutageCorrection, listCorrectionEvents } from './correct-outage-time.ts';
 import { unreviewedSteps } from '../../../runbooks/format/unreviewed.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
+import { pinAtStart } from '../steps/pin-places.ts';
 
 export type RunUpdate =
   | { kind: 'event'; run: string; event: JournalEvent }
@@ -310,6 +311,7 @@ export class RunManager {
         ]);
       }
     }
+    await pinAtStart(live);
     live.start();
   }
 

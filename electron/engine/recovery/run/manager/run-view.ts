@@ -10,7 +10,7 @@ import type { JournalReader } from '../../../record/journal/journal.ts';
 import type { SecretStore } from '../../../base/secrets/secret.ts';
 import { Assertion } from '../../../../contract/assertion.ts';
 import { evaluateExpression, valueTypes } from '../../../runbooks/format/expression.ts';
-import { tableOf } from '../../../runbooks/format/table-rows.ts';
+import { rowsOf, tableOf } from '../../../runbooks/format/table-rows.ts';
 import { rowStepsOf } from '../steps/table-step.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
 import { describeAssertion } from '../../../../contract/describe-assertion.ts';
@@ -21,6 +21,7 @@ import { type TemplateVariables, fillForDisplay, pastScratchVariables } from '..
 import { TYPED_BY_PERSON } from '../steps/obtain-secrets.ts';
 import { findStepSecrets, secretFilePlaceholders, secretPlaceholder, selectPrograms } from '../steps/programs.ts';
 import { readBlobText } from '../../../record/journal/blob-text.ts';
+import { withoutEmptyOptions } from '../../../runbooks/format/template.ts';
 
 export interface RunViewSource {
   runState: RunState;
@@ -88,7 +89,7 @@ function createViewSources(run: RunViewSource, isOwned: boolean): RunViewSources
     fill: (step, text) => shown(text, step.plan.scope),
     preview: (step) => preview(run, step, shownNames(step.plan.scope)),
     rows: (step) =>
-      tableOf(step.plan.block).length === 0 ? {} : { rows: rowsShown(run, step, shownNames(step.plan.scope)) },
+      rowsOf(step.plan.block).length === 0 ? {} : { rows: rowsShown(run, step, shownNames(step.plan.scope)) },
     environment: (step) => environmentShown(run, step, shownNames(step.plan.scope)),
     typedSecrets: (step) =>
       findTypedSecrets(run, step).map(
@@ -126,7 +127,9 @@ function preview(run: RunViewSource, step: StepState, names: TemplateVariables):
   const { stages } = selectPrograms(run.runState, step);
   if (stages.length === 0) return [];
   const files = secretFilePlaceholders(findStepSecrets(step.plan.block, stages), run.secrets);
-  return stages.map((argv) => argv.map((element) => shownText(run, element, names, files)));
+  return stages.map((argv) =>
+    withoutEmptyOptions(argv, names.values).map((word) => shownText(run, word, names, files)),
+  );
 }
 
 function rowsShown(run: RunViewSource, whole: StepState, names: TemplateVariables): RunView['steps'][number]['rows'] {

@@ -12,6 +12,9 @@ import { resolveParams } from '../../../runbooks/format/params.ts';
 import { variablesIn } from '../../../runbooks/format/template.ts';
 import { pathInScope } from '../../../../contract/run/plan.ts';
 import { refuseUnreviewed } from '../../../runbooks/format/unreviewed.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
+import { runbookForMode } from '../../../runbooks/format/system/for-mode.ts';
+import { withRenamedValues, withValuesOfCalled } from '../../../runbooks/format/system/shared-values.ts';
 
 export interface FoundRunbook {
   runbook: Runbook;
@@ -88,10 +91,12 @@ export interface StartContext {
 export function prepareStart(sources: StartContext, request: StartRequest): StartPreparation {
   const { runbook, signature } = sources.findRunbook(request.id);
   refuseUnreviewed(runbook);
-  const { questions, confirm } = resolveParams(runbook, request.params, request.mode, {
+  const asking = withCalled(sources, runbook);
+  const { questions: all, confirm } = resolveParams(asking, request.params, request.mode, {
     builtIns: { ...sources.builtIns, runbook_dir: runbookFolder(runbook) },
     ...(sources.now === undefined ? {} : { now: sources.now() }),
   });
+  const questions = all.filter(({ name, problem }) => problem !== null || asking.system?.unasked[name] === undefined);
   const readiness = sources.readiness(runbook);
   const live = request.mode === 'live';
   const needs: StartPreparation['needs'] = [];
@@ -103,10 +108,14 @@ export function prepareStart(sources: StartContext, request: StartRequest): Star
   const operator = here.find(({ id }) => request.operator === undefined || id === request.operator)?.id ?? null;
   const short_of = live ? findUnderstaffedRoles(runbook, here, operator) : [];
   if (live && (!isReadyToRun(readiness) || short_of.length > 0)) needs.push('not-ready');
-  const fixed = Object.entries(runbook.front.params ?? {}).flatMap(([name, param]) =>
+  const fixed = Object.entries(asking.front.params ?? {}).flatMap(([name, param]) =>
     request.mode !== 'live' && param[request.mode] !== undefined ? [name] : [],
   );
   return { questions, confirm, fixed, signature, readiness, short_of, operators: here, needs };
+}
+
+function withCalled(sources: StartContext, runbook: Runbook): Runbook {
+  return withValuesOfCalled(runbook, (id) => attempt(() => sources.findRunbook(id).runbook));
 }
 
 export function isReadyToRun(state: ReadinessState): boolean {
@@ -185,11 +194,13 @@ export function refuseCircularCall(chain: readonly string[], caller: Runbook, { 
 }
 
 /** One runbook with the values of its parameters. EngineError `usage` as `createRunSnapshot`. */
-export function freezeRunbook(sources: StartContext, runbook: Runbook, options: FreezeOptions): RunbookSnapshot {
+export function freezeRunbook(sources: StartContext, written: Runbook, options: FreezeOptions): RunbookSnapshot {
   // Every runbook of a run passes here: the started one, those that it calls, and an edited one.
-  refuseUnreviewed(runbook);
-  const { given = {}, mode, runDir, complete = false } = options;
-  const folder = runbookFolder(runbook);
+  refuseUnreviewed(written);
+  const { mode, runDir, complete = false } = options;
+  const given = withRenamedValues(written, options.given ?? {});
+  const folder = runbookFolder(written);
+  const runbook = runbookForMode(withTemplates(withCalled(sources, written), folder), mode, Object.keys(given));
   const { values, questions } = resolveParams(runbook, given, mode, {
     builtIns: { ...sources.builtIns, runbook_dir: folder, run_dir: runDir },
     ...(sources.base === undefined ? {} : { base: sources.base }),
@@ -216,7 +227,7 @@ export function freezeRunbook(sources: StartContext, runbook: Runbook, options: 
     return variablesIn(replaced ?? (given[name] === undefined ? String(param?.default ?? '') : '')).length > 0;
   };
   return {
-    runbook: withTemplates(runbook, folder),
+    runbook,
     folder,
     params: { ...params },
     open: Object.keys(params).filter((name) => hasOwnTemplate(name) && variablesIn(params[name] ?? '').length > 0),

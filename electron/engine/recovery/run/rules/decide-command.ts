@@ -22,6 +22,7 @@ import { type ApprovalProof, type ResolvedCommand, describeState, notAsked } fro
 import { recordNotification, recordFailedContact, recordStepNotification } from './notification-rules.ts';
 import { type CommandDecision, accept, reject } from '../../../../contract/run/command-decision.ts';
 import { type RunEventBody, type RunEventOf } from '../../../../contract/run/events.ts';
+import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 
 /** Who acts. `role` is the one in which an approval is given. */
 export interface Actor {
@@ -331,7 +332,7 @@ function markByHand(
       `Step ${path} is a decision, and the next steps depend on it.`,
       'Choose an option, or skip the step.',
     );
-  if (command.do === 'done' && command.pasted !== undefined && block.kind === 'run' && block.for_each !== undefined)
+  if (command.do === 'done' && command.pasted !== undefined && rowsOf(block).length > 0)
     return reject(
       `Step ${path} has several rows, and one output cannot prove them all.`,
       'Mark it as done without pasting output.',

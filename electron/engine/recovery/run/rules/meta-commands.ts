@@ -20,13 +20,15 @@ const VARIABLE = /^(?:-v|--set|--variable)/u;
  */
 export function refuseMetaCommands(written: readonly string[], filled: readonly string[]): void {
   if (!written.some((element) => element.includes('{{'))) return;
-  for (const { program, index } of programsStartedBy(filled)) {
+  // Programs are compared one by one, so that a client behind ssh is seen too.
+  const asWritten = programsStartedBy(written);
+  for (const [index, { program, args }] of programsStartedBy(filled).entries()) {
     const begins = BEGINS[program];
     if (begins === undefined) continue;
-    for (const [at, element] of filled.entries()) {
-      const before = written[at] ?? '';
-      if (at <= index || before === element) continue;
-      const isVariable = program === 'psql' && (VARIABLE.test(element) || VARIABLE.test(filled[at - 1] ?? ''));
+    for (const [at, element] of args.entries()) {
+      const before = asWritten[index]?.args[at] ?? '';
+      if (before === element) continue;
+      const isVariable = program === 'psql' && (VARIABLE.test(element) || VARIABLE.test(args[at - 1] ?? ''));
       if (
         (begins.test(element) && !begins.test(before)) ||
         (isVariable && element.includes('\\') && !before.includes('\\'))

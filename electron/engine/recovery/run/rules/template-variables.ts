@@ -6,8 +6,10 @@ import type { RunbookSnapshot } from '../../../../contract/run/snapshot.ts';
 import { paramsEscapingRehearsal, rehearsalRefusalReason } from '../../../runbooks/format/rules/step-rules.ts';
 import { evaluateExpression, valueTypes } from '../../../runbooks/format/expression.ts';
 import { withColumnNames } from '../../../runbooks/format/table-rows.ts';
-import { fillTemplate, type TemplatePlace } from '../../../runbooks/format/template.ts';
+import { fillTemplate, type TemplatePlace, withoutEmptyOptions } from '../../../runbooks/format/template.ts';
 import { containsMask } from '../../../base/secrets/create-redactor.ts';
+import { quoteValue } from '../../../../contract/quoting.ts';
+import type { PinnedPlace } from '../../../../contract/runbook.ts';
 
 export interface BuiltInVariables {
   run_dir: string;
@@ -37,7 +39,23 @@ export function templateVariables(runState: RunState, scope: string, builtIns: B
     runState.order.filter(({ plan }) => plan.scope === scope).flatMap((step) => Object.keys(step.captures)),
   );
   const known = Object.fromEntries(Object.entries(named).filter(([name]) => !frozen.open.includes(name)));
-  return { values: { ...own, ...known, ...open }, captures };
+  const values = { ...own, ...known, ...open };
+  const pinned = (frozen.runbook.system?.pins ?? []).flatMap((place) =>
+    Object.entries(findPin(runState, place, values) ?? {}).map(
+      ([field, value]) => [`place.${place.name}.${field}`, value] as const,
+    ),
+  );
+  return { values: { ...values, ...Object.fromEntries(pinned) }, captures };
+}
+
+/** A called runbook has the pin of its caller, unless its values lead to another cluster. */
+export function findPin(
+  { pins }: RunState,
+  { name, ask }: PinnedPlace,
+  values: Readonly<Record<string, string>>,
+): Readonly<Record<string, string>> | null {
+  const asked = JSON.stringify(showArgv(ask, { values, captures: new Set() }));
+  return pins.find((pin) => pin.name === name && pin.asked === asked)?.values ?? null;
 }
 
 /** A param that waits for a scratch resource has no value yet; using it says so. */
@@ -95,9 +113,18 @@ export function fillWithVariables(
 
 /** Human text: what has no value yet stays as it is written. */
 export function fillForDisplay(text: string, names: TemplateVariables): string {
-  return withColumnNames(text).replace(/\{\{(\{\{|[a-z][a-z0-9_.]*\}\})/gu, (whole, inner: string) =>
-    inner === '{{' ? '{{' : (names.values[inner.slice(0, -2)] ?? whole),
+  return withColumnNames(text).replace(
+    /\{\{\{\{|\{\{([a-z][a-z0-9_.-]*)([|a-z]*)\}\}/gu,
+    (_whole, name: string | undefined, marks: string) => {
+      const value = name === undefined ? '{{' : names.values[name];
+      return value === undefined ? `{{${name ?? ''}}}` : quoteValue(value, name === undefined ? '' : marks);
+    },
   );
+}
+
+/** A command for people. */
+export function showArgv(argv: readonly string[], names: TemplateVariables): string[] {
+  return withoutEmptyOptions(argv, names.values).map((word) => fillForDisplay(word, names));
 }
 
 /** The value of a step's `when`, or why it has none; `undecided` when a decision was never taken. */

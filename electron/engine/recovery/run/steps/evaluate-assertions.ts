@@ -19,6 +19,7 @@ import { fillArgv } from './programs.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
 import { withColumnNames } from '../../../runbooks/format/table-rows.ts';
 import { runHelper } from './run-helper.ts';
+import { isRecord } from '../../../base/files/plain-data.ts';
 
 /** With what the programs of assertions and polls are run. */
 export interface ExecutionEnvironment {
@@ -79,19 +80,10 @@ export async function evaluateAssertions(
 }
 
 function filled(assertion: Assertion, names: TemplateVariables, files: Readonly<Record<string, string>>): Assertion {
-  const argv = 'run' in assertion ? { run: fillArgv(assertion.run, names, files) } : {};
-  return AssertionSchema.parse({ ...fillObject(assertion, names), ...argv });
-}
-
-function fillObject(assertion: Assertion, names: TemplateVariables): Record<string, unknown> {
-  return Object.fromEntries(
-    Object.entries(assertion).map(([name, value]) => [
-      name,
-      name === 'run' || name === 'json'
-        ? value
-        : fillNestedTemplates(value, (text) => fillWithVariables(withColumnNames(text), names, 'expected')),
-    ]),
-  );
+  const fill = (text: string): string => fillWithVariables(withColumnNames(text), names, 'expected');
+  const texts = fillNestedTemplates({ ...assertion, run: undefined }, fill);
+  const { run: _, ...rest } = isRecord(texts) ? texts : {};
+  return AssertionSchema.parse('run' in assertion ? { ...rest, run: fillArgv(assertion.run, names, files) } : rest);
 }
 
 function contextOf(

@@ -19,12 +19,18 @@ import { executeTableStep, rowStepsOf, underRowName } from './table-step.ts';
 import { executeServiceStep } from './service-step.ts';
 import { findRunningCopy, executeProgramStep, recordIntent } from './program-step.ts';
 import { describeFailures, createResult, createJudgedResult } from './step-result.ts';
+import { holdPlaces } from './pin-places.ts';
+import type { Runbook } from '../../../../contract/runbook.ts';
+import { type RunState, valuesInScope } from '../../../../contract/run/state.ts';
+import { takesValue, withRenamedValues } from '../../../runbooks/format/system/shared-values.ts';
+import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 
 export async function executeStep(
   context: RunContext,
   execution: StepExecution,
   purpose: ExecutionPurpose | 'call',
 ): Promise<void> {
+  await holdPlaces(context, execution);
   switch (purpose) {
     case 'call':
       return executeCallStep(context, execution);
@@ -42,7 +48,7 @@ async function executeByKind(context: RunContext, execution: StepExecution): Pro
   switch (block.kind) {
     case 'run': {
       if (await isSecretMissing(context, execution.step)) return;
-      if (block.for_each !== undefined) return executeTableStep(context, execution);
+      if (rowsOf(block).length > 0) return executeTableStep(context, execution);
       return block.background === undefined
         ? executeProgramStep(context, execution)
         : executeServiceStep(context, execution);
@@ -70,13 +76,14 @@ async function executeCallStep(context: RunContext, { step }: StepExecution): Pr
   if (block.kind !== 'call') throw new Error(`${path} calls nothing`);
   const names = context.templateVariables(scope);
   // at the table nothing was captured, and nothing uses the value but people who read it
-  const given = Object.fromEntries(
+  const written = Object.fromEntries(
     Object.entries(block.params ?? {}).map(([name, text]) => [
       name,
       context.runState.mode === 'tabletop' ? fillForDisplay(text, names) : fillWithVariables(text, names, 'text'),
     ]),
   );
   const called = runbookOf(context.runState.plan, path);
+  const given = { ...valuesForCalled(context.runState, scope, called), ...withRenamedValues(called, written) };
   const defaults = findFrozenRunbook(context.runState, path).params;
   const missing = Object.entries(called.front.params ?? {}).filter(
     ([name, param]) => param.required === true && given[name] === undefined && defaults[name] === undefined,
@@ -86,6 +93,22 @@ async function executeCallStep(context: RunContext, { step }: StepExecution): Pr
       hint: `Give it under params of step ${path}.`,
     });
   await context.record(() => [{ type: 'step.called', data: { step: path, params: { ...defaults, ...given } } }]);
+}
+
+/** The values of a system reach every runbook that is called, except where that has its own for this mode. */
+function valuesForCalled(runState: RunState, scope: string, called: Runbook): Record<string, string> {
+  const { mode } = runState;
+  const shared = runbookOf(runState.plan, scope).system?.values ?? [];
+  const { open } = findFrozenRunbook(runState, scope);
+  return Object.fromEntries(
+    Object.entries(valuesInScope(runState, scope)).filter(
+      ([name]) =>
+        shared.includes(name) &&
+        !open.includes(name) &&
+        takesValue(called, name) &&
+        (mode === 'live' || called.front.params?.[name]?.[mode] === undefined),
+    ),
+  );
 }
 
 /** `wait`: time passes, or a condition comes true. */

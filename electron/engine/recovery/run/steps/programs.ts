@@ -4,8 +4,8 @@ import { isAbsolute, join, resolve } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import type { RunState, StepState } from '../../../../contract/run/state.ts';
-import { ownPrograms, type StepBlock, type StepOf } from '../../../../contract/step.ts';
-import { secretNameIn, variablesIn } from '../../../runbooks/format/template.ts';
+import { actionsOf, ownPrograms, type StepBlock, type StepOf } from '../../../../contract/step.ts';
+import { secretNameIn, variablesIn, withoutEmptyOptions } from '../../../runbooks/format/template.ts';
 import { secretForEnvironment } from '../../../record/credentials/secret-file.ts';
 import { decodeText } from '../../../base/files/decode-text.ts';
 import { readBytesWithLimit, TooLargeError } from '../../../base/files/read-text-file.ts';
@@ -15,6 +15,7 @@ import { refuseMetaCommands, refuseMetaCommandsInStdin } from '../rules/meta-com
 import { downWithAlternate, modeRule } from '../rules/mode-rules.ts';
 import { type TemplateVariables, fillWithVariables, findFrozenRunbook } from '../rules/template-variables.ts';
 import type { RunContext } from './run-context.ts';
+import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 
 /** The programs as written: the step's own, or those that its mode or an unavailable dependency put in their place. */
 export interface SelectedPrograms {
@@ -35,10 +36,14 @@ type Programmed = StepOf<'run'> | StepOf<'secret'>;
 
 /** Names of secrets that a step's programs, assertions and polls are given. */
 export function findStepSecrets(block: StepBlock, stages: readonly (readonly string[])[]): string[] {
+  const ofActions =
+    actionsOf(block).length === 0
+      ? []
+      : rowsOf(block).flatMap((row) => findStepSecrets(row.block, ownPrograms(row.block)));
   const poll = 'wait_until' in block ? (block.wait_until?.run ?? []) : [];
   const texts = [...stages.flat(), ...poll, ...(block.undo?.run ?? [])];
   const stdin = 'stdin' in block && block.stdin !== undefined && 'secret' in block.stdin ? [block.stdin.secret] : [];
-  return [...new Set([...filesNamedIn(texts), ...findAssertionSecrets(block), ...stdin])];
+  return [...new Set([...filesNamedIn(texts), ...findAssertionSecrets(block), ...stdin, ...ofActions])];
 }
 
 /** Names of secrets that a step's assertions are given: they run in its environment. */
@@ -77,10 +82,11 @@ export function showStages(context: RunContext, { plan }: StepState, stages: Sel
 
 /** @throws EngineError `refused` when a value cannot stand where the runbook puts it */
 export function fillArgv(
-  argv: readonly string[],
+  written: readonly string[],
   names: TemplateVariables,
   secretFiles: Readonly<Record<string, string>>,
 ): string[] {
+  const argv = withoutEmptyOptions(written, names.values);
   const filled = argv.map((element) => fillWithVariables(element, names, 'argv', secretFiles));
   refuseMetaCommands(argv, filled);
   return filled;

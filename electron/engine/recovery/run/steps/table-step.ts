@@ -1,7 +1,7 @@
-/** A step with `for_each`: its rows run in order, and another attempt goes on with the first row that is not done. */
+/** A step with `for_each` or with several actions: its rows run in order, and another attempt goes on with the first row that is not done. */
 import type { AssertionResult } from '../../../../contract/assertion.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
-import { rowsOf, withColumnNames } from '../../../runbooks/format/table-rows.ts';
+import { rowsOf, tableOf, withColumnNames } from '../../../runbooks/format/table-rows.ts';
 import type { OutputSink } from '../../../base/tool/tool.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { fillForDisplay, type TemplateVariables } from '../rules/template-variables.ts';
@@ -47,8 +47,9 @@ export async function executeTableStep(context: RunContext, execution: StepExecu
   if (copy !== null) return context.record(() => [copy]);
   const rows = rowStepsOf(step, context.templateVariables(step.plan.scope));
   const open = rows.filter(({ isDone }) => !isDone);
-  // A mistake in the last row shows before the first has changed anything.
-  const [first] = open.map((row) => {
+  // A mistake in the last row of a table shows before the first has changed anything. An action may need what an earlier one finds.
+  const isTable = tableOf(step.plan.block).length > 0;
+  const [first] = (isTable ? open : open.slice(0, 1)).map((row) => {
     const prepared = prepareProgram(context, { ...execution, step: row.step });
     prepared.files.remove();
     return prepared;
@@ -60,6 +61,7 @@ export async function executeTableStep(context: RunContext, execution: StepExecu
     attempt,
     purpose: 'work',
     shown: showStages(context, step, ofAllRows),
+    ...(isTable ? {} : { what: open.map(({ name }) => context.redactor().text(name)).join(', ') }),
   });
   const begun = context.clock.uptime();
   const output: TableOutput = { sink: storeOutput(context, step.plan.path), size: 0 };
@@ -112,7 +114,11 @@ async function executeRow(
     const judged = await judgeProgram(context, execution, tried, outcome);
     results.push(...underRowName(name, judged.results));
     if (!judged.data.ok) return { ...judged.data, reason: `${name}: ${judged.data.reason ?? 'It failed.'}` };
-    await context.record(() => [{ type: 'step.row-done', data: { ...row, assertions: store(judged.results) } }]);
+    const { captures } = judged.data;
+    const found = Object.keys(captures).length === 0 ? {} : { captures };
+    await context.record(() => [
+      { type: 'step.row-done', data: { ...row, assertions: store(judged.results), ...found } },
+    ]);
     return judged.data;
   } finally {
     prepared.files.remove();

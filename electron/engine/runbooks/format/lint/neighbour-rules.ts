@@ -15,6 +15,7 @@ import { parseRunbook } from '../parse.ts';
 import { readRunbookBytes } from '../read-runbook.ts';
 import { findUnrehearsedSteps } from './rehearsed-calls.ts';
 import { findEarlyMessage } from './message-rules.ts';
+import { takesValue } from '../system/shared-values.ts';
 
 /** Runbooks by id, as far as they can be read. */
 export type OtherRunbooks = ReadonlyMap<string, Runbook>;
@@ -91,7 +92,8 @@ function* judgeCalls(draft: RunbookDraft, neighbours: OtherRunbooks): Iterable<L
         );
     for (const [name, param] of Object.entries(params)) {
       const value = block.params?.[name] ?? param.default ?? ('glob' in param ? param.glob : undefined);
-      if (param.required === true && value === undefined)
+      const isShared = draft.runbook.system?.values.includes(name) === true && takesValue(called, name);
+      if (param.required === true && value === undefined && !isShared)
         yield errorAt(
           at,
           'missing-field',

@@ -12,6 +12,7 @@ import { sequenceRules } from './sequence-rules.ts';
 import { waysThrough } from './ways.ts';
 import { findPlaceholder } from './shell-rules.ts';
 import { DAY_S } from '../../../../contract/wording.ts';
+import { actionsOf, capturesOf } from '../../../../contract/step.ts';
 
 /** Seconds from the start until service is back, when every step takes its budget. */
 function recoverySeconds(steps: readonly Step[], executed: ReadonlySet<Step>): number {
@@ -158,7 +159,7 @@ function* captureOrder(draft: RunbookDraft): Iterable<LintFinding> {
   const { steps } = draft.runbook;
   const producers = new Map<string, Set<string>>();
   for (const { id, block } of steps) {
-    const names = [...Object.keys(block.capture ?? {}), ...(block.kind === 'decide' ? [block.as] : [])];
+    const names = [...Object.keys(capturesOf(block)), ...(block.kind === 'decide' ? [block.as] : [])];
     for (const name of names) producers.set(name, (producers.get(name) ?? new Set()).add(id));
   }
   for (const [step, locate] of draft.steps) {
@@ -168,7 +169,8 @@ function* captureOrder(draft: RunbookDraft): Iterable<LintFinding> {
       for (const [index, word] of argv.entries())
         for (const name of variablesIn(word)) {
           const from = producers.get(name);
-          const own = from?.has(step.id) === true && use !== 'run' && use !== 'pipe';
+          const own =
+            from?.has(step.id) === true && (actionsOf(step.block).length > 0 || (use !== 'run' && use !== 'pipe'));
           if (from === undefined || own || [...from].some((id) => before.has(id))) continue;
           yield warningAt(
             locate([...path, index]),

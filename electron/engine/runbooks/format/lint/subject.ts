@@ -5,6 +5,7 @@ import type { Step } from '../../../../contract/runbook.ts';
 import { type StartedProgram, type StepCommandLine, commandLinesOf, programsStartedBy } from '../commands.ts';
 import type { RunbookDraft, FieldLocator } from '../draft.ts';
 import type { FieldPath } from '../../../base/files/lint-finding.ts';
+import { actionsOf, assertionsIn } from '../../../../contract/step.ts';
 
 /** A command line of a subject, taken apart. */
 export interface ParsedCommandLine extends StepCommandLine {
@@ -45,8 +46,9 @@ export function lintSubjectsOf(draft: RunbookDraft): LintSubject[] {
   const subjects: LintSubject[] = [];
   for (const [step, locate] of draft.steps)
     subjects.push({ id: step.id, step, check: null, locate, argvs: taken(commandLinesOf(step.block)), draft });
-  for (const [{ id, block }, locate] of draft.checks)
-    subjects.push({ id, step: null, check: block, locate, argvs: taken(checkArgvs(block)), draft });
+  for (const [{ id, block, follows }, locate] of draft.checks)
+    if (follows === undefined)
+      subjects.push({ id, step: null, check: block, locate, argvs: taken(checkArgvs(block)), draft });
   return subjects;
 }
 
@@ -61,13 +63,16 @@ function checkArgvs(block: CheckBlock): StepCommandLine[] {
 
 /** What must hold after the step or in the check. */
 export function assertionsOf(subject: LintSubject): readonly Assertion[] {
-  if (subject.step !== null) return subject.step.block.verify ?? [];
+  if (subject.step !== null) return assertionsIn(subject.step.block);
   return subject.check?.kind === 'command' || subject.check?.kind === 'http' ? (subject.check.verify ?? []) : [];
 }
 
 export function hasWait(subject: LintSubject): boolean {
   const block = subject.step?.block;
-  return block !== undefined && (block.kind === 'run' || block.kind === 'wait') && block.wait_until !== undefined;
+  return (
+    block !== undefined &&
+    [block, ...actionsOf(block)].some((one) => 'wait_until' in one && one.wait_until !== undefined)
+  );
 }
 
 /** Whether anything looks at what the subject's program printed. */

@@ -5,6 +5,7 @@ import { sizeBytes } from '../../../../contract/scalars.ts';
 import { programBaseName } from '../commands.ts';
 import type { FieldPath } from '../../../base/files/lint-finding.ts';
 import type { LintSubject, SubjectAdvice } from './subject.ts';
+import type { NumberRule } from '../../../../contract/describe-assertion.ts';
 
 interface PlacedAssertion {
   item: Assertion | OutputAssertion | QueryAssertion;
@@ -57,7 +58,10 @@ function holdsAlways(item: PlacedAssertion['item']): string | null {
   if ('number' in item && item.number !== undefined)
     return item.number.equals === undefined ? boundHoldsAlways(item.number) : null;
   if ('json' in item && item.matches !== undefined) return matchesAll(item.matches);
-  if ('json' in item) return item.equals === undefined && item.exists === undefined ? boundHoldsAlways(item) : null;
+  if ('json' in item)
+    return item.equals === undefined && item.exists === undefined
+      ? boundHoldsAlways({ min: item.min, max: item.max })
+      : null;
   if ('file' in item)
     return item.min_size !== undefined &&
       sizeBytes(item.min_size) === 0 &&
@@ -75,8 +79,8 @@ function holdsAlways(item: PlacedAssertion['item']): string | null {
 }
 
 /** Counts are never negative, so a lower bound of zero says nothing. */
-function boundHoldsAlways({ min, max }: { min?: number | undefined; max?: number | undefined }): string | null {
-  return min !== undefined && min <= 0 && max === undefined ? `min: ${min}` : null;
+function boundHoldsAlways({ min, max }: NumberRule): string | null {
+  return typeof min === 'number' && min <= 0 && max === undefined ? `min: ${min}` : null;
 }
 
 function textHoldsAlways(test: {

@@ -1,7 +1,7 @@
 /** What a step or a check must have, and what cannot stand together in one. */
 import type { LintFinding, Step } from '../../../../contract/runbook.ts';
 import type { Probe } from '../../../../contract/check.ts';
-import type { StepBlock, StepOf } from '../../../../contract/step.ts';
+import { actionsOf, type StepBlock, type StepOf } from '../../../../contract/step.ts';
 import { destructiveEffectOfLine, commandLinesOf } from '../commands.ts';
 import type { RunbookDraft, FieldLocator } from '../draft.ts';
 import { type FieldPath, errorAt } from '../../../base/files/lint-finding.ts';
@@ -45,7 +45,7 @@ function* kindFaults(block: StepBlock, locate: FieldLocator): Iterable<LintFindi
 }
 
 function* runFaults(block: StepOf<'run'>, locate: FieldLocator): Iterable<LintFinding> {
-  if (!exactlyOne([block.run, block.pipe]))
+  if (!exactlyOne([block.run, block.pipe, block.actions]))
     yield errorAt(
       locate(['kind']),
       'run-or-pipe',
@@ -82,7 +82,10 @@ function* commonFaults(block: StepBlock, locate: FieldLocator): Iterable<LintFin
     );
   }
   const proves =
-    block.verify !== undefined || block.kind === 'check' || (block.kind === 'wait' && block.wait_until !== undefined);
+    block.verify !== undefined ||
+    actionsOf(block).length > 0 ||
+    block.kind === 'check' ||
+    (block.kind === 'wait' && block.wait_until !== undefined);
   if (block.teardown === true && !proves)
     yield errorAt(
       locate(['teardown']),
@@ -151,8 +154,9 @@ export function* checkNoSelfCall(draft: RunbookDraft): Iterable<LintFinding> {
 
 /** Why a rehearsal may not run a step as it stands; null when it may. Also asked at run time. */
 export function rehearsalRefusalReason(step: Step, params: Params): string | null {
-  const { block } = step;
-  const rows = rowsOf(block).map((row) => rehearsalRefusalReason({ ...step, block: row.block }, params));
+  const { rehearsed: block = step.block, ...live } = step;
+  if (block.at?.confined === true) return null;
+  const rows = rowsOf(block).map((row) => rehearsalRefusalReason({ ...live, block: row.block }, params));
   if (rows.length > 0) return rows.find((why) => why !== null) ?? null;
   const mode = block.modes?.rehearsal ?? 'run';
   if (mode === 'simulate' || mode === 'skip' || block.kind === 'decide' || block.kind === 'approve') return null;

@@ -8,6 +8,7 @@ import { type FieldPath, errorAt, closestWord } from '../../../base/files/lint-f
 import { BUILT_IN_VARIABLES, SCRATCH_FIELDS, parseTemplate, secretNameIn } from '../template.ts';
 import { tableOf } from '../table-rows.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
+import { PINNED_FIELDS } from '../system/places/kubernetes.ts';
 
 /** Fields in which `{{` has no meaning; ids, enums and durations are refused by their own form. */
 const NO_TEMPLATES: ReadonlySet<string> = new Set([
@@ -88,8 +89,11 @@ function namesOf(draft: RunbookDraft): Names {
     SCRATCH_FIELDS[kind].map((field) => `scratch.${name}.${field}`),
   );
   const captured = [...checks, ...steps].flatMap(({ block }) => queryCapturesOf(block).map(({ name }) => name));
+  const pinned = (draft.runbook.system?.pins ?? []).flatMap(({ name }) =>
+    PINNED_FIELDS.map((field) => `place.${name}.${field}`),
+  );
   return {
-    values: new Set([...valueTypes(draft.runbook).keys(), ...BUILT_IN_VARIABLES, ...scratch, ...captured]),
+    values: new Set([...valueTypes(draft.runbook).keys(), ...BUILT_IN_VARIABLES, ...scratch, ...captured, ...pinned]),
     secrets: new Set(Object.keys(front.secrets ?? {})),
     broken: draft.broken,
   };

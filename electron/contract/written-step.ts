@@ -1,0 +1,96 @@
+/** Steps and checks as their authors write them. Reading a runbook spells them out into the commands that a run carries out. */
+import { z } from 'zod';
+import { Argv, Assertion, NumberAssertion, RunAssertion, TextTest, WaitUntil } from './assertion.ts';
+import { CheckBlock, CommandCheck } from './check.ts';
+import { Id } from './scalars.ts';
+import { COMMON_STEP_FIELDS, ModeWord, OTHER_STEPS, RunStep, WaitStep } from './step.ts';
+
+/** A place of the system file. */
+const on = { on: Id.optional() };
+const { min, max } = NumberAssertion.shape.number.shape;
+
+/** What the output must be, in short. */
+export const Expected = z
+  .strictObject({
+    ...TextTest.shape,
+    min,
+    max,
+    equals: z.union([z.number(), z.string()]).optional(),
+  })
+  .refine((test) => Object.keys(test).length > 0, 'say what it must be: min, max, equals, contains or matches');
+export type Expected = z.infer<typeof Expected>;
+
+const Sql = z.union([z.string(), z.array(z.string()).min(1).max(100)]);
+const asked = { sql: Sql, expect: Expected.optional(), ...on };
+
+const WrittenAssertion = z.union([
+  ...Assertion.options.filter((option) => option !== RunAssertion),
+  RunAssertion.extend(on),
+  z.strictObject({ ...asked, title: z.string().optional() }),
+]);
+export type WrittenAssertion = z.infer<typeof WrittenAssertion>;
+
+const WrittenWait = z.union([WaitUntil.extend(on), WaitUntil.omit({ run: true }).extend(asked)]);
+export type WrittenWait = z.infer<typeof WrittenWait>;
+
+const Stage = z.union([Argv, z.strictObject({ run: Argv, on: Id })]);
+export type WrittenStage = z.infer<typeof Stage>;
+const Pipe = z.array(Stage).min(2).max(16);
+
+const placed = {
+  ...on,
+  verify: z.array(WrittenAssertion).min(1).optional(),
+  undo: z.strictObject({ run: Argv, ...on }).optional(),
+  modes: COMMON_STEP_FIELDS.modes
+    .unwrap()
+    .extend({
+      rehearsal: z
+        .union([ModeWord, z.strictObject({ run: Argv, ...on }), z.strictObject({ pipe: Pipe, ...on })])
+        .optional(),
+    })
+    .optional(),
+};
+const polled = { wait_until: WrittenWait.optional() };
+const CommonStep = z.strictObject(COMMON_STEP_FIELDS).omit({ at: true }).extend(placed);
+const workloads = { on: Id, what: z.union([z.string(), z.array(z.string()).min(1).max(30)]) };
+const { check, manual, decide, approve, secret, notify, call } = OTHER_STEPS;
+
+export const WrittenStep = z.discriminatedUnion('kind', [
+  RunStep.omit({ at: true, actions: true }).extend({
+    ...placed,
+    ...polled,
+    pipe: Pipe.optional(),
+    expect: Expected.optional(),
+  }),
+  check.omit({ at: true }).extend(placed),
+  manual.omit({ at: true }).extend(placed),
+  decide.omit({ at: true }).extend(placed),
+  approve.omit({ at: true }).extend(placed),
+  secret.omit({ at: true }).extend(placed),
+  WaitStep.omit({ at: true }).extend({ ...placed, ...polled }),
+  notify.omit({ at: true }).extend(placed),
+  call.omit({ at: true }).extend(placed),
+  CommonStep.extend({
+    kind: z.literal('sql'),
+    on: Id,
+    query: Sql,
+    expect: Expected.optional(),
+    for_each: RunStep.shape.for_each,
+    ...polled,
+  }),
+  CommonStep.extend({ kind: z.literal('stop'), ...workloads }),
+  CommonStep.extend({
+    kind: z.literal('start'),
+    ...workloads,
+    /** Of a Kubernetes workload; without it, the size that it had when it was stopped. */
+    size: z.union([z.int().min(1), z.string()]).optional(),
+  }),
+]);
+export type WrittenStep = z.infer<typeof WrittenStep>;
+export type WrittenStepOf<K extends WrittenStep['kind']> = Extract<WrittenStep, { kind: K }>;
+
+export const WrittenCheck = z.discriminatedUnion('kind', [
+  CommandCheck.extend(on),
+  ...CheckBlock.options.filter((option) => option !== CommandCheck),
+]);
+export type WrittenCheck = z.infer<typeof WrittenCheck>;

@@ -1,0 +1,71 @@
+/** A run holds on to its clusters: another current context, or a kubeconfig that was edited, never sends a command elsewhere. */
+import { writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { EngineError } from '../../../../contract/errors.ts';
+import { runbookOf } from '../../../../contract/run/plan.ts';
+import type { PinnedPlace } from '../../../../contract/runbook.ts';
+import { lastErrorLine } from '../../../proof/examine/run-program.ts';
+import { fillWithVariables, findPin, showArgv } from '../rules/template-variables.ts';
+import { fillArgv } from './programs.ts';
+import type { RunContext, StepExecution } from './run-context.ts';
+import { runHelper } from './run-helper.ts';
+
+const ASK_MS = 60_000;
+
+/** At the start of a run. A cluster that cannot be pinned now is tried again by its first step, which then says why. */
+export async function pinAtStart(context: RunContext): Promise<void> {
+  if (context.runState.mode === 'tabletop') return;
+  const places = runbookOf(context.runState.plan, '').system?.pins ?? [];
+  for (const place of places.filter(({ is_new }) => !is_new))
+    await pinPlace(context, place, '').catch((thrown: unknown) => {
+      if (!(thrown instanceof EngineError)) throw thrown;
+    });
+}
+
+/** @throws EngineError when a cluster of the step cannot be found, or is another one than it was */
+export async function holdPlaces(context: RunContext, { step: { plan }, signal }: StepExecution): Promise<void> {
+  const places = runbookOf(context.runState.plan, plan.scope).system?.pins ?? [];
+  const text = places.length === 0 || context.runState.mode === 'tabletop' ? '' : JSON.stringify(plan.block);
+  for (const place of places.filter(({ name }) => text.includes(`{{place.${name}.`)))
+    await pinPlace(context, place, plan.scope, signal);
+}
+
+async function pinPlace(context: RunContext, place: PinnedPlace, scope: string, signal?: AbortSignal): Promise<void> {
+  const { name } = place;
+  const { runState } = context;
+  const names = context.templateVariables(scope);
+  const before = findPin(runState, place, names.values);
+  const env = context.toolEnvironment(scope);
+  const outcome = await runHelper(context, {
+    argv: fillArgv(before === null ? place.ask : place.ask_again, names, {}),
+    cwd: context.runDir,
+    env,
+    marker: `${context.id}/place-${name}`,
+    timeoutMs: ASK_MS,
+    ...(signal === undefined ? {} : { signal }),
+  });
+  const [current = '', address = ''] = outcome.stdout.text.trim().split('\n');
+  if (!outcome.ok || address === '')
+    throw new EngineError('not-found', `The cluster of the place ${name} cannot be found: ${lastErrorLine(outcome)}.`, {
+      hint: 'Look at its context and its kubeconfig in the system file, then try again.',
+    });
+  // The laptop that takes a run over has a kubeconfig of its own, which must lead to the same cluster.
+  const inherited =
+    runState.created.taken_over === undefined ? undefined : runState.pins.find((pin) => pin.name === name);
+  const known = (before ?? inherited?.values)?.['address'];
+  if (known !== undefined && known !== address)
+    throw new EngineError('refused', `The place ${name} was ${known}, and its context now leads to ${address}.`, {
+      hint: 'Put the kubeconfig back as it was, or start a new run.',
+    });
+  // Of several kubeconfigs, the first that names a current context decides. So a script gets the pinned one, and no key is copied.
+  const choice = join(context.runDir, `${name}.${current.replace(/[^\w.-]/gu, '_').slice(-80)}.context`);
+  writeFileSync(choice, `apiVersion: v1\nkind: Config\ncurrent-context: ${JSON.stringify(current)}\n`, { mode: 0o600 });
+  const own =
+    fillWithVariables(place.kubeconfig, names, 'path') ||
+    (env['KUBECONFIG'] ?? join(env['HOME'] ?? homedir(), '.kube', 'config'));
+  const values = { context: current, address, kubeconfig: `${choice}${delimiter}${own}` };
+  if (before?.['kubeconfig'] === values.kubeconfig) return;
+  const asked = JSON.stringify(showArgv(place.ask, names));
+  await context.record(() => [{ type: 'place.pinned', data: { name, asked, values } }]);
+}

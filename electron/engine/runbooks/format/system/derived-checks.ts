@@ -1,0 +1,131 @@
+/** The checks that nobody writes: they follow from the system file and from what the steps do. */
+import type { CheckBlock } from '../../../../contract/check.ts';
+import type { Check, Runbook, Step } from '../../../../contract/runbook.ts';
+import type { SystemFile } from '../../../../contract/system.ts';
+import { commandLinesOf } from '../commands.ts';
+import { evaluateExpression, valueTypes } from '../expression.ts';
+import { neededPrograms } from '../needed-programs.ts';
+import { asWords } from './places/command-words.ts';
+import type { ResolvedPlace } from './places/place-kind.ts';
+import { describePlace, machineOf, reach, Scene } from './scene.ts';
+
+type Unfinished = Pick<Runbook, 'front' | 'steps' | 'checks'>;
+/** A check without its severity, which depends on whether a run needs it. */
+interface Derived {
+  block: CheckBlock;
+  steps: Step[];
+}
+
+/** A check that the runbook has under the same id stands in its place. */
+export function deriveChecks(runbook: Unfinished, system: SystemFile): Check[] {
+  const steps = runbook.steps.filter(({ block }) => (block.modes?.live ?? 'run') === 'run' && block.teardown !== true);
+  const isNeeded = neededByDefault(runbook);
+  return [...keyChecks(steps, system), ...placeChecks(steps, system), ...toolChecks(steps, runbook)]
+    .filter(({ block, steps: from }) => from.length > 0 && !runbook.checks.some(({ id }) => id === block.id))
+    .map(({ block, steps: from }) => ({
+      id: block.id,
+      line: 1,
+      follows: from.map(({ id }) => id),
+      block: from.some(isNeeded) ? block : { ...block, severity: 'warning' },
+    }));
+}
+
+/** What lies on a way that is not the usual one, or that a decision opens, must not keep a run from starting. */
+function neededByDefault(runbook: Unfinished): (step: Step) => boolean {
+  const defaults = Object.entries(runbook.front.params ?? {}).flatMap(([name, param]) =>
+    param.default === undefined ? [] : [[name, String(param.default)] as const],
+  );
+  const standIns = new Set(runbook.steps.map(({ block }) => block.alternate?.step));
+  const types = valueTypes(runbook);
+  const judged = new Map<string, boolean>();
+  return ({ id, block: { when } }) => {
+    if (when === undefined || standIns.has(id)) return !standIns.has(id);
+    if (!judged.has(when)) {
+      const result = evaluateExpression(when, types, Object.fromEntries(defaults));
+      judged.set(when, result.kind === 'value' && result.value);
+    }
+    return judged.get(when) === true;
+  };
+}
+
+const toId = (name: string): string =>
+  name
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/gu, '-')
+    .slice(0, 50);
+
+function keyChecks(steps: readonly Step[], { secrets = {} }: SystemFile): Derived[] {
+  return Object.entries(secrets).flatMap(([name, { sources }]) => {
+    const [key] = sources.flatMap((source) =>
+      typeof source === 'object' && 'escrow' in source ? [source.escrow] : [],
+    );
+    if (key === undefined) return [];
+    const named = new RegExp(`"secret":"${name}"|secret_file:${name}\\}`, 'u');
+    const block: CheckBlock = {
+      kind: 'escrow',
+      id: `key-${toId(name)}`,
+      title: `The custodians hold the key ${key}`,
+      key,
+      severity: sources.length === 1 ? 'blocker' : 'warning',
+      expires: '30d',
+      remedy: 'Enrol the key, and verify the shares of its custodians.',
+    };
+    return [{ block, steps: steps.filter((step) => named.test(JSON.stringify(step.block))) }];
+  });
+}
+
+/** Only a warning: on a quiet day the place may be out of this laptop's reach, and on the bad day it may be what is lost. */
+function placeChecks(steps: readonly Step[], system: SystemFile): Derived[] {
+  const scene = new Scene(system, 'check');
+  const testedBy = (step: Step): string | undefined =>
+    step.block.at === undefined ? undefined : testedPlace(scene.place(step.block.at.name))?.name;
+  return [...new Set(steps.flatMap((step) => testedBy(step) ?? []))].map((name) => {
+    const place = scene.place(name);
+    const { run, verify } = place.behaviour.test;
+    const block: CheckBlock = {
+      kind: 'command',
+      id: `place-${name}`,
+      title: `The place ${name} can be reached: ${describePlace(place)}`.slice(0, 200).replace(/\{\{?\w*\}?$/u, ''),
+      run: asWords(reach(place, { argv: run, env: {} })),
+      verify,
+      timeout: '30s',
+      severity: 'warning',
+      expires: '1d',
+      remedy: `Look at the address and the login of ${name} in the system file.`,
+    };
+    return { block, steps: steps.filter((step) => testedBy(step) === name) };
+  });
+}
+
+/** Of a file or a folder, its machine. Nothing of this laptop, and nothing of a cluster that the run has yet to create. */
+function testedPlace(place: ResolvedPlace): ResolvedPlace | null {
+  for (let one: ResolvedPlace | null = place; one !== null; one = one.parent)
+    if (typeof one.definition === 'object' && 'new' in one.definition && one.definition.new === true) return null;
+  const { definition } = place;
+  const isPath = typeof definition === 'object' && ('folder' in definition || 'sqlite' in definition);
+  const tested = isPath ? machineOf(place) : place;
+  return tested?.definition === 'laptop' ? null : tested;
+}
+
+function toolChecks(steps: readonly Step[], { checks }: Unfinished): Derived[] {
+  const users = new Map<string, Step[]>();
+  for (const step of steps) {
+    const lines = commandLinesOf(step.block).filter(({ use }) => use !== 'rehearsal' && use !== 'alternate');
+    for (const program of new Set(lines.flatMap(({ argv }) => neededPrograms(argv))))
+      if (/^[a-z][\w.+-]*$/iu.test(program)) users.set(program, [...(users.get(program) ?? []), step]);
+  }
+  return [...users]
+    .filter(([tool]) => !checks.some(({ block }) => block.kind === 'tool' && block.tool === tool))
+    .map(([tool, from]) => ({
+      steps: from,
+      block: {
+        kind: 'tool',
+        id: `tool-${toId(tool)}`,
+        title: `${tool} is on this laptop`,
+        tool,
+        severity: 'blocker',
+        expires: '30d',
+        remedy: `Install ${tool}, or put it into the toolbox of the kit.`,
+      },
+    }));
+}

@@ -1,0 +1,44 @@
+/** An account and a region of AWS. */
+import type { PlaceOf } from '../../../../../contract/system.ts';
+import { programOf, withOptions } from './command-words.ts';
+import type { PlaceBehaviour } from './place-kind.ts';
+
+/** These services exist once, and refuse a request that is signed for another region. */
+const GLOBAL_SERVICES: ReadonlySet<string> = new Set([
+  'route53',
+  'route53domains',
+  'iam',
+  'cloudfront',
+  'organizations',
+]);
+const GLOBAL_REGION = 'us-east-1';
+
+export function awsRegion({ aws: region, account, profile, credentials, endpoint }: PlaceOf<'aws'>): PlaceBehaviour {
+  const takes = (argv: readonly string[]): boolean => programOf(argv) === 'aws';
+  const keys = credentials === undefined ? {} : { AWS_SHARED_CREDENTIALS_FILE: credentials };
+  return {
+    title: account === undefined ? `AWS in ${region}` : `the AWS account ${account} in ${region}`,
+    fields: { region, account, endpoint },
+    takes,
+    enter(command) {
+      // A laptop is no instance, and asking for the keys of one takes long.
+      const env = { ...keys, AWS_EC2_METADATA_DISABLED: 'true', ...command.env };
+      if (!takes(command.argv)) {
+        const chosen = profile === undefined ? {} : { AWS_PROFILE: profile };
+        const elsewhere = endpoint === undefined ? {} : { AWS_ENDPOINT_URL: endpoint };
+        return { ...command, env: { AWS_REGION: region, AWS_DEFAULT_REGION: region, ...chosen, ...elsewhere, ...env } };
+      }
+      const service = command.argv.slice(1).find((word) => !word.startsWith('-')) ?? '';
+      const argv = withOptions(command.argv, [
+        ['--region', GLOBAL_SERVICES.has(service) ? GLOBAL_REGION : region],
+        ['--profile', profile],
+        ['--endpoint-url', endpoint],
+      ]);
+      return { ...command, argv, env };
+    },
+    test: {
+      run: ['aws', 'sts', 'get-caller-identity', '--query=Account', '--output=text'],
+      verify: [{ stdout: account === undefined ? { matches: '^\\d{12}$' } : { contains: account } }],
+    },
+  };
+}

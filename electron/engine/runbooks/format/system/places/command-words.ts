@@ -1,0 +1,91 @@
+/** Words that several kinds of places put around a command. */
+import { quoteTemplate } from '../../../../../contract/quoting.ts';
+import { programBaseName } from '../../commands.ts';
+import { secretFilesIn } from '../../template.ts';
+import { type PlacedCommand, PlaceMistake } from './place-kind.ts';
+
+export const programOf = (argv: readonly string[]): string => programBaseName(argv[0] ?? '');
+
+/** Options go behind the program. One that the command has already, in any of its spellings, stays as the author wrote it. */
+export function withOptions(
+  argv: readonly string[],
+  options: readonly (readonly [spellings: string, value: string | number | undefined])[],
+): string[] {
+  const end = argv.indexOf('--');
+  const own = (end < 0 ? argv : argv.slice(0, end)).map((word) => word.split('=')[0]);
+  const added = options.flatMap(([spellings, value]) => {
+    const names = spellings.split(' ');
+    if (value === undefined || names.some((name) => own.includes(name))) return [];
+    return [`${names[0] ?? ''}=${String(value).replace(/^\{\{([\w.-]+)\}\}$/u, '{{$1|optional}}')}`];
+  });
+  return [...argv.slice(0, 1), ...added, ...argv.slice(1)];
+}
+
+/** With its folder and its plain variables as words; its secrets are still to be passed. */
+export function withPlainSettings({ argv, env, cwd, ...rest }: PlacedCommand): PlacedCommand {
+  const entries = Object.entries(env);
+  const words = [
+    ...(cwd === undefined ? [] : ['-C', cwd]),
+    ...entries.flatMap(([name, value]) => (typeof value === 'string' ? [`${name}=${value}`] : [])),
+  ];
+  return {
+    ...rest,
+    argv: words.length === 0 ? argv : ['env', ...words, ...argv],
+    env: Object.fromEntries(entries.filter(([, value]) => typeof value !== 'string')),
+  };
+}
+
+/** The whole command as words. A secret reaches its variable from a file, so that it stands in no argument. */
+export function asWords(command: PlacedCommand): string[] {
+  const { argv, env } = withPlainSettings(command);
+  return Object.entries(env).reduce<string[]>(
+    (inner, [name, value]) =>
+      typeof value === 'string'
+        ? inner
+        : [
+            'sh',
+            '-c',
+            `${name}=$(cat "$0") && export ${name} && exec "$@"`,
+            `{{secret_file:${value.secret}}}`,
+            ...inner,
+          ],
+    [...argv],
+  );
+}
+
+/** As another account of the same machine. */
+export function asAccount(command: PlacedCommand, account: string, isRoot: boolean): PlacedCommand {
+  const inner = withPlainSettings(command);
+  const kept = Object.keys(inner.env);
+  const words = isRoot
+    ? ['runuser', '-u', account, '--']
+    : ['sudo', '-n', ...(kept.length === 0 ? [] : [`--preserve-env=${kept.join(',')}`]), '-u', account, '--'];
+  return { ...inner, argv: [...words, ...inner.argv] };
+}
+
+/** One line for a POSIX shell, which gives the program exactly these words, whatever their values are. */
+export function asShellLine(argv: readonly string[]): string {
+  const isPlain = (word: string, index: number): boolean =>
+    /^[\w@%+=:,./-]+$/u.test(word) && (index > 0 || !word.includes('='));
+  return argv.map((word, index) => (isPlain(word, index) ? word : `'${quoteTemplate(word, '|sh')}'`)).join(' ');
+}
+
+export function refuseSecretFiles({ argv }: PlacedCommand, where: string): void {
+  const [secret] = argv.flatMap(secretFilesIn);
+  if (secret !== undefined) throw secretCannotEnter(secret, where);
+}
+
+export function secretCannotEnter(secret: string, where: string): PlaceMistake {
+  return new PlaceMistake(
+    `The secret ${secret} cannot be passed into ${where} in this way.`,
+    `Give it to the program with stdin: {secret: ${secret}}.`,
+  );
+}
+
+/** SQL whose values stay text where they stand between quotes. */
+export function withQuotedValues(sql: string, marks: Readonly<Record<string, string>>): string {
+  return sql.replace(/--.*|'[^']*'|"[^"]*"|`[^`]*`/gu, (quoted) => {
+    const mark = marks[quoted.charAt(0)];
+    return mark === undefined ? quoted : quoted.replace(/(?<!\{)\{\{([\w.-]+)\}\}/gu, `{{$1|${mark}}}`);
+  });
+}

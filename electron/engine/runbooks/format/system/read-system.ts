@@ -1,0 +1,97 @@
+/** Finds and reads the system file of a runbook, and the former names beside it. */
+import type { z } from 'zod';
+import type { Param } from '../../../../contract/front-matter.ts';
+import { FormerFile, type LintFinding } from '../../../../contract/runbook.ts';
+import { Id } from '../../../../contract/scalars.ts';
+import { SystemFile } from '../../../../contract/system.ts';
+import { SIZE_LIMITS } from '../../../../contract/limits.ts';
+import { decodeText } from '../../../base/files/decode-text.ts';
+import { errorAt, type FieldPath } from '../../../base/files/lint-finding.ts';
+import { validateBlock } from '../../../base/files/validate.ts';
+import { parseBlock } from '../../../base/files/yaml-block.ts';
+import type { FieldLocator } from '../draft.ts';
+import { digestOf, type ReadBeside } from '../includes.ts';
+import { checkSystem } from './system-rules.ts';
+
+export const SYSTEM_FILE = 'system.yaml';
+export const FORMER_FILE = 'former.yaml';
+
+export interface System {
+  /** Its name, in the folder of the runbook. */
+  file: string;
+  definition: SystemFile;
+  /** Each as a parameter, with its value for rehearsals. */
+  values: Record<string, Param>;
+  former: FormerFile;
+}
+
+export interface SystemLookup {
+  system: System | null;
+  /** Their lines are those of `file`. */
+  faults: (LintFinding & { file: string })[];
+  /** Of each file that was looked for; empty for one that is not there or is not this system's. */
+  digests: Record<string, string>;
+}
+
+export interface SystemFault {
+  path: FieldPath;
+  message: string;
+  fix: string;
+}
+
+/** A folder with several systems has a `NAME.system.yaml` for each. A file of that name that is not Blackstart's is passed over. */
+export function findSystem(name: unknown, readBeside: ReadBeside): SystemLookup {
+  const lookup: SystemLookup = { system: null, faults: [], digests: {} };
+  const id = Id.safeParse(name).data;
+  for (const file of id === undefined ? [] : [`${id}.${SYSTEM_FILE}`, SYSTEM_FILE]) {
+    const bytes = readBeside(file);
+    lookup.digests[file] = digestOf(bytes);
+    const text = bytes === null ? '' : textOf(bytes);
+    const stated = /^["']?system["']?: *["']?([\w-]+)/mu.exec(text)?.[1] ?? id;
+    if (!/^["']?blackstart["']?:/mu.test(text) || stated !== id) continue;
+    const read = readYaml(SystemFile, text, file, lookup);
+    if (read === null) return lookup;
+    const values = paramsOf(read.value);
+    for (const { path, message, fix } of checkSystem(read.value, values))
+      lookup.faults.push({ ...errorAt(read.locate(path), 'system', message, fix), file });
+    const former = readBeside(FORMER_FILE);
+    lookup.digests[FORMER_FILE] = digestOf(former);
+    const names = former === null ? null : readYaml(FormerFile, textOf(former), FORMER_FILE, lookup);
+    return { ...lookup, system: { file, definition: read.value, values, former: names?.value ?? {} } };
+  }
+  return lookup;
+}
+
+function textOf(bytes: Uint8Array): string {
+  const decoded = decodeText(bytes);
+  return decoded.ok ? decoded.text : Buffer.from(bytes).toString('latin1');
+}
+
+function readYaml<S extends z.ZodType>(
+  schema: S,
+  text: string,
+  file: string,
+  { faults }: SystemLookup,
+): { value: z.output<S>; locate: FieldLocator } | null {
+  const block = parseBlock(text, { contentLine: 1, indent: 0 }, { kind: 'file', largest: SIZE_LIMITS.runbook });
+  const errors = block.findings.filter(({ severity }) => severity === 'error');
+  const checked = errors.length > 0 ? null : validateBlock(schema, { ...block, data: block.data ?? {} });
+  if (checked?.ok === true) return { value: checked.value, locate: block.locate };
+  faults.push(...(checked?.findings ?? errors).map((finding) => ({ ...finding, file })));
+  return null;
+}
+
+function paramsOf({ values = {}, rehearsal }: SystemFile): Record<string, Param> {
+  return Object.fromEntries(
+    Object.entries(values).map(([name, value]) => {
+      const sandbox = rehearsal?.values?.[name];
+      return [name, { ...paramOf(value), ...(sandbox === undefined ? {} : { rehearsal: String(sandbox) }) }];
+    }),
+  );
+}
+
+function paramOf(value: NonNullable<SystemFile['values']>[string]): Param {
+  if (typeof value === 'string') return { type: 'string', default: value };
+  if (typeof value === 'number') return { type: 'int', default: value };
+  return typeof value === 'boolean' ? { type: 'bool', default: value } : value;
+}

@@ -1,0 +1,59 @@
+/** Each step as a rehearsal carries it out: in a sandbox, in a temporary place, or not at all. */
+import { Probe } from '../../../../contract/check.ts';
+import type { Step } from '../../../../contract/runbook.ts';
+import { capturesOf, type StepBlock } from '../../../../contract/step.ts';
+import type { WrittenCheck, WrittenStep } from '../../../../contract/written-step.ts';
+import { NoSandbox, type Scene } from './scene.ts';
+import { spellOutCheck, spellOutStep } from './spell-out.ts';
+
+const OF_CHECK_ALONE = /^(?:id|title|severity|expires|remedy|suspects|needs_alive|covers|target)$/u;
+
+/** Sets `rehearsed` where it differs from the block. @throws PlaceMistake */
+export function rehearseStep(
+  step: Step,
+  written: WrittenStep,
+  { scene, checks, before }: { scene: Scene; checks: readonly WrittenCheck[]; before: readonly Step[] },
+): void {
+  if (isLeftOut(step.block)) return;
+  const block = inSandbox(step.block, written, scene, checks);
+  const missing = scene.system === null ? undefined : valueNeverTaken(block, before);
+  const rehearsed = missing === undefined ? block : notProven(step.block, `A rehearsal of the step ${missing}.`);
+  if (JSON.stringify(rehearsed) !== JSON.stringify(step.block)) step.rehearsed = rehearsed;
+}
+
+const isLeftOut = ({ modes }: StepBlock): boolean => modes?.rehearsal === 'simulate' || modes?.rehearsal === 'skip';
+
+function inSandbox(live: StepBlock, written: WrittenStep, scene: Scene, checks: readonly WrittenCheck[]): StepBlock {
+  try {
+    const block = spellOutStep(written, scene);
+    const check = block.kind === 'check' ? checks.find(({ id }) => id === block.check) : undefined;
+    if (block.kind !== 'check' || check === undefined || !hasPlace(check)) return block;
+    const fields = Object.entries(spellOutCheck(check, scene)).filter(([field]) => !OF_CHECK_ALONE.test(field));
+    return { ...block, check: Probe.parse(Object.fromEntries(fields)) };
+  } catch (thrown) {
+    if (!(thrown instanceof NoSandbox)) throw thrown;
+    // A person is still asked, but what would be looked at lies on the live place.
+    if (['decide', 'approve', 'notify'].includes(live.kind) && live.verify === undefined) return live;
+    return notProven(live, `A sandbox for the place ${thrown.message}, under rehearsal.places in the system file.`);
+  }
+}
+
+const hasPlace = (check: WrittenCheck): boolean => 'on' in check || JSON.stringify(check).includes('{{place.');
+
+function notProven(live: StepBlock, provenBy: string): StepBlock {
+  const rehearsal = live.kind === 'decide' ? 'skip' : 'simulate';
+  return { ...live, modes: { ...live.modes, rehearsal }, proven_by: live.proven_by ?? provenBy };
+}
+
+/** A step that is left out captures nothing, so a step that needs such a value is left out too. @returns the id of the first */
+function valueNeverTaken(block: StepBlock, before: readonly Step[]): string | undefined {
+  if (isLeftOut(block) || ['decide', 'approve', 'notify', 'manual'].includes(block.kind)) return undefined;
+  const text = JSON.stringify({ ...block, at: undefined });
+  const names = [
+    ...[...text.matchAll(/\{\{(\w+)[|}]/gu)].map(([, name = '']) => name),
+    ...(block.when?.match(/\w+/gu) ?? []),
+  ];
+  return names
+    .map((name) => before.filter((step) => name in capturesOf(step.block)))
+    .find((takers) => takers.length > 0 && takers.every((step) => isLeftOut(step.rehearsed ?? step.block)))?.[0]?.id;
+}

@@ -1,0 +1,149 @@
+/** The values and the front matter that a runbook has from its system. */
+import type { Param } from '../../../../contract/front-matter.ts';
+import type { FormerIds, Runbook } from '../../../../contract/runbook.ts';
+import { SharedFront } from '../../../../contract/system.ts';
+import { isRecord } from '../../../base/files/plain-data.ts';
+import type { System } from './read-system.ts';
+
+/** Of these, a runbook has the system's entries beside its own. Any other field that it has replaces the system's. */
+const JOINED = ['secrets', 'scratch', 'params'] as const;
+
+/** @param own the front matter as it is written */
+export function withSharedFront(own: Record<string, unknown>, { definition, values }: System): Record<string, unknown> {
+  const shared: Record<string, unknown> = { ...SharedFront.strip().parse(definition), params: values };
+  const joined = JOINED.flatMap((field) => {
+    const [theirs, ours = {}] = [shared[field], own[field]];
+    return isRecord(theirs) && isRecord(ours) ? [[field, { ...theirs, ...ours }] as const] : [];
+  });
+  return { ...shared, ...own, ...Object.fromEntries(joined) };
+}
+
+/** The names of the values that a runbook fills in or decides by. */
+export function namesUsedIn({
+  front,
+  steps,
+  checks,
+  audiences,
+  injects,
+  symptoms,
+  introduction,
+}: Runbook): Set<string> {
+  const blocks = [steps, checks, audiences, injects, symptoms, introduction, front.secrets];
+  const filled = [...JSON.stringify(blocks).matchAll(/\{\{(\w+)[|}]/gu)].map(([, name = '']) => name);
+  const conditions = [...steps.map(({ block }) => block), ...audiences].flatMap(
+    ({ when = '' }) => when.match(/\w+/gu) ?? [],
+  );
+  return new Set([...filled, ...conditions]);
+}
+
+/** A parameter that is accepted, but nobody is asked for it and no file is looked for. */
+export function withoutDemands(param: Param): Param {
+  if (param.type === 'file' || param.type === 'directory') return { type: param.type };
+  const relaxed = { ...param, required: false, confirm: false };
+  delete relaxed.rehearsal;
+  return relaxed;
+}
+
+/** Of a whole runbook or a part: it asks only for the values that it uses, and knows its former names. */
+export function withSystemNames(runbook: Runbook, { values, former }: System, own: readonly string[]): Runbook {
+  if (runbook.system === undefined) return runbook;
+  const used = namesUsedIn(runbook);
+  for (const name of usedByPins(runbook)) used.add(name);
+  const params = { ...runbook.front.params };
+  const unasked: Record<string, Param> = {};
+  for (const [name, param] of Object.entries(values).filter(([one]) => !own.includes(one))) {
+    params[name] = used.has(name) ? param : withoutDemands(param);
+    if (!used.has(name)) unasked[name] = param;
+  }
+  const renamed = Object.entries(former.renamed_values ?? {}).filter(([old, now]) => now in params && !(old in params));
+  const retired = [
+    ...renamed.map(([old, now]) => [old, typeOnly(params[now])] as const),
+    ...Object.entries(former.unused_values ?? {}).map(
+      ([old, type]) =>
+        [old, Array.isArray(type) ? { type: 'enum' as const, values: type } : paramOfType(type)] as const,
+    ),
+  ].filter(([old]) => !(old in params));
+  for (const [old, param] of retired) params[old] = unasked[old] = param;
+  return {
+    ...runbook,
+    front: { ...runbook.front, params },
+    system: { ...runbook.system, own: [...own], unasked, renamed: Object.fromEntries(renamed) },
+    former: formerIdsOf(runbook, former),
+  };
+}
+
+/** The commands of a step name the context that was pinned, and not the value that chose it. */
+function usedByPins({ system, steps }: Runbook): string[] {
+  const text = JSON.stringify(steps);
+  return [...(system?.pins ?? []), ...(system?.rehearsal.pins ?? [])]
+    .filter(({ name }) => text.includes(`{{place.${name}.`))
+    .flatMap(({ ask }) => [...ask.join(' ').matchAll(/\{\{(\w+)[|}]/gu)].map(([, name = '']) => name));
+}
+
+const paramOfType = (type: Exclude<Param['type'], 'enum'>): Param =>
+  type === 'datetime' ? { type, format: 'rfc3339' } : { type };
+
+function typeOnly(param: Param = { type: 'string' }): Param {
+  return param.type === 'enum' ? { type: 'enum', values: param.values } : paramOfType(param.type);
+}
+
+function formerIdsOf({ front, former = {}, checks }: Runbook, file: System['former']): FormerIds {
+  const { renamed, removed = [], checks: own } = file.runbooks?.[front.id] ?? {};
+  const here = Object.entries(file.checks ?? {}).filter(([, now]) => checks.some(({ id }) => id === now));
+  return {
+    renamed: { ...former.renamed, ...renamed },
+    removed: [...(former.removed ?? []), ...removed],
+    checks: { ...Object.fromEntries(here), ...own },
+  };
+}
+
+/** Given values under today's names. */
+export function withRenamedValues(
+  { system }: Pick<Runbook, 'system'>,
+  given: Readonly<Record<string, string>>,
+): Record<string, string> {
+  const moved = Object.entries(given).flatMap(([old, value]) => {
+    const now = system?.renamed[old];
+    return now === undefined ? [] : [[now, value] as const];
+  });
+  return { ...Object.fromEntries(moved), ...given };
+}
+
+/**
+ * A run asks at its start for the values that the runbooks below it use.
+ * @param find null for a runbook that is missing, which is said where the call is frozen
+ */
+export function withValuesOfCalled(runbook: Runbook, find: (id: string) => Runbook | null): Runbook {
+  if (runbook.system === undefined) return runbook;
+  const unasked = new Map(Object.entries(runbook.system.unasked));
+  const params = { ...runbook.front.params };
+  const seen = new Set([runbook.front.id]);
+  const visit = ({ steps }: Runbook, given: readonly string[]): void => {
+    for (const { block } of steps) {
+      const called = block.kind === 'call' && !seen.has(block.runbook) ? find(block.runbook) : null;
+      if (block.kind !== 'call' || called === null) continue;
+      const set = [...given, ...Object.keys(block.params ?? {})];
+      for (const [name, param] of unasked)
+        if (!set.includes(name) && takesValue(called, name) && runbook.system?.values.includes(name) === true) {
+          params[name] = param;
+          unasked.delete(name);
+        }
+      seen.add(block.runbook);
+      visit(called, set);
+      seen.delete(block.runbook);
+    }
+  };
+  visit(runbook, []);
+  return {
+    ...runbook,
+    front: { ...runbook.front, params },
+    system: { ...runbook.system, unasked: Object.fromEntries(unasked) },
+  };
+}
+
+/** Whether a called runbook takes this value from its caller. */
+export function takesValue({ front, system }: Runbook, name: string): boolean {
+  return (
+    front.params?.[name] !== undefined && system?.unasked[name] === undefined && system?.own.includes(name) !== true
+  );
+}

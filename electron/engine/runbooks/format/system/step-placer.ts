@@ -1,0 +1,119 @@
+/** Brings the commands of one step to their places, and gathers what they need of this laptop's environment. */
+import type { Assertion, OutputAssertion, WaitUntil } from '../../../../contract/assertion.ts';
+import type { EnvValue } from '../../../../contract/step.ts';
+import type { Expected, WrittenAssertion, WrittenStage, WrittenWait } from '../../../../contract/written-step.ts';
+import { destructiveEffectOfLine } from '../commands.ts';
+import { kindOf } from './places/behaviour-of.ts';
+import { asWords } from './places/command-words.ts';
+import { type PlacedCommand, PlaceMistake, type ResolvedPlace } from './places/place-kind.ts';
+import { machineOf, reach, type Scene, THIS_LAPTOP } from './scene.ts';
+
+type Settings = Partial<Omit<PlacedCommand, 'argv'>>;
+
+export class StepPlacer {
+  readonly scene: Scene;
+  /** For the programs that this laptop starts. */
+  readonly env: Record<string, EnvValue> = {};
+  /** Whether everything that may change something acts on a place. */
+  isConfined = true;
+  readonly #on: string | undefined;
+  readonly #hasEnv: boolean;
+
+  /** @param hasEnv whether the step can give its programs variables; if not, they stand in the commands */
+  constructor(scene: Scene, on: string | undefined, hasEnv: boolean) {
+    this.scene = scene;
+    this.#on = on;
+    this.#hasEnv = hasEnv;
+  }
+
+  /** The step's own, unless another is named. */
+  place(on = this.#on): ResolvedPlace {
+    return this.scene.place(on ?? THIS_LAPTOP);
+  }
+
+  /** Any program, at this very place. */
+  at(place: ResolvedPlace | null, argv: readonly string[], settings: Settings = {}): string[] {
+    const reached = reach(place, { env: {}, ...settings, argv });
+    if (!confines(place, argv)) this.isConfined = false;
+    const fits = Object.entries(reached.env).every(
+      ([name, value]) => JSON.stringify(this.env[name] ?? value) === JSON.stringify(value),
+    );
+    if (!this.#hasEnv || !fits) return asWords(reached);
+    Object.assign(this.env, reached.env);
+    return asWords({ ...reached, env: {} });
+  }
+
+  /** A program beside the step's main one. If it has no business at the step's place, as `jq` at a cluster, it stays on this laptop. */
+  beside(argv: readonly string[], on: string | undefined, settings: Settings = {}): string[] {
+    if (on === undefined && this.#on === undefined) return this.#here(argv);
+    const place = this.place(on);
+    return on !== undefined || place.behaviour.takes(argv) ? this.at(place, argv, settings) : this.#here(argv);
+  }
+
+  #here(argv: readonly string[]): string[] {
+    if (destructiveEffectOfLine(argv) !== null) this.isConfined = false;
+    return [...argv];
+  }
+
+  pipe(stages: readonly WrittenStage[], hasInput: boolean, on = this.#on, settings: Settings = {}): string[][] {
+    return stages.map((stage, index) => {
+      const own = { ...settings, readsInput: hasInput || index > 0 };
+      if (!Array.isArray(stage)) return this.beside(stage.run, stage.on, own);
+      return on !== undefined && this.place(on).behaviour.takes(stage)
+        ? this.beside(stage, on, own)
+        : this.#here(stage);
+    });
+  }
+
+  /** @throws PlaceMistake when the place is no database */
+  sql(statements: string | readonly string[], on?: string): string[] {
+    const place = this.place(on);
+    const argv = place.behaviour.ask?.([statements].flat());
+    if (argv === undefined)
+      throw new PlaceMistake(`${place.name} is no database.`, 'Name a place with postgres, mysql or sqlite.');
+    return this.at(place, argv);
+  }
+
+  assertion(written: WrittenAssertion, settings: Settings = {}): Assertion {
+    if ('sql' in written) {
+      const { sql, on, expect, ...rest } = written;
+      return { ...rest, run: this.sql(sql, on), ...(expect === undefined ? {} : { expect: expectations(expect) }) };
+    }
+    if (!('run' in written)) return written;
+    const { on, ...rest } = { on: undefined, ...written };
+    return { ...rest, run: this.#looking(() => this.beside(written.run, on, settings)) };
+  }
+
+  wait(written: WrittenWait, settings: Settings = {}): WaitUntil {
+    if ('sql' in written) {
+      const { sql, on, expect, ...rest } = written;
+      return { ...rest, run: this.sql(sql, on), ...(expect === undefined ? {} : { expect: expectations(expect) }) };
+    }
+    const { on, ...rest } = written;
+    return { ...rest, run: this.#looking(() => this.beside(written.run, on, settings)) };
+  }
+
+  /** What only looks at a result changes nothing, wherever it runs. */
+  #looking(place: () => string[]): string[] {
+    const before = this.isConfined;
+    const argv = place();
+    this.isConfined = before;
+    return argv;
+  }
+}
+
+/** On this laptop, only the client of a database, a cluster or a cloud keeps to its place. */
+function confines(place: ResolvedPlace | null, argv: readonly string[]): boolean {
+  if (place === null) return false;
+  const machine = machineOf(place);
+  if (machine !== null && machine.definition !== 'laptop') return true;
+  return !['laptop', 'folder'].includes(kindOf(place.definition)) && place.behaviour.takes(argv);
+}
+
+/** The short form as the assertions that it stands for. */
+export function expectations({ min, max, equals, ...text }: Expected): OutputAssertion[] {
+  const number = { min, max, equals: typeof equals === 'number' ? equals : undefined };
+  const stdout = { ...text, equals: typeof equals === 'string' ? equals : undefined };
+  const given = <T extends object>(test: T): boolean => Object.values(test).some((value) => value !== undefined);
+  return [...(given(number) ? [{ number }] : []), ...(given(stdout) ? [{ stdout }] : [])];
+}

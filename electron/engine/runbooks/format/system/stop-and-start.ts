@@ -1,0 +1,147 @@
+/** The commands of `stop` and `start`: for a Kubernetes workload, a Compose service or a systemd unit. */
+import type { StepAction, StepOf } from '../../../../contract/step.ts';
+import type { WrittenStepOf } from '../../../../contract/written-step.ts';
+import { kindOf } from './places/behaviour-of.ts';
+import { composeProgram } from './places/compose.ts';
+import { PlaceMistake } from './places/place-kind.ts';
+import { NoSandbox, THIS_LAPTOP } from './scene.ts';
+import type { StepPlacer } from './step-placer.ts';
+
+type Switching = WrittenStepOf<'stop' | 'start'>;
+type Spelled = { actions: StepAction[] } & Pick<StepOf<'run'>, 'undo'>;
+
+interface Order {
+  step: Switching;
+  names: string[];
+  /** The command, at the place of the step. */
+  there(...argv: string[]): string[];
+  patience: { every: string; within: string };
+}
+
+/** The cluster keeps the size, so that it outlives a run that was aborted and a laptop that died. */
+const SIZE_NOTE = 'blackstart-size';
+
+export function spellSwitching(step: Switching, placer: StepPlacer): Spelled {
+  const place = placer.place();
+  // The services of this laptop are live ones.
+  if (place.name === THIS_LAPTOP && placer.scene.isRehearsal) throw new NoSandbox(place.name);
+  const order: Order = {
+    step,
+    names: [step.what].flat(),
+    there: (...argv) => placer.at(place, argv),
+    patience: { every: '2s', within: step.timeout ?? '10m' },
+  };
+  const { definition } = place;
+  const kind = kindOf(definition);
+  if (kind !== 'kubernetes' && step.kind === 'start' && step.size !== undefined)
+    throw new PlaceMistake('Only a Kubernetes workload has a size.', 'Remove size.', ['size']);
+  if (kind === 'kubernetes') return step.kind === 'stop' ? stopWorkloads(order) : startWorkloads(order, step.size);
+  if (typeof definition === 'object' && 'compose' in definition)
+    return switchServices(order, composeProgram(definition));
+  if (kind === 'ssh' || kind === 'laptop') return switchUnits(order);
+  throw new PlaceMistake(
+    `Nothing can be stopped or started on ${place.name}.`,
+    'Name a cluster, a Compose project, or a machine with systemd.',
+  );
+}
+
+/** The size that it has; of one that is stopped, the size that was noted; else 1. */
+function readSize({ step, there }: Order, name: string, index: number): { action: StepAction; size: string } {
+  const size = `${step.id.replaceAll('-', '_').slice(0, 50)}_size${index === 0 ? '' : `_${index + 1}`}`;
+  const run = there(
+    'kubectl',
+    'get',
+    name,
+    `--output=jsonpath={.spec.replicas} {.metadata.annotations.${SIZE_NOTE}} 1`,
+  );
+  const capture = { [size]: { regex: String.raw`\b([1-9]\d*)`, type: 'int' } } as const;
+  return { action: { title: `Read the size of ${name}`, run, capture }, size: `{{${size}}}` };
+}
+
+function stopWorkloads(order: Order): Spelled {
+  const { names, there, patience } = order;
+  const read = names.map((name, index) => ({ name, ...readSize(order, name, index) }));
+  const noted = read.flatMap(({ name, action, size }) => [
+    action,
+    {
+      title: `Note the size of ${name}`,
+      run: there('kubectl', 'annotate', '--overwrite', name, `${SIZE_NOTE}=${size}`),
+    },
+  ]);
+  const stopped = names.map((name) => ({
+    title: `Stop ${name}`,
+    run: there('kubectl', 'scale', name, '--replicas=0'),
+    wait_until: {
+      run: there('kubectl', 'get', name, '--output=jsonpath={.spec.replicas}:{.status.replicas}'),
+      expect: { title: 'No pod is left', stdout: { matches: '^0:0?$' } },
+      ...patience,
+    },
+  }));
+  const [only, ...others] = read;
+  const isOne = only !== undefined && others.length === 0;
+  return {
+    actions: [...noted, ...stopped],
+    ...(isOne ? { undo: { run: there('kubectl', 'scale', only.name, `--replicas=${only.size}`) } } : {}),
+  };
+}
+
+function startWorkloads(order: Order, wanted: string | number | undefined): Spelled {
+  const { names, there, patience } = order;
+  const actions = names.flatMap((name, index) => {
+    const read = wanted === undefined ? readSize(order, name, index) : null;
+    const start: StepAction = {
+      title: `Start ${name}`,
+      run: there('kubectl', 'scale', name, `--replicas=${read?.size ?? String(wanted)}`),
+      wait_until: {
+        run: there('kubectl', 'rollout', 'status', name, '--watch=false'),
+        expect: {
+          title: 'All pods are ready',
+          stdout: { matches: 'successfully rolled out|update complete|roll out complete' },
+        },
+        ...patience,
+      },
+    };
+    return read === null ? [start] : [read.action, start];
+  });
+  return { actions };
+}
+
+function switchServices({ step, names, there, patience }: Order, compose: string[]): Spelled {
+  const up = [...compose, 'up', '--detach', '--no-deps'];
+  const actions = names.map((name) => {
+    const running = there(...compose, 'ps', '--quiet', '--status=running', name);
+    return step.kind === 'stop'
+      ? {
+          title: `Stop ${name}`,
+          run: there(...compose, 'stop', name),
+          wait_until: {
+            run: running,
+            expect: { title: 'It does not run', stdout: { not_matches: '\\S' } },
+            ...patience,
+          },
+        }
+      : {
+          title: `Start ${name}`,
+          run: there(...up, name),
+          wait_until: { run: running, expect: { title: 'It runs', stdout: { matches: '\\S' } }, ...patience },
+        };
+  });
+  return { actions, ...(step.kind === 'stop' ? { undo: { run: there(...up, ...names) } } : {}) };
+}
+
+/** A unit may wait for others, as a member of etcd does, so systemd is not asked to wait for it. */
+function switchUnits({ step, names, there, patience }: Order): Spelled {
+  const isStop = step.kind === 'stop';
+  const actions = names.map((name) => ({
+    title: `${isStop ? 'Stop' : 'Start'} ${name}`,
+    run: there('systemctl', step.kind, '--no-block', name),
+    wait_until: {
+      run: there('systemctl', 'show', '--property=ActiveState', '--value', name),
+      expect: isStop
+        ? { title: 'It does not run', stdout: { matches: '^(?:inactive|failed)$' } }
+        : { title: 'It runs', stdout: { equals: 'active' } },
+      ...patience,
+    },
+  }));
+  return { actions, ...(isStop ? { undo: { run: there('systemctl', 'start', ...names) } } : {}) };
+}

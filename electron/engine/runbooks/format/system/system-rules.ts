@@ -1,0 +1,122 @@
+/** What a system file must hold to, beyond its schema. */
+import type { Param } from '../../../../contract/front-matter.ts';
+import type { Place, SystemFile } from '../../../../contract/system.ts';
+import { closestWord } from '../../../base/files/lint-finding.ts';
+import { paramValueProblem } from '../params.ts';
+import { BUILT_IN_VARIABLES, parseTemplate } from '../template.ts';
+import { kindOf, MAY_LIE_ON } from './places/behaviour-of.ts';
+import type { SystemFault } from './read-system.ts';
+import { parentNameOf, THIS_LAPTOP } from './scene.ts';
+
+type Values = Readonly<Record<string, Param>>;
+type Places = Readonly<Record<string, Place>>;
+
+export function* checkSystem(system: SystemFile, values: Values): Iterable<SystemFault> {
+  const live = system.places ?? {};
+  const sandboxes = Object.fromEntries(
+    Object.entries(system.rehearsal?.places ?? {}).flatMap(([name, place]) =>
+      typeof place === 'object' ? [[name, place] as const] : [],
+    ),
+  );
+  yield* checkValues(system, values);
+  for (const [name, place] of Object.entries(live)) yield* checkPlace(['places', name], place, live, system);
+  for (const [name, place] of Object.entries(sandboxes)) {
+    const path = ['rehearsal', 'places', name];
+    yield* checkPlace(path, place, { ...live, ...sandboxes }, system);
+    yield* checkSandbox(path, place, live, values);
+  }
+  for (const name of Object.keys(system.rehearsal?.places ?? {}))
+    if (!(name in live) && !Object.values(sandboxes).some((place) => parentNameOf(place) === name))
+      yield unknown(['rehearsal', 'places', name], 'place', name, Object.keys(live));
+}
+
+function unknown(path: string[], what: string, name: string, known: readonly string[]): SystemFault {
+  const meant = closestWord(name, known);
+  const fix = meant === null ? `Add it to ${what}s, or correct the name.` : `Did you mean ${meant}?`;
+  return { path, message: `There is no ${what} ${name}.`, fix };
+}
+
+function* checkValues({ rehearsal }: SystemFile, values: Values): Iterable<SystemFault> {
+  for (const name of Object.keys(rehearsal?.values ?? {}))
+    if (!(name in values)) yield unknown(['rehearsal', 'values', name], 'value', name, Object.keys(values));
+  for (const [name, param] of Object.entries(values))
+    for (const [text, path] of [
+      [param.default, ['values', name]],
+      [param.rehearsal, ['rehearsal', 'values', name]],
+    ] as const) {
+      const problem = text === undefined ? null : paramValueProblem(param, String(text));
+      if (problem !== null) yield { path, message: `The value ${name} is invalid: ${problem}.`, fix: 'Correct it.' };
+    }
+}
+
+function* checkPlace(path: string[], place: Place, all: Places, system: SystemFile): Iterable<SystemFault> {
+  const name = path.at(-1) ?? '';
+  if (name === THIS_LAPTOP) yield { path, message: `The name ${name} is taken.`, fix: 'Choose another name.' };
+  if (place === 'laptop') return;
+  const known = [...Object.keys(system.values ?? {}), ...BUILT_IN_VARIABLES];
+  for (const [field, text] of Object.entries(place)) {
+    const parsed = parseTemplate(String(text));
+    if (!parsed.ok) yield { path: [...path, field], message: `${parsed.fault.message}.`, fix: 'Write {{name}}.' };
+    for (const part of parsed.ok ? parsed.parts : [])
+      if ('name' in part && !known.includes(part.name)) yield unknown([...path, field], 'value', part.name, known);
+  }
+  if ('password' in place && place.password !== undefined && system.secrets?.[place.password] === undefined)
+    yield {
+      path: [...path, 'password'],
+      message: 'The field password must name a secret, and there is none of this name.',
+      fix: 'Add the secret to secrets, and write its name here. Never write a password into this file.',
+    };
+  yield* checkParent([...path, 'on'], place, all, [name]);
+}
+
+function* checkParent(path: string[], place: Place, all: Places, above: string[]): Iterable<SystemFault> {
+  const name = parentNameOf(place);
+  if (name === undefined) return;
+  const parent = name === THIS_LAPTOP ? 'laptop' : all[name];
+  const allowed = MAY_LIE_ON[kindOf(place)];
+  if (above.includes(name))
+    yield { path, message: `These places lie on each other: ${above.join(', ')}.`, fix: 'Remove one "on".' };
+  else if (parent === undefined) yield* above.length === 1 ? [unknown(path, 'place', name, Object.keys(all))] : [];
+  else if (above.length === 1 && !allowed.includes(kindOf(parent)))
+    yield {
+      path,
+      message: `A place of the kind ${kindOf(place)} cannot lie on ${name}.`,
+      fix: `Name a place of one of these kinds: ${allowed.join(', ')}.`,
+    };
+  else yield* checkParent(path, parent, all, [...above, name]);
+}
+
+/** What tells one place from another. Who logs in does not. */
+const ADDRESS_FIELDS = /^(?!(?:user|owner|password|identity|via|sudo|as|new|client|engine|credentials)$)/u;
+
+function* checkSandbox(path: string[], sandbox: Place, live: Places, values: Values): Iterable<SystemFault> {
+  if (sandbox === 'laptop') return;
+  const own = live[path.at(-1) ?? ''];
+  if (own !== undefined && kindOf(own) !== kindOf(sandbox) && (own !== 'laptop' || kindOf(sandbox) !== 'ssh'))
+    yield { path, message: 'A sandbox must be of the same kind as its place.', fix: `Write it with ${kindOf(own)}.` };
+  if ('kubernetes' in sandbox && sandbox.kubernetes === 'current' && (sandbox.kubeconfig ?? sandbox.on) === undefined)
+    yield { path, message: 'The current context may be the live cluster.', fix: 'Name a context or a kubeconfig.' };
+  // What lies on another place goes with that one into its sandbox.
+  const parent = parentNameOf(sandbox);
+  if (parent !== undefined && parent !== THIS_LAPTOP) return;
+  const same = Object.keys(live).find(
+    (name) => addressOf(live[name], values, 'default') === addressOf(sandbox, values, 'rehearsal'),
+  );
+  if (same !== undefined)
+    yield {
+      path,
+      message: `This sandbox is the live place ${same}, so a rehearsal would change it.`,
+      fix: 'Name another place, or remove the line.',
+    };
+}
+
+function addressOf(place: Place | undefined, values: Values, mode: 'default' | 'rehearsal'): string {
+  const fields = Object.entries(typeof place === 'object' ? place : {}).filter(([field]) => ADDRESS_FIELDS.test(field));
+  const fill = (text: string): string =>
+    text.replace(/\{\{(\w+)\}\}/gu, (whole, name: string) =>
+      String(values[name]?.[mode] ?? values[name]?.default ?? whole),
+    );
+  return JSON.stringify(
+    fields.map(([field, text]) => `${field}=${fill(String(text)).replace(/^.*@/u, '')}`).toSorted(),
+  );
+}

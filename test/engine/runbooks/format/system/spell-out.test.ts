@@ -1,0 +1,199 @@
+import { execFileSync } from 'node:child_process';
+import { describe, expect, it } from 'vitest';
+import type { Runbook } from '../../../../../electron/contract/runbook.ts';
+import { actionsOf, type StepBlock } from '../../../../../electron/contract/step.ts';
+import { commandLinesOf } from '../../../../../electron/engine/runbooks/format/commands.ts';
+import { lintDraft } from '../../../../../electron/engine/runbooks/format/lint.ts';
+import { parseRunbook, type ParsedRunbook } from '../../../../../electron/engine/runbooks/format/parse.ts';
+import { fillArgv } from '../../../../../electron/engine/recovery/run/steps/programs.ts';
+import { runbookText, systemText } from '../../../../support/system-folder.ts';
+
+const PLACES = {
+  server: { ssh: 'root@shop.example.com', via: 'jump.example.com' },
+  db: { postgres: 'shop', on: 'server' },
+  app: { compose: '/srv/shop', on: 'server' },
+  web: { container: 'web', on: 'app' },
+  cluster: { kubernetes: 'prod', namespace: 'shop' },
+  pod: { pod: 'postgresql-0', on: 'cluster' },
+  inner: { postgres: 'shop', user: 'postgres', on: 'pod' },
+  managed: { postgres: 'shop', host: 'db.example.com', on: 'pod' },
+  cloud: { aws: 'eu-west-1', endpoint: '{{endpoint}}' },
+};
+const SYSTEM = { values: { name: 'x', endpoint: '', rows: 3 }, places: PLACES };
+
+function read(steps: object[], system: object = SYSTEM, files: Record<string, string> = {}): ParsedRunbook {
+  const beside: Record<string, string> = { 'system.yaml': systemText(system), ...files };
+  const named = steps.map((step, index) => ({ id: `step-${index + 1}`, budget: '1m', ...step }));
+  return parseRunbook(Buffer.from(runbookText('shop-restore', named)), '/shop/shop.runbook.md', (file) =>
+    beside[file] === undefined ? null : Buffer.from(beside[file]),
+  );
+}
+
+function sound(steps: object[], system?: object, files?: Record<string, string>): Runbook {
+  const { runbook, findings } = read(steps, system, files);
+  return runbook ?? expect.fail(JSON.stringify(findings));
+}
+
+const PINNED = { 'place.cluster.context': 'prod' };
+const filled = (block: StepBlock | undefined, values: Record<string, string> = {}): string[][] =>
+  commandLinesOf(block ?? expect.fail('no step')).map(({ argv }) =>
+    fillArgv(argv, { values: { ...PINNED, ...values }, captures: new Set() }, {}),
+  );
+const lines = (step: object, values?: Record<string, string>): string[] =>
+  filled(sound([step]).steps[0]?.block, values).map((argv) => argv.join(' '));
+
+describe('a command at a place', () => {
+  it.each([
+    ['cluster', ['kubectl', 'get', 'pods'], 'kubectl --context=prod --namespace=shop get pods'],
+    ['cluster', ['kubectl', 'get', 'pods', '-A'], 'kubectl --context=prod get pods -A'],
+    ['cluster', ['velero', 'backup', 'get'], 'velero --kubecontext=prod backup get'],
+    [
+      'inner',
+      ['psql', '-l'],
+      'kubectl --context=prod --namespace=shop exec postgresql-0 -- psql --username=postgres --dbname=shop -l',
+    ],
+    ['cloud', ['aws', 'rds', 'describe-db-clusters'], 'aws --region=eu-west-1 rds describe-db-clusters'],
+    ['cloud', ['aws', 'route53', 'list-hosted-zones'], 'aws --region=us-east-1 route53 list-hosted-zones'],
+  ])('on %s, %j gets the options of the place', (on, run, expected) => {
+    expect(lines({ kind: 'run', on, run }, { endpoint: '' })).toEqual([expected]);
+  });
+
+  it('goes through every place that it lies on', () => {
+    const [argv] = filled(sound([{ kind: 'run', on: 'web', run: ['ls', 'a b'] }]).steps[0]?.block);
+    expect(argv?.slice(2)).toEqual([
+      ...['-J', 'jump.example.com', '--', 'root@shop.example.com'],
+      "env -C /srv/shop docker compose exec -T web ls 'a b'",
+    ]);
+  });
+
+  it.each(["it's", '$(touch x) `id`; *', 'a\\b "c"', "'; rm -rf x #", 'Ünï code'])(
+    'gives the shell of a host %s as one word',
+    (name) => {
+      const step = { kind: 'run', on: 'server', run: ['printf', '<%s>', '{{name}}', "o'{{name}}"] };
+      const line = filled(sound([step]).steps[0]?.block, { name })[0]?.at(-1) ?? '';
+      expect(execFileSync('sh', ['-c', line], { encoding: 'utf8' })).toBe(`<${name}><o'${name}>`);
+    },
+  );
+
+  it('refuses a value that is a command of psql, also behind ssh', () => {
+    const { steps } = sound([{ kind: 'sql', on: 'db', query: '{{name}}' }]);
+    expect(() => filled(steps[0]?.block, { name: '\\! id' })).toThrow(expect.objectContaining({ code: 'refused' }));
+  });
+
+  it('leaves in a pipe on this laptop what is no client of the place', () => {
+    const step = { kind: 'run', on: 'inner', pipe: [['gzip', '-dc', 'dump.gz'], ['psql']] };
+    expect(lines(step)).toEqual(['gzip -dc dump.gz', expect.stringContaining('exec --stdin postgresql-0 -- psql')]);
+  });
+
+  it('is judged by the linter as if it were written out', () => {
+    const { draft } = read([{ kind: 'sql', on: 'db', query: 'DROP TABLE orders' }]);
+    expect(lintDraft(draft ?? expect.fail(), new Date('2026-10-02')).map(({ rule }) => rule)).toContain(
+      'destructive-ungated',
+    );
+  });
+});
+
+describe('stop and start', () => {
+  it('note the size of a workload before it is stopped, and start it with that size', () => {
+    const [stop, start] = sound([
+      { id: 'stop', kind: 'stop', on: 'cluster', what: 'deployment/web' },
+      { id: 'start', kind: 'start', on: 'cluster', what: 'deployment/web' },
+    ]).steps;
+    expect(filled(stop?.block, { stop_size: '3' }).map((argv) => argv.slice(3).join(' '))).toEqual(
+      expect.arrayContaining([
+        'annotate --overwrite deployment/web blackstart-size=3',
+        'scale deployment/web --replicas=0',
+      ]),
+    );
+    const pattern = new RegExp(actionsOf(start?.block ?? expect.fail())[0]?.capture?.['start_size']?.regex ?? '', 'u');
+    expect(['0 3 1', '0  1', '10 3 1'].map((printed) => pattern.exec(printed)?.[1])).toEqual(['3', '1', '10']);
+  });
+
+  it('start only the services that are named', () => {
+    expect(lines({ kind: 'start', on: 'app', what: 'web' })[0]).toContain('docker compose up --detach --no-deps web');
+  });
+});
+
+describe('a rehearsal', () => {
+  const ask = (on: string) => ({ kind: 'sql', on, query: 'SELECT 1' });
+  const SANDBOX = { ...SYSTEM, rehearsal: { places: { cluster: { kubernetes: 'staging', namespace: 'shop' } } } };
+
+  it('has no command of a live place', () => {
+    const { steps } = sound([ask('db'), ask('inner'), { kind: 'stop', on: 'app', what: 'web' }]);
+    expect(steps.map(({ rehearsed }) => rehearsed?.modes?.rehearsal)).toEqual([undefined, undefined, 'simulate']);
+    expect(JSON.stringify(steps.slice(0, 2).map(({ rehearsed }) => rehearsed))).not.toMatch(/ssh|kubectl/u);
+  });
+
+  it('follows a sandbox, but not to a database with an address of its own', () => {
+    const [inner, managed] = sound([ask('inner'), ask('managed')], SANDBOX).steps.map(({ rehearsed }) =>
+      JSON.stringify(rehearsed),
+    );
+    expect(inner).toContain('postgresql-0');
+    expect(managed).not.toContain('db.example.com');
+  });
+
+  it('leaves out a step that needs what a step without a sandbox captures', () => {
+    const { steps } = sound([
+      { kind: 'run', on: 'server', run: ['hostname'], capture: { host: { stdout: true, type: 'string' } } },
+      { kind: 'run', run: ['echo', '{{host}}'] },
+    ]);
+    expect(steps[1]?.rehearsed?.modes?.rehearsal).toBe('simulate');
+  });
+
+  it('does not take a sandbox for a reason to run any destructive program', () => {
+    const destroy = (run: string[]) =>
+      read([{ kind: 'run', on: 'cluster', run }], SANDBOX).findings.map(({ rule }) => rule);
+    expect(destroy(['kubectl', 'delete', 'pod/web'])).toEqual([]);
+    expect(destroy(['terraform', 'destroy'])).toEqual(['rehearsal-hits-production']);
+  });
+});
+
+describe('the system file', () => {
+  const STEP = { kind: 'run', run: ['true'] };
+
+  it.each([
+    [{ places: { db: { postgres: 'shop', on: 'sever' }, server: PLACES.server } }, 'no place sever'],
+    [{ places: { a: { folder: 'a', on: 'b' }, b: { folder: 'b', on: 'a' } } }, 'lie on each other'],
+    [{ places: { pod: { pod: 'p', on: 'server' }, server: PLACES.server } }, 'cannot lie on server'],
+    [{ places: { db: { postgres: 'shop', password: 'hunter2' } } }, 'must name a secret'],
+    [{ places: { db: { postgres: '{{nam}}' } }, values: { name: 'x' } }, 'no value nam'],
+    [{ ...SYSTEM, rehearsal: { places: { server: { ssh: 'kim@shop.example.com' } } } }, 'is the live place server'],
+    [{ ...SYSTEM, rehearsal: { places: { cluster: { kubernetes: 'current' } } } }, 'may be the live cluster'],
+  ])('is refused with its line when it has %j', (system, words) => {
+    const { runbook, findings } = read([STEP], system);
+    expect(runbook).toBeNull();
+    expect(findings[0]?.message).toMatch(new RegExp(`^In system\\.yaml, line \\d+: .*${words}`, 'u'));
+  });
+
+  it('is a part of the digest of its runbooks, and a foreign file of that name is not', () => {
+    const text = Buffer.from(
+      runbookText('shop-restore', [{ id: 'one', ...STEP }], { owner: 'ops', reviewed: '2026-10-01' }),
+    );
+    const digest = (system: string | null) =>
+      parseRunbook(text, '/shop/a.runbook.md', (file) =>
+        file === 'system.yaml' && system !== null ? Buffer.from(system) : null,
+      ).sha256;
+    expect(digest('kind: Deployment\n')).toBe(digest(null));
+    expect(new Set([null, systemText({}), systemText(SYSTEM)].map(digest)).size).toBe(3);
+  });
+
+  it('gives the checks that follow from the steps; what an unusual way needs only warns', () => {
+    const { checks } = sound([
+      { kind: 'sql', on: 'db', query: 'SELECT 1' },
+      { kind: 'run', when: 'rows > 5', run: ['jq', '.'] },
+    ]);
+    expect(checks.map(({ id, block }) => `${id} ${block.severity}`)).toEqual([
+      'place-db warning',
+      'tool-ssh blocker',
+      'tool-jq warning',
+    ]);
+  });
+
+  it('keeps former values, steps and checks in a file beside it', () => {
+    const former =
+      'renamed_values: {label: name}\nunused_values: {engine: [a, b]}\nchecks: {has-jq: tool-jq}\nrunbooks: {shop-restore: {removed: [old]}}';
+    const runbook = sound([{ kind: 'run', run: ['jq', '{{name}}'] }], SYSTEM, { 'former.yaml': former });
+    expect(runbook.former).toEqual({ renamed: {}, removed: ['old'], checks: { 'has-jq': 'tool-jq' } });
+    expect(Object.keys(runbook.system?.unasked ?? {})).toEqual(['endpoint', 'rows', 'label', 'engine']);
+  });
+});
