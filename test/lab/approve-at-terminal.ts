@@ -12,18 +12,10 @@ const SILENCE_MS = 5_000;
 export function approveAtTerminal(
   room: RehearsalPlace,
   people: readonly LabPerson[],
-  answers: string,
+  options: readonly string[],
   env: Readonly<Record<string, string>>,
 ): Promise<{ status: number; stderr: string }> {
-  const [program, ...words] = asLabAccount([
-    BLACKSTART,
-    'resume',
-    'last',
-    '--answers',
-    answers,
-    '--data-dir',
-    room.dataDir,
-  ]);
+  const [program, ...words] = asLabAccount([BLACKSTART, 'resume', 'last', ...options]);
   const terminal = spawn(program, words, { env: { ...env, NO_COLOR: '1' }, cwd: room.folder, cols: 200, rows: 50 });
   const replies = [
     { question: 'Who approves?', reply: '1' },

@@ -40,6 +40,8 @@ export interface RehearsalPlace extends LabPlace {
 export interface Prepared {
   /** Only those without a `rehearsal:` value: a rehearsal takes that one, whatever is given here. */
   params: Record<string, string>;
+  /** What the lab writes into the system file of the example `name`, such as its `rehearsal` section. */
+  system?: { name: string; fields: Record<string, unknown> };
   /** The runbook's file, if it is not in the library. */
   file?: string;
   /** Path of answers.yaml. */

@@ -19,6 +19,7 @@ import { updateResultsPage } from './results-page.ts';
 import { printTable, type Row } from './table.ts';
 import { tracesOf } from './traces.ts';
 import type { LabPlace, LabUnit } from './unit.ts';
+import { copySystem } from './lab-system.ts';
 
 /** Reports and run documents of the last rehearsals; git ignores it. */
 const RESULTS = join(ROOT, 'build', 'rehearsals');
@@ -28,12 +29,12 @@ async function main(words: readonly string[]): Promise<number> {
   const [names, keep] = [words.filter((word) => word !== '--keep'), words.includes('--keep')];
   const place = labPlace();
   const [units, rehearsals] = [await allUnits(), await allRehearsals()];
-  const unknown = names.filter((name) => !rehearsals.some(({ runbook }) => runbook === name));
+  const unknown = names.filter((name) => !rehearsals.some((one) => isNamed(one, name)));
   if (unknown.length > 0)
     throw new Error(
       `there is no rehearsal of ${unknown.join(', ')}; there are ${rehearsals.map(({ runbook }) => runbook).join(', ')}`,
     );
-  const chosen = rehearsals.filter(({ runbook }) => names.length === 0 || names.includes(runbook));
+  const chosen = rehearsals.filter((one) => names.length === 0 || names.some((name) => isNamed(one, name)));
   const needed = inOrder(
     units,
     chosen.flatMap((rehearsal) => rehearsal.units),
@@ -57,6 +58,11 @@ async function main(words: readonly string[]): Promise<number> {
   printTable(rows);
   updateResultsPage(rows, rehearsals.map(nameOf));
   return rows.some(({ result }) => result === 'failed') ? 1 : 0;
+}
+
+/** A runbook stands for all its variants; `RUNBOOK,` for the one without a name, and `RUNBOOK, VARIANT` for that one. */
+function isNamed(rehearsal: Rehearsal, name: string): boolean {
+  return rehearsal.runbook === name || nameOf(rehearsal) === name.replace(/,$/u, '');
 }
 
 async function namesOfUp(place: LabPlace, units: readonly LabUnit[]): Promise<Set<string>> {
@@ -121,8 +127,9 @@ async function rehearse(rehearsal: Rehearsal, room: RehearsalPlace): Promise<Row
     ...prepared.env,
     ...passphrases,
   };
+  const folders = ['--data-dir', room.dataDir, ...copySystem(room, prepared.system)];
   const command = (...argv: string[]): Promise<CommandResult> =>
-    blackstart([...argv, '--data-dir', room.dataDir], { env, cwd: room.folder, as: asLabAccount });
+    blackstart([...argv, ...folders], { env, cwd: room.folder, as: asLabAccount });
   for (const { name, roles, credentialEnv } of rehearsal.people ?? []) {
     const enrolled = await command(
       'people',
@@ -138,7 +145,12 @@ async function rehearse(rehearsal: Rehearsal, room: RehearsalPlace): Promise<Row
   let result = await command(...commandOf(rehearsal, prepared));
   if (rehearsal.isLive === true && result.status !== 0) {
     rehearsal.beforeApproval?.(room);
-    const ended = await approveAtTerminal(room, rehearsal.people ?? [], prepared.answers, env);
+    const ended = await approveAtTerminal(
+      room,
+      rehearsal.people ?? [],
+      ['--answers', prepared.answers, ...folders],
+      env,
+    );
     result = { ...(await command('status', 'last', '--json')), ...ended };
   }
   const seconds = (Date.now() - before) / 1000;

@@ -6,15 +6,18 @@ import type { Rehearsal } from './rehearsal.ts';
 import type { Fidelity } from './unit.ts';
 
 const Argv = z.array(z.string()).min(1);
-const Programs = z.looseObject({
-  id: z.string(),
-  kind: z.string(),
-  runbook: z.string().optional(),
+const Commands = z.looseObject({
   run: Argv.optional(),
   pipe: z.array(Argv).optional(),
   wait_until: z.object({ run: Argv }).optional(),
-  background: z.object({ stop: Argv }).optional(),
   verify: z.array(z.looseObject({ run: Argv.optional() })).optional(),
+});
+const Programs = Commands.extend({
+  id: z.string(),
+  kind: z.string(),
+  runbook: z.string().optional(),
+  actions: z.array(Commands).optional(),
+  background: z.object({ stop: Argv }).optional(),
   modes: z
     .looseObject({
       rehearsal: z
@@ -25,7 +28,9 @@ const Programs = z.looseObject({
 });
 type Programs = z.infer<typeof Programs>;
 const Shown = z.object({
-  runbook: z.looseObject({ steps: z.array(z.looseObject({ id: z.string(), block: Programs })) }),
+  runbook: z.looseObject({
+    steps: z.array(z.looseObject({ id: z.string(), block: Programs, rehearsed: Programs.optional() })),
+  }),
 });
 
 const LeftOut = Report.pick({ not_proven: true, not_taken: true }).required();
@@ -53,8 +58,8 @@ export async function countSteps(
   show: Show,
   report: CommandResult,
 ): Promise<{ count: Count; unnamed: string[] }> {
-  const blocks = await blocksOf(rehearsal.runbook, '', show);
   const isLive = rehearsal.isLive === true;
+  const blocks = await blocksOf(rehearsal.runbook, '', show, isLive);
   // The report of a live run has no such lists: it leaves out only the ways that were not taken.
   const { not_proven, not_taken } = isLive
     ? { not_proven: [], not_taken: steps.filter(({ state }) => state === 'skipped') }
@@ -82,23 +87,25 @@ export async function countSteps(
 }
 
 /** Steps by the id that they have in the run: those of a called runbook carry the calling step's id before their own. */
-async function blocksOf(runbook: string, prefix: string, show: Show): Promise<Map<string, Programs>> {
+async function blocksOf(runbook: string, prefix: string, show: Show, isLive: boolean): Promise<Map<string, Programs>> {
   const answer = await show(runbook);
   const { steps } = Shown.parse(answer.json()).runbook;
   const blocks = new Map<string, Programs>();
-  for (const { id, block } of steps) {
-    blocks.set(`${prefix}${id}`, block);
+  for (const { id, block, rehearsed = block } of steps) {
+    blocks.set(`${prefix}${id}`, isLive ? block : rehearsed);
     if (block.kind === 'call' && block.runbook !== undefined)
-      for (const [inner, called] of await blocksOf(block.runbook, `${prefix}${id}/`, show)) blocks.set(inner, called);
+      for (const [inner, called] of await blocksOf(block.runbook, `${prefix}${id}/`, show, isLive))
+        blocks.set(inner, called);
   }
   return blocks;
 }
 
-function programsOf({ run, pipe, wait_until, background, verify = [], modes }: Programs): string[] {
+function programsOf({ run, pipe, wait_until, background, verify = [], modes, actions = [] }: Programs): string[] {
   const other = modes?.rehearsal;
   const main = typeof other === 'object' ? [other.run, ...(other.pipe ?? [])] : [run, ...(pipe ?? [])];
   const all = [...main, wait_until?.run, background?.stop, ...verify.map((assertion) => assertion.run)];
-  return [...new Set(all.flatMap((argv) => (argv === undefined ? [] : [argv[0] ?? ''])))].map(
+  const ofActions = actions.flatMap((action) => programsOf({ id: '', kind: 'run', ...action }));
+  return [...new Set([...all.flatMap((argv) => (argv === undefined ? [] : [argv[0] ?? ''])), ...ofActions])].map(
     (path) => path.split('/').pop() ?? path,
   );
 }

@@ -1,0 +1,31 @@
+/** An example as a team would use it: a copy of its folder, in which only the system file is edited. */
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse, stringify } from 'yaml';
+import { isRecord } from '../../electron/engine/base/files/plain-data.ts';
+import { ROOT } from '../integration/command-line.ts';
+import { giveToLab } from './lab-account.ts';
+import type { Prepared, RehearsalPlace } from './rehearsal.ts';
+
+/** @returns the options that make the command line take the copy */
+export function copySystem(room: RehearsalPlace, edit: Prepared['system']): string[] {
+  if (edit === undefined) return [];
+  const folder = join(room.folder, 'runbooks');
+  const file = join(folder, 'system.yaml');
+  cpSync(join(ROOT, 'runbooks', edit.name), folder, { recursive: true });
+  writeFileSync(
+    file,
+    stringify(merged(parse(readFileSync(file, 'utf8')), edit.fields), { aliasDuplicateObjects: false }),
+  );
+  giveToLab(folder);
+  return ['--runbooks', folder];
+}
+
+/** Mappings are joined at any depth; `undefined` removes a field. */
+function merged(before: unknown, edit: unknown): unknown {
+  if (!isRecord(before) || !isRecord(edit)) return edit;
+  return {
+    ...before,
+    ...Object.fromEntries(Object.entries(edit).map(([key, value]) => [key, merged(before[key], value)])),
+  };
+}
