@@ -240,6 +240,8 @@ const SystemShare = z.object({
   /** Values that it does not use, as the system declares them. As its parameters they are accepted, and not asked for. */
   unasked: z.record(Name, Param),
   renamed: z.record(Name, Name),
+  /** Paths on this laptop that its places name: files with keys, and where live data lies. */
+  files: z.object({ keys: z.array(z.string()), live: z.array(z.string()) }),
   pins: z.array(PinnedPlace),
   rehearsal: z.object({ pins: z.array(PinnedPlace), scratch: z.record(Name, ScratchSpec) }),
 });

@@ -11,7 +11,7 @@ import { z } from 'zod';
 import { ROOT } from '../../scripts/places.mjs';
 import { callCommand, type Said } from '../support/call-command.ts';
 import { CommandShape, describeCommands } from './describe-commands.ts';
-import { readShown, Shipped } from './shipped.ts';
+import { readFormerChecks, readShown, Shipped } from './shipped.ts';
 import { HARBOUR, VIEWS } from './views.ts';
 import { whatIsGone } from './what-is-gone.ts';
 
@@ -89,7 +89,8 @@ describe.each(RELEASES)('release %s', (release) => {
     const gone: string[] = [];
     for (const then of shipped) {
       const shown = await good('runbook', 'show', then.id, '--json', '--runbooks', join(ROOT, 'runbooks'));
-      gone.push(...missingIn(then, readShown(shown.stdout)));
+      const now = readShown(shown.stdout);
+      gone.push(...missingIn(then, { ...now, checks: [...now.checks, ...readFormerChecks(shown.stdout)] }));
     }
     expect(gone).toEqual([]);
   });

@@ -22,6 +22,7 @@ const Shown = z.object({
       secrets: z.record(z.string(), z.unknown()).default({}),
     }),
     checks: named,
+    former: z.looseObject({ checks: z.record(z.string(), z.string()).optional() }).optional(),
     injects: named,
     steps: z.array(
       z.looseObject({
@@ -42,6 +43,12 @@ export const Shipped = z.object({
   steps: z.record(z.string(), z.string()),
 });
 export type Shipped = z.infer<typeof Shipped>;
+
+/** The former ids of checks that lead to a check which is there. */
+export function readFormerChecks(document: string): string[] {
+  const { checks, former } = Shown.parse(JSON.parse(document)).runbook;
+  return Object.entries(former?.checks ?? {}).flatMap(([old, now]) => (checks.includes(now) ? [old] : []));
+}
 
 export function readShown(document: string): Shipped {
   const { front, checks, injects, steps } = Shown.parse(JSON.parse(document)).runbook;

@@ -25,3 +25,9 @@ export function writeSystem(folder: string, fields: object, runbooks: Readonly<R
   for (const [id, text] of Object.entries(runbooks)) writeFileSync(join(folder, `${id}.runbook.md`), text);
   return folder;
 }
+
+/** A check that must pass, unless its fields say otherwise. */
+export function checkText(fields: { id: string } & Record<string, unknown>): string {
+  const block = { title: fields.id, severity: 'blocker', expires: '1d', ...fields };
+  return `\`\`\`yaml check\n${JSON.stringify(block)}\n\`\`\`\n\n`;
+}

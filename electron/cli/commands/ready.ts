@@ -23,6 +23,7 @@ import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { appendParam } from '../option-values.ts';
 import { readGivenParams, requireValidParams } from '../given-params.ts';
+import { currentCheckId, withCurrentCheckIds } from '../../contract/current-check-id.ts';
 
 interface Options {
   param?: Record<string, string>;
@@ -55,12 +56,14 @@ export function readyCommand(): CliCommand {
 async function runChecks(
   session: Session,
   wanted: string,
-  { param, only, prove, answers: file }: Options,
+  { param, answers: file, ...named }: Options,
   signal: AbortSignal,
 ): Promise<ReadinessReport> {
   const answers: Answers = file === undefined ? {} : parseAnswers(session.readText(file), file);
   const folder = session.writer();
   const { runbook } = folder.library.find(wanted);
+  const only = named.only.map((id) => currentCheckId(runbook, id));
+  const prove = named.prove.map((id) => currentCheckId(runbook, id));
   const secrets = createSecretStore();
   try {
     requireBackups(runbook, only, prove);
@@ -77,8 +80,7 @@ async function runChecks(
       prove: prove.length > 0,
     };
     await takeSecrets(session, folder, runbook, answers, secrets);
-    for (const [check, said] of Object.entries(answers.attestations ?? {}))
-      folder.readiness.attest(runbook, check, said);
+    for (const [check, said] of attestationsOf(runbook, answers)) folder.readiness.attest(runbook, check, said);
     await runReadinessChecks(folder, runbook, request);
     if (file === undefined && !session.terminal.json) {
       const ran = folder.readiness.view(runbook).checks.filter(({ id }) => request.only?.includes(id) ?? true);
@@ -86,7 +88,7 @@ async function runChecks(
       if (again.length > 0) await runReadinessChecks(folder, runbook, { ...request, only: again });
     }
     // After the checks, so that what holds by now needs no override.
-    for (const [check, said] of Object.entries(answers.overrides ?? {}))
+    for (const [check, said] of Object.entries(withCurrentCheckIds(runbook, answers.overrides)))
       folder.readiness.override(runbook, check, said);
     const find = (id: string): Runbook => folder.library.find(id).runbook;
     const missing_programs = findMissingPrograms(runbook, { ...session.folderOptions, find });
@@ -96,6 +98,13 @@ async function runChecks(
   } finally {
     secrets.forgetAll();
   }
+}
+
+/** What a person once confirmed may be a check that Blackstart now runs. The word under its former id is then not needed. */
+function attestationsOf(runbook: Runbook, { attestations = {} }: Answers) {
+  const isRunNow = (id: string): boolean =>
+    !Object.hasOwn(attestations, id) && runbook.checks.some(({ block }) => block.id === id && block.kind !== 'attest');
+  return Object.entries(withCurrentCheckIds(runbook, attestations)).filter(([id]) => !isRunNow(id));
 }
 
 function requireBackups(runbook: Runbook, only: readonly string[], prove: readonly string[]): void {

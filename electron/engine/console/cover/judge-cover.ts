@@ -149,7 +149,7 @@ function byStatement(
       return unproven(
         `no backup with the name ${name} was proven here. To see the names, run: blackstart prove --list`,
       );
-    const found = evidence.checks.find((known) => known.name === name);
+    const found = evidence.checks.find((known) => known.aliases.includes(name));
     if (found === undefined) return unproven(`there is no check ${name}. Write it as RUNBOOK/CHECK.`);
     return found.isGood
       ? declared(`what the check ${name} tests, which passes`)

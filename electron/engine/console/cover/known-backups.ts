@@ -7,6 +7,7 @@ import { isRestoredLevel } from '../../proof/backup/levels/ladder.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
 import { textAt } from './foreign-yaml.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
+import { allIdsOfCheck } from '../../../contract/current-check-id.ts';
 
 /** A monthly backup is the rarest that still covers a running system. */
 const OLDEST_DAYS = 35;
@@ -26,7 +27,7 @@ export interface KnownBackup {
   proof?: BackupProof;
 }
 
-export type KnownCheck = CheckResult & { name: string; engine: string | null; isGood: boolean };
+export type KnownCheck = CheckResult & { name: string; aliases: string[]; engine: string | null; isGood: boolean };
 
 export function listKnownChecks(folder: DataFolderReader): KnownCheck[] {
   const runbooks = folder.library.list().flatMap((entry) => (isExample(entry) ? [] : (entry.runbook ?? [])));
@@ -34,6 +35,7 @@ export function listKnownChecks(folder: DataFolderReader): KnownCheck[] {
     folder.readiness(runbook).checks.map((check) => ({
       ...check,
       name: `${runbook.front.id}/${check.id}`,
+      aliases: allIdsOfCheck(runbook, check.id).map((id) => `${runbook.front.id}/${id}`),
       engine:
         textAt(
           runbook.checks.find(({ block }) => block.id === check.id),
@@ -111,10 +113,10 @@ function ofProof(proof: BackupProof): KnownBackup {
   };
 }
 
-function ofCheck({ name, engine, evidence, checked_at, outcome, expired }: KnownCheck): KnownBackup {
+function ofCheck({ name, aliases, engine, evidence, checked_at, outcome, expired }: KnownCheck): KnownBackup {
   return {
     name,
-    aliases: [name],
+    aliases,
     engine: engine ?? '',
     path: textAt(evidence, 'path') ?? '',
     madeAt: textAt(evidence, 'made_at') ?? checked_at ?? '',

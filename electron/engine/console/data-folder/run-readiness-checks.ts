@@ -7,7 +7,12 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import type { DataFolder } from './open-data-folder.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
-import { fillAroundSecretFiles, fillTemplate } from '../../runbooks/format/template.ts';
+import {
+  fillAroundSecretFiles,
+  fillTemplate,
+  variablesIn,
+  withoutEmptyOptions,
+} from '../../runbooks/format/template.ts';
 import { obtainSecret } from '../../record/credentials/obtain-secret.ts';
 import { proxyPasswordSecrets } from '../../base/secrets/proxy-secrets.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
@@ -66,7 +71,7 @@ export function valuesFor(folder: DataFolder, runbook: Runbook, params: CheckReq
 /** A check that needs a parameter without a value is unknown, and says which. */
 export function fillCheck(block: CheckBlock, { known, questions }: Values): CheckBlock {
   const text = (written: string): string => {
-    const missing = questions.find(({ name }) => !(name in known) && written.includes(`{{${name}}}`));
+    const missing = questions.find(({ name }) => !(name in known) && variablesIn(written).includes(name));
     if (missing !== undefined)
       throw new EngineError(
         'usage',
@@ -75,7 +80,8 @@ export function fillCheck(block: CheckBlock, { known, questions }: Values): Chec
       );
     return fillTemplate(written, known, { in: 'text' });
   };
-  return CheckBlock.parse(fillNestedTemplates(block, (written) => fillAroundSecretFiles(written, text)));
+  const trimmed = block.kind === 'command' ? { ...block, run: withoutEmptyOptions(block.run, known) } : block;
+  return CheckBlock.parse(fillNestedTemplates(trimmed, (written) => fillAroundSecretFiles(written, text)));
 }
 
 /** From the sources that the runbook names, in their order; what is not there stays missing, and its checks say so. */

@@ -12,6 +12,7 @@ import { unknown, warn } from '../../proof/examine/probe.ts';
 import { backupsOf, coversBackup, listOwnEntries, type OwnBackup } from './own-backups.ts';
 import { proveCopy } from './prove-copy.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { allIdsOfCheck } from '../../../contract/current-check-id.ts';
 
 const OLDER_EVERY_DAYS = 7;
 
@@ -36,7 +37,8 @@ export async function proveAll(folder: DataFolder, request: NightRequest): Promi
     for (const own of backupsOf(folder, runbook)) {
       known.push(own);
       const [id, check] = [own.runbook.front.id, own.check.id];
-      if (skip.includes(id) || skip.includes(`${id}/${check}`)) skipped.push(`${id}/${check} (skipped with --skip)`);
+      const names = [id, ...allIdsOfCheck(own.runbook, check).map((one) => `${id}/${one}`)];
+      if (names.some((name) => skip.includes(name))) skipped.push(`${id}/${check} (skipped with --skip)`);
       else if (signature.state !== 'altered') items.push(...(await proveBackup(folder, own, request)));
       else
         items.push(

@@ -6,6 +6,7 @@ import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import type { SecretCache } from '../../proof/readiness/secret-cache.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
 import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
+import { currentCheckId } from '../../../contract/current-check-id.ts';
 
 export interface ReadinessHandlerDeps {
   folders: RealAndDrillFolders;
@@ -23,7 +24,7 @@ export function readinessHandlers(host: ReadinessHandlerDeps) {
       const folder = await folders.openForWrite(id);
       const runbook = runbookOf(id);
       void check(host, folder, runbook, { only, prove, params });
-      return { started: only ?? runbook.checks.map((one) => one.id) };
+      return { started: only?.map((one) => currentCheckId(runbook, one)) ?? runbook.checks.map((one) => one.id) };
     },
     'readiness.cancel': ({ id }) => {
       folders.ofRunbook(id).readiness.cancel(id);

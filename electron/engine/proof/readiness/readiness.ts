@@ -28,6 +28,7 @@ import { removeLeftoverScratchFolders } from '../backup/contents/postgres/scratc
 import { probeOf, runProbe } from './run-probe.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { RunTool } from '../../base/tool/tool.ts';
+import { currentCheckId } from '../../../contract/current-check-id.ts';
 
 /** Room for the evidence in an event of at most 16 KiB; what is longer goes to a blob. */
 const EVIDENCE_BYTES = 8 * 1024;
@@ -325,11 +326,12 @@ function withHighestLevel(block: CheckBlock): CheckBlock {
 }
 
 function chooseChecks(runbook: Runbook, only: readonly string[] | undefined): CheckBlock[] {
-  return only === undefined ? runbook.checks.map(({ block }) => block) : only.map((id) => findCheck(runbook, id));
+  if (only === undefined) return runbook.checks.map(({ block }) => block);
+  return [...new Set(only.map((id) => findCheck(runbook, id)))];
 }
 
 function findCheck(runbook: Runbook, id: string): CheckBlock {
-  const found = runbook.checks.find((check) => check.id === id);
+  const found = runbook.checks.find((check) => check.id === currentCheckId(runbook, id));
   if (found !== undefined) return found.block;
   const known = runbook.checks.map((check) => check.id).join(', ');
   throw new EngineError('not-found', `The runbook ${runbook.front.id} has no check "${id}".`, {

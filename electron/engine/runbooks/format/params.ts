@@ -21,6 +21,7 @@ import { orderBackups } from '../../base/files/order-backups.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { fillTemplate, variablesIn } from './template.ts';
 import { withRenamedValues } from './system/shared-values.ts';
+import { shownParams } from '../../../contract/shown-params.ts';
 
 export interface ParamContext {
   /** Values of `runbook_dir`, `data_dir`, `blackstart`; `run_dir` when it exists already. */
@@ -58,8 +59,7 @@ export function resolveParams(
 ): ResolvedParams {
   const params = runbook.front.params ?? {};
   const given = withRenamedValues(runbook, named);
-  for (const name of Object.keys(given))
-    if (!Object.hasOwn(params, name)) throw unknownParam(name, Object.keys(params));
+  for (const name of Object.keys(given)) if (!Object.hasOwn(params, name)) throw unknownParam(name, runbook);
   const base = context.base ?? dirname(runbook.path);
   const resolved = Object.entries(params).map(([name, param]) =>
     resolveOne(name, param, Object.hasOwn(given, name) ? given[name] : undefined, mode, {
@@ -84,8 +84,9 @@ export function resolveParams(
   };
 }
 
-function unknownParam(name: string, names: readonly string[]): EngineError {
-  const meant = closestWord(name, names);
+function unknownParam(name: string, runbook: Pick<Runbook, 'front' | 'system'>): EngineError {
+  const names = shownParams(runbook).map(([shown]) => shown);
+  const meant = closestWord(name, [...names, ...(runbook.system?.values ?? [])]);
   return new EngineError('usage', `The runbook has no parameter ${name}.`, {
     hint: meant === null ? `Its parameters are: ${names.join(', ') || 'none'}.` : `Did you mean ${meant}?`,
   });

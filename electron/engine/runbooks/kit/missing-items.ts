@@ -3,13 +3,15 @@ import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import type { CheckBlock } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { KitChanges, KitFile, MissingItem } from '../../../contract/kit.ts';
-import type { Runbook } from '../../../contract/runbook.ts';
+import type { Check, Runbook } from '../../../contract/runbook.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { resolveParams } from '../format/params.ts';
 import { fillTemplate } from '../format/template.ts';
 import { toRunbookPath, findContactsFile, resolveInKit, pathExists, kitRoot } from '../../base/files/kit-place.ts';
+import { withoutQuotingMarks } from '../../../contract/quoting.ts';
+import { neededPrograms } from '../format/needed-programs.ts';
 
 export interface MissingItemSources {
   runbooks: readonly Runbook[];
@@ -33,9 +35,10 @@ export function findMissingItems(facts: MissingItemSources): MissingItem[] {
     // it makes its own material
     const values = valuesOf(runbook, facts);
     if (isKitFor(runbook, values, facts)) systems.add(runbook.front.system);
-    for (const { block } of runbook.checks) {
-      for (const thing of thingsOf(block)) {
-        const kind = 'program' in thing ? 'tool' : block.kind;
+    for (const check of runbook.checks) {
+      const { block } = check;
+      for (const thing of thingsOfCheck(check, runbook)) {
+        const kind = 'program' in thing ? 'tool' : block.kind === 'command' ? 'credential' : block.kind;
         for (const what of lackingOf(thing, runbook, block, values, facts))
           note(missing, { kind, what }, runbook, block);
       }
@@ -62,7 +65,7 @@ function isKitFor(
 ): boolean {
   if (runbook.path.startsWith(`${root}${sep}`)) return true;
   const places = runbook.checks
-    .flatMap(({ block }) => thingsOf(block))
+    .flatMap((check) => thingsOfCheck(check, runbook))
     .flatMap((thing) => ('path' in thing ? (filled(thing.path, values) ?? []) : []))
     .map((path) => toRunbookPath(path, root).replace(/[*?[{].*/u, ''))
     .filter((place) => /^\/media\/kit\/./u.test(place));
@@ -85,6 +88,17 @@ function note(
     severity: severity === 'blocker' ? severity : known.severity,
     needed_by: [...known.needed_by, { runbook: front.id, check: id }],
   });
+}
+
+/** The test of a place also needs the programs inside its command, and the key files of the place. */
+function thingsOfCheck({ block, follows }: Check, { system }: Runbook): Thing[] {
+  if (block.kind !== 'command' || follows === undefined) return thingsOf(block);
+  const words = block.run.map(withoutQuotingMarks);
+  const isUsed = (path: string): boolean => words.some((word) => word === path || word.endsWith(`=${path}`));
+  return [
+    ...[...new Set(neededPrograms(block.run))].map((program) => ({ program })),
+    ...paths(...(system?.files.keys ?? []).filter(isUsed)),
+  ];
 }
 
 function thingsOf(block: CheckBlock): Thing[] {
@@ -144,7 +158,7 @@ function lackingOf(
   facts: MissingItemSources,
 ): string[] {
   const named = filled('program' in thing ? thing.program : thing.path, values);
-  if (named === null || /^[a-z][a-z0-9+.-]+:\/\//iu.test(named)) return [];
+  if (named === null || /^(?:$|~|[a-z][a-z0-9+.-]+:\/\/)/iu.test(named)) return [];
   if ('program' in thing && !/[\\/]/u.test(named)) return hasProgram(named, facts) ? [] : [named];
   return pathsFor(named, runbook, block, facts).some(pathExists) ? [] : [toRunbookPath(named, facts.root)];
 }

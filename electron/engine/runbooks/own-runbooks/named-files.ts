@@ -4,16 +4,24 @@ import { dirname, isAbsolute, resolve } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
+import { withoutQuotingMarks } from '../../../contract/quoting.ts';
+import { shownParams } from '../../../contract/shown-params.ts';
 
 const OWN_FOLDER = '{{runbook_dir}}/';
 const PATH_FIELD = /^(?:at|path|sums|file|glob|cwd|template_file|people|attach|cert|key|ca|chain)$/u;
 const COMMAND_FIELD = /^(?:run|pipe|stop|env|params|for_each|tool|default|rehearsal)$/u;
 
-/** Absolute paths. `all` includes `data`. */
-export function findNamedFiles(runbook: Runbook): Record<'all' | 'data' | 'secrets', string[]> {
+/** Absolute paths. `all` includes `data`. `live` are places of the system: what lies there changes, and is not the runbook's. */
+export function findNamedFiles(runbook: Runbook): Record<'all' | 'data' | 'secrets' | 'live', string[]> {
   const { front, checks, steps, audiences } = runbook;
-  const params = Object.values(front.params ?? {});
-  const blocks = [...checks, ...steps].map(({ block }) => block);
+  const { keys = [], live = [] } = runbook.system?.files ?? {};
+  const params = shownParams(runbook).map(([, param]) => param);
+  // The `at` of a step is the name of its place, and no path.
+  const placed = steps.flatMap(({ block, rehearsed }) =>
+    [block, rehearsed ?? []].flat().map((one) => ({ ...one, at: undefined })),
+  );
+  const blocks = [...checks.map(({ block }) => block), ...placed];
+  const composeFiles = live.map((path) => `${path}/{docker-,}compose*.{yml,yaml}`);
   const probes = blocks.map((block) =>
     block.kind === 'check' && typeof block.check !== 'string' ? block.check : block,
   );
@@ -26,11 +34,15 @@ export function findNamedFiles(runbook: Runbook): Record<'all' | 'data' | 'secre
   const folders = params.flatMap((param) => (param.type === 'directory' ? [param.default, param.rehearsal] : []));
   const credentials = probes.flatMap((probe) => (probe.kind === 'credential' ? [probe.path] : []));
   return {
-    all: [...namedIn([params, blocks, audiences], 'text', runbook), ...namedIn(folders, 'path', runbook)],
+    all: [
+      ...namedIn([params, blocks, audiences], 'text', runbook),
+      ...namedIn([folders, composeFiles], 'path', runbook),
+    ],
+    live: namedIn(live, 'path', runbook),
     data: namedIn(data, 'path', runbook),
     secrets: [
       ...namedIn(Object.values(front.secrets ?? {}), 'text', runbook),
-      ...namedIn(credentials, 'path', runbook),
+      ...namedIn([credentials, keys], 'path', runbook),
     ],
   };
 }
@@ -56,7 +68,7 @@ function namedIn(value: unknown, as: 'path' | 'command' | 'text', runbook: Runbo
 
 /** A parameter at the start of a path says where it is; one further on may have any value. */
 function withDefaults(text: string, { front }: Runbook): string {
-  return text
+  return withoutQuotingMarks(text)
     .replace(/(?<=^|[\s=])\{\{\s*(\w+)\s*\}\}/gu, (whole, name: string) =>
       String(front.params?.[name]?.default ?? whole),
     )

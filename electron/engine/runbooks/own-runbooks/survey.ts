@@ -76,7 +76,8 @@ export function surveyFiles({ folder, file }: RunbookPlace, entries: readonly Li
     new Set(),
     Infinity,
   );
-  const needed = filesBelow([...texts, ...named.flatMap((one) => one.all)], backups);
+  const live = named.flatMap((one) => one.live);
+  const needed = filesBelow([...texts, ...named.flatMap((one) => one.all)], new Set([...backups, ...live]));
   // Checksums and logs come and go with the backups beside them.
   const companions = [...new Set([...backups].map((path) => dirname(path)))].flatMap((place) =>
     namesIn(place)
@@ -89,7 +90,7 @@ export function surveyFiles({ folder, file }: RunbookPlace, entries: readonly Li
     ...texts.filter(isFile),
     ...needed,
     ...data,
-    ...(file === null ? filesBelow([folder], data) : []),
+    ...(file === null ? filesBelow([folder], new Set([...data, ...live])) : []),
   ]);
   const bytes = new Map<string, Uint8Array>();
   let total = 0;
@@ -108,12 +109,19 @@ export function surveyFiles({ folder, file }: RunbookPlace, entries: readonly Li
       return { path, size: content.length, sha256: hash('sha256', content) };
     })
     .sort((a, b) => compareCodeUnits(a.path, b.path));
-  return { files, bytes, linkOnly: whyLinkOnly(folder, files, [...secrets]) };
+  return { files, bytes, linkOnly: whyLinkOnly(folder, files, [...secrets], live) };
 }
 
-function whyLinkOnly(folder: string, files: readonly RecordedFile[], [secret]: readonly string[]): string | null {
+function whyLinkOnly(
+  folder: string,
+  files: readonly RecordedFile[],
+  [secret]: readonly string[],
+  [live]: readonly string[],
+): string | null {
   if (secret !== undefined)
     return `The file ${relativePath(folder, secret)} holds a secret, and secrets are not copied.`;
+  if (live !== undefined)
+    return `${relativePath(folder, live)} is a place of the system, so steps must act on it and not on a copy.`;
   const outside = files.find(({ path }) => path.startsWith('../'));
   return outside === undefined ? null : `The file ${outside.path} is outside the folder, so a copy would miss it.`;
 }

@@ -10,6 +10,7 @@ import { Glyph } from '../../components/Glyph.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { FACTS, LINTER } from './texts.ts';
+import { shownParams } from '../../../../electron/contract/shown-params.ts';
 
 function Targets({ targets }: { targets: MethodResult<'runbook.get'>['runbook']['front']['targets'] }) {
   const parts = [
@@ -38,8 +39,8 @@ function Classes({ targets }: { targets: MethodResult<'runbook.get'>['runbook'][
 }
 
 /** What is asked at the start, with what stands there until somebody says otherwise. */
-function Values({ params }: { params: MethodResult<'runbook.get'>['runbook']['front']['params'] }) {
-  const rows = Object.entries(params ?? {});
+function Values({ read }: { read: MethodResult<'runbook.get'> }) {
+  const rows = shownParams(read.runbook, read.called);
   return (
     <SideList title={FACTS.values}>
       {rows.map(([name, param]) => (
@@ -216,7 +217,7 @@ export function RunbookFacts({
           </li>
         ))}
       </SideList>
-      <Values params={front.params} />
+      <Values read={read} />
       <Background runbook={runbook} />
     </aside>
   );

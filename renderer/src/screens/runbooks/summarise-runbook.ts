@@ -3,6 +3,7 @@ import { linesOfRunbook } from '../../../../electron/contract/run/lines.ts';
 import type { Runbook, Step } from '../../../../electron/contract/runbook.ts';
 import type { StepBlock } from '../../../../electron/contract/step.ts';
 import { approvalText } from './texts.ts';
+import { shownParams } from '../../../../electron/contract/shown-params.ts';
 
 const distinct = <T>(items: readonly T[]): T[] => [...new Set(items)];
 
@@ -50,7 +51,7 @@ export function summariseRunbook(runbook: Runbook, called: readonly Runbook[]) {
     secrets: distinct(
       all.flatMap(({ front }) => Object.keys(front.secrets ?? {}).map((name) => name.replaceAll('_', ' '))),
     ),
-    values: Object.entries(runbook.front.params ?? {}).flatMap(([name, param]) =>
+    values: shownParams(runbook, called).flatMap(([name, param]) =>
       param.required === true && param.default === undefined && !('glob' in param) ? (param.prompt ?? name) : [],
     ),
     lines: linesOfRunbook(runbook).map(({ steps, ...line }) => ({

@@ -8,6 +8,7 @@ import { parseYamlOrThrow } from '../../../base/files/read-yaml.ts';
 import { ExerciseAnswers } from '../../tabletop/exercise-answers.ts';
 import { currentStepPath } from './former-ids.ts';
 import { runbooksIn } from '../../../../contract/run/snapshot.ts';
+import { currentCheckId } from '../../../../contract/current-check-id.ts';
 
 /** At the table nobody proves who they are, so no credential is needed there. */
 const Approval = z.strictObject({ by: z.string(), credential_env: z.string().optional() });
@@ -56,7 +57,7 @@ function withCurrentIds(given: Answers, plan: RunPlan, checks: ReadonlySet<strin
   const moved = <T>(section: Record<string, T> = {}, stays?: ReadonlySet<string>): Record<string, T> =>
     Object.fromEntries(
       Object.entries(section).flatMap(([id, answer]) => {
-        const path = stays?.has(id) === true ? id : currentStepPath(plan, id);
+        const path = stays === undefined ? currentStepPath(plan, id) : currentCheckOrStep(plan, id, stays);
         return path === null ? [] : [[path, section[path] ?? answer]];
       }),
     );
@@ -91,6 +92,12 @@ function withCurrentIds(given: Answers, plan: RunPlan, checks: ReadonlySet<strin
     notes: moved(given.notes),
     ...(injects.length === 0 ? {} : { exercise: { ...given.exercise, injects: Object.fromEntries(injects) } }),
   };
+}
+
+function currentCheckOrStep(plan: RunPlan, id: string, checks: ReadonlySet<string>): string | null {
+  if (checks.has(id) || plan.byPath.has(id)) return id;
+  const renamed = runbooksIn(plan.snapshot).map((runbook) => currentCheckId(runbook, id));
+  return renamed.find((now) => now !== id) ?? currentStepPath(plan, id);
 }
 
 /**

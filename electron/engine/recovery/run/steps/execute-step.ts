@@ -22,7 +22,8 @@ import { describeFailures, createResult, createJudgedResult } from './step-resul
 import { holdPlaces } from './pin-places.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import { type RunState, valuesInScope } from '../../../../contract/run/state.ts';
-import { takesValue, withRenamedValues } from '../../../runbooks/format/system/shared-values.ts';
+import { takesValue } from '../../../../contract/shown-params.ts';
+import { withRenamedValues } from '../../../runbooks/format/system/shared-values.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 
 export async function executeStep(

@@ -15,7 +15,7 @@ import { parseRunbook } from '../parse.ts';
 import { readRunbookBytes } from '../read-runbook.ts';
 import { findUnrehearsedSteps } from './rehearsed-calls.ts';
 import { findEarlyMessage } from './message-rules.ts';
-import { takesValue } from '../system/shared-values.ts';
+import { takesValue } from '../../../../contract/shown-params.ts';
 
 /** Runbooks by id, as far as they can be read. */
 export type OtherRunbooks = ReadonlyMap<string, Runbook>;

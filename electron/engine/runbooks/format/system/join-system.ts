@@ -11,6 +11,7 @@ import type { System } from './read-system.ts';
 import { rehearseStep } from './rehearsed-steps.ts';
 import { Scene } from './scene.ts';
 import { spellOutCheck, spellOutStep } from './spell-out.ts';
+import { listPlaceFiles } from './place-files.ts';
 
 export class SystemJoiner {
   readonly #system: System | null;
@@ -62,6 +63,7 @@ export class SystemJoiner {
         own: [],
         unasked: {},
         renamed: {},
+        files: listPlaceFiles(definition),
         pins: this.#live.pins(),
         rehearsal: { pins: scene.pins(), scratch },
       },

@@ -4,6 +4,7 @@ import type { FormerIds, Runbook } from '../../../../contract/runbook.ts';
 import { SharedFront } from '../../../../contract/system.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import type { System } from './read-system.ts';
+import { takesValue } from '../../../../contract/shown-params.ts';
 
 /** Of these, a runbook has the system's entries beside its own. Any other field that it has replaces the system's. */
 const JOINED = ['secrets', 'scratch', 'params'] as const;
@@ -87,9 +88,10 @@ function typeOnly(param: Param = { type: 'string' }): Param {
   return param.type === 'enum' ? { type: 'enum', values: param.values } : paramOfType(param.type);
 }
 
-function formerIdsOf({ front, former = {}, checks }: Runbook, file: System['former']): FormerIds {
+function formerIdsOf({ front, former = {}, checks, part_of }: Runbook, file: System['former']): FormerIds {
   const { renamed, removed = [], checks: own } = file.runbooks?.[front.id] ?? {};
-  const here = Object.entries(file.checks ?? {}).filter(([, now]) => checks.some(({ id }) => id === now));
+  const shared = { ...file.checks, ...file.runbooks?.[part_of ?? '']?.checks };
+  const here = Object.entries(shared).filter(([, now]) => checks.some(({ id }) => id === now));
   return {
     renamed: { ...former.renamed, ...renamed },
     removed: [...(former.removed ?? []), ...removed],
@@ -139,11 +141,4 @@ export function withValuesOfCalled(runbook: Runbook, find: (id: string) => Runbo
     front: { ...runbook.front, params },
     system: { ...runbook.system, unasked: Object.fromEntries(unasked) },
   };
-}
-
-/** Whether a called runbook takes this value from its caller. */
-export function takesValue({ front, system }: Runbook, name: string): boolean {
-  return (
-    front.params?.[name] !== undefined && system?.unasked[name] === undefined && system?.own.includes(name) !== true
-  );
 }
