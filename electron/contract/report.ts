@@ -67,6 +67,11 @@ export const ReportStep = z.object({
   /** A refusal has no signature, and neither have the reports of the releases f91b718 and 85f2703. */
   approvers: z.array(ApprovalView.extend({ signature: ApprovalSignature.optional() })),
   commands: z.array(z.array(z.string())), // resolved and masked
+  place: z.string().optional(),
+  /** Of a step with several commands. */
+  actions: z
+    .array(z.object({ title: z.string(), commands: z.array(z.array(z.string())), done: z.boolean() }))
+    .optional(),
   /** Of a step with a table: what stands for each `‹COLUMN›` of its commands. */
   rows: z.array(z.object({ values: z.record(z.string(), z.string()), done: z.boolean() })).optional(),
   /** `version`: what readiness found of the same program; null when no check looked. */

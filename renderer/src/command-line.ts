@@ -17,7 +17,7 @@ function pieceOf(part: string): CommandPiece {
   if (template === undefined) return { kind: 'text', text: escapeInvisible(part) };
   if (template.startsWith('secret_file:'))
     return { kind: 'secret', text: `file of ${escapeInvisible(template.slice(12))}` };
-  return { kind: 'param', text: escapeInvisible(template) };
+  return { kind: 'param', text: escapeInvisible(template.replace(/\|.*/u, '')) };
 }
 
 /** One argument: its plates, and single quotes around it where a shell would need them. */
@@ -27,6 +27,9 @@ export function argumentPieces(argument: string): CommandPiece[] {
   const pieces = parts.map(pieceOf);
   if (argument === '') return [{ kind: 'text', text: "''" }];
   if (literal === '' || PLAIN.test(literal)) return pieces;
+  // SQL, and a line for another machine, have quoted words of their own and read better between double quotes.
+  if (literal.includes(" '") && !/["$`\\!]/u.test(literal))
+    return [{ kind: 'text', text: '"' }, ...pieces, { kind: 'text', text: '"' }];
   const quoted = pieces.map((piece): CommandPiece =>
     piece.kind === 'text' ? { ...piece, text: piece.text.replaceAll("'", "'\\''") } : piece,
   );

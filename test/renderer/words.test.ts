@@ -131,7 +131,7 @@ describe('a command to type on another machine', () => {
         PGHOST: 'db.example',
         PGPASSWORD: '‹secret pg, 9 bytes›',
       }),
-    ).toBe("PGHOST=db.example PGPASSWORD=‹secret pg, 9 bytes› psql -c \\\n    'SELECT '\\''a b'\\''' ''");
+    ).toBe(`PGHOST=db.example PGPASSWORD=‹secret pg, 9 bytes› psql -c \\\n    "SELECT 'a b'" ''`);
   });
 
   it('goes over lines where it is long, and keeps the stages of a pipe', () => {

@@ -6,6 +6,7 @@ import { askPassphrase, indent, showCommands, type TerminalPrompt, type PromptRe
 import { askApproval } from './approval.ts';
 import { askToStart, stepHeading } from './start-line.ts';
 import { toSentence } from '../../contract/wording.ts';
+import { programsShown } from '../../contract/run/step-commands.ts';
 
 const OTHERS = '? for more options';
 
@@ -41,7 +42,9 @@ async function start(at: TerminalPrompt, view: RunView, step: StepView): Promise
   const why = step.simulated
     ? undefined
     : (step.destructive ??
-      step.commands.map((argv) => destructiveEffectOfLine(argv)).find((one) => one !== null) ??
+      programsShown(step)
+        .map((argv) => destructiveEffectOfLine(argv))
+        .find((one) => one !== null) ??
       (view.pace !== undefined && step.point_of_no_return ? 'this cannot be undone' : null));
   if (why == null)
     return view.pace === undefined ? { command: { do: 'start', step: step.id } } : askToStart(at, view, step);

@@ -6,6 +6,7 @@ import { quoteForShell } from '../own-command.ts';
 import type { Terminal } from '../terminal.ts';
 import type { Questions } from './questions.ts';
 import { EngineError, toEnvelope } from '../../contract/errors.ts';
+import { actionsShown } from '../../contract/run/step-commands.ts';
 
 export interface TerminalPrompt {
   folder: DataFolder;
@@ -27,15 +28,20 @@ export function indent(text: string, by = '  '): string {
     .join('\n');
 }
 
-/** As they can be pasted into a shell; a pipe ends its line. Of a table, the rows that are left. */
+/** As they can be pasted into a shell; a pipe ends its line. Of a table or of several actions, those that are left. */
 export function showCommands(
   { questions }: Pick<TerminalPrompt, 'questions'>,
-  step: Pick<StepView, 'rows' | 'commands'>,
+  step: Pick<StepView, 'rows' | 'commands' | 'place'>,
   by = '    ',
 ): void {
-  for (const { commands } of step.rows?.filter(({ done }) => !done) ?? [step])
+  const comment = (text: string): void => questions.print(indent(text, `${by}# `));
+  if (step.place !== undefined) comment(`On ${step.place}`);
+  const actions = actionsShown(step);
+  for (const { name, commands } of step.rows?.filter(({ done }) => !done) ?? [{ ...step, name: '' }]) {
+    if (actions.length > 0) comment(name);
     if (commands.length > 0)
       questions.print(indent(commands.map((argv) => argv.map(quoteForShell).join(' ')).join(' |\n  '), by));
+  }
 }
 
 /** A command with a reason for the record; the person who chose it by mistake goes back. */

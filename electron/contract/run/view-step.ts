@@ -72,7 +72,8 @@ interface StepSources {
 }
 
 /** What a line of progress shows of a step. Unlike the whole view it needs no forecast, so no look at the other steps. */
-export type StepProgress = RunStepDocument & Pick<StepView, 'title' | 'waiting_for' | 'commands' | 'rows' | 'off_path'>;
+export type StepProgress = RunStepDocument &
+  Pick<StepView, 'title' | 'waiting_for' | 'commands' | 'rows' | 'place' | 'off_path'>;
 
 export function viewStepProgress(run: RunState, step: StepState, given: Omit<StepSources, 'forecast'>): StepProgress {
   const { sources } = given;
@@ -150,7 +151,6 @@ export function viewStep(run: RunState, step: StepState, given: StepSources): St
     ...(step.searched === undefined ? {} : { searched: [...step.searched] }),
     other_way: otherWayOf(run, step, fill),
     simulated: step.simulated || isAboutToBeSimulated(run, step, sources),
-    ...(plan.block.at === undefined ? {} : { place: fill(plan.block.at.title) }),
     expected: assertionsIn(plan.block).map(
       (assertion) => sources.words?.(step, assertion) ?? JSON.stringify(assertion),
     ),
@@ -271,8 +271,10 @@ function otherWayOf(run: RunState, { plan }: StepState, fill: (text: string) => 
   return { when_dead: [...alternate.when_dead], words: fill(describeFallback(alternate, titleOf)) };
 }
 
-function whatRuns(step: StepState, sources: RunViewSources): Pick<StepView, 'commands' | 'rows' | 'env'> {
+function whatRuns(step: StepState, sources: RunViewSources): Pick<StepView, 'commands' | 'rows' | 'env' | 'place'> {
+  const place = step.plan.block.at?.title;
   return {
+    ...(place === undefined ? {} : { place: sources.fill?.(step, place) ?? place }),
     commands:
       parsed(step.commands, sources, BlobSchemas.commands) ?? sources.preview?.(step) ?? ownPrograms(step.plan.block),
     ...sources.rows?.(step),

@@ -6,6 +6,7 @@ import { formatUtcTime } from '../../../contract/wording.ts';
 import { clockSetBackMs } from '../../../contract/run/clock-reading.ts';
 import type { CheckedApproval } from './build-approvals.ts';
 import type { RunFacts } from './run-facts.ts';
+import { actionsShown } from '../../../contract/run/step-commands.ts';
 
 /** Wall milliseconds at which a step was to begin and end, by step, as the plan stood when the run began. */
 export type PlannedTimes = ReadonlyMap<string, { start: number; end: number }>;
@@ -60,7 +61,8 @@ function reportStep(
     human_s: step.human_s,
     executor: step.attempts === 0 && step.started_at === null ? null : executorOf(step, view, facts),
     commands: step.commands,
-    ...(step.rows === undefined ? {} : { rows: step.rows.map(({ values, done }) => ({ values, done })) }),
+    ...(step.place === undefined ? {} : { place: step.place }),
+    ...rowsOrActions(step),
     tools: (facts.tools.get(step.id) ?? []).map(({ program, sha256 }) => ({
       program,
       sha256,
@@ -171,4 +173,10 @@ export function buildLines(view: RunView, now: Date): ReportLine[] {
     measured_s: view.mode === 'tabletop' ? null : elapsed_s, // the minutes of a conversation are no recovery time
     steps: view.steps.filter((step) => step.phase === id && isLineStep(step)).map((step) => step.id),
   }));
+}
+
+function rowsOrActions(step: StepView): Pick<ReportStep, 'rows' | 'actions'> {
+  const actions = actionsShown(step).map(({ name, commands, done }) => ({ title: name, commands, done }));
+  if (actions.length > 0) return { actions };
+  return step.rows === undefined ? {} : { rows: step.rows.map(({ values, done }) => ({ values, done })) };
 }

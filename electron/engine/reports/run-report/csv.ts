@@ -29,7 +29,8 @@ const COLUMNS: Readonly<Record<string, (step: ReportStep) => string | number | n
         [program, version ?? 'version not recorded', ...(sha256 === null ? [] : [`sha256 ${sha256}`])].join(', '),
       )
       .join('; '),
-  command: (step) => step.commands.map((argv) => argv.join(' ')).join(' | '),
+  command: (step) =>
+    (step.actions ?? [step]).map(({ commands }) => commands.map((argv) => argv.join(' ')).join(' | ')).join('\n'),
   exit_codes: (step) => step.exit_codes.join(' '),
   output_sha256: (step) => step.output?.sha256 ?? null,
   assertions: (step) =>

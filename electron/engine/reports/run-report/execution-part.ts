@@ -140,7 +140,7 @@ function notExecuted(shown: readonly ReportStep[], { not_executed, identity }: R
 /** What did not run has nothing to show but what was judged or approved before. */
 function hasDetail(step: ReportStep): boolean {
   return (
-    (step.commands.length > 0 && step.verdict !== 'not executed') ||
+    ((step.commands.length > 0 || step.actions !== undefined) && step.verdict !== 'not executed') ||
     step.assertions.length > 0 ||
     step.approvers.length > 0
   );
@@ -159,8 +159,16 @@ function rowTable({ rows }: ReportStep): ReportBlock[] {
   ];
 }
 
+function actionBlocks({ actions = [] }: ReportStep): ReportBlock[] {
+  return actions.flatMap(({ title, commands, done }): ReportBlock[] => [
+    { kind: 'text', text: `${title}: ${done ? 'done' : 'not finished'}.`, quiet: true },
+    ...(commands.length === 0 ? [] : [{ kind: 'command' as const, stages: commands }]),
+  ]);
+}
+
 function stepDetail(step: ReportStep): ReportBlock[] {
   const facts: [string, ReportCell][] = [
+    ...(step.place === undefined ? [] : [['Place', step.place] satisfies [string, ReportCell]]),
     [
       'Time',
       `programs ${formatDuration(step.tool_s)}, people ${formatDuration(step.human_s)}, ${pluralize(step.attempts, 'attempt', 'attempts')}`,
@@ -180,6 +188,7 @@ function stepDetail(step: ReportStep): ReportBlock[] {
     { kind: 'title', text: `${step.number} ${step.title}` },
     ...(step.commands.length === 0 ? [] : [{ kind: 'command' as const, stages: step.commands }]),
     ...rowTable(step),
+    ...actionBlocks(step),
     pairs(facts),
     ...(step.assertions.length === 0
       ? []

@@ -2,9 +2,39 @@ import type { StepView } from '../../../../electron/contract/run.ts';
 import { CommandText } from '../../components/CommandText.tsx';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { ROWS } from './texts.ts';
+import { actionsShown } from '../../../../electron/contract/run/step-commands.ts';
 
-/** What a step runs. Its table of values comes first: a long command would push what it acts on out of sight. */
-export function StepCommands({ step: { commands, rows = [] }, ...named }: { step: StepView; label?: string }) {
+/** What a step runs, and where. */
+export function StepCommands({ step, ...named }: { step: StepView; label?: string }) {
+  const actions = actionsShown(step);
+  return (
+    <>
+      {step.place !== undefined && <p className="step-place s13 t2">{ROWS.place(escapeInvisible(step.place))}</p>}
+      {actions.length === 0 ? <OneCommand step={step} {...named} /> : <Actions actions={actions} />}
+    </>
+  );
+}
+
+/** What is done takes one line, so that the action under way stays in sight. */
+function Actions({ actions }: { actions: NonNullable<StepView['rows']> }) {
+  return (
+    <ol className="step-actions">
+      {actions.map(({ name, done, commands }, index) => (
+        <li key={index}>
+          <details open={!done}>
+            <summary className="s13">
+              {escapeInvisible(name)} {done && <span className="tx c-green">{ROWS.state(done)}</span>}
+            </summary>
+            <CommandText commands={commands} label={escapeInvisible(name)} />
+          </details>
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+/** Its table of values comes first: a long command would push what it acts on out of sight. */
+function OneCommand({ step: { commands, rows = [] }, ...named }: { step: StepView; label?: string }) {
   const columns = Object.keys(rows[0]?.values ?? {});
   return (
     <>

@@ -109,6 +109,7 @@ export function reasonLine(step: StepView, reason: string): string {
 
 /** A step that runs for each row of a table. */
 export const ROWS = {
+  place: (title: string) => `On ${title}`,
   eachRow: 'Status (the command runs once for each row)',
   state: (isDone: boolean) => (isDone ? 'done' : 'not finished'),
 };

@@ -3,13 +3,14 @@ import { Pairs } from '../../components/SideSection.tsx';
 import type { Probe } from '../../../../electron/contract/check.ts';
 import { describeAssertion } from '../../../../electron/contract/describe-assertion.ts';
 import type { Runbook, Step } from '../../../../electron/contract/runbook.ts';
-import { describeFallback, type StepOf } from '../../../../electron/contract/step.ts';
+import { actionsOf, describeFallback, type StepAction, type StepOf } from '../../../../electron/contract/step.ts';
 import { CommandText } from '../../components/CommandText.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { Prose } from '../../components/Prose.tsx';
 import { Table } from '../../components/Table.tsx';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { approvalText, durationText, RUNBOOK, STEP } from './texts.ts';
+import { withoutQuotingMarks } from '../../../../electron/contract/quoting.ts';
 
 type Block = Step['block'];
 
@@ -86,6 +87,7 @@ function rowsOf(step: Step, runbook: Runbook): [string, string][] {
   );
   const rows: [string, string | null | undefined][] = [
     [STEP.task, taskOf(block, runbook)],
+    [STEP.where, block.at?.title],
     [STEP.who, block.role],
     [STEP.approval, block.approve === undefined ? null : approvalText(block.approve)],
     [STEP.doneWhen, block.verify === undefined ? null : block.verify.map(describeAssertion).join('; ')],
@@ -100,7 +102,7 @@ function rowsOf(step: Step, runbook: Runbook): [string, string][] {
     [STEP.provenBy, block.proven_by],
   ];
   return rows.flatMap(([label, value]): [string, string][] =>
-    value === null || value === undefined || value === '' ? [] : [[label, escapeInvisible(value)]],
+    value === null || value === undefined || value === '' ? [] : [[label, escapeInvisible(withoutQuotingMarks(value))]],
   );
 }
 
@@ -127,9 +129,27 @@ function ForEach({ rows }: { rows: NonNullable<StepOf<'run'>['for_each']> }) {
   );
 }
 
+function Action({ action: { title, run, pipe, stdin, wait_until: wait, verify = [] } }: { action: StepAction }) {
+  const held = [...(wait === undefined ? [] : [wait]), ...verify].map(describeAssertion).join('; ');
+  const rows: [string, string][] = [
+    ...(stdin !== undefined && 'file' in stdin ? [[STEP.input, stdin.file] satisfies [string, string]] : []),
+    ...(held === '' ? [] : [[STEP.doneWhen, held] satisfies [string, string]]),
+  ];
+  return (
+    <section className="step-action">
+      <h4>{escapeInvisible(title)}</h4>
+      <CommandText commands={pipe ?? (run === undefined ? [] : [run])} />
+      {rows.length > 0 && (
+        <Pairs rows={rows.map(([label, text]) => [label, escapeInvisible(withoutQuotingMarks(text))])} />
+      )}
+    </section>
+  );
+}
+
 export function StepArticle({ step, number, runbook }: { step: Step; number: number; runbook: Runbook }) {
   const rows = rowsOf(step, runbook);
   const commands = commandsOf(step.block);
+  const actions = actionsOf(step.block);
   return (
     <article id={`step-${step.id}`}>
       <h3>
@@ -146,6 +166,9 @@ export function StepArticle({ step, number, runbook }: { step: Step; number: num
       {(rows.length > 0 || commands.length > 0) && (
         <div className="step-block">
           <CommandText commands={commands} />
+          {actions.map((action, index) => (
+            <Action key={index} action={action} />
+          ))}
           {step.block.kind === 'run' && step.block.for_each !== undefined && <ForEach rows={step.block.for_each} />}
           <Pairs rows={rows} />
         </div>

@@ -170,6 +170,8 @@ export const STEP = {
   forEach: (rows: number) =>
     `Run and check it once for each row, in order (${pluralize(rows, 'row', 'rows')}). Stop at the first that fails.`,
   task: 'Task',
+  where: 'Where',
+  input: 'Reads',
   who: 'Who',
   approval: 'Approval',
   doneWhen: 'Done when',

@@ -8,6 +8,7 @@ import { APPROVAL, NO_RETURN } from './texts.ts';
 import { StepCommands } from '../StepCommands.tsx';
 import { TextField } from '../../../components/Fields.tsx';
 import { NoReturnWarning } from './NoReturnWarning.tsx';
+import { programsShown } from '../../../../../electron/contract/run/step-commands.ts';
 
 export function ApprovalDialog(props: StepDialogProps) {
   const { run, view, step, onClose } = props;
@@ -61,7 +62,7 @@ export function NoReturnDialog({ run, step, onClose, onApprove }: StepDialogProp
     >
       <NoReturnWarning step={step} />
       <div>
-        <div className="label gap">{NO_RETURN.whatRuns(step.commands.length)}</div>
+        <div className="label gap">{NO_RETURN.whatRuns(programsShown(step).length)}</div>
         <StepCommands step={step} />
       </div>
       <div className="gap-top">

@@ -7,6 +7,7 @@ import { escapeInvisible } from '../../../escape-invisible.ts';
 import { approvalScope } from '../../../../../electron/contract/run/approval-scope.ts';
 import { cannotBeUndone } from '../../../../../electron/contract/run/lines.ts';
 import { APPROVAL } from './texts.ts';
+import { programsShown } from '../../../../../electron/contract/run/step-commands.ts';
 
 function NextStep({ step }: { step: StepView }) {
   return (
@@ -43,7 +44,7 @@ export function ApprovalScopeList({ view, step }: { view: RunView; step: StepVie
           <Pairs rows={chosen.map(({ question, answer }) => [escapeInvisible(question), escapeInvisible(answer)])} />
         </section>
       )}
-      {step.commands.length > 0 && (
+      {programsShown(step).length > 0 && (
         <section className="approved">
           <h2 className="label">{APPROVAL.willRun}</h2>
           <StepCommands step={step} />

@@ -11,6 +11,7 @@ import { escapeInvisible } from '../../../escape-invisible.ts';
 import { FAILURE } from '../texts.ts';
 import type { StepDialogProps } from '../use-run.ts';
 import { OUTCOME, OUTCOMES, RESUME } from './texts.ts';
+import { programsShown } from '../../../../../electron/contract/run/step-commands.ts';
 
 const LOOK_EVERY_MS = 2000;
 
@@ -55,7 +56,7 @@ export function OutcomeDialog({ run, view, step, onClose }: StepDialogProps) {
       submit={{ run: send, busy: run.busy, error: run.error }}
     >
       <p>{OUTCOME.introduction(step.reason)}</p>
-      {step.commands.length > 0 && <h2 className="label">{OUTCOME.interruptedCommand}</h2>}
+      {programsShown(step).length > 0 && <h2 className="label">{OUTCOME.interruptedCommand}</h2>}
       <StepCommands step={step} />
       {surviving.length > 0 && (
         <Notice tone="amber">

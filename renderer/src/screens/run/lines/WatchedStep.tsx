@@ -4,6 +4,7 @@ import { escapeInvisible } from '../../../escape-invisible.ts';
 import type { RunDialog } from '../dialogs/RunDialogs.tsx';
 import { LiveOutput } from '../LiveOutput.tsx';
 import { LINE_PANEL } from './texts.ts';
+import { currentCommands } from '../../../../../electron/contract/run/step-commands.ts';
 
 /** Beside another step: the program that runs, or ran last, and the end of what it printed. */
 export function WatchedStep({
@@ -16,7 +17,7 @@ export function WatchedStep({
   onDialog(dialog: RunDialog): void;
 }) {
   const title = LINE_PANEL.watched(step.state === 'running', step.number, escapeInvisible(step.title));
-  const command = `$ ${step.commands.map(formatOneLine).join(' | ')}`;
+  const command = `$ ${currentCommands(step).map(formatOneLine).join(' | ')}`;
   return (
     <section className="watched" aria-label={title}>
       <p className="cut s13" title={command}>

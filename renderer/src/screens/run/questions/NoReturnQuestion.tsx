@@ -6,6 +6,7 @@ import { NoReturnWarning } from '../dialogs/NoReturnWarning.tsx';
 import { NO_RETURN } from '../dialogs/texts.ts';
 import { useStepForm } from '../step-form.ts';
 import type { RunSession } from '../use-run.ts';
+import { programsShown } from '../../../../../electron/contract/run/step-commands.ts';
 
 /** A point of no return in a line: what cannot be undone, what exactly runs, and the typed word. */
 export function NoReturnQuestion({ run, step }: { run: RunSession; step: StepView }) {
@@ -17,7 +18,7 @@ export function NoReturnQuestion({ run, step }: { run: RunSession; step: StepVie
   return (
     <section className="ask">
       <NoReturnWarning step={step} />
-      {step.commands.length > 0 && <h2 className="label">{NO_RETURN.whatRuns(step.commands.length)}</h2>}
+      {programsShown(step).length > 0 && <h2 className="label">{NO_RETURN.whatRuns(programsShown(step).length)}</h2>}
       <StepCommands step={step} />
       <div className="slot">
         <TextField label={NO_RETURN.confirm(wanted)} value={typed} onChange={setTyped} required mono />
