@@ -1,10 +1,11 @@
 /** What holds for every runbook that ships: clean, valid against the published schema, whole in what it refers to, with drills that can be held. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
 import { z } from 'zod';
 import { BLOCKS, Contacts, type Runbook, type Step } from '../../electron/contract/runbook.ts';
+import { SystemFile } from '../../electron/contract/system.ts';
 import { createDrillCalendar } from '../../electron/engine/console/drill/calendar.ts';
 import { linesOfRunbook } from '../../electron/contract/run/lines.ts';
 import { listDueDrills } from '../../electron/engine/console/drill/due-drills.ts';
@@ -76,7 +77,7 @@ const published = z
   .parse(JSON.parse(readFileSync(join(SHIPPED, 'schema', 'runbook-v1.schema.json'), 'utf8')));
 /** Of the published schema alone, as somebody else's editor would judge with it. */
 const judges = new Map(
-  ['front-matter', ...Object.keys(BLOCKS), 'contacts'].map((name) => [
+  ['front-matter', ...Object.keys(BLOCKS), 'contacts', 'system', 'former'].map((name) => [
     name,
     z.fromJSONSchema(
       z
@@ -132,7 +133,9 @@ describe.each(runbooks.map((runbook) => [runbook.front.id, runbook] as const))('
         : [],
     );
     const said = [text, ...messages].join('\n');
-    const names = [...Object.keys(runbook.front.params ?? {}), ...Object.keys(runbook.front.secrets ?? {})];
+    const shared = [...(runbook.system?.values ?? []), ...Object.keys(runbook.system?.unasked ?? {})];
+    const own = Object.keys(runbook.front.params ?? {}).filter((name) => !shared.includes(name));
+    const names = [...own, ...(runbook.system === undefined ? Object.keys(runbook.front.secrets ?? {}) : [])];
     expect(names.filter((name) => (said.match(new RegExp(`\\b${name}\\b`, 'gu'))?.length ?? 0) < 2)).toEqual([]);
   });
 
@@ -242,11 +245,32 @@ describe('the calendar of drills', () => {
 describe.each(SYSTEMS)('the files beside the runbooks of %s', (system) => {
   const texts = inFolder(system).map(wholeText).join('\n');
 
+  const folder = join(SHIPPED, system);
+  const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
+  const files = globSync('**/*.*', { cwd: folder });
+
   it('are all used', () => {
-    const templates = readdirSync(join(SHIPPED, system), { recursive: true, encoding: 'utf8' }).filter((name) =>
-      name.startsWith('templates/'),
-    );
-    expect(templates.length).toBeGreaterThan(0);
-    expect(templates.filter((name) => !texts.includes(`template_file: ${name}`))).toEqual([]);
+    const said = [texts, ...files.filter((name) => name === 'system.yaml').map(read)].join('\n');
+    const beside = files.filter((name) => !/\.runbook\.md$|^(?:system|former)\.yaml$/u.test(name));
+    expect(beside.filter((name) => !said.includes(name))).toEqual([]);
+  });
+
+  describe.runIf(existsSync(join(folder, 'system.yaml')))('with a system file', () => {
+    it('are what the published schema allows', () => {
+      for (const name of ['system', 'former'].filter((one) => files.includes(`${one}.yaml`)))
+        expect(complaints(name, read(`${name}.yaml`))).toEqual([]);
+    });
+
+    it('declare no value, secret or place that nothing uses', () => {
+      const { values, secrets, places } = SystemFile.parse(parseYaml(read('system.yaml')));
+      const said = files.flatMap((name) => (name === 'former.yaml' ? [] : [read(name)])).join('\n');
+      const names = Object.keys({ ...values, ...secrets, ...places });
+      expect(names.filter((name) => (said.match(new RegExp(`\\b${name}\\b`, 'gu'))?.length ?? 0) < 2)).toEqual([]);
+    });
+
+    it('have no line over 160 characters', () => {
+      const lines = files.flatMap((name) => read(name).split('\n'));
+      expect(lines.filter((line) => line.length > 160)).toEqual([]);
+    });
   });
 });
