@@ -1,5 +1,6 @@
 /** The system file, `system.yaml`: what all runbooks of one system share. */
 import { z } from 'zod';
+import { Application, Works } from './application.ts';
 import { FrontMatter, Param } from './front-matter.ts';
 import { Id, Name } from './scalars.ts';
 
@@ -89,8 +90,11 @@ export const SystemFile = z.strictObject({
   ...SharedFront.shape,
   values: z.record(Name, z.union([Scalar, Param])).optional(),
   places: z.record(Id, Place).optional(),
+  works: Works.optional(),
+  application: Application.optional(),
   rehearsal: z
     .strictObject({
+      works: Works.optional(),
       values: z.record(Name, Scalar).optional(),
       places: z.record(Id, z.union([z.enum(['temporary', 'none']), ...Object.values(PLACE_KINDS)])).optional(),
     })

@@ -1,4 +1,5 @@
 /** Joins a runbook to its system while it is read: steps and checks get their commands, and the checks that follow are added. */
+import { WORKS } from '../../../../contract/application.ts';
 import type { CheckBlock } from '../../../../contract/check.ts';
 import type { LintFinding, Runbook, Step } from '../../../../contract/runbook.ts';
 import type { StepBlock } from '../../../../contract/step.ts';
@@ -37,6 +38,10 @@ export class SystemJoiner {
   /** Null when it is wrong. */
   check(written: WrittenCheck, locate: FieldLocator): CheckBlock | null {
     this.#checks.push(written);
+    if (written.id === WORKS && this.#live.system?.works !== undefined)
+      this.#findings.push(
+        errorAt(locate(['id']), 'system', 'The id works is taken by the system file.', 'Choose another id.'),
+      );
     return this.#trying(locate, () => spellOutCheck(written, new Scene(this.#live.system, 'check')));
   }
 

@@ -5,6 +5,7 @@ import { capturesOf, type StepBlock } from '../../../../contract/step.ts';
 import type { WrittenCheck, WrittenStep } from '../../../../contract/written-step.ts';
 import { NoSandbox, type Scene } from './scene.ts';
 import { spellOutCheck, spellOutStep } from './spell-out.ts';
+import { NothingToAsk } from './works.ts';
 
 const OF_CHECK_ALONE = /^(?:id|title|severity|expires|remedy|suspects|needs_alive|covers|target)$/u;
 
@@ -32,6 +33,7 @@ function inSandbox(live: StepBlock, written: WrittenStep, scene: Scene, checks: 
     return { ...block, check: Probe.parse(Object.fromEntries(fields)) };
   } catch (thrown) {
     if (!(thrown instanceof NoSandbox)) throw thrown;
+    if (thrown instanceof NothingToAsk) return notProven(live, thrown.message);
     // A person is still asked, but what would be looked at lies on the live place.
     if (['decide', 'approve', 'notify'].includes(live.kind) && live.verify === undefined) return live;
     return notProven(live, `A sandbox for the place ${thrown.message}, under rehearsal.places in the system file.`);

@@ -7,6 +7,7 @@ import { PlaceMistake } from './places/place-kind.ts';
 import { describePlace, machineOf, type Scene } from './scene.ts';
 import { expectations, StepPlacer } from './step-placer.ts';
 import { spellSwitching } from './stop-and-start.ts';
+import { asksWorks, asWaitStep } from './works.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -14,6 +15,7 @@ const BUDGETS: Partial<Record<WrittenStep['kind'], string>> = { sql: '1m', stop:
 
 /** @throws PlaceMistake, and in a rehearsal NoSandbox */
 export function spellOutStep(written: WrittenStep, scene: Scene): StepBlock {
+  if (asksWorks(written, scene.system)) return spellOutStep(asWaitStep(written, scene), scene);
   const step = scene.isRehearsal ? withRehearsalCommand(written) : written;
   const { on, ...own } = step;
   const budget = BUDGETS[step.kind];

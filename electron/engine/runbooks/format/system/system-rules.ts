@@ -7,6 +7,7 @@ import { BUILT_IN_VARIABLES, parseTemplate } from '../template.ts';
 import { kindOf, MAY_LIE_ON } from './places/behaviour-of.ts';
 import type { SystemFault } from './read-system.ts';
 import { parentNameOf, THIS_LAPTOP } from './scene.ts';
+import { checkWorks } from './works-rules.ts';
 
 type Values = Readonly<Record<string, Param>>;
 type Places = Readonly<Record<string, Place>>;
@@ -19,6 +20,7 @@ export function* checkSystem(system: SystemFile, values: Values): Iterable<Syste
     ),
   );
   yield* checkValues(system, values);
+  yield* checkWorks(system, values);
   for (const [name, place] of Object.entries(live)) yield* checkPlace(['places', name], place, live, system);
   for (const [name, place] of Object.entries(sandboxes)) {
     const path = ['rehearsal', 'places', name];

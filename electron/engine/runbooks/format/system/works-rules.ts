@@ -1,0 +1,47 @@
+/** What `works` and `application` must hold to, beyond their schemas. */
+import type { Works } from '../../../../contract/application.ts';
+import type { Param } from '../../../../contract/front-matter.ts';
+import type { SystemFile } from '../../../../contract/system.ts';
+import type { SystemFault } from './read-system.ts';
+import { THIS_LAPTOP } from './scene.ts';
+
+type Values = Readonly<Record<string, Param>>;
+
+export function* checkWorks(system: SystemFile, values: Values): Iterable<SystemFault> {
+  const { works, application, rehearsal, places = {} } = system;
+  for (const [path, on] of [
+    [['works', 'on'], works?.on],
+    [['rehearsal', 'works', 'on'], rehearsal?.works?.on],
+  ] as const)
+    if (on !== undefined && on !== THIS_LAPTOP && !(on in places))
+      yield { path, message: `There is no place ${on}.`, fix: 'Add it to places, or correct the name.' };
+  if (works === undefined && (application ?? rehearsal?.works) !== undefined)
+    yield {
+      path: application === undefined ? ['rehearsal', 'works'] : ['application'],
+      message: 'The system file does not say how to see that the system works.',
+      fix: 'Add works: { http: ADDRESS }.',
+    };
+  if (works !== undefined && rehearsal?.works !== undefined && asksTheSame(works, rehearsal.works, values))
+    yield {
+      path: ['rehearsal', 'works'],
+      message: 'This is the live system, which a rehearsal never asks.',
+      fix: 'Name the address of a sandbox, or remove the line.',
+    };
+}
+
+function asksTheSame(live: Works, sandbox: Works, values: Values): boolean {
+  const fill = (works: Works, mode: 'default' | 'rehearsal'): string =>
+    ('http' in works ? works.http : works.run.join(' ')).replace(/\{\{(\w+)\}\}/gu, (_whole, name: string) =>
+      String(values[name]?.[mode] ?? values[name]?.default ?? name),
+    );
+  const [theirs, ours] = [fill(live, 'default'), fill(sandbox, 'rehearsal')];
+  // On another place, the same command and the address of the machine itself mean the sandbox of that place.
+  const isElsewhere = (sandbox.on ?? THIS_LAPTOP) !== THIS_LAPTOP;
+  const isShared = (host: string): boolean => !isElsewhere || !/^(?:localhost|127\.0\.0\.1)\b/u.test(host);
+  return (
+    (!isElsewhere && theirs === ours) || hostsIn(theirs).some((one) => isShared(one) && hostsIn(ours).includes(one))
+  );
+}
+
+const hostsIn = (text: string): string[] =>
+  [...text.matchAll(/https?:\/\/[^\s/]+/gu)].flatMap(([address]) => URL.parse(address)?.host ?? []);

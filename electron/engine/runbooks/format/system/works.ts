@@ -1,0 +1,49 @@
+/** The step that asks whether the system works. */
+import { WORKS, type Works } from '../../../../contract/application.ts';
+import type { OutputAssertion } from '../../../../contract/assertion.ts';
+import type { SystemFile } from '../../../../contract/system.ts';
+import type { WrittenStep, WrittenStepOf } from '../../../../contract/written-step.ts';
+import { NoSandbox, type Scene, THIS_LAPTOP } from './scene.ts';
+import { expectations } from './step-placer.ts';
+
+const PATIENCE = '5m';
+
+/** A rehearsal has nothing to ask in the stead of the live system. The message says what would prove the step. */
+export class NothingToAsk extends NoSandbox {}
+
+export function asksWorks(step: WrittenStep, system: SystemFile | null): step is WrittenStepOf<'check'> & IsWorks {
+  return step.kind === 'check' && step.check === WORKS && system?.works !== undefined;
+}
+type IsWorks = { check: typeof WORKS };
+
+/** The step as the `wait` that it stands for. @throws NothingToAsk */
+export function asWaitStep(step: WrittenStepOf<'check'>, scene: Scene): WrittenStepOf<'wait'> {
+  const works = scene.isRehearsal ? scene.system?.rehearsal?.works : scene.system?.works;
+  if (works === undefined) throw new NothingToAsk('The field application or rehearsal.works in the system file.');
+  const { check: _, ...own } = step;
+  const question = questionOf(works);
+  return {
+    budget: question.within,
+    ...own,
+    kind: 'wait',
+    on: works.on ?? step.on,
+    wait_until: { ...question, on: works.on ?? THIS_LAPTOP },
+  };
+}
+
+/** The program that asks, what it must answer, and for how long it is asked. */
+export function questionOf(works: Works, curlOptions: readonly string[] = []) {
+  const patience = { every: '2s', within: works.within ?? PATIENCE };
+  if ('run' in works) return { run: works.run, expect: works.expect && expectations(works.expect), ...patience };
+  const { http, status = 200, contains } = works;
+  // The status goes to standard error, so that no text of the page can be taken for it.
+  const run = [
+    ...['curl', '--disable', '--silent', '--show-error', '--globoff', '--max-time', '20'],
+    ...['--write-out', '%{stderr}HTTP %{http_code}', ...curlOptions, '--url', http],
+  ];
+  const expect: OutputAssertion[] = [
+    { title: `It answers ${status}`, stderr: { matches: `HTTP ${status}$` } },
+    ...(contains === undefined ? [] : [{ title: 'The page has the expected text', stdout: { contains } }]),
+  ];
+  return { run, expect, ...patience };
+}
