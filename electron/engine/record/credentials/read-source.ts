@@ -1,5 +1,6 @@
 /** Looks for a secret where a runbook says that it may be. */
 import { open } from 'node:fs/promises';
+import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { SecretSource } from '../../../contract/front-matter.ts';
@@ -26,9 +27,13 @@ export async function readSecretSource(
   source: Exclude<SecretSource, 'prompt' | { escrow: string }>,
   context: SecretSourceContext,
 ): Promise<SecretSourceResult> {
-  if ('file' in source) return fromFile(resolve(context.folder, source.file));
+  if ('file' in source) return fromFile(pathOf(source.file, context));
   if ('env' in source) return fromEnvironment(source.env, context.processEnv);
   return fromKeychain(source.keychain, context.keychain);
+}
+
+function pathOf(file: string, { folder, processEnv }: SecretSourceContext): string {
+  return file.startsWith('~/') ? resolve(processEnv['HOME'] ?? homedir(), file.slice(2)) : resolve(folder, file);
 }
 
 async function fromFile(path: string): Promise<SecretSourceResult> {

@@ -180,6 +180,12 @@ describe('a source', () => {
     });
   });
 
+  it('in a file may lie in the home folder', async () => {
+    writeFileSync(join(context.folder, '.token'), 'hvs.token');
+    const elsewhere = { ...context, folder: '/nowhere', processEnv: { HOME: context.folder } };
+    expect(await readSecretSource({ file: '~/.token' }, elsewhere)).toMatchObject({ kind: 'found' });
+  });
+
   it('in a keychain needs a service and an account', async () => {
     await expect(readSecretSource({ keychain: 'ampora' }, context)).rejects.toThrow('names no keychain entry');
     expect(await readSecretSource({ keychain: 'a/b/c' }, context)).toMatchObject({

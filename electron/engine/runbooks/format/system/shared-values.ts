@@ -13,10 +13,24 @@ const JOINED = ['secrets', 'scratch', 'params'] as const;
 export function withSharedFront(own: Record<string, unknown>, { definition, values }: System): Record<string, unknown> {
   const shared: Record<string, unknown> = { ...SharedFront.strip().parse(definition), params: values };
   const joined = JOINED.flatMap((field) => {
-    const [theirs, ours = {}] = [shared[field], own[field]];
+    const [theirs, ours = {}] = [
+      shared[field],
+      field === 'params' ? withRehearsalValues(own[field], values) : own[field],
+    ];
     return isRecord(theirs) && isRecord(ours) ? [[field, { ...theirs, ...ours }] as const] : [];
   });
   return { ...shared, ...own, ...Object.fromEntries(joined) };
+}
+
+/** A runbook's own default must not lead a rehearsal out of the system's sandbox. */
+function withRehearsalValues(params: unknown, values: System['values']): unknown {
+  if (!isRecord(params)) return params;
+  return Object.fromEntries(
+    Object.entries(params).map(([name, param]) => {
+      const rehearsal = values[name]?.rehearsal;
+      return [name, rehearsal === undefined || !isRecord(param) ? param : { rehearsal, ...param }];
+    }),
+  );
 }
 
 /** The names of the values that a runbook fills in or decides by. */
@@ -88,13 +102,15 @@ function typeOnly(param: Param = { type: 'string' }): Param {
   return param.type === 'enum' ? { type: 'enum', values: param.values } : paramOfType(param.type);
 }
 
+/** A part also has the former names of its whole. */
 function formerIdsOf({ front, former = {}, checks, part_of }: Runbook, file: System['former']): FormerIds {
-  const { renamed, removed = [], checks: own } = file.runbooks?.[front.id] ?? {};
-  const shared = { ...file.checks, ...file.runbooks?.[part_of ?? '']?.checks };
+  const { renamed = {}, removed = [], checks: own } = file.runbooks?.[front.id] ?? {};
+  const whole = file.runbooks?.[part_of ?? ''] ?? {};
+  const shared = { ...file.checks, ...whole.checks };
   const here = Object.entries(shared).filter(([, now]) => checks.some(({ id }) => id === now));
   return {
-    renamed: { ...former.renamed, ...renamed },
-    removed: [...(former.removed ?? []), ...removed],
+    renamed: { ...whole.renamed, ...former.renamed, ...renamed },
+    removed: [...(whole.removed ?? []).filter((id) => !(id in renamed)), ...(former.removed ?? []), ...removed],
     checks: { ...Object.fromEntries(here), ...own },
   };
 }

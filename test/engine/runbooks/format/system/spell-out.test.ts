@@ -189,6 +189,24 @@ describe('the system file', () => {
     ]);
   });
 
+  it('gives a part the former steps of its whole, and an own parameter the rehearsal value of the system', () => {
+    const beside: Record<string, string> = {
+      'system.yaml': systemText({ values: { name: 'live' }, rehearsal: { values: { name: 'sandbox' } } }),
+      'former.yaml': 'runbooks: {shop-restore: {renamed: {a: one}, removed: [b, c]}, shop-part: {renamed: {c: one}}}',
+    };
+    const text = runbookText(
+      'shop-restore',
+      [{ id: 'one', kind: 'run', budget: '1m', run: ['jq', '{{name}}'] }],
+      { params: { name: { type: 'string', default: 'other' } } },
+      '```yaml part\n{ id: shop-part, title: A part, steps: [one] }\n```\n',
+    );
+    const { runbook, parts } = parseRunbook(Buffer.from(text), '/shop/shop.runbook.md', (file) =>
+      beside[file] === undefined ? null : Buffer.from(beside[file]),
+    );
+    expect(runbook?.front.params?.['name']).toEqual({ type: 'string', default: 'other', rehearsal: 'sandbox' });
+    expect(parts?.[0]?.former).toMatchObject({ renamed: { a: 'one', c: 'one' }, removed: ['b'] });
+  });
+
   it('keeps former values, steps and checks in a file beside it', () => {
     const former =
       'renamed_values: {label: name}\nunused_values: {engine: [a, b]}\nchecks: {has-jq: tool-jq}\nrunbooks: {shop-restore: {removed: [old]}}';
