@@ -100,9 +100,10 @@ const FormerIdsBlock = z.strictObject({
 const FormerIds = FormerIdsBlock.extend({ checks: z.record(Id, Id).optional() });
 export type FormerIds = z.infer<typeof FormerIds>;
 
+const RenamedValues = z.record(Name, Name).optional();
 /** `former.yaml`, beside a system file: names that command lines and answers files may still use. */
 export const FormerFile = z.strictObject({
-  renamed_values: z.record(Name, Name).optional(),
+  renamed_values: RenamedValues,
   /** They are accepted and not used. Each has its type, or the list of its choices. */
   unused_values: z
     .record(
@@ -116,7 +117,7 @@ export const FormerFile = z.strictObject({
   /** Renamed checks, for all runbooks that have the new one. */
   checks: FormerIds.shape.checks,
   /** By the id of a runbook or of a part. */
-  runbooks: z.record(Id, FormerIds).optional(),
+  runbooks: z.record(Id, FormerIds.extend({ renamed_values: RenamedValues })).optional(),
 });
 export type FormerFile = z.infer<typeof FormerFile>;
 

@@ -1,4 +1,4 @@
-/** What a restore leaves out (`--exclude-resources`) and changes (`--resource-modifier-configmap`: merge patches of plain fields of `spec`). */
+/** What a restore leaves out (`--exclude-resources`, `--selector`) and changes (`--resource-modifier-configmap`: merge patches of plain fields of `spec`). */
 import { parse as parseYaml } from 'yaml';
 import { z } from 'zod';
 import type { Cluster } from './cluster.ts';
@@ -18,6 +18,14 @@ const Patch = z.strictObject({ spec: z.record(z.string(), z.union([z.boolean(), 
 /** `cronjobs.batch`, `pods`; right for the kinds whose plural adds an s. */
 export function resourceOf({ kind, apiVersion }: Stored): string {
   return [`${kind.toLowerCase()}s`, ...apiVersion.split('/').slice(0, -1)].join('.');
+}
+
+/** @param selector the stand-in knows one form: `LABEL notin (VALUE)` */
+export function isSelected({ metadata }: Stored, selector: string | undefined): boolean {
+  if (selector === undefined) return true;
+  const [, label, value] = /^(\S+) notin \((\S+)\)$/u.exec(selector) ?? [];
+  if (label === undefined) throw new Error(`the stand-in does not know the selector ${selector}`);
+  return metadata.labels?.[label] !== value;
 }
 
 export function applyModifiers(cluster: Cluster, configMap: string | undefined, objects: Stored[]): Stored[] {

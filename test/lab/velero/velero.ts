@@ -10,7 +10,7 @@ import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { pack, resourceList, unpack } from './archive.ts';
 import { Cluster } from './cluster.ts';
-import { applyModifiers, resourceOf } from './modifiers.ts';
+import { applyModifiers, isSelected, resourceOf } from './modifiers.ts';
 import { putBack } from './restore.ts';
 import { type Backup, definitions, GROUP, NAMESPACE, SCHEDULE_LABEL } from './resources.ts';
 
@@ -171,7 +171,7 @@ async function createLocation(name: string): Promise<number> {
     spec: {
       provider: values.provider,
       default: values.default,
-      objectStorage: { bucket: needed('bucket') },
+      objectStorage: { bucket: needed('bucket'), prefix: values.prefix },
       config: Object.fromEntries(new URLSearchParams(values.config?.replaceAll(',', '&'))),
       accessMode: values['access-mode'],
     },
@@ -308,7 +308,9 @@ async function restore(given: string): Promise<number> {
   );
   const started = moment(new Date());
   const excluded = values['exclude-resources']?.split(',') ?? [];
-  const wanted = objects.filter((object) => !excluded.includes(resourceOf(object)));
+  const wanted = objects.filter(
+    (object) => !excluded.includes(resourceOf(object)) && isSelected(object, values.selector),
+  );
   const modified = applyModifiers(cluster, values['resource-modifier-configmap'], wanted);
   const { restored, skipped, errors } = putBack(cluster, modified);
   const phase = errors.length === 0 ? 'Completed' : 'PartiallyFailed';

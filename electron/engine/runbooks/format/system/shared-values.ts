@@ -70,7 +70,12 @@ export function withSystemNames(runbook: Runbook, { values, former }: System, ow
     params[name] = used.has(name) ? param : withoutDemands(param);
     if (!used.has(name)) unasked[name] = param;
   }
-  const renamed = Object.entries(former.renamed_values ?? {}).filter(([old, now]) => now in params && !(old in params));
+  // In one runbook, an old name may be that of another value of the system, if this runbook does not use that one.
+  const ownNames = Object.entries(former.runbooks?.[runbook.front.id]?.renamed_values ?? {});
+  const renamed = [
+    ...Object.entries(former.renamed_values ?? {}).filter(([old]) => !(old in params)),
+    ...ownNames.filter(([old]) => !(old in params) || old in unasked),
+  ].filter(([, now]) => now in params);
   const retired = [
     ...renamed.map(([old, now]) => [old, typeOnly(params[now])] as const),
     ...Object.entries(former.unused_values ?? {}).map(

@@ -214,4 +214,11 @@ describe('the system file', () => {
     expect(runbook.former).toEqual({ renamed: {}, removed: ['old'], checks: { 'has-jq': 'tool-jq' } });
     expect(Object.keys(runbook.system?.unasked ?? {})).toEqual(['endpoint', 'rows', 'label', 'engine']);
   });
+
+  it('lets an old name lead to another value in one runbook, unless that runbook uses the name today', () => {
+    const files = { 'former.yaml': 'runbooks: {shop-restore: {renamed_values: {endpoint: name}}}' };
+    const renamedBy = (run: string[]) => sound([{ kind: 'run', run }], SYSTEM, files).system?.renamed;
+    expect(renamedBy(['jq', '{{name}}'])).toEqual({ endpoint: 'name' });
+    expect(renamedBy(['jq', '{{name}}', '{{endpoint}}'])).toEqual({});
+  });
 });
