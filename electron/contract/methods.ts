@@ -40,6 +40,8 @@ const RunbookRow = z.object({
 });
 export type RunbookRow = z.infer<typeof RunbookRow>;
 
+const givenValues = z.record(z.string(), z.string()).optional();
+
 export const METHODS = {
   'app.echo': { params: z.object({ text: z.string() }), result: z.object({ text: z.string() }) },
   'home.view': { params: none, result: HomeView },
@@ -60,24 +62,36 @@ export const METHODS = {
     }),
   },
   'runbook.lint': { params: id, result: LintReport },
-  'readiness.view': { params: id, result: ReadinessReport },
+  'readiness.view': { params: z.strictObject({ id: z.string(), params: givenValues }), result: ReadinessReport },
   /** Starts the checks and returns at once; progress and results come as events. `prove`: backups are restored and asked, also where their check wants less. */
   'readiness.start': {
     params: z.strictObject({
       id: z.string(),
       only: z.array(z.string()).optional(),
       prove: z.boolean().optional(),
-      params: z.record(z.string(), z.string()).optional(),
+      params: givenValues,
     }),
     result: z.object({ started: z.array(z.string()) }),
   },
   'readiness.cancel': { params: id, result: none },
   'readiness.override': {
-    params: z.strictObject({ id: z.string(), check: z.string(), by: z.string(), reason: z.string() }),
+    params: z.strictObject({
+      id: z.string(),
+      check: z.string(),
+      by: z.string(),
+      reason: z.string(),
+      params: givenValues,
+    }),
     result: ReadinessReport,
   },
   'readiness.attest': {
-    params: z.strictObject({ id: z.string(), check: z.string(), by: z.string(), note: z.string() }),
+    params: z.strictObject({
+      id: z.string(),
+      check: z.string(),
+      by: z.string(),
+      note: z.string(),
+      params: givenValues,
+    }),
     result: ReadinessReport,
   },
   /** A secret that checks of this runbook may use until it is forgotten; held in memory only, and no longer than a window is there. */

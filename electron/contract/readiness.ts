@@ -4,6 +4,9 @@ import { UnavailableDependency } from './outage.ts';
 import { Id } from './scalars.ts';
 import { ReadinessState } from './vocabulary.ts';
 
+/** The id of a check; of a called runbook's check, `CALL/CHECK`. */
+const CheckPath = z.string();
+
 export const CheckOutcome = z.enum(['pass', 'warn', 'fail', 'unknown', 'overridden']);
 export type CheckOutcome = z.infer<typeof CheckOutcome>;
 
@@ -70,9 +73,11 @@ export const ProbeResult = z.object({
 });
 export type ProbeResult = z.infer<typeof ProbeResult>;
 
-/** One check with its last result; `checked_at` is null when it never ran on this runbook's bytes. */
+/** One check with its last result; `checked_at` is null when what it looks at was never checked. */
 export const CheckResult = z.object({
-  id: Id,
+  id: CheckPath,
+  /** Of a called runbook's check: the id of that runbook. */
+  runbook: Id.optional(),
   title: z.string(),
   kind: z.string(),
   severity: z.enum(['blocker', 'warning']),
@@ -95,9 +100,12 @@ export type MissingProgram = z.infer<typeof MissingProgram>;
 
 export const ReadinessReport = z.object({
   runbook: z.object({ id: z.string(), sha256: z.string() }),
+  /** The values that it was judged with, where any were given. */
+  params: z.record(z.string(), z.string()).optional(),
   state: ReadinessState,
   checks: z.array(CheckResult),
   dependencies: z.array(UnavailableDependency), // what it depends on and is down
+  missing_runbooks: z.array(Id).optional(), // it calls them, and they are not there or have errors
   missing_programs: z.array(MissingProgram).optional(), // where they were looked for: by the command "ready"
   warnings: z.array(z.string()), // stale review, missing RTO, untested drill …
 });
@@ -106,7 +114,7 @@ export type ReadinessReport = z.infer<typeof ReadinessReport>;
 /** What a running check says while it works. */
 export const CheckProgress = z.object({
   runbook: z.string(),
-  check: Id,
+  check: CheckPath,
   doing: z.string(), // "reading ampora.dump"
   done: z.number().optional(), // in `unit`
   total: z.number().optional(),

@@ -23,7 +23,13 @@ import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { appendParam } from '../option-values.ts';
 import { readGivenParams, requireValidParams } from '../given-params.ts';
-import { currentCheckId, withCurrentCheckIds } from '../../contract/current-check-id.ts';
+import {
+  type CheckPlan,
+  checksNamed,
+  chooseChecks,
+  withCalledSecrets,
+} from '../../engine/proof/readiness/plan-checks.ts';
+import { withCurrentCheckIds } from '../../contract/current-check-id.ts';
 
 interface Options {
   param?: Record<string, string>;
@@ -56,43 +62,37 @@ export function readyCommand(): CliCommand {
 async function runChecks(
   session: Session,
   wanted: string,
-  { param, answers: file, ...named }: Options,
+  { param, only, prove, answers: file }: Options,
   signal: AbortSignal,
 ): Promise<ReadinessReport> {
   const answers: Answers = file === undefined ? {} : parseAnswers(session.readText(file), file);
   const folder = session.writer();
   const { runbook } = folder.library.find(wanted);
-  const only = named.only.map((id) => currentCheckId(runbook, id));
-  const prove = named.prove.map((id) => currentCheckId(runbook, id));
   const secrets = createSecretStore();
   try {
-    requireBackups(runbook, only, prove);
     const params = readGivenParams(session, runbook, 'live', param);
+    const plan = folder.readiness.plan(runbook, params);
+    requireBackups(plan, only, prove);
     requireValidParams(
       valuesFor(folder, runbook, params).questions.filter(({ required, value }) => required && value === null),
     );
-    const chosen = [...only, ...prove];
-    const request = {
-      params,
-      secrets,
-      signal,
-      only: chosen.length === 0 ? undefined : chosen,
-      prove: prove.length > 0,
-    };
-    await takeSecrets(session, folder, runbook, answers, secrets);
-    for (const [check, said] of attestationsOf(runbook, answers)) folder.readiness.attest(runbook, check, said);
-    await runReadinessChecks(folder, runbook, request);
+    const named = [...only, ...prove];
+    const chosen = chooseChecks(plan, named.length === 0 ? undefined : named).map(({ id }) => id);
+    const request = { params, secrets, signal, only: chosen, prove: prove.length > 0 };
+    await takeSecrets(session, folder, withCalledSecrets(plan), answers, secrets);
+    for (const [check, said] of attestationsOf(plan, answers)) folder.readiness.attest(runbook, check, said, params);
+    const { checks } = await runReadinessChecks(folder, runbook, request);
     if (file === undefined && !session.terminal.json) {
-      const ran = folder.readiness.view(runbook).checks.filter(({ id }) => request.only?.includes(id) ?? true);
-      const again = await askMissingSecrets(session, runbook, ran, secrets);
+      const ran = checks.filter(({ id }) => chosen.includes(id));
+      const again = await askMissingSecrets(session, withCalledSecrets(plan), ran, secrets);
       if (again.length > 0) await runReadinessChecks(folder, runbook, { ...request, only: again });
     }
     // After the checks, so that what holds by now needs no override.
     for (const [check, said] of Object.entries(withCurrentCheckIds(runbook, answers.overrides)))
-      folder.readiness.override(runbook, check, said);
+      folder.readiness.override(runbook, check, said, params);
     const find = (id: string): Runbook => folder.library.find(id).runbook;
     const missing_programs = findMissingPrograms(runbook, { ...session.folderOptions, find });
-    const report = folder.readiness.view(runbook);
+    const report = folder.readiness.view(runbook, params);
     const warnings = report.warnings.concat(findWindowProblem(findWindowPlace(session.io.env)) ?? []);
     return { ...report, warnings, missing_programs };
   } finally {
@@ -101,21 +101,22 @@ async function runChecks(
 }
 
 /** What a person once confirmed may be a check that Blackstart now runs. The word under its former id is then not needed. */
-function attestationsOf(runbook: Runbook, { attestations = {} }: Answers) {
-  const isRunNow = (id: string): boolean =>
-    !Object.hasOwn(attestations, id) && runbook.checks.some(({ block }) => block.id === id && block.kind !== 'attest');
-  return Object.entries(withCurrentCheckIds(runbook, attestations)).filter(([id]) => !isRunNow(id));
+function attestationsOf(plan: CheckPlan, { attestations = {} }: Answers) {
+  const isRunNow = (name: string): boolean =>
+    checksNamed(plan, name).some(({ block }) => block.kind !== 'attest' && block.id !== name.split('/').at(-1));
+  const needed = Object.fromEntries(Object.entries(attestations).filter(([name]) => !isRunNow(name)));
+  return Object.entries(withCurrentCheckIds(plan.runbook, needed));
 }
 
-function requireBackups(runbook: Runbook, only: readonly string[], prove: readonly string[]): void {
+function requireBackups(plan: CheckPlan, only: readonly string[], prove: readonly string[]): void {
   if (only.length > 0 && prove.length > 0)
     throw new EngineError('usage', '--only and --prove cannot be used together.', {
       hint: 'Run the checks first, then prove the backup with a second command.',
     });
-  const other = prove.find((id) => runbook.checks.some(({ block }) => block.id === id && block.kind !== 'backup'));
+  const other = prove.find((name) => checksNamed(plan, name).some(({ block }) => block.kind !== 'backup'));
   if (other !== undefined)
     throw new EngineError('usage', `--prove ${other}: that check is not a backup check.`, {
-      hint: `Its backups: ${runbook.checks.flatMap(({ block }) => (block.kind === 'backup' ? [block.id] : [])).join(', ') || 'none'}.`,
+      hint: `Its backups: ${plan.checks.flatMap(({ id, block }) => (block.kind === 'backup' ? [id] : [])).join(', ') || 'none'}.`,
     });
 }
 

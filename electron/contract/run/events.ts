@@ -70,6 +70,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
     acknowledged_unsigned: z.string().nullable(),
     proceeded_not_ready: z.string().nullable(),
     readiness: z.string().nullable(), // the state when the run began
+    /** The ReadinessReport of that moment as JSON, with the values of the run. Earlier versions wrote none. */
+    checked: Blob.optional(),
     /** Roles for which fewer people were enrolled than the runbook wants; accepted with the reason of `proceeded_not_ready`. */
     short_of: z.array(z.object({ role: Id, wanted: z.int(), enrolled: z.int() })).optional(),
     /** Whose signature vouched for the runbook, and which version of the signed set it was. */

@@ -412,6 +412,7 @@ function repeats(run: RunState, step: StepState, reason: string, at: ClockReadin
   Object.assign(step, {
     released: !hasAttendedLines(run),
     confirmed: false,
+    repeated: true,
     called: null,
     rowsDone: [],
     byHand: null,

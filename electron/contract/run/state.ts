@@ -78,6 +78,7 @@ export interface StepState {
   output: BlobReference | null;
   commands: InlineOrBlob<string[][]> | null;
   rowsDone: readonly string[];
+  repeated: boolean; // what it had done was gone when the run was resumed
   missing: readonly string[]; // programs that this laptop did not have at the last try
   searched?: readonly string[] | undefined; // where the first of them was looked for, if no file has its name
   captures: Readonly<Record<string, string>>;
@@ -194,6 +195,7 @@ export function newStepState(plan: PlannedStep): StepState {
     output: null,
     commands: null,
     rowsDone: [],
+    repeated: false,
     missing: [],
     captures: {},
     approvals: [],

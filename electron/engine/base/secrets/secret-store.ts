@@ -54,3 +54,11 @@ function holdSecret(name: string, given: Uint8Array, source: string, mayUseEnv: 
     },
   };
 }
+
+/** A store of its own with the same secrets; the caller forgets it. */
+export function copySecrets(store: SecretStore): SecretStore {
+  const copy = createSecretStore();
+  for (const { name, bytes, source, mayUseEnv } of store.all())
+    copy.put(name, Buffer.from(bytes()), source, { mayUseEnv });
+  return copy;
+}

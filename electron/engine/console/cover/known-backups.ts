@@ -32,18 +32,21 @@ export type KnownCheck = CheckResult & { name: string; aliases: string[]; engine
 export function listKnownChecks(folder: DataFolderReader): KnownCheck[] {
   const runbooks = folder.library.list().flatMap((entry) => (isExample(entry) ? [] : (entry.runbook ?? [])));
   return runbooks.flatMap((runbook) =>
-    folder.readiness(runbook).checks.map((check) => ({
-      ...check,
-      name: `${runbook.front.id}/${check.id}`,
-      aliases: allIdsOfCheck(runbook, check.id).map((id) => `${runbook.front.id}/${id}`),
-      engine:
-        textAt(
-          runbook.checks.find(({ block }) => block.id === check.id),
-          'block',
-          'engine',
-        ) ?? null,
-      isGood: (check.outcome === 'pass' || check.outcome === 'warn') && !check.expired,
-    })),
+    folder
+      .readiness(runbook)
+      .checks.filter((check) => check.runbook === undefined)
+      .map((check) => ({
+        ...check,
+        name: `${runbook.front.id}/${check.id}`,
+        aliases: allIdsOfCheck(runbook, check.id).map((id) => `${runbook.front.id}/${id}`),
+        engine:
+          textAt(
+            runbook.checks.find(({ block }) => block.id === check.id),
+            'block',
+            'engine',
+          ) ?? null,
+        isGood: (check.outcome === 'pass' || check.outcome === 'warn') && !check.expired,
+      })),
   );
 }
 

@@ -28,7 +28,7 @@ export function viewKit(
   const runbooks = library.inUse
     .list()
     .flatMap(({ runbook, signature }) =>
-      runbook === null ? [] : [{ runbook, signature, report: readiness(runbook) }],
+      runbook === null ? [] : [{ runbook, signature, report: withOwnChecks(readiness(runbook)) }],
     );
   // of each backup, the newest copy that named its server
   const proofs = readProofs(journal)
@@ -54,6 +54,11 @@ export function viewKit(
     ),
     words: size === 0 ? null : hashToWords(hash),
   });
+}
+
+/** A called runbook is on the board itself. */
+function withOwnChecks(report: ReadinessReport): ReadinessReport {
+  return { ...report, checks: report.checks.filter(({ runbook }) => runbook === undefined) };
 }
 
 export function kitPlaceFacts(

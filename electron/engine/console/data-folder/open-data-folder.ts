@@ -110,6 +110,8 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     env: tools,
     processEnv: env,
     keychain: credentials,
+    launcher: options.launcher,
+    calledBy: (runbook) => library.calledBy(runbook),
     warnings: (runbook) => actionItemWarnings(findings.forRunbook(runbook)),
     escrow: (key) => viewEscrowKey(journal, key, clock.now()),
     ...(options.onProgress === undefined ? {} : { onProgress: options.onProgress }),
@@ -127,9 +129,10 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     keychain: credentials,
     escrow: escrow.access,
     findRunbook: (wanted) => library.find(wanted),
-    readiness: (runbook) => readiness.view(runbook).state,
+    readiness: (runbook, params) => readiness.view(runbook, params).state,
+    checked: (runbook, params, dead) => readiness.view(runbook, params, dead),
     stock: () => readStockInjects(options.runbookDirs),
-    faults: (runbook) => backupFaultsOf(readiness.view(runbook)),
+    faults: (runbook, params) => backupFaultsOf(readiness.view(runbook, params)),
     ...(options.inhibitSleep === undefined ? {} : { inhibitSleep: options.inhibitSleep }),
   });
   const kits = createKitManager(

@@ -43,6 +43,7 @@ import { createRecordReader, type RecordReader } from './record-keeper.ts';
 import { openLibrary, type RunbookLibrary } from './runbook-library.ts';
 import { readDeviceVkey } from './trusted-keys.ts';
 import type { KitOverview } from '../../../contract/kit.ts';
+import { planChecks } from '../../proof/readiness/plan-checks.ts';
 
 export interface DataFolderReader {
   readonly dataDir: string;
@@ -112,8 +113,8 @@ export function readDataFolder(options: DataFolderOptions): DataFolderReader {
         record: (id) => readVerificationRecord(registerState, reader, id),
       };
     },
-    kit: () => viewKit(options, { journal: reader, library }, readinessJudge(reader, clock.now())),
-    readiness: (runbook) => readinessJudge(reader, clock.now())(runbook),
+    kit: () => viewKit(options, { journal: reader, library }, readinessJudge(reader, library, clock.now())),
+    readiness: (runbook) => readinessJudge(reader, library, clock.now())(runbook),
     improvementPlan: () => createImprovementPlan(readActionItems(reader), library.inUse.runbooks(), clock.now()),
     credentials,
     deviceKey: async (passphrase) => inspectDeviceKey(join(dataDir, 'keys'), credentials.keyring, passphrase),
@@ -133,13 +134,17 @@ export function readDataFolder(options: DataFolderOptions): DataFolderReader {
 }
 
 /** Replays the journal once, for all the runbooks that are asked about. */
-function readinessJudge(reader: JournalReader, now: number): (runbook: Runbook) => ReadinessReport {
+function readinessJudge(
+  reader: JournalReader,
+  library: RunbookLibrary,
+  now: number,
+): (runbook: Runbook) => ReadinessReport {
   const recorded = reduceReadinessEvents(reader.events({ types: READINESS_EVENTS }));
   const { dead } = readOutageStatus(reader);
   const findings = readActionItems(reader);
   return (runbook) =>
     buildReadinessReport(
-      runbook,
+      planChecks(runbook, library.calledBy(runbook)),
       recorded,
       now,
       dead,

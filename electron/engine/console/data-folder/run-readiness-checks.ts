@@ -1,6 +1,7 @@
 /** Runs a runbook's checks with the parameters, secrets and words that a person gave: for the page and the command line. */
 import { CheckBlock } from '../../../contract/check.ts';
-import { EngineError } from '../../../contract/errors.ts';
+import type { SecretSource } from '../../../contract/front-matter.ts';
+import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
 import type { ParamQuestion } from '../../../contract/run-methods.ts';
 import type { ReadinessReport } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -18,8 +19,10 @@ import { proxyPasswordSecrets } from '../../base/secrets/proxy-secrets.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
-import { createSecretStore } from '../../base/secrets/secret-store.ts';
+import { copySecrets, createSecretStore } from '../../base/secrets/secret-store.ts';
 import type { CheckOptions } from '../../proof/readiness/readiness.ts';
+import { type CheckScope, type ValuesByName, valuesInScope } from '../../proof/readiness/check-scopes.ts';
+import { chooseChecks } from '../../proof/readiness/plan-checks.ts';
 
 export interface CheckRequest extends Pick<CheckOptions, 'only' | 'prove' | 'hidesData' | 'signal'> {
   /** Relative paths start at the folder of the runbook. */
@@ -30,29 +33,51 @@ export interface CheckRequest extends Pick<CheckOptions, 'only' | 'prove' | 'hid
 
 /** Values that are known, and the questions that are open. */
 interface Values {
-  known: Record<string, string>;
+  known: ValuesByName;
   questions: readonly ParamQuestion[];
 }
 
-export function runReadinessChecks(
+/** Each runbook's checks get the secrets from its own sources, so that one name in two runbooks is not taken for one secret. */
+export async function runReadinessChecks(
   folder: DataFolder,
   runbook: Runbook,
-  request: CheckRequest = {},
+  { secrets: given = createSecretStore(), ...request }: CheckRequest = {},
 ): Promise<ReadinessReport> {
-  return withRunbookSecrets(
-    folder,
-    runbook,
-    (secrets) => {
-      const values = valuesFor(folder, runbook, request.params);
-      return folder.readiness.check(runbook, {
-        ...request,
-        fill: (block) => fillCheck(block, values),
-        secrets,
-        redactor: createRedactor([...secrets.all(), ...proxyPasswordSecrets(folder.options.env)]),
-      });
-    },
-    request,
+  const chosen = chooseChecks(folder.readiness.plan(runbook, request.params), request.only);
+  const rounds = new Map<string, { values: Values; store: SecretStore }>();
+  const roundOf = (scope: CheckScope) => {
+    const round = rounds.get(scope.prefix) ?? {
+      values: valuesOfScope(folder, scope, request.params),
+      store: copySecrets(given),
+    };
+    rounds.set(scope.prefix, round);
+    return round;
+  };
+  try {
+    for (const scope of new Set(chosen.map((check) => check.scope)))
+      await fetchSecrets(folder, scope.runbook, roundOf(scope).values.known, roundOf(scope).store);
+    const secrets = [...rounds.values()].flatMap(({ store }) => store.all());
+    return await folder.readiness.check(runbook, {
+      ...request,
+      fill: (block, scope) => fillCheck(block, roundOf(scope).values),
+      secrets: (scope) => roundOf(scope).store,
+      redactor: createRedactor([...secrets, ...proxyPasswordSecrets(folder.options.env)]),
+    });
+  } finally {
+    for (const { store } of rounds.values()) store.forgetAll();
+  }
+}
+
+/** A run takes what a call passes as it is, so the checks do the same. */
+function valuesOfScope(folder: DataFolder, scope: CheckScope, params: CheckRequest['params'] = {}): Values {
+  if (scope.call === null) return valuesFor(folder, scope.runbook, params);
+  const known = valuesInScope(scope, params, (runbook, given) =>
+    given === params ? valuesFor(folder, runbook, given).known : { ...valuesFor(folder, runbook).known, ...given },
   );
+  const questions = valuesFor(folder, scope.runbook).questions.map((question) =>
+    scope.fromRun.includes(question.name) ? { ...question, problem: 'a step of the run finds it out' } : question,
+  );
+  return { known, questions };
 }
 
 export function builtInsOf({ dataDir, options }: DataFolder, runbook: Runbook): Record<string, string> {
@@ -89,15 +114,13 @@ export async function withRunbookSecrets<T>(
   folder: DataFolder,
   runbook: Runbook | undefined,
   work: (secrets: SecretStore) => Promise<T>,
-  given: Pick<CheckRequest, 'params' | 'secrets'> = {},
 ): Promise<T> {
-  const secrets = given.secrets ?? createSecretStore();
+  const secrets = createSecretStore();
   try {
-    if (runbook !== undefined)
-      await fetchSecrets(folder, runbook, valuesFor(folder, runbook, given.params).known, secrets);
+    if (runbook !== undefined) await fetchSecrets(folder, runbook, valuesFor(folder, runbook).known, secrets);
     return await work(secrets);
   } finally {
-    if (given.secrets === undefined) secrets.forgetAll();
+    secrets.forgetAll();
   }
 }
 
@@ -119,11 +142,11 @@ async function fetchSecrets(
     },
   };
   for (const [name, spec] of Object.entries(runbook.front.secrets ?? {})) {
-    const sources = spec.sources.map((source) =>
-      source !== 'prompt' && 'file' in source
-        ? { ...source, file: fillTemplate(source.file, values, { in: 'path' }) }
-        : source,
-    );
+    const sources = spec.sources.flatMap((source): SecretSource[] => {
+      if (source === 'prompt' || !('file' in source)) return [source];
+      const file = nullIfRefused(() => fillTemplate(source.file, values, { in: 'path' }));
+      return file === null ? [] : [{ ...source, file }];
+    });
     await obtainSecret(name, { ...spec, sources }, context);
   }
 }

@@ -47,7 +47,8 @@ export function openLibrary(
     list,
     inUse: { list: listInUse, runbooks: () => listInUse().flatMap(({ runbook }) => runbook ?? []) },
     runbooks: () => list().flatMap(({ runbook }) => runbook ?? []),
-    calledBy: (runbook) => findCalled(runbook, list()),
+    calledBy: (runbook) =>
+      runbook.steps.some(({ block }) => block.kind === 'call') ? findCalled(runbook, list()) : [],
     find: (wanted) => findRunbook(wanted, runbookDirs, { ...options(), ...(base === undefined ? {} : { base }) }),
   };
 }

@@ -13,6 +13,7 @@ import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summa
 import { withParts } from '../../../contract/runbook-parts.ts';
 import { blocksRecovery } from '../../record/outage/dependencies.ts';
 import { type ScheduledDrill, FIRST_DRILL_ID } from '../../../contract/drill.ts';
+import { describeMissingRunbook } from '../../proof/readiness/build-readiness-report.ts';
 
 export interface HomeFacts {
   /** Without the examples, where those are hidden. */
@@ -182,10 +183,12 @@ function systemRow(system: string, facts: HomeFacts): SystemRow {
 
 /** One sentence over all runbooks of a system: the worst first. */
 function why(reports: readonly ReadinessReport[]): string {
-  const checks = reports.flatMap((report) => report.checks);
+  const checks = distinctChecks(reports);
   const blockers = checks.filter(({ severity }) => severity === 'blocker');
   const failed = blockers.find(({ outcome, expired }) => outcome === 'fail' && !expired);
   if (reports.length === 0) return 'Its runbook has errors.';
+  const [missing] = reports.flatMap(({ missing_runbooks: ids = [] }) => ids);
+  if (missing !== undefined) return describeMissingRunbook(missing);
   const blocked = reports.flatMap(({ dependencies }) => dependencies).find(blocksRecovery);
   if (blocked !== undefined) return strandedWords(blocked);
   if (failed !== undefined) return toSentence(`${failed.title}: ${failed.summary}`);
@@ -201,6 +204,20 @@ function why(reports: readonly ReadinessReport[]): string {
   if (overridden !== undefined)
     return `“${overridden.title}” was overridden by ${overridden.override?.by ?? 'somebody'}.`;
   return `All ${checks.length} checks have passed.`;
+}
+
+/** A check of a called runbook counts once, unless the call gives it values that lead to another result. */
+function distinctChecks(reports: readonly ReadinessReport[]): CheckResult[] {
+  const keyOf = (runbook: string, { id, outcome, checked_at }: CheckResult): string =>
+    [runbook, id.split('/').at(-1), outcome, checked_at].join(' ');
+  const own = new Set(
+    reports.flatMap(({ runbook, checks }) =>
+      checks.flatMap((one) => (one.runbook === undefined ? keyOf(runbook.id, one) : [])),
+    ),
+  );
+  return reports.flatMap(({ checks }) =>
+    checks.filter((one) => one.runbook === undefined || !own.has(keyOf(one.runbook, one))),
+  );
 }
 
 function strandedWords({ on, because, dependents }: UnavailableDependency): string {

@@ -244,7 +244,8 @@ export class ConsoleEngine implements PageEngine {
         .runs.executeCommand(to.run, { do: 'secret', step: to.step, value: Uint8Array.from(key) }, { source });
       return;
     }
-    keepSecret(this.#secrets, this.#folders.findRunbook(to.runbook).runbook, to.secret, key, source);
+    const plan = this.#folders.ofRunbook(to.runbook).readiness.plan(this.#folders.findRunbook(to.runbook).runbook);
+    keepSecret(this.#secrets, plan, to.secret, key, source);
   }
 
   /** By the keyring, which may answer late or never; nothing waits for it. */

@@ -6,7 +6,7 @@ import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import type { SecretCache } from '../../proof/readiness/secret-cache.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
 import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
-import { currentCheckId } from '../../../contract/current-check-id.ts';
+import { type CheckPlan, chooseChecks, withCalledSecrets } from '../../proof/readiness/plan-checks.ts';
 
 export interface ReadinessHandlerDeps {
   folders: RealAndDrillFolders;
@@ -19,24 +19,26 @@ export function readinessHandlers(host: ReadinessHandlerDeps) {
   const runbookOf = (id: string): Runbook => folders.findRunbook(id).runbook;
   const use = async (id: string): Promise<DataFolder['readiness']> => (await folders.openForWrite(id)).readiness;
   return {
-    'readiness.view': ({ id }) => folders.ofRunbook(id).readiness.view(runbookOf(id)),
+    'readiness.view': ({ id, params }) => folders.ofRunbook(id).readiness.view(runbookOf(id), params),
     'readiness.start': async ({ id, only, prove, params }) => {
       const folder = await folders.openForWrite(id);
       const runbook = runbookOf(id);
+      const started = chooseChecks(folder.readiness.plan(runbook, params), only).map((one) => one.id);
       void check(host, folder, runbook, { only, prove, params });
-      return { started: only?.map((one) => currentCheckId(runbook, one)) ?? runbook.checks.map((one) => one.id) };
+      return { started };
     },
     'readiness.cancel': ({ id }) => {
       folders.ofRunbook(id).readiness.cancel(id);
       return {};
     },
-    'readiness.override': async ({ id, check: of, by, reason }) =>
-      (await use(id)).override(runbookOf(id), of, { by, reason }),
-    'readiness.attest': async ({ id, check: of, by, note }) => (await use(id)).attest(runbookOf(id), of, { by, note }),
+    'readiness.override': async ({ id, check: of, by, reason, params }) =>
+      (await use(id)).override(runbookOf(id), of, { by, reason }, params),
+    'readiness.attest': async ({ id, check: of, by, note, params }) =>
+      (await use(id)).attest(runbookOf(id), of, { by, note }, params),
     'readiness.secret': ({ id, secret, value }) => {
       keepSecret(
         secrets,
-        runbookOf(id),
+        folders.ofRunbook(id).readiness.plan(runbookOf(id)),
         secret,
         typeof value === 'string' ? Buffer.from(value, 'utf8') : value,
         'prompt',
@@ -70,13 +72,8 @@ async function check(
 }
 
 /** Holds a secret for the checks of a runbook. */
-export function keepSecret(
-  cache: SecretCache,
-  { front }: Runbook,
-  name: string,
-  value: Uint8Array,
-  source: string,
-): void {
+export function keepSecret(cache: SecretCache, plan: CheckPlan, name: string, value: Uint8Array, source: string): void {
+  const { front } = withCalledSecrets(plan);
   const spec = front.secrets?.[name];
   if (spec === undefined)
     throw new EngineError('not-found', `The runbook ${front.id} has no secret ${name}.`, {

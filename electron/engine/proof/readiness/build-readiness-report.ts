@@ -1,11 +1,13 @@
 /** The state of a runbook from what its checks found, and when. Pure. */
 import type { CheckBlock } from '../../../contract/check.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
-import type { Runbook } from '../../../contract/runbook.ts';
+import type { UnavailableDependency } from '../../../contract/outage.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import type { ReadinessState } from '../../../contract/vocabulary.ts';
 import { findDownDependencies, blocksRecovery } from '../../record/outage/dependencies.ts';
-import { type RecordedChecks, recordedCheckKey } from './recorded-checks.ts';
+import type { CheckScope } from './check-scopes.ts';
+import type { CheckPlan, PlannedCheck } from './plan-checks.ts';
+import { findRecorded, type RecordedChecks } from './recorded-checks.ts';
 import { isNotTheBackupsFault } from '../examine/probe.ts';
 import { rankSuspects } from './rank-suspects.ts';
 
@@ -18,25 +20,53 @@ const AHEAD_MS = 120_000;
  * @param more warnings that do not come from the runbook: open findings
  */
 export function buildReadinessReport(
-  runbook: Runbook,
+  plan: CheckPlan,
   recorded: RecordedChecks,
   now: number,
   down: readonly string[],
   more: readonly string[] = [],
 ): ReadinessReport {
-  const results = runbook.checks.map(({ block }) =>
-    failIfServiceDown(resultOf(runbook, block, recorded, now), block, down),
-  );
-  const checks = results.map((check) => rankSuspects(check, runbook, results));
-  const dependencies = findDownDependencies(runbook, down);
-  const state = dependencies.some(blocksRecovery) ? 'NOT_READY' : readinessStateOf(checks);
+  const { runbook, missing } = plan;
+  const results = plan.checks.map((check) => ({
+    scope: check.scope,
+    result: failIfServiceDown(resultOf(check, recorded, now), check.block, down),
+  }));
+  const checks = results.map(({ scope, result }) => {
+    const beside = results.filter((one) => one.scope === scope).map((one) => one.result);
+    return asSeenByCaller(rankSuspects(result, scope.runbook, beside), scope);
+  });
+  const dependencies = downDependenciesOf(plan, down);
+  const isBlocked = missing.length > 0 || dependencies.some(blocksRecovery);
   return {
     runbook: { id: runbook.front.id, sha256: runbook.sha256 },
-    state,
+    state: isBlocked ? 'NOT_READY' : readinessStateOf(checks),
     checks,
     dependencies,
-    warnings: [...warningsOf(runbook, now), ...more],
+    ...(missing.length === 0 ? {} : { missing_runbooks: missing }),
+    warnings: [...missing.map(describeMissingRunbook), ...warningsOf(plan, now), ...more],
   };
+}
+
+export function describeMissingRunbook(id: string): string {
+  return `The called runbook ${id} is not on this laptop, or has errors. No run starts without it.`;
+}
+
+function asSeenByCaller(result: CheckResult, { call, prefix, runbook }: CheckScope): CheckResult {
+  if (call === null) return result;
+  const title = `${call.step.title}: ${result.title}`;
+  return { ...result, id: `${prefix}${result.id}`, runbook: runbook.front.id, title };
+}
+
+/** Each service once, with all that needs it in the runbook and in those that it has to call. */
+function downDependenciesOf({ scopes }: CheckPlan, down: readonly string[]): UnavailableDependency[] {
+  const merged = new Map<string, UnavailableDependency>();
+  for (const { runbook, prefix } of scopes.filter(({ isNeeded }) => isNeeded))
+    for (const found of findDownDependencies(runbook, down)) {
+      const before = merged.get(found.on) ?? { ...found, dependents: [] };
+      const dependents = found.dependents.map((one) => ({ ...one, id: `${prefix}${one.id}` }));
+      merged.set(found.on, { ...before, dependents: [...before.dependents, ...dependents] });
+    }
+  return [...merged.values()];
 }
 
 /** What a check found before says nothing while the thing that it examined cannot be reached; an override stands. */
@@ -69,11 +99,9 @@ export function readinessStateOf(
   return checks.some((check) => check.outcome === 'overridden') ? 'READY_WITH_OVERRIDES' : 'READY';
 }
 
-function resultOf(runbook: Runbook, block: CheckBlock, recorded: RecordedChecks, now: number): CheckResult {
-  const { result, override } = recorded.get(recordedCheckKey(runbook.front.id, runbook.sha256, block.id)) ?? {
-    result: null,
-    override: null,
-  };
+function resultOf(check: PlannedCheck, recorded: RecordedChecks, now: number): CheckResult {
+  const { block } = check;
+  const { result, override } = findRecorded(recorded, check);
   return {
     id: block.id,
     title: block.title,
@@ -109,8 +137,7 @@ function ageOf(
 }
 
 /** What does not decide the state but should be known. */
-function warningsOf(runbook: Runbook, now: number): string[] {
-  const { front } = runbook;
+function warningsOf({ runbook: { front }, checks }: CheckPlan, now: number): string[] {
   const warnings: string[] = [];
   const reviewed = new Date(`${front.reviewed}T00:00:00Z`);
   if (front.review_every !== undefined && addPeriod(reviewed, front.review_every).getTime() < now) {
@@ -122,7 +149,7 @@ function warningsOf(runbook: Runbook, now: number): string[] {
   if (front.draft === true) warnings.push('The runbook is a draft. Add targets and people, then remove "draft: true".');
   else if (front.targets?.rto === undefined)
     warnings.push('The runbook has no target for the recovery time. Add one, such as “targets: { rto: 4h }”.');
-  if (!runbook.checks.some(({ block }) => block.severity === 'blocker'))
+  if (!checks.some(({ block }) => block.severity === 'blocker'))
     warnings.push(
       'The runbook has no check that must pass, so nothing proves that a recovery would work. Add one, with “severity: blocker”.',
     );

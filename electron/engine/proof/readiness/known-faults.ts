@@ -2,9 +2,10 @@
 import { BackupEvidence, type ReadinessReport } from '../../../contract/readiness.ts';
 import type { ObservedFault } from '../../../contract/suspect.ts';
 
-/** Of failed backup checks, also of overridden ones: an override mends nothing. In the runbook's order. */
+/** Of failed backup checks, also of overridden ones: an override mends nothing. Only the runbook's own, in its order. */
 export function backupFaultsOf({ checks }: Pick<ReadinessReport, 'checks'>): (ObservedFault & { check: string })[] {
   return checks
+    .filter(({ runbook }) => runbook === undefined)
     .flatMap(({ id, title, evidence, summary }) => {
       const read = BackupEvidence.safeParse(evidence);
       const kind = read.success ? read.data.fault : undefined;

@@ -21,14 +21,16 @@ import type { SecretStore } from '../../base/secrets/secret.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import type { Redactor } from '../../base/secrets/redactor.ts';
 import { buildReadinessReport } from './build-readiness-report.ts';
-import { reduceReadinessEvents, READINESS_EVENTS, type RecordedChecks } from './recorded-checks.ts';
+import { findChangedValues } from './changed-values.ts';
+import type { CheckScope, ValuesByName } from './check-scopes.ts';
+import { type CheckPlan, chooseChecks, planChecks, type PlannedCheck } from './plan-checks.ts';
+import { nameInRecord, NOTHING_RECORDED, reduceReadinessEvents, READINESS_EVENTS } from './recorded-checks.ts';
 import { type LastClockReading, type ProbeContext, unknown } from '../examine/probe.ts';
 import { removeLeftoverTemporaryFolders } from '../../base/tool/temporary-folder.ts';
 import { removeLeftoverScratchFolders } from '../backup/contents/postgres/scratch-folder.ts';
 import { probeOf, runProbe } from './run-probe.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { RunTool } from '../../base/tool/tool.ts';
-import { currentCheckId } from '../../../contract/current-check-id.ts';
 
 /** Room for the evidence in an event of at most 16 KiB; what is longer goes to a blob. */
 const EVIDENCE_BYTES = 8 * 1024;
@@ -51,6 +53,10 @@ export interface ReadinessDeps {
   escrow?: (key: string) => EscrowKeyView | null;
   /** Node, to run the key and database children; default this process's own program. */
   nodePath?: string;
+  /** `{{blackstart}}`. */
+  launcher?: string;
+  /** The runbooks that one calls, at any depth. */
+  calledBy?: (runbook: Runbook) => readonly Runbook[];
   /** Open findings of a runbook, in words. */
   warnings?: (runbook: Runbook) => readonly string[];
   onProgress?: (progress: CheckProgress) => void;
@@ -65,17 +71,21 @@ export interface CheckOptions {
   prove?: boolean | undefined;
   /** See `ProbeContext`. */
   hidesData?: boolean | undefined;
+  /** The values that a person gave. A result counts only with the same, as far as its check uses them. */
+  params?: ValuesByName | undefined;
   /** Puts parameter values into the templates of a check; an EngineError makes that check unknown. */
-  fill: (block: CheckBlock) => CheckBlock;
-  secrets: SecretStore;
+  fill: (block: CheckBlock, scope: CheckScope) => CheckBlock;
+  secrets: (scope: CheckScope) => SecretStore;
   redactor: Redactor;
   signal?: AbortSignal;
   /** Names that are marked as down, of a run; default what is marked on this laptop. A check that needs one of them is unknown. */
   dead?: readonly string[];
 }
 
+type GivenPlan = CheckPlan & { params: ValuesByName };
+
 /** The checks under way. */
-type CheckRun = CheckOptions & { signal: AbortSignal; lastClock: LastClockReading | null };
+type CheckRun = CheckOptions & { plan: GivenPlan; signal: AbortSignal; lastClock: LastClockReading | null };
 
 export function createReadinessChecks(deps: ReadinessDeps): ReadinessChecks {
   return new ReadinessChecks(deps);
@@ -84,7 +94,7 @@ export function createReadinessChecks(deps: ReadinessDeps): ReadinessChecks {
 export class ReadinessChecks {
   readonly #deps: ReadinessDeps;
   readonly #running = new Map<string, AbortController>();
-  #recorded: RecordedChecks = new Map();
+  #recorded = NOTHING_RECORDED;
   #outage: OutageStatus = ALL_SERVICES_UP;
   #pins: PinnedTools = new Map();
   #readTo = 0;
@@ -93,15 +103,24 @@ export class ReadinessChecks {
     this.#deps = deps;
   }
 
-  view(runbook: Runbook): ReadinessReport {
+  /** EngineError `usage` for a parameter that the runbook does not have. */
+  plan(runbook: Runbook, params: ValuesByName = {}): GivenPlan {
+    const { dataDir, launcher = '', calledBy } = this.#deps;
+    const called = calledBy?.(runbook) ?? [];
+    const changed = findChangedValues(runbook, called, params, { data_dir: dataDir, blackstart: launcher });
+    return { ...planChecks(runbook, called, changed), params };
+  }
+
+  /** @param dead what counts as down; default what is marked on this laptop */
+  view(runbook: Runbook, params?: ValuesByName, dead?: readonly string[]): ReadinessReport {
+    return this.#report(this.plan(runbook, params), dead);
+  }
+
+  #report(plan: GivenPlan, dead: readonly string[] = this.#servicesDown()): ReadinessReport {
     this.#readNewEvents();
-    return buildReadinessReport(
-      runbook,
-      this.#recorded,
-      this.#deps.clock.now(),
-      this.#outage.dead,
-      this.#deps.warnings?.(runbook),
-    );
+    const { clock, warnings } = this.#deps;
+    const report = buildReadinessReport(plan, this.#recorded, clock.now(), dead, warnings?.(plan.runbook));
+    return Object.keys(plan.params).length === 0 ? report : { ...report, params: plan.params };
   }
 
   #servicesDown(): readonly string[] {
@@ -129,7 +148,8 @@ export class ReadinessChecks {
       throw new EngineError('refused', `The checks of ${id} are already running.`, {
         hint: 'Wait until they have finished, or cancel them first.',
       });
-    const chosen = chooseChecks(runbook, run.only).filter((block) => !this.#isStillAttested(runbook, block));
+    const plan = this.plan(runbook, run.params);
+    const chosen = chooseChecks(plan, run.only).filter((check) => !this.#isStillAttested(plan, check));
     const stop = new AbortController();
     this.#running.set(id, stop);
     removeLeftoverTemporaryFolders(join(this.#deps.dataDir, 'scratch'));
@@ -141,23 +161,25 @@ export class ReadinessChecks {
         chosen,
         Math.max(2, availableParallelism()),
         () => stop.abort(),
-        (block) => this.#checkOne(runbook, block, { ...run, signal, lastClock }),
+        (check) => this.#checkOne(check, { ...run, plan, signal, lastClock }),
       );
     } finally {
       this.#running.delete(id);
     }
-    return this.view(runbook);
+    return this.#report(plan);
   }
 
   /** A proof that has just asked everything that this check asks counts as its result, which saves a restore. */
-  recordProof(runbook: Runbook, check: string, proof: BackupProof): ReadinessReport {
-    this.#append(runbook, findCheck(runbook, check), 'check.result', 'engine', {
-      outcome: proof.outcome,
-      summary: proof.summary.slice(0, SUMMARY_CHARACTERS),
-      evidence: this.#storable({ proof: proof.id, ...proof.evidence }),
-      duration_ms: Math.max(0, Date.parse(proof.ended_at) - Date.parse(proof.started_at)),
-    });
-    return this.#changed(runbook);
+  recordProof(runbook: Runbook, name: string, proof: BackupProof): ReadinessReport {
+    const plan = this.plan(runbook);
+    for (const check of chooseChecks(plan, [name]))
+      this.#append(check, 'check.result', 'engine', {
+        outcome: proof.outcome,
+        summary: proof.summary.slice(0, SUMMARY_CHARACTERS),
+        evidence: this.#storable({ proof: proof.id, ...proof.evidence }),
+        duration_ms: Math.max(0, Date.parse(proof.ended_at) - Date.parse(proof.started_at)),
+      });
+    return this.#changed(plan);
   }
 
   /** Ends the checks of a runbook that are under way; they are `unknown`, "cancelled". */
@@ -165,82 +187,94 @@ export class ReadinessChecks {
     this.#running.get(runbookId)?.abort(new DOMException('cancelled', 'AbortError'));
   }
 
-  override(runbook: Runbook, check: string, word: { by: string; reason: string }): ReadinessReport {
-    const block = findCheck(runbook, check);
+  override(
+    runbook: Runbook,
+    name: string,
+    word: { by: string; reason: string },
+    params?: ValuesByName,
+  ): ReadinessReport {
+    const plan = this.plan(runbook, params);
+    const checks = chooseChecks(plan, [name]);
     const [by, reason] = [
       required(word.by, 'The name of the person who overrides'),
       required(word.reason, 'The reason'),
     ];
-    this.#append(runbook, block, 'readiness.override', `person/${by}`, { by, reason });
-    return this.#changed(runbook);
+    for (const check of checks) this.#append(check, 'readiness.override', `person/${by}`, { by, reason });
+    return this.#changed(plan);
   }
 
   /** Passes an `attest` check on a person's word. EngineError `refused` when the check asks for somebody else's. */
-  attest(runbook: Runbook, check: string, word: { by: string; note: string }): ReadinessReport {
-    const block = findCheck(runbook, check);
+  attest(runbook: Runbook, name: string, word: { by: string; note: string }, params?: ValuesByName): ReadinessReport {
+    const plan = this.plan(runbook, params);
+    for (const check of chooseChecks(plan, [name])) this.#attestOne(check, word);
+    return this.#changed(plan);
+  }
+
+  #attestOne(check: PlannedCheck, word: { by: string; note: string }): void {
+    const { id, block } = check;
     if (block.kind !== 'attest')
-      throw new EngineError(
-        'refused',
-        `The check ${check} cannot be confirmed by a person, because Blackstart runs it.`,
-        { hint: 'Run the check instead.' },
-      );
+      throw new EngineError('refused', `The check ${id} cannot be confirmed by a person, because Blackstart runs it.`, {
+        hint: 'Run the check instead.',
+      });
     const by = required(word.by, 'The name of the person who confirms');
     const refusal = attestationRefusal(block.by, by, readPeople(this.#deps.journal));
     if (refusal !== null)
-      throw new EngineError('refused', `The check ${check} was not confirmed. ${refusal}`, {
+      throw new EngineError('refused', `The check ${id} was not confirmed. ${refusal}`, {
         hint: 'To see who is enrolled and with which roles, run: blackstart people list',
       });
     const note = block.evidence === undefined ? word.note : required(word.note, 'The evidence');
-    this.#append(runbook, block, 'attestation', `person/${by}`, { by, note });
+    this.#append(check, 'attestation', `person/${by}`, { by, note });
     const summary = `${by} confirms: ${block.statement}`.slice(0, SUMMARY_CHARACTERS);
-    this.#append(runbook, block, 'check.result', `person/${by}`, {
+    this.#append(check, 'check.result', `person/${by}`, {
       outcome: 'pass',
       summary,
       evidence: { by, note, ...(block.by === undefined ? {} : { asked: block.by }) },
       duration_ms: 0,
     });
-    return this.#changed(runbook);
   }
 
   /** An attestation holds until it expires; running the checks must not wipe it. */
-  #isStillAttested(runbook: Runbook, block: CheckBlock): boolean {
+  #isStillAttested(plan: GivenPlan, { id, block }: PlannedCheck): boolean {
     if (block.kind !== 'attest') return false;
-    const result = this.view(runbook).checks.find((check) => check.id === block.id);
+    const result = this.#report(plan).checks.find((check) => check.id === id);
     return result?.outcome === 'pass' && !result.expired;
   }
 
-  async #checkOne(runbook: Runbook, block: CheckBlock, run: CheckRun): Promise<void> {
-    this.#append(runbook, block, 'check.started', 'engine', { kind: block.kind });
+  async #checkOne(check: PlannedCheck, run: CheckRun): Promise<void> {
+    this.#append(check, 'check.started', 'engine', { kind: check.block.kind });
     const start = this.#deps.clock.uptime();
-    const finding = await this.#probe(runbook, block, run);
+    const finding = await this.#probe(check, run);
     const duration = Math.max(0, Math.round(this.#deps.clock.uptime() - start));
     const summary = finding.summary.slice(0, SUMMARY_CHARACTERS);
-    this.#append(runbook, block, 'check.result', 'engine', {
+    this.#append(check, 'check.result', 'engine', {
       outcome: finding.outcome,
       summary,
       evidence: this.#storable(finding.evidence),
       duration_ms: duration,
     });
-    this.#changed(runbook);
+    this.#changed(run.plan);
   }
 
-  async #probe(runbook: Runbook, block: CheckBlock, run: CheckRun): Promise<ProbeResult> {
+  async #probe(check: PlannedCheck, run: CheckRun): Promise<ProbeResult> {
+    const { block, scope } = check;
     const marked = run.dead ?? this.#servicesDown();
     const down = (block.needs_alive ?? []).filter((name) => marked.includes(name));
     if (down.length > 0)
       return unknown('unreachable', `Needs ${down.join(' and ')}, which is marked as down.`, { dead: down });
     let probe: Probe;
     try {
-      const filled = run.fill(block);
+      const filled = run.fill(block, scope);
       probe = probeOf(run.prove === true ? withHighestLevel(filled) : filled);
     } catch (thrown) {
       const otherwise = 'With these values, the check cannot be run. Correct the parameters of the runbook.';
       return unknown('not-filled', thrown instanceof EngineError ? describeError(thrown) : otherwise);
     }
-    return runProbe(probe, { ...this.#context(runbook, block, run), hidesData: run.hidesData });
+    return runProbe(probe, { ...this.#context(check, run), hidesData: run.hidesData });
   }
 
-  #context(runbook: Runbook, block: CheckBlock, run: CheckRun): ProbeContext {
+  #context({ id, block, scope }: PlannedCheck, run: CheckRun): ProbeContext {
+    const { runbook } = scope;
+    const asked = run.plan.runbook.front.id;
     const { dataDir, clock, runTool, nodePath, processEnv, keychain, escrow } = this.#deps;
     const env = processEnv === undefined ? this.#deps.env : toolEnvironment(processEnv, runbook.front.env_pass ?? []);
     const scratchDir = join(dataDir, 'scratch');
@@ -253,34 +287,29 @@ export class ReadinessChecks {
       lastClock: run.lastClock,
       pinned: this.#pins,
       ...(escrow === undefined ? {} : { escrow }),
-      secrets: run.secrets,
+      secrets: run.secrets(scope),
       redactor: run.redactor,
       signal: run.signal,
       env: withToolbox(env, dataDir),
       ...(processEnv === undefined ? {} : { credentialsEnv: { ...pickStoreVariables(processEnv), ...env } }),
       keychain,
       nodePath: nodePath ?? process.execPath,
-      marker: `ready/${runbook.front.id}/${block.id}/${process.pid}`,
+      marker: `ready/${asked}/${id}/${process.pid}`,
       resolve: (path) =>
         isAbsolute(path)
           ? path
           : ((block.kind === 'contacts' ? findContactsFile(runbook.front.system, path, dataDir) : null) ??
             resolve(dirname(runbook.path), path)),
-      progress: progressReporter(runbook.front.id, block.id, this.#deps),
+      progress: progressReporter(asked, id, this.#deps),
     };
   }
 
-  #append(runbook: Runbook, block: CheckBlock, type: NewEvent['type'], actor: string, data: EventData): JournalEvent {
-    return this.#deps.journal.append({
-      type,
-      run: null,
-      actor,
-      data: { runbook: runbook.front.id, sha256: runbook.sha256, check: block.id, ...data },
-    });
+  #append(check: PlannedCheck, type: NewEvent['type'], actor: string, data: EventData): void {
+    this.#deps.journal.append({ type, run: null, actor, data: { ...nameInRecord(check), ...data } });
   }
 
-  #changed(runbook: Runbook): ReadinessReport {
-    const report = this.view(runbook);
+  #changed(plan: GivenPlan): ReadinessReport {
+    const report = this.#report(plan);
     this.#deps.onChanged?.(report);
     return report;
   }
@@ -323,20 +352,6 @@ function withHighestLevel(block: CheckBlock): CheckBlock {
   if (block.kind !== 'backup') return block;
   const level = block.key !== undefined ? 'key-proven' : (block.assert ?? []).length > 0 ? 'asserted' : 'restored';
   return { ...block, level };
-}
-
-function chooseChecks(runbook: Runbook, only: readonly string[] | undefined): CheckBlock[] {
-  if (only === undefined) return runbook.checks.map(({ block }) => block);
-  return [...new Set(only.map((id) => findCheck(runbook, id)))];
-}
-
-function findCheck(runbook: Runbook, id: string): CheckBlock {
-  const found = runbook.checks.find((check) => check.id === currentCheckId(runbook, id));
-  if (found !== undefined) return found.block;
-  const known = runbook.checks.map((check) => check.id).join(', ');
-  throw new EngineError('not-found', `The runbook ${runbook.front.id} has no check "${id}".`, {
-    hint: known === '' ? 'This runbook has no checks.' : `Its checks are: ${known}.`,
-  });
 }
 
 function required(text: string, what: string): string {

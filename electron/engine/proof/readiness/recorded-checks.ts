@@ -1,62 +1,91 @@
-/** Readiness as the journal tells it: the last result and override of every check, by the runbook's bytes. */
+/** Readiness as the journal tells it: the last result of everything that was looked at, and the overrides. */
 import { z } from 'zod';
+import type { CheckBlock } from '../../../contract/check.ts';
 import { Evidence } from '../../../contract/readiness.ts';
-import type { JournalEvent } from '../../record/journal/journal.ts';
+import { durationSeconds } from '../../../contract/scalars.ts';
+import type { EventData, JournalEvent } from '../../record/journal/journal.ts';
+import type { PlannedCheck } from './plan-checks.ts';
 
-export const READINESS_EVENTS = ['check.started', 'check.result', 'readiness.override'] as const;
+export const READINESS_EVENTS = ['check.result', 'readiness.override'] as const;
 
-const OfCheck = z.object({ runbook: z.string(), sha256: z.string(), check: z.string() });
-export const CheckStarted = OfCheck.extend({ kind: z.string() });
+/** An entry without `subjects` was written by an earlier version. It holds for the exact text of its runbook. */
+const OfCheck = z.object({
+  runbook: z.string(),
+  sha256: z.string(),
+  check: z.string(),
+  subjects: z.array(z.string()).optional(),
+});
 export const CheckRecorded = OfCheck.extend({
   outcome: z.enum(['pass', 'warn', 'fail', 'unknown']),
   summary: z.string(),
   evidence: Evidence,
   duration_ms: z.int(),
 });
-export const OverrideRecorded = OfCheck.extend({ by: z.string(), reason: z.string() });
+const OverrideRecorded = OfCheck.extend({ by: z.string(), reason: z.string() });
 
-interface Recorded {
-  result: (z.infer<typeof CheckRecorded> & { at: string }) | null;
-  override: { by: string; reason: string; at: string } | null;
-  running: boolean;
+type Result = z.infer<typeof CheckRecorded> & { at: string; seq: number };
+type Override = { by: string; reason: string; at: string };
+
+export interface RecordedChecks {
+  results: ReadonlyMap<string, Result>;
+  overrides: ReadonlyMap<string, Override & { seq: number }>;
 }
 
-/** By runbook id, its SHA-256 and check id. */
-export type RecordedChecks = ReadonlyMap<string, Recorded>;
+export const NOTHING_RECORDED: RecordedChecks = { results: new Map(), overrides: new Map() };
 
-export const recordedCheckKey = (runbook: string, sha256: string, check: string): string =>
-  `${runbook}\n${sha256}\n${check}`;
+const textKey = ({ runbook, sha256, check }: z.infer<typeof OfCheck>): string => `${runbook}\n${sha256}\n${check}`;
 
-const NOTHING: Recorded = { result: null, override: null, running: false };
+/** How an entry of the journal names its check. */
+export function nameInRecord({
+  scope: { runbook },
+  block,
+  subject,
+  openSubject,
+}: PlannedCheck): EventData & z.infer<typeof OfCheck> {
+  const subjects = [subject, openSubject].flatMap(({ exact, ageless }) => [exact, ageless ?? []].flat());
+  return { runbook: runbook.front.id, sha256: runbook.sha256, check: block.id, subjects: [...new Set(subjects)] };
+}
 
 /** Events of other types are passed over, so the whole journal may be given. */
-export function reduceReadinessEvents(
-  events: Iterable<JournalEvent>,
-  from: RecordedChecks = new Map(),
-): RecordedChecks {
-  const recorded = new Map(from);
-  for (const event of events) {
-    const change = changeOf(event);
-    if (change !== null) recorded.set(change.key, { ...(recorded.get(change.key) ?? NOTHING), ...change.record });
+export function reduceReadinessEvents(events: Iterable<JournalEvent>, from = NOTHING_RECORDED): RecordedChecks {
+  const [results, overrides] = [new Map(from.results), new Map(from.overrides)];
+  for (const { type, data, wall: at, seq } of events) {
+    if (type === 'check.result') {
+      const result = { ...CheckRecorded.parse(data), at, seq };
+      for (const key of result.subjects ?? [textKey(result)]) results.set(key, result);
+    } else if (type === 'readiness.override') {
+      const { by, reason, ...named } = OverrideRecorded.parse(data);
+      for (const subject of named.subjects ?? [''])
+        overrides.set(`${textKey(named)}\n${subject}`, { by, reason, at, seq });
+    }
   }
-  return recorded;
+  return { results, overrides };
 }
 
-function changeOf(event: JournalEvent): { key: string; record: Partial<Recorded> } | null {
-  const keyOf = (data: z.infer<typeof OfCheck>): string => recordedCheckKey(data.runbook, data.sha256, data.check);
-  switch (event.type) {
-    case 'check.started':
-      return { key: keyOf(CheckStarted.parse(event.data)), record: { running: true } };
-    case 'check.result': {
-      const data = CheckRecorded.parse(event.data);
-      // a new result has to be overridden again: the reason was given for the old one
-      return { key: keyOf(data), record: { result: { ...data, at: event.wall }, override: null, running: false } };
-    }
-    case 'readiness.override': {
-      const data = OverrideRecorded.parse(event.data);
-      return { key: keyOf(data), record: { override: { by: data.by, reason: data.reason, at: event.wall } } };
-    }
-    default:
-      return null;
-  }
+/** An override holds for one text of one runbook with one set of values. A new result ends it: its reason was given for the old one. */
+export function findRecorded(
+  { results, overrides }: RecordedChecks,
+  check: PlannedCheck,
+): { result: Result | null; override: Override | null } {
+  const { exact, ageless } = check.subject;
+  const text = textKey(nameInRecord(check));
+  const other = ageless === null ? undefined : results.get(ageless);
+  const result = newest([results.get(exact), results.get(text), holdsAtAge(other, check.block) ? other : undefined]);
+  const word = newest([exact, ''].map((subject) => overrides.get(`${text}\n${subject}`)));
+  const isEnded = word === null || word.seq < (result?.seq ?? 0);
+  return { result, override: isEnded ? null : { by: word.by, reason: word.reason, at: word.at } };
+}
+
+function newest<T extends { seq: number }>(entries: readonly (T | undefined)[]): T | null {
+  return entries.flatMap((entry) => entry ?? []).sort((a, b) => b.seq - a.seq)[0] ?? null;
+}
+
+/** Whether a result of the same backup, judged by other limits of age, would be the same by the limits of this check. */
+function holdsAtAge(result: Result | undefined, block: CheckBlock): boolean {
+  if (result === undefined || result.outcome === 'unknown' || block.kind !== 'backup') return false;
+  const { fault, age_s: age } = result.evidence;
+  if (result.outcome === 'fail') return fault !== 'too-old';
+  return [block.rpo, block.max_age].every(
+    (limit) => limit === undefined || (typeof age === 'number' && age <= durationSeconds(limit)),
+  );
 }

@@ -1,7 +1,7 @@
 /** What a person gave for checks, held in memory from one round to the next: by runbook and name, on no disk. */
 import type { SecretSpec } from '../../../contract/front-matter.ts';
 import { storeSecret } from '../../record/credentials/obtain-secret.ts';
-import { createSecretStore } from '../../base/secrets/secret-store.ts';
+import { copySecrets, createSecretStore } from '../../base/secrets/secret-store.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
 
 export interface SecretCache {
@@ -38,11 +38,6 @@ export function createSecretCache(): SecretCache {
     forgetAll() {
       for (const store of stores.values()) store.forgetAll();
     },
-    storeForCheck(runbook) {
-      const round = createSecretStore();
-      for (const { name, bytes, source, mayUseEnv } of of(runbook).all())
-        round.put(name, Buffer.from(bytes()), source, { mayUseEnv });
-      return round;
-    },
+    storeForCheck: (runbook) => copySecrets(of(runbook)),
   };
 }

@@ -33,6 +33,8 @@ import { buildReport } from './build-report.ts';
 import { readReportHistory, type ReportHistory } from './report-history.ts';
 import { readActionItems } from '../../record/action-items/action-items.ts';
 import { readBlobText } from '../../record/journal/blob-text.ts';
+import { ReadinessReport } from '../../../contract/readiness.ts';
+import { planChecks } from '../../proof/readiness/plan-checks.ts';
 
 export interface ReportRecord {
   reader: JournalReader;
@@ -118,13 +120,7 @@ export function draftReport(record: ReportRecord, { view, runbook, events }: Rep
     live: listRunActionItems(findings, runbook, view.id, clock.now()),
     hotWash: findings.washes.get(view.id) ?? null,
     signature: { state: signature.data ?? 'unsigned', signers: [] },
-    // as it was when the run began: what was checked since says nothing about what the operator knew
-    readiness: buildReadinessReport(
-      runbook,
-      reduceReadinessEvents(reader.events({ types: READINESS_EVENTS, until: created.seq })),
-      Date.parse(created.wall),
-      created.data.dead ?? readOutageStatus(reader).dead,
-    ),
+    readiness: readinessAtStart(reader, runbook, created),
     events: [...events, ...clockEventsDuring(reader, events)].sort((a, b) => a.seq - b.seq),
     before: takenEvents(reader, created),
     people: withoutKeys(readPeople(reader)),
@@ -228,4 +224,22 @@ function rootOf(note: string, size: number, device: string): string | null {
     if (thrown instanceof EngineError) return null; // the verification names a note that does not hold
     throw thrown;
   }
+}
+
+/** As it was when the run began: what was checked since says nothing about what the operator knew. */
+function readinessAtStart(
+  reader: ReportRecord['reader'],
+  runbook: ReportedRun['runbook'],
+  { data, seq, wall }: ReturnType<typeof createdOf>,
+): ReadinessReport {
+  const kept = data.checked === undefined ? null : readBlobText(reader.blobs, data.checked.sha256);
+  if (kept !== null) return ReadinessReport.parse(JSON.parse(kept));
+  // Earlier versions kept none, and judged a runbook by its own checks alone.
+  const { scopes, checks } = planChecks(runbook);
+  return buildReadinessReport(
+    { runbook, scopes, checks, missing: [] },
+    reduceReadinessEvents(reader.events({ types: READINESS_EVENTS, until: seq })),
+    Date.parse(wall),
+    data.dead ?? readOutageStatus(reader).dead,
+  );
 }

@@ -44,12 +44,12 @@ export function ReadinessDialogs({ dialog, ...common }: DialogsProps) {
   }
 }
 
-function SignOffDialog({ kind, check, runbook, onReport, onClose }: OfCheck & { kind: 'override' | 'attest' }) {
+function SignOffDialog({ kind, check, runbook, params, onReport, onClose }: OfCheck & { kind: 'override' | 'attest' }) {
   const { client } = useEngine();
   const [by, setBy] = useState('');
   const [text, setText, forget] = useDraft(`${kind} ${runbook} ${check.id}`);
   const send = useAction(async () => {
-    const common = { id: runbook, check: check.id, by };
+    const common = { id: runbook, check: check.id, by, params };
     onReport(
       kind === 'override'
         ? await client.call('readiness.override', { ...common, reason: text })
@@ -79,8 +79,9 @@ function SignOffDialog({ kind, check, runbook, onReport, onClose }: OfCheck & { 
 function SecretDialog({ check, runbook, onHeld, onClose }: OfCheck) {
   const { client } = useEngine();
   const book = useQuery('runbook.get', { id: runbook });
-  const block = book.result?.runbook.checks.find((each) => each.id === check.id)?.block ?? null;
-  const names = sortedSecretNames(Object.keys(book.result?.runbook.front.secrets ?? {}), block);
+  const owner = book.result?.called?.find(({ front }) => front.id === check.runbook) ?? book.result?.runbook;
+  const block = owner?.checks.find(({ id }) => id === check.id.split('/').at(-1))?.block ?? null;
+  const names = sortedSecretNames(Object.keys(owner?.front.secrets ?? {}), block);
   const [chosen, setChosen] = useState<string | null>(null);
   const [bytes, setBytes] = useState(0);
   const field = useRef<HTMLTextAreaElement>(null);

@@ -14,7 +14,7 @@ import { systemName } from '../../wording.ts';
 import { BackupLadder } from './BackupLadder.tsx';
 import { groupChecks, expectedCheckSeconds, CheckTable } from './CheckTable.tsx';
 import { CheckDetail } from './CheckDetail.tsx';
-import { useParamValues, type ParamValues } from '../start/param-values.ts';
+import { useParamValues } from '../start/param-values.ts';
 import { ReadinessDialogs, type ReadinessDialog } from './ReadinessDialogs.tsx';
 import { CachedSecretsLine, useCachedSecrets } from './CachedSecretsLine.tsx';
 import { CheckProgressLine } from './CheckProgressLine.tsx';
@@ -28,23 +28,17 @@ import { Dependents } from '../outage/Dependents.tsx';
 function CheckButtons({
   readiness,
   report,
-  params,
   onValues,
 }: {
   readiness: ReadinessQuery;
   report: ReadinessReport;
-  params: ParamValues;
   onValues(): void;
 }) {
   const stale = report.checks.filter(isStale);
   const seconds = expectedCheckSeconds(report.checks);
   const busy = readiness.running.size > 0;
   const onlyStale = (): void => {
-    if (stale.length > 0)
-      void readiness.start.run(
-        stale.map((check) => check.id),
-        params,
-      );
+    if (stale.length > 0) void readiness.start.run(stale.map((check) => check.id));
   };
   useShortcuts([{ key: 'e', label: READINESS.expiredShortcut, run: onlyStale }]);
   if (busy)
@@ -66,7 +60,7 @@ function CheckButtons({
         label={READINESS.checkAll(seconds)}
         missing={report.checks.length === 0 ? READINESS.noChecks : undefined}
         busy={readiness.start.busy}
-        onPress={() => readiness.start.run(null, params)}
+        onPress={() => readiness.start.run(null)}
       />
     </>
   );
@@ -97,8 +91,8 @@ export function ReadinessScreen({ route: { id }, home }: ScreenProps<'readiness'
   const worst = (home?.systems[0] ?? home?.examples.systems[0])?.runbooks[0] ?? null;
   const runbook = chosen ?? worst ?? rows[0]?.id ?? null;
   const row = rows.find((candidate) => candidate.id === runbook);
-  const readiness = useReadiness(runbook);
   const [params, setParams] = useParamValues(runbook, 'live');
+  const readiness = useReadiness(runbook, params);
   const [dialog, setDialog] = useState<ReadinessDialog | null>(null);
   const held = useCachedSecrets(runbook);
   const { report } = readiness;
@@ -136,12 +130,7 @@ export function ReadinessScreen({ route: { id }, home }: ScreenProps<'readiness'
           </select>
         )}
         {report !== null && (
-          <CheckButtons
-            readiness={readiness}
-            report={report}
-            params={params}
-            onValues={() => setDialog({ kind: 'values' })}
-          />
+          <CheckButtons readiness={readiness} report={report} onValues={() => setDialog({ kind: 'values' })} />
         )}
       </PageHead>
       <ErrorMessage error={error} />
@@ -169,8 +158,8 @@ export function ReadinessScreen({ route: { id }, home }: ScreenProps<'readiness'
               <CheckDetail
                 check={check}
                 busy={readiness.running.has(check.id)}
-                onCheck={() => readiness.start.run([check.id], params)}
-                onProve={() => readiness.start.run([check.id], params, true)}
+                onCheck={() => readiness.start.run([check.id])}
+                onProve={() => readiness.start.run([check.id], true)}
                 onDialog={setDialog}
               />
             )}

@@ -2,20 +2,21 @@
 import { useState } from 'react';
 import type { CheckProgress, ReadinessReport } from '../../../../electron/contract/readiness.ts';
 import { type Action, type Query, useAction, useEngine, useEngineEvents, useQuery } from '../../engine-context.ts';
+import type { ParamValues } from '../start/param-values.ts';
 
 export interface ReadinessQuery {
   report: ReadinessReport | null;
   query: Query<ReadinessReport>;
   /** Checks under way, with what each is doing when it has said so. */
   running: ReadonlyMap<string, CheckProgress | null>;
-  start: Action<[only: string[] | null, params: Record<string, string>, prove?: boolean]>;
+  start: Action<[only: string[] | null, prove?: boolean]>;
   cancel: Action<[]>;
   show(report: ReadinessReport): void;
 }
 
-export function useReadiness(id: string | null): ReadinessQuery {
+export function useReadiness(id: string | null, params: ParamValues): ReadinessQuery {
   const { client } = useEngine();
-  const query = useQuery('readiness.view', id === null ? null : { id });
+  const query = useQuery('readiness.view', id === null ? null : { id, params });
   const [newest, setNewest] = useState<{ asked: ReadinessReport | null; report: ReadinessReport } | null>(null);
   const [running, setRunning] = useState<ReadonlyMap<string, CheckProgress | null>>(new Map());
   const show = (report: ReadinessReport): void => setNewest({ asked: query.result, report });
@@ -27,10 +28,12 @@ export function useReadiness(id: string | null): ReadinessQuery {
     }
     if (event.event === 'readiness.changed' && event.report.runbook.id === id) {
       setRunning((old) => stillRunning(old, newest?.report ?? query.result, event.report));
-      show(event.report);
+      // A report for other values says nothing about these.
+      if (JSON.stringify(event.report.params ?? {}) === JSON.stringify(params)) show(event.report);
+      else query.reload();
     }
   });
-  const start = useAction(async (only: string[] | null, params: Record<string, string>, prove?: boolean) => {
+  const start = useAction(async (only: string[] | null, prove?: boolean) => {
     if (id === null) return;
     const { started } = await client.call('readiness.start', {
       id,

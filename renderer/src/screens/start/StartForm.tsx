@@ -91,7 +91,9 @@ export function StartForm({ runbook, mode, offered, draft, onChange, children }:
           />
         )}
       </StartValues>
-      {mode !== 'tabletop' && <StartWarnings runbook={runbook} prepared={shown} draft={draft} onChange={onChange} />}
+      {mode !== 'tabletop' && (
+        <StartWarnings runbook={runbook} params={params} prepared={shown} draft={draft} onChange={onChange} />
+      )}
       {offered !== null && (
         <IncidentFields part={offered} draft={draft} needsName={operator.person === ''} onChange={onChange} />
       )}

@@ -6,21 +6,24 @@ import type { StartDraft } from './start-draft.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { WARNINGS } from './texts.ts';
 import { useQuery } from '../../engine-context.ts';
+import type { ParamValues } from './param-values.ts';
 
 /** What speaks against starting, each with a reason of the person's own, for the record. */
 export function StartWarnings({
   runbook,
+  params,
   prepared,
   draft,
   onChange,
 }: {
   runbook: string;
+  params: ParamValues;
   prepared: MethodResult<'run.prepare'>;
   draft: StartDraft;
   onChange(part: Partial<StartDraft>): void;
 }) {
   const { signature, readiness, needs, short_of = [] } = prepared;
-  const report = useQuery('readiness.view', { id: runbook }).result;
+  const report = useQuery('readiness.view', { id: runbook, params }).result;
   return (
     <div className="acks">
       <div className="row wrap">

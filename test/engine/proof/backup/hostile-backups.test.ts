@@ -111,7 +111,7 @@ async function judge(
   });
   return readiness.check(loadRunbook(at('lanterns.runbook.md')), {
     fill: (block) => block,
-    secrets: store,
+    secrets: () => store,
     redactor: createRedactor(store.all()),
   });
 }

@@ -56,7 +56,7 @@ function write(checks: string, more = ''): Runbook {
 
 const run = (more: Partial<CheckOptions> = {}): CheckOptions => ({
   fill: (block) => block,
-  secrets: createSecretStore(),
+  secrets: createSecretStore,
   redactor: createRedactor([]),
   ...more,
 });
@@ -136,11 +136,11 @@ describe('the state of a runbook', () => {
     });
   });
 
-  it('goes back to needing verification when the runbook is edited, and returns with the old bytes', async () => {
+  it('keeps the results when a sentence is edited, but asks for the attestation again', async () => {
     readiness.attest(runbook, 'sealed', { by: 'Ada', note: 'seal 4711' });
     await readiness.check(runbook, run());
     const edited = write(`${CHECKS}\nOne more word.\n`);
-    expect(readiness.view(edited).state).toBe('NEEDS_VERIFICATION');
+    expect(outcomes(readiness.view(edited))).toEqual({ kit: 'pass', notes: 'pass', sealed: 'unknown' });
     expect(readiness.view(runbook).state).toBe('READY');
   });
 
@@ -277,7 +277,7 @@ describe('running checks', () => {
     ]);
     const again = createReadinessChecks({ clock, runTool, journal, dataDir: join(folder, 'data'), env: {} });
     expect(again.view(runbook)).toEqual(readiness.view(runbook));
-    expect(reduceReadinessEvents(journal.events()).size).toBe(1);
+    expect(reduceReadinessEvents(journal.events()).results.size).toBe(1);
     expect(changes.at(-1)).toEqual(readiness.view(runbook));
   });
 
@@ -397,7 +397,10 @@ describe('running checks', () => {
     const leaky = write(
       '```yaml check\n{ id: leak, title: Leak, kind: command, run: [echo, "the word is swordfish-4711"], verify: [{ stdout: { equals: nothing } }], severity: blocker, expires: 1d }\n```\n',
     );
-    const report = await readiness.check(leaky, run({ secrets, redactor: createRedactor(secrets.all()) }));
+    const report = await readiness.check(
+      leaky,
+      run({ secrets: () => secrets, redactor: createRedactor(secrets.all()) }),
+    );
     expect(report.checks[0]?.outcome).toBe('fail');
     expect(JSON.stringify([report, ...journal.events()])).not.toContain('swordfish-4711');
     journal.close();

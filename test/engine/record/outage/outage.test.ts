@@ -58,7 +58,7 @@ afterEach(async () => {
 async function checkKit(): Promise<void> {
   await data.readiness.check(book(), {
     fill: (block) => block,
-    secrets: createSecretStore(),
+    secrets: createSecretStore,
     redactor: createRedactor([]),
   });
 }

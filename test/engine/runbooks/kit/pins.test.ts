@@ -55,7 +55,7 @@ function asking(tool: string): Runbook {
 async function check(tool: string): Promise<{ outcome: string; summary: string } | undefined> {
   const report = await readiness.check(asking(tool), {
     fill: (block) => block,
-    secrets: createSecretStore(),
+    secrets: createSecretStore,
     redactor: createRedactor([]),
   });
   return report.checks[0];

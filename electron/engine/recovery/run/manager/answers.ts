@@ -36,7 +36,7 @@ export const Answers = z.strictObject({
   confirmations: z.record(StepPath, Confirmation).optional(),
   approvals: z.record(StepPath, z.array(Approval)).optional(),
   failures: z.record(StepPath, z.array(Failure)).optional(),
-  overrides: z.record(Id, z.strictObject({ by: z.string(), reason: z.string().min(1) })).optional(),
+  overrides: z.record(StepPath, z.strictObject({ by: z.string(), reason: z.string().min(1) })).optional(),
   secrets: z
     .record(Name, z.union([z.strictObject({ env: z.string() }), z.strictObject({ file: z.string() }), SharesGiven]))
     .optional(),
@@ -106,7 +106,10 @@ function currentCheckOrStep(plan: RunPlan, id: string, checks: ReadonlySet<strin
  */
 export function checkAnswers(given: Answers, plan: RunPlan): Answers {
   const runbooks = runbooksIn(plan.snapshot);
-  const checks = new Set(runbooks.flatMap(({ checks: all }) => all.map(({ id }) => id)));
+  const called = Object.entries(plan.snapshot.calls).flatMap(([path, { runbook }]) =>
+    runbook.checks.map(({ id }) => `${path}/${id}`),
+  );
+  const checks = new Set([...runbooks.flatMap(({ checks: all }) => all.map(({ id }) => id)), ...called]);
   const answers = withCurrentIds(given, plan, checks);
   const secrets = new Set(runbooks.flatMap(({ front }) => Object.keys(front.secrets ?? {})));
   const isStep = (id: string): boolean => plan.byPath.has(id);

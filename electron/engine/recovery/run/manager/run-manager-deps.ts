@@ -8,6 +8,9 @@ import type { Keychain } from '../../../base/secrets/keychain.ts';
 import type { FindRunbook } from './start.ts';
 import type { Clock } from '../../../base/platform/clock.ts';
 import type { RunTool } from '../../../base/tool/tool.ts';
+import type { ReadinessReport } from '../../../../contract/readiness.ts';
+
+type Params = Readonly<Record<string, string>>;
 
 export interface RunManagerDeps {
   clock: Clock;
@@ -16,9 +19,11 @@ export interface RunManagerDeps {
   dataDir: string;
   people: People;
   findRunbook: FindRunbook;
-  readiness(runbook: Runbook): ReadinessState;
+  readiness(runbook: Runbook, params: Params): ReadinessState;
+  /** All that readiness knows; a run keeps it for its report. @param dead default what is marked as down */
+  checked?(runbook: Runbook, params: Params, dead?: readonly string[]): ReadinessReport;
   /** What readiness last found wrong with backups of a runbook; default nothing. */
-  faults?(runbook: Runbook): (ObservedFault & { check: string })[];
+  faults?(runbook: Runbook, params: Params): (ObservedFault & { check: string })[];
   /** Environment that tools inherit the allowed names from. */
   processEnv: Readonly<Record<string, string | undefined>>;
   /** Node, for children of our own; default this process's program. */

@@ -63,6 +63,7 @@ import { judgeOutageCorrection, listCorrectionEvents } from './correct-outage-ti
 import { unreviewedSteps } from '../../../runbooks/format/unreviewed.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import { pinAtStart } from '../steps/pin-places.ts';
+import type { Runbook } from '../../../../contract/runbook.ts';
 
 export type RunUpdate =
   | { kind: 'event'; run: string; event: JournalEvent }
@@ -106,8 +107,8 @@ export class RunManager {
   async start(request: StartRequest, pace: RunPace, answers?: Answers): Promise<LiveRun> {
     const { clock, journal, dataDir, people, readiness } = this.#deps;
     const found = this.#deps.findRunbook(request.id);
-    const state = readiness(found.runbook);
-    const faults = this.#deps.faults?.(found.runbook) ?? [];
+    const state = readiness(found.runbook, request.params);
+    const faults = this.#deps.faults?.(found.runbook, request.params) ?? [];
     const now = clock.now();
     const short_of = validateStart(request, found, { readiness: state, people, now });
     const operator = await authenticateOperator(people, request.mode, request.operator, request.passphrase);
@@ -147,6 +148,11 @@ export class RunManager {
         acknowledged_unsigned: request.acknowledge_unsigned ?? null,
         proceeded_not_ready: request.proceed_not_ready ?? null,
         readiness: state,
+        ...this.#keepReadiness(
+          found.runbook,
+          request.params,
+          request.mode === 'live' || down.length > 0 ? down : undefined,
+        ),
         run_dir,
         ...(admitted === null ? {} : { incident: { ...admitted.incident } }),
         ...(faults.length === 0 ? {} : { faults }),
@@ -217,6 +223,7 @@ export class RunManager {
       operator,
       engine: this.#engine(),
       bundle: packageDigest(),
+      checked: this.#keepReadiness(prepared.runbook, request.params ?? {}, prepared.there.created.dead),
       incident: admitted?.incident ?? null,
     });
     return this.#startCreatedRun(run);
@@ -535,6 +542,13 @@ export class RunManager {
     const fault = (await Promise.allSettled(ends)).find((end) => end.status === 'rejected');
     if (fault !== undefined) throw fault.reason;
     this.#index.save();
+  }
+
+  #keepReadiness(runbook: Runbook, params: StartRequest['params'], dead: readonly string[] | undefined) {
+    const report = this.#deps.checked?.(runbook, params, dead);
+    if (report === undefined) return {};
+    const { sha256, size } = this.#deps.journal.blobs.put(Buffer.from(JSON.stringify(report)));
+    return { checked: { sha256, size } };
   }
 
   #sources(): StartContext {

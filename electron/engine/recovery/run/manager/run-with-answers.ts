@@ -15,6 +15,7 @@ import { EXIT, type ExitStatus } from '../../../../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import { resolveIn } from '../steps/programs.ts';
+import { siblingPath } from '../../../../contract/run/state.ts';
 
 export interface AnsweringOptions {
   people: People;
@@ -337,7 +338,8 @@ class RemainingAnswers {
     }
     const { block } = step.plan;
     const check = block.kind === 'check' && typeof block.check === 'string' ? block.check : null;
-    const override = this.#answers.overrides?.[path] ?? (check === null ? undefined : this.#answers.overrides?.[check]);
+    const names = check === null ? [path] : [path, siblingPath(step.plan, check), check];
+    const [override] = names.flatMap((name) => this.#answers.overrides?.[name] ?? []);
     if (override === undefined || block.kind !== 'check') return this.#retry(path);
     return this.#once(`override ${path}`, { do: 'override', step: path, reason: override.reason }, override.by);
   }

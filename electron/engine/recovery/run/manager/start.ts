@@ -79,7 +79,7 @@ export function findUnderstaffedRoles(
 
 export interface StartContext {
   findRunbook: FindRunbook;
-  readiness(runbook: Runbook): ReadinessState;
+  readiness(runbook: Runbook, params: StartRequest['params']): ReadinessState;
   people: People;
   builtIns: Readonly<Record<string, string>>;
   /** Folder that relative paths among the given params start from; default the runbook's own. */
@@ -97,7 +97,7 @@ export function prepareStart(sources: StartContext, request: StartRequest): Star
     ...(sources.now === undefined ? {} : { now: sources.now() }),
   });
   const questions = all.filter(({ name, problem }) => problem !== null || asking.system?.unasked[name] === undefined);
-  const readiness = sources.readiness(runbook);
+  const readiness = sources.readiness(runbook, request.params);
   const live = request.mode === 'live';
   const needs: StartPreparation['needs'] = [];
   if (questions.some(({ problem }) => problem !== null)) needs.push('params');

@@ -169,7 +169,7 @@ function freezeHere(
     runbook: main.runbook,
     snapshot,
     signature: main.signature,
-    readiness: sources.readiness(main.runbook),
+    readiness: sources.readiness(main.runbook, request.params ?? {}),
     from: missing.length === 0 ? 'same' : 'bundle',
   };
 }
@@ -184,6 +184,7 @@ function ownValues({ runbook: { front }, params, open }: RunbookSnapshot): Recor
 }
 
 export interface TakeOverRecord {
+  checked: { checked?: BlobReference };
   run: string;
   run_dir: string;
   prepared: PreparedTakeOver;
@@ -257,7 +258,7 @@ function keepOutputs(journal: Journal, reader: JournalReader, named: readonly Bl
 
 function createdEvent(
   journal: Journal,
-  { run_dir, prepared, source, request, operator, engine, bundle, incident }: TakeOverRecord,
+  { run_dir, prepared, source, request, operator, engine, bundle, incident, checked }: TakeOverRecord,
   events: BlobReference,
 ): RunEventBody & { type: 'run.created' } {
   const { there, snapshot, signature, readiness, from, runbook } = prepared;
@@ -282,6 +283,7 @@ function createdEvent(
       pace: request.pace,
       engine,
       readiness,
+      ...checked,
       run_dir,
       acknowledged_unsigned:
         signature.state === 'signed' ? null : (created.acknowledged_unsigned ?? text(request.use_bundle_runbook)),

@@ -26,6 +26,7 @@ import { hasAttendedLines, isLineRunning, goesByLines } from '../../../../contra
 import { waitsInLine } from './line-gate.ts';
 import { emptyResult } from './common-events.ts';
 import type { ConditionResult } from './template-variables.ts';
+import { awaitsRepeatedStep, reopenSteps } from './reopen-steps.ts';
 
 export interface StepEvaluator {
   condition(step: StepState): ConditionResult;
@@ -54,6 +55,9 @@ export function findNextActions(runState: RunState, rules: StepEvaluator): NextA
   if (runState.finished !== null) return NOTHING;
   if (runState.aborted !== null && !runState.teardown) return afterAbort(runState);
   if (runState.exercise?.ended != null) return markRestUnreached(runState, 'The exercise was ended before');
+  const mine = runState.teardown ? [] : runState.order.filter((step) => !isTeardownStep(runState, step));
+  const reopened = reopenSteps(runState, mine);
+  if (reopened.length > 0) return emit(...reopened);
   const steps = runState.order
     .map((step) => nextActionsOfStep(runState, step, rules))
     .filter((actions) => actions !== NOTHING);
@@ -153,13 +157,14 @@ function closeCall(runState: RunState, step: StepState): NextActions {
   return emit({ type: 'step.result', data: emptyResult(step, step.attempts, 'work') });
 }
 
-function isReady(runState: RunState, { plan, jumpedTo }: StepState): boolean {
+function isReady(runState: RunState, step: StepState): boolean {
+  const { plan, jumpedTo } = step;
   const call = plan.parent === null ? null : requireStep(runState, plan.parent);
   // By the time of the teardown the call may be over, in whatever way; what it began has to be cleared up.
   if (call !== null && (runState.teardown ? call.called === null : call.state !== 'running')) return false;
   if (jumpedTo) return true;
   const needs = plan.needs.map((need) => requireStep(runState, need));
-  if (!runState.teardown) return needs.every(unblocksDependents);
+  if (!runState.teardown) return needs.every(unblocksDependents) && !awaitsRepeatedStep(runState, step);
   // In the teardown what could not be done before does not hold up the rest.
   return needs
     .filter((need) => isTeardownStep(runState, need))

@@ -1,0 +1,29 @@
+/** Which of the values that a person gave are not what the runbook would take by itself. */
+import { dirname, resolve } from 'node:path';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { resolveParams } from '../../runbooks/format/params.ts';
+import { withRenamedValues, withValuesOfCalled } from '../../runbooks/format/system/shared-values.ts';
+import type { ValuesByName } from './check-scopes.ts';
+
+/**
+ * Each as a run would freeze it, so that two spellings of one path or time are one value.
+ * @throws EngineError `usage` for a name that the runbook does not have
+ */
+export function findChangedValues(
+  runbook: Runbook,
+  called: readonly Runbook[],
+  params: ValuesByName,
+  ofLaptop: { data_dir: string; blackstart: string },
+): ValuesByName {
+  if (Object.keys(params).length === 0) return {};
+  const asking = withValuesOfCalled(runbook, (id) => called.find(({ front }) => front.id === id) ?? null);
+  const builtIns = { ...ofLaptop, runbook_dir: dirname(resolve(runbook.path)) };
+  const valuesWith = (given: ValuesByName) =>
+    new Map(resolveParams(asking, given, 'live', { builtIns }).questions.map(({ name, value }) => [name, value]));
+  const [now, byDefault] = [valuesWith(params), valuesWith({})];
+  return Object.fromEntries(
+    Object.keys(withRenamedValues(runbook, params)).flatMap((name) =>
+      now.get(name) === byDefault.get(name) ? [] : [[name, now.get(name) ?? '']],
+    ),
+  );
+}

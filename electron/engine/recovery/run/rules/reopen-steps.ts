@@ -1,0 +1,51 @@
+/** What follows when a resumed run has steps to do behind others that are over: the order of the runbook holds for them too. Pure. */
+import type { RunEventBody } from '../../../../contract/run/events.ts';
+import { isStepOver } from '../../../../contract/run/final-status.ts';
+import { requireStep, type RunState, type StepState } from '../../../../contract/run/state.ts';
+
+/**
+ * A call that is over is made again when one of its steps is done again or is new. A step that asks a person is put back until the steps
+ * before it are done again.
+ * @param steps those that may run now, without the teardown
+ */
+export function reopenSteps(runState: RunState, steps: readonly StepState[]): RunEventBody[] {
+  const calls = new Set(steps.flatMap((step) => closedCallOf(runState, step) ?? []));
+  const early = steps.filter(
+    (step) => step.state === 'waiting' && !step.reoffered && awaitsRepeatedStep(runState, step),
+  );
+  return [
+    ...[...calls].map(({ plan: { path } }): RunEventBody => ({
+      type: 'step.repeated',
+      data: { step: path, reason: 'Done again: some steps of the called runbook have to be done' },
+    })),
+    ...early.map(({ plan: { path } }): RunEventBody => ({
+      type: 'step.unblocked',
+      data: { step: path, by: 'engine' },
+    })),
+  ];
+}
+
+function closedCallOf(runState: RunState, step: StepState): StepState | null {
+  const { state, plan, repeated } = step;
+  if (state !== 'pending' || isStepOver(step) || plan.parent === null) return null;
+  const call = requireStep(runState, plan.parent);
+  if (call.called === null) return null;
+  if (call.state === 'succeeded' && call.byHand === null) return call;
+  return repeated && ['succeeded', 'overridden', 'skipped'].includes(call.state) ? call : null;
+}
+
+/** Whether a step that is done again lies before it, however many finished steps lie between them. */
+export function awaitsRepeatedStep(runState: RunState, step: StepState): boolean {
+  const isOpen = (one: StepState): boolean => one.repeated && !isStepOver(one);
+  if (!runState.order.some(isOpen)) return false;
+  const before = new Set<StepState>();
+  for (let inner: StepState | null = step; inner !== null; inner = callOf(runState, inner))
+    for (const need of inner.plan.needs) before.add(requireStep(runState, need));
+  // The set grows while it is read.
+  for (const one of before) for (const need of one.plan.needs) before.add(requireStep(runState, need));
+  return [...before].some(isOpen);
+}
+
+function callOf(runState: RunState, { plan }: StepState): StepState | null {
+  return plan.parent === null ? null : requireStep(runState, plan.parent);
+}
