@@ -1,6 +1,6 @@
 // Debian packages that the tests use: a screen without a monitor for Electron, and the real tools that runbooks drive.
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { say, stop } from './places.mjs';
 
@@ -42,7 +42,7 @@ const PACKAGES = [
   // keytar has no prebuilt binary: its tests build it
   ...['libsecret-1-dev', 'pkg-config', 'make', 'g++'],
   ...['mariadb-server-core', 'mariadb-client', 'restic', 'xz-utils', 'bzip2', 'lz4', 'radosgw', 'ceph-mon', 'ceph-osd'],
-  ...['redis-server', 'etcd-server', 'etcd-client', 'rclone', 'openssh-client'],
+  ...['redis-server', 'etcd-server', 'etcd-client', 'rclone', 'openssh-client', 'openssh-server', 'busybox'],
 ];
 
 /** Many have it from elsewhere, at the same place as Debian's package. */
@@ -85,9 +85,19 @@ function apt(words) {
   );
 }
 
+/** The tests start their own sshd. While this file exists, the package starts none for the machine. */
+const NO_SSHD = '/etc/ssh/sshd_not_to_be_run';
+
 /** Root only. Whether they are installed now. @param {readonly string[]} names */
 export function installPackages(names) {
   say(`installing Debian packages: ${names.join(' ')}`);
+  if (missingPackages(names).includes('openssh-server')) {
+    mkdirSync('/etc/ssh', { recursive: true });
+    writeFileSync(
+      NO_SSHD,
+      'The tests of Blackstart installed openssh-server. Remove this file to run it as a service.\n',
+    );
+  }
   const install = () =>
     apt(['install', '-y', '-o', 'DPkg::Lock::Timeout=300', '--no-install-recommends', ...namesToInstall(names)]);
   return install() || (apt(['update']) && install());
@@ -102,7 +112,9 @@ export function ensureSystemPackages(names = [...PACKAGES, ...KUBECTL]) {
   const missing = missingPackages(names);
   if (missing.length === 0) return;
   const line = `apt-get install -y --no-install-recommends ${namesToInstall(missing).join(' ')}`;
-  if (process.getuid?.() !== 0) stop(`the tests need Debian packages that are not installed. Run:\n  sudo ${line}`);
+  const before = missing.includes('openssh-server') ? `sudo install -D -m 644 /dev/null ${NO_SSHD} && ` : '';
+  if (process.getuid?.() !== 0)
+    stop(`the tests need Debian packages that are not installed. Run:\n  ${before}sudo ${line}`);
   if (!installPackages(missing)) stop(`could not install them; run by hand:\n  ${line}`);
 }
 

@@ -22,4 +22,5 @@ runs:
         WHICH: ${{ inputs.packages }}
       run: |
         sudo apt-get update
+        sudo install -D -m 644 /dev/null /etc/ssh/sshd_not_to_be_run # the tests start their own
         node scripts/system-packages.mjs "$WHICH" | xargs sudo apt-get install -y --no-install-recommends

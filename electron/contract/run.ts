@@ -7,6 +7,7 @@ import { Id, Timestamp } from './scalars.ts';
 import { FacilitatorAction } from './tabletop/plan.ts';
 import { ExerciseView } from './tabletop/view.ts';
 import { WaitingFor } from './vocabulary.ts';
+import { HostKey } from './host-key.ts';
 
 export const StepStatus = z.enum([
   'pending',
@@ -222,6 +223,7 @@ export const StepView = RunStepDocument.extend({
         of: z.array(ChannelView).optional(),
       }),
       z.object({ kind: z.literal('attest'), statement: z.string() }),
+      HostKey.extend({ kind: z.literal('host-key') }),
     ])
     .nullable(),
 });
@@ -356,6 +358,7 @@ export const RunCommand = z.discriminatedUnion('do', [
   /** Processes that a crash left behind: end them, or look again whether they have ended. */
   z.object({ do: z.literal('survivors'), step: StepPath, then: z.enum(['kill', 'look']) }),
   z.object({ do: z.literal('attest'), step: StepPath, note: z.string() }),
+  z.object({ do: z.literal('accept-host-key'), step: StepPath, fingerprint: z.string() }),
   /** The outage status: the whole set of what is down. */
   z.object({ do: z.literal('mark-dead'), names: z.array(z.string()) }),
   z.object({ do: z.literal('inject'), inject: Id }), // tabletop: fire now

@@ -20,6 +20,7 @@ export const WaitingFor = z.enum([
   'attestation',
   'message',
   'third-party',
+  'host-key',
 ]);
 export type WaitingFor = z.infer<typeof WaitingFor>;
 

@@ -30,12 +30,16 @@ import {
   withCalledSecrets,
 } from '../../engine/proof/readiness/plan-checks.ts';
 import { withCurrentCheckIds } from '../../contract/current-check-id.ts';
+import { acceptNamedKeys, readNamedKeys } from '../accept-host-keys.ts';
+import { HostKey, hostKeyAdvice } from '../../contract/host-key.ts';
 
 interface Options {
   param?: Record<string, string>;
   only: string[];
   prove: string[];
   answers?: string;
+  acceptHostKey: string[];
+  by?: string;
 }
 
 export function readyCommand(): CliCommand {
@@ -49,6 +53,8 @@ export function readyCommand(): CliCommand {
       'check only this backup, as far as possible: restore it here and query its content',
     )
     .option('--answers <file>', 'YAML file with attestations, overrides and secrets, so that nobody is asked')
+    .repeatableOption('--accept-host-key <fingerprint>', 'accept this new or changed key of an SSH host')
+    .option('--by <name>', 'your name, for the record of an accepted host key')
     .example('blackstart ready ampora-total-loss --only newest-backup --json')
     .handle(async (session, wanted: string, options: Options) => {
       session.shareFolder();
@@ -62,10 +68,11 @@ export function readyCommand(): CliCommand {
 async function runChecks(
   session: Session,
   wanted: string,
-  { param, only, prove, answers: file }: Options,
+  { param, only, prove, answers: file, acceptHostKey, by }: Options,
   signal: AbortSignal,
 ): Promise<ReadinessReport> {
   const answers: Answers = file === undefined ? {} : parseAnswers(session.readText(file), file);
+  const hostKeys = readNamedKeys(acceptHostKey, by, answers);
   const folder = session.writer();
   const { runbook } = folder.library.find(wanted);
   const secrets = createSecretStore();
@@ -78,14 +85,16 @@ async function runChecks(
     );
     const named = [...only, ...prove];
     const chosen = chooseChecks(plan, named.length === 0 ? undefined : named).map(({ id }) => id);
-    const request = { params, secrets, signal, only: chosen, prove: prove.length > 0 };
+    const request = { params, secrets, signal, prove: prove.length > 0 };
     await takeSecrets(session, folder, withCalledSecrets(plan), answers, secrets);
     for (const [check, said] of attestationsOf(plan, answers)) folder.readiness.attest(runbook, check, said, params);
-    const { checks } = await runReadinessChecks(folder, runbook, request);
+    const runOnly = async (ids: string[]) =>
+      (await runReadinessChecks(folder, runbook, { ...request, only: ids })).checks;
+    const checks = await acceptNamedKeys(folder.journal, hostKeys, await runOnly(chosen), runOnly);
     if (file === undefined && !session.terminal.json) {
       const ran = checks.filter(({ id }) => chosen.includes(id));
       const again = await askMissingSecrets(session, withCalledSecrets(plan), ran, secrets);
-      if (again.length > 0) await runReadinessChecks(folder, runbook, { ...request, only: again });
+      if (again.length > 0) await runOnly(again);
     }
     // After the checks, so that what holds by now needs no override.
     for (const [check, said] of Object.entries(withCurrentCheckIds(runbook, answers.overrides)))
@@ -229,7 +238,9 @@ function printReadiness(
     );
     const full = fullSizeWords(check);
     if (full !== null) terminal.line(`      ${full}`);
-    if (check.evidence['reason'] === 'not-attested')
+    const hostKey = HostKey.safeParse(check.evidence['host_key']);
+    if (hostKey.success) terminal.line(`      ${hostKeyAdvice(hostKey.data)}`);
+    else if (check.evidence['reason'] === 'not-attested')
       terminal.line(
         `      To confirm it, use the window, or add --answers FILE with the line: attestations: { ${check.id}: { by: NAME, note: TEXT } }`,
       );

@@ -7,6 +7,7 @@ import { askApproval } from './approval.ts';
 import { askToStart, stepHeading } from './start-line.ts';
 import { toSentence } from '../../contract/wording.ts';
 import { programsShown } from '../../contract/run/step-commands.ts';
+import { describeHostKey, hostKeyAdvice } from '../../contract/host-key.ts';
 
 const OTHERS = '? for more options';
 
@@ -30,6 +31,7 @@ export async function askForm(at: TerminalPrompt, view: RunView, step: StepView)
 
 async function ask(at: TerminalPrompt, step: StepView): Promise<PromptResult> {
   const { asks } = step;
+  if (asks?.kind === 'host-key') return hostKey(at, step, asks);
   if (asks?.kind === 'decide') return decide(at, step, asks);
   if (asks?.kind === 'notify') return notify(at, step, asks);
   return asks?.kind === 'manual' ? confirm(at, step, asks) : 'other-ways';
@@ -67,6 +69,14 @@ async function noReturn(at: TerminalPrompt, step: StepView): Promise<PromptResul
   at.questions.say(`  ${at.terminal.paint('amber', 'This cannot be undone.')}`);
   const said = (await at.questions.line(`Type ${step.id} to start it (${OTHERS}): `, at.signal)).trim();
   return said === '?' ? 'other-ways' : { command: { do: 'start', step: step.id, typed_id: said } };
+}
+
+async function hostKey(at: TerminalPrompt, step: StepView, key: Asks<'host-key'>): Promise<PromptResult> {
+  at.questions.say(`  ${at.terminal.paint('amber', describeHostKey(key))}`);
+  at.questions.say(`  ${hostKeyAdvice(key)}`);
+  return yes(await at.questions.line(`Type yes to accept this key (${OTHERS}): `, at.signal), {
+    command: { do: 'accept-host-key', step: step.id, fingerprint: key.fingerprint },
+  });
 }
 
 async function confirm(

@@ -12,6 +12,7 @@ import { defineEvent } from './define-event.ts';
 import { RunIncident, TakeoverOrigin } from './summary.ts';
 import { Mode, WaitingFor } from '../vocabulary.ts';
 import { OutageTimeChange } from '../outage-correction.ts';
+import { HostKey } from '../host-key.ts';
 
 const Blob = z.object({ sha256: Sha256, size: z.int() });
 export type BlobReference = z.infer<typeof Blob>;
@@ -129,6 +130,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
   defineEvent('rpo.measured', { newest_at: z.string(), achieved_ms: z.int(), ...step }),
   /** `asked`: the command that told where the place is, as JSON. `values` are its `{{place.NAME.FIELD}}`. */
   defineEvent('place.pinned', { name: Id, asked: z.string(), values: z.record(z.string(), z.string()) }),
+  /** Also outside of a run. It holds for this laptop, until another key of that host is accepted. */
+  defineEvent('host.accepted', { ...HostKey.shape, by: z.string(), unattended: z.boolean() }),
   defineEvent('scratch.started', { name: Name, kind: z.string(), values: z.record(z.string(), z.string()) }),
   defineEvent('scratch.gone', { name: Name, checked: z.boolean(), detail: z.string() }),
 
@@ -141,6 +144,7 @@ export const RunEventBody = z.discriminatedUnion('type', [
     for: WaitingFor,
     detail: z.string().optional(),
     lacks: z.array(Id).optional(),
+    host_key: HostKey.optional(),
   }),
   defineEvent('step.released', { ...step, typed_id: z.boolean() }), // a person said start
   defineEvent('step.intent', {
@@ -202,7 +206,13 @@ export const RunEventBody = z.discriminatedUnion('type', [
   defineEvent('step.retrying', { ...step, attempt: z.int(), delay_ms: z.int() }), // by rule `on_fail.retry`
   /** Failed before anything was tried; `survivors` when it is a copy of the step that stands in the way. */
   defineEvent('step.halted', { ...step, ...reason, survivors: z.array(Survivor).optional() }),
-  defineEvent('step.unknown', { ...step, attempt: z.int(), survivors: z.array(Survivor), ...reason }),
+  defineEvent('step.unknown', {
+    ...step,
+    attempt: z.int(),
+    survivors: z.array(Survivor),
+    output: Blob.optional(),
+    ...reason,
+  }),
   defineEvent('step.survivors', { ...step, killed: z.array(z.int()), gone: z.boolean() }),
   defineEvent('step.simulated', { ...step, outcome: z.enum(['ok', 'fail', 'unknown']), ...reason }),
   defineEvent('step.confirmed', {

@@ -4,7 +4,13 @@
  */
 import { recordSentMessage } from './cadence.ts';
 import type { RunEventOf, RunEvent } from './events.ts';
-import { unblockAfterOutage, applyStepEvent, dropRemovedStep, type StepEvent } from './reduce-step.ts';
+import {
+  continueAfterHostKey,
+  unblockAfterOutage,
+  applyStepEvent,
+  dropRemovedStep,
+  type StepEvent,
+} from './reduce-step.ts';
 import { CLEANUP_LINE, holdLines } from './line-pace.ts';
 import type { RunPlan } from './plan.ts';
 import { type ExerciseState, pauseExerciseClock, newExerciseState, exerciseClockAt } from '../tabletop/state.ts';
@@ -210,6 +216,8 @@ function applyRun(
         achievedMs: event.data.achieved_ms,
       });
       return;
+    case 'host.accepted':
+      return continueAfterHostKey(run, event.data, at);
     case 'place.pinned':
       run.pins.unshift(event.data);
       return;

@@ -66,6 +66,8 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
     case 'step.unknown':
       close(run, step, run.before); // nobody knows how long it went on
       step.survivors = event.data.survivors;
+      step.output = event.data.output ?? step.output;
+      step.undoing = null;
       return halts(run, step, 'unknown', event.data.reason, at);
     case 'step.survivors':
       return event.data.gone ? outlived(step) : undefined;
@@ -179,6 +181,19 @@ export function unblockAfterOutage(run: RunState, at: ClockReading): void {
     if (step.lacks.length > 0 && !step.lacks.some((name) => run.dead.includes(name))) rest(run, step, 'pending', at);
 }
 
+/** Every step that waited for this key goes on. It had been started already, so nobody is asked for that again. */
+export function continueAfterHostKey(run: RunState, data: RunEventOf<'host.accepted'>['data'], at: ClockReading): void {
+  const { host, fingerprint, former, by, unattended } = data;
+  run.lookout.push(
+    `The ${former === null ? 'new' : 'changed'} host key of ${host} was accepted ${unattended ? 'unattended in the name of' : 'by'} ${by}: ${fingerprint}`,
+  );
+  for (const step of run.order) {
+    if (step.waitingFor !== 'host-key' || step.hostKey?.host !== host) continue;
+    rest(run, step, 'pending', at);
+    step.released = true;
+  }
+}
+
 function open(run: RunState, step: StepState, what: TimeInterval['what'], at: ClockReading): void {
   run.stretches.push({ what, step: step.plan.path, attempt: step.attempts, from: at, to: null });
 }
@@ -222,6 +237,7 @@ function waits(run: RunState, step: StepState, data: RunEventOf<'step.waiting'>[
   step.waitingSince = at;
   step.waitingDetail = data.detail ?? null;
   step.lacks = data.lacks ?? [];
+  step.hostKey = data.host_key;
   open(run, step, data.for === 'approval' ? 'approval' : data.for === 'third-party' ? 'blocked' : 'human', at);
 }
 
@@ -345,6 +361,7 @@ function halts(run: RunState, step: StepState, state: 'failed' | 'unknown', reas
 function finish(run: RunState, step: StepState, state: StepStatus, reason: string | null, at: ClockReading): void {
   rest(run, step, state, at);
   step.reason = reason;
+  step.undoing = null;
   step.finishedAt = at;
   if (state === 'succeeded' && restoresService(run.plan, step.plan)) run.restoredAt ??= at;
 }
@@ -363,6 +380,7 @@ function doneByHand(
   at: ClockReading,
 ): void {
   step.byHand = `Done by hand: ${reason}`;
+  step.undoing = null;
   step.pasted = pasted ?? null;
   if (verify === true) return toVerify(run, step, at);
   run.lookout.push(`${spoken(step)}: done by hand, not checked by Blackstart`);

@@ -9,6 +9,7 @@ import { type PlannedStep, type RunPlan, pathInScope } from './plan.ts';
 import type { Mode, WaitingFor } from '../vocabulary.ts';
 import type { ClockReading } from './clock-reading.ts';
 import type { OutageCorrection } from '../outage-correction.ts';
+import type { HostKey } from '../host-key.ts';
 
 export interface TimeInterval {
   what: 'tool' | 'human' | 'blocked' | 'approval' | 'halted';
@@ -46,6 +47,7 @@ export interface StepState {
   waitingFor: WaitingFor | null;
   waitingSince: ClockReading | null;
   waitingDetail: string | null;
+  hostKey?: HostKey | undefined; // the last that it has waited for
   lacks: readonly string[]; // what it needs to be up and is down, while it waits for that
   released: boolean; // a person said start
   typed: boolean; // … and typed the id of a point of no return

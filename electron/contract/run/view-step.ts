@@ -25,6 +25,7 @@ import { attestationOf, runbookOf } from './plan.ts';
 import { viewChannels, draftMessageFor } from './audiences.ts';
 import { maskContacts } from '../tabletop/mask-contacts.ts';
 import { iso } from '../wording.ts';
+import { describeHostKey } from '../host-key.ts';
 
 export interface RunViewSources {
   now: ClockReading;
@@ -246,10 +247,11 @@ function approvalsNeeded(plan: StepState['plan']): StepView['approvals_needed'] 
 }
 
 function reasonOf(
-  { reason, waitingFor, waitingDetail }: StepState,
+  { reason, waitingFor, waitingDetail, hostKey }: StepState,
   interrupted: boolean,
 ): Pick<RunStepDocument, 'reason'> {
   if (interrupted) return { reason: 'Blackstart stopped during this step' };
+  if (waitingFor === 'host-key' && hostKey !== undefined) return { reason: describeHostKey(hostKey) };
   const why = waitingFor === 'third-party' ? (waitingDetail ?? reason) : reason;
   return why === null ? {} : { reason: why };
 }
@@ -368,6 +370,7 @@ function asksOf(
 ): StepView['asks'] {
   const { plan } = step;
   const { block } = plan;
+  if (step.waitingFor === 'host-key' && step.hostKey !== undefined) return { kind: 'host-key', ...step.hostKey };
   if (step.waitingFor === 'secret' && step.waitingDetail !== null)
     return secretAsk(run, step, step.waitingDetail, fill);
   const { alternate } = block;

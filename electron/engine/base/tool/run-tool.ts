@@ -246,7 +246,7 @@ class ToolRun {
     stages: readonly StageOutcome[],
     survivors: readonly number[],
   ): string {
-    const names = this.#request.stages.map(([name = '']) => basename(name)).join(' | ');
+    const names = (this.#request.names ?? this.#request.stages.map(([name = '']) => basename(name))).join(' | ');
     const left =
       survivors.length === 0
         ? ''
@@ -258,8 +258,11 @@ class ToolRun {
         return `${names} was stopped.${left}`;
       case 'exited':
         return stages
-          .filter((stage) => stage.exitCode === null || !this.#request.okExitCodes.includes(stage.exitCode))
-          .map(ended)
+          .flatMap((stage, index) =>
+            stage.exitCode !== null && this.#request.okExitCodes.includes(stage.exitCode)
+              ? []
+              : ended(stage, this.#request.names?.[index]),
+          )
           .join('; ');
     }
   }
@@ -295,8 +298,7 @@ async function stagesRunningAfter(stages: readonly StartedStage[], ms: number): 
   return [...running];
 }
 
-function ended(stage: StageOutcome): string {
-  const name = stage.program === null ? 'a stage' : basename(stage.program);
+function ended(stage: StageOutcome, name = stage.program === null ? 'a stage' : basename(stage.program)): string {
   if (stage.signal !== null) return `${name} was ended by ${stage.signal} (exit code ${stage.exitCode ?? 'unknown'})`;
   return `${name} ended with exit code ${stage.exitCode ?? 'unknown'}`;
 }

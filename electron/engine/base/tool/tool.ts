@@ -2,6 +2,7 @@
  * One run of a tool, or of a pipe of tools, and the one shape of its outcome: succeeded, failed, timed out,
  * killed or never started, the shape stays the same.
  */
+import type { HostKey } from '../../../contract/host-key.ts';
 import type { Redactor } from '../secrets/redactor.ts';
 
 /** Where a finished output lies: a content-addressed blob. Bytes are masked. */
@@ -24,6 +25,10 @@ export type ToolInput = { file: string } | { bytes: Uint8Array };
 export interface ToolRequest {
   /** One argv for a tool; several for a pipe, first to last. */
   stages: readonly (readonly string[])[];
+  /** What messages call the stages; by default their programs. */
+  names?: readonly string[];
+  /** On another host, it does not start while a program that was started under the same name still runs there. */
+  exclusive?: string;
   cwd: string;
   /** The whole environment, nothing is inherited; `BLACKSTART_STEP` is set to `marker` on top. */
   env: Readonly<Record<string, string>>;
@@ -75,7 +80,12 @@ export interface ToolOutcome {
   output: StoredOutput;
   /** Processes of this step that were still alive after the kill; empty when all is well. */
   survivors: number[];
+  /** What went wrong on the way to another host; `reason` says it in words. */
+  ssh?: SshProblem;
 }
+
+/** `lost`: it has begun, and nobody knows how it ended, or whether it has. With all others, it has not begun. */
+export type SshProblem = { kind: 'unreachable' | 'busy' | 'lost' } | { kind: 'host-key'; key: HostKey };
 
 /** Masked text kept in memory for assertions; `truncated` when it grew beyond `keepBytes`. */
 export interface CapturedText {

@@ -39,6 +39,8 @@ import {
 import { ReportManager } from '../../reports/run-report/reports.ts';
 import type { EscrowAccess } from '../../record/credentials/escrow-access.ts';
 import { createEscrowAccess } from '../../escrow/register/escrow-access.ts';
+import { SshTransport } from '../../base/tool/ssh/ssh-transport.ts';
+import { createHostKeyReader } from '../../record/journal/host-keys.ts';
 
 export interface DataFolder {
   readonly dataDir: string;
@@ -91,7 +93,9 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
   acceptNewestVersion(journal, options.runbookDirs, ownRunbooks);
 
   const people = createPeople(journal);
-  const runTool = withNodeLauncher(createRunTool({ node: nodePath }), { launcher: options.launcher, node: nodePath });
+  const onLaptop = withNodeLauncher(createRunTool({ node: nodePath }), { launcher: options.launcher, node: nodePath });
+  const ssh = new SshTransport({ runTool: onLaptop, processEnv: env, acceptedKeys: createHostKeyReader(journal) });
+  const { runTool } = ssh;
   const tools = toolEnvironment(env, []);
   const escrow = openEscrowRegister({ journal, people, clock, runTool, nodePath, env: withToolbox(tools, dataDir) });
   const findings = new ActionItems({
@@ -190,6 +194,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
       try {
         await runs.close();
       } finally {
+        ssh.close();
         credentials.close();
         journal.close();
       }

@@ -20,6 +20,7 @@ import { withFile } from '../../base/files/file-access.ts';
 import { makeOwnedFolder, orphanedFolders } from '../../base/tool/owned-folder.ts';
 import type { SecretHandle } from '../../base/secrets/secret.ts';
 import { attempt } from '../../base/platform/attempt.ts';
+import { secretPaths } from '../../base/secrets/secret-paths.ts';
 
 export interface SecretFile {
   /** Absolute; says nothing about the secret but its name. */
@@ -45,7 +46,12 @@ export function writeSecretFile(secret: SecretHandle, otherwise: string): Secret
     rmSync(own, { recursive: true, force: true });
     throw error;
   }
-  return { path, inMemory, remove: () => removeFolder(own) };
+  secretPaths.add(path);
+  const remove = (): void => {
+    secretPaths.delete(path);
+    removeFolder(own);
+  };
+  return { path, inMemory, remove };
 }
 
 /**

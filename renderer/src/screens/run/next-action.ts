@@ -17,7 +17,8 @@ export type NextAction =
 
 /** A new id whenever a press would mean something else, so that a held Enter stops there. */
 function identity(step: StepView): string {
-  return [step.id, step.state, step.waiting_for ?? '', step.attempts, step.approvals.length].join(' ');
+  const key = step.asks?.kind === 'host-key' ? [step.asks.fingerprint] : [];
+  return [step.id, step.state, step.waiting_for ?? '', ...key, step.attempts, step.approvals.length].join(' ');
 }
 
 export function nextAction(view: RunView, step: StepView | null): NextAction {
@@ -74,6 +75,8 @@ function stepAction(view: RunView, step: StepView): NextAction | null {
       return { kind: 'answer', id, label: NEXT_ACTION.confirmAsDone };
     case 'attestation':
       return { kind: 'answer', id, label: NEXT_ACTION.signOff };
+    case 'host-key':
+      return { kind: 'answer', id, label: NEXT_ACTION.acceptHostKey };
     case 'secret':
       return { kind: 'answer', id, label: NEXT_ACTION.provideSecret };
     case 'message':

@@ -199,6 +199,7 @@ export const NEXT_ACTION = {
   decide: 'Decide',
   confirmAsDone: 'Confirm as done',
   signOff: 'Sign off',
+  acceptHostKey: 'Accept host key',
   provideSecret: 'Provide secret',
   markAsNotified: 'Mark as notified',
   enterWhatHappened: 'Enter what happened…',

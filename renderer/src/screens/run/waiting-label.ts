@@ -38,6 +38,8 @@ export function waitingLabel(
       return 'review it first: it cannot be undone';
     case 'attestation':
       return 'needs your sign-off';
+    case 'host-key':
+      return 'check the host key';
     case 'message':
       return 'send it, then confirm';
     case 'third-party':

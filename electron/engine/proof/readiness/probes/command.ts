@@ -7,6 +7,7 @@ import { judgeProgramOutput } from '../judge-program-output.ts';
 import { type ProbeRunner, fail, pass, unknown } from '../../examine/probe.ts';
 import { lastErrorLine } from '../../examine/run-program.ts';
 import { runWithSecrets } from '../../examine/run-with-secrets.ts';
+import { describeHostKey } from '../../../../contract/host-key.ts';
 
 /** A check that hangs would keep the others waiting. */
 const DEFAULT_MS = 120_000;
@@ -21,6 +22,12 @@ export const probeCommand: ProbeRunner<'command'> = async (probe, context) => {
     exit_code: outcome.stages[0]?.exitCode ?? null,
     run_ms: outcome.durationMs,
   };
+  if (outcome.ssh?.kind === 'host-key') {
+    const { key } = outcome.ssh;
+    const way = `If that is right, run blackstart ready for this runbook with: --accept-host-key ${key.fingerprint} --by NAME`;
+    return unknown('unreachable', `${describeHostKey(key)} ${way}`, { ...evidence, host_key: key });
+  }
+  if (outcome.ssh !== undefined) return unknown('unreachable', outcome.reason ?? 'It did not answer.', evidence);
   if (outcome.how === 'not-started')
     return unknown('tool-missing', `${name} could not be started: ${outcome.reason ?? 'it is not there'}`, evidence);
   if (outcome.how === 'timed-out') return unknown('timeout', `${name} did not answer in time.`, evidence);

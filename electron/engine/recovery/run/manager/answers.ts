@@ -9,6 +9,7 @@ import { ExerciseAnswers } from '../../tabletop/exercise-answers.ts';
 import { currentStepPath } from './former-ids.ts';
 import { runbooksIn } from '../../../../contract/run/snapshot.ts';
 import { currentCheckId } from '../../../../contract/current-check-id.ts';
+import { Fingerprint } from '../../../../contract/host-key.ts';
 
 /** At the table nobody proves who they are, so no credential is needed there. */
 const Approval = z.strictObject({ by: z.string(), credential_env: z.string().optional() });
@@ -42,6 +43,8 @@ export const Answers = z.strictObject({
     .optional(),
   attestations: z.record(StepPath, z.strictObject({ by: z.string(), note: z.string() })).optional(),
   point_of_no_return: z.record(StepPath, z.string()).optional(),
+  /** By host, as in `known_hosts`. */
+  host_keys: z.record(z.string(), z.strictObject({ fingerprint: Fingerprint, by: z.string().min(1) })).optional(),
   notes: z.record(StepPath, z.string()).optional(),
   exercise: ExerciseAnswers.optional(),
 });

@@ -4,6 +4,7 @@ import type { RunView, StepView } from '../../../../contract/run.ts';
 import type { Person } from '../../../../contract/record.ts';
 import { eligibleApprovers, missingApprovals } from '../../../../contract/run/approvals.ts';
 import type { Answers } from './answers.ts';
+import { describeHostKey, hostKeyAdvice } from '../../../../contract/host-key.ts';
 
 export interface PendingInput {
   step: string;
@@ -88,6 +89,8 @@ function needOf(view: RunView, step: StepView, answering: AnsweringPerson): Pend
         `needs somebody to confirm: ${toSentence(step.asks?.kind === 'attest' ? step.asks.statement : step.title)}`,
         { attestations: { [id]: { by: answering.by, note: 'WHAT YOU SAW' } } },
       );
+    case 'host-key':
+      return hostKeyNeed(step, answering, need);
     case 'point-of-no-return':
       return need(`cannot be undone. To start it, type its id: ${id}.`, {
         point_of_no_return: { [id]: id },
@@ -102,6 +105,20 @@ function needOf(view: RunView, step: StepView, answering: AnsweringPerson): Pend
     case null:
       return need('is ready to start.', {});
   }
+}
+
+function hostKeyNeed(
+  { asks }: StepView,
+  { by }: AnsweringPerson,
+  need: (words: string, answers: Answers | null) => PendingInput,
+): PendingInput {
+  if (asks?.kind !== 'host-key') return need('needs somebody to accept a host key.', null);
+  return {
+    ...need(`needs somebody to accept a host key. ${describeHostKey(asks)}`, {
+      host_keys: { [asks.host]: { fingerprint: asks.fingerprint, by } },
+    }),
+    before: [{ words: hostKeyAdvice(asks) }],
+  };
 }
 
 function approvalNeed(

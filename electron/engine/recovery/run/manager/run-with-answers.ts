@@ -217,6 +217,8 @@ class RemainingAnswers {
         return this.#message(live, step);
       case 'attestation':
         return this.#attestation(step);
+      case 'host-key':
+        return this.#hostKey(step);
       case 'secret':
         return this.#secret(step);
       case 'answer':
@@ -292,6 +294,13 @@ class RemainingAnswers {
     return given === undefined
       ? null
       : this.#once(`attestation ${step.plan.path}`, { do: 'attest', step: step.plan.path, note: given.note }, given.by);
+  }
+
+  #hostKey({ plan: { path }, hostKey }: StepState): Answer | null {
+    const [, given] = Object.entries(this.#answers.host_keys ?? {}).find(([host]) => host === hostKey?.host) ?? [];
+    if (given === undefined) return null;
+    const command = { do: 'accept-host-key', step: path, fingerprint: given.fingerprint } as const;
+    return this.#once(`host key ${path} ${hostKey?.host ?? ''} ${hostKey?.fingerprint ?? ''}`, command, given.by);
   }
 
   #secret(step: StepState): Answer | null {

@@ -7,6 +7,7 @@ import type { DiskRetry } from './disk-retry.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import { executeStep } from '../steps/execute-step.ts';
 import { emptyResult } from '../rules/common-events.ts';
+import { createSshEvent } from '../steps/ssh-problems.ts';
 
 export interface StepExecutorContext extends RunContext {
   /** Whether this process still owns the run. */
@@ -82,7 +83,8 @@ export class StepExecutor {
     if (!host.isOwned) return;
     const isDisk = host.disk.noteDiskError(thrown);
     if (isDisk && host.isStopping) return; // nothing more is recorded; who takes the run up finds it as it is
-    if (!isDisk) host.fault(thrown);
+    const ofSsh = createSshEvent(host, path, thrown);
+    if (!isDisk && ofSsh === null) host.fault(thrown);
     const reason = host.redactor().text(describeError(thrown)).slice(0, 2000);
     const event = (): RunEventBody => {
       const step = requireStep(host.runState, path);
@@ -91,7 +93,7 @@ export class StepExecutor {
       return { type: 'step.result', data: { ...result, ok: false, how: 'refused', reason } };
     };
     await host
-      .record(() => [event()])
+      .record(() => [ofSsh ?? event()])
       .catch((again: unknown) => {
         if (host.isOwned && !host.disk.noteDiskError(again)) host.fault(again);
       });

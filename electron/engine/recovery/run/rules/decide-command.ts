@@ -114,6 +114,8 @@ function decideStepCommand(runState: RunState, step: StepState, command: StepCom
       return step.waitingFor !== 'attestation'
         ? notAsked(step, 'a statement')
         : accept({ type: 'step.confirmed', data: { step: path, note: command.note, checklist: [], evidence: [], by } });
+    case 'accept-host-key':
+      return acceptHostKey(step, command.fingerprint, actor);
     case 'decide':
       return chooseOption(runState, step, command.option, by);
     case 'approve':
@@ -171,6 +173,17 @@ function start(step: StepState, typed: string | undefined): CommandDecision {
   return step.waitingFor === 'start'
     ? accept({ type: 'step.released', data: { step: path, typed_id: false } })
     : reject(`Step ${path} cannot be started: it is ${describeState(step)}.`);
+}
+
+function acceptHostKey(step: StepState, fingerprint: string, { id, name }: Actor): CommandDecision {
+  const { hostKey } = step;
+  if (step.waitingFor !== 'host-key' || hostKey === undefined) return notAsked(step, 'a host key');
+  if (hostKey.fingerprint !== fingerprint)
+    return reject(
+      `${hostKey.host} shows the key ${hostKey.fingerprint}, not ${fingerprint}.`,
+      'Find out which one is right before you accept it.',
+    );
+  return accept({ type: 'host.accepted', data: { ...hostKey, by: name, unattended: id === 'unattended' } });
 }
 
 function confirm(step: StepState, command: Extract<ResolvedCommand, { do: 'confirm' }>, by: string): CommandDecision {

@@ -102,7 +102,7 @@ function finishRun(runState: RunState): NextActions {
 
 function nextActionsOfStep(runState: RunState, step: StepState, rules: StepEvaluator): NextActions {
   if (isTeardownStep(runState, step) !== runState.teardown) return NOTHING;
-  if (step.effect !== null) return NOTHING;
+  if (step.effect !== null || step.waitingFor === 'host-key') return NOTHING;
   if (step.undoing !== null) return launch(step, 'undo');
   if (step.retrying !== null) return launch(step, 'work', step.retrying.delayMs);
   if (step.state === 'failed') return retry(step);

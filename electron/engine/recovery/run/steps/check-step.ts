@@ -24,6 +24,8 @@ import { verifyWithoutOutput } from './verify-without-output.ts';
 import { resolveIn, findAssertionSecrets } from './programs.ts';
 import { recordIntent } from './program-step.ts';
 import { describeFailures, createFinalEvents, createJudgedResult } from './step-result.ts';
+import { HostKeyNeeded } from './ssh-problems.ts';
+import { HostKey } from '../../../../contract/host-key.ts';
 
 export async function executeCheckStep(context: RunContext, execution: StepExecution): Promise<void> {
   const { step, signal } = execution;
@@ -38,6 +40,8 @@ export async function executeCheckStep(context: RunContext, execution: StepExecu
   await recordIntent(context, execution, { attempt, purpose: 'work', shown: [], what: `probes: ${probe.kind}` });
   const begun = context.clock.uptime();
   const probed = await runProbe(probe, contextOf(context, step, attempt, signal));
+  const hostKey = HostKey.safeParse(probed.evidence['host_key']);
+  if (hostKey.success) throw new HostKeyNeeded(hostKey.data);
   recordProofOfRun(context.journal, context.id, probe, probed);
   const ok = probed.outcome === 'pass' || probed.outcome === 'warn';
   const results: AssertionResult[] = [

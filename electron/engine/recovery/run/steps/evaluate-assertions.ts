@@ -12,7 +12,7 @@ import type { Capture } from '../../../../contract/step.ts';
 import { captureValue } from '../../../base/assertion/capture.ts';
 import { describeAssertion } from '../../../../contract/describe-assertion.ts';
 import { judgeAssertion, judgeAssertions, type AssertionContext } from '../../../base/assertion/judge.ts';
-import type { CapturedText } from '../../../base/tool/tool.ts';
+import type { CapturedText, ToolOutcome } from '../../../base/tool/tool.ts';
 import { type RunContext, processMarker } from './run-context.ts';
 import { type TemplateVariables, fillWithVariables, findFrozenRunbook } from '../rules/template-variables.ts';
 import { fillArgv } from './programs.ts';
@@ -20,6 +20,7 @@ import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.t
 import { withColumnNames } from '../../../runbooks/format/table-rows.ts';
 import { runHelper } from './run-helper.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
+import { ConnectionLost, HostKeyNeeded } from './ssh-problems.ts';
 
 /** With what the programs of assertions and polls are run. */
 export interface ExecutionEnvironment {
@@ -75,7 +76,10 @@ export async function evaluateAssertions(
   const names = context.templateVariables(step.plan.scope);
   return judgeAssertions(
     assertions.map((assertion) => filled(assertion, names, given.files)),
-    contextOf(context, step, given),
+    contextOf(context, step, given, ({ ssh, reason }) => {
+      // That a check did not come to its end says nothing against the work, which must not be repeated by rule.
+      if (ssh?.kind === 'lost') throw new ConnectionLost(`While the result was checked: ${reason ?? ''}`);
+    }),
   );
 }
 
@@ -90,6 +94,7 @@ function contextOf(
   context: RunContext,
   step: StepState,
   given: ExecutionEnvironment & { stdout: CapturedText | null; stderr: CapturedText | null },
+  onOutcome: (outcome: ToolOutcome) => void,
   timeoutMs = HELPER_MS,
 ): AssertionContext {
   const { timeout } = step.plan.block;
@@ -99,16 +104,25 @@ function contextOf(
     folder: findFrozenRunbook(context.runState, step.plan.scope).folder,
     clock: context.clock,
     redactor: context.redactor(),
-    run: (argv) =>
-      runHelper(context, {
+    run: async (argv) => {
+      const outcome = await runHelper(context, {
         argv,
         cwd: given.cwd,
         env: given.env,
         marker: processMarker(context.id, step.plan.path, given.attempt),
         signal: given.signal,
         timeoutMs: timeout === undefined ? timeoutMs : Math.min(timeoutMs, durationSeconds(timeout) * 1000),
-      }),
+      });
+      if (outcome.ssh?.kind === 'host-key' && hasOnlyLooked(step)) throw new HostKeyNeeded(outcome.ssh.key);
+      onOutcome(outcome);
+      return outcome;
+    },
   };
+}
+
+/** Whether what is under way can begin again without doing anything twice. */
+function hasOnlyLooked({ effect, plan: { block } }: StepState): boolean {
+  return effect?.purpose === 'verify' || block.kind === 'wait' || block.kind === 'check';
 }
 
 export interface PollResult {
@@ -136,14 +150,24 @@ export async function pollUntil(
     context.templateVariables(step.plan.scope),
     given.files,
   );
+  const refusals: string[] = [];
+  const noteRefusal = ({ ssh, reason }: ToolOutcome): void => {
+    if (ssh?.kind === 'host-key') refusals.push(`${reason ?? ''} To be asked for it, try the step again.`);
+  };
   for (;;) {
     const left = end - context.clock.uptime();
     const result = await judgeAssertion(
       assertion,
-      contextOf(context, step, { ...given, stdout: null, stderr: null }, Math.max(1, Math.min(left, HELPER_MS))),
+      contextOf(
+        context,
+        step,
+        { ...given, stdout: null, stderr: null },
+        noteRefusal,
+        Math.max(1, Math.min(left, HELPER_MS)),
+      ),
     );
     if (result.ok) return { ok: true, results: [result], reason: '' };
-    const why = early() ?? (given.signal.aborted ? 'It was stopped.' : null);
+    const why = early() ?? refusals[0] ?? (given.signal.aborted ? 'It was stopped.' : null);
     if (why !== null) return { ok: false, results: [result], reason: why };
     if (context.clock.uptime() + every > end)
       return {

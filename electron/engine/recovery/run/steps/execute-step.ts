@@ -25,6 +25,7 @@ import { type RunState, valuesInScope } from '../../../../contract/run/state.ts'
 import { takesValue } from '../../../../contract/shown-params.ts';
 import { withRenamedValues } from '../../../runbooks/format/system/shared-values.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
+import { exclusiveName, requireKeysOfChecks, throwSshProblem } from './ssh-problems.ts';
 
 export async function executeStep(
   context: RunContext,
@@ -36,6 +37,7 @@ export async function executeStep(
     case 'call':
       return executeCallStep(context, execution);
     case 'work':
+      await requireKeysOfChecks(context, execution);
       return executeByKind(context, execution);
     case 'verify':
       return verifyStep(context, execution);
@@ -207,6 +209,7 @@ async function undoStep(context: RunContext, execution: StepExecution): Promise<
       cwd: context.runDir,
       env,
       marker,
+      exclusive: exclusiveName(context, step),
       okExitCodes: [0],
       redactor: context.redactor(),
       output: storeOutput(context, path),
@@ -215,6 +218,7 @@ async function undoStep(context: RunContext, execution: StepExecution): Promise<
         context.append([{ type: 'step.process', data: { step: path, attempt, stage, pid, start_time: startTime } }]),
       ...(block.timeout === undefined ? {} : { timeoutMs: durationSeconds(block.timeout) * 1000 }),
     });
+    throwSshProblem(outcome);
     await context.record(() => [{ type: 'step.result', data: createResult(outcome, step, attempt, 'undo') }]);
   } finally {
     files.remove();

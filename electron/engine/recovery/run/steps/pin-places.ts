@@ -10,6 +10,7 @@ import { fillWithVariables, findPin, showArgv } from '../rules/template-variable
 import { fillArgv } from './programs.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { runHelper } from './run-helper.ts';
+import { HostKeyNeeded } from './ssh-problems.ts';
 
 const ASK_MS = 60_000;
 
@@ -45,6 +46,7 @@ async function pinPlace(context: RunContext, place: PinnedPlace, scope: string, 
     timeoutMs: ASK_MS,
     ...(signal === undefined ? {} : { signal }),
   });
+  if (outcome.ssh?.kind === 'host-key') throw new HostKeyNeeded(outcome.ssh.key);
   const [current = '', address = ''] = outcome.stdout.text.trim().split('\n');
   if (!outcome.ok || address === '')
     throw new EngineError('not-found', `The cluster of the place ${name} cannot be found: ${lastErrorLine(outcome)}.`, {

@@ -27,6 +27,7 @@ import {
   createFinalEvents,
 } from './step-result.ts';
 import type { ResultData } from '../rules/common-events.ts';
+import { exclusiveName, throwSshProblem } from './ssh-problems.ts';
 
 /** Everything that a program is started with. Made before the intent, so that a mistake in it is no attempt. */
 export interface PreparedProgram {
@@ -211,6 +212,7 @@ export async function runPreparedProgram(
       cwd: prepared.cwd,
       env: prepared.env,
       marker: processMarker(context.id, path, attempt),
+      exclusive: exclusiveName(context, step),
       okExitCodes: ('ok_exit_codes' in block ? block.ok_exit_codes : undefined) ?? [0],
       redactor: choices.redactor ?? context.redactor(),
       output: sink,
@@ -254,6 +256,7 @@ export async function judgeProgram(
 ): Promise<{ data: ResultData; results: AssertionResult[] }> {
   const { step, signal } = execution;
   const { block } = step.plan;
+  throwSshProblem(outcome);
   const result = createResult(outcome, step, attempt, 'work');
   if (!outcome.ok || block.kind !== 'run')
     return { data: { ...result, ...faultIn(prepared, outcome, outcome.reason) }, results: [] };

@@ -9,6 +9,7 @@ import { storeGivenSecret, findSecretSpec, isSecretMissing } from './obtain-secr
 import { discardOutput } from './run-helper.ts';
 import { beginAttempt, runPreparedProgram } from './program-step.ts';
 import { describeFailures, createResult, storeAssertions } from './step-result.ts';
+import { throwSshProblem } from './ssh-problems.ts';
 
 export async function executeSecretStep(context: RunContext, execution: StepExecution): Promise<void> {
   const { step } = execution;
@@ -50,6 +51,7 @@ async function fromProgram(context: RunContext, execution: StepExecution, name: 
       sink: discardOutput(),
       redactor: createRedactor([]),
     });
+    throwSshProblem(outcome);
     const problem = outcome.ok ? storePrintedSecret(context, execution, name, outcome.stdout) : null;
     const { said: _said, ...ended } = createResult(outcome, step, attempt.number, 'work'); // what such a program prints may be the secret
     const result = { ...ended, output: null };

@@ -6,6 +6,7 @@ import { evaluateAssertions, pollUntil } from './evaluate-assertions.ts';
 import { type Attempt, beginAttempt, runPreparedProgram } from './program-step.ts';
 import { describeFailures, createFinalEvents, createResult, storeAssertions } from './step-result.ts';
 import { emptyResult } from '../rules/common-events.ts';
+import { throwSshProblem } from './ssh-problems.ts';
 
 export async function executeServiceStep(context: RunContext, execution: StepExecution): Promise<void> {
   const { step } = execution;
@@ -19,6 +20,7 @@ export async function executeServiceStep(context: RunContext, execution: StepExe
   if (reason.text !== null) {
     stop.abort();
     const outcome = await ended.outcome;
+    throwSshProblem(outcome);
     return context.record(() =>
       createFinalEvents(context, execution, {
         ...createResult(outcome, step, attempt.number, 'work'),

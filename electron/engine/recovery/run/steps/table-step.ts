@@ -10,6 +10,7 @@ import { selectPrograms, showStages } from './programs.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { discardOutput, storeOutput } from './run-helper.ts';
 import { storeAssertions } from './step-result.ts';
+import { ConnectionLost } from './ssh-problems.ts';
 
 export interface RowStep {
   /** What the record calls the row; `name` is the same with its values filled in. */
@@ -75,9 +76,12 @@ export async function executeTableStep(context: RunContext, execution: StepExecu
       else data = await executeRow(context, { ...execution, step: row.step }, row, { attempt, output, results });
       if (!data.ok) break;
     }
-  } finally {
-    data.output = await output.sink.finish();
+  } catch (thrown) {
+    const stored = await output.sink.finish();
+    if (thrown instanceof ConnectionLost) thrown.output = stored;
+    throw thrown;
   }
+  data.output = await output.sink.finish();
   const duration_ms = Math.max(0, Math.round(context.clock.uptime() - begun));
   await context.record(() => [
     { type: 'step.result', data: { ...data, duration_ms, ...storeAssertions(context, results) } },

@@ -14,6 +14,7 @@ import { Button } from '../../../components/Buttons.tsx';
 import { NotifyForm } from '../comms/NotifyForm.tsx';
 import { useNotificationDraft } from '../comms/notification-draft.ts';
 import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
+import { HostKeyQuestion } from './HostKeyQuestion.tsx';
 
 export function StepQuestion({ run, view, step }: { run: RunSession; view: RunView; step: StepView }) {
   const { asks } = step;
@@ -24,6 +25,10 @@ export function StepQuestion({ run, view, step }: { run: RunSession; view: RunVi
       return asks?.kind === 'manual' ? <ManualQuestion run={run} step={step.id} asks={asks} /> : null;
     case 'attestation':
       return asks?.kind === 'attest' ? <AttestQuestion run={run} step={step.id} asks={asks} /> : null;
+    case 'host-key':
+      return asks?.kind === 'host-key' ? (
+        <HostKeyQuestion key={asks.fingerprint} run={run} step={step.id} asks={asks} />
+      ) : null;
     case 'secret':
       return asks?.kind === 'secret' ? <SecretQuestion run={run} step={step.id} asks={asks} /> : null;
     case 'message':

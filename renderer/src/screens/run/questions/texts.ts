@@ -41,3 +41,12 @@ export const SECRET = {
   needSecret: 'Type or paste the secret.',
   tooShort: 'The secret is too short to be hidden in the output. It needs at least 6 bytes.',
 };
+
+export const HOST_KEY = {
+  isNew: (host: string) => `The host key of ${host} is new`,
+  hasChanged: (host: string) => `The host key of ${host} has changed`,
+  now: (type: string) => `Fingerprint (${type}):`,
+  before: 'It was:',
+  compared: 'This is the fingerprint of that host',
+  compareFirst: 'Compare the fingerprint first',
+};

@@ -1,0 +1,57 @@
+/** Host keys that checks have met, and whose exact fingerprint a person has named. */
+import { Fingerprint, HostKey } from '../contract/host-key.ts';
+import { EngineError } from '../contract/errors.ts';
+import type { CheckResult } from '../contract/readiness.ts';
+import type { Answers } from '../engine/recovery/run/manager/answers.ts';
+import { acceptHostKey } from '../engine/record/journal/host-keys.ts';
+import type { Journal } from '../engine/record/journal/journal.ts';
+
+interface NamedKey {
+  /** Null for whichever host shows this fingerprint. */
+  host: string | null;
+  fingerprint: string;
+  by: string;
+  unattended: boolean;
+}
+
+/** @throws EngineError `usage` */
+export function readNamedKeys(fingerprints: readonly string[], by: string | undefined, answers: Answers): NamedKey[] {
+  const wrong = fingerprints.find((one) => !Fingerprint.safeParse(one).success);
+  if (wrong !== undefined)
+    throw new EngineError('usage', `--accept-host-key ${wrong}: that is not a fingerprint.`, {
+      hint: 'Give all of it: SHA256: and 43 characters.',
+    });
+  if (fingerprints.length > 0 && (by ?? '').trim() === '')
+    throw new EngineError('usage', '--accept-host-key needs your name.', {
+      hint: 'Add --by NAME. The record keeps it.',
+    });
+  return [
+    ...fingerprints.map((fingerprint) => ({ host: null, fingerprint, by: by ?? '', unattended: false })),
+    ...Object.entries(answers.host_keys ?? {}).map(([host, said]) => ({ host, ...said, unattended: true })),
+  ];
+}
+
+/** Behind a jump host, the key of the host shows only once the first is accepted. So the checks run again after each. */
+export async function acceptNamedKeys(
+  journal: Journal,
+  named: readonly NamedKey[],
+  first: CheckResult[],
+  runAgain: (checks: string[]) => Promise<CheckResult[]>,
+): Promise<CheckResult[]> {
+  let results = first;
+  const done = new Set<string>();
+  for (;;) {
+    const met = results.flatMap(({ id, evidence }) => {
+      const key = HostKey.safeParse(evidence['host_key']).data;
+      const said = named.find(
+        ({ host, fingerprint }) => fingerprint === key?.fingerprint && (host ?? key.host) === key.host,
+      );
+      return key === undefined || said === undefined ? [] : [{ id, key, said, name: `${key.host} ${key.fingerprint}` }];
+    });
+    const next = met.find(({ name }) => !done.has(name));
+    if (next === undefined) return results;
+    done.add(next.name);
+    acceptHostKey(journal, next.key, next.said);
+    results = await runAgain(met.filter(({ name }) => name === next.name).map(({ id }) => id));
+  }
+}

@@ -1,0 +1,62 @@
+/** Why OpenSSH did not connect, from what it printed. */
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { describeHostKey, HostKey } from '../../../../contract/host-key.ts';
+import { nonEmptyLines } from '../../files/characters.ts';
+import { attempt } from '../../platform/attempt.ts';
+import type { SshProblem } from '../tool.ts';
+
+export interface ConnectFailure {
+  problem: SshProblem;
+  reason: string;
+}
+
+interface FailedConnection {
+  destination: string;
+  /** Of its settings. */
+  folder: string;
+  stderr: string;
+  accepted: readonly HostKey[];
+}
+
+export function explainFailure(failed: FailedConnection): ConnectFailure {
+  const key = refusedKey(failed);
+  if (key !== null) return { problem: { kind: 'host-key', key }, reason: describeHostKey(key) };
+  const lines = nonEmptyLines(failed.stderr).filter(
+    (line) => !line.startsWith(failed.folder) && !/UNKNOWN port 65535|^@|^kex_exchange/u.test(line),
+  );
+  const why = /Bad configuration option: knownhostscommand/u.test(failed.stderr)
+    ? 'this laptop needs OpenSSH 8.5 or newer'
+    : lines.slice(-3).join(' ').replace(/\.$/u, '').slice(0, 500) || 'it did not answer';
+  const hint = /Permission denied/u.test(failed.stderr)
+    ? ' Blackstart cannot type a password or a passphrase: load the key with ssh-add.'
+    : '';
+  return {
+    problem: { kind: 'unreachable' },
+    reason: `Could not connect to ${failed.destination}, so nothing was started there: ${why}.${hint}`,
+  };
+}
+
+/** Hosts are asked one after the other, and the first key that is refused ends it. A revoked key is offered to nobody. */
+function refusedKey({ folder, stderr, accepted }: FailedConnection): HostKey | null {
+  if (!/Host key verification failed/u.test(stderr) || /REVOKED HOST KEY|revoked by file/u.test(stderr)) return null;
+  const shown = nonEmptyLines(stderr).findLast((line) => line.startsWith(`${folder} HOSTNAME `));
+  const [, , host, type, key = ''] = shown?.split(' ') ?? [];
+  const before = accepted.find((one) => one.host === host);
+  if (before?.key === key) return null;
+  const former = before?.fingerprint ?? fingerprintInOwnFile(stderr);
+  return HostKey.safeParse({ host, type, key, fingerprint: fingerprintOf(key), former }).data ?? null;
+}
+
+/** OpenSSH names the line of the person's `known_hosts` that has another key for the host. */
+function fingerprintInOwnFile(stderr: string): string | null {
+  const [, file, line] = /^Offending \S+ key in (.+):(\d+)\r?$/mu.exec(stderr) ?? [];
+  if (file === undefined) return null;
+  const entry = attempt(() => readFileSync(file, 'utf8'))?.split('\n')[Number(line) - 1];
+  const key = entry?.split(/\s+/u).find((word, index) => index > 1 && word.startsWith('AAAA'));
+  return key === undefined ? `the key in ${file}, line ${line}` : fingerprintOf(key);
+}
+
+function fingerprintOf(key: string): string {
+  return `SHA256:${createHash('sha256').update(Buffer.from(key, 'base64')).digest('base64').replace(/=+$/u, '')}`;
+}

@@ -1,0 +1,144 @@
+/**
+ * One connection to a host, which its commands share. It holds a shell there that answers short questions. That shell reads
+ * from this process, so the connection ends with this process, as soon as no command uses it any more.
+ */
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { Socket } from 'node:net';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import type { HostKey } from '../../../../contract/host-key.ts';
+import { attempt } from '../../platform/attempt.ts';
+import { writeClientConfig } from './client-config.ts';
+import { type ConnectFailure, explainFailure } from './connect-failure.ts';
+import { openingScript } from './host-scripts.ts';
+import type { SshStage } from './ssh-stage.ts';
+
+export interface ConnectionSetting {
+  /** The path of `ssh`. */
+  program: string;
+  target: Pick<SshStage, 'destination' | 'options'>;
+  home: string;
+  cwd: string;
+  env: Readonly<Record<string, string>>;
+  accepted: readonly HostKey[];
+}
+
+const IDLE_MS = 30_000;
+const KEPT_CHARACTERS = 64 * 1024;
+/** A jump host's `ssh` may still be saying why. */
+const LAST_WORDS_MS = 500;
+
+export const randomId = (): string => randomBytes(12).toString('hex');
+
+export class Connection {
+  readonly id = randomId();
+  readonly #setting: ConnectionSetting;
+  readonly #folder: string;
+  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #asked = new Map<string, (answer: string | null) => void>();
+  #stderr = '';
+  #hasAnswered = false;
+  #hasEnded = false;
+  #isRetired = false;
+  #users = 0;
+  #idle: NodeJS.Timeout | undefined;
+
+  constructor(setting: ConnectionSetting) {
+    this.#setting = setting;
+    this.#folder = writeClientConfig(setting.home, setting.accepted);
+    const script = 'trap : TERM; "$@"; command -p rm -rf "$0"';
+    // In a session of its own it has no terminal to ask on, and it outlives the Ctrl-C after which it has to stop a program.
+    this.#child = spawn('/bin/sh', ['-c', script, this.#folder, ...this.command('-M', 'exec sh')], {
+      cwd: setting.cwd,
+      env: { ...setting.env, SSH_ASKPASS_REQUIRE: 'never' },
+      detached: true,
+    });
+    this.#listen();
+    this.#child.stdin.write(openingScript(this.id));
+  }
+
+  #listen(): void {
+    const { stdin, stdout, stderr } = this.#child;
+    const end = (): void => {
+      this.#hasEnded = true;
+      for (const answer of this.#asked.values()) answer(null);
+    };
+    this.#child.on('error', end).on('close', end);
+    this.#child.on('exit', () => setTimeout(end, LAST_WORDS_MS).unref());
+    stdin.on('error', () => {}); // the end of the process tells
+    stderr.on('data', (chunk) => {
+      this.#stderr = `${this.#stderr}${String(chunk)}`.slice(-KEPT_CHARACTERS);
+    });
+    createInterface({ input: stdout }).on('line', (line) => {
+      const [, id = '', answer = ''] = /([0-9a-f]{24}) (.*)$/u.exec(line) ?? [];
+      this.#hasAnswered ||= this.#asked.has(id);
+      this.#asked.get(id)?.(answer);
+    });
+    for (const stream of [stdin, stdout, stderr]) if (stream instanceof Socket) stream.unref();
+    this.#child.unref();
+  }
+
+  get isUsable(): boolean {
+    return !this.#hasEnded && !this.#isRetired;
+  }
+
+  /** Whether it was ever up. */
+  get hasAnswered(): boolean {
+    return this.#hasAnswered;
+  }
+
+  /** `ssh` over this connection. @param remote must mean the same to every login shell */
+  command(flag: '-M' | '-T' | '-tt', remote: string): string[] {
+    const { program, target } = this.#setting;
+    const shared = ['-F', join(this.#folder, 'config'), '-S', join(this.#folder, 's')];
+    return [program, ...shared, flag, ...target.options, '--', target.destination, remote];
+  }
+
+  /** @returns what the script printed, as one line; null when the connection or the time has ended first */
+  ask(script: string, withinMs: number, signal?: AbortSignal): Promise<string | null> {
+    if (this.#hasEnded || signal?.aborted === true) return Promise.resolve(null);
+    const id = randomId();
+    return new Promise((resolve) => {
+      const answer = (text: string | null): void => {
+        clearTimeout(timer);
+        signal?.removeEventListener('abort', giveUp);
+        this.#asked.delete(id);
+        resolve(text);
+      };
+      const giveUp = (): void => answer(null);
+      const timer = setTimeout(giveUp, withinMs);
+      signal?.addEventListener('abort', giveUp);
+      this.#asked.set(id, answer);
+      this.#child.stdin.write(`question() {\n${script}\n}\nanswer ${id} </dev/null &\nunset -f question\n`);
+    });
+  }
+
+  failure(): ConnectFailure {
+    const { target, accepted } = this.#setting;
+    return explainFailure({ destination: target.destination, folder: this.#folder, stderr: this.#stderr, accepted });
+  }
+
+  /** Keeps it open until `release`. */
+  hold(): void {
+    this.#users += 1;
+    clearTimeout(this.#idle);
+  }
+
+  release(): void {
+    this.#users -= 1;
+    if (this.#users > 0) return;
+    if (this.#isRetired || !this.#hasAnswered) this.retire();
+    else this.#idle = setTimeout(() => this.retire(), IDLE_MS).unref();
+  }
+
+  /** No further command gets it, and it ends after those that it has. */
+  retire(): void {
+    this.#isRetired = true;
+    if (this.#users > 0) return;
+    clearTimeout(this.#idle);
+    this.#child.stdin.end();
+    const { pid } = this.#child;
+    if (!this.#hasAnswered && !this.#hasEnded && pid !== undefined) attempt(() => process.kill(-pid, 'SIGTERM'));
+  }
+}

@@ -1,0 +1,114 @@
+/** One stage of a tool on another host: it is left there, run, and then asked after. */
+import { createHash } from 'node:crypto';
+import type { SshProblem } from '../tool.ts';
+import { type Connection, randomId } from './connection.ts';
+import { endScript, type HostCommand, leaveScript, readyScript, stopScript } from './host-scripts.ts';
+import { withHostSecrets } from './host-secrets.ts';
+import type { SshStage } from './ssh-stage.ts';
+
+export interface StageProblem {
+  problem: SshProblem;
+  reason: string;
+}
+
+const ANSWER_MS = 30_000;
+
+/**
+ * Runs `ssh` on this laptop, and drops what the login shell prints before the command's id ($0). Without that id the command
+ * is not known to have begun, which counts as a failure of `ssh` itself. The id also follows the input, as its end mark.
+ */
+const AROUND_SSH = String.raw`
+skip() {
+  held=
+  while IFS= read -r line; do
+    case $line in *"$0") command -p cat; return ;; esac
+    held="$held$line
+"
+  done
+  printf %s "$held" >&2; printf ' 255' >&5
+}
+feed() { [ "$input" != stream ] || { command -p cat && printf %s "$0"; }; }
+input=$1; shift; exec 4>&1
+status=$({ { { feed 3>&- | "$@" 2>&1 >&3; printf ' %s' $? >&5; } | skip >&2 3>&-; } 3>&1 | skip >&4; } 5>&1)
+exit "${'$'}{status##* }"`;
+
+export class RemoteStage {
+  readonly #stage: SshStage;
+  readonly #connection: Connection;
+  readonly #command: HostCommand;
+
+  private constructor(stage: SshStage, connection: Connection, command: HostCommand) {
+    this.#stage = stage;
+    this.#connection = connection;
+    this.#command = command;
+  }
+
+  /** Nothing runs yet. @param exclusive see `ToolRequest` */
+  static async prepare(
+    stage: SshStage,
+    connection: Connection,
+    { input, exclusive, signal }: { input: HostCommand['input']; exclusive: string | undefined; signal: AbortSignal },
+  ): Promise<RemoteStage | StageProblem> {
+    const id = randomId();
+    const key = createHash('sha256')
+      .update(exclusive ?? id)
+      .digest('hex')
+      .slice(0, 16);
+    const ready = await connection.ask(readyScript(key), ANSWER_MS, signal);
+    const [, pids] = /\bbusy ([\d ]+)/u.exec(ready ?? '') ?? [];
+    if (pids !== undefined) return stillRuns(stage, pids.trim());
+    const [, secretsIn, stateIn] = /\bready (\/[a-z/]+) (\/[a-z/]+)/u.exec(ready ?? '') ?? [];
+    if (secretsIn === undefined || stateIn === undefined)
+      return notStarted(stage, ready === null ? null : 'It has no folder for temporary files.');
+    const file = `${secretsIn}/blackstart-${connection.id}-${id}`;
+    const command = { id, file, key, input, stateIn, ...withHostSecrets(stage.line, `${secretsIn}/blackstart-${id}`) };
+    const left = await connection.ask(leaveScript(command), ANSWER_MS);
+    return left?.trim() === 'left' ? new RemoteStage(stage, connection, command) : notStarted(stage, left);
+  }
+
+  /** @param environment settings that only `ssh` gets */
+  argv(environment: readonly string[]): string[] {
+    const { id, file, input } = this.#command;
+    const ssh = this.#connection.command(input === 'terminal' ? '-tt' : '-T', `exec sh ${file}`);
+    const withEnvironment = ['/usr/bin/env', ...environment, ...ssh];
+    return input === 'terminal' ? withEnvironment : ['/bin/sh', '-c', AROUND_SSH, id, input, ...withEnvironment];
+  }
+
+  /** `ssh` has ended with 255, or by a signal. Null when the program itself ended with 255. */
+  async explainEnd(): Promise<StageProblem | null> {
+    const answer = (await this.#connection.ask(endScript(this.#command), ANSWER_MS))?.trim();
+    if (answer === '255') return null;
+    if (answer === 'not-begun') return notStarted(this.#stage, 'The session could not be opened.');
+    return {
+      problem: { kind: 'lost' },
+      reason: `The connection to ${this.#stage.destination} was lost. The outcome is unknown, and the program may still run there.`,
+    };
+  }
+
+  /** Ends the program with its children. Null when the host confirms that. */
+  async stop(): Promise<StageProblem | null> {
+    const answer = (await this.#connection.ask(stopScript(this.#command), ANSWER_MS))?.trim();
+    if (answer === 'stopped') return null;
+    const { destination } = this.#stage;
+    const [, pids] = /\bleft ([\d ]+)/u.exec(answer ?? '') ?? [];
+    const reason =
+      pids === undefined
+        ? `${destination} did not confirm that the program has ended. It may still run there.`
+        : `Some of its processes on ${destination} could not be ended (pid ${pids}).`;
+    return { problem: { kind: 'lost' }, reason };
+  }
+}
+
+function stillRuns({ destination }: SshStage, pids: string): StageProblem {
+  return {
+    problem: { kind: 'busy' },
+    reason: `An earlier attempt of this step is still running on ${destination} (pid ${pids}). Stop it there or wait for it, then try again.`,
+  };
+}
+
+function notStarted({ destination }: SshStage, why: string | null): StageProblem {
+  return {
+    problem: { kind: 'unreachable' },
+    reason: `Nothing was started on ${destination}. ${why?.trim().slice(0, 300) ?? 'It stopped answering.'}`,
+  };
+}

@@ -1,0 +1,43 @@
+/** Reads the command that goes to a place by SSH: `ssh MARK [-J JUMP] [-p PORT] [-i KEY] -- DESTINATION LINE`. */
+import { PLACE_OPTION } from '../ssh-place.ts';
+
+export interface SshStage {
+  destination: string;
+  options: readonly string[];
+  /** For a POSIX shell. When it is empty, the host is only connected to. */
+  line: string;
+}
+
+/** OpenSSH puts these into shell commands of its own, so no part may look like an option or mean something to a shell. */
+const ADDRESS = String.raw`(?:ssh://)?(?:\w[\w.+-]*@)*[\w:[][\w.:[\]-]*`;
+const DESTINATION = new RegExp(`^${ADDRESS}$`, 'u');
+const OPTIONS = new Map([
+  ['-J', { name: 'jump host', form: new RegExp(`^${ADDRESS}(?:,${ADDRESS})*$`, 'u'), example: 'USER@HOST:PORT' }],
+  ['-p', { name: 'port', form: /^\d{1,5}$/u, example: 'a number' }],
+  ['-i', { name: 'key file', form: /^[^\0]+$/u, example: 'a path' }],
+]);
+
+export function goesToSshPlace([program, mark]: readonly string[]): boolean {
+  return program === 'ssh' && mark?.startsWith(PLACE_OPTION) === true;
+}
+
+export function readSshStage(argv: readonly string[]): SshStage | { problem: string } {
+  const [end, destination = '', line = ''] = argv.slice(-3);
+  const given = argv.slice(2, -3);
+  const misshapen = { problem: `${PLACE_OPTION} is only for the commands that Blackstart makes for a place.` };
+  if (end !== '--' || given.length % 2 !== 0) return misshapen;
+  if (!DESTINATION.test(destination))
+    return { problem: `${JSON.stringify(destination)} is not the address of a host. Write it as USER@HOST.` };
+  if (line.includes('\0')) return { problem: 'An argument contains a NUL byte, which no program can take.' };
+  const options: string[] = [];
+  for (let index = 0; index < given.length; index += 2) {
+    const [option = '', value = ''] = given.slice(index);
+    const rule = OPTIONS.get(option);
+    if (rule === undefined) return misshapen;
+    if (value === '') continue;
+    if (!rule.form.test(value))
+      return { problem: `${JSON.stringify(value)} is not a ${rule.name}. Write it as ${rule.example}.` };
+    options.push(option, value);
+  }
+  return { destination, options, line };
+}

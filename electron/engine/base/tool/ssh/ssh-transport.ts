@@ -1,0 +1,143 @@
+/** Runs the stages of a tool that go to a place by SSH, with the installed OpenSSH. All other stages pass through unchanged. */
+import { homedir } from 'node:os';
+import { basename } from 'node:path';
+import type { HostKey } from '../../../../contract/host-key.ts';
+import { findProgram } from '../find-program.ts';
+import type { RunTool, ToolOutcome, ToolRequest } from '../tool.ts';
+import { Connection } from './connection.ts';
+import { Connections } from './connections.ts';
+import { RemoteStage, type StageProblem } from './remote-stage.ts';
+import { goesToSshPlace, readSshStage, type SshStage } from './ssh-stage.ts';
+
+export interface SshDeps {
+  runTool: RunTool;
+  processEnv: Readonly<Record<string, string | undefined>>;
+  /** The newest that a person has accepted for each host. */
+  acceptedKeys: () => readonly HostKey[];
+}
+
+/** How a person logs in without a password. Only `ssh` gets these without `env_pass`. */
+const LOGIN_VARIABLES = ['SSH_AUTH_SOCK', 'KRB5CCNAME'];
+const SSH_FAILED = 255;
+
+/** What a tool holds on hosts while it runs. */
+interface Held {
+  connections: Connection[];
+  stages: Map<number, RemoteStage>;
+}
+type Refusal = Partial<StageProblem> & { reason: string };
+
+export class SshTransport {
+  readonly #deps: SshDeps;
+  readonly #connections = new Connections();
+  readonly #login: Record<string, string>;
+
+  constructor(deps: SshDeps) {
+    this.#deps = deps;
+    this.#login = Object.fromEntries(
+      Object.entries(deps.processEnv).flatMap(([name, value]) =>
+        value !== undefined && LOGIN_VARIABLES.includes(name) ? [[name, value]] : [],
+      ),
+    );
+  }
+
+  readonly runTool: RunTool = (request) =>
+    request.stages.some(goesToSshPlace) ? this.#run(request) : this.#deps.runTool(request);
+
+  close(): void {
+    this.#connections.close();
+  }
+
+  async #run(request: ToolRequest): Promise<ToolOutcome> {
+    const begun = performance.now();
+    const held: Held = { connections: [], stages: new Map() };
+    try {
+      const refusal = await this.#prepare(request, held);
+      if (refusal !== null) await Promise.all([...held.stages.values()].map((stage) => stage.stop()));
+      const outcome =
+        refusal === null && held.stages.size > 0
+          ? await this.#runPrepared(request, held.stages)
+          : await withoutStart(request, refusal);
+      return { ...outcome, durationMs: Math.round(performance.now() - begun) };
+    } finally {
+      for (const connection of held.connections) connection.release();
+    }
+  }
+
+  /** No stage of a pipe starts before all its hosts are reached. */
+  async #prepare(request: ToolRequest, held: Held): Promise<Refusal | null> {
+    const { signal: stop, timeoutMs, exclusive } = request;
+    const limit = timeoutMs === undefined ? [] : [AbortSignal.timeout(Math.ceil(Math.min(timeoutMs, 2 ** 31 - 1)))];
+    const signal = AbortSignal.any([...(stop === undefined ? [] : [stop]), ...limit]);
+    for (const [index, argv] of request.stages.entries()) {
+      if (!goesToSshPlace(argv)) continue;
+      const stage = readSshStage(argv);
+      if ('problem' in stage) return { reason: stage.problem };
+      const connection = await this.#reach(stage, request, signal);
+      if (!(connection instanceof Connection)) return connection;
+      held.connections.push(connection);
+      if (stage.line === '') continue;
+      const piped = index > 0 || request.stdin !== undefined ? 'stream' : 'none';
+      const input = request.tty === undefined ? piped : 'terminal';
+      const prepared = await RemoteStage.prepare(stage, connection, { input, exclusive, signal });
+      if (!(prepared instanceof RemoteStage)) return prepared;
+      held.stages.set(index, prepared);
+    }
+    return null;
+  }
+
+  async #reach(target: SshStage, { env, cwd }: ToolRequest, signal: AbortSignal): Promise<Connection | Refusal> {
+    if (process.platform === 'win32')
+      return { reason: 'Blackstart cannot reach a place by SSH from Windows. Run the command by hand, or use WSL.' };
+    const found = findProgram('ssh', env, cwd);
+    if ('problem' in found) return { reason: found.problem };
+    const home = this.#deps.processEnv['HOME'] ?? homedir();
+    const accepted = this.#deps.acceptedKeys();
+    const setting = { program: found.path, target, home, cwd, env: { ...this.#login, ...env }, accepted };
+    return this.#connections.reach(setting, signal);
+  }
+
+  async #runPrepared(request: ToolRequest, remote: ReadonlyMap<number, RemoteStage>): Promise<ToolOutcome> {
+    const login = Object.entries(this.#login).flatMap(([name, value]) =>
+      name in request.env ? [] : `${name}=${value}`,
+    );
+    const stages = request.stages.map((argv, index) => remote.get(index)?.argv(login) ?? argv);
+    const names = request.stages.map((argv, index) =>
+      remote.has(index) ? `ssh ${argv.at(-2) ?? ''}` : basename(argv[0] ?? ''),
+    );
+    const outcome = await this.#deps.runTool({ ...request, stages, names }).catch(async (thrown: unknown) => {
+      await Promise.all([...remote.values()].map((stage) => stage.stop()));
+      throw thrown;
+    });
+    if (request.letGo?.aborted === true) return outcome;
+    const asked = [...remote].map(async ([index, stage]) => {
+      if (outcome.how !== 'exited') return stage.stop();
+      const { exitCode, signal } = outcome.stages[index] ?? {};
+      return exitCode === SSH_FAILED || signal !== null ? stage.explainEnd() : null;
+    });
+    const problems = (await Promise.all(asked)).filter((one) => one !== null);
+    const worst = problems.find(({ problem }) => problem.kind === 'lost') ?? problems[0];
+    const ran = outcome.stages.map((stage, index) => (remote.has(index) ? { ...stage, program: 'ssh' } : stage));
+    if (worst === undefined) return { ...outcome, stages: ran };
+    const reason = outcome.how === 'exited' ? worst.reason : `${outcome.reason ?? ''} ${worst.reason}`;
+    return { ...outcome, stages: ran, ok: false, ssh: worst.problem, reason: request.redactor.text(reason) };
+  }
+}
+
+/** Without a refusal, the hosts were only to be reached. */
+async function withoutStart(request: ToolRequest, refusal: Refusal | null): Promise<ToolOutcome> {
+  const isStopped = request.signal?.aborted === true;
+  const reason = isStopped ? 'It was stopped before it began.' : (refusal?.reason ?? null);
+  return {
+    how: reason === null ? 'exited' : 'not-started',
+    ok: reason === null,
+    reason: reason === null ? null : request.redactor.text(reason),
+    ...(refusal?.problem === undefined || isStopped ? {} : { ssh: refusal.problem }),
+    stages: request.stages.map(() => ({ program: null, exitCode: null, signal: null })),
+    durationMs: 0,
+    stdout: { text: '', truncated: false },
+    stderr: { text: '', truncated: false },
+    output: await request.output.finish(),
+    survivors: [],
+  };
+}

@@ -1,0 +1,32 @@
+/** The host keys that people have accepted on this laptop. The journal is the only place that holds them. */
+import { EngineError } from '../../../contract/errors.ts';
+import { HostKey } from '../../../contract/host-key.ts';
+import type { Journal, JournalReader } from './journal.ts';
+
+const ACCEPTED = 'host.accepted';
+
+/** Gives the newest key of each host, whether it was accepted in a run or outside of one. */
+export function createHostKeyReader(journal: Pick<JournalReader, 'events' | 'head'>): () => HostKey[] {
+  const keys = new Map<string, HostKey>();
+  let after = 0;
+  return () => {
+    const until = journal.head.size;
+    for (const { data } of journal.events({ after, until, types: [ACCEPTED] })) {
+      const key = HostKey.parse(data);
+      keys.set(key.host, key);
+    }
+    after = until;
+    return [...keys.values()];
+  };
+}
+
+/** Outside of a run. @throws EngineError `usage` without a name */
+export function acceptHostKey(journal: Journal, key: HostKey, said: { by: string; unattended: boolean }): void {
+  const by = said.by.trim();
+  if (by === '')
+    throw new EngineError('usage', 'The name of the person who accepts the host key is missing.', {
+      hint: 'Give your name. The record keeps it.',
+    });
+  const actor = said.unattended ? 'unattended' : `person/${by}`;
+  journal.append({ type: ACCEPTED, run: null, actor, data: { ...key, by, unattended: said.unattended } });
+}

@@ -1,0 +1,173 @@
+/** Live runs and checks at a place by SSH, against real OpenSSH servers. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { stringify } from 'yaml';
+import { z } from 'zod';
+import { ReadinessReport } from '../../electron/contract/readiness.ts';
+import { RunDocument } from '../../electron/contract/run.ts';
+import { sitAt } from '../support/at-terminal.ts';
+import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
+import { isLongRun } from '../support/property-seed.ts';
+import { CAN_RUN_SSHD, type SshHost, SshLab } from '../support/ssh-host.ts';
+import { runbookText, writeSystem } from '../support/system-folder.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
+
+let lab: SshLab;
+let cli: CommandFolder;
+const books = (): string[] => ['--runbooks', join(cli.folder, 'shop')];
+const LIVE = ['--mode', 'live', '--operator', 'Kim', '--outage-at', new Date().toISOString()];
+const ANYWAY = ['--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test'];
+
+function write(server: object, steps: object[], system: object = {}): void {
+  const whole = runbookText(
+    'whole',
+    steps.map((step) => ({ kind: 'run', on: 'server', ...step })),
+  );
+  writeSystem(join(cli.folder, 'shop'), { places: { server }, ...system }, { whole });
+}
+const direct = ({ address, port }: SshHost) => ({ ssh: `root@${address}`, port });
+const keysOf = (...hosts: SshHost[]) => ({
+  host_keys: Object.fromEntries(hosts.map((host) => [host.name, { fingerprint: host.fingerprint(), by: 'Ada' }])),
+});
+
+async function carry(words: string[], answers: object = {}) {
+  const said = await cli.run(
+    ...words,
+    ...books(),
+    '--answers',
+    cli.write('answers.yaml', stringify(answers)),
+    '--json',
+  );
+  expect(said.stdout, said.stderr).not.toBe('');
+  return { ...said, ...z.object({ run: RunDocument }).parse(said.json()) };
+}
+const enrolKim = () => cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSWORD');
+const start = (answers?: object) => carry(['run', 'whole', ...LIVE, ...ANYWAY], answers);
+const resume = (id: string, answers?: object) => carry(['resume', id, '--operator', 'Kim'], answers);
+
+describe.runIf(CAN_RUN_SSHD)('a place by SSH', { timeout: 180_000 }, () => {
+  beforeEach(() => {
+    lab = new SshLab();
+    cli = commandFolder({ HOME: lab.home, PASSWORD: "it's a secret" });
+  });
+  afterEach(() => {
+    lab.close();
+    cli.remove();
+  });
+
+  it('waits for a new host key, takes only the exact fingerprint, and keeps it in a record that verifies', async () => {
+    const host = await lab.onLoopback();
+    const copy = join(host.home, 'copy');
+    const secrets = { password: { sources: [{ env: 'PASSWORD' }] } };
+    write(direct(host), [{ id: 'copy', run: ['cp', '{{secret_file:password}}', copy] }], { secrets });
+    await enrolKim();
+    const wrong = `SHA256:${'A'.repeat(43)}`;
+    const first = await start({ host_keys: { [host.name]: { fingerprint: wrong, by: 'Ada' } } });
+    expect([first.status, first.run.steps[0]?.state, host.logins()]).toEqual([5, 'waiting', 0]);
+    expect(first.run.steps[0]?.reason).toContain(`${host.name} is new: ${host.fingerprint()}`);
+    expect((await resume(first.run.id, keysOf(host))).run.state).toBe('succeeded');
+    expect(readFileSync(copy, 'utf8')).toBe("it's a secret");
+    expect((await start()).run.state).toBe('succeeded');
+    expect(existsSync(lab.knownHosts)).toBe(false);
+    const bundle = join(cli.folder, 'bundle.zip');
+    for (const words of [['verify'], ['export', first.run.id, '--output', bundle], ['verify-bundle', bundle]]) {
+      const { status, stderr } = await cli.run('record', ...words);
+      expect(status, stderr).toBe(0);
+    }
+  });
+
+  it('calls the check of the place unknown until its key is accepted, and again when it has changed', async () => {
+    const host = await lab.onLoopback();
+    write(direct(host), [{ id: 'say', run: ['true'] }]);
+    const check = async (...more: string[]) => {
+      const said = await cli.run('ready', 'whole', ...books(), '--only', 'place-server', '--json', ...more);
+      return ReadinessReport.parse(said.json()).checks.find(({ id }) => id === 'place-server');
+    };
+    const former = host.fingerprint();
+    const accept = ['--accept-host-key', former, '--by', 'Ada'];
+    expect(await check()).toMatchObject({
+      outcome: 'unknown',
+      summary: expect.stringContaining(`--accept-host-key ${former}`),
+    });
+    expect(await check(...accept)).toMatchObject({ outcome: 'pass' });
+    await host.rebuild();
+    const host_key = { fingerprint: host.fingerprint(), former };
+    expect(await check(...accept)).toMatchObject({ outcome: 'unknown', evidence: { host_key } });
+  });
+
+  it('leaves a row whose connection was lost to a person, and goes on with that row', async () => {
+    const host = await lab.onLoopback();
+    const script =
+      'echo "$0" >>~/rows; [ "$0" = a ] || [ -e ~/go ] || { touch ~/waits; until [ -e ~/go ]; do sleep 0.1; done; }';
+    const rows = { for_each: [{ name: 'a' }, { name: 'b' }], on_fail: { retry: 2 } };
+    write(direct(host), [{ id: 'work', ...rows, run: ['sh', '-c', script, '{{row.name}}'] }]);
+    await enrolKim();
+    const running = start(keysOf(host));
+    await Promise.race([running, vi.waitUntil(() => existsSync(join(host.home, 'waits')), 60_000)]);
+    host.dropConnections();
+    const { run } = await running;
+    expect(run.steps[0]).toMatchObject({ state: 'unknown', reason: expect.stringContaining('was lost') });
+    writeFileSync(join(host.home, 'go'), '');
+    const again = { failures: { work: [{ do: 'retry', reason: 'It is back', by: 'Kim' }] } };
+    expect((await resume(run.id, again)).run.state).toBe('succeeded');
+    expect(readFileSync(join(host.home, 'rows'), 'utf8')).toBe('a\nb\nb\n');
+  });
+
+  it.runIf(isLongRun)('asks at the terminal before the work of a step whose check goes to the host', async () => {
+    const host = await lab.onLoopback();
+    const done = join(cli.folder, 'done');
+    write(
+      { ssh: 'root@shop.invalid' },
+      [{ id: 'work', on: 'laptop', run: ['mkdir', done], verify: [{ run: ['true'], on: 'server' }] }],
+      { rehearsal: { places: { server: direct(host) } } },
+    );
+    const env = { PATH: process.env['PATH'] ?? '', HOME: lab.home };
+    const kim = sitAt(['run', 'whole', '--mode', 'rehearsal', ...books(), '--data-dir', cli.data], {
+      env,
+      cwd: cli.folder,
+    });
+    await kim.at(host.fingerprint());
+    expect(existsSync(done)).toBe(false);
+    await kim.at('Type yes to accept this key', 'yes');
+    expect((await kim.end()).status).toBe(0);
+  });
+
+  it.runIf(isLongRun)(
+    'asks for both keys behind a jump host, survives a cut cable, and notices a rebuilt host',
+    async () => {
+      const { jump, host, setLink } = await lab.behindJumpHost();
+      lab.configure(`IdentityFile ${lab.identity}`, 'ServerAliveInterval 2', 'StrictHostKeyChecking accept-new');
+      const script = 'echo once >>~/copies; until [ -e ~/go ]; do sleep 0.1; done';
+      const server = { ssh: `root@${host.address}`, via: `root@${jump.address}:${jump.port}` };
+      write(server, [{ id: 'work', run: ['sh', '-c', script], on_fail: { retry: 1 } }]);
+      const reasonOf = ({ run }: { run: RunDocument }) => `${run.steps[0]?.state}: ${run.steps[0]?.reason}`;
+      await enrolKim();
+      const first = await start();
+      const { id } = first.run;
+      expect(reasonOf(first)).toContain(`waiting: The host key of ${jump.name} is new: ${jump.fingerprint()}`);
+      expect(reasonOf(await resume(id, keysOf(jump)))).toContain(`${host.name} is new: ${host.fingerprint()}`);
+
+      const running = resume(id, keysOf(host));
+      await vi.waitUntil(() => existsSync(join(host.home, 'copies')), 60_000);
+      setLink('down');
+      expect(reasonOf(await running)).toContain('unknown: The connection to root@192.0.2.2 was lost');
+      setLink('up');
+      const again = { failures: { work: [{ do: 'retry', reason: 'It is back', by: 'Kim' }] } };
+      expect(reasonOf(await resume(id, again))).toContain('failed: An earlier attempt of this step is still running');
+      expect(readFileSync(join(host.home, 'copies'), 'utf8')).toBe('once\n');
+      writeFileSync(join(host.home, 'go'), '');
+
+      const former = host.fingerprint();
+      await host.rebuild();
+      expect(reasonOf(await resume(id, again))).toMatch(
+        `has changed: it is now ${host.fingerprint()} (ssh-ed25519), and it was ${former}`,
+      );
+      expect((await resume(id, keysOf(host))).run.state).toBe('succeeded');
+      await jump.rebuild();
+      expect(reasonOf(await start())).toContain(`waiting: The host key of ${jump.name} has changed`);
+    },
+  );
+});

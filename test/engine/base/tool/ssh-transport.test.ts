@@ -1,0 +1,186 @@
+/** Commands at a place, over a real OpenSSH server on loopback. */
+import { execFileSync } from 'node:child_process';
+import { createHash, randomBytes } from 'node:crypto';
+import { appendFileSync, chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { createSecretStore } from '../../../../electron/engine/base/secrets/secret-store.ts';
+import { createRunTool } from '../../../../electron/engine/base/tool/run-tool.ts';
+import { PLACE_OPTION } from '../../../../electron/engine/base/tool/ssh-place.ts';
+import { SshTransport } from '../../../../electron/engine/base/tool/ssh/ssh-transport.ts';
+import type { ToolRequest } from '../../../../electron/engine/base/tool/tool.ts';
+import { writeSecretFile } from '../../../../electron/engine/record/credentials/secret-file.ts';
+import { storeSecret } from '../../../../electron/engine/record/credentials/obtain-secret.ts';
+import { isLongRun } from '../../../support/property-seed.ts';
+import { CAN_RUN_SSHD, type SshHost, SshLab } from '../../../support/ssh-host.ts';
+import { livingWith, toolRequest } from '../../../support/tool-request.ts';
+
+const TOOLS = isLongRun ? ['coreutils', 'BusyBox'] : ['coreutils'];
+
+describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeout: 90_000 }, (tools) => {
+  let lab: SshLab;
+  let host: SshHost;
+  let ssh: SshTransport;
+  const open = (env: object = {}): SshTransport =>
+    new SshTransport({ runTool: createRunTool(), processEnv: { HOME: lab.home, ...env }, acceptedKeys: () => [] });
+  const there = (...words: string[]): string[] => [
+    ...['ssh', `${PLACE_OPTION}server`, '-p', String(host.port), '--', 'root@127.0.0.1'],
+    words
+      .map((word) => `'${word.replaceAll("'", String.raw`'\''`)}'`)
+      .join(' ')
+      .replace(/'(runuser|-u|--)'/gu, '$1'),
+  ];
+  const run = (words: string[], more: Partial<ToolRequest> = {}) => ssh.runTool(toolRequest(there(...words), more));
+  const inHome = (name: string): string => join(host.home, name);
+  const appears = (name: string) => vi.waitUntil(() => existsSync(inHome(name)), 30_000);
+
+  beforeAll(async () => {
+    lab = new SshLab();
+    host = await lab.onLoopback();
+    writeFileSync(lab.knownHosts, `${host.name} ${host.publicKey()}\n`);
+    writeFileSync(inHome('.bashrc'), 'touch ~/greeted; echo Welcome; printf "no line end"; echo Warning >&2\n');
+    if (tools === 'BusyBox') {
+      execFileSync('sh', ['-c', 'mkdir bin && busybox --install -s bin && ln -s /usr/sbin/runuser bin/'], {
+        cwd: host.home,
+      });
+      chmodSync(lab.folder, 0o711);
+      appendFileSync(inHome('.bashrc'), 'PATH=~/bin\n');
+    }
+    ssh = open();
+  });
+  afterAll(() => {
+    ssh.close();
+    lab.close();
+  });
+
+  it('gets its arguments as written, prints nothing of the login shell, and logs in once', async () => {
+    const words = ['', ' a  b ', "it's", '"$HOME" `id` $(id)', '\\n\\', 'one\ntwo', '*', '-n', '!!', 'größe 🙂', '%s'];
+    const outcome = await run(['printf', '[%s]', ...words]);
+    expect([outcome.stdout.text, outcome.stderr.text]).toEqual([words.map((word) => `[${word}]`).join(''), '']);
+    expect(await run(['sh', '-c', 'exit 3'])).toMatchObject({ reason: 'ssh root@127.0.0.1 ended with exit code 3' });
+    expect([host.logins(), existsSync(inHome('greeted'))]).toEqual([1, true]);
+  });
+
+  it('carries any bytes through a pipe, there and back', async () => {
+    const bytes = randomBytes(isLongRun ? 100_000_000 : 3_000_000);
+    const outcome = await run([], { stages: [there('cat'), ['cat'], there('sha256sum')], stdin: { bytes } });
+    expect(outcome.stdout.text).toBe(`${createHash('sha256').update(bytes).digest('hex')}  -\n`);
+    expect(await run(['head', '-c', '2'], { stdin: { bytes } })).toMatchObject({ ok: true });
+  });
+
+  it('tells the exit status 255 from a host that cannot be reached', async () => {
+    const own = await run(['sh', '-c', 'exit 255']);
+    expect([own.how, own.stages[0]?.exitCode, own.ssh]).toEqual(['exited', 255, undefined]);
+    const asNobody = there('true').with(-2, 'no-such-account@127.0.0.1');
+    const refused = await run([], { stages: [['touch', inHome('first')], asNobody] });
+    expect(refused).toMatchObject({ how: 'not-started', ssh: { kind: 'unreachable' } });
+    expect(refused.reason).toContain('Permission denied');
+    expect(existsSync(inHome('first'))).toBe(false);
+  });
+
+  it.each(['-oProxyCommand=false', 'root@-oX', 'a b', 'a;b', '$(false)', 'a,-b'])(
+    'refuses the address %s',
+    async (value) => {
+      for (const argv of [there('true').with(-2, value), there('true').toSpliced(2, 0, '-J', value)]) {
+        const outcome = await ssh.runTool(toolRequest(argv));
+        expect([outcome.how, outcome.reason]).toEqual(['not-started', expect.stringContaining(`"${value}" is not`)]);
+      }
+    },
+  );
+
+  it('gives each account a private copy of a secret, and removes it', async () => {
+    const secrets = createSecretStore();
+    const value = Buffer.from("it's 100%\\n\0\xff secret", 'latin1');
+    const file = writeSecretFile(
+      storeSecret('key', { sources: ['prompt'] }, Buffer.from(value), 'test', secrets),
+      lab.folder,
+    );
+    onTestFinished(() => file.remove());
+    const show = ['sh', '-c', 'stat -c "%n %U %a" "$0"; base64 "$0"; exec "$@"', file.path];
+    const outcome = await run([...show, 'runuser', '-u', 'nobody', '--', ...show, 'sh', '-c', 'kill -9 0']);
+    const words = outcome.stdout.text.trim().split(/\s+/u);
+    const copy = (owner: string) => [expect.stringMatching(/^\/dev\/shm\//u), owner, '600', value.toString('base64')];
+    expect(words).toEqual([...copy('root'), ...copy('nobody')]);
+    expect(words.filter((word) => word.startsWith('/') && existsSync(word))).toEqual([]);
+  });
+
+  it('ends the program with its children, also one that has left its session', async () => {
+    const stop = new AbortController();
+    const mark = `CHILD_OF=${lab.folder}`;
+    const script = '(setsid sleep 600 &); sleep 600 & touch ~/waits; wait';
+    const running = run(['env', mark, 'sh', '-c', script], { signal: stop.signal });
+    await appears('waits');
+    expect(livingWith(mark).length).toBeGreaterThanOrEqual(3);
+    stop.abort();
+    expect(await running).toMatchObject({ how: 'killed', reason: 'ssh root@127.0.0.1 was stopped.' });
+    expect(livingWith(mark)).toEqual([]);
+  });
+
+  it.runIf(isLongRun)('kills a program that ignores the end of its time', async () => {
+    const mark = `STUBBORN=${lab.folder}`;
+    const outcome = await run(['env', mark, 'sh', '-c', 'trap "" TERM; touch ~/deaf; sleep 600'], { timeoutMs: 3000 });
+    expect([outcome.how, outcome.ssh, existsSync(inHome('deaf')), livingWith(mark)]).toEqual([
+      'timed-out',
+      undefined,
+      true,
+      [],
+    ]);
+  });
+
+  it('calls a lost connection unknown, and starts no second copy while the first runs', async () => {
+    const words = ['sh', '-c', 'echo once >>~/copies; until [ -e ~/go ]; do sleep 0.1; done'];
+    const exclusive = lab.folder;
+    const running = run(words, { exclusive });
+    await appears('copies');
+    host.dropConnections();
+    expect(await running).toMatchObject({ ok: false, ssh: { kind: 'lost' } });
+    expect(await run(words, { exclusive })).toMatchObject({ how: 'not-started', ssh: { kind: 'busy' } });
+    writeFileSync(inHome('go'), '');
+    await vi.waitUntil(async () => (await run(words, { exclusive })).ok, 30_000);
+    expect(readFileSync(inHome('copies'), 'utf8')).toBe('once\nonce\n');
+  });
+
+  it('never shows the program an end of an input that was cut off', async () => {
+    const mark = `READER=${lab.folder}`;
+    const reader = there(
+      'env',
+      mark,
+      'sh',
+      '-c',
+      'head -c 1 >/dev/null; touch ~/reads; cat >/dev/null; touch ~/commits',
+    );
+    const running = run([], { stages: [['yes'], reader] });
+    await appears('reads');
+    host.dropConnections();
+    expect(await running).toMatchObject({ ssh: { kind: 'lost' } });
+    await vi.waitUntil(() => livingWith(mark).length === 0, 30_000);
+    expect(existsSync(inHome('commits'))).toBe(false);
+  });
+
+  it('answers a program on a terminal', async () => {
+    const outcome = await run(['sh', '-c', 'test -t 0 && read -r word && echo "got $word"'], {
+      tty: { columns: 80, rows: 24 },
+      onSpawn: ({ type }) => type?.('yes\r'),
+    });
+    expect(outcome.stdout.text).toContain('got yes');
+  });
+
+  it("logs in by the agent and a host's nickname, and lets no setting accept a changed key", async () => {
+    const socket = join(lab.folder, 'agent');
+    const agent = lab.start('ssh-agent', '-D', '-a', socket);
+    await vi.waitUntil(() => existsSync(socket), 30_000);
+    execFileSync('ssh-add', ['-q', lab.identity], { env: { PATH: process.env['PATH'], SSH_AUTH_SOCK: socket } });
+    lab.configure('StrictHostKeyChecking no', 'Host shop', 'HostName 127.0.0.1', `Port ${host.port}`, 'User root');
+    const withAgent = open({ SSH_AUTH_SOCK: socket });
+    onTestFinished(() => {
+      agent.kill();
+      withAgent.close();
+    });
+    const request = () => toolRequest(['ssh', `${PLACE_OPTION}server`, '-J', '', '--', 'shop', 'true']);
+    expect(await withAgent.runTool(request())).toMatchObject({ ok: true });
+    const former = host.fingerprint();
+    await host.rebuild();
+    const key = { host: host.name, fingerprint: host.fingerprint(), former };
+    expect(await withAgent.runTool(request())).toMatchObject({ how: 'not-started', ssh: { kind: 'host-key', key } });
+  });
+});

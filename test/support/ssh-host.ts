@@ -1,0 +1,204 @@
+/** Real OpenSSH servers that a test starts itself, with their own settings, keys and home folders. Only root can. */
+import { type ChildProcess, execFileSync, spawn, type StdioOptions } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { vi } from 'vitest';
+import { z } from 'zod';
+import { attempt } from '../../electron/engine/base/platform/attempt.ts';
+import { livingWith } from './tool-request.ts';
+
+const SSHD = '/usr/sbin/sshd';
+export const CAN_RUN_SSHD = process.getuid?.() === 0 && existsSync(SSHD);
+
+export interface SshHost {
+  address: string;
+  port: number;
+  /** As `known_hosts` and the answers file name it. */
+  name: string;
+  /** Of whoever logs in. */
+  home: string;
+  /** Words before a command that runs in the host's network. */
+  inside: readonly string[];
+  fingerprint(): string;
+  /** `TYPE KEY`. */
+  publicKey(): string;
+  logins(): number;
+  /** Ends the server's side of every connection, and leaves the programs running. */
+  dropConnections(): void;
+  /** Starts the server again with a new host key. */
+  rebuild(): Promise<void>;
+}
+
+export interface JumpedHost {
+  jump: SshHost;
+  /** Only the jump host has a route to it. */
+  host: SshHost;
+  /** Takes the cable between the two out, or puts it back. Nobody is told. */
+  setLink(state: 'up' | 'down'): void;
+}
+
+const run = (...[program = '', ...words]: readonly string[]): string =>
+  execFileSync(program, words, { encoding: 'utf8', stdio: 'pipe' });
+
+function makeKey(path: string): void {
+  rmSync(path, { force: true });
+  run('ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', path);
+}
+
+async function freePort(): Promise<number> {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = z.object({ port: z.number() }).parse(server.address());
+  await once(server.close(), 'close');
+  return port;
+}
+
+/** A laptop's home folder with a key, and the hosts that let this key in as root. */
+export class SshLab {
+  readonly folder = mkdtempSync(join(tmpdir(), 'ssh-lab-'));
+  /** `HOME` for Blackstart. */
+  readonly home = join(this.folder, 'laptop');
+  readonly identity = join(this.home, '.ssh', 'key');
+  readonly knownHosts = join(this.home, '.ssh', 'known_hosts');
+  /** Everything that the lab starts carries this, so that nothing is left of it. */
+  readonly #mark = `SSH_LAB=${this.folder}`;
+  readonly #servers: SshServer[] = [];
+
+  constructor() {
+    mkdirSync(join(this.home, '.ssh'), { recursive: true, mode: 0o700 });
+    makeKey(this.identity);
+    this.configure(`IdentityFile ${this.identity}`);
+  }
+
+  /** Writes the laptop's `~/.ssh/config`. OpenSSH ignores `HOME`, so the real account's keys and hosts are kept out by name. */
+  configure(...lines: string[]): void {
+    const own = [`UserKnownHostsFile ${this.knownHosts}`, 'GlobalKnownHostsFile none', 'IdentityFile none'];
+    writeFileSync(join(this.home, '.ssh', 'config'), [...own, ...lines, ''].join('\n'), { mode: 0o600 });
+  }
+
+  start(...[program = '', ...words]: readonly string[]): ChildProcess {
+    return spawn(program, words, { env: { PATH: process.env['PATH'], SSH_LAB: this.folder }, stdio: 'ignore' });
+  }
+
+  async onLoopback(): Promise<SshHost> {
+    return this.#startHost('127.0.0.1', await freePort(), []);
+  }
+
+  /**
+   * Two networks of their own, joined by a cable. The jump host's door is a port on this machine's loopback, which is the only
+   * thing here that changes: its sessions run in the first network, and the host lives in the second.
+   */
+  async behindJumpHost(): Promise<JumpedHost> {
+    const [near, far] = [await this.#startNetwork(), await this.#startNetwork()];
+    run(...near.inside, 'ip', 'link', 'add', 'cable', 'type', 'veth', 'peer', 'name', 'cable', 'netns', far.pid);
+    for (const [index, { inside }] of [near, far].entries()) {
+      run(...inside, 'ip', 'address', 'add', `192.0.2.${index + 1}/24`, 'dev', 'cable');
+      for (const link of ['lo', 'cable']) run(...inside, 'ip', 'link', 'set', link, 'up');
+    }
+    return {
+      jump: await this.#startHost('127.0.0.1', await freePort(), near.inside),
+      host: await this.#startHost('192.0.2.2', 22, far.inside),
+      setLink: (state) => void run(...far.inside, 'ip', 'link', 'set', 'cable', state),
+    };
+  }
+
+  async #startNetwork(): Promise<{ pid: string; inside: string[] }> {
+    const pid = String(this.start('unshare', '--net', 'sleep', '3600').pid);
+    await vi.waitUntil(() => readFileSync(`/proc/${pid}/comm`, 'utf8') === 'sleep\n', 20_000);
+    return { pid, inside: ['nsenter', `--net=/proc/${pid}/ns/net`] };
+  }
+
+  async #startHost(address: string, port: number, inside: readonly string[]): Promise<SshHost> {
+    const folder = join(this.folder, `host-${this.#servers.length}`);
+    const [home, key, log, config] = [
+      join(folder, 'home'),
+      join(folder, 'key'),
+      join(folder, 'log'),
+      join(folder, 'config'),
+    ];
+    mkdirSync(home, { recursive: true });
+    mkdirSync('/run/sshd', { recursive: true, mode: 0o755 });
+    const settings = [
+      ...[`ListenAddress ${address}:${port}`, `HostKey ${key}`, `AuthorizedKeysFile ${this.identity}.pub`],
+      ...['PidFile none', 'StrictModes no', 'UsePAM no', 'PermitUserRC no', `SetEnv HOME=${home} ${this.#mark}`],
+    ];
+    writeFileSync(config, `${settings.join('\n')}\n`);
+    makeKey(key);
+    const server = new SshServer([...inside, SSHD, '-f', config, '-E', log], log);
+    await (address === '127.0.0.1' ? server.serveOnLoopback(port) : server.listen());
+    this.#servers.push(server);
+    return {
+      ...{ address, port, home, inside, name: port === 22 ? address : `[${address}]:${port}` },
+      fingerprint: () => run('ssh-keygen', '-lf', `${key}.pub`).split(' ')[1] ?? '',
+      publicKey: () => readFileSync(`${key}.pub`, 'utf8').split(' ').slice(0, 2).join(' '),
+      logins: () => (attempt(() => readFileSync(log, 'utf8')) ?? '').split('Accepted publickey').length - 1,
+      dropConnections: () => server.dropConnections(),
+      rebuild: async () => {
+        server.dropConnections();
+        makeKey(key);
+        await server.reload();
+      },
+    };
+  }
+
+  close(): void {
+    for (const server of this.#servers) server.close();
+    for (const pid of livingWith(this.#mark)) attempt(() => process.kill(pid, 'SIGKILL'));
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+}
+
+/** On loopback, each connection is handed to an `sshd -i`, which may live in another network. Elsewhere `sshd` listens itself. */
+class SshServer {
+  readonly #argv: readonly string[];
+  readonly #log: string;
+  readonly #sessions: ChildProcess[] = [];
+  readonly #door = createServer({ pauseOnConnect: true }, (socket) => {
+    this.#sessions.push(this.#spawn('-i', [socket, socket, 'ignore']));
+    socket.destroy();
+  });
+  #listener: ChildProcess | null = null;
+
+  constructor(argv: readonly string[], log: string) {
+    this.#argv = argv;
+    this.#log = log;
+  }
+
+  #spawn(flag: string, stdio: StdioOptions): ChildProcess {
+    const [program = '', ...words] = this.#argv;
+    return spawn(program, [...words, flag], { env: { PATH: process.env['PATH'] }, stdio });
+  }
+
+  async serveOnLoopback(port: number): Promise<void> {
+    await once(this.#door.listen(port, '127.0.0.1'), 'listening');
+  }
+
+  async listen(): Promise<void> {
+    writeFileSync(this.#log, '');
+    this.#listener = this.#spawn('-D', 'ignore');
+    await vi.waitUntil(() => readFileSync(this.#log, 'utf8').includes('Server listening'), 20_000);
+  }
+
+  dropConnections(): void {
+    for (const session of this.#sessions.splice(0)) session.kill();
+    const pid = this.#listener?.pid;
+    const children = pid === undefined ? '' : readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8');
+    for (const child of children.match(/\d+/gu) ?? []) attempt(() => process.kill(Number(child)));
+  }
+
+  async reload(): Promise<void> {
+    if (this.#listener === null) return;
+    this.#listener.kill();
+    await once(this.#listener, 'exit');
+    await this.listen();
+  }
+
+  close(): void {
+    this.dropConnections();
+    this.#listener?.kill();
+    this.#door.close();
+  }
+}
