@@ -89,7 +89,7 @@ function Body({
     <>
       {head}
       {failed ? <StepFailure run={run} view={view} step={step} /> : !isProseLast && <Prose text={step.prose} />}
-      {!failed && step.reason !== undefined && step.reason !== '' && (
+      {!failed && step.waiting_for !== 'host-key' && step.reason !== undefined && step.reason !== '' && (
         <Notice tone={step.state === 'unknown' ? 'amber' : 'grey'} shape={stepStatusLabel(step).shape}>
           {escapeInvisible(reasonLine(step, step.reason))}
         </Notice>
