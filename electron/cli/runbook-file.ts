@@ -8,9 +8,13 @@ import type { LintReport } from '../contract/runbook.ts';
 
 export const OUT_OPTION = ['--out <path>', 'the file or folder to write to; default: this folder'] as const;
 
+export function newRunbookPath(session: Session, id: string, out = '.'): string {
+  return session.path(out.endsWith('.md') ? out : join(out, `${id}${RUNBOOK_SUFFIX}`));
+}
+
 /** @returns the path of the new file */
 export function saveNewRunbook(session: Session, { id, text }: { id: string; text: string }, out = '.'): string {
-  const path = session.path(out.endsWith('.md') ? out : join(out, `${id}${RUNBOOK_SUFFIX}`));
+  const path = newRunbookPath(session, id, out);
   saveRunbook(path, text, null);
   return path;
 }

@@ -3,12 +3,18 @@ import { hash } from 'node:crypto';
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import { pluralize } from '../../contract/wording.ts';
-import { checkRunbookText, markReviewed, saveRunbook } from '../../engine/runbooks/authoring/save-runbook.ts';
+import {
+  checkRunbookText,
+  findFreeSystemFile,
+  markReviewed,
+  saveRunbook,
+  saveSystemFile,
+} from '../../engine/runbooks/authoring/save-runbook.ts';
 import { decodeTextOrThrow } from '../../engine/base/files/read-text-file.ts';
 import { unreviewedSteps } from '../../engine/runbooks/format/unreviewed.ts';
 import { CliCommand } from '../cli-command.ts';
 import { QuestionCancelled, Questions } from '../run-in-terminal/questions.ts';
-import { OUT_OPTION, saveNewRunbook } from '../runbook-file.ts';
+import { newRunbookPath, OUT_OPTION, saveNewRunbook } from '../runbook-file.ts';
 import { importDraft } from '../../engine/console/tasks/runbooks.ts';
 
 export function runbookImportCommand(): CliCommand {
@@ -19,13 +25,25 @@ export function runbookImportCommand(): CliCommand {
     .example('blackstart runbook import restore.sh')
     .handle(async (session, file: string, { out }: { out?: string }) => {
       const { terminal } = session;
-      const { id, text, format, steps, notes, summary } = await importDraft(session.path(file));
+      const placed = await importDraft(session.path(file), true);
+      const free = findFreeSystemFile(newRunbookPath(session, placed.id, out), placed.id);
+      const isTaken = placed.system !== null && free === null;
+      const { id, text, system, format, steps, notes, summary } = isTaken
+        ? await importDraft(session.path(file))
+        : placed;
       const path = saveNewRunbook(session, { id, text }, out);
+      const system_file = system === null ? null : free;
+      if (system !== null && free !== null) saveSystemFile(free, system);
       const { findings } = checkRunbookText(text, path, new Date());
-      terminal.document({ id, path, format, steps, notes, findings });
+      terminal.document({ id, path, system_file, format, steps, notes, findings });
       terminal.line(
         `Imported the ${format} as ${path}: ${pluralize(steps.commands, 'command', 'commands')}, ${pluralize(steps.by_hand, 'step', 'steps')} by hand.`,
       );
+      if (system_file !== null) terminal.line(`Its hosts are places in ${system_file}.`);
+      if (isTaken)
+        terminal.line(
+          `The system ${id} has a file there, which was not changed. So commands on other hosts are steps by hand.`,
+        );
       if (summary.length > 0) terminal.line('\nNot carried over as it was:');
       for (const note of summary) terminal.line(`  ${note}`);
       const errors = findings.filter(({ severity }) => severity === 'error');

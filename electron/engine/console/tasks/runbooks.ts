@@ -15,10 +15,10 @@ export async function composeRunbook(open: () => DataFolder, answers: NewRunbook
   return { ...writeNewRunbook(answers, currentAuthor(), known), known };
 }
 
-export async function importDraft(path: string) {
+export async function importDraft(path: string, withPlaces = false) {
   // Its parsers would slow down every start.
   const { importRunbook } = await import('../../runbooks/authoring/import-runbook.ts');
-  return importRunbook(path, currentAuthor());
+  return importRunbook(path, currentAuthor(), withPlaces);
 }
 
 /** What cannot be read of a broken runbook is null. */

@@ -3,6 +3,7 @@ import { fromMarkdown } from 'mdast-util-from-markdown';
 import { toString } from 'mdast-util-to-string';
 import type { ImportNote } from '../../../contract/authoring.ts';
 import { escapeMarkdown, formatFence, shorten } from './runbook-text.ts';
+import { findMachine, findOneOfSeveralMachines, findWayHome, meansLogin } from './machine-words.ts';
 import type { ProgramFields } from './shell/direct-command.ts';
 import { ShellTranslator, type Translated } from './shell/translator.ts';
 import type { CommandPiece, Piece, Source, TextPiece } from './source.ts';
@@ -50,6 +51,10 @@ function findMove(text: string, commands: string): string | undefined {
   });
 }
 
+const quote = (words: string): string => `"${shorten(words.replace(/^[.!]|[`\\]/gu, ''), 80)}"`;
+const unsureOfMachine = (words: string): string =>
+  `The page works ${quote(words)} too, and does not say where this command belongs. Find that out, and type it there.`;
+
 export class StepDrafter {
   readonly phases: DraftPhase[];
   readonly notes: ImportNote[];
@@ -63,17 +68,21 @@ export class StepDrafter {
   #headings: { depth: number; text: string }[] = [];
   #isTitleOfComment = false;
 
-  constructor({ pieces, notes, inputs = new Map() }: Source) {
+  constructor({ pieces, notes, inputs = new Map() }: Source, withPlaces: boolean) {
     this.phases = [this.#phase];
     this.notes = [...notes];
-    this.shell = new ShellTranslator(inputs);
+    this.shell = new ShellTranslator(inputs, withPlaces);
+    const [other] = pieces.flatMap(({ kind, text }) =>
+      kind === 'commands' ? [] : (findOneOfSeveralMachines(text) ?? []),
+    );
+    if (other !== undefined) this.shell.sessions.moveTo(unsureOfMachine(other), true);
     for (const [index, piece] of pieces.entries()) {
       if (piece.kind === 'commands') this.#addCommands(piece, pieces.slice(index + 1));
       else this.#addWords(piece, pieces[index + 1]);
     }
     this.#flush();
     for (const { fields } of this.phases.flatMap(({ steps }) => steps))
-      if (fields !== null) fields.cwd ??= this.shell.startFolder;
+      if (fields !== null && fields.on === undefined) fields.cwd ??= this.shell.startFolder;
     for (const name of this.shell.variables.asked.keys())
       if (!inputs.has(name))
         this.notes.push({
@@ -86,11 +95,7 @@ export class StepDrafter {
   #addWords({ kind, text, line, depth = 1 }: TextPiece, next: Piece | undefined): void {
     const isQuoted = text.endsWith('```');
     const leadsOn = next?.kind === 'commands' && next.runsIn !== 'script' && !isQuoted;
-    const elsewhere = isQuoted ? undefined : findMove(text, leadsOn ? next.text : '');
-    if (elsewhere !== undefined)
-      this.shell.leaveToPerson(
-        `The page says "${shorten(elsewhere.replace(/^[.!]|[`\\]/gu, ''), 80)}". Type this where the page means it.`,
-      );
+    if (!isQuoted) this.#followMove(text, leadsOn ? next.text : null, kind === 'instruction');
     if (kind === 'heading') {
       this.#flush();
       this.#phase = { title: shorten(text, 200), prose: [], steps: [] };
@@ -104,6 +109,24 @@ export class StepDrafter {
     if (leadsOn) return;
     if (kind === 'instruction') this.#addStep({ line, command: null, fields: null, context: [] });
     else this.#flush();
+  }
+
+  /** @param commands those that the words lead to */
+  #followMove(text: string, commands: string | null, isInstruction: boolean): void {
+    const { sessions } = this.shell;
+    const logsIn = /^(?:\$ )?ssh /u.test(commands ?? '');
+    const move = findMove(text, commands ?? '');
+    const named = logsIn ? undefined : findMachine(text, isInstruction || commands !== null);
+    const home = sessions.login === null ? undefined : findWayHome(text);
+    const said = home ?? named ?? move;
+    if (said === undefined) return;
+    const isMachine = said !== move || /\b(?:ssh|log|login|connect|on)\b/iu.test(said);
+    const reason = `The page says ${quote(said)}. Type this where the page means it.`;
+    if (!isMachine) sessions.leaveToPerson(reason);
+    else if (home !== undefined || sessions.login === null || !meansLogin(said, sessions.login.place)) {
+      const isGuess = move === undefined && commands === null && home === undefined;
+      sessions.moveTo(isGuess ? unsureOfMachine(said) : reason, isGuess);
+    } else if (move !== undefined && !/\bon\b/iu.test(move)) sessions.leaveToPerson(reason);
   }
 
   #addCommands(piece: CommandPiece, rest: readonly Piece[]): void {

@@ -18,6 +18,7 @@ import {
   formatBlock,
   formatFence,
   formatFrontMatter,
+  formatYaml,
   shorten,
   toId,
   type Author,
@@ -27,6 +28,8 @@ import { wordSet, tooDeepToImport } from './source.ts';
 export interface ImportedRunbook {
   id: string;
   text: string;
+  /** The system file with the hosts that steps run on; null when all run on this laptop. */
+  system: string | null;
   format: string;
   steps: { commands: number; by_hand: number };
   notes: ImportNote[];
@@ -37,6 +40,8 @@ export interface ImportedRunbook {
 const INTRODUCTION =
   'The steps name real systems, so a rehearsal only simulates them. Every planned time (`budget`) is a guess.';
 const RUNS_HERE = 'Commands run on this laptop, without the variables of your terminal. Check where the original ran.';
+const RUNS_THERE =
+  'The commands between "ssh" and "exit" run on that host, which is a place in the system file. They have no terminal, so sudo cannot ask for a password.';
 /** They are about the form of the draft, not about the original's commands. */
 const OWN_RULES = wordSet('unreviewed shell pace');
 /** The mistakes that are also mistakes when a person types the command. */
@@ -107,6 +112,11 @@ function formatDraft(
   return { text: `${parts.join('\n\n')}\n`, lines };
 }
 
+/** The draft is linted without its system file. */
+function withoutPlace(fields: DraftStep['fields']): DraftStep['fields'] {
+  return fields?.on === undefined ? fields : { ...fields, on: undefined, cwd: '/' };
+}
+
 /** Writes what the linter says beside each step. A command that the format cannot hold is left to a person. */
 function addLinterRemarks(front: string, drafter: StepDrafter, at: Date): void {
   const lint = (toBlock = blockOf): [DraftStep, LintFinding[]][] => {
@@ -121,7 +131,10 @@ function addLinterRemarks(front: string, drafter: StepDrafter, at: Date): void {
     blockOf(
       step.command === null
         ? step
-        : { ...step, fields: step.fields ?? { run: ['bash', '-c', escapeTemplate(step.command.slice(0, 4000))] } },
+        : {
+            ...step,
+            fields: withoutPlace(step.fields) ?? { run: ['bash', '-c', escapeTemplate(step.command.slice(0, 4000))] },
+          },
     );
   for (const [step, findings] of lint(asCommand)) {
     const known = findings.filter(({ rule }) => step.fields !== null || TYPED_RULES.test(rule));
@@ -143,22 +156,25 @@ function addLinterRemarks(front: string, drafter: StepDrafter, at: Date): void {
   }
 }
 
-/** @throws EngineError `not-found`; `refused` for a file that is no page, script or job, or that has nothing to do in it */
-export function importRunbook(path: string, author: Author): ImportedRunbook {
+/**
+ * @param withPlaces whether a system file can be written beside the draft; without one, a person types what belongs on another host
+ * @throws EngineError `not-found`; `refused` for a file that is no page, script or job, or that has nothing to do in it
+ */
+export function importRunbook(path: string, author: Author, withPlaces = false): ImportedRunbook {
   // Pages and scripts go through many parsers of others, each with a depth of its own at which it gives up.
-  const imported = nullIfTooDeep(() => importFile(path, author));
+  const imported = nullIfTooDeep(() => importFile(path, author, withPlaces));
   if (imported === null) throw tooDeepToImport();
   return imported;
 }
 
-function importFile(path: string, author: Author): ImportedRunbook {
+function importFile(path: string, author: Author, withPlaces: boolean): ImportedRunbook {
   const [name, original] = [basename(path), readTextFile(path, { largest: SIZE_LIMITS.document }).text];
   if (isRunbookText(original))
     throw new EngineError('refused', `The file ${name} is already a runbook.`, {
       hint: 'Add it with "blackstart runbook add".',
     });
   const source = readSource(original, name);
-  const drafter = new StepDrafter(source);
+  const drafter = new StepDrafter(source, withPlaces);
   const steps = drafter.phases.flatMap((phase) => phase.steps);
   if (steps.length === 0)
     throw new EngineError('refused', `No commands or instructions were found in ${name}.`, {
@@ -186,10 +202,14 @@ function importFile(path: string, author: Author): ImportedRunbook {
   addLinterRemarks(front, drafter, author.now);
   const commands = steps.filter(({ fields }) => fields !== null).length;
   const { notes } = drafter;
-  if (commands > 0) notes.push({ kind: 'changed', line: null, message: RUNS_HERE });
+  const used = steps.flatMap(({ fields }) => fields?.on ?? []);
+  const places = Object.fromEntries([...drafter.shell.sessions.places].filter(([place]) => used.includes(place)));
+  if (commands > used.length) notes.push({ kind: 'changed', line: null, message: RUNS_HERE });
+  if (used.length > 0) notes.push({ kind: 'changed', line: null, message: RUNS_THERE });
   return {
     id,
     text: formatDraft(front, drafter).text,
+    system: used.length === 0 ? null : `${formatYaml({ blackstart: 1, system: id, title, places })}\n`,
     format: source.format,
     steps: { commands, by_hand: steps.length - commands },
     notes,

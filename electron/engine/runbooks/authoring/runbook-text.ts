@@ -10,7 +10,7 @@ export interface Author {
 }
 
 /** Lists of words and small maps stand on one line, as people write them. */
-function formatYaml(value: object): string {
+export function formatYaml(value: object): string {
   const document = new Document(value, { aliasDuplicateObjects: false, compat: 'yaml-1.1' });
   const isOneLine = (node: unknown): boolean => isScalar(node) && !String(node.value).includes('\n');
   visit(document, {

@@ -1,7 +1,7 @@
 /** Writes a runbook into a person's own folder, and never over a text that they have not seen. */
 import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, realpathSync, statSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { RUNBOOK_SUFFIX } from '../format/library.ts';
@@ -10,6 +10,8 @@ import type { CheckedText } from '../../../contract/authoring.ts';
 import { lintRunbook } from '../format/lint.ts';
 import { parseOutline } from '../format/outline.ts';
 import { parseRunbook } from '../format/parse.ts';
+import { readBesideOnDisk } from '../format/includes.ts';
+import { findSystem, SYSTEM_FILE } from '../format/system/read-system.ts';
 
 /**
  * @param replaces digest of the file as it was opened; null for a new file
@@ -60,4 +62,16 @@ export function markReviewed(text: string, step: string): { text: string; sectio
   throw new EngineError('not-found', `The mark of the step ${step} was not found in this file.`, {
     hint: 'Delete "unreviewed: true" in your editor.',
   });
+}
+
+/** Where a new file of that system goes, beside a runbook; null when the system has one there, which is not ours to change. */
+export function findFreeSystemFile(runbook: string, system: string): string | null {
+  const { system: found, faults } = findSystem(system, readBesideOnDisk(runbook));
+  if (found !== null || faults.length > 0) return null;
+  const [own, plain] = [join(dirname(runbook), `${system}.${SYSTEM_FILE}`), join(dirname(runbook), SYSTEM_FILE)];
+  return [plain, own].find((path) => !existsSync(path)) ?? null;
+}
+
+export function saveSystemFile(path: string, text: string): void {
+  withDiskErrors('saving the system file', () => writeFileDurably(path, text, 0o644));
 }

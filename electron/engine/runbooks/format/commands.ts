@@ -182,7 +182,7 @@ function afterOptions(argv: readonly string[], from: number, valued: readonly st
 }
 
 /** What ssh sends is read by a shell on the other side, however many words it was here. */
-function remoteScript(program: string, argv: readonly string[], index: number): string | null {
+export function remoteScript(program: string, argv: readonly string[], index: number): string | null {
   if (program !== 'ssh') return null;
   const words = argv.slice(afterOptions(argv, index + 1, SSH_VALUED, 1));
   return words.length === 0 ? null : words.join(' ');
@@ -190,11 +190,16 @@ function remoteScript(program: string, argv: readonly string[], index: number): 
 
 /** The text that a shell is told to run with `-c`, or null. */
 export function inlineShellScript(program: string, args: readonly string[]): string | null {
-  if (program === 'su' || isShell(program)) {
+  if (program === 'su' || OTHER_LANGUAGES.has(program)) {
     const at = args.findIndex((arg) => /^-[a-z]*c$/u.test(arg) || arg === '-Command' || arg === '/c');
     return at < 0 ? null : (args[at + 1] ?? '');
   }
-  return null;
+  const at = isShell(program) ? args.findIndex((arg) => /^-[A-Za-z]*c[A-Za-z]*$/u.test(arg)) : -1;
+  if (at < 0) return null;
+  // The text is the first word that is no option, as in `bash -ceo pipefail TEXT`.
+  const isOption = (index: number): boolean =>
+    /^(?:[-+][A-Za-z]+|--)$/u.test(args[index] ?? '') || /^[-+][A-Za-z]*[oO][A-Za-z]*$/u.test(args[index - 1] ?? '');
+  return args.find((_, index) => index > at && !isOption(index)) ?? '';
 }
 
 /** Whether a shell reads the command's words before the program gets them: after `sh -c`, and on the far side of ssh. */

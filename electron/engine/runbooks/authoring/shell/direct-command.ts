@@ -5,7 +5,10 @@ import { isSecretName, REMOVED_SECRET } from '../find-secrets.ts';
 import { wordSet } from '../source.ts';
 import { SHELL_VARIABLES, type Value, type Variables } from './variables.ts';
 
-export type ProgramFields = Pick<StepOf<'run'>, 'run' | 'pipe' | 'stdin' | 'env' | 'cwd' | 'capture'>;
+export type ProgramFields = Pick<StepOf<'run'>, 'run' | 'pipe' | 'stdin' | 'env' | 'cwd' | 'capture'> & {
+  /** The name of a place. */
+  on?: string | undefined;
+};
 
 const BUILT_IN = wordSet(': command builtin type hash exit return local read history jobs declare typeset readonly');
 

@@ -1,6 +1,6 @@
 /** What a shell statement reads, and what it leaves behind for the statements after it. */
-import { forEachChild, type Command, type SyntaxNode } from 'unbash';
-import { programsStartedBy } from '../../format/commands.ts';
+import { forEachChild, parse, type Command, type Statement, type SyntaxNode } from 'unbash';
+import { inlineShellScript, programsStartedBy, remoteScript } from '../../format/commands.ts';
 import { wordSet } from '../source.ts';
 
 export interface Effects {
@@ -28,13 +28,15 @@ export function wordsOf({ name, args }: Command): string[] {
 }
 
 /** Whether later lines are typed into what this command opens: another machine, account, container or database. */
-export function opensSession(command: Command): boolean {
+function opensSession(command: Command): boolean {
   // In `sudo -iu postgres` the last of the joined options takes the value.
   const words = wordsOf(command).flatMap((word) =>
     /^-[AEHist]+[uipl]$/u.test(word) ? [word.slice(0, -1), `-${word.slice(-1)}`] : word,
   );
   const { program, args } = programsStartedBy(words).at(-1) ?? { program: '', args: words };
   if (command.redirects.some(({ operator }) => operator.startsWith('<')) || args.includes('--version')) return false;
+  const script = scriptGivenBy(words);
+  if (script !== null) return parse(script).commands.some((statement) => hasSession(statement.command));
   if (/^(?:psql|gitlab-psql|mysql|mariadb|mongo|mongosh)$/u.test(program))
     return !args.some((arg) => /^(?:-[A-Za-z1]{0,4}[cfel]$|-[cfe].|--(?:command|file|execute|eval|list))/u.test(arg));
   if (/^(?:(?:ba|z|a|da)?sh|python3?|irb)$/u.test(program)) return args.every((arg) => arg.startsWith('-'));
@@ -49,6 +51,19 @@ export function opensSession(command: Command): boolean {
     /^(?:ssh|mosh|sftp|su|sudo|doas|runuser|chroot|nsenter|newgrp|tmux|screen)$/u.test(program) ||
     /^(?:(?:compute )?ssh|ssm start-session|rsh|console)(?: |$)/u.test(args.join(' '))
   );
+}
+
+/** In a pipe, a program reads what the one before it prints, and ends by itself. */
+export function hasSession(node: Statement | Statement['command']): boolean {
+  return (node.type === 'AndOr' ? node.commands : [node]).some((one) => one.type === 'Command' && opensSession(one));
+}
+
+/** The text that the command hands to a shell, here or on another machine. */
+function scriptGivenBy(words: readonly string[]): string | null {
+  const scripts = programsStartedBy(words).map(
+    ({ program, args, index }) => inlineShellScript(program, args) ?? remoteScript(program, words, index),
+  );
+  return scripts.find((script) => script !== null) ?? null;
 }
 
 function hasRelativePath(words: readonly string[]): boolean {

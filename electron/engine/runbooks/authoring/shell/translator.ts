@@ -16,7 +16,9 @@ import { isSecretName, REMOVED_SECRET } from '../find-secrets.ts';
 import { escapeTemplate, shorten } from '../runbook-text.ts';
 import { lineAt, type CommandPiece, type SourceInput } from '../source.ts';
 import { assignedValue, toDirectCommand, type ProgramFields } from './direct-command.ts';
-import { DECLARATIONS, effectsOf, opensSession, wordsOf, type Effects } from './effects.ts';
+import { DECLARATIONS, effectsOf, hasSession, wordsOf, type Effects } from './effects.ts';
+import { Sessions } from './sessions.ts';
+import { readSshLogin } from './ssh-login.ts';
 import { markBlanks, removePrompts, unmarkBlanks } from './typed-commands.ts';
 import { SHELL_VARIABLES, TOOL_VARIABLE, Variables, type Value } from './variables.ts';
 
@@ -75,17 +77,15 @@ export class ShellTranslator {
   #cwd: string | undefined;
   #options: string[] = [];
   readonly #functions = new Map<string, { body: SyntaxNode; text: string }>();
-  /** Why commands are typed by hand from here on, the innermost last; `exit` ends one that was opened by a command. */
-  #sessions: { reason: string; endsWithExit: boolean }[] = [];
+  readonly sessions = new Sessions();
+  readonly #withPlaces: boolean;
+  /** Brings back the shell of this laptop after a login. */
+  #returnHome: (() => void) | null = null;
 
-  constructor(inputs: ReadonlyMap<string, SourceInput>) {
+  /** @param withPlaces whether the commands after `ssh HOST` become steps at a place; else a person types them */
+  constructor(inputs: ReadonlyMap<string, SourceInput>, withPlaces: boolean) {
     this.variables = new Variables(inputs);
-  }
-
-  /** All further commands of the page are typed by hand. */
-  leaveToPerson(reason: string): void {
-    if (this.#sessions.every(({ endsWithExit }) => endsWithExit))
-      this.#sessions.unshift({ reason, endsWithExit: false });
+    this.#withPlaces = withPlaces;
   }
 
   /** @param later the commands of the pieces after it */
@@ -106,23 +106,32 @@ export class ShellTranslator {
       return typed.hasOutput ? [...results, { kind: 'transcript', text: piece.text, line: piece.line }] : results;
     }
     const result = {
-      ...this.#byHand(this.#sessions.at(-1)?.reason ?? doubt, text),
+      ...this.#byHand(this.sessions.innermost?.reason ?? doubt, text),
       text: piece.text,
       line: piece.line,
     };
-    if (/(?:^|\s)(?:\\q|quit;?)\s*$/u.test(text) && this.#sessions.at(-1)?.endsWithExit === true) this.#sessions.pop();
-    else if (carriesOver(piece, script) || typed.host !== undefined)
-      this.leaveToPerson('It depends on commands that were typed by hand. Use the same terminal.');
+    const quits = /(?:^|\s)(?:\\q|quit;?)\s*$/u.test(text);
+    const mayLogOut = this.sessions.login !== null && /\b(?:exit|logout)\b/u.test(text);
+    if (quits && this.sessions.innermost?.by === 'command') this.sessions.closeInnermost();
+    else if (mayLogOut) this.sessions.moveTo('The page may have logged out. Type this where it means it.', false);
+    else if (typed.host !== undefined)
+      this.sessions.moveTo(
+        `The last prompt was that of ${typed.host.trim()}. Type this where the page means it.`,
+        false,
+      );
+    else if (carriesOver(piece, script, quits))
+      this.sessions.leaveToPerson('It depends on commands that were typed by hand. Use the same terminal.');
     return [result];
   }
 
   #enter({ runsIn, cwd }: CommandPiece): void {
     if (runsIn === 'terminal') return;
+    if (this.sessions.login !== null) this.#logOut();
     this.#cwd = undefined;
     if (cwd !== undefined) this.#cwd = this.#toPath(escapeTemplate(cwd)) ?? undefined;
     this.#options = [];
     this.#functions.clear();
-    this.#sessions = this.#sessions.filter(({ endsWithExit }) => runsIn === 'cell' && !endsWithExit);
+    this.sessions.reset(runsIn === 'cell');
     for (const [name, { isExported }] of this.variables.assigned)
       if (runsIn === 'script' || !isExported) this.variables.assigned.delete(name);
   }
@@ -147,6 +156,7 @@ export class ShellTranslator {
       const [own, next] = [text.slice(node.pos, endOf(node)), nodes[index + 1]];
       const following = next === undefined ? later.slice(0, 200) : text.slice(next.pos, next.end);
       const outcome =
+        this.#changeMachine(node, own, piece) ??
         this.#inSession(node, own, piece) ??
         (node.type === 'Statement'
           ? inseparable('&')
@@ -157,7 +167,7 @@ export class ShellTranslator {
         outcome.kind === 'inseparable'
           ? this.#keepTogether(nodes.slice(index), text.slice(node.pos), outcome.reason, piece)
           : outcome;
-      const takesRest = result !== outcome && this.#sessions.length === 0;
+      const takesRest = result !== outcome && this.sessions.depth === 0;
       add(result, node.pos, takesRest ? undefined : stop);
       if (takesRest) return results;
       end = stop;
@@ -166,24 +176,63 @@ export class ShellTranslator {
     return results;
   }
 
+  /** `ssh HOST` and its `exit`; null for anything else. The folder and the variables of one machine do not follow to the other. */
+  #changeMachine(node: Node | Statement, text: string, { runsIn }: CommandPiece): Outcome | null {
+    const { sessions, variables } = this;
+    if (sessions.login !== null && sessions.innermost?.by !== 'command' && /^(?:exit|logout)$/u.test(text)) {
+      this.#logOut();
+      return { kind: 'setting' };
+    }
+    const place = this.#withPlaces && runsIn === 'terminal' && sessions.canLogIn ? readSshLogin(node) : null;
+    if (place === null) return null;
+    const [cwd, options, assigned, functions] = [
+      this.#cwd,
+      this.#options,
+      [...variables.assigned],
+      [...this.#functions],
+    ];
+    this.#returnHome = () => {
+      this.#clearShell();
+      [this.#cwd, this.#options] = [cwd, options];
+      for (const [name, one] of assigned) variables.assigned.set(name, one);
+      for (const [name, one] of functions) this.#functions.set(name, one);
+    };
+    this.#clearShell();
+    sessions.logIn(place);
+    return { kind: 'setting' };
+  }
+
+  #logOut(): void {
+    this.sessions.logOut();
+    this.#returnHome?.();
+    this.#returnHome = null;
+  }
+
+  #clearShell(): void {
+    [this.#cwd, this.#options] = [undefined, []];
+    this.#functions.clear();
+    this.variables.assigned.clear();
+  }
+
   #inSession(node: Node | Statement, text: string, { runsIn }: CommandPiece): Outcome | null {
-    const opens = (node.type === 'AndOr' ? node.commands : [node]).some(
-      (one) => one.type === 'Command' && opensSession(one),
-    );
+    const { sessions } = this;
+    const opens = hasSession(node);
     // The next lines of a script are not typed into the session: they wait for its end.
     if (opens && runsIn !== 'terminal')
       return this.#byHand('This opens a session. Close it before the next step.', text);
-    if (opens)
-      this.#sessions.push({
-        reason: `Type this in the session that "${shorten(unmarkBlanks(text), 80)}" opens.`,
-        endsWithExit: true,
-      });
-    const session = this.#sessions.at(-1);
+    const host = sessions.login?.place.ssh.replace(/^.*@/u, '');
+    if (host !== undefined && /^(?:scp|rsync|sftp|ssh) /u.test(text) && text.includes(host))
+      sessions.moveTo(
+        `This command names ${host}, so it may not belong there. Type it where the page means it.`,
+        false,
+      );
+    if (opens) sessions.open(`Type this in the session that "${shorten(unmarkBlanks(text), 80)}" opens.`);
+    const session = sessions.innermost;
     if (session === undefined) return null;
-    if (session.endsWithExit && /^(?:exit|logout|\.?quit|\\q)$/u.test(text)) this.#sessions.pop();
+    if (/^(?:exit|logout|\.?quit|\\q)$/u.test(text)) sessions.closeInnermost();
     // The folder and the variables of this laptop do not follow into a session.
-    const isLocal = !session.endsWithExit || (opens && this.#sessions.length === 1);
-    return { kind: 'by-hand', reason: session.reason, context: isLocal ? this.#context(text) : [] };
+    const isLocal = session.by !== 'command' || (opens && sessions.depth === 1);
+    return { kind: 'by-hand', reason: sessions.withHost(session.reason), context: isLocal ? this.#context(text) : [] };
   }
 
   #keepTogether(nodes: readonly SyntaxNode[], text: string, reason: string, { runsIn }: CommandPiece): Outcome {
@@ -201,7 +250,7 @@ export class ShellTranslator {
       return this.#throughShell(text, whole, `${reason} The rest of the script is one step.`);
     }
     const outcome = this.#byHand(`${reason} Type them all in one terminal.`, null);
-    this.leaveToPerson(`${reason} Type them all in one terminal.`);
+    this.sessions.leaveToPerson(`${reason} Type them all in one terminal.`);
     this.#cwd = undefined;
     this.variables.assigned.clear();
     return outcome;
@@ -242,8 +291,9 @@ export class ShellTranslator {
       const [test, action] = node.commands.map(({ pos, end }) => text.slice(pos - node.pos, end - node.pos));
       return this.#throughShell(`if ${test}; then ${action}; fi`, effects);
     }
-    const fields =
-      effects.functions.size > 0 ? null : toDirectCommand(node, this.variables, (file) => this.#toPath(file));
+    // The `stdin` of a step is a file of this laptop.
+    const toInputFile = (file: string): string | null => (this.sessions.login === null ? this.#toPath(file) : null);
+    const fields = effects.functions.size > 0 ? null : toDirectCommand(node, this.variables, toInputFile);
     return fields === null ? this.#throughShell(text, effects) : this.#program(fields, text, effects);
   }
 
@@ -365,10 +415,11 @@ export class ShellTranslator {
     const env = { ...this.variables.exported(), ...own };
     if (JSON.stringify([fields, env]).includes(REMOVED_SECRET))
       return this.#byHand(`Type the password in place of ${REMOVED_SECRET}.`, text);
-    const cwd = effects.usesRelativePath ? this.#folder() : this.#cwd;
+    const on = this.sessions.login?.name;
+    const cwd = effects.usesRelativePath && on === undefined ? this.#folder() : this.#cwd;
     return {
       kind: 'program',
-      fields: { ...fields, cwd, env: Object.keys(env).length === 0 ? undefined : env },
+      fields: { on, ...fields, cwd, env: Object.keys(env).length === 0 ? undefined : env },
       context: this.#context(text),
       ...(change === undefined ? {} : { change }),
     };
@@ -377,8 +428,8 @@ export class ShellTranslator {
   #byHand(reason: string, text: string | null): Outcome {
     return {
       kind: 'by-hand',
-      reason,
-      context: this.#sessions.at(-1)?.endsWithExit === true ? [] : this.#context(text),
+      reason: this.sessions.withHost(reason),
+      context: this.sessions.innermost?.by === 'command' ? [] : this.#context(text),
     };
   }
 
@@ -416,16 +467,18 @@ export class ShellTranslator {
   /** Null when only the run can tell whether it is relative. */
   #toPath(template: string): string | null {
     if (this.variables.isAbsolute(template)) return template;
-    return template.startsWith('{{') ? null : `${this.#folder()}/${template}`;
+    if (template.startsWith('{{')) return null;
+    // A login starts in the home folder, and so does a step at its place.
+    return this.sessions.login !== null && this.#cwd === undefined ? template : `${this.#folder()}/${template}`;
   }
 }
 
 /** Whether a block that is left to a person may leave something behind. It need not be valid, so its words count too. */
-function carriesOver({ language, text }: CommandPiece, { commands, shebang }: ParsedScript): boolean {
+function carriesOver({ language, text }: CommandPiece, { commands, shebang }: ParsedScript, quits: boolean): boolean {
   if (!/^(?:sh|text)$/u.test(language) || shebang !== undefined) return false;
   return (
     /(?:^|[#$;&>])\s*(?:(?:sudo )?(?:cd|pushd|export|source|ssh|su|-i|-s)\b|\w+=(?![#>]))/mu.test(text) ||
-    commands.some(({ command }) => command.type === 'Command' && opensSession(command)) ||
+    (!quits && commands.some(({ command }) => hasSession(command))) ||
     effectsOf(commands, new Map()).changesShell !== null
   );
 }

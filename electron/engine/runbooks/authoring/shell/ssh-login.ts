@@ -1,0 +1,31 @@
+/** A plain `ssh HOST` on a page, as a place of a system file. */
+import type { Statement } from 'unbash';
+import type { PlaceOf } from '../../../../contract/system.ts';
+import { wordsOf } from './effects.ts';
+
+export type SshPlace = PlaceOf<'ssh'>;
+
+const VALUED = new Set(['-p', '-i', '-J', '-l']);
+
+/** Null for a login with a command, a variable, a blank, or an option that a place does not have. */
+export function readSshLogin(node: Statement | Statement['command']): SshPlace | null {
+  if (node.type !== 'Command' || node.prefix.length + node.redirects.length > 0) return null;
+  const [program, ...rest] = wordsOf(node);
+  if (program !== 'ssh' || rest.some((word) => /[$`‹{*]/u.test(word))) return null;
+  const options = new Map<string, string>();
+  const operands: string[] = [];
+  for (let word = rest.shift(); word !== undefined; word = rest.shift())
+    if (VALUED.has(word)) options.set(word, rest.shift() ?? '');
+    else if (!/^-tt?$/u.test(word)) operands.push(word);
+  const [host = ''] = operands;
+  const [user, port = '22'] = [options.get('-l'), options.get('-p')];
+  const ssh = user === undefined ? host : `${user}@${host}`;
+  if (operands.length > 1 || !/^(?:\w[\w.-]*@)?\w[\w.-]*$/u.test(ssh) || !/^[1-9]\d{0,3}$/u.test(port)) return null;
+  return { ssh, via: options.get('-J'), port: port === '22' ? undefined : Number(port), identity: options.get('-i') };
+}
+
+/** `db1` of `root@db1.example.com`; an address stays whole. */
+export function shortHostName({ ssh }: SshPlace): string {
+  const host = ssh.replace(/^.*@/u, '');
+  return /^[\d.]+$/u.test(host) ? host : host.replace(/\..*$/u, '');
+}

@@ -1,0 +1,84 @@
+/** Commands that a page runs on another machine never become steps of this laptop. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
+import { loadRunbook } from '../support/load-runbook.ts';
+
+let cli: CommandFolder;
+beforeEach(() => {
+  cli = commandFolder();
+});
+afterEach(() => cli.remove());
+
+const sh = (code: string): string => `\n\`\`\`sh\n${code}\n\`\`\`\n`;
+const read = (name: string): string => readFileSync(join(cli.folder, name), 'utf8');
+
+async function imported(page: string, name = 'blog.md') {
+  const said = await cli.run('runbook', 'import', cli.write(name, page));
+  expect(said.status, said.stdout + said.stderr).toBe(0);
+  const { steps } = loadRunbook(join(cli.folder, 'blog.runbook.md'));
+  const places = steps.map(({ block }) => (block.kind === 'run' ? (block.at?.name ?? 'laptop') : 'person'));
+  return { steps, places, text: read('blog.runbook.md') };
+}
+
+const LOGIN = sh(
+  'cd /here\nexport LOCAL=1\nssh -p 2222 -J gate.example kim@web1.example\ncd site\npsql blog < all.sql',
+);
+
+it('puts what follows a login onto a place, with the folder of that machine and nothing of this one', async () => {
+  const { steps, places } = await imported(`${LOGIN}On the server, start it:${sh('systemctl start blog\nexit\nls')}`);
+  expect(places).toEqual(['web1', 'web1', 'laptop']);
+  expect(parse(read('system.yaml'))).toMatchObject({
+    system: 'blog',
+    places: { web1: { ssh: 'kim@web1.example', port: 2222, via: 'gate.example' } },
+  });
+  const there = JSON.stringify(steps[0]?.block);
+  expect(there).toMatch(/env -C site .*psql blog < all\.sql/u);
+  expect(there).not.toMatch(/LOCAL|\/here|stdin/u);
+  expect(steps[2]?.block).toMatchObject({ cwd: '/here', env: { LOCAL: '{{local}}' } });
+});
+
+it.each([
+  ['Back on your laptop, clean up:', 'rm -r notes'],
+  ['Then on the new server:', 'rm -r notes'],
+  ['Fetch it.', 'scp kim@web1.example:all.sql .'],
+  ['Become root.', 'rm -r notes'],
+])('leaves it to a person when the page goes on without an exit: %s', async (words, command) => {
+  const { places } = await imported(`${LOGIN}${words}${sh(command)}${sh('rm -r more')}`);
+  expect(new Set(places.slice(places.indexOf('web1') + 1))).toEqual(new Set(['person']));
+  expect(places).toContain('web1');
+});
+
+it('changes no system file that is there', async () => {
+  const other = 'blackstart: 1\nsystem: wiki\ntitle: Wiki\n';
+  cli.write('system.yaml', other);
+  expect((await imported(LOGIN)).places).toEqual(['web1']);
+  const own = read('blog.system.yaml');
+  await cli.run('runbook', 'import', cli.write('blog.md', sh('ssh web2\nreboot')), '--out', 'two.runbook.md');
+  expect([read('system.yaml'), read('blog.system.yaml')]).toEqual([other, own]);
+  expect(loadRunbook(join(cli.folder, 'two.runbook.md')).steps).toMatchObject([{ block: { kind: 'manual' } }]);
+});
+
+it('names the machine of each command on a page that works on several', async () => {
+  const { steps, places, text } = await imported(
+    `Stop it:${sh('systemctl stop blog')}Pack it on the old machine:${sh('cd /srv\ntar -cf a.tar blog')}Then on your new host:${sh('tar -xf a.tar')}`,
+  );
+  expect(places).toEqual(['person', 'person', 'person']);
+  expect(steps.map(({ prose }) => /By hand: The page (\w+ "[^"]+")/u.exec(prose)?.[1])).toEqual([
+    'works "on the old machine"',
+    'says "on the old machine"',
+    'says "on your new host"',
+  ]);
+  expect([text.includes('same terminal'), existsSync(join(cli.folder, 'system.yaml'))]).toEqual([false, false]);
+});
+
+it.each([
+  ['docker exec db sh -c "zcat /all.gz | psql blog"', 'laptop'],
+  ["ssh web1 'mysql blog < all.sql'", 'laptop'],
+  ['su - postgres -c "cat all.sql | psql"', 'laptop'],
+  ['docker exec -it db bash -lc "cd /tmp && psql blog"', 'person'],
+])('knows whether %s ends by itself', async (command, place) => {
+  expect((await imported(`#!/bin/sh\n${command}\n`, 'blog.sh')).places).toEqual([place]);
+});
