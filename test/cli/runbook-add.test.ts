@@ -133,3 +133,23 @@ it('knows the roles of an added runbook, and says when a new person has another 
   const { stdout } = await here.run('people', 'enroll', 'Kim', '--role', 'wiki-onwer', '--passphrase-env', 'PASS');
   expect(stdout).toContain('uses the role wiki-onwer. Did you mean wiki-owner?');
 });
+
+it.each([[[]], [['--link']]])('a file that is added again with others is no duplicate of itself: %j', async (how) => {
+  const inner = writeBook('inner', wikiStep('say', "kind: run\nrun: ['true']"));
+  const calling = wikiStep('go', 'kind: call\nrunbook: inner');
+  await add(inner, ...how);
+  await add(writeBook('first', calling), ...how);
+  await add(writeBook('second', calling), ...how);
+  const listed = async (): Promise<string[]> =>
+    z
+      .object({ runbooks: z.array(z.object({ id: z.string(), error: z.string().nullable() })) })
+      .parse((await here.run('runbook', 'list', '--json')).json())
+      .runbooks.flatMap(({ id, error }) => (/^(?:inner|first|second)$/u.test(id) ? (error ?? id) : []))
+      .sort();
+  expect(await listed()).toEqual(['first', 'inner', 'second']);
+  await add('wiki', '--link', '--sign');
+  await add(inner, '--link');
+  expect([await listed(), (await signatureOf('inner')).state]).toEqual([['first', 'inner', 'second'], 'signed']);
+  await here.run('runbook', 'remove', 'wiki');
+  expect(await listed()).toEqual(['inner']);
+});

@@ -8,7 +8,7 @@ import { openNote } from '../../base/signed-note/note.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { entryOf, type LibraryEntry, type LibraryOptions } from '../format/library.ts';
 import { checkRunbookSignatures, NOT_SIGNED, type RunbookSignatures } from '../format/manifest.ts';
-import { folderOf, readAdditions, readRecordedFiles, type Addition } from './added-state.ts';
+import { folderOf, originalPath, readAdditions, readRecordedFiles, type Addition } from './added-state.ts';
 import { compareFiles, formatSignedList, readEntries, relativePath, surveyFiles, type RunbookPlace } from './survey.ts';
 
 export interface AddedSources extends Pick<LibraryOptions, 'verifiers' | 'verify'> {
@@ -16,8 +16,18 @@ export interface AddedSources extends Pick<LibraryOptions, 'verifiers' | 'verify
   dataDir: string;
 }
 
+/** A file that came with several additions is listed once: as it was added last, or as it was signed if its text is the same. */
 export function listAddedEntries(sources: AddedSources): LibraryEntry[] {
-  return readAdditions(sources.journal).flatMap((addition) => entriesOfAddition(addition, sources));
+  const listed = new Map<string, { entry: LibraryEntry; at: string }>();
+  for (const addition of readAdditions(sources.journal))
+    for (const entry of entriesOfAddition(addition, sources)) {
+      const original = originalPath(addition, entry.path, sources.dataDir);
+      const [own, other = own] = [{ entry, at: addition.at }, listed.get(original)];
+      const [older, newer] = other.at <= own.at ? [other, own] : [own, other];
+      const staysSigned = older.entry.signature.state === 'signed' && older.entry.sha256 === newer.entry.sha256;
+      listed.set(original, staysSigned && newer.entry.signature.state !== 'signed' ? older : newer);
+    }
+  return [...listed.values()].map(({ entry }) => entry);
 }
 
 /** Never empty: what is gone is listed with its error, so that nobody misses it only on the day. */

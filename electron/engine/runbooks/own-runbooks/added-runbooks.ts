@@ -15,6 +15,7 @@ import { entriesOfAddition } from './added-entries.ts';
 import {
   addedFolder,
   folderOf,
+  originalPath,
   readAdditions,
   readRecordedFiles,
   RUNBOOKS_ADDED,
@@ -47,7 +48,7 @@ export class AddedRunbookManager {
   originalOf(path: string): string {
     for (const addition of readAdditions(this.#deps.journal)) {
       const folder = folderOf(addition, this.#deps.dataDir) + sep;
-      const original = join(folderOf({ ...addition, copy: null }, this.#deps.dataDir), path.slice(folder.length));
+      const original = originalPath(addition, path, this.#deps.dataDir);
       if (addition.copy !== null && path.startsWith(folder) && existsSync(original)) return original;
     }
     return path;
@@ -61,9 +62,10 @@ export class AddedRunbookManager {
   async add(request: AddRequest): Promise<AddedRunbooks> {
     const { journal, dataDir } = this.#deps;
     const by = this.#requireReady(request.by);
-    const { plan, place, survey, former } = planAddition(resolve(request.path), this.#deps);
+    const { plan, place, survey, former, superseded } = planAddition(resolve(request.path), this.#deps);
     requireAddable(plan, request);
     if (former !== undefined && request.link !== (former.copy === null)) this.#requireUnused(former);
+    for (const other of superseded) if (other.copy !== null) this.#requireUnused(other);
     const note = request.sign ? signNote(formatSignedList(survey.files), [journal.deviceSigner()]) : null;
     const copy = request.link ? null : (former?.copy ?? randomBytes(6).toString('hex'));
     const blob = (text: string) => ({ ...journal.blobs.put(Buffer.from(text)) });
@@ -74,7 +76,15 @@ export class AddedRunbookManager {
       createPrivateFolder(addedFolder(dataDir));
       if (copy !== null) await stageFiles(place.folder, survey, join(addedFolder(dataDir), staging));
       const files = blob(JSON.stringify(survey.files));
-      const data = { from: plan.from, file: place.file, copy, by, files, signature: note === null ? null : blob(note) };
+      const data = {
+        from: plan.from,
+        file: place.file,
+        copy,
+        by,
+        files,
+        signature: note === null ? null : blob(note),
+        ...(superseded.length === 0 ? {} : { supersedes: superseded.map(({ from }) => from) }),
+      };
       journal.append({
         type: RUNBOOKS_ADDED,
         run: null,
@@ -83,6 +93,7 @@ export class AddedRunbookManager {
       });
       if (copy !== null) finishCopy(journal, dataDir, staging);
       else if (former !== undefined) this.#removeCopy(former);
+      for (const other of superseded) this.#removeCopy(other);
     } catch (thrown) {
       recoverCopies(journal, dataDir);
       throw toDiskError(thrown, 'copying the runbook');

@@ -1,5 +1,5 @@
 /** What the journal says of added runbooks. */
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { z } from 'zod';
 import { readBlobText } from '../../record/journal/blob-text.ts';
 import type { JournalReader } from '../../record/journal/journal.ts';
@@ -18,6 +18,7 @@ const AddedEvent = z.object({
   by: z.string(),
   files: Blob, // `RecordedFile[]`
   signature: Blob.nullable(), // a signed note
+  supersedes: z.array(z.string()).optional(), // earlier additions, by `from`, all of whose runbooks this one has
   staging: z.string().optional(), // a folder in DATA/added, where the files wait until they are moved into the copy
 });
 /** `replaces`: the list of the files that lay in the same copy before. */
@@ -34,6 +35,7 @@ export function readAdditions(journal: Pick<JournalReader, 'events'>): Addition[
     if (type === RUNBOOKS_REMOVED) additions.delete(from);
     else {
       const [added, former] = [AddedEvent.parse(data), additions.get(from)];
+      for (const other of added.supersedes ?? []) additions.delete(other);
       additions.set(from, { ...added, at: wall, replaces: former?.copy === added.copy ? former.files : null });
     }
   }
@@ -55,4 +57,9 @@ export function addedFolder(dataDir: string): string {
 export function folderOf({ from, file, copy }: Pick<Addition, 'from' | 'file' | 'copy'>, dataDir: string): string {
   if (copy !== null) return join(addedFolder(dataDir), copy);
   return file === null ? from : dirname(from);
+}
+
+/** Where a file of an addition came from. */
+export function originalPath(addition: Addition, path: string, dataDir: string): string {
+  return join(folderOf({ ...addition, copy: null }, dataDir), relative(folderOf(addition, dataDir), path));
 }

@@ -12,7 +12,7 @@ import type { Clock } from '../../base/platform/clock.ts';
 import { RUNBOOK_SUFFIX, type LibraryEntry } from '../format/library.ts';
 import { lintPaths } from '../format/lint.ts';
 import { entriesOfAddition, type AddedSources } from './added-entries.ts';
-import { folderOf, readAdditions, readRecordedFiles, type Addition } from './added-state.ts';
+import { folderOf, originalPath, readAdditions, readRecordedFiles, type Addition } from './added-state.ts';
 import {
   compareFiles,
   formatSignedList,
@@ -36,7 +36,7 @@ export interface PlanSources extends AddedSources {
 export function planAddition(
   from: string,
   sources: PlanSources,
-): { plan: AddPlan; place: RunbookPlace; survey: Survey; former: Addition | undefined } {
+): { plan: AddPlan; place: RunbookPlace; survey: Survey; former: Addition | undefined; superseded: Addition[] } {
   const { journal, dataDir, clock } = sources;
   const former = readAdditions(journal).find((one) => one.from === from);
   const isOnlyCopy = former?.copy != null && !existsSync(from);
@@ -49,7 +49,11 @@ export function planAddition(
     throw new EngineError('not-found', `There is no runbook in ${from}.`, {
       hint: `Choose a file whose name ends in ${RUNBOOK_SUFFIX}, or its folder.`,
     });
-  const replaced = former === undefined ? [] : entriesOfAddition(former, sources).map(({ path }) => path);
+  const { again, superseded } = findAddedAgain(from, entries, sources);
+  const replaced = [
+    ...again,
+    ...(former === undefined ? [] : entriesOfAddition(former, sources).map(({ path }) => path)),
+  ];
   const others = sources.available().filter(({ path, runbook }) => runbook !== null && !replaced.includes(path));
   const runbooks = linted.map(({ path, findings }) => {
     const entry = entries.find((one) => one.path === path);
@@ -81,7 +85,25 @@ export function planAddition(
         ? null
         : { linked: former.copy === null, changes: compareFiles(readRecordedFiles(journal, former), survey.files) },
   };
-  return { plan, place, survey, former };
+  return { plan, place, survey, former, superseded };
+}
+
+/** A file that was added before, alone or with others, is no duplicate of itself. `again` has the paths under which it is listed. */
+function findAddedAgain(from: string, entries: readonly LibraryEntry[], sources: AddedSources) {
+  const others = readAdditions(sources.journal).filter((addition) => addition.from !== from);
+  const overlaps = others.map((addition) => {
+    const paths = entriesOfAddition(addition, sources).map(({ path }) => path);
+    const again = paths.filter((path) =>
+      entries.some((one) => one.path === originalPath(addition, path, sources.dataDir)),
+    );
+    return { addition, again, isWhole: again.length === paths.length };
+  });
+  // One file does not take the place of its folder, where more runbooks may come.
+  const isCovered = ({ file, from: other }: Addition): boolean => file !== null || other.startsWith(`${from}${sep}`);
+  return {
+    again: overlaps.flatMap(({ again }) => again),
+    superseded: overlaps.flatMap(({ addition, isWhole }) => (isWhole && isCovered(addition) ? [addition] : [])),
+  };
 }
 
 function placeOf(from: string, dataDir: string): RunbookPlace {
