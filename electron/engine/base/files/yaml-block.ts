@@ -212,10 +212,15 @@ function directives(text: string, spot: (offset: number) => TextPosition): LintF
   ];
 }
 
-/** What a value is for: a command line, another thing that programs read, what a program prints, or a text for people. */
-type Use = 'argv' | 'code' | 'printed' | 'text';
+/**
+ * What a value is for: a command line, another thing that programs read, what a program prints, or a text for people.
+ * What was pasted from another machine may hold any character: it is only judged, never run.
+ */
+type Use = 'argv' | 'code' | 'printed' | 'text' | 'paste' | 'pasted-output';
 
 function useOf(key: string, around: Use): Use {
+  if (key === 'pasted' && around === 'text') return 'paste';
+  if (key === 'output' && around === 'paste') return 'pasted-output';
   if (ARGV_KEYS.has(key)) return 'argv';
   if (PRINTED_KEYS.has(key)) return 'printed';
   return key === 'title' ? 'text' : CODE_KEYS.has(key) ? 'code' : around;
@@ -374,7 +379,7 @@ const ODD_NUMBER = /^[+-]?(?:0[\dxo]|[1-9]\d{0,2}\.\d{3}$)/iu;
 const ORDINARY = /^[\n\t -~]*$/u;
 
 function judgeCharacters(node: Scalar, use: Use, spot: (offset: number) => TextPosition): LintFinding[] {
-  if (typeof node.value !== 'string' || ORDINARY.test(node.value)) return [];
+  if (typeof node.value !== 'string' || use === 'pasted-output' || ORDINARY.test(node.value)) return [];
   const at = spot(node.range?.[0] ?? 0);
   // Soft hyphens only say where a line may break; in a sentence they mean nothing.
   if (use === 'text' && /\s/u.test(node.value)) node.value = node.value.replaceAll('\u00ad', '');
@@ -388,7 +393,8 @@ function judgeCharacters(node: Scalar, use: Use, spot: (offset: number) => TextP
         'Delete the character.',
       ),
     ];
-  const word = use === 'text' ? null : findWordProcessorCharacter(String(node.value), use === 'printed');
+  const word =
+    use === 'text' || use === 'paste' ? null : findWordProcessorCharacter(String(node.value), use === 'printed');
   if (word !== null)
     return [
       (word.certain ? errorAt : warningAt)(

@@ -20,7 +20,7 @@ import { type Fence, type Outline, type Section, proseBetween } from './outline.
 import { isRecord, valueAt } from '../../base/files/plain-data.ts';
 import { validateBlock } from '../../base/files/validate.ts';
 import { type ParsedBlock, parseBlock } from '../../base/files/yaml-block.ts';
-import { judgeLost, crowdedAssertions } from './outline-findings.ts';
+import { judgeLost, judgeLostHeading, crowdedAssertions } from './outline-findings.ts';
 import type { ReadBeside } from './includes.ts';
 import { SystemJoiner } from './system/join-system.ts';
 import { findSystem, type SystemLookup } from './system/read-system.ts';
@@ -185,7 +185,7 @@ export class Assembly {
     const stepFence = steps[0];
     const prose = proseBetween(this.outline.lines, section.bodyLine, section.endLine, machine);
     if (section.level === 3 && stepFence !== undefined) {
-      for (const extra of steps.slice(1))
+      for (const extra of this.withoutLostHeadings(section, steps.slice(1)))
         this.refuse(
           extra.line,
           'step-blocks',
@@ -196,8 +196,15 @@ export class Assembly {
     } else this.readProse(section, prose, steps);
   }
 
+  /** Where the heading of a step is only mistyped, that line is named instead of the block. */
+  private withoutLostHeadings(section: Section, steps: readonly Fence[]): Fence[] {
+    const lost = steps.map((step) => judgeLostHeading(this.outline.lines, section, step));
+    this.findings.push(...lost.filter((finding) => finding !== null));
+    return steps.filter((_, index) => lost[index] === null);
+  }
+
   private readProse(section: Section, prose: string, misplaced: readonly Fence[]): void {
-    for (const fence of misplaced)
+    for (const fence of this.withoutLostHeadings(section, misplaced))
       this.refuse(
         fence.line,
         'step-heading',

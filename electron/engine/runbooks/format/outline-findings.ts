@@ -2,7 +2,7 @@
 import { DEPTH_LIMITS } from '../../../contract/limits.ts';
 import type { LintFinding } from '../../../contract/runbook.ts';
 import { type FieldPath, errorAt } from '../../base/files/lint-finding.ts';
-import type { Outline } from './outline.ts';
+import type { Fence, Outline, Section } from './outline.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { assertionSubjectsIn } from '../../base/files/validate.ts';
 import type { ParsedBlock } from '../../base/files/yaml-block.ts';
@@ -59,4 +59,24 @@ export function crowdedAssertions(block: ParsedBlock): LintFinding[] {
   };
   search(block.data, []);
   return findings;
+}
+
+/** Lines that Markdown shows as plain text although they are meant as a heading: no plain space after the marks, or an indent. */
+const LOST_HEADING = /^(?:\s*\\?#(?:\\?#){2,}[^#\\ \t]|\s*\\#\\?#\\?#|(?: {4}|\t|\s*[^\S \t])\s*###| {0,3}####+[ \t])/u;
+
+/** The line between a step's block and the block before it that should be its heading; null when there is none. */
+export function judgeLostHeading(lines: readonly string[], section: Section, step: Fence): LintFinding | null {
+  const from = section.fences.findLast(({ info, line }) => line < step.line && info.startsWith('yaml '))?.endLine;
+  for (let line = step.line - 1; line > (from ?? section.bodyLine - 1); line -= 1)
+    if (
+      LOST_HEADING.test(lines[line - 1] ?? '') &&
+      !section.fences.some((one) => one.line < line && line < one.endLine)
+    )
+      return errorAt(
+        { line, column: 1 },
+        'step-heading',
+        `This line is not the heading of a step, so the step in line ${step.line} has none.`,
+        'At the left margin write ###, one plain space, and the title.',
+      );
+  return null;
 }

@@ -234,7 +234,9 @@ export const shellWord: Judge = ({ used, command }) => {
 function relativeProgram({ used, command }: ProgramUse): string | undefined {
   const word = used.argv[command.index] ?? '';
   const script =
-    INTERPRETERS.has(command.program) && !command.args.some((arg) => /^-(?:c|m|e)$/u.test(arg))
+    INTERPRETERS.has(command.program) &&
+    inlineShellScript(command.program, command.args) === null &&
+    !command.args.some((arg) => /^-(?:c|m|e)$/u.test(arg))
       ? positionalArguments(command.args)[0]
       : undefined;
   return [word, script].find(

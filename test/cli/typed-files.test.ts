@@ -1,0 +1,35 @@
+/** Runbooks and answers as editors, chats and other shells leave them. */
+import { afterAll, expect, it } from 'vitest';
+import { lintRunbook } from '../../electron/engine/runbooks/format/lint.ts';
+import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
+
+const here = commandFolder();
+afterAll(() => here.remove());
+const lint = (text: string) => lintRunbook(Buffer.from(text), 'wiki.runbook.md', { at: new Date() }).findings;
+const SAY = 'kind: run\nrun: [date]';
+
+it.each(['-xce', '-Eeuc', '-ceo, pipefail', '-c, -e'])('knows that a shell reads the text after bash %s', (flags) => {
+  const step = wikiStep('list', `kind: run\nrun: [bash, ${flags}, 'ls $(cat /etc/a) /srv/*.gz']`);
+  const rules = lint(wikiRunbook(`## Work\n${step}`)).map(({ rule }) => rule);
+  expect(rules.filter((rule) => /shell|argv|relative|opaque/u.test(rule))).toEqual(['shell']);
+});
+
+it.each(['###two', '\\### two', '    ### two', '#### two'])('names the line %j that is no heading', (heading) => {
+  for (const before of ['', wikiStep('one', SAY)]) {
+    const text = wikiRunbook(`## Work\n${before}${wikiStep('two', SAY).replace('### two', heading)}`);
+    const errors = lint(text).filter(({ severity }) => severity === 'error');
+    expect(errors.map(({ rule, line }) => [rule, text.split('\n')[line - 1]])).toEqual([['step-heading', heading]]);
+  }
+});
+
+it('judges pasted output whatever characters came with it, and still refuses them elsewhere', async () => {
+  const step = wikiStep('ask', 'kind: run\nrun: [not-on-this-laptop]\nverify: [{ json: /rows, min: 2 }]');
+  const runbook = here.write('wiki.runbook.md', wikiRunbook(`## Work\n${step}`));
+  const statusWith = async (reason: string, output: string): Promise<number | null> => {
+    const text = `failures: { ask: [{ do: done, by: Kim, reason: "${reason}", pasted: { exit_code: 0, output: "${output}" } }] }`;
+    return (await here.run('run', runbook, '--mode', 'rehearsal', '--answers', here.write('a.yaml', text))).status;
+  };
+  const pasted = String.raw`\uFEFF{\"rows\":\u00A02}\r\n`;
+  expect(await statusWith('Elsewhere', pasted)).toBe(0);
+  expect(await statusWith(String.raw`Else\u202Ewhere`, pasted)).not.toBe(0);
+});
