@@ -64,7 +64,15 @@ export type Param = z.infer<typeof Param>;
 export const SecretSource = z.union([
   z.literal('prompt'),
   z.strictObject({ escrow: z.string(), needs_alive: z.array(Id).optional() }),
-  z.strictObject({ file: z.string(), needs_alive: z.array(Id).optional() }),
+  z.strictObject({
+    file: z.string(),
+    /** The file is a `.env`, and the secret is the value of this variable. */
+    variable: z
+      .string()
+      .regex(/^[A-Za-z_]\w*$/u, 'the name of a variable is letters, digits and "_"')
+      .optional(),
+    needs_alive: z.array(Id).optional(),
+  }),
   z.strictObject({ env: z.string(), needs_alive: z.array(Id).optional() }),
   z.strictObject({ keychain: z.string(), needs_alive: z.array(Id).optional() }),
 ]);

@@ -22,7 +22,7 @@ export type ProposedCheck = z.infer<typeof ProposedCheck>;
 export const KnownSecret = z.object({
   /** `TABLE.COLUMN`, or the path of a file in an archive. */
   place: z.string().min(1),
-  /** The application's key, which must open what is stored there. */
+  /** The application's key, which must open what is stored there: `FILE`, or `FILE#VARIABLE` of a `.env`. */
   key_file: z.string().min(1).optional(),
   /** With a key: what a stored value must open to. It is compared once and never written. */
   value: z.string().min(1).optional(),

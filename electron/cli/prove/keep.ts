@@ -57,7 +57,7 @@ export function withKeepOptions(command: CliCommand): CliCommand {
     )
     .option(
       '--app-key <table.column=file>',
-      'with --save: check that the key in the file decrypts the values of this column',
+      'with --save: check that the key in the file, or in .env#VARIABLE, decrypts the values of this column',
       parsePair,
     )
     .option('--no-rehearse', 'with --save: do not try the new runbook; use this if you do not trust the backup');

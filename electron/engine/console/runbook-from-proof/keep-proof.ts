@@ -78,7 +78,6 @@ export async function keepProof(folder: DataFolder, request: KeepRequest): Promi
       request.checks.filter((check) => check.ticked && check.kind === 'rows' && holdsNow(check)),
     ),
     hasPassphrase: (request.passphrase ?? source.passphrase_file ?? source.passphrase_env) !== undefined,
-    appKeyFile: request.knownSecret?.key_file,
   };
   const plan = planRestore(content);
   requireValid(writeRunbook(content, plan, new Set(), null), path);

@@ -7,6 +7,7 @@ import { KnownAnswer } from '../../../contract/known-answer.ts';
 import { type BackupProof, unitsOf } from '../../../contract/prove.ts';
 import type { KeyChildOptions } from '../../escrow/child/call-key-child.ts';
 import { proveKnownAnswer, toSample } from '../../escrow/proof/known-answer.ts';
+import type { AppKey } from './app-key.ts';
 
 export const APP_SECRET = 'app_key';
 const MOST_VALUES = 20;
@@ -64,24 +65,35 @@ function likelyCiphers(stored: string, key: Uint8Array): z.input<typeof KnownAns
   );
 }
 
-/** No digest of `value` is in the answer: a password could be guessed from it. @throws EngineError `bad` when the key does not open it */
+/**
+ * No digest of `value` is in the answer: a password could be guessed from it.
+ * @returns the first of the keys that opens the stored values, and how
+ * @throws EngineError `bad` when none does
+ */
 export async function detectCipher(
-  { stored, key, value, now }: { stored: string; key: Uint8Array; value: string | undefined; now: number },
+  { stored, keys, value, now }: { stored: string; keys: readonly AppKey[]; value: string | undefined; now: number },
   options: KeyChildOptions,
-): Promise<KnownAnswer> {
+): Promise<AppKey & { answer: KnownAnswer }> {
   const values = stored.split('\n').slice(0, MOST_VALUES);
   const samples = values.map((one) => toSample(Buffer.from(one)));
-  const tryOn = (answer: unknown) =>
-    proveKnownAnswer({ answer: KnownAnswer.parse(answer), secret: key, samples, now }, options);
-  for (const answer of likelyCiphers(values[0] ?? '', key)) {
-    if ((await tryOn(answer)).verdict !== 'opens') continue;
-    if (value === undefined || (await tryOn({ ...answer, plain_sha256: hash('sha256', value) })).opened > 0)
-      return KnownAnswer.parse(answer);
-    throw new EngineError('bad', 'Nothing was saved: the key opens the stored secret, but it has another value.', {
-      hint: `Check the value, or leave it out. The first ${MOST_VALUES} rows are compared.`,
-    });
+  for (const one of keys) {
+    const tryOn = (answer: unknown) =>
+      proveKnownAnswer({ answer: KnownAnswer.parse(answer), secret: one.key, samples, now }, options);
+    for (const answer of likelyCiphers(values[0] ?? '', one.key)) {
+      if ((await tryOn(answer)).verdict !== 'opens') continue;
+      if (value === undefined || (await tryOn({ ...answer, plain_sha256: hash('sha256', value) })).opened > 0)
+        return { ...one, answer: KnownAnswer.parse(answer) };
+      throw new EngineError('bad', 'Nothing was saved: the key opens the stored secret, but it has another value.', {
+        hint: `Check the value, or leave it out. The first ${MOST_VALUES} rows are compared.`,
+      });
+    }
   }
-  throw new EngineError('bad', 'Nothing was saved: the key does not open the stored secrets.', {
-    hint: 'Check the key file and the column. AES-256-GCM, ChaCha20-Poly1305, Fernet and openssl enc (24 characters or more) are recognised. For another format, save without the key and add "key" to the check in the runbook.',
+  const isEnvFile = keys.length > 1;
+  const what = isEnvFile ? 'no variable that was tried from the key file opens' : 'the key does not open';
+  const first = isEnvFile
+    ? 'Name the variable as FILE#VARIABLE, and check the column.'
+    : 'Check the key file and the column.';
+  throw new EngineError('bad', `Nothing was saved: ${what} the stored secrets.`, {
+    hint: `${first} AES-256-GCM, ChaCha20-Poly1305, Fernet and openssl enc (24 characters or more) are recognised. For another format, save without the key and add "key" to the check in the runbook.`,
   });
 }

@@ -1,16 +1,14 @@
 /** Puts the chosen checks to the newest copy, found as the runbook will find it. */
 import { EngineError } from '../../../contract/errors.ts';
-import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { KnownSecret, ProposedCheck } from '../../../contract/proposed-check.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { BackupEvidence } from '../../../contract/readiness.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
-import { readNamedFile } from '../../base/files/read-text-file.ts';
-import { normalizeSecret } from '../../base/files/typed-secret.ts';
 import type { ProofRequest } from '../../proof/prove/proofs.ts';
 import { type BackupProbe, QueryFailed } from '../../proof/examine/probe.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';
 import { findInstallation } from '../../base/tool/installation.ts';
+import { type AppKeySource, readAppKeys } from './app-key.ts';
 import { type DumpLayout, readDumpLayout } from './dump-layout.ts';
 import { APP_SECRET, detectCipher, plantedRowAssertion, storedSecretQuery } from './known-secret.ts';
 import { formatHours, toAssertions } from './propose-checks.ts';
@@ -25,6 +23,7 @@ export interface ChecksRequest extends Pick<ProofRequest, 'passphrase' | 'signal
 interface TriedChecks {
   proof: BackupProof;
   layout: DumpLayout;
+  appKey: AppKeySource | undefined;
   questions: Pick<BackupProbe, 'assert' | 'key' | 'max_age'>;
 }
 
@@ -56,7 +55,7 @@ export async function tryChecks(
     secrets,
   };
   try {
-    const key = await findKey(proofs, common, first, knownSecret);
+    const { key, appKey } = await findKey(proofs, common, first, knownSecret);
     const layouts: DumpLayout[] = [];
     const proof = await proofs.prove({
       ...common,
@@ -77,6 +76,7 @@ export async function tryChecks(
     return {
       proof: { ...proof, backup: { ...proof.backup, pattern } },
       layout,
+      appKey,
       questions: { max_age, assert: assert.length === 0 ? undefined : assert, key },
     };
   } finally {
@@ -102,10 +102,10 @@ async function findKey(
   request: ProofRequest,
   first: BackupProof,
   secret: KnownSecret | undefined,
-): Promise<BackupProbe['key']> {
-  if (secret?.key_file === undefined) return undefined;
+): Promise<{ key?: BackupProbe['key']; appKey?: AppKeySource }> {
+  if (secret?.key_file === undefined) return {};
   const query = storedSecretQuery(first, secret.place);
-  const key = readKey(secret.key_file);
+  const keys = readAppKeys(secret.key_file);
   try {
     const answers: string[] = [];
     const orNothing = (thrown: unknown): string => {
@@ -122,17 +122,13 @@ async function findKey(
       throw new EngineError('bad', `Nothing was saved: the backup has no value in ${secret.place}.`, {
         hint: 'Check the name of the column or file.',
       });
-    const answer = await detectCipher(
-      { stored, key, value: secret.value, now: Date.parse(proof.ended_at) },
+    const { answer, key, source } = await detectCipher(
+      { stored, keys, value: secret.value, now: Date.parse(proof.ended_at) },
       { nodePath: findInstallation().node },
     );
-    request.secrets?.put(APP_SECRET, Buffer.from(key), `file ${secret.key_file}`);
-    return { secret: APP_SECRET, query, answer };
+    request.secrets?.put(APP_SECRET, Buffer.from(key), `file ${source.file}`);
+    return { key: { secret: APP_SECRET, query, answer }, appKey: source };
   } finally {
-    key.fill(0);
+    for (const { key } of keys) key.fill(0);
   }
-}
-
-function readKey(path: string): Uint8Array {
-  return normalizeSecret(readNamedFile(path, SIZE_LIMITS.secret));
 }

@@ -20,6 +20,7 @@ import { KEY_PASSPHRASE, planInput } from './plan-input.ts';
 import { planMariaDb, planMongoDb, planPostgres } from './plan-servers.ts';
 import type { BackupInput, PlannedStep, RestoreFacts, RestorePlan } from './restore-plan.ts';
 import { repositoryOf, FORMATS } from '../../proof/backup/formats.ts';
+import type { AppKeySource } from './app-key.ts';
 
 export const CHECK_ID = 'backup-restores';
 
@@ -28,7 +29,7 @@ export interface RunbookContent extends RestoreFacts, Author {
   name: string;
   engine: BackupEngine;
   questions: Pick<BackupProbe, 'assert' | 'key' | 'max_age'>;
-  appKeyFile: string | undefined;
+  appKey: AppKeySource | undefined;
 }
 
 const afterInput =
@@ -87,8 +88,8 @@ function isEncrypted({ engine, proof: { backup }, hasPassphrase }: RunbookConten
 
 function secretsOf(content: RunbookContent): Record<string, SecretSpec> | undefined {
   const { key_file: keyFile, passphrase_file: file, passphrase_env: env } = content.proof.backup.source;
-  const inFile = (path: string, prompt: string): SecretSpec => ({
-    sources: [{ file: escapeTemplate(path) }, 'prompt'],
+  const inFile = (path: string, prompt: string, variable?: string): SecretSpec => ({
+    sources: [{ file: escapeTemplate(path), variable }, 'prompt'],
     prompt,
   });
   const prompt = 'Passphrase of the backup';
@@ -106,7 +107,8 @@ function secretsOf(content: RunbookContent): Record<string, SecretSpec> | undefi
       keyFile === undefined ? passphrase : { ...inFile(keyFile, 'Key of the backup'), ...binary };
     if (keyFile !== undefined && content.hasPassphrase) secrets[KEY_PASSPHRASE] = passphrase;
   }
-  if (content.appKeyFile !== undefined) secrets[APP_SECRET] = inFile(content.appKeyFile, 'Key of the application');
+  const { appKey } = content;
+  if (appKey !== undefined) secrets[APP_SECRET] = inFile(appKey.file, 'Key of the application', appKey.variable);
   return Object.keys(secrets).length === 0 ? undefined : secrets;
 }
 

@@ -7,6 +7,7 @@ import type { SecretSource } from '../../../contract/front-matter.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { errorCode, errorMessage } from '../../base/platform/attempt.ts';
 import type { Keychain } from '../../base/secrets/keychain.ts';
+import { parseEnvFile } from '../../base/files/read-settings.ts';
 
 export interface SecretSourceContext {
   /** Relative paths are relative to it: the runbook's folder. */
@@ -27,7 +28,7 @@ export async function readSecretSource(
   source: Exclude<SecretSource, 'prompt' | { escrow: string }>,
   context: SecretSourceContext,
 ): Promise<SecretSourceResult> {
-  if ('file' in source) return fromFile(pathOf(source.file, context));
+  if ('file' in source) return withVariable(await fromFile(pathOf(source.file, context)), source.variable);
   if ('env' in source) return fromEnvironment(source.env, context.processEnv);
   return fromKeychain(source.keychain, context.keychain);
 }
@@ -53,6 +54,16 @@ async function fromFile(path: string): Promise<SecretSourceResult> {
     const missing = errorCode(error) === 'ENOENT';
     return absent(missing ? 'there is no such file' : `it cannot be read: ${errorMessage(error)}`);
   }
+}
+
+function withVariable(file: SecretSourceResult, name: string | undefined): SecretSourceResult {
+  if (name === undefined || file.kind === 'absent') return file;
+  const source = `${file.source}, variable ${name}`;
+  const value = parseEnvFile(file.bytes).get(name) ?? '';
+  file.bytes.fill(0);
+  return value === ''
+    ? { kind: 'absent', source, why: `the file gives ${name} no value` }
+    : { kind: 'found', source, bytes: Buffer.from(value) };
 }
 
 function fromEnvironment(name: string, env: SecretSourceContext['processEnv']): SecretSourceResult {

@@ -1,0 +1,48 @@
+/** The key of an application: a file of its own, or a variable in a `.env`. */
+import { existsSync } from 'node:fs';
+import { EngineError } from '../../../contract/errors.ts';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
+import { parseEnvFile } from '../../base/files/read-settings.ts';
+import { readNamedFile } from '../../base/files/read-text-file.ts';
+import { normalizeSecret } from '../../base/files/typed-secret.ts';
+
+export interface AppKeySource {
+  file: string;
+  variable?: string | undefined;
+}
+
+export interface AppKey {
+  source: AppKeySource;
+  key: Uint8Array;
+}
+
+/** Each try starts several processes. */
+const MOST_VARIABLES = 12;
+const SHORTEST_KEY = 8;
+const LIKELY_NAMES = [/CRYPT|FERNET|(?:APP|MASTER|SECRET)_?KEY/iu, /KEY|SECRET/iu, /./u];
+
+/**
+ * The likeliest first; the caller overwrites them.
+ * @param written `FILE`, or `FILE#VARIABLE`
+ * @throws EngineError `not-found`
+ */
+export function readAppKeys(written: string): AppKey[] {
+  const [, before, variable] = (existsSync(written) ? null : /^(.+)#([A-Za-z_]\w*)$/su.exec(written)) ?? [];
+  const file = before ?? written;
+  const bytes = readNamedFile(file, SIZE_LIMITS.secret);
+  const variables = [...parseEnvFile(bytes)].map(([name, value]) => ({
+    source: { file, variable: name },
+    key: Buffer.from(value),
+  }));
+  if (variable === undefined) {
+    const rank = ({ source }: AppKey): number => LIKELY_NAMES.findIndex((name) => name.test(source.variable ?? ''));
+    const likely = variables.filter(({ key }) => key.length >= SHORTEST_KEY).sort((a, b) => rank(a) - rank(b));
+    return [...likely.slice(0, MOST_VARIABLES), { source: { file }, key: normalizeSecret(bytes) }];
+  }
+  bytes.fill(0);
+  const named = variables.filter(({ source, key }) => source.variable === variable && key.length > 0);
+  if (named.length > 0) return named;
+  throw new EngineError('not-found', `The file ${file} gives the variable ${variable} no value.`, {
+    hint: 'Check the name after the #. A line that begins with # is a comment.',
+  });
+}

@@ -1,0 +1,59 @@
+/** The key of an application may stand among other variables in a `.env`. */
+import { execFileSync } from 'node:child_process';
+import { createCipheriv } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { parseEnvFile } from '../../electron/engine/base/files/read-settings.ts';
+import { type CommandFolder, commandFolder, errorOf } from '../support/command-folder.ts';
+
+const KEY = '7c'.repeat(32);
+let cli: CommandFolder;
+beforeEach(() => {
+  cli = commandFolder();
+});
+afterEach(() => cli.remove());
+
+function save(keyFile: string) {
+  const nonce = Buffer.alloc(12, 5);
+  const cipher = createCipheriv('aes-256-gcm', Buffer.from(KEY, 'hex'), nonce);
+  const sealed = Buffer.concat([nonce, cipher.update('mail password'), cipher.final(), cipher.getAuthTag()]);
+  const sql = `CREATE TABLE mail (token); INSERT INTO mail VALUES ('${sealed.toString('base64')}')`;
+  execFileSync('sqlite3', ['blog.db', sql], { cwd: cli.folder });
+  cli.write('.env', `# SEAL_KEY=${'00'.repeat(32)}\r\nDEBUG=0\r\nexport SEAL_KEY="${KEY}" # since May\r\n`);
+  return cli.run(
+    'prove',
+    'blog.db',
+    '--save',
+    '--no-rehearse',
+    '--name',
+    'blog',
+    '--json',
+    '--app-key',
+    `mail.token=${keyFile}`,
+  );
+}
+
+it('finds the variable that opens the column, and the saved runbook reads it from there', async () => {
+  const saved = await save('.env');
+  expect(saved.status, saved.stderr).toBe(0);
+  const text = readFileSync(join(cli.folder, 'blog-restore.runbook.md'), 'utf8');
+  expect([text.includes('variable: SEAL_KEY'), text.includes(KEY)]).toEqual([true, false]);
+  expect((await cli.run('ready', 'blog-restore', '--json')).json()).toMatchObject({ state: 'READY' });
+  cli.write('.env', `OTHER_KEY=${KEY}\n`);
+  expect((await cli.run('ready', 'blog-restore', '--json')).json()).toMatchObject({ state: 'NEEDS_VERIFICATION' });
+});
+
+it('says so when the variable that is named is not in the file', async () => {
+  expect(errorOf(await save('.env#APP_KEY')).message).toContain('gives the variable APP_KEY no value');
+});
+
+it('reads each value exactly', () => {
+  const text = `\ufeffA=x#y;\nB='one\nC=two $x'\nD="a\\"b\\nc"\nE=old\n export E = new, # note\n`;
+  expect(Object.fromEntries(parseEnvFile(Buffer.from(text)))).toEqual({
+    A: 'x#y;',
+    B: 'one\nC=two $x',
+    D: 'a"b\nc',
+    E: 'new,',
+  });
+});
