@@ -4,10 +4,15 @@ import { z } from 'zod';
 export const CoverKind = z.enum(['database', 'volume', 'env-file', 'secret', 'certificate', 'file', 'image']);
 export type CoverKind = z.infer<typeof CoverKind>;
 
+/** What the loss of an item costs, the worst first: data, the key to data, a setting that somebody has to make again, or only time. */
+export const Loss = z.enum(['data', 'key', 'setting', 'time']);
+export type Loss = z.infer<typeof Loss>;
+
 export const CoverItem = z.object({
   /** `KIND:NAME`, as the cover file names it. */
   id: z.string(),
   kind: CoverKind,
+  loss: Loss,
   used_by: z.array(z.string()),
   /** `declared` and `ignored` are a person's word. */
   state: z.enum(['covered', 'declared', 'ignored', 'unproven', 'missing']),

@@ -9,6 +9,7 @@ import { listKnownBackups } from '../../electron/engine/console/cover/known-back
 import { readDeployment } from '../../electron/engine/console/cover/read-deployment.ts';
 import { SHOP_PROOF } from '../engine/reports/signed-pages/shop-proof.ts';
 import { commandFolder } from '../support/command-folder.ts';
+import { systemText } from '../support/system-folder.ts';
 
 const COMPOSE = `name: shop
 services:
@@ -121,8 +122,8 @@ test('a crontab gives what its jobs and scripts need, and none of their password
     'database:./crontab:2',
     'volume:/srv/wiki',
     'secret:./b.sh/RESTIC_PASSWORD',
-    'file:./crontab',
     'file:./b.sh',
+    'file:./crontab',
   ]);
 });
 
@@ -188,4 +189,61 @@ test('a proof stops counting when a check fails on a later copy', () => {
     Date.parse(checked_at),
   );
   expect(proven?.fault).toBe('failed its last test');
+});
+
+const STACK = `name: blog
+services:
+  store: { image: 'postgres:17', command: [postgres, -c, jit=off], ports: ['127.0.0.1:5544:5432'], volumes: ['pg:/var/lib/postgresql/data'] }
+  nightly: { image: 'postgres:17', entrypoint: [/bin/sh, -c, 'pg_dump -h store -U postgres > /out/a.sql'] }
+  idle: { image: 'mariadb:11', command: sleep infinity }
+  copier: { image: some/copier, volumes: ['pg:/var/lib/postgresql/data'] }
+  web:
+    image: blog
+    environment: { APP_KEY: '\${APP_KEY}', MAIL_PASSWORD: hunter2 }
+    volumes: ['./cache:/cache', './media:/media']
+`;
+
+test.each([
+  'docker compose exec -T store pg_dump -U postgres > /nas/a.sql',
+  'docker exec blog-nightly-1 pg_dump -h store postgres > /nas/a.sql',
+  'pg_dump -h localhost -p 5544 postgres -f /nas/a.sql',
+  `docker exec blog-store-1 sh -c 'pg_dump $POSTGRES_DB' > /nas/a.sql`,
+  'docker exec blog-store-1 pg_dump -f /tmp/a.sql postgres && docker cp blog-store-1:/tmp/a.sql /nas/',
+])('helpers and jobs add no database of their own: %s', (job) => {
+  const { folder } = deployment({ 'compose.yaml': STACK, crontab: `0 2 * * * cd /srv/blog && ${job}\n` });
+  const { assets, jobs } = readDeployment([folder], { deployedAt: '/srv/blog' });
+  expect([...assets.keys()].filter((id) => id.startsWith('database:'))).toEqual(['database:store']);
+  expect(jobs).toMatchObject([{ target: '/nas/a.sql', source: { database: 'database:store', isPartial: false } }]);
+});
+
+test('the places of a system file are items, each once, and what is not covered is ranked by its loss', async () => {
+  const places = {
+    server: { ssh: 'root@blog.invalid' },
+    app: { compose: '/srv/blog', on: 'server' },
+    box: { container: 'store', on: 'app' },
+    db: { postgres: 'blog', on: 'box' },
+    media: { folder: 'media', on: 'app' },
+    mail: { folder: '/var/mail/cache', on: 'server' },
+  };
+  const { cover, run } = deployment({
+    'compose.yaml': STACK,
+    '.env': 'APP_KEY=hunter2',
+    'system.yaml': systemText({ places }),
+  });
+  const { items } = await cover('compose.yaml');
+  expect(items.filter(({ kind }) => kind !== 'image').map(({ id, loss }) => `${loss} ${id}`)).toEqual([
+    'data database:store',
+    'data volume:pg',
+    'data volume:./media',
+    'data volume:/var/mail/cache',
+    'key env-file:./.env',
+    'key secret:APP_KEY',
+    'setting secret:web/MAIL_PASSWORD',
+    'setting file:./compose.yaml',
+    'time volume:./cache',
+  ]);
+  expect((await run('cover', 'compose.yaml')).stdout).toMatch(
+    /gone for good.*\.\/media.*keys.*APP_KEY.*takes time.*\.\/cache/su,
+  );
+  expect((await cover('system.yaml')).unread).toEqual([expect.stringContaining('/srv/blog is not on this laptop')]);
 });

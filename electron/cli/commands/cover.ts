@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { CoverFile, type Coverage, type CoverItem } from '../../contract/cover.ts';
+import { CoverFile, Loss, type Coverage, type CoverItem } from '../../contract/cover.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import { pluralize } from '../../contract/wording.ts';
 import { collectEvidence, type EvidenceHost } from '../../engine/console/cover/collect-evidence.ts';
@@ -21,6 +21,12 @@ const GROUPS: readonly { state: CoverItem['state']; title: string; sign: string;
   { state: 'unproven', title: 'Not proven', sign: '?', colour: 'amber' },
   { state: 'missing', title: 'No known backup', sign: '×', colour: 'red' },
 ];
+const LOSSES: Readonly<Record<Loss, string>> = {
+  data: 'Not covered: data would be gone for good',
+  key: 'Not covered: without these keys, data may not open',
+  setting: 'Not covered: somebody would have to make these again',
+  time: 'Not covered: these are fetched or built again, which takes time',
+};
 
 interface Options extends DeploymentOptions {
   coverFile?: string;
@@ -30,7 +36,7 @@ interface Options extends DeploymentOptions {
 export function coverCommand(): CliCommand {
   return new CliCommand('cover')
     .description('list what a deployment needs, and which backup or kit item covers it')
-    .argument('<path...>', 'Compose files, Kubernetes manifests, crontabs, or folders of them')
+    .argument('<path...>', 'Compose files, Kubernetes manifests, crontabs, system files, or folders of them')
     .option(
       '--cover-file <file>',
       `YAML file that names the backup of each item (default: ${COVER_FILE} beside the first file that you name)`,
@@ -77,13 +83,21 @@ function restorer(session: Session, signal: AbortSignal): EvidenceHost['restore'
 function printCoverage(terminal: Terminal, { items, unread, notes }: Coverage, file: string): void {
   // Names come from files of others.
   const plain = (text: string): string => text.replace(/\p{Cc}/gu, ' ');
-  const counts: string[] = [];
-  for (const { state, title, sign, colour } of GROUPS) {
-    const group = items.filter((item) => item.state === state);
-    if (group.length === 0) continue;
-    counts.push(`${title}: ${group.length}.`);
+  const isOpen = ({ state }: CoverItem): boolean => state === 'missing' || state === 'unproven';
+  const sections = [
+    ...GROUPS.map(({ state, title }) => ({
+      title,
+      group: items.filter((item) => item.state === state && !isOpen(item)),
+    })),
+    ...Loss.options.map((loss) => ({
+      title: LOSSES[loss],
+      group: items.filter((item) => item.loss === loss && isOpen(item)),
+    })),
+  ];
+  for (const { title, group } of sections.filter((section) => section.group.length > 0)) {
     terminal.line(terminal.paint('bold', title));
-    for (const { id, used_by, reason } of group) {
+    for (const { id, state, used_by, reason } of group) {
+      const { sign = '', colour = 'dim' } = GROUPS.find((one) => one.state === state) ?? {};
       terminal.line(
         `  ${terminal.paint(colour, plain(`${sign} ${id}`))}${used_by.length === 0 ? '' : plain(`  (${used_by.join(', ')})`)}`,
       );
@@ -91,10 +105,14 @@ function printCoverage(terminal: Terminal, { items, unread, notes }: Coverage, f
     }
     terminal.line();
   }
+  const counts = GROUPS.flatMap(({ state, title, sign }) => {
+    const { length } = items.filter((item) => item.state === state);
+    return length === 0 ? [] : `${sign} ${title}: ${length}.`;
+  });
   for (const text of unread) terminal.line(terminal.paint('amber', `Not read: ${plain(text)}`));
   for (const text of notes) terminal.line(`Note: ${plain(text)}`);
   terminal.line(`${pluralize(items.length, 'item', 'items')}. ${counts.join(' ')}`);
-  const open = items.find(({ state }) => state === 'missing' || state === 'unproven');
+  const open = items.find(isOpen);
   if (open === undefined) return;
   terminal.line('Only proven backups count. To prove one, run: blackstart prove PATH');
   terminal.line(`To say what covers an item, add a line to ${file}:`);

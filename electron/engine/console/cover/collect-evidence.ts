@@ -51,7 +51,7 @@ export interface EvidenceHost {
 
 export async function collectEvidence(inventory: Inventory, host: EvidenceHost): Promise<CoverEvidence> {
   const { folder, options, signal } = host;
-  const checks = listKnownChecks(folder);
+  const checks = listKnownChecks(folder, inventory.runbooks);
   const backups = listKnownBackups(folder.proofs.list(), checks, options.clock.now());
   const { imported } = folder.kit();
   const root = kitRoot(folder.dataDir);
@@ -62,7 +62,8 @@ export async function collectEvidence(inventory: Inventory, host: EvidenceHost):
     .map(({ name, evidence }) => imageOf(`the check ${name}`, evidence));
   const found: CoverEvidence = { backups, checks, kit, images, listings: [], local: new Map() };
   const archives = backups.filter(
-    ({ fault, engine }) => fault === null && ENGINES.some((one) => one === engine && FORMATS[one].content === FILES),
+    ({ fault, engine }) =>
+      fault === null && (engine === '' || ENGINES.some((one) => one === engine && FORMATS[one].content === FILES)),
   );
   if (archives.length + kit.length === 0) return found;
 
@@ -83,7 +84,7 @@ export async function collectEvidence(inventory: Inventory, host: EvidenceHost):
           madeMs: Date.parse(backup.madeAt),
           members,
         });
-      else inventory.notes.add(describeUnlisted(backup));
+      else if (backup.engine !== '') inventory.notes.add(describeUnlisted(backup));
     }
     for (const { path } of kit.filter((file) => file.kind === 'image' && !file.path.includes('/blobs/'))) {
       const { outcome, evidence } = await runProbe(

@@ -7,6 +7,7 @@ export interface Dump {
   /** Null: all of the server. */
   databases: string[] | null;
   host: string | undefined;
+  port: string;
   target: string | undefined;
   isPartial: boolean;
 }
@@ -18,8 +19,12 @@ export function readDump({ program, args }: StartedProgram): Dump | null {
       '-h -p -U -d -f -F -Z -j -n -N -t -T -E -D -W --password --host --port --username --dbname --file --format --compress --jobs --schema --table --exclude-table --exclude-table-data --role',
     );
     return {
-      databases: program === 'pg_dump' ? [option('-d', '--dbname') ?? operands.at(-1) ?? ''] : null,
+      databases:
+        program === 'pg_dump'
+          ? [option('-d', '--dbname') ?? operands.at(-1) ?? option('-U', '--username') ?? '']
+          : null,
       host: option('-h', '--host'),
+      port: option('-p', '--port') ?? '5432',
       target: option('-f', '--file', '-D'),
       isPartial:
         option('-s', '-a', '-t', '-T', '-n', '-N', '-g', '-r') !== undefined ||
@@ -36,6 +41,7 @@ export function readDump({ program, args }: StartedProgram): Dump | null {
     return {
       databases: option('-A', '--all-databases') === undefined ? (isList ? operands : [operands[0] ?? '']) : null,
       host: option('-h', '--host'),
+      port: option('-P', '--port') ?? '3306',
       target: option('-r', '--result-file'),
       isPartial:
         (!isList && operands.length > 1) ||
@@ -54,6 +60,7 @@ function readMongodump(args: readonly string[]): Dump {
   return {
     databases: database === undefined ? null : [database],
     host: option('-h', '--host'),
+    port: option('--port') ?? '27017',
     target: option('--archive', '-o', '--out') || undefined,
     isPartial: option('-c', '--collection', '--excludeCollection') !== undefined,
   };

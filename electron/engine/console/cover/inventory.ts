@@ -1,6 +1,7 @@
 /** What the files of a deployment name, before anything is judged. */
 import { isAbsolute, relative, sep } from 'node:path';
-import type { CoverKind } from '../../../contract/cover.ts';
+import type { CoverFile, CoverKind, Loss } from '../../../contract/cover.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
 import { isFile, isFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 
@@ -11,6 +12,8 @@ export interface Asset {
   path?: string | undefined;
   /** For a person who has to find it: "Its value is in .env." */
   hint?: string | undefined;
+  /** Where a system file knows it better than kind and name tell. */
+  loss?: Loss;
   /** Of a volume: the id of the database whose files it holds. */
   dataOf?: string | undefined;
   /** Its member in a backup by Velero. */
@@ -23,6 +26,8 @@ export interface Asset {
 export interface CopyJob {
   where: string;
   target: string | null;
+  /** The file that it writes inside a container, from where a later command may fetch it. */
+  inContainer?: string | undefined;
   source: { path: string } | { database: string; isPartial: boolean };
 }
 
@@ -31,6 +36,9 @@ export type ListedAsset = Asset & { id: string; usedBy: string[] };
 export class Inventory {
   readonly assets = new Map<string, ListedAsset>();
   readonly jobs: CopyJob[] = [];
+  /** Those of the system files that were read, and what they say about the items. */
+  readonly runbooks: Runbook[] = [];
+  readonly statements: CoverFile = {};
   readonly unread = new Set<string>();
   readonly notes = new Set<string>();
   /** The folder that names are relative to. */

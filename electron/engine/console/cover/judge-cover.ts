@@ -1,10 +1,11 @@
 /** What covers each item. A name that is merely similar never does. Pure. */
 import { resolve } from 'node:path';
-import { CoverKind, type Coverage, type CoverFile, type CoverItem } from '../../../contract/cover.ts';
+import { CoverKind, Loss, type Coverage, type CoverFile, type CoverItem } from '../../../contract/cover.ts';
 import { capitalize } from '../../../contract/wording.ts';
 import type { CoverEvidence } from './collect-evidence.ts';
 import { isWithin, type Inventory, type ListedAsset } from './inventory.ts';
 import { describeBackup, type KnownBackup } from './known-backups.ts';
+import { judgeLoss } from './judge-loss.ts';
 import { matchFiles } from './match-files.ts';
 import { familyOf } from './recognise.ts';
 
@@ -22,7 +23,10 @@ export function judgeCover(inventory: Inventory, evidence: CoverEvidence, said: 
   const judge = (asset: ListedAsset): Verdict => {
     const found = byContent(asset, inventory, evidence) ?? byJobs(asset, inventory, evidence);
     if (found?.state === 'covered') return found;
-    const statement = said[asset.id] ?? Object.entries(said).find(([pattern]) => matches(asset.id, pattern, '.*'))?.[1];
+    const statement =
+      said[asset.id] ??
+      Object.entries(said).find(([pattern]) => matches(asset.id, pattern, '.*'))?.[1] ??
+      inventory.statements[asset.id];
     if (statement !== undefined) return byStatement(asset, statement, inventory, evidence);
     const holder = assets.find(
       ({ id, kind, path }) =>
@@ -40,8 +44,18 @@ export function judgeCover(inventory: Inventory, evidence: CoverEvidence, said: 
     return found ?? { state: 'missing', reason: [asset.hint, suggestBackup(asset, evidence)].join(' ').trim() };
   };
   const items = assets
-    .map((asset) => ({ id: asset.id, kind: asset.kind, used_by: asset.usedBy, ...judge(asset) }))
-    .sort((a, b) => CoverKind.options.indexOf(a.kind) - CoverKind.options.indexOf(b.kind));
+    .map((asset) => ({
+      id: asset.id,
+      kind: asset.kind,
+      loss: judgeLoss(asset, assets),
+      used_by: asset.usedBy,
+      ...judge(asset),
+    }))
+    .sort(
+      (a, b) =>
+        Loss.options.indexOf(a.loss) - Loss.options.indexOf(b.loss) ||
+        CoverKind.options.indexOf(a.kind) - CoverKind.options.indexOf(b.kind),
+    );
   const unused = Object.keys(said).filter((pattern) => !assets.some(({ id }) => matches(id, pattern, '.*')));
   return {
     ok: inventory.unread.size === 0 && items.every(({ state }) => state !== 'missing' && state !== 'unproven'),
@@ -175,6 +189,7 @@ function byStatement(
 }
 
 function canHold({ engine }: KnownBackup, { kind, database }: ListedAsset): boolean {
+  if (engine === '') return true;
   const family = familyOf(engine);
   if (database === undefined) return family === null || kind === 'volume' || family === 'SQLite';
   // Kinds that Blackstart cannot restore, such as Redis, are backed up as files.

@@ -8,6 +8,7 @@ import { isExample } from '../../runbooks/format/examples.ts';
 import { textAt } from './foreign-yaml.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
 import { allIdsOfCheck } from '../../../contract/current-check-id.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
 
 /** A monthly backup is the rarest that still covers a running system. */
 const OLDEST_DAYS = 35;
@@ -16,6 +17,7 @@ export interface KnownBackup {
   name: string;
   /** Each way in which a person may name it. */
   aliases: string[];
+  /** Empty for a backup of a system file, whose check recognises it anew each time. */
   engine: string;
   /** Of the copy, or of its repository. */
   path: string;
@@ -29,8 +31,10 @@ export interface KnownBackup {
 
 export type KnownCheck = CheckResult & { name: string; aliases: string[]; engine: string | null; isGood: boolean };
 
-export function listKnownChecks(folder: DataFolderReader): KnownCheck[] {
-  const runbooks = folder.library.list().flatMap((entry) => (isExample(entry) ? [] : (entry.runbook ?? [])));
+/** @param beside the runbooks of the system files that were read; they go before added ones of the same id */
+export function listKnownChecks(folder: DataFolderReader, beside: readonly Runbook[]): KnownCheck[] {
+  const added = folder.library.list().flatMap((entry) => (isExample(entry) ? [] : (entry.runbook ?? [])));
+  const runbooks = [...beside, ...added.filter(({ front }) => !beside.some((one) => one.front.id === front.id))];
   return runbooks.flatMap((runbook) =>
     folder
       .readiness(runbook)

@@ -7,6 +7,7 @@ import {
   databaseFamily,
   databaseNamedBy,
   expandVariables,
+  isDatabaseHelper,
   isDataFolder,
   isSecretVariable,
   variablesIn,
@@ -16,6 +17,12 @@ import {
 export interface ComposePart {
   file: string;
   value: unknown;
+}
+
+interface Mount {
+  file: string;
+  source: string;
+  isReadOnly: boolean;
 }
 
 const MOST_EXTENDS = 8;
@@ -114,8 +121,8 @@ class ComposeProject {
     const mounts = new Map(
       parts.flatMap(({ file, value }) => listAt(value, 'volumes').flatMap((one) => this.#mount(file, one))),
     );
-    const family = databaseFamily(image ?? '', [...mounts.keys()]);
-    const [name] = [
+    const family = this.#databaseFamily(service, parts, mounts);
+    const [name = family === 'PostgreSQL' ? 'postgres' : undefined] = [
       'POSTGRES_DB',
       'POSTGRES_USER',
       'MARIADB_DATABASE',
@@ -126,6 +133,7 @@ class ComposeProject {
       this.#last(parts, 'container_name') ?? `${this.#name}-${service}-1`,
       `${this.#name}_${service}_1`,
       `${inventory.pathOnServer(this.#folder)}#${service}`,
+      ...parts.flatMap(({ value }) => listAt(value, 'ports').flatMap((port) => this.#publishedAs(port))),
     ];
     const database =
       family === null
@@ -145,12 +153,41 @@ class ComposeProject {
           {
             kind: 'database',
             name: `${user}/${key}`,
-            database: { family: named.family },
+            database: { family: named.family, containers: [named.host] },
             hint: 'The variable names no service of this project.',
           },
           user,
         );
     }
+  }
+
+  /** Null for a service that is no database, also for one that only dumps another or reads its files. */
+  #databaseFamily(service: string, parts: readonly ComposePart[], mounts: ReadonlyMap<string, Mount>): string | null {
+    const others = [...this.#services]
+      .filter(([name, own]) => name !== service && databaseFamily(this.#last(own, 'image') ?? '', []) !== null)
+      .flatMap(([, own]) =>
+        own.flatMap(({ file, value }) => listAt(value, 'volumes').flatMap((one) => this.#mount(file, one))),
+      )
+      .map(([, { source }]) => source);
+    const written = [...mounts].filter(([, { isReadOnly }]) => !isReadOnly);
+    const unshared = written.filter(([, { source }]) => source === '' || !others.includes(source));
+    const family = databaseFamily(
+      this.#last(parts, 'image') ?? '',
+      unshared.map(([target]) => target),
+    );
+    const command = ['entrypoint', 'command'].flatMap((field) =>
+      listAt(parts.findLast(({ value }) => valueAt(value, field) !== undefined)?.value, field).flatMap(
+        (word) => textAt(word) ?? [],
+      ),
+    );
+    const hasData = written.some(([target]) => isDataFolder(family, target));
+    return family === null || isDatabaseHelper(family, command, hasData) ? null : family;
+  }
+
+  /** `localhost:PORT`, as a job on the host reaches it. */
+  #publishedAs(port: unknown): string[] {
+    const published = textAt(port, 'published') ?? /(\d+):\d+(?:\/tcp)?$/u.exec(this.#expand(textAt(port) ?? ''))?.[1];
+    return published === undefined ? [] : [`localhost:${published}`];
   }
 
   #isService(host: string): boolean {
@@ -207,7 +244,7 @@ class ComposeProject {
   }
 
   /** By its target, because an override replaces the mount with the same one. */
-  #mount(file: string, mount: unknown): [string, { file: string; source: string }][] {
+  #mount(file: string, mount: unknown): [string, Mount][] {
     if (typeof mount !== 'string') {
       const source = this.#expand(textAt(mount, 'source') ?? '');
       const type = textAt(mount, 'type');
@@ -216,12 +253,16 @@ class ComposeProject {
         : [
             [
               this.#expand(textAt(mount, 'target') ?? ''),
-              { file, source: type === 'bind' ? this.#path(file, source) : source },
+              {
+                file,
+                source: type === 'bind' ? this.#path(file, source) : source,
+                isReadOnly: textAt(mount, 'read_only') === 'true',
+              },
             ],
           ];
     }
-    const [first = '', second] = this.#expand(mount).split(/(?<!^[A-Z]):/u);
-    return [[second ?? first, { file, source: second === undefined ? '' : first }]];
+    const [first = '', second, mode = ''] = this.#expand(mount).split(/(?<!^[A-Z]):/u);
+    return [[second ?? first, { file, source: second === undefined ? '' : first, isReadOnly: /\bro\b/u.test(mode) }]];
   }
 
   #addVolume(name: string, user?: string, dataOf?: string): void {

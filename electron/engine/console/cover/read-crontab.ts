@@ -10,7 +10,7 @@ import {
 } from '../../runbooks/format/commands.ts';
 import { readDump, readFileCopy, type Dump } from './copy-commands.ts';
 import { tryReadDeploymentFile } from './foreign-yaml.ts';
-import type { Inventory } from './inventory.ts';
+import type { Inventory, ListedAsset } from './inventory.ts';
 import { familyOf, isSecretVariable, expandVariables } from './recognise.ts';
 import { readArguments } from './read-arguments.ts';
 import { type Expand, readShell } from '../../base/shell/read-shell.ts';
@@ -20,6 +20,9 @@ const SECRET_FILE_OPTIONS = '--password-file --passphrase-file --defaults-file -
 const SYSTEM_PROGRAM = /^\/(?:usr\/|snap\/)?(?:s?bin|lib|libexec|share)\//u;
 const DATE = /^(?:\$\(|`)\s*(?:[\w/]*\/)?date\b/u;
 const DECLARES = /^(?:export|local|readonly)$/u;
+const LOCAL_HOSTS = ['localhost', '127.0.0.1'];
+/** The variables from which the official images take the name of their database. */
+const OWN_DATABASE = /^\$\{?(?:POSTGRES_DB|MYSQL_DATABASE|MARIADB_DATABASE|MONGO_INITDB_DATABASE)\}?$/u;
 const MOST_NESTING = 4;
 
 interface Shell {
@@ -131,6 +134,8 @@ function readLocalProgram(shell: Shell, started: StartedProgram, output: string 
   if (program.startsWith('certbot')) inventory.addPath('/etc/letsencrypt', where);
   const secretFile = readArguments(args, SECRET_FILE_OPTIONS).option(...SECRET_FILE_OPTIONS.split(' '));
   if (secretFile !== undefined) inventory.addPath(pathIn(shell, secretFile), where, { kind: 'secret' });
+  if (['docker', 'podman'].includes(program) && args.includes('cp'))
+    followFetch(shell, args.slice(args.indexOf('cp') + 1));
   if (program === 'sqlite3') addSqlite(shell, args);
   const copy = readFileCopy(started);
   if (copy === null) return;
@@ -146,6 +151,15 @@ function readLocalProgram(shell: Shell, started: StartedProgram, output: string 
       inventory.addPath(path, where);
     inventory.jobs.push({ where, source: { path }, target: localPath(shell, copy.target ?? byDefault) });
   }
+}
+
+/** `docker cp` brings to the host what a dump of the same job has written inside a container. */
+function followFetch(shell: Shell, args: readonly string[]): void {
+  const [from = '', to = ''] = args.filter((word) => !word.startsWith('-'));
+  const file = from.slice(from.indexOf(':') + 1);
+  const job = shell.inventory.jobs.findLast(({ where, inContainer }) => where === shell.where && inContainer === file);
+  const isFolder = /(?:\/|^\.)$/u.test(to) || !posix.basename(to).includes('.');
+  if (job !== undefined) job.target = localPath(shell, isFolder ? posix.join(to, posix.basename(file)) : to);
 }
 
 function addSqlite(shell: Shell, args: readonly string[]): void {
@@ -212,25 +226,44 @@ function addDump(
 ): void {
   const { inventory, where } = shell;
   const isLocal = inside.every(isLocalWrapper);
-  const isOwnHost = dump.host === undefined || ['localhost', '127.0.0.1'].includes(dump.host);
+  const isOwnHost = dump.host === undefined || LOCAL_HOSTS.includes(dump.host);
   // A file that a container writes is not at that path on the host.
   const target = localPath(shell, dump.target === undefined ? output : isLocal ? dump.target : null);
   const family = familyOf(program) ?? '';
   const server = isOwnHost ? (container ?? (isLocal ? family : where)) : (dump.host ?? '');
+  const running = findServer(inventory, dump, container, isLocal);
   for (const name of dump.databases ?? [null]) {
-    const known = [...inventory.assets.values()].find(
-      ({ database }) =>
-        isOwnHost &&
-        database?.containers?.includes(container ?? '') === true &&
-        (name === null || name === database.name),
-    );
-    const isPlain = /^[\w.-]+$/u.test(name ?? 'all') && !server.includes('@');
+    const isPlain = /^[\w.-]+$/u.test(name ?? 'all');
+    // Another database of that server is an item of its own. A name that is not known is none.
+    const known = !isPlain || name === null || name === running?.database?.name ? running : undefined;
     const database =
       known?.id ??
       inventory.add(
-        { kind: 'database', name: isPlain ? `${server}/${name ?? 'all'}` : where, database: { family } },
+        {
+          kind: 'database',
+          name: isPlain && !server.includes('@') ? `${server}/${name ?? 'all'}` : where,
+          database: { family },
+        },
         where,
       );
-    inventory.jobs.push({ where, target, source: { database, isPartial: dump.isPartial } });
+    const isUnsure = known !== undefined && !isPlain && !OWN_DATABASE.test(name ?? '');
+    const source = { database, isPartial: dump.isPartial || isUnsure };
+    inventory.jobs.push({ where, target, inContainer: isLocal ? undefined : dump.target, source });
   }
+}
+
+/** The service of the deployment that a dump reads: the container that it runs in, one that it names, or one whose port it calls. */
+function findServer(
+  { assets }: Inventory,
+  { host, port }: Dump,
+  container: string | undefined,
+  isLocal: boolean,
+): ListedAsset | undefined {
+  const isOwnHost = host === undefined || LOCAL_HOSTS.includes(host);
+  const reaches = (name: string): boolean => {
+    if (isLocal) return host !== undefined && name === (isOwnHost ? `localhost:${port}` : host);
+    return isOwnHost ? name === container : name === host || (container !== undefined && name.endsWith(`#${host}`));
+  };
+  const [only, second] = [...assets.values()].filter(({ database }) => database?.containers?.some(reaches) === true);
+  return second === undefined ? only : undefined;
 }

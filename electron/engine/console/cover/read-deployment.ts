@@ -9,6 +9,14 @@ import { Inventory } from './inventory.ts';
 import { readCompose, type ComposePart } from './read-compose.ts';
 import { isCrontab, readCrontab } from './read-crontab.ts';
 import { readKubernetes, type KubernetesObject } from './read-kubernetes.ts';
+import {
+  addSystem,
+  composeFoldersOf,
+  type CoveredSystem,
+  filesBeside,
+  isSystemFileName,
+  readSystemFile,
+} from './read-system-file.ts';
 
 export interface DeploymentOptions {
   /** Where the folder of the first file is on the server. */
@@ -22,7 +30,7 @@ interface SortedFiles {
   crontabs: { file: string; text: string }[];
 }
 
-const KINDS = 'a Compose file, a Kubernetes manifest or a crontab';
+const KINDS = 'a Compose file, a Kubernetes manifest, a crontab or a system file';
 
 /** @throws EngineError `not-found` for a path that is not there, `refused` when nothing can be read */
 export function readDeployment(paths: readonly string[], { deployedAt, namespace }: DeploymentOptions): Inventory {
@@ -30,10 +38,21 @@ export function readDeployment(paths: readonly string[], { deployedAt, namespace
   if (absent !== undefined)
     throw new EngineError('not-found', `${absent} does not exist.`, { hint: `Give ${KINDS}, or a folder of them.` });
   const first = paths.find((path) => isFile(path) || isFolder(path)) ?? process.cwd();
-  const inventory = new Inventory(isFolder(first) ? first : dirname(first), deployedAt);
+  const base = isFolder(first) ? first : dirname(first);
+  const { systems, faults } = findSystems(paths, base);
+  const projects = systems.flatMap(composeFoldersOf);
+  const named = paths.filter((path) => !isSystemFileName(path));
+  // A checkout stands for the folder that the system names, if it names only one.
+  const [project, second] = projects.filter(({ isHere }) => !isHere);
+  const inventory = new Inventory(
+    base,
+    deployedAt ?? (second === undefined && named.length > 0 ? project?.path : undefined),
+  );
+  for (const [file, fault] of faults) inventory.unread.add(`${inventory.nameOf(file)}: ${fault}.`);
   const sorted: SortedFiles = { compose: [], objects: [], crontabs: [] };
+  const given = named.flatMap((path) => (isFolder(path) ? filesIn(path, inventory) : withOverride(path)));
   for (const file of new Set(
-    paths.flatMap((path) => (isFolder(path) ? filesIn(path, inventory) : withOverride(path))),
+    [...given, ...composeFilesOf(projects, given, inventory)].filter((one) => !isSystemFileName(one)),
   )) {
     const fault = sortFile(file, sorted, paths.includes(file));
     if (fault !== null) inventory.unread.add(`${inventory.nameOf(file)}: ${fault}.`);
@@ -48,11 +67,44 @@ export function readDeployment(paths: readonly string[], { deployedAt, namespace
   readKubernetes(inventory, sorted.objects, namespace);
   // Last, because their jobs refer to the containers of the others.
   for (const { file, text } of sorted.crontabs) readCrontab(inventory, file, text);
+  for (const system of systems) addSystem(inventory, system);
   if (inventory.assets.size === 0)
     throw new EngineError('refused', [...inventory.unread][0] ?? 'Nothing to back up was found there.', {
       hint: `Give ${KINDS}, or a folder of them.`,
     });
   return inventory;
+}
+
+/** Those that are named; else those in the folders that are named, and beside the first file. */
+function findSystems(paths: readonly string[], base: string) {
+  const named = paths.filter(isSystemFileName);
+  const files =
+    named.length > 0 ? named : [base, ...paths.filter(isFolder)].flatMap(filesBeside).filter(isSystemFileName);
+  const systems: CoveredSystem[] = [];
+  const faults = new Map<string, string>();
+  for (const file of new Set(files)) {
+    const read = readSystemFile(file) ?? (named.includes(file) ? `it is not ${KINDS}` : null);
+    if (typeof read === 'string') faults.set(file, read);
+    else if (read !== null) systems.push(read);
+  }
+  return { systems, faults };
+}
+
+/** Where no Compose file was given, those of the system's projects on this laptop are read. */
+function composeFilesOf(
+  projects: ReturnType<typeof composeFoldersOf>,
+  given: readonly string[],
+  inventory: Inventory,
+): string[] {
+  if (given.some((file) => /compose.*\.ya?ml$/u.test(basename(file)))) return [];
+  return projects.flatMap(({ path, isHere }) => {
+    const file = isHere
+      ? filesBeside(path).find((one) => /^(?:docker-)?compose\.ya?ml$/u.test(basename(one)))
+      : undefined;
+    if (file === undefined)
+      inventory.unread.add(`The Compose project in ${path} is not on this laptop. Give a copy of its file too.`);
+    return file === undefined ? [] : withOverride(file);
+  });
 }
 
 function withOverride(file: string): string[] {

@@ -2,7 +2,7 @@
 import { dirname, resolve } from 'node:path';
 import { entriesAt, listAt, textAt, valueAt } from './foreign-yaml.ts';
 import type { Asset, Inventory } from './inventory.ts';
-import { databaseFamily, databaseNamedBy, isDataFolder, isSecretVariable } from './recognise.ts';
+import { databaseFamily, databaseNamedBy, isDatabaseHelper, isDataFolder, isSecretVariable } from './recognise.ts';
 
 export interface KubernetesObject {
   file: string;
@@ -183,7 +183,7 @@ function readContainer(scope: Scope, container: unknown): void {
         {
           kind: 'database',
           name,
-          database: { family: named.family },
+          database: { family: named.family, containers: [named.host] },
           hint: 'The variable names no Service of these files.',
         },
         user,
@@ -196,7 +196,11 @@ function readDatabase(scope: Scope, container: unknown): [string, string][] {
   const mounts = listAt(container, 'volumeMounts');
   const pathOf = (mount: unknown): string => textAt(mount, 'mountPath') ?? '';
   const family = databaseFamily(textAt(container, 'image') ?? '', mounts.map(pathOf));
-  if (family === null) return [];
+  const command = ['command', 'args'].flatMap((field) =>
+    listAt(container, field).flatMap((word) => textAt(word) ?? []),
+  );
+  const hasData = mounts.some((mount) => isDataFolder(family, pathOf(mount)) && textAt(mount, 'readOnly') !== 'true');
+  if (family === null || isDatabaseHelper(family, command, hasData)) return [];
   const first = scope.inventory.assets.get(`database:${qualified(scope, scope.name)}`)?.database?.family ?? family;
   const name = qualified(scope, first === family ? scope.name : `${scope.name}/${family}`);
   const id = scope.inventory.add({ kind: 'database', name, database: { family } }, scope.user);

@@ -27,6 +27,28 @@ export function databaseFamily(image: string, mounts: readonly string[]): string
   return known?.family ?? OTHER_DATABASE.exec(repository)?.[1] ?? null;
 }
 
+const SERVER_PROGRAM =
+  /(?:^|[\s/'"])(?:postgres|postmaster|pg_ctl|patroni|mysqld(?:_safe)?|mariadbd(?:-safe)?|mongod|(?:redis|valkey|keydb)(?:-stack)?-server|docker-entrypoint\.sh)(?:[\s'";]|$)/u;
+const CLIENT_PROGRAM =
+  /\b(?:pg_dump(?:all)?|pg_restore|pg_isready|psql|mysqldump|mysqladmin|mariadb-(?:dump|admin)|mongo(?:dump|restore|sh)|(?:redis|valkey)-cli)\b/u;
+
+/**
+ * Whether a container uses the image of a database only for its client programs, or only reads the files of another.
+ * @param command its entry point and its arguments, where it has its own
+ * @param hasData whether it can write to the data folder of that kind of database
+ */
+export function isDatabaseHelper(family: string, command: readonly string[], hasData: boolean): boolean {
+  const [first = '-'] = command;
+  if (first.startsWith('-') || !DATABASES.some((one) => one.family === family)) return false;
+  // "postgres" is also the usual name of a user, a database and a host.
+  const starts = command
+    .join(' ')
+    .split(/[;&|\n]/u)
+    .filter((part) => !CLIENT_PROGRAM.test(part));
+  if (starts.some((part) => SERVER_PROGRAM.test(part)) || first.endsWith('.conf')) return false;
+  return !hasData || CLIENT_PROGRAM.test(command.join(' '));
+}
+
 export function isDataFolder(family: string | null, mount: string): boolean {
   return DATABASES.some((one) => one.family === family && one.data.test(mount));
 }
