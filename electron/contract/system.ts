@@ -40,7 +40,14 @@ export const PLACE_KINDS = {
   pod: z.strictObject({ pod: Text, container: Text.optional(), on: Id }),
   compose: z.strictObject({ compose: Text, engine: Engine.optional(), ...on }),
   container: z.strictObject({ container: Text, user: Text.optional(), engine: Engine.optional(), ...on }),
-  postgres: z.strictObject({ postgres: Text, ...login, as: Text.optional(), ...on }),
+  postgres: z.strictObject({
+    postgres: Text,
+    ...login,
+    as: Text.optional(),
+    /** A step of the run creates the server, so readiness does not try to reach it. */
+    new: z.boolean().optional(),
+    ...on,
+  }),
   mysql: z.strictObject({
     mysql: Text,
     ...login,

@@ -207,6 +207,12 @@ describe('the system file', () => {
     expect(parts?.[0]?.former).toMatchObject({ renamed: { a: 'one', c: 'one' }, removed: ['b'] });
   });
 
+  it('does not try to reach a server that the run creates', () => {
+    const places = { db: { postgres: 'shop', host: 'new.example.com', new: true } };
+    const { checks } = sound([{ kind: 'sql', on: 'db', query: 'SELECT 1', expect: { min: 1 } }], { places });
+    expect(checks.map(({ id }) => id)).toEqual(['tool-psql']);
+  });
+
   it('keeps former values, steps and checks in a file beside it', () => {
     const former =
       'renamed_values: {label: name}\nunused_values: {engine: [a, b]}\nchecks: {has-jq: tool-jq}\nrunbooks: {shop-restore: {removed: [old]}}';
