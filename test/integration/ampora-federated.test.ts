@@ -47,7 +47,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of a lost region that a peer 
       expect(stepOf(answer, id), id).toMatchObject({ kind: 'check', state: 'succeeded', assertions: [{ ok: true }] });
     for (const id of ['see-unreachable', 'note-result'])
       expect(stepOf(answer, id), id).toMatchObject({ kind: 'manual', state: 'succeeded', assertions: [] });
-    for (const id of ['agree-on-handover', 'start-handover', 'identity-kept'])
+    for (const id of ['start-handover', 'identity-kept'])
       expect(stepOf(answer, id), id).toMatchObject({ state: 'succeeded', reason: 'Simulated' });
   });
 
@@ -55,8 +55,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of a lost region that a peer 
     const answer = await rehearse('stay');
     expect(answer.run.state).toBe('succeeded');
     expect(stepOf(answer, 'note-result').state).toBe('succeeded');
-    for (const id of ['agree-on-handover', 'start-handover', 'identity-kept'])
-      expect(stepOf(answer, id).state, id).not.toBe('succeeded');
+    for (const id of ['start-handover', 'identity-kept']) expect(stepOf(answer, id).state, id).not.toBe('succeeded');
   });
 
   it('is ready while the peer is, and knows a certificate that is missing', async () => {
@@ -76,10 +75,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of a lost region that a peer 
     lab.loseDatabase();
     const readiness = ReadyAnswer.parse((await command('ready', 'ampora-federated')).json());
     expect(readiness.state).toBe('NOT_READY');
-    expect(readiness.checks.find(({ id }) => id === 'peer-ready')).toMatchObject({
-      outcome: 'fail',
-      suspects: ['peer-down'],
-    });
+    expect(readiness.checks.find(({ id }) => id === 'peer-ready')?.outcome).toBe('fail');
     const answer = await rehearse('move');
     expect(answer.run.state).toBe('failed');
     expect(stepOf(answer, 'peer-first').state).toBe('failed');

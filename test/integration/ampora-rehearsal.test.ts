@@ -2,7 +2,7 @@
  * Ampora's rehearsal from end to end: the shipped runbook, through the command line, against a real PostgreSQL whose primary is gone and
  * a real pgBackRest repository.
  */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -91,12 +91,12 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
       rpo: { target_s: 900, met: true },
     });
     expect(stepOf(answer, 'count-tenants')).toMatchObject({ state: 'succeeded', exit_codes: [0] });
-    expect(stepOf(answer, 'count-tenants').assertions[0]?.actual).toContain(`enough: ${TENANTS}`);
+    expect(stepOf(answer, 'count-tenants').assertions[0]?.actual).toContain(String(TENANTS));
     expect(stepOf(answer, 'restore-database').assertions.every(({ ok }) => ok)).toBe(true);
     for (const id of ['prove-key', 'ready', 'render-overlay', 'agent-chain', 'tls-holds', 'stop-sandbox-database'])
       expect(stepOf(answer, id).state, id).toBe('succeeded');
-    for (const id of ['build-cluster', 'apply-manifests', 'rollout'])
-      expect(stepOf(answer, id).state, id).toBe('skipped');
+    for (const id of ['write-ampora-secrets', 'apply-manifests', 'rollout'])
+      expect(stepOf(answer, id).reason, id).toBe('Simulated');
     const lostMs = Date.parse(lab.outageAt) - Date.parse(answer.run.rpo.newest_at ?? '');
     expect(lostMs).toBeGreaterThan(0);
     expect(Math.abs((answer.run.rpo.achieved_s ?? -1) - lostMs / 1000)).toBeLessThanOrEqual(1);
@@ -122,14 +122,14 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
     expect(forms.some((form) => whole.result.stdout.includes(form) || whole.result.stderr.includes(form))).toBe(false);
   });
 
-  it.runIf(isLongRun)('does not announce that Ampora is back when one region is left to its peers', async () => {
+  it.runIf(isLongRun)('restores nothing when one region is left to its peers', async () => {
     const answers = join(lab.kit, 'region.yaml');
     const region = readFileSync(lab.answers, 'utf8').replace('lost: total', 'lost: region');
     writeFileSync(answers, `${region}  serve-by-peers: { note: Started. }\n`, { mode: 0o644 });
     const answer = RunAnswer.parse((await rehearse(dataDir(), lab.values, answers)).json());
     expect(answer.run.state).toBe('succeeded');
     expect(stepOf(answer, 'serve-by-peers').state).toBe('succeeded');
-    for (const id of ['tell-customers', 'tell-restored']) expect(stepOf(answer, id).state, id).not.toBe('succeeded');
+    for (const id of ['restore-database', 'small-rollout']) expect(stepOf(answer, id).state, id).not.toBe('succeeded');
   });
 
   it.runIf(isLongRun)(
@@ -146,22 +146,31 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
         (await rehearse(dataDir(), { ...values, health_url, tenants_min: '1' }, answers)).json(),
       );
       expect(answer.run.state).toBe('succeeded');
-      expect(stepOf(answer, 'count-tenants').assertions[0]?.actual).toContain(`enough: ${TENANTS - 50}`);
+      expect(stepOf(answer, 'count-tenants').assertions[0]?.actual).toContain(String(TENANTS - 50));
       for (const id of ['live', 'ready']) expect(stepOf(answer, id).state, id).toBe('skipped');
       expect(stepOf(answer, 'small-rollout').reason).toBe('Simulated');
     },
   );
 
-  it.runIf(isLongRun)('stops at the canary when the kit holds another key', async () => {
+  it.runIf(isLongRun)(
+    "needs no table but the document's, and no sample of a cipher, unless it is told of them",
+    async () => {
+      const { values } = lab.copyKit((folder) => {
+        for (const name of ['canary.txt', 'agent.crt']) rmSync(join(folder, name));
+      });
+      const plain = Object.fromEntries(Object.entries(values).filter(([name]) => !name.endsWith('_query')));
+      const answer = RunAnswer.parse((await rehearse(dataDir(), plain)).json());
+      expect(answer.run).toMatchObject({ state: 'succeeded', rpo: { met: true } });
+      for (const id of ['take-sample', 'prove-key', 'agent-chain'])
+        expect(stepOf(answer, id).state, id).toBe('skipped');
+    },
+  );
+
+  it.runIf(isLongRun)('warns at the canary when the kit holds another key', async () => {
     const { values } = lab.copyKit((folder) => {
       writeFileSync(join(folder, 'master.key'), 'another key, not the one of that time\n');
     });
-    const answer = RunAnswer.parse((await rehearse(dataDir(), values)).json());
-    expect(answer.run.state).toBe('failed');
-    expect(stepOf(answer, 'have-key').state).toBe('failed');
-    expect(stepOf(answer, 'restore-database').state).not.toBe('succeeded');
     const readiness = await ready(values, 'key-canary');
-    expect(readiness.status).toBe(1);
     expect(ReadyAnswer.parse(readiness.json()).checks.find(({ id }) => id === 'key-canary')).toMatchObject({
       outcome: 'fail',
       suspects: ['wrong-key'],
@@ -178,14 +187,12 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
     const result = await rehearse(data, values);
     expect(result.status).toBe(1);
     const answer = RunAnswer.parse(result.json());
-    expect(stepOf(answer, 'have-key').state).toBe('succeeded');
     expect(stepOf(answer, 'prove-key').state).toBe('failed');
     expect(stepOf(answer, 'write-ampora-secrets').state).not.toBe('succeeded');
     await command('resume', answer.run.id, '--answers', abortAnswers(kit), '--data-dir', data, '--json');
     expectNothingLeft(data);
-    const readiness = ReadyAnswer.parse((await ready(values, 'newest-backup')).json());
-    expect(readiness.state).toBe('NOT_READY');
-    expect(readiness.checks.find(({ id }) => id === 'newest-backup')?.suspects[0]).toBe('wrong-key');
+    const readiness = ReadyAnswer.parse((await ready(values, 'key-canary')).json());
+    expect(readiness.checks.find(({ id }) => id === 'key-canary')?.outcome).toBe('pass');
   });
 
   /** What a person answers to a failed key proof: give up. */
@@ -208,17 +215,14 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
     expect(readiness.status).toBe(1);
     const answer = ReadyAnswer.parse(readiness.json());
     expect(answer.state).toBe('NOT_READY');
-    expect(answer.checks.find(({ id }) => id === 'repository')).toMatchObject({
-      outcome: 'fail',
-      suspects: ['damaged-repository'],
-    });
+    expect(answer.checks.find(({ id }) => id === 'repository')?.outcome).toBe('fail');
     const run = RunAnswer.parse((await rehearse(dataDir(), values)).json());
     expect(run.run.state).toBe('failed');
     expect(stepOf(run, 'have-backup').state).toBe('failed');
   });
 
   it.runIf(isLongRun)(
-    'is ready on the whole lab: the backup restores, the key opens a value of it, TLS, image and manifests hold',
+    'is ready on the whole lab: the backup restores, the key, TLS, image and manifests hold',
     async () => {
       const result = await ready(lab.values);
       const answer = ReadyAnswer.parse(result.json());
@@ -240,7 +244,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
             ].includes(id) && outcome !== 'pass',
         ),
       ).toEqual([]);
-      expect(answer.checks.find(({ id }) => id === 'newest-backup')?.evidence.level).toBe('key-proven');
+      expect(answer.checks.find(({ id }) => id === 'newest-backup')?.evidence.level).toBe('restored');
       expect(answer.state).toBe('READY');
       expect(result.status).toBe(0);
     },

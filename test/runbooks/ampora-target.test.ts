@@ -1,39 +1,43 @@
-/** The script that keeps Ampora's runbook away from production, with the real curl, kubectl and pg_isready. */
-import { execFile } from 'node:child_process';
+/** The steps that keep Ampora's runbook away from production, each alone in a live run, with the real curl, kubectl and pg_isready. */
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { missingForLab } from '../lab/ampora/ampora-lab.ts';
 import { aimKubectlAt } from '../lab/kubernetes/no-cluster.ts';
+import { loadRunbook } from '../support/load-runbook.ts';
+import { finish, openLab } from '../support/run-lab.ts';
 import { SHIPPED } from '../support/shipped-runbooks.ts';
 
 const PRODUCTION = 'ampora.acme.test';
 const SANDBOX = `sandbox.${PRODUCTION}`;
+const OVERLAYS = {
+  sandbox: `configMapGenerator: [{ name: web, literals: [host=${SANDBOX}] }]`,
+  prod: 'configMapGenerator: [{ name: web }]',
+  copied: `configMapGenerator: [{ name: web, literals: [host=${PRODUCTION}] }]`,
+  secret: 'secretGenerator: [{ name: ampora-secrets, literals: [master-key=old] }]',
+};
+const runbook = loadRunbook(join(SHIPPED, 'ampora', 'ampora-total-loss.runbook.md'));
 
-describe.skipIf(missingForLab().length > 0)("the checks of Ampora's target", () => {
-  let home: string;
+describe.skipIf(missingForLab().length > 0)("the guards of Ampora's recovery", () => {
+  const home = mkdtempSync(join(tmpdir(), 'bs-target-'));
   let url: string;
   const server = createServer((request, response) => {
-    if (request.url === '/up/health/ready') response.end('{"status":"healthy"}');
-    else if (request.url === '/maintenance/health/ready') response.end('We are back soon.');
-    else response.writeHead(404).end();
+    const [, status = '', body = ''] = request.url?.split('/') ?? [];
+    response.writeHead(Number(status) || 404).end(body);
   });
   beforeAll(async () => {
-    home = mkdtempSync(join(tmpdir(), 'bs-target-'));
     await once(server.listen(0, '127.0.0.1'), 'listening');
     url = `http://127.0.0.1:${z.object({ port: z.int() }).parse(server.address()).port}`;
     aimKubectlAt(url, home);
-    for (const [name, host] of Object.entries({ sandbox: SANDBOX, copied: PRODUCTION })) {
-      mkdirSync(join(home, name));
-      writeFileSync(
-        join(home, name, 'kustomization.yaml'),
-        `configMapGenerator: [{ name: web, literals: [host=${host}] }]`,
-      );
+    writeFileSync(join(home, 'pg-password'), 'not-the-password\n', { mode: 0o600 });
+    for (const [name, text] of Object.entries(OVERLAYS)) {
+      const folder = join(home, 'deploy', 'kustomize', 'overlays', name);
+      mkdirSync(folder, { recursive: true });
+      writeFileSync(join(folder, 'kustomization.yaml'), text);
     }
   });
   afterAll(() => {
@@ -41,48 +45,46 @@ describe.skipIf(missingForLab().length > 0)("the checks of Ampora's target", () 
     rmSync(home, { recursive: true });
   });
 
-  const check = (...words: string[]) =>
-    promisify(execFile)('bash', [join(SHIPPED, 'ampora', 'check-target.sh'), ...words], {
-      env: { PATH: '/usr/local/bin:/usr/bin:/bin', HOME: home },
+  async function stateOf(id: string, values: Record<string, string>): Promise<string> {
+    const steps = runbook.steps
+      .filter((step) => step.id === id)
+      .map((step) => ({ ...step, needs: [], block: { ...step.block, when: undefined } }));
+    const lab = openLab({
+      findRunbook: () => ({ ...runbook, steps, front: { ...runbook.front, roles: {} } }),
+      processEnv: { PATH: '/usr/local/bin:/usr/bin:/bin', HOME: home },
     });
-  const checkSandbox = ({
-    archiving = 'off',
-    host = SANDBOX,
-    health = `https://${SANDBOX}`,
-    overlay = 'sandbox',
-    sockets = 'sandbox',
-  }) =>
-    check(
-      'sandbox',
-      archiving,
-      host,
-      health,
-      join(home, overlay),
-      join(home, sockets),
-      '5432',
-      PRODUCTION,
-      'prod',
-      join(home, 'prod'),
-    );
+    const params = {
+      ...{ restore_to: '2026-11-20 00:00:00+00', tenants_min: '1', kit: home, archiving: 'off', health_url: url },
+      ...{ hostname: SANDBOX, overlay: 'sandbox', pg_host: join(home, 'sandbox') },
+      ...{ production_hostname: PRODUCTION, production_overlay: 'prod', production_pg_host: join(home, 'prod') },
+      ...values,
+    };
+    await lab.people.enroll({ name: 'Kim', roles: ['operator'], passphrase: 'a long passphrase' });
+    const live = await lab.runs.start({ id: runbook.front.id, mode: 'live', operator: 'kim', params }, 'auto');
+    return (await finish(lab, live, {})).step(id).state;
+  }
 
-  it('refuse an Ampora that is up, but not a maintenance page or an error', async () => {
-    await expect(check('down', `${url}/up`)).rejects.toThrow('Ampora is up');
-    for (const path of ['maintenance', 'gone'])
-      expect((await check('down', `${url}/${path}`)).stdout).toContain('No healthy Ampora');
+  it.each([
+    ['200/Healthy', 'failed'],
+    ['204/', 'failed'],
+    ['301/', 'failed'],
+    ['503/unhealthy', 'succeeded'],
+  ])('take the answer %s for the state of the old Ampora: the step has %s', async (answer, state) => {
+    expect(await stateOf('old-is-down', { health_url: `${url}/${answer}` })).toBe(state);
   });
 
-  it('accept a sandbox on a subdomain of production', async () => {
-    expect((await checkSandbox({})).stdout).toContain('those of a sandbox');
+  it.each(['sandbox-only', 'sandbox-overlay', 'render-overlay'])('%s accepts a sandbox on a subdomain', async (id) => {
+    expect(await stateOf(id, {})).toBe('succeeded');
   });
 
   it.each([
-    [{ archiving: 'preserve' }, "production's WAL archive"],
-    [{ host: PRODUCTION }, 'hostname or health_url'],
-    [{ health: `https://${PRODUCTION}:443` }, 'hostname or health_url'],
-    [{ sockets: 'prod' }, "pg_host is production's"],
-    [{ overlay: 'prod' }, "The overlay is production's"],
-    [{ overlay: 'copied' }, `The overlay names ${PRODUCTION}`],
-  ])('refuse a drill with %j', async (values, reason) => {
-    await expect(checkSandbox(values)).rejects.toThrow(reason);
+    ['sandbox-only', { archiving: 'preserve' }],
+    ['sandbox-only', { hostname: PRODUCTION }],
+    ['sandbox-only', { pg_host: join(home, 'prod') }],
+    ['sandbox-overlay', { overlay: 'prod' }],
+    ['sandbox-overlay', { overlay: 'copied' }],
+    ['render-overlay', { overlay: 'secret' }],
+  ])('%s refuses %j', async (id, values) => {
+    expect(await stateOf(id, values)).toBe('failed');
   });
 });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { startDaemon, stopDaemon } from '../daemon.ts';
 import { applyObjects, deleteNamespace, kubeconfigOf, kubectl } from '../kubernetes/cluster.ts';
 import { BACKEND } from '../kubernetes/images.ts';
-import { application, namespaceOf } from '../kubernetes/pods.ts';
+import { namespaceOf } from '../kubernetes/pods.ts';
 import { giveToLab } from '../lab-account.ts';
 import type { RehearsalPlace } from '../rehearsal.ts';
 import { HOSTNAME } from './ampora-site.ts';
@@ -19,11 +19,7 @@ const CERTIFICATES = 'certificates.cert-manager.io';
  * @returns the run's kubeconfig
  */
 export function prepareCluster(place: RehearsalPlace, dataFolder: string, noCluster: string): string {
-  applyObjects(place, [
-    namespaceOf(NAMESPACE),
-    ...['cert-manager', 'ingress-controller'].map((name) => application({ namespace: NAMESPACE, name }, 0)),
-    CERTIFICATE_DEFINITION,
-  ]);
+  applyObjects(place, [namespaceOf(NAMESPACE), CERTIFICATE_DEFINITION]);
   const kubeconfig = join(place.folder, 'kubeconfig');
   copyFileSync(kubeconfigOf(place, 'admin'), kubeconfig);
   giveToLab(kubeconfig);

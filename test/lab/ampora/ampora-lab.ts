@@ -40,6 +40,7 @@ import {
   inSite,
   makeKit,
   makeSite,
+  QUERIES,
   REHEARSAL_PORT,
   TENANTS,
   type Accident,
@@ -203,6 +204,7 @@ function labOf(site: Site, happened: Accident, answers: string, health: HealthSe
     hostname: HOSTNAME,
     health_url: health.url,
     pg_bin: PG_BIN,
+    ...QUERIES,
   });
   return {
     ...happened,

@@ -17,6 +17,11 @@ export const REHEARSAL_PORT = 55439;
 export const HOSTNAME = 'ampora.acme.test';
 export const TENANTS = 1250;
 const DATABASE = 'ampora';
+/** The lab's schema for the runbook's optional tests. */
+export const QUERIES = {
+  sample_query: 'SELECT secret FROM agent_credentials ORDER BY id DESC LIMIT 1',
+  agent_ca_query: "SELECT certificate FROM pki_authorities WHERE purpose = 'agents'",
+};
 /** Debian keeps these files in /etc, so a backup of the data folder does not hold them. */
 const WITHOUT_SETTINGS = ['postgresql.conf', 'pg_hba.conf', 'pg_ident.conf'].map((name) => `--exclude=${name}`);
 

@@ -5,7 +5,7 @@
 import { appendFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { filesWith } from '../../support/secret-traces.ts';
-import { ticked, writeAnswers, type Answers } from '../answers.ts';
+import { writeAnswers, type Answers } from '../answers.ts';
 import { kubectl } from '../kubernetes/cluster.ts';
 import { giveToLab } from '../lab-account.ts';
 import { ensurePackages } from '../packages.ts';
@@ -18,19 +18,7 @@ import { REHEARSAL_PORT, removeNewestWal, startAmporaLab, TENANTS, type AmporaLa
 type Scope = 'total' | 'drill';
 const BUCKET = 'ampora-off-site';
 const STORE = `s3://${BUCKET}/ampora`;
-const PROGRAMS = [
-  'mkdir',
-  'ls',
-  'bash',
-  'printf',
-  'grep',
-  'postgres',
-  'pgbackrest',
-  'pg_ctl',
-  'psql',
-  'kubectl',
-  'openssl',
-];
+const PROGRAMS = ['awk', 'bash', 'curl', 'kubectl', 'openssl', 'pg_ctl', 'pg_isready', 'pgbackrest', 'psql', 'test'];
 
 export function liveAmpora(scope: Scope): Rehearsal {
   let lab: AmporaLab | undefined;
@@ -63,18 +51,14 @@ export function liveAmpora(scope: Scope): Rehearsal {
           archiving: scope === 'total' ? 'preserve' : 'off',
           archive_config: join(lab.folder, 'archive.conf'),
         },
-        answers: writeAnswers(place, answersOf(scope, join(lab.kit, 'dashboard.png'))),
+        answers: writeAnswers(place, answersOf(scope)),
         env: { PATH: `${tools}:/usr/local/bin:/usr/bin:/bin`, KUBECONFIG: prepareCluster(place, data, lab.healthUrl) },
         options: ['--acknowledge-unsigned', 'This is the lab.', '--proceed-not-ready', 'This is the lab.'],
       };
     },
-    async check(place, run) {
+    async check(place) {
       if (lab === undefined) throw new Error('the lab was not prepared');
-      const hasNotified = run.steps.some(({ id, state }) => id.startsWith('tell-') && state === 'succeeded');
-      return [
-        ...findFaults(place, lab, scope),
-        ...(scope === 'drill' && hasNotified ? ['the drill notified people'] : []),
-      ];
+      return findFaults(place, lab, scope);
     },
     async finish(place) {
       if (lab !== undefined) stopServer(restoredServer(lab));
@@ -160,9 +144,17 @@ function findFaults(place: RehearsalPlace, lab: AmporaLab, scope: Scope): string
   return Object.entries(expectations).flatMap(([text, isMet]) => (isMet ? [] : [`expected that ${text}`]));
 }
 
-function answersOf(scope: Scope, photo: string): Answers {
+function answersOf(scope: Scope): Answers {
   const note = 'The lab has no Ampora and changes no DNS; its pod only reads the database.';
-  const noted = ['tell-executives', 'tell-customers', 'log-in', 'agent-reconnects', 'small-rollout', 'tell-restored'];
+  const noted = [
+    'build-cluster',
+    'issue-leaf',
+    'point-dns',
+    'log-in',
+    'dashboard',
+    'agent-reconnects',
+    'small-rollout',
+  ];
   return {
     decisions: {
       'say-what-is-lost': scope,
@@ -171,12 +163,6 @@ function answersOf(scope: Scope, photo: string): Answers {
       'choose-key-source': 'kit',
       'choose-tls': scope === 'total' ? 'acme' : 'corporate',
     },
-    confirmations: {
-      ...Object.fromEntries(noted.map((id) => [id, { note }])),
-      'build-cluster': { note, checklist: ticked(4) },
-      'issue-leaf': { note, checklist: ticked(3) },
-      'point-dns': { note, checklist: ticked(2) },
-      dashboard: { note, evidence: [photo], checklist: ticked(3) },
-    },
+    confirmations: Object.fromEntries(noted.map((id) => [id, { note }])),
   };
 }

@@ -9,6 +9,7 @@ import {
   HOSTNAME,
   makeKit,
   makeSite,
+  QUERIES,
   REHEARSAL_PORT,
   TENANTS,
 } from '../ampora/ampora-site.ts';
@@ -26,12 +27,8 @@ export const rehearsal: Rehearsal = {
   runbook: 'ampora-total-loss',
   units: ['postgres', 'tls-authority', 'health'],
   programs: {
-    mkdir: 'real',
-    ls: 'real',
     bash: 'real',
-    printf: 'real',
-    grep: 'real',
-    postgres: 'real',
+    awk: 'real',
     pgbackrest: 'real',
     pg_ctl: 'real',
     psql: 'real',
@@ -58,6 +55,7 @@ export const rehearsal: Rehearsal = {
         tenants_min: String(TENANTS),
         hostname: HOSTNAME,
         pg_bin: PG_BIN,
+        ...QUERIES,
         health_url: `http://127.0.0.1:${HEALTH_PORT}`,
       },
     };

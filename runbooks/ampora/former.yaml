@@ -1,0 +1,7 @@
+checks: { key-escrow: key-master-key, target-script: tool-curl, sandbox-drill: iac }
+runbooks:
+  ampora-total-loss:
+    renamed: { build-vm: build-cluster }
+    removed: [cluster-answers, take-pg-password, last-rotation, take-agent-ca, lessons, have-tls, have-manifests, have-image, make-data-folder,
+      take-key, take-key-instead, key-on-vm, tell-executives, tell-customers, tell-restored, have-key]
+  ampora-federated: { renamed: { agree-on-handover: start-handover } }
