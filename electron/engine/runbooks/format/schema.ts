@@ -6,7 +6,9 @@ import { SystemFile } from '../../../contract/system.ts';
 
 /** One document: `$defs` holds `front-matter`, each block by its word, and `contacts`; the whole accepts any of them. */
 export function buildRunbookSchema(): Record<string, unknown> {
-  const named = { 'front-matter': FrontMatter, ...BLOCKS, contacts: Contacts, system: SystemFile, former: FormerFile };
+  // A runbook may have these from its system file.
+  const front = FrontMatter.partial({ owner: true, reviewed: true });
+  const named = { 'front-matter': front, ...BLOCKS, contacts: Contacts, system: SystemFile, former: FormerFile };
   // Generated as one object so that what several blocks share is written once and referred to.
   const { properties, $defs } = z.toJSONSchema(z.object(named), {
     io: 'input',

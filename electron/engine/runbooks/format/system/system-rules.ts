@@ -56,10 +56,12 @@ function* checkPlace(path: string[], place: Place, all: Places, system: SystemFi
   if (name === THIS_LAPTOP) yield { path, message: `The name ${name} is taken.`, fix: 'Choose another name.' };
   if (place === 'laptop') return;
   const known = [...Object.keys(system.values ?? {}), ...BUILT_IN_VARIABLES];
+  // A step captures the address of a server that the run creates. The name is checked where a step uses the place.
+  const isCaptured = (field: string): boolean => field === 'host' && 'new' in place && place.new === true;
   for (const [field, text] of Object.entries(place)) {
     const parsed = parseTemplate(String(text));
     if (!parsed.ok) yield { path: [...path, field], message: `${parsed.fault.message}.`, fix: 'Write {{name}}.' };
-    for (const part of parsed.ok ? parsed.parts : [])
+    for (const part of parsed.ok && !isCaptured(field) ? parsed.parts : [])
       if ('name' in part && !known.includes(part.name)) yield unknown([...path, field], 'value', part.name, known);
   }
   if ('password' in place && place.password !== undefined && system.secrets?.[place.password] === undefined)

@@ -213,6 +213,14 @@ describe('the system file', () => {
     expect(checks.map(({ id }) => id)).toEqual(['tool-psql']);
   });
 
+  it('reaches such a server at the address that a step captured', () => {
+    const places = { db: { postgres: 'shop', host: '{{address}}', new: true } };
+    const find = { kind: 'run', run: ['echo', 'a'], capture: { address: { stdout: true, type: 'string' } } };
+    const ask = { kind: 'sql', on: 'db', query: 'SELECT 1', expect: { min: 1 } };
+    expect(filled(sound([find, ask], { places }).steps[1]?.block, { address: 'db1' })[0]).toContain('--host=db1');
+    expect(JSON.stringify(read([ask], { places }).findings)).toContain('address');
+  });
+
   it('keeps former values, steps and checks in a file beside it', () => {
     const former =
       'renamed_values: {label: name}\nunused_values: {engine: [a, b]}\nchecks: {has-jq: tool-jq}\nrunbooks: {shop-restore: {removed: [old]}}';
