@@ -612,6 +612,16 @@ const RULES: readonly [rule: string, bad: string, good: string][] = [
     run(['aws', 'rds', 'describe-db-instances', '--query', 'DBInstances[0].DBInstanceStatus'], ok),
   ],
   [
+    'route53-region',
+    run(['aws', '--endpoint-url=https://route53.amazonaws.com', '--region=eu-west-1', 'route53', 'get-change'], ok),
+    run(['aws', '--endpoint-url=https://route53.amazonaws.com', '--region=us-east-1', 'route53', 'get-change'], ok),
+  ],
+  [
+    'route53-region',
+    run(['aws', '--endpoint-url', 'https://route53.amazonaws.com', 'route53', 'get-change'], ok),
+    run(['aws', '--region=eu-west-1', 'route53', 'get-change'], ok),
+  ],
+  [
     'rds-no-instance',
     run(['aws', 'rds', 'restore-db-cluster-from-snapshot', '--engine', 'aurora-postgresql'], `${ok}${poll}`),
     run(['aws', 'rds', 'restore-db-cluster-from-snapshot', '--engine', 'aurora-postgresql'], `${ok}${poll}`) +

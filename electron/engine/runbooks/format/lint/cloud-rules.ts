@@ -156,3 +156,22 @@ export const rdsStatusInfos: Judge = ({ command }) =>
         fix: 'Ask the database (pg_stat_replication, aurora_replica_status) or the metric of the replica lag.',
       }
     : null;
+
+/** One for each partition of AWS. */
+const ROUTE53_REGIONS: ReadonlySet<string> = new Set(['us-east-1', 'us-gov-west-1', 'cn-northwest-1']);
+
+/** Without an endpoint, the command line knows the region of Route 53 by itself. */
+export const route53Region: Judge = ({ subject, command: { program, args } }) => {
+  if (program !== 'aws' || !args.includes('route53')) return null;
+  const params = subject.draft.runbook.front.params ?? {};
+  const valueOf = (option: string): string =>
+    (optionValue(args, option) ?? '').replace(/\{\{(\w+)[|a-z]*\}\}/gu, (whole, name: string) =>
+      String(params[name]?.default ?? whole),
+    );
+  return valueOf('--endpoint-url') === '' || ROUTE53_REGIONS.has(valueOf('--region'))
+    ? null
+    : {
+        message: 'With --endpoint-url, aws signs for your region, and Route 53 refuses every region but us-east-1.',
+        fix: 'Write --region=us-east-1, or put the step on an aws place.',
+      };
+};

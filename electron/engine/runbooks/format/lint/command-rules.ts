@@ -7,6 +7,7 @@ import {
   rdsEngine,
   s3Glob,
   rdsStatusInfos,
+  route53Region,
   terraformPlan,
 } from './cloud-rules.ts';
 import {
@@ -115,6 +116,7 @@ export const COMMAND_RULES: Readonly<Record<string, Judge>> = {
   placeholder: placeholder,
   'object-lock-unasserted': objectLockUnasserted,
   'rds-status-infos': rdsStatusInfos,
+  'route53-region': route53Region,
   'plain-secret': plainSecret,
   'git-pull': gitPull,
   'password-by-pattern': passwordByPattern,

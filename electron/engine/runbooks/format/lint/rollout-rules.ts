@@ -62,7 +62,9 @@ function workloadIn(operands: readonly string[], args: readonly string[]): strin
 /** The step itself waits for, or asserts on, what the cluster says. */
 function looksAtPods(block: StepBlock): boolean {
   return commandLinesOf(block).some(
-    ({ argv, use }) => (use === 'poll' || use === 'verify') && argv.some((word) => programBaseName(word) === 'kubectl'),
+    ({ argv, use }) =>
+      (use === 'poll' || use === 'verify' || (use === 'pipe' && argv.join(' ').includes(' rollout status'))) &&
+      argv.some((word) => programBaseName(word) === 'kubectl'),
   );
 }
 
@@ -85,6 +87,7 @@ function followsRollout(
     const waits = use === 'poll' || verb === 'wait' || (verb === 'rollout' && object === 'status');
     const checks = waits || (verb === 'get' && (use === 'verify' || block.kind === 'check'));
     const general = hasOption(args, '-l', '--selector', '-f', '-k', '--filename') || args.includes('--all');
-    return checks && (name === null || general || argv.some((word) => word.includes(name)));
+    const isFed = argv.slice(0, at).includes('xargs');
+    return checks && (name === null || general || isFed || argv.some((word) => word.includes(name)));
   });
 }

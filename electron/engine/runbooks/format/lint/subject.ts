@@ -4,6 +4,7 @@ import type { CheckBlock } from '../../../../contract/check.ts';
 import type { Step } from '../../../../contract/runbook.ts';
 import { type StartedProgram, type StepCommandLine, commandLinesOf, programsStartedBy } from '../commands.ts';
 import type { RunbookDraft, FieldLocator } from '../draft.ts';
+import { withoutSecretLoader } from '../system/places/command-words.ts';
 import type { FieldPath } from '../../../base/files/lint-finding.ts';
 import { actionsOf, assertionsIn } from '../../../../contract/step.ts';
 
@@ -42,7 +43,10 @@ export type SubjectAdvice = Iterable<LintAdvice & { path?: FieldPath }>;
 
 export function lintSubjectsOf(draft: RunbookDraft): LintSubject[] {
   const taken = (argvs: readonly StepCommandLine[]): ParsedCommandLine[] =>
-    argvs.map((used) => ({ ...used, commands: programsStartedBy(used.argv) }));
+    argvs.map((used) => {
+      const argv = withoutSecretLoader(used.argv);
+      return { ...used, argv, commands: programsStartedBy(argv) };
+    });
   const subjects: LintSubject[] = [];
   for (const [step, locate] of draft.steps)
     subjects.push({ id: step.id, step, check: null, locate, argvs: taken(commandLinesOf(step.block)), draft });

@@ -221,6 +221,22 @@ describe('the system file', () => {
     expect(JSON.stringify(read([ask], { places }).findings)).toContain('address');
   });
 
+  it.each([
+    { kind: 'wait', on: 'db', wait_until: { sql: 'SELECT 1', expect: { min: 1 }, within: '1m' } },
+    {
+      kind: 'run',
+      on: 'cluster',
+      pipe: [
+        ['kubectl', 'rollout', 'restart', 'deploy/web', '--output=name'],
+        { on: 'cluster', run: ['xargs', 'kubectl', '--namespace=shop', 'rollout', 'status'] },
+      ],
+    },
+  ])('has no warning about a password from a file, or a rollout that the same pipe waits for: $kind', (step) => {
+    const places = { cluster: PLACES.cluster, db: { postgres: 'shop', host: 'db.example.com', password: 'pass' } };
+    const { draft } = read([step], { places, secrets: { pass: { sources: ['prompt'] } } });
+    expect(lintDraft(draft ?? expect.fail('no draft'), new Date('2026-10-02'))).toEqual([]);
+  });
+
   it('keeps former values, steps and checks in a file beside it', () => {
     const former =
       'renamed_values: {label: name}\nunused_values: {engine: [a, b]}\nchecks: {has-jq: tool-jq}\nrunbooks: {shop-restore: {removed: [old]}}';

@@ -40,17 +40,18 @@ export function asWords(command: PlacedCommand): string[] {
   const { argv, env } = withPlainSettings(command);
   return Object.entries(env).reduce<string[]>(
     (inner, [name, value]) =>
-      typeof value === 'string'
-        ? inner
-        : [
-            'sh',
-            '-c',
-            `${name}=$(cat "$0") && export ${name} && exec "$@"`,
-            `{{secret_file:${value.secret}}}`,
-            ...inner,
-          ],
+      typeof value === 'string' ? inner : ['sh', '-c', secretLoader(name), `{{secret_file:${value.secret}}}`, ...inner],
     [...argv],
   );
+}
+
+const secretLoader = (name: string): string => `${name}=$(cat "$0") && export ${name} && exec "$@"`;
+
+/** For the linter: the words that `asWords` puts before a command are not its author's. */
+export function withoutSecretLoader(argv: readonly string[]): readonly string[] {
+  const [shell, option, script = ''] = argv;
+  const isLoader = shell === 'sh' && option === '-c' && script === secretLoader(/^\w+/u.exec(script)?.[0] ?? '');
+  return isLoader && argv.length > 4 ? withoutSecretLoader(argv.slice(4)) : argv;
 }
 
 /** As another account of the same machine. */
