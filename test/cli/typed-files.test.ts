@@ -33,3 +33,11 @@ it('judges pasted output whatever characters came with it, and still refuses the
   expect(await statusWith('Elsewhere', pasted)).toBe(0);
   expect(await statusWith(String.raw`Else\u202Ewhere`, pasted)).not.toBe(0);
 });
+
+it('warns in the line of a heading with a no-break space', () => {
+  const text = wikiRunbook(`## Work\n${wikiStep('one', SAY).replace('### one', '###\u00a0one')}`);
+  const found = lint(text).filter(({ rule }) => rule === 'step-heading');
+  expect(found.map(({ severity, line }) => [severity, text.split('\n')[line - 1]])).toEqual([
+    ['warning', '###\u00a0one'],
+  ]);
+});

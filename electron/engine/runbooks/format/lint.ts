@@ -14,6 +14,7 @@ import { SUBJECT_RULES } from './lint/step-rules.ts';
 import { type LintSubject, lintSubjectsOf } from './lint/subject.ts';
 import { parseRunbook } from './parse.ts';
 import { readRunbookBytes } from './read-runbook.ts';
+import { decodeText } from '../../base/files/decode-text.ts';
 
 export interface LintOptions {
   /** The day on which the runbook is judged. */
@@ -76,8 +77,23 @@ export function lintRunbook(bytes: Uint8Array, path: string, options: LintOption
     path,
     id,
     sha256,
-    findings: sortAndDeduplicate([...findings, ...advice.map((one) => placeFinding(one, origins))]),
+    findings: sortAndDeduplicate([
+      ...findings,
+      ...findOddHeadings(bytes),
+      ...advice.map((one) => placeFinding(one, origins)),
+    ]),
   };
+}
+
+/** Blackstart takes them as headings, and other programs that show Markdown do not. */
+function findOddHeadings(bytes: Uint8Array): LintFinding[] {
+  const decoded = decodeText(bytes);
+  const message = 'This heading has a no-break space after its marks, so other programs show it as plain text.';
+  return (decoded.ok ? decoded.text.split('\n') : []).flatMap((text, index) =>
+    /^#{2,3}[\u00a0\u202f]/u.test(text)
+      ? [warningAt({ line: index + 1, column: 1 }, 'step-heading', message, 'Type a plain space there.')]
+      : [],
+  );
 }
 
 /** Every warning about a runbook that needs nothing but the runbook. */
