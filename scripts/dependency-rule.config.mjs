@@ -6,7 +6,7 @@ const ROOMS = {
   record: 'verify journal people credentials outage witnesses action-items',
   runbooks: 'format kit own-runbooks authoring starters',
   escrow: '',
-  proof: 'servers examine backup readiness prove',
+  proof: 'servers examine backup readiness prove application',
   recovery: 'incident comms tabletop run/rules run/steps run/manager',
   reports: 'signed-pages run-report imported-runs replicate',
   console: 'installation data-folder runbook-from-proof nightly drill home cover year tasks window',

@@ -39,6 +39,7 @@ const PACKAGES = [
   ],
   ...['7zip', 'zip', 'borgbackup', 'duplicity'],
   'mydumper',
+  ...['bubblewrap', 'curl'],
   // keytar has no prebuilt binary: its tests build it
   ...['libsecret-1-dev', 'pkg-config', 'make', 'g++'],
   ...['mariadb-server-core', 'mariadb-client', 'restic', 'xz-utils', 'bzip2', 'lz4', 'radosgw', 'ceph-mon', 'ceph-osd'],

@@ -42,12 +42,23 @@ async function runAsDrillTool(io: ProcessContext): Promise<ExitStatus> {
   }
 }
 
+/** It ends the process itself, since what it has started must not keep it alive. */
+async function runAsIsolatedTool(io: ProcessContext): Promise<never> {
+  const { runIsolatedTool } = await import('../engine/proof/application/isolated-tool.ts');
+  const { status, stdout, stderr } = await runIsolatedTool(io.argv.slice(1), io.env);
+  await new Promise((resolve) => process.stdout.write(stdout, resolve));
+  await new Promise((resolve) => process.stderr.write(stderr, resolve));
+  await new Promise((resolve) => setImmediate(resolve));
+  process.exit(status);
+}
+
 async function run(io: ProcessContext): Promise<ExitStatus> {
   const line = io.argv.join(' ');
   if (line === '--version') {
     io.stdout.write(`${VERSION}\n`);
     return EXIT.good;
   }
+  if (io.argv[0] === 'isolated') return runAsIsolatedTool(io);
   const hasCommonOption = / (?:-h|-V|--help|--version|--json|--data-dir|--runbooks|--(?:device|vault)-)/u.test(line);
   if (line.startsWith('drill tool ') && !hasCommonOption) return runAsDrillTool(io);
   await import('../contract/no-eval.ts');

@@ -8,6 +8,14 @@ import { Expected } from './written-step.ts';
 /** What a `check` step names to ask the system. */
 export const WORKS = 'works';
 
+/** What the steps that start and ask the application in a rehearsal have in `at.does`. */
+export const STARTS_APPLICATION = 'start-application';
+export const ASKS_APPLICATION = 'ask-application';
+/** The first word of the command that these steps run. People do not type it. */
+export const ISOLATED = 'isolated';
+/** That command gets the variables of the application under this prefix, so that they do not act on the command itself. */
+export const VARIABLE_PREFIX = 'APPLICATION_';
+
 const asked = { on: Id.optional(), within: Duration.optional() };
 
 export const Works = z.union([
@@ -35,7 +43,15 @@ const started = {
 };
 
 export const Application = z.union([
-  z.strictObject({ run: Argv, cwd: z.string().optional(), user: z.string().optional(), ...started }),
+  z.strictObject({
+    run: Argv,
+    cwd: z.string().optional(),
+    /** The name of its account; without it, the owner of its folder. */
+    user: z.string().optional(),
+    /** Files and folders of this laptop that it may read, besides the installed programs. */
+    reads: z.array(z.string()).optional(),
+    ...started,
+  }),
   z.strictObject({
     compose: z.string().regex(/^\w[\w.-]*\.ya?ml$/u, 'name a YAML file in the folder of the system file'),
     ...started,

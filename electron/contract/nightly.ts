@@ -11,6 +11,8 @@ export const NightlyItem = z.object({
   runbook: z.string(),
   check: z.string().nullable(),
   copy: z.enum(['newest', 'older']),
+  /** It is about the application of the system, which was started on the newest copies. */
+  is_application: z.literal(true).optional(),
   outcome: Outcome,
   summary: z.string(),
   /** The same for what leaves the laptop: it quotes nothing from the backup. */

@@ -244,6 +244,8 @@ const SystemShare = z.object({
   /** Paths on this laptop that its places name: files with keys, and where live data lies. */
   files: z.object({ keys: z.array(z.string()), live: z.array(z.string()) }),
   pins: z.array(PinnedPlace),
+  /** Whether `prove --all` starts its application. */
+  nightly: z.boolean().optional(),
   rehearsal: z.object({ pins: z.array(PinnedPlace), scratch: z.record(Name, ScratchSpec) }),
 });
 export type SystemShare = z.infer<typeof SystemShare>;

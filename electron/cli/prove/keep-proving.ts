@@ -110,6 +110,7 @@ export async function proveNight(session: Session, options: Options, signal: Abo
       ...options,
       signal,
       onBackup: ({ runbook, check }) => terminal.progress(`  Proving ${runbook.front.id}, ${check.id} …`),
+      onApplication: ({ front }) => terminal.progress(`  Starting the application of ${front.system} …`),
     });
     if (result.backups.length === 0) failure = EXIT.notFound;
   } catch (thrown) {

@@ -4,7 +4,7 @@
  */
 import { chmodSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { freeBytes } from '../files/file-access.ts';
 import { attempt } from '../platform/attempt.ts';
 import { makeOwnedFolder, orphanedFolders } from './owned-folder.ts';
@@ -41,6 +41,11 @@ export function removeLeftoverFolders(parent: string, prefix: string = TEMPORARY
     removeRestoredFolder(path);
   }
   return left.length;
+}
+
+/** Whether the process that made this temporary folder has ended. */
+export function isLeftover(path: string): boolean {
+  return orphanedFolders(dirname(path), TEMPORARY).includes(path);
 }
 
 /** A folder with files of somebody else's rights: an ordinary account cannot even look into some of its own. */

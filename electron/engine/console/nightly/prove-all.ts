@@ -13,6 +13,9 @@ import { backupsOf, coversBackup, listOwnEntries, type OwnBackup } from './own-b
 import { proveCopy } from './prove-copy.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { allIdsOfCheck } from '../../../contract/current-check-id.ts';
+import { WORKS } from '../../../contract/application.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { listNightlyApplications, type NightlyApplication, proveApplication } from './prove-application.ts';
 
 const OLDER_EVERY_DAYS = 7;
 
@@ -24,6 +27,7 @@ export interface NightRequest {
   skip?: readonly string[];
   signal: AbortSignal;
   onBackup?: (backup: OwnBackup) => void;
+  onApplication?: (runbook: Runbook) => void;
 }
 
 /** One at a time, so that the disk needs room for one restore only. What cannot be tried is `unknown`. */
@@ -52,6 +56,11 @@ export async function proveAll(folder: DataFolder, request: NightRequest): Promi
           ),
         );
     }
+  }
+  for (const application of listNightlyApplications(folder)) {
+    const { id } = application.runbook.front;
+    if (skip.includes(id) || skip.includes(`${id}/${WORKS}`)) skipped.push(`${id}/${WORKS} (skipped with --skip)`);
+    else items.push(await startApplication(folder, application, request));
   }
   const loose = folder.proofs
     .list()
@@ -82,13 +91,33 @@ function summarize(clock: Clock, backups: NightlyItem[]): NightlyResult {
     backups.some(({ outcome }) => outcome === one),
   );
   if (worst === undefined) return empty;
-  const count = (copy: NightlyItem['copy'], one: string, many: string): string[] => {
-    const all = backups.filter((item) => item.copy === copy);
+  const count = (kind: NightlyItem['copy'] | 'application', one: string, many: string): string[] => {
+    const all = backups.filter((item) => (item.is_application === true ? 'application' : item.copy) === kind);
     const good = all.filter(({ outcome }) => isProven(outcome));
     return all.length === 0 ? [] : [`${good.length} of ${pluralize(all.length, one, many)}`];
   };
-  const counts = [...count('newest', 'backup', 'backups'), ...count('older', 'older copy', 'older copies')];
+  const counts = [
+    ...count('newest', 'backup', 'backups'),
+    ...count('older', 'older copy', 'older copies'),
+    ...count('application', 'application', 'applications'),
+  ];
   return { ...empty, outcome: worst, summary: `${counts.join(' and ')} proven.`, backups };
+}
+
+async function startApplication(
+  folder: DataFolder,
+  application: NightlyApplication,
+  request: NightRequest,
+): Promise<NightlyItem> {
+  const { runbook } = application;
+  request.onApplication?.(runbook);
+  const start = folder.options.clock.uptime();
+  const result = await proveApplication(folder, application, request.signal).catch((thrown: unknown) =>
+    unknown('not-started', describeError(thrown)),
+  );
+  const item = toItem(runbook.front.id, WORKS, result);
+  const brief = result.outcome === 'fail' ? 'FAILED (the application does not work on the restored data)' : item.brief;
+  return { ...item, is_application: true, brief, duration_ms: Math.round(folder.options.clock.uptime() - start) };
 }
 
 async function proveBackup(folder: DataFolder, own: OwnBackup, request: NightRequest): Promise<NightlyItem[]> {

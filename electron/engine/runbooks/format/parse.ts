@@ -66,7 +66,8 @@ export function parseRunbook(bytes: Uint8Array, path: string, readBeside = readB
   const { system } = lookup;
   const passedOver: Record<string, string> = {};
   for (const [file, digest] of Object.entries(lookup.digests))
-    (digest !== '' && (file === system?.file || file === FORMER_FILE) ? included : passedOver)[file] = digest;
+    (digest !== '' && [system?.file, system?.compose?.file, FORMER_FILE].includes(file) ? included : passedOver)[file] =
+      digest;
   const digests = Object.values(included);
   const sha256 = digests.length === 0 ? ofFile : hash('sha256', [ofFile, ...digests].join('\n'));
   const finished = (runbook: Runbook, ownDefaults: object = {}): Runbook => {

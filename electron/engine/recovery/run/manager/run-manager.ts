@@ -64,6 +64,7 @@ import { unreviewedSteps } from '../../../runbooks/format/unreviewed.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import { pinAtStart } from '../steps/pin-places.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
+import { leaveOutUnstartable } from './leave-out-application.ts';
 
 export type RunUpdate =
   | { kind: 'event'; run: string; event: JournalEvent }
@@ -115,7 +116,8 @@ export class RunManager {
     const admitted = this.#admit(request, found.runbook.front.id, operator?.name ?? request.by ?? null);
     const run = createRunId(clock.now());
     const options = { given: request.params, mode: request.mode, runDir: runDirPath(dataDir, run), complete: true };
-    const snapshot = createRunSnapshot(this.#sources(), found.runbook, options, this.#index.measuredDurations());
+    const frozen = createRunSnapshot(this.#sources(), found.runbook, options, this.#index.measuredDurations());
+    const snapshot = request.mode === 'rehearsal' ? await leaveOutUnstartable(frozen, this.#deps) : frozen;
     if (answers !== undefined) checkAnswers(answers, planRun(snapshot));
     const down = findDownAtStart(
       request.mode,

@@ -53,7 +53,9 @@ export class SystemJoiner {
       const read = this.#steps.get(step.block);
       // Without a system file, a step can only name this laptop.
       if (read !== undefined && (this.#system !== null || step.block.at !== undefined))
-        this.#trying(read.locate, () => rehearseStep(step, read.written, { scene, checks: this.#checks, before }));
+        this.#trying(read.locate, () =>
+          rehearseStep(step, read.written, { scene, checks: this.#checks, before, system: this.#system }),
+        );
       before.push(step);
     }
     if (this.#system === null) return { checks: runbook.checks };
@@ -70,6 +72,7 @@ export class SystemJoiner {
         renamed: {},
         files: listPlaceFiles(definition),
         pins: this.#live.pins(),
+        nightly: definition.application?.nightly,
         rehearsal: { pins: scene.pins(), scratch },
       },
     };

@@ -23,6 +23,8 @@ export interface System {
   /** Each as a parameter, with its value for rehearsals. */
   values: Record<string, Param>;
   former: FormerFile;
+  /** The Compose file of its application; the digest is empty when the file is not there. */
+  compose?: { file: string; sha256: string };
 }
 
 export interface SystemLookup {
@@ -57,7 +59,13 @@ export function findSystem(name: unknown, readBeside: ReadBeside): SystemLookup 
     const former = readBeside(FORMER_FILE);
     lookup.digests[FORMER_FILE] = digestOf(former);
     const names = former === null ? null : readYaml(FormerFile, textOf(former), FORMER_FILE, lookup);
-    return { ...lookup, system: { file, definition: read.value, values, former: names?.value ?? {} } };
+    const system: System = { file, definition: read.value, values, former: names?.value ?? {} };
+    const { application } = read.value;
+    if (application !== undefined && 'compose' in application) {
+      system.compose = { file: application.compose, sha256: digestOf(readBeside(application.compose)) };
+      lookup.digests[application.compose] = system.compose.sha256;
+    }
+    return { ...lookup, system };
   }
   return lookup;
 }

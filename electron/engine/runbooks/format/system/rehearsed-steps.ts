@@ -5,18 +5,23 @@ import { capturesOf, type StepBlock } from '../../../../contract/step.ts';
 import type { WrittenCheck, WrittenStep } from '../../../../contract/written-step.ts';
 import { NoSandbox, type Scene } from './scene.ts';
 import { spellOutCheck, spellOutStep } from './spell-out.ts';
-import { NothingToAsk } from './works.ts';
+import { asksWorks, NothingToAsk } from './works.ts';
+import { askApplication } from './application-steps.ts';
+import type { System } from './read-system.ts';
 
 const OF_CHECK_ALONE = /^(?:id|title|severity|expires|remedy|suspects|needs_alive|covers|target)$/u;
 
+interface Surroundings {
+  scene: Scene;
+  checks: readonly WrittenCheck[];
+  before: readonly Step[];
+  system: System | null;
+}
+
 /** Sets `rehearsed` where it differs from the block. @throws PlaceMistake */
-export function rehearseStep(
-  step: Step,
-  written: WrittenStep,
-  { scene, checks, before }: { scene: Scene; checks: readonly WrittenCheck[]; before: readonly Step[] },
-): void {
+export function rehearseStep(step: Step, written: WrittenStep, { scene, checks, before, system }: Surroundings): void {
   if (isLeftOut(step.block)) return;
-  const block = inSandbox(step.block, written, scene, checks);
+  const block = inSandbox(step.block, written, { scene, checks, before, system });
   const missing = scene.system === null ? undefined : valueNeverTaken(block, before);
   const rehearsed = missing === undefined ? block : notProven(step.block, `A rehearsal of the step ${missing}.`);
   if (JSON.stringify(rehearsed) !== JSON.stringify(step.block)) step.rehearsed = rehearsed;
@@ -24,8 +29,10 @@ export function rehearseStep(
 
 const isLeftOut = ({ modes }: StepBlock): boolean => modes?.rehearsal === 'simulate' || modes?.rehearsal === 'skip';
 
-function inSandbox(live: StepBlock, written: WrittenStep, scene: Scene, checks: readonly WrittenCheck[]): StepBlock {
+function inSandbox(live: StepBlock, written: WrittenStep, { scene, checks, before, system }: Surroundings): StepBlock {
   try {
+    if (system !== null && asksWorks(written, scene.system) && system.definition.rehearsal?.works === undefined)
+      return askApplication(written, { scene, system, before });
     const block = spellOutStep(written, scene);
     const check = block.kind === 'check' ? checks.find(({ id }) => id === block.check) : undefined;
     if (block.kind !== 'check' || check === undefined || !hasPlace(check)) return block;

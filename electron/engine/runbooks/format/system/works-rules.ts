@@ -4,6 +4,8 @@ import type { Param } from '../../../../contract/front-matter.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
 import type { SystemFault } from './read-system.ts';
 import { THIS_LAPTOP } from './scene.ts';
+import { isDataPlace } from './application-order.ts';
+import { BUILT_IN_VARIABLES } from '../template.ts';
 
 type Values = Readonly<Record<string, Param>>;
 
@@ -15,6 +17,27 @@ export function* checkWorks(system: SystemFile, values: Values): Iterable<System
   ] as const)
     if (on !== undefined && on !== THIS_LAPTOP && !(on in places))
       yield { path, message: `There is no place ${on}.`, fix: 'Add it to places, or correct the name.' };
+  for (const [index, name] of (application?.data ?? []).entries())
+    if (!isDataPlace(places[name]))
+      yield {
+        path: ['application', 'data', index],
+        message: `There is no database or folder ${name}.`,
+        fix: 'Name a place with postgres, mysql, sqlite or folder.',
+      };
+  for (const [name, value] of Object.entries(application?.env ?? {}))
+    if (typeof value === 'object' && system.secrets?.[value.secret] === undefined)
+      yield {
+        path: ['application', 'env', name],
+        message: `There is no secret ${value.secret}.`,
+        fix: 'Add it to secrets.',
+      };
+  for (const name of JSON.stringify(application ?? {}).match(/(?<=\{\{)\w+(?=\}\})/gu) ?? [])
+    if (!(name in values) && !BUILT_IN_VARIABLES.some((one) => one === name))
+      yield {
+        path: ['application'],
+        message: `There is no value ${name}.`,
+        fix: 'Add it to values, or correct the name.',
+      };
   if (works === undefined && (application ?? rehearsal?.works) !== undefined)
     yield {
       path: application === undefined ? ['rehearsal', 'works'] : ['application'],

@@ -6,7 +6,8 @@ import type { WrittenStep, WrittenStepOf } from '../../../../contract/written-st
 import { NoSandbox, type Scene, THIS_LAPTOP } from './scene.ts';
 import { expectations } from './step-placer.ts';
 
-const PATIENCE = '5m';
+export const PATIENCE = '5m';
+export const WHAT_TO_ADD = 'The field application or rehearsal.works in the system file.';
 
 /** A rehearsal has nothing to ask in the stead of the live system. The message says what would prove the step. */
 export class NothingToAsk extends NoSandbox {}
@@ -19,7 +20,7 @@ type IsWorks = { check: typeof WORKS };
 /** The step as the `wait` that it stands for. @throws NothingToAsk */
 export function asWaitStep(step: WrittenStepOf<'check'>, scene: Scene): WrittenStepOf<'wait'> {
   const works = scene.isRehearsal ? scene.system?.rehearsal?.works : scene.system?.works;
-  if (works === undefined) throw new NothingToAsk('The field application or rehearsal.works in the system file.');
+  if (works === undefined) throw new NothingToAsk(WHAT_TO_ADD);
   const { check: _, ...own } = step;
   const question = questionOf(works);
   return {
@@ -32,14 +33,14 @@ export function asWaitStep(step: WrittenStepOf<'check'>, scene: Scene): WrittenS
 }
 
 /** The program that asks, what it must answer, and for how long it is asked. */
-export function questionOf(works: Works, curlOptions: readonly string[] = []) {
+export function questionOf(works: Works) {
   const patience = { every: '2s', within: works.within ?? PATIENCE };
   if ('run' in works) return { run: works.run, expect: works.expect && expectations(works.expect), ...patience };
   const { http, status = 200, contains } = works;
   // The status goes to standard error, so that no text of the page can be taken for it.
   const run = [
     ...['curl', '--disable', '--silent', '--show-error', '--globoff', '--max-time', '20'],
-    ...['--write-out', '%{stderr}HTTP %{http_code}', ...curlOptions, '--url', http],
+    ...['--write-out', '%{stderr}HTTP %{http_code}', '--url', http],
   ];
   const expect: OutputAssertion[] = [
     { title: `It answers ${status}`, stderr: { matches: `HTTP ${status}$` } },

@@ -1,0 +1,57 @@
+/** Programs that a program of a step starts itself. That step masks and stores what they print, and ends what is left of them. */
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+const OUTPUT_BYTES = 16 * 1024 * 1024;
+
+export interface AttachedProgram {
+  /** Its exit status; 127 when it did not start, 137 when it was killed. */
+  ended: Promise<number>;
+  kill(): void;
+}
+
+export interface ProgramAnswer {
+  status: number;
+  stdout: string;
+  stderr: string;
+}
+
+/** It prints where this process prints. */
+export function startAttached([program = '', ...args]: readonly string[], env: Environment): AttachedProgram {
+  const child = spawn(program, args, { env, stdio: ['ignore', 'inherit', 'inherit'] });
+  return { ended: endOf(child), kill: () => void child.kill('SIGKILL') };
+}
+
+export function askProgram([program = '', ...args]: readonly string[], env: Environment): Promise<ProgramAnswer> {
+  return new Promise((resolve) => {
+    const child = execFile(program, args, { env, maxBuffer: OUTPUT_BYTES }, (error, stdout, stderr) => {
+      if (error === null) resolve({ status: 0, stdout, stderr });
+      else if (typeof error.code === 'number') resolve({ status: error.code, stdout, stderr });
+      else resolve({ status: 127, stdout, stderr: stderr || error.message });
+    });
+    child.stdin?.end();
+  });
+}
+
+/** A shell runs `script` when the returned function is called, or when this process ends in any other way. */
+export function runAtEnd(script: string, args: readonly string[], env: Environment): () => Promise<number> {
+  const shell = spawn('/bin/sh', ['-c', `trap '' HUP INT TERM; read -r _; ${script}`, 'sh', ...args], {
+    env,
+    cwd: '/',
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
+  const ended = endOf(shell);
+  shell.stdin.on('error', () => {});
+  return () => {
+    shell.stdin.end();
+    return ended;
+  };
+}
+
+function endOf(child: ChildProcess): Promise<number> {
+  return new Promise((resolve) => {
+    child.once('error', () => resolve(127));
+    child.once('exit', (status) => resolve(status ?? 137));
+  });
+}

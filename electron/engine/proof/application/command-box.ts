@@ -1,0 +1,137 @@
+/** An application that is a command. It sees the installed programs, and its restored files at their live paths. It can write nowhere else. */
+import { existsSync, lstatSync, readFileSync, readlinkSync, realpathSync, statSync, writeFileSync } from 'node:fs';
+import { homedir, hostname } from 'node:os';
+import { basename, dirname, join, resolve } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import { namesInFolder } from '../../base/files/file-access.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { findProgramPath } from '../../base/tool/find-program.ts';
+import { askProgram, type AttachedProgram, startAttached } from '../../base/tool/start-attached.ts';
+import { type Box, hostsFile, lastLineOf, livePortOf, pathInCopy, restBelow } from './box.ts';
+import { SOCKET_FOLDERS } from './database-bridge.ts';
+import { Lacking, type Order, requireProgram } from './order.ts';
+
+const SYSTEM = ['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64', '/etc', '/opt', '/nix/store'];
+const SYSTEM_PATH = '/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin';
+/** Many servers refuse to run as root. */
+const ACCOUNT = '1000';
+
+interface Mount {
+  from: string;
+  to: string;
+}
+
+export function commandBox(order: Order): Box {
+  const user = order.user ?? 'application';
+  const home = `/home/${user}`;
+  const files = order.files
+    .map(({ live, copy }) => ({ from: copy, to: resolve(home, live) }))
+    .toSorted((a, b) => a.to.length - b.to.length);
+  const programs = [order.argv[0] ?? '', ...order.programs].flatMap((name) => findOnLaptop(name, order, files));
+  const bwrap = [
+    requireProgram(order, 'bwrap', 'bubblewrap'),
+    ...['--unshare-user', '--unshare-pid', '--unshare-ipc', '--unshare-uts', '--die-with-parent', '--new-session'],
+    ...['--uid', ACCOUNT, '--gid', ACCOUNT, '--cap-drop', 'ALL'],
+    ...['--proc', '/proc', '--dev', '/dev', '--dir', '/tmp', '--dir', '/var/tmp', '--dir', home],
+  ];
+  const shown = [...SYSTEM, ...programs.flatMap((path) => installationOf(path, order)), ...order.reads];
+  const PATH = [...programs.map((path) => dirname(path)), SYSTEM_PATH].join(':');
+  const env = { PATH, HOME: home, USER: user, LOGNAME: user, LANG: 'C.UTF-8', ...order.variables };
+  let inside: string[] = [];
+  let running: AttachedProgram | null = null;
+  return {
+    port: order.address === null ? null : (order.port ?? livePortOf(order)),
+    async check() {
+      const missing = order.reads.find((path) => !existsSync(path));
+      if (missing !== undefined) throw new Lacking(`The path ${missing} on this laptop, which the application reads.`);
+      const tried = await askProgram([...bwrap, ...readOnly(shown, []), '--', 'true'], { PATH: SYSTEM_PATH });
+      if (tried.status !== 0)
+        throw new Lacking(`A laptop on which bubblewrap works. Here it says: ${lastLineOf(tried)}`);
+    },
+    async start() {
+      const mounts = [...writeOwnFiles(order, user, home), ...(await takeOver(files, order))];
+      const bound = mounts.flatMap(({ from, to }) => ['--bind', from, to]);
+      inside = [...bwrap, ...readOnly(shown, mounts), ...bound, '--chdir', resolve(home, order.cwd ?? ''), '--'];
+      running = startAttached([...inside, ...order.argv], env);
+      return { ended: running.ended.then((status) => `${order.argv[0] ?? ''} ended with exit status ${status}.`) };
+    },
+    run: (argv) => askProgram([...inside, ...argv], env),
+    async stop() {
+      running?.kill();
+      await running?.ended;
+    },
+  };
+}
+
+/** Nothing for a program among the restored files. @throws Lacking */
+function findOnLaptop(name: string, order: Order, files: readonly Mount[]): string[] {
+  const isRestored = !name.startsWith('/') || files.some(({ to }) => restBelow(to, name) !== null);
+  if (name.includes('/') && isRestored) return [];
+  const path = findProgramPath(name, order.tools);
+  if (path === null)
+    throw new Lacking(`The program ${name} on this laptop. Install it, or put it into the toolbox of the kit.`);
+  return [path];
+}
+
+/** With `PREFIX/bin/NAME` come the libraries of that prefix, but never the home folder or the data folder. */
+function installationOf(program: string, { folder }: Order): string[] {
+  const isPrivate = (path: string): boolean => [homedir(), folder].some((one) => restBelow(path, one) !== null);
+  return [program, realpathSync(program)].map((path) => {
+    const prefix = dirname(dirname(path));
+    return /^s?bin$/u.test(basename(dirname(path))) && !isPrivate(prefix) ? prefix : path;
+  });
+}
+
+/** A folder that is bound read-only takes no new name, so one that gets a mount is bound entry by entry. */
+function readOnly(paths: readonly string[], mounts: readonly Mount[]): string[] {
+  const isCovered = (path: string): boolean => mounts.some(({ to }) => restBelow(to, path) !== null);
+  const bind = (path: string, isEntry: boolean): string[] => {
+    const state = attempt(() => lstatSync(path));
+    if (state === null || isCovered(path) || (isEntry && (state.mode & 0o004) === 0)) return [];
+    if (mounts.some(({ to }) => restBelow(path, to) !== null))
+      return namesInFolder(path).flatMap((name) => bind(join(path, name), true));
+    if (state.isSymbolicLink() && (isEntry || SYSTEM.includes(path))) return ['--symlink', readlinkSync(path), path];
+    return ['--ro-bind', path, path];
+  };
+  const all = [...new Set(paths.map((path) => resolve(path)))];
+  const tops = all.filter((path) => !all.some((other) => other !== path && restBelow(other, path) !== null));
+  const sockets = socketsOfLaptop().filter(
+    (path) => !isCovered(path) && tops.some((top) => restBelow(top, path) !== null),
+  );
+  return [...tops.flatMap((path) => bind(path, false)), ...sockets.flatMap((path) => ['--ro-bind', '/dev/null', path])];
+}
+
+/** A socket answers also in a folder that is read-only. The parent of this process is in the network of the laptop, which lists them. */
+function socketsOfLaptop(): string[] {
+  const listed = readFileSync(`/proc/${process.ppid}/net/unix`, 'utf8').match(/(?<= )\/.*$/gmu) ?? [];
+  return [...new Set(listed)].flatMap(
+    (path) => attempt(() => (statSync(path).isSocket() ? realpathSync(path) : null)) ?? [],
+  );
+}
+
+function writeOwnFiles({ folder, hosts }: Order, user: string, home: string): Mount[] {
+  const texts = {
+    hosts: hostsFile([hostname(), ...hosts]),
+    passwd: `root:x:0:0::/root:/bin/sh\n${user}:x:${ACCOUNT}:${ACCOUNT}::${home}:/bin/sh\n`,
+    group: `root:x:0:\n${user}:x:${ACCOUNT}:\n`,
+  };
+  for (const [name, text] of Object.entries(texts)) writeFileSync(join(folder, name), text);
+  return [
+    ...Object.keys(texts).map((name) => ({ from: join(folder, name), to: `/etc/${name}` })),
+    ...SOCKET_FOLDERS.flatMap((name) =>
+      ['/run', '/var/run'].map((run) => ({ from: join(folder, name), to: join(run, name) })),
+    ),
+  ];
+}
+
+/** Root restores files under their old owners; the application has one account. */
+async function takeOver(files: readonly Mount[], { tools }: Order): Promise<Mount[]> {
+  const tops = files.filter(({ from }) => !files.some((other) => (restBelow(other.from, from) ?? '') !== ''));
+  for (const { from, to } of tops) {
+    if (!existsSync(pathInCopy(from, '')))
+      throw new EngineError('bad', `Nothing was restored to ${to}.`, { hint: 'Restore it in an earlier step.' });
+    for (const outer of tops) pathInCopy(outer.from, restBelow(outer.to, to) ?? '');
+    await askProgram(['chown', '-hR', '0:0', from], tools);
+  }
+  return tops;
+}

@@ -1,0 +1,91 @@
+/** What a service of a Compose file gets of the restored files. Every other path of a host is left out. */
+import { existsSync, mkdirSync } from 'node:fs';
+import { posix } from 'node:path';
+import { parseEnv } from 'node:util';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
+import { isFile } from '../../base/files/file-access.ts';
+import { readNamedFile } from '../../base/files/read-text-file.ts';
+import { pathInCopy, restBelow } from './box.ts';
+import { type ComposeService, interpolate } from './compose-file.ts';
+import type { Order, RestoredFiles } from './order.ts';
+
+type LeaveOut = (what: string) => void;
+
+/** @param prefix of the names of scratch volumes @returns the values of `--volume` */
+export function volumesOf(service: ComposeService, order: Order, prefix: string, leaveOut: LeaveOut): string[] {
+  const mounts = new Map<string, string>();
+  for (const volume of service.volumes) {
+    const [source, target] = [interpolate(volume.source, order.variables), interpolate(volume.target, order.variables)];
+    const isNamed = /^\w[\w.-]*$/u.test(source);
+    if (isNamed) mounts.set(target, `${prefix}-${source}:${target}`);
+    if (volume.source === '') mounts.set(target, target);
+    const found = source === '' ? [] : restoredAt(isNamed ? volumePath(source, order) : hostPath(source, order), order);
+    for (const { from, below } of found)
+      mounts.set(posix.join(target, below), bind(from, posix.join(target, below), volume.read_only));
+    if (!isNamed && volume.source !== '' && found.length === 0) leaveOut(`the mount of ${volume.source}`);
+  }
+  for (const { service: name, live, copy } of order.files)
+    if (name !== '' && [service.name, service.container_name].includes(name))
+      mounts.set(live, bind(pathInCopy(copy, ''), live, false));
+  return [...mounts.values()];
+}
+
+function bind(from: string, to: string, isReadOnly: boolean): string {
+  if (!existsSync(from)) mkdirSync(from, { recursive: true });
+  return `${from}:${to}:${isReadOnly ? 'ro' : 'rw'},nosuid,nodev,z`;
+}
+
+const onMachines = ({ files }: Order): RestoredFiles[] => files.filter(({ service }) => service === '');
+
+/** A place is a volume when it has its name, or the path at which an engine keeps it. */
+function volumePath(volume: string, order: Order): string | undefined {
+  const keptAs = (live: string): string => /\/volumes\/([^/]+)\/_data\/?$/u.exec(live)?.[1] ?? '';
+  return onMachines(order).find(({ place, live }) => place === volume || `_${keptAs(live)}`.endsWith(`_${volume}`))
+    ?.live;
+}
+
+/** Without a place for the project, a relative path is the place whose path ends so. */
+function hostPath(source: string, order: Order): string | undefined {
+  if (posix.isAbsolute(source) || order.project !== undefined) return posix.resolve('/', order.project ?? '', source);
+  return onMachines(order).find(({ live }) => posix.resolve('/', live).endsWith(posix.resolve('/', source)))?.live;
+}
+
+/** The copy that holds this live path, and the copies that lie below it. */
+function restoredAt(path: string | undefined, order: Order): { from: string; below: string }[] {
+  if (path === undefined) return [];
+  return onMachines(order)
+    .toSorted((a, b) => a.live.length - b.live.length)
+    .flatMap(({ live, copy }) => {
+      const [within, below] = [restBelow(live, path), restBelow(path, live)];
+      if (within !== null) return [{ from: pathInCopy(copy, within), below: '' }];
+      const outer = order.files.find((other) => (restBelow(other.copy, copy) ?? '') !== '') ?? { copy };
+      return below === null ? [] : [{ from: pathInCopy(outer.copy, restBelow(outer.copy, copy) ?? ''), below }];
+    });
+}
+
+/** Restored settings give the values of variables, and decide nothing else. @returns the lines of a file for `--env-file` */
+export function environmentOf(service: ComposeService, order: Order, leaveOut: LeaveOut): string {
+  const read = (name: string): Record<string, string | undefined> | null => {
+    const file = restoredAt(hostPath(name, order), order).findLast(({ below }) => below === '')?.from;
+    return file !== undefined && isFile(file)
+      ? parseEnv(readNamedFile(file, SIZE_LIMITS.runbook).toString('utf8'))
+      : null;
+  };
+  const variables = { ...read('.env'), ...order.variables };
+  const all = new Map<string, string | undefined>();
+  for (const name of service.env_file) {
+    const found = read(interpolate(name, order.variables));
+    if (found === null) leaveOut(`the env_file ${name}, which is not among the restored files`);
+    for (const [key, value] of Object.entries(found ?? {})) all.set(key, value);
+  }
+  for (const [key, value] of Object.entries(service.environment))
+    all.set(key, value === null ? variables[key] : interpolate(value, variables));
+  for (const [key, value] of Object.entries(order.variables)) all.set(key, value);
+  return [...all]
+    .flatMap(([key, value]) => {
+      const fits = /^[\w.-]+$/u.test(key) && !/[\r\n]/u.test(value ?? '');
+      if (!fits) leaveOut(`the variable ${key}, which has several lines or an invalid name`);
+      return fits && value !== undefined ? [`${key}=${value}\n`] : [];
+    })
+    .join('');
+}

@@ -1,0 +1,72 @@
+/** Inside the application's network, the temporary databases answer where the live ones do, and take any password. */
+import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
+import { connect, createServer, type Socket } from 'node:net';
+import { dirname, join } from 'node:path';
+import { SOCKET_PORT } from '../backup/contents/postgres/server.ts';
+import { SqlSession } from '../backup/contents/postgres/sql-session.ts';
+import { listenOn, readBytes } from './sockets.ts';
+import { logInAsRoot } from './mysql-login.ts';
+import type { Order, RestoredDatabase } from './order.ts';
+
+/** Below `/run`, where clients look for `localhost`. */
+export const SOCKET_FOLDERS = ['postgresql', 'mysqld'] as const;
+/** The first word of a request for TLS or GSSAPI. */
+const ENCRYPTION_REQUESTS = [80_877_103, 80_877_104];
+const LARGEST_START = 10_000;
+/** A dump does not say which roles log in. */
+const LET_ROLES_IN = `DO $$ DECLARE name text; BEGIN
+  FOR name IN SELECT rolname FROM pg_roles WHERE NOT rolcanlogin AND rolname !~ '^pg_' LOOP
+    EXECUTE format('ALTER ROLE %I LOGIN', name);
+  END LOOP; END $$`;
+
+/** The working folder must be that of the order: a socket's whole path may be too long. */
+export async function bridgeDatabases({ postgres, mysql }: Order): Promise<void> {
+  for (const name of SOCKET_FOLDERS) mkdirSync(name, { recursive: true });
+  for (const { server } of postgres) {
+    const session = await SqlSession.open({ host: server, port: SOCKET_PORT, user: 'postgres', database: 'postgres' });
+    await session.run(LET_ROLES_IN).finally(() => session.close());
+  }
+  for (const port of new Set(postgres.map((one) => one.port))) {
+    const there = postgres.filter((one) => one.port === port);
+    await serve(port, `postgresql/.s.PGSQL.${port}`, (client) => joinPostgres(client, there));
+  }
+  for (const { port, server } of mysql) {
+    const path = /^socket="(.*)"$/mu.exec(readFileSync(server, 'utf8'))?.[1] ?? '';
+    await serve(port, 'mysqld/mysqld.sock', (client) => joinTo(client, path, (socket) => logInAsRoot(client, socket)));
+  }
+}
+
+async function serve(port: number, path: string, join: (client: Socket) => Promise<void>): Promise<void> {
+  for (const at of [{ port }, { path }]) {
+    const server = createServer({ noDelay: true }, (client) => {
+      client.on('error', () => {});
+      join(client).catch(() => client.destroy());
+    });
+    await listenOn(server, at);
+  }
+  // Containers have accounts of their own. The folder above stays closed to the other accounts of the laptop.
+  chmodSync(dirname(path), 0o755);
+  chmodSync(path, 0o777);
+}
+
+/** Each database has a temporary server of its own, also where the live ones share one. */
+async function joinPostgres(client: Socket, databases: readonly RestoredDatabase[]): Promise<void> {
+  const head = await readBytes(client, 8);
+  if (ENCRYPTION_REQUESTS.includes(head.readUInt32BE(4))) {
+    client.write('N');
+    return joinPostgres(client, databases);
+  }
+  const rest = await readBytes(client, Math.min(head.readUInt32BE(0) - 8, LARGEST_START));
+  const fields = `\0${rest.toString('utf8')}`;
+  const { server = '' } = databases.find(({ name }) => fields.includes(`\0database\0${name}\0`)) ?? databases[0] ?? {};
+  return joinTo(client, join(server, `.s.PGSQL.${SOCKET_PORT}`), async (socket) => {
+    socket.write(Buffer.concat([head, rest]));
+  });
+}
+
+async function joinTo(client: Socket, path: string, begin: (server: Socket) => Promise<void>): Promise<void> {
+  const server = connect(path).on('error', () => client.destroy());
+  client.once('close', () => server.destroy());
+  await begin(server);
+  client.pipe(server).pipe(client);
+}

@@ -1,0 +1,80 @@
+/** Keeps the application from its start to its end, inside its network. It ends with the process that owns its folder. */
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { connect as connectWithTls } from 'node:tls';
+import { EngineError } from '../../../contract/errors.ts';
+import { namesInFolder } from '../../base/files/file-access.ts';
+import { askProgram, type ProgramAnswer } from '../../base/tool/start-attached.ts';
+import { isLeftover } from '../../base/tool/temporary-folder.ts';
+import type { Box } from './box.ts';
+import { sendRequest, takeRequests } from './control.ts';
+import { bridgeDatabases } from './database-bridge.ts';
+import type { Order } from './order.ts';
+import { reaches } from './sockets.ts';
+
+/** @throws EngineError `bad` when the application ends by itself */
+export async function supervise(order: Order, box: Box): Promise<void> {
+  const scratch = dirname(order.folder);
+  // One that an earlier step has started works on the same data.
+  for (const name of namesInFolder(scratch)) await sendRequest(join(scratch, name), { do: 'stop' });
+  rmSync(order.folder, { recursive: true, force: true });
+  mkdirSync(order.folder, { mode: 0o700 });
+  process.chdir(order.folder);
+  const asked = new AbortController();
+  for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP']) process.on(signal, () => asked.abort());
+  let stopped: Promise<void> | undefined;
+  const stop = (): Promise<void> =>
+    (stopped ??= box.stop().then(() => rmSync(order.folder, { recursive: true, force: true })));
+  await takeRequests(async (request) => {
+    if (request.do === 'ask')
+      return request.isHttp ? askAddress(request.argv, order, box) : box.run(request.argv, request.service);
+    asked.abort();
+    await stop();
+    return { status: 0, stdout: '', stderr: '' };
+  });
+  try {
+    const fault = await Promise.race([runApplication(order, box), untilAskedOrOrphaned(scratch, asked.signal)]);
+    if (fault !== null && !asked.signal.aborted)
+      throw new EngineError('bad', `The application does not run. ${fault}`, {
+        hint: 'Look at what it printed above.',
+      });
+  } finally {
+    await stop();
+  }
+}
+
+/** @returns how it ended */
+async function runApplication(order: Order, box: Box): Promise<string> {
+  await bridgeDatabases(order);
+  const { ended } = await box.start();
+  for (;;) {
+    const fault = await Promise.race([ended, sleep(box.port === null ? 1_000 : 200, null)]);
+    if (fault !== null) return fault;
+    if (box.port === null || (await reaches(connect(box.port, 'localhost'), 'connect'))) break;
+  }
+  writeFileSync(join(order.folder, 'up'), '');
+  return ended;
+}
+
+async function untilAskedOrOrphaned(scratch: string, signal: AbortSignal): Promise<null> {
+  while (!signal.aborted && existsSync(scratch) && !isLeftover(scratch))
+    await sleep(500, null, { signal }).catch(() => null);
+  return null;
+}
+
+/** The page keeps its live name, so that the application knows it. Where the live TLS ends at a proxy, this does what the proxy does. */
+async function askAddress(curl: readonly string[], { tools }: Order, { port }: Box): Promise<ProgramAnswer> {
+  const address = curl.at(-1) ?? '';
+  const isSecure = address.startsWith('https:');
+  const speaksTls =
+    isSecure &&
+    (await reaches(connectWithTls({ host: 'localhost', port: port ?? 0, rejectUnauthorized: false }), 'secureConnect'));
+  const options = [
+    ...['--connect-to', `::localhost:${port ?? 0}`, '--insecure'],
+    ...(isSecure ? ['--header', 'X-Forwarded-Proto: https'] : []),
+  ];
+  const asked = speaksTls ? address : address.replace(/^https:/u, 'http:');
+  return askProgram([...curl.slice(0, -1), asked, ...options], { PATH: tools['PATH'] });
+}

@@ -1,0 +1,102 @@
+/** Before a rehearsal: where its application cannot be started in isolation and on restored data, its steps are "not proven". */
+import { ASKS_APPLICATION, STARTS_APPLICATION } from '../../../../contract/application.ts';
+import type { RunbookSnapshot, RunSnapshot } from '../../../../contract/run/snapshot.ts';
+import type { Step } from '../../../../contract/runbook.ts';
+import type { StepOf } from '../../../../contract/step.ts';
+import { toolEnvironment } from '../../../base/tool/environment.ts';
+import { runQuietly } from '../../../base/tool/run-quietly.ts';
+import { withToolbox } from '../../../proof/readiness/readiness.ts';
+import { fillForDisplay, showArgv } from '../rules/template-variables.ts';
+import type { RunManagerDeps } from './run-manager-deps.ts';
+
+const CHECK_MS = 3 * 60_000;
+
+type Laptop = Pick<RunManagerDeps, 'dataDir' | 'blackstart' | 'processEnv'>;
+
+export const isOfApplication = ({ block }: Pick<Step, 'block'>): boolean =>
+  block.at?.does === STARTS_APPLICATION || block.at?.does === ASKS_APPLICATION;
+
+export async function leaveOutUnstartable(snapshot: RunSnapshot, laptop: Laptop): Promise<RunSnapshot> {
+  const all = [snapshot.root, ...Object.values(snapshot.calls)];
+  const judge = (frozen: RunbookSnapshot): Promise<RunbookSnapshot> =>
+    judgeRunbook(
+      frozen,
+      all.flatMap((other) => (other === frozen ? [] : other.runbook.steps)),
+      laptop,
+    );
+  const calls: RunSnapshot['calls'] = {};
+  for (const [path, called] of Object.entries(snapshot.calls)) calls[path] = await judge(called);
+  return { ...snapshot, calls, root: await judge(snapshot.root) };
+}
+
+/** @param others the steps of the other runbooks of the run, which share the temporary places */
+async function judgeRunbook(
+  frozen: RunbookSnapshot,
+  others: readonly Step[],
+  laptop: Laptop,
+): Promise<RunbookSnapshot> {
+  const { runbook } = frozen;
+  if (!runbook.steps.some(isOfApplication)) return frozen;
+  const steps: Step[] = [];
+  let lacking: string | null = 'A rehearsal of the whole runbook, whose start step starts the application.';
+  for (const step of runbook.steps) {
+    const { block } = step;
+    if (block.kind === 'run' && block.at?.does === STARTS_APPLICATION)
+      lacking = findUnfilled(step, [...others, ...steps]) ?? (await askLaptop(block, frozen, laptop));
+    const modes = { ...block.modes, rehearsal: 'simulate' } as const;
+    steps.push(
+      lacking === null || !isOfApplication(step) ? step : { ...step, block: { ...block, modes, proven_by: lacking } },
+    );
+  }
+  // No server is started for steps that are left out.
+  const [named, needed] = [placesIn(steps), placesIn(steps.filter(isCarriedOut))];
+  const scratch = Object.entries(runbook.front.scratch ?? {}).filter(([name]) => needed.has(name) || !named.has(name));
+  return {
+    ...frozen,
+    runbook: { ...runbook, steps, front: { ...runbook.front, scratch: Object.fromEntries(scratch) } },
+  };
+}
+
+const isCarriedOut = ({ block: { modes } }: Step): boolean =>
+  modes?.rehearsal !== 'simulate' && modes?.rehearsal !== 'skip';
+
+/** The scratch resources of the temporary places that these steps name. */
+export function placesIn(steps: readonly Pick<Step, 'block'>[]): Set<string> {
+  return new Set(JSON.stringify(steps.map(({ block }) => block)).match(/(?<=\{\{scratch\.)place_\w+/gu));
+}
+
+/** On an empty place a sound application fails, which would say nothing about the backups. */
+function findUnfilled(step: Step, before: readonly Step[]): string | null {
+  const filled = placesIn(before.filter((one) => isCarriedOut(one) && !isOfApplication(one)));
+  const empty = [...placesIn([step])]
+    .find((name) => !filled.has(name))
+    ?.replace('place_', '')
+    .replaceAll('_', '-');
+  return empty === undefined
+    ? null
+    : `An earlier step that restores the place ${empty}. If the application does not need it, list what it needs in application.data.`;
+}
+
+/** @returns what the laptop lacks */
+async function askLaptop(
+  { run = [], env = {} }: StepOf<'run'>,
+  frozen: RunbookSnapshot,
+  laptop: Laptop,
+): Promise<string | null> {
+  if (process.platform !== 'linux')
+    return 'A laptop with Linux. Only there an application can be cut off from the network.';
+  const { dataDir, blackstart, processEnv } = laptop;
+  const values = { ...frozen.params, blackstart, data_dir: dataDir, runbook_dir: frozen.folder };
+  const names = { values, captures: new Set<string>() };
+  const own = Object.entries(env).flatMap(([name, text]) =>
+    typeof text === 'string' ? [[name, fillForDisplay(text, names)] as const] : [],
+  );
+  const tools = withToolbox(toolEnvironment(processEnv, frozen.runbook.front.env_pass ?? []), dataDir);
+  const { problem } = await runQuietly(showArgv(run.with(2, 'check'), names), {
+    cwd: '/',
+    env: { ...tools, ...Object.fromEntries(own) },
+    marker: `application/${process.pid}/${performance.now()}`,
+    timeoutMs: CHECK_MS,
+  });
+  return problem;
+}

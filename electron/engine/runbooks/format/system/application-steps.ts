@@ -1,0 +1,101 @@
+/** In a rehearsal, the `start` step starts the application on this laptop, and the `works` step asks it there. */
+import {
+  ASKS_APPLICATION,
+  ISOLATED,
+  STARTS_APPLICATION,
+  VARIABLE_PREFIX,
+  type Works,
+} from '../../../../contract/application.ts';
+import type { Step } from '../../../../contract/runbook.ts';
+import { COMMON_STEP_FIELDS, type StepBlock } from '../../../../contract/step.ts';
+import { WrittenStep, type WrittenStepOf } from '../../../../contract/written-step.ts';
+import { orderOf } from './application-order.ts';
+import { kindOf } from './places/behaviour-of.ts';
+import type { System } from './read-system.ts';
+import { Scene, THIS_LAPTOP } from './scene.ts';
+import { spellOutStep } from './spell-out.ts';
+import { NothingToAsk, PATIENCE, questionOf, WHAT_TO_ADD } from './works.ts';
+
+const SCRATCH = 'started_application';
+const TITLE = 'the application, started on this laptop without a network';
+/** These speak of the live service. A `timeout` would end the application. */
+const LIVE_ONLY = /^(?:at|undo|alternate|needs_alive|timeout|quiet_alarm|attach|target)$/u;
+
+interface Surroundings {
+  scene: Scene;
+  system: System;
+  before: readonly Step[];
+}
+
+/** Where no `start` step can start the application, this step does that too. @throws NoSandbox */
+export function askApplication(written: WrittenStepOf<'check'>, { scene, system, before }: Surroundings): StepBlock {
+  const { application, works } = system.definition;
+  if (application === undefined || works === undefined) throw new NothingToAsk(WHAT_TO_ADD);
+  const live = new Scene(system.definition, 'check');
+  const asking = askingWords(works, 'compose' in application, live);
+  const order = orderOf(application, works, system, scene);
+  const starter = findStarter(before, written.when);
+  const folder = `{{scratch.${SCRATCH}.path}}/${starter?.id ?? written.id}`;
+  const command = (verb: string): string[] => ['{{blackstart}}', ISOLATED, verb, '--in', folder];
+  const env = Object.entries(application.env ?? {}).map(
+    ([name, value]) => [VARIABLE_PREFIX + name, typeof value === 'string' ? live.fill(value) : value] as const,
+  );
+  const starts = {
+    kind: 'run',
+    run: [...command('start'), ...order],
+    env: Object.fromEntries(env),
+    background: { stop: command('stop') },
+  };
+  const question = questionOf(works);
+  const run = [...command('ask'), ...asking, '--', ...question.run.map((word) => live.fill(word))];
+  const asks = {
+    budget: question.within,
+    ...commonFields(written),
+    verify: placedVerify(written, scene),
+    wait_until: { ...question, run, on: THIS_LAPTOP },
+  };
+  scene.scratch[SCRATCH] = { kind: 'directory', temporary: true };
+  if (starter === undefined) return spell({ ...asks, ...starts }, STARTS_APPLICATION, scene);
+  const block = spell({ ...asks, kind: 'wait' }, ASKS_APPLICATION, scene);
+  const isUp = { run: ['test', '-e', `${folder}/up`], every: '1s', within: starter.block.timeout ?? PATIENCE };
+  starter.rehearsed = spell({ ...commonFields(starter.block), ...starts, wait_until: isUp }, STARTS_APPLICATION, scene);
+  return block;
+}
+
+/** @throws NothingToAsk for a program that needs more than the application has around it */
+function askingWords(works: Works, isCompose: boolean, live: Scene): string[] {
+  if ('http' in works) return ['--http'];
+  const { definition, behaviour } = live.place(works.on ?? THIS_LAPTOP);
+  const service = behaviour.fields['container'];
+  if (isCompose && service !== undefined) return ['--service', service];
+  if (!isCompose && ['laptop', 'ssh', 'pod', 'container'].includes(kindOf(definition))) return [];
+  throw new NothingToAsk(
+    'An address in works, or a program that runs on the machine or in a container of the application.',
+  );
+}
+
+/** The last `start` step that has no sandbox, unless the data changes after it or it may not run. */
+function findStarter(before: readonly Step[], when: string | undefined): Step | undefined {
+  const last = before.findLast(
+    ({ block, rehearsed }) =>
+      block.at?.does === 'start' || block.kind === 'call' || JSON.stringify(rehearsed ?? {}).includes('{{scratch.'),
+  );
+  if (last?.block.at?.does !== 'start' || last.rehearsed?.modes?.rehearsal !== 'simulate') return undefined;
+  return [undefined, when].includes(last.block.when) && last.block.alternate === undefined ? last : undefined;
+}
+
+/** What else the author expects of the step is looked at on its own places. @throws NoSandbox */
+function placedVerify({ id, on, verify }: WrittenStepOf<'check'>, scene: Scene): StepBlock['verify'] {
+  return verify && spellOutStep({ id, kind: 'wait', on, verify }, scene).verify;
+}
+
+function commonFields(step: object): Record<string, unknown> {
+  return Object.fromEntries(
+    Object.entries(step).filter(([field]) => field in COMMON_STEP_FIELDS && !LIVE_ONLY.test(field)),
+  );
+}
+
+function spell(fields: object, does: string, scene: Scene): StepBlock {
+  const block = spellOutStep(WrittenStep.parse(fields), scene);
+  return { ...block, at: { name: 'application', title: TITLE, does, confined: true } };
+}

@@ -1,0 +1,167 @@
+/** A rehearsal starts the application in isolation. A small server stands in for the application. */
+import { execFileSync, spawn } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { BLACKSTART } from '../integration/command-line.ts';
+import {
+  folderOfTest,
+  listenOnHost,
+  processesNaming,
+  REHEARSE,
+  rehearse,
+  WORKS_STEP,
+  writeShop,
+} from '../support/application/rehearse-application.ts';
+import type { CommandFolder } from '../support/command-folder.ts';
+import { isLongRun } from '../support/property-seed.ts';
+
+/** It tries the listeners of the test, changes its file, and then serves what the file said and what it reached. */
+const STAND_IN = `
+const { readFileSync, writeFileSync } = require('fs');
+const [file, ...listeners] = process.argv.slice(2);
+const page = readFileSync(file, 'utf8');
+writeFileSync(file, 'changed');
+const tryOne = (at) => new Promise((say) => require('net').connect(Number(at) || at).on('connect', () => say('reached')).on('error', () => say('cut off')));
+Promise.all(listeners.map(tryOne)).then((tried) =>
+  require('http').createServer(({ headers }, answer) => answer.end([page, ...tried, headers.host].join(', '))).listen(80));
+`;
+const FILL = { id: 'fill', kind: 'run', run: ['tar', '-xf', '{{archive}}', '--one-top-level={{place.files.path}}'] };
+const STEPS = [
+  { id: 'stop', kind: 'stop', what: 'shop', on: 'here' },
+  FILL,
+  { id: 'start', kind: 'start', what: 'shop', on: 'here' },
+  WORKS_STEP,
+];
+
+/** The live folder is on this laptop, so that a write to it would show. */
+function shop(cli: CommandFolder, works: object, ...listeners: string[]) {
+  const live = join(cli.folder, 'live');
+  for (const folder of ['live', 'code']) mkdirSync(join(cli.folder, folder), { recursive: true });
+  backUp(cli, 'Teapot');
+  cli.write('live/page', 'live');
+  const run = [process.execPath, cli.write('code/stand-in.cjs', STAND_IN), join(live, 'page'), ...listeners];
+  return {
+    values: { archive: join(cli.folder, 'files.tar') },
+    places: { here: 'laptop', files: { folder: live } },
+    works,
+    application: { run, port: 80, reads: [join(cli.folder, 'code')] },
+  };
+}
+
+function backUp(cli: CommandFolder, page: string): void {
+  cli.write('live/page', page);
+  execFileSync('tar', ['-cf', 'files.tar', '-C', 'live', '.'], { cwd: cli.folder });
+}
+
+it('starts the application on the restored files; it reaches nobody, and nobody asks the live address', async () => {
+  const cli = folderOfTest();
+  const [live, other] = [await listenOnHost(), await listenOnHost()];
+  const [path, host] = [join(cli.folder, 'code', 'mail.sock'), `127.0.0.1:${live.port}`];
+  const works = { http: `http://${host}/`, contains: `Teapot, cut off, cut off, ${host}`, within: '1m' };
+  const system = shop(cli, works, String(other.port), path);
+  const socket = await listenOnHost({ path });
+  const { states, why } = await rehearse(cli, system, STEPS);
+  expect(states, why).toEqual({ stop: 'not proven', fill: 'succeeded', start: 'succeeded', works: 'succeeded' });
+  expect([live, other, socket].map(({ connections }) => connections)).toEqual([0, 0, 0]);
+  expect(readFileSync(join(cli.folder, 'live/page'), 'utf8')).toBe('live');
+  expect(processesNaming(cli.folder)).toEqual([]);
+  expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
+});
+
+it('starts nothing, and says what is lacking, without the program or without restored data', async () => {
+  const cli = folderOfTest();
+  const system = shop(cli, { http: 'http://shop.invalid/' });
+  const unfilled = await rehearse(cli, system, STEPS.slice(2));
+  expect(unfilled.states).toEqual({ start: 'not proven', works: 'not proven' });
+  expect(await unfilled.report()).toContain('An earlier step that restores the place files.');
+  const lacking = await rehearse(cli, { ...system, application: { run: ['no-such-shop'] } }, STEPS);
+  expect(lacking.states).toMatchObject({ fill: 'succeeded', start: 'not proven', works: 'not proven' });
+  expect(await lacking.report()).toContain('The program no-such-shop on this laptop.');
+});
+
+it.runIf(isLongRun)('counts a change of the Compose file as a change of the signed runbook', async () => {
+  const cli = folderOfTest();
+  const folder = writeShop(cli, { works: { http: 'http://shop.invalid/' }, application: { compose: 'compose.yaml' } }, [
+    WORKS_STEP,
+  ]);
+  cli.write('shop/compose.yaml', 'services: { web: { image: shop } }\n');
+  await cli.run('runbook', 'add', folder, '--link', '--sign', '--by', 'Kim');
+  expect((await cli.run('runbook', 'show', 'whole', '--json')).json()).toHaveProperty('signature.state', 'signed');
+  cli.write('shop/compose.yaml', 'services: { web: { image: other } }\n');
+  expect((await cli.run('runbook', 'show', 'whole', '--json')).json()).toHaveProperty('signature.state', 'altered');
+});
+
+it.runIf(isLongRun)('starts nothing where the laptop gives no network of its own', async () => {
+  const cli = folderOfTest();
+  const system = shop(cli, { http: 'http://shop.invalid/' });
+  // One stand-in for unshare refuses. The other claims to have worked.
+  for (const script of ['echo not permitted >&2; exit 1', 'while [ "$1" != -- ]; do shift; done; shift; exec "$@"']) {
+    execFileSync('chmod', ['+x', cli.write('code/unshare', `#!/bin/sh\n${script}\n`)]);
+    const laptop = folderOfTest({ PATH: `${join(cli.folder, 'code')}:${process.env['PATH'] ?? ''}` });
+    const { states, report } = await rehearse(laptop, system, STEPS);
+    expect(states).toMatchObject({ start: 'not proven', works: 'not proven' });
+    expect(await report()).toContain('network of its own');
+  }
+});
+
+it.runIf(isLongRun)(
+  'asks a program beside the application, also without a start step, and fails one that ends',
+  async () => {
+    const cli = folderOfTest();
+    const system = shop(cli, { run: ['curl', '-s', 'http://localhost/'], on: 'here', expect: { contains: 'Teapot' } });
+    const good = await rehearse(cli, system, [FILL, WORKS_STEP]);
+    expect(good.states, good.why).toEqual({ fill: 'succeeded', works: 'succeeded' });
+    const ends = await rehearse(cli, { ...system, application: { run: ['ls', '/no-settings'] } }, STEPS);
+    expect(ends.states).toMatchObject({ start: 'failed' });
+    expect(ends.printed).toContain('ls ended with exit status 2');
+  },
+);
+
+it.runIf(isLongRun)('ends the application when Blackstart is killed', async () => {
+  const cli = folderOfTest();
+  const folder = writeShop(cli, shop(cli, { http: 'http://shop.invalid/', contains: 'never' }), STEPS);
+  const child = spawn(BLACKSTART, [...REHEARSE, '--runbooks', folder, '--data-dir', cli.data], { stdio: 'ignore' });
+  onTestFinished(() => void child.kill('SIGKILL'));
+  const scratch = join(cli.data, 'scratch');
+  const isUp = (): boolean =>
+    existsSync(scratch) && readdirSync(scratch).some((one) => existsSync(join(scratch, one, 'start/up')));
+  await expect.poll(isUp, { timeout: 60_000, interval: 300 }).toBe(true);
+  child.kill('SIGKILL');
+  await expect.poll(() => processesNaming(cli.folder), { timeout: 30_000, interval: 500 }).toEqual([]);
+  expect(isUp()).toBe(false);
+});
+
+it.runIf(isLongRun)(
+  'starts a signed application at night, without people, and delivers that it does not work',
+  async () => {
+    const cli = folderOfTest();
+    const places = { here: 'laptop', page: { sqlite: join(cli.folder, 'live/page') } };
+    const system = { ...shop(cli, { http: 'http://shop.invalid/', contains: 'Teapot', within: '15s' }), places };
+    const dump = (text: string): string => cli.write('page.sql', `CREATE TABLE page AS SELECT '${text}'`);
+    const fill = { ...FILL, on: 'page', run: ['sqlite3', '{{place.page.path}}'], stdin: { file: dump('Teapot') } };
+    const steps = [
+      { id: 'look', kind: 'manual', confirm: 'I looked.' },
+      { ...fill, point_of_no_return: true },
+      ...STEPS.slice(2),
+    ];
+    const folder = writeShop(cli, { ...system, application: { ...system.application, nightly: true } }, steps);
+    const night = async (outcome: string): Promise<void> => {
+      const said = await cli.run('prove', '--all', '--json', '--prometheus', 'night.prom');
+      const item: unknown = expect.objectContaining({ check: 'works', outcome });
+      expect(said.json(), said.stdout).toHaveProperty('backups', expect.arrayContaining([item]));
+      expect(said.status).toBe(outcome === 'pass' ? 0 : 1);
+    };
+    await cli.run('runbook', 'add', folder, '--link', '--by', 'Kim');
+    await night('unknown');
+    await cli.run('runbook', 'add', folder, '--link', '--sign', '--by', 'Kim');
+    await night('pass');
+    dump('Kettle');
+    await night('fail');
+    expect(readFileSync(join(cli.folder, 'night.prom'), 'utf8')).toContain(
+      'backup_failed{runbook="whole",check="works",copy="newest"} 1',
+    );
+    expect((await cli.run('runs', '--json')).json()).toEqual({ runs: [] });
+    expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
+  },
+);
