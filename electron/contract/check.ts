@@ -35,7 +35,11 @@ export const BackupEngine = z.enum([
 ]);
 export type BackupEngine = z.infer<typeof BackupEngine>;
 
-const keeping = {
+const OneValue = z.string().regex(/^\{\{[a-z]\w*\}\}$/u, 'write it out, or write {{name}}');
+export const RowCount = z.union([z.int().min(0), z.string().regex(/^\d+$/u, 'write a number, or {{name}}'), OneValue]);
+export const BackupAge = z.union([Duration, OneValue]);
+
+export const keeping = {
   schedule: z.string().optional(),
   keeps: z
     .union([
@@ -88,6 +92,48 @@ const commandKind = defineKind('command', {
 });
 export const CommandCheck = commandKind.check;
 
+/** A second place with copies of a backup. What it does not say, it has from the first. */
+export const OtherSource = z.strictObject({
+  at: z.string(),
+  endpoint: z.string().optional(),
+  region: z.string().optional(),
+  credentials: z.string().optional(),
+});
+
+const backupKind = defineKind('backup', {
+  /** Without it, the content says what the backup is and how it is encrypted. */
+  engine: BackupEngine.optional(),
+  at: z.string(),
+  or_at: OtherSource.optional(),
+  /** The path of what is meant, inside an archive or a repository. */
+  only: z.string().optional(),
+  /** The fewest rows of a table, also of a database inside the backup. */
+  rows: z.array(z.strictObject({ table: z.string(), min: RowCount })).optional(),
+  /** Files or folders that it must have. */
+  holds: z.array(z.string()).optional(),
+  level: ProofLevel,
+  assert: z.array(QueryAssertion).min(1).optional(),
+  key: z.strictObject({ secret: Name, query: z.string(), answer: KnownAnswer }).optional(),
+  sums: z.string().optional(),
+  sha256: Sha256.optional(),
+  cipher: BackupCipher.optional(),
+  rpo: Duration.optional(),
+  max_age: BackupAge.optional(),
+  /** Size of the production backup, where the one that is examined is a smaller sample: the time of its restore is projected. */
+  full_size: Size.optional(),
+  stanza: z.string().optional(),
+  database: z.string().optional(),
+  endpoint: z.string().optional(),
+  region: z.string().optional(),
+  credentials: z.string().optional(),
+  /** pgBackRest and Barman: options of the restore, for example `{target: '{{restore_to}}'}`. */
+  restore: z
+    .strictObject({ target: z.string().optional(), config: z.string().optional(), set: z.string().optional() })
+    .optional(),
+  ...keeping,
+});
+export const BackupToProve = backupKind.probe;
+
 /** Every kind of check with its own fields. The first stands apart because zod wants a list that cannot be empty. */
 const [firstKind, ...otherKinds] = [
   defineKind('tool', {
@@ -99,30 +145,7 @@ const [firstKind, ...otherKinds] = [
   }),
   defineKind('file', fileFields()),
   defineKind('dir', fileFields()),
-  defineKind('backup', {
-    engine: BackupEngine,
-    at: z.string(),
-    level: ProofLevel,
-    assert: z.array(QueryAssertion).min(1).optional(),
-    key: z.strictObject({ secret: Name, query: z.string(), answer: KnownAnswer }).optional(),
-    sums: z.string().optional(),
-    sha256: Sha256.optional(),
-    cipher: BackupCipher.optional(),
-    rpo: Duration.optional(),
-    max_age: Duration.optional(),
-    /** Size of the production backup, where the one that is examined is a smaller sample: the time of its restore is projected. */
-    full_size: Size.optional(),
-    stanza: z.string().optional(),
-    database: z.string().optional(),
-    endpoint: z.string().optional(),
-    region: z.string().optional(),
-    credentials: z.string().optional(),
-    /** pgBackRest and Barman: options of the restore, for example `{target: '{{restore_to}}'}`. */
-    restore: z
-      .strictObject({ target: z.string().optional(), config: z.string().optional(), set: z.string().optional() })
-      .optional(),
-    ...keeping,
-  }),
+  backupKind,
   defineKind('s3-object', {
     url: z.string(),
     endpoint: z.string().optional(),

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { Argv, Assertion, WaitUntil } from './assertion.ts';
 import { Probe } from './check.ts';
 import { Duration, Id, Name } from './scalars.ts';
+import { StageOrder } from './stage-order.ts';
 
 export const Approval = z.strictObject({
   by: z.array(z.string()).min(1),
@@ -113,6 +114,14 @@ export const StepAction = z.strictObject({
   wait_until: WaitUntil.optional(),
   verify: common.verify,
   capture: common.capture,
+  /** In place of a command. A step with it starts from its first action in every attempt. */
+  stage: StageOrder.optional(),
+  /** What a person does in its stead. */
+  by_hand: z.string().optional(),
+  /** It is left out unless a capture of an earlier action has this value. */
+  only_if: z.strictObject({ name: Name, is: z.string() }).optional(),
+  /** The client of this server may print rows, so only its complaint is recorded. */
+  hides_rows: z.enum(['postgres', 'mysql']).optional(),
 });
 export type StepAction = z.infer<typeof StepAction>;
 
@@ -193,6 +202,11 @@ export function ownPrograms(block: StepBlock): string[][] {
 
 export function actionsOf(block: StepBlock): readonly StepAction[] {
   return (block.kind === 'run' ? block.actions : undefined) ?? [];
+}
+
+/** Of a `restore` step. */
+export function stageOrderOf(block: StepBlock): StageOrder | undefined {
+  return actionsOf(block)[0]?.stage;
 }
 
 /** What a step takes from the output of its programs, by name. */

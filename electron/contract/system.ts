@@ -1,6 +1,7 @@
 /** The system file, `system.yaml`: what all runbooks of one system share. */
 import { z } from 'zod';
 import { Application, Works } from './application.ts';
+import { BackupAge, BackupEngine, keeping, OtherSource, RowCount } from './check.ts';
 import { FrontMatter, Param } from './front-matter.ts';
 import { Id, Name } from './scalars.ts';
 
@@ -73,6 +74,27 @@ export type PlaceOf<K extends PlaceKindName> = z.infer<(typeof PLACE_KINDS)[K]>;
 export const Place = z.union([z.literal('laptop'), ...Object.values(PLACE_KINDS)]);
 export type Place = z.infer<typeof Place>;
 
+export const Backup = z.strictObject({
+  ...OtherSource.shape,
+  or_at: z.union([z.string(), OtherSource]).optional(),
+  /** The services that `at` depends on. */
+  needs_alive: z.array(Id).optional(),
+  /** The name of the secret that opens it. */
+  key: Name.optional(),
+  engine: BackupEngine.optional(),
+  only: z.string().optional(),
+  database: z.string().optional(),
+  stanza: z.string().optional(),
+  rows: z.record(z.string(), RowCount).optional(),
+  holds: z.array(z.string()).optional(),
+  /** A query for the time of the newest row. */
+  newest: z.string().optional(),
+  max_age: BackupAge.optional(),
+  ...keeping,
+  covers: z.array(Id).optional(),
+});
+export type Backup = z.infer<typeof Backup>;
+
 const Scalar = z.union([z.string(), z.int(), z.boolean()]);
 
 /** A runbook has these from the system file, unless it says otherwise. */
@@ -96,6 +118,7 @@ export const SystemFile = z.strictObject({
   title: z.string().min(1).max(200),
   ...SharedFront.shape,
   values: z.record(Name, z.union([Scalar, Param])).optional(),
+  backups: z.record(Id, Backup).optional(),
   places: z.record(Id, Place).optional(),
   works: Works.optional(),
   application: Application.optional(),

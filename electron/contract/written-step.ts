@@ -78,6 +78,15 @@ export const WrittenStep = z.discriminatedUnion('kind', [
     for_each: RunStep.shape.for_each,
     ...polled,
   }),
+  CommonStep.extend({
+    kind: z.literal('restore'),
+    on: Id,
+    backup: Id,
+    /** A time: the newest copy that was made before it is taken. */
+    before: z.string().optional(),
+    /** In place of the backup's own. */
+    only: z.string().optional(),
+  }),
   CommonStep.extend({ kind: z.literal('stop'), ...workloads }),
   CommonStep.extend({
     kind: z.literal('start'),

@@ -127,7 +127,25 @@ export const RunEventBody = z.discriminatedUnion('type', [
   defineEvent('outage.marked', { dead: z.array(z.string()), by: z.string() }), // the whole set of names that are down
   defineEvent('inject.fired', { inject: Id, by: z.string(), h_ms: z.int().optional() }), // by `schedule` when its time came; `h_ms` on the exercise clock
   ...EXERCISE_EVENTS,
-  defineEvent('rpo.measured', { newest_at: z.string(), achieved_ms: z.int(), ...step }),
+  /** `newest_of`, of a `restore` step: whether the time is that of the newest row, or only that of the copy. */
+  defineEvent('rpo.measured', {
+    newest_at: z.string(),
+    achieved_ms: z.int(),
+    newest_of: z.enum(['row', 'copy']).optional(),
+    ...step,
+  }),
+  /** The copy that a `restore` step has put in place. `kept`: the name of what was there before. */
+  defineEvent('backup.restored', {
+    ...step,
+    backup: Id,
+    copy: z.string(),
+    source: z.string(),
+    made_at: z.string(),
+    size: z.int(),
+    sha256: z.string().nullable(),
+    amount: z.string(),
+    kept: z.string().nullable(),
+  }),
   /** `asked`: the command that told where the place is, as JSON. `values` are its `{{place.NAME.FIELD}}`. */
   defineEvent('place.pinned', { name: Id, asked: z.string(), values: z.record(z.string(), z.string()) }),
   /** Also outside of a run. It holds for this laptop, until another key of that host is accepted. */

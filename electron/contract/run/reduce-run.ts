@@ -64,6 +64,7 @@ export function createRunState(
     restoredAt: null,
     clockSetBack: { inAll: 0, untilRestored: 0 },
     rpos: new Map(),
+    restoredCopies: new Map(),
     dead: [...new Set([...(plan.snapshot.root.runbook.front.lost ?? []), ...(data.dead ?? [])])],
     pins: [],
     scratch: new Map(),
@@ -211,10 +212,9 @@ function applyRun(
       run.dead = event.data.dead;
       return unblockAfterOutage(run, at);
     case 'rpo.measured':
-      run.rpos.set(requireStep(run, event.data.step).plan.scope, {
-        newestAt: event.data.newest_at,
-        achievedMs: event.data.achieved_ms,
-      });
+      return measured(run, event.data);
+    case 'backup.restored':
+      run.restoredCopies.set(event.data.step, event.data);
       return;
     case 'host.accepted':
       return continueAfterHostKey(run, event.data, at);
@@ -247,6 +247,12 @@ function scratchGone(run: RunState, { name, checked, detail }: RunEventOf<'scrat
   if (known !== undefined)
     run.scratch.set(name, { ...known, gone: true, checked, ...(checked ? {} : { left: detail }) });
   if (!checked) run.lookout.push(`The temporary resource ${name} may still exist: ${detail}`);
+}
+
+/** A runbook has one `rpo_from`, but it may restore several backups. */
+function measured(run: RunState, { step, newest_of, ...data }: RunEventOf<'rpo.measured'>['data']): void {
+  const key = newest_of === undefined ? requireStep(run, step).plan.scope : step;
+  run.rpos.set(key, { newestAt: data.newest_at, achievedMs: data.achieved_ms });
 }
 
 function resumed(run: RunState, data: RunEventOf<'run.resumed'>['data']): void {

@@ -1,5 +1,6 @@
 /** What the events of a step make of it. */
 import type { StepStatus } from '../run.ts';
+import { stageOrderOf } from '../step.ts';
 import { recordSentMessage } from './cadence.ts';
 import type { BlobReference, RunEventOf, RunEvent } from './events.ts';
 import { goesByLines, hasAttendedLines, lineIdOf, startLine } from './line-pace.ts';
@@ -246,6 +247,7 @@ function intends(run: RunState, step: StepState, data: RunEventOf<'step.intent'>
   rest(run, step, 'running', at);
   if (data.purpose === 'work') {
     step.attempts = Math.max(step.attempts, data.attempt);
+    if (stageOrderOf(step.plan.block) !== undefined) step.rowsDone = [];
     Object.assign(step, {
       exitCodes: [],
       said: null,

@@ -132,8 +132,10 @@ export interface RunState {
   restoredAt: ClockReading | null;
   /** Milliseconds by which the wall clock was set back since the run began, less what it was set forward. */
   clockSetBack: { inAll: number; untilRestored: number };
-  /** What was measured, by the scope whose runbook says from what: a recovery is as old as the oldest of its parts. */
+  /** What was measured, by the scope whose runbook says from what, or by `restore` step: a recovery is as old as the oldest of its parts. */
   rpos: Map<string, { newestAt: string; achievedMs: number }>;
+  /** By step. */
+  restoredCopies: Map<string, RunEventOf<'backup.restored'>['data']>;
   dead: readonly string[];
   /** The newest first. */
   pins: RunEventOf<'place.pinned'>['data'][];

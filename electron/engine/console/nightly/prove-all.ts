@@ -16,6 +16,7 @@ import { allIdsOfCheck } from '../../../contract/current-check-id.ts';
 import { WORKS } from '../../../contract/application.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { listNightlyApplications, type NightlyApplication, proveApplication } from './prove-application.ts';
+import { sourcesOf } from '../../proof/backup/recognise/recognise-named.ts';
 
 const OLDER_EVERY_DAYS = 7;
 
@@ -172,7 +173,8 @@ function howToStoreSecret({ runbook, check }: OwnBackup): string {
 function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check']): ProbeResult {
   const days = Math.floor((Number(result.evidence['age_s'] ?? 0) * 1000) / DAY_MS);
   const warnings: string[] = [];
-  if ((check.assert ?? check.key) === undefined)
+  // A check with `rows` counts what came back, also where it names no table.
+  if ((check.assert ?? check.key ?? check.rows ?? check.holds) === undefined)
     warnings.push('Its content was not checked: add `assert` to the check.');
   if ((check.max_age ?? check.rpo) === undefined && days >= STALE_DAYS)
     warnings.push(`It is ${days} days old: look at the backup job, or add \`max_age\` to the check.`);
@@ -191,7 +193,7 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightRequ
     .findLast(({ choice, backup, copy }) => choice.by === 'chance' && coversBackup(own, backup, copy));
   if (last !== undefined && isProven(last.outcome) && Date.parse(last.ended_at) > since) return null;
   return withRunbookSecrets(folder, own.runbook, async (secrets) => {
-    const { at, endpoint, region, credentials, database, stanza, cipher } = own.check;
+    const { at, endpoint, region, credentials, database, stanza, cipher } = sourcesOf(own.check)[0] ?? own.check;
     const access = { secrets, signal, passphrase: cipher && secrets.get(cipher.secret)?.bytes() };
     const backup = await folder.proofs.recognise({ at, endpoint, region, credentials, database, stanza }, access);
     if (backup.copies.length === 0) return unknown('not-started', backup.summary);

@@ -7,6 +7,7 @@ import { coversBackup, findOwnBackup, type OwnBackup } from './own-backups.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';
 import { SQLITE } from '../../proof/backup/contents/sql-dialects.ts';
+import { isRecognisedByContent, sourcesOf } from '../../proof/backup/recognise/recognise-named.ts';
 import { FORMATS } from '../../proof/backup/formats.ts';
 
 const LOWERED = ' (for the newest copy; this older one needs only 1)';
@@ -61,14 +62,18 @@ export function proveCopy(
 ): Promise<BackupProof> {
   if (own === null) return folder.proofs.prove(request);
   const { backup, copy, secrets } = request;
-  const { engine, assert = [], key, cipher, sums, restore, database, full_size: fullSize } = own.check;
+  const engine = own.check.engine ?? backup.engine;
+  const { assert = [], key, cipher, sums, restore, database, full_size: fullSize } = own.check;
   const isNewest = copy === backup.copies[0] && !isSingledOut(own, backup);
-  const dated = assert.map((one) => withClockAt(one, engine, copy.made_at));
+  const dated = engine === null ? assert : assert.map((one) => withClockAt(one, engine, copy.made_at));
   const isLowered = minimums === 'lowered' && !isNewest;
   const asked = isLowered ? dated.map(lowerMinimum) : dated;
-  const hasSecret = cipher !== undefined && secrets?.get(cipher.secret) != null;
+  const secret = cipher && secrets?.get(cipher.secret);
+  // Where the check does not say how the backup is encrypted, the copy does.
+  const isByContent = isRecognisedByContent(own.check);
   return folder.proofs.prove({
     ...request,
+    passphrase: request.passphrase ?? (isByContent ? secret?.bytes() : undefined),
     backup: {
       ...backup,
       engine: backup.engine ?? engine,
@@ -84,10 +89,19 @@ export function proveCopy(
     check: {
       ...request.check,
       sums,
-      cipher: hasSecret ? cipher : undefined,
+      ...demandsOf(own, copy, isLowered),
+      cipher: secret == null || isByContent ? undefined : cipher,
       restore: restore && { config: restore.config },
     },
   });
+}
+
+/** `rows` and `holds`. A copy from before the runbook's review may be older than a table or a file. */
+function demandsOf({ check, runbook }: OwnBackup, copy: DatedCopy, isLowered: boolean): ProofRequest['check'] {
+  const { rows, holds, only } = sourcesOf(check)[0] ?? check;
+  if (!isLowered) return { rows, holds, only };
+  if (copy.made_at.slice(0, 10) <= runbook.front.reviewed) return {};
+  return { rows: rows?.map(({ table, min }) => ({ table, min: Math.min(1, Number(min)) })), holds, only };
 }
 
 /** A review moves the runbook's date, so a check that this copy or an older one has passed does not count as later. */

@@ -82,6 +82,18 @@ export interface BackupReader {
   restore(path: string, context: ProbeContext, options: RestoreOptions): Promise<RestoredBackup>;
 }
 
+/** Names of roles have one character a byte, since their encoding is the dump's. */
+export interface OwnedDump {
+  form: 'archive' | 'sql';
+  /** Where the dump names it. */
+  database: string | null;
+  encoding: string | null;
+  /** Those that it names, each with the words of CREATE ROLE that let it log in as before, if the dump has them. */
+  roles: ReadonlyMap<string, string>;
+  /** Of most tables; null for a dump that was made without owners. */
+  mainOwner: string | null;
+}
+
 export interface Marks {
   /** On the first bytes below any compression, read as latin1. */
   bytes?: RegExp;
@@ -126,6 +138,13 @@ interface About {
     keepsOwners: boolean;
     program(input: StockInput, database: string, evidence: Evidence): StockProgram;
   };
+  /** Of a dump with owners and rights: writes one database of it so that it loads under any name. @returns null if it has several, and none that is wanted */
+  writeWithOwners?(
+    path: string,
+    wanted: readonly string[],
+    file: string,
+    context: ProbeContext,
+  ): Promise<OwnedDump | null>;
   /** Whether its own program may ask for a password, which the first bytes do not show. */
   mayHavePassword?: boolean;
   /** Whether `database` can choose among several. */

@@ -12,6 +12,9 @@ import { RestoredContent, type RestoredQuestions } from './contents/examine-rest
 import { fileReadBy } from './contents/folder-query.ts';
 import { isSubjectAbsent, warnOfLeftOut } from './contents/later-checks.ts';
 import { findCopies } from './copies/find-copies.ts';
+import { isProven } from '../../../contract/nightly.ts';
+import { backupFailed } from './fault.ts';
+import { describeFewRows, WantedPaths } from './levels/judge-demands.ts';
 import { FORMATS } from './formats.ts';
 import { proveBackupFile } from './levels/prove-backup-file.ts';
 import { proveNewestBackup } from './levels/prove-newest-backup.ts';
@@ -53,14 +56,23 @@ export interface BackupResult extends ProbeResult, Pick<BackupProof, 'tables' | 
   database: string | undefined;
 }
 
-type Nesting = Pick<PartOpener, 'depth' | 'opened'> & { tally?: Tally | undefined };
+type Nesting = Pick<PartOpener, 'depth' | 'opened'> & {
+  tally?: Tally | undefined;
+  /** With the path of this part, and its slash. */
+  wanted?: { paths: WantedPaths; above: string };
+};
 
 /** Never throws: what cannot be told is `unknown`. */
 export async function proveBackup(
   probe: BackupProbe,
   context: ProbeContext,
   counting: Counting | null,
-  { depth, opened, tally }: Nesting = { depth: 1, opened: { count: 0 } },
+  {
+    depth,
+    opened,
+    tally,
+    wanted = { paths: new WantedPaths([...(probe.holds ?? []), probe.only]), above: '' },
+  }: Nesting = { depth: 1, opened: { count: 0 } },
 ): Promise<BackupResult> {
   const progress = counting?.progress;
   const content = new RestoredContent(context, progress);
@@ -82,7 +94,12 @@ export async function proveBackup(
           progress,
           onInventory: (part) => taker.inventory.addPart(part, name, mtimeMs),
         },
-        { depth: depth + 1, opened, tally: tally?.part(context.redactor.text(forPeople(name))) },
+        {
+          depth: depth + 1,
+          opened,
+          tally: tally?.part(context.redactor.text(forPeople(name))),
+          wanted: { ...wanted, above: `${wanted.above}${name}/` },
+        },
       ),
   };
   const questions = [...(counting?.assert ?? probe.assert ?? []), ...(probe.key === undefined ? [] : [probe.key])];
@@ -111,6 +128,7 @@ export async function proveBackup(
         }),
     foresee: (name) => (asked.has(name) ? 'content' : foreseePart(name)),
     async openParts(files) {
+      wanted.paths.see(files.list, wanted.above);
       const parts = await openParts(files, await taker.takeFiles(files, context.signal), opener, context);
       const { nodes, verdict } = judgeParts(parts);
       inside.parts = nodes;
@@ -130,13 +148,14 @@ export async function proveBackup(
   counting?.onInventory?.(taker.inventory);
   const judged = depth > 1 ? [] : await judgeInventory(taker.inventory, counting, context);
   const counted = counting === null ? found : warnOfLeftOut(withCounts(found, content), leftOut);
+  const tables = [...content.tables, ...inside.tables];
   return {
     ...withProblems(
-      counted,
+      depth > 1 ? counted : withLacks(counted, [describeFewRows(probe, tables), wanted.paths.describeMissing()]),
       judged.flatMap(({ problems }) => problems),
     ),
     amount: content.amount,
-    tables: [...content.tables, ...inside.tables],
+    tables,
     hasRows:
       FORMATS[probe.engine].content.isFiles === true
         ? inside.hasRows
@@ -145,6 +164,16 @@ export async function proveBackup(
     parts: [...inside.parts, ...judged.map(({ node }) => node)],
     database: content.databases[0],
   };
+}
+
+/** What seems to be missing may lie in a part that this laptop could not open. */
+function withLacks(found: ProbeResult, lacks: readonly (string | null)[]): ProbeResult {
+  const sentences = lacks.filter((one) => one !== null);
+  if (sentences.length === 0 || !isProven(found.outcome)) return found;
+  const summary = [found.summary, 'But it is not as its check demands.', ...sentences].join(' ');
+  return 'databases_not_restored' in found.evidence
+    ? unknown('part-not-opened', summary, found.evidence)
+    : backupFailed('wrong-content', summary, found.evidence);
 }
 
 /** A runbook's check chooses its database by itself, and its rows are counted only for the comparison. */

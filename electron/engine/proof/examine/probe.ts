@@ -1,5 +1,5 @@
 /** What a probe is given and what it gives back. A probe examines one thing and changes nothing. */
-import type { CheckKind, ProbeOf } from '../../../contract/check.ts';
+import type { BackupEngine, CheckKind, ProbeOf } from '../../../contract/check.ts';
 import type { EscrowKeyView } from '../../../contract/escrow-register.ts';
 import type { BackupFault, Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import type { Clock } from '../../base/platform/clock.ts';
@@ -131,7 +131,8 @@ export interface ProbeContext {
   pinned?: ReadonlyMap<string, { sha256: string }>;
 }
 
-export type BackupProbe = ProbeOf<'backup'>;
+/** Of a backup whose kind is known. */
+export type BackupProbe = ProbeOf<'backup'> & { engine: BackupEngine };
 export type ProbeRunner<K extends CheckKind> = (probe: ProbeOf<K>, context: ProbeContext) => Promise<ProbeResult>;
 
 type FindingOf<O extends ProbeResult['outcome']> = (

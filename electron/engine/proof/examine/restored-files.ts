@@ -16,7 +16,18 @@ export interface RestoredFile {
   mtimeMs: number;
 }
 
+export interface FileOwner {
+  uid: number;
+  gid: number;
+  mode: number;
+}
+
+/** By the name of each file, link and folder. That of the top folder is empty. */
+export type FileOwners = ReadonlyMap<string, FileOwner>;
+
 export interface RestoredFiles {
+  /** As the backup records them, whoever restored it here. It may read the backup again. */
+  owners?(): Promise<FileOwners>;
   /** Regular files, sorted by name; links, devices and pipes are none. */
   readonly list: readonly RestoredFile[];
   /** Symbolic links, with their targets. */

@@ -9,7 +9,7 @@ import type { ProbeContext } from '../examine/probe.ts';
 import { type BackupAccess, type ProofDeps, removeLeftoverData, withProofContext } from './proof-context.ts';
 import type { AmendedProof, ProvenSystem } from './proven-system.ts';
 import { findProof, PROOF_ENDED, PROOF_STARTED, readProofs } from './read-proofs.ts';
-import { recogniseBackup } from './recognise.ts';
+import { recogniseBackup } from '../backup/recognise/recognise.ts';
 import { type ProofRequest, restoreCopy } from './restore-copy.ts';
 import { BY_FILE_TIME } from '../backup/copies/made-at.ts';
 import { KeptCounts } from '../backup/comparison/kept-counts.ts';

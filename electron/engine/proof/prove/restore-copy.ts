@@ -1,19 +1,12 @@
 /** From a recognised backup and one of its copies to the proof of that copy. */
 import type { QueryAssertion } from '../../../contract/assertion.ts';
-import type { BackupEngine } from '../../../contract/check.ts';
-import type { BackupProof, CopyChoice, DatedCopy, ProofProgress, RecognisedBackup } from '../../../contract/prove.ts';
-import type { ProbeResult } from '../../../contract/readiness.ts';
-import type { BackupProbe, ProbeContext } from '../examine/probe.ts';
+import type { BackupProof, CopyChoice, DatedCopy, ProofProgress } from '../../../contract/prove.ts';
+import type { ProbeContext } from '../examine/probe.ts';
 import { findingOf } from '../examine/guard-probe.ts';
 import type { RestoredQuestions } from '../backup/contents/examine-restored.ts';
-import { findCopies } from '../backup/copies/find-copies.ts';
-import { identifyCopy, resultOfUnopened } from '../backup/copies/identify-copy.ts';
-import { withPlace } from '../backup/sources/with-place.ts';
 import type { BackupAccess } from './proof-context.ts';
-import { probeFor, BACKUP_SECRET } from '../backup/probe-for.ts';
+import { buildProbe, type ProbeRequest } from '../backup/recognise/build-probe.ts';
 import { trackProgress } from '../backup/track-progress.ts';
-import { backupFailed } from '../backup/fault.ts';
-import { repositoryOf } from '../backup/formats.ts';
 import { type Comparing, proveAndCompare } from '../backup/prove-and-compare.ts';
 import type { BackupResult, Counting } from '../backup/prove-backup.ts';
 import { backupTitle } from '../backup/copies/detect-content.ts';
@@ -22,23 +15,16 @@ import { isProven } from '../../../contract/nightly.ts';
 import { excuseServersOwn } from '../backup/contents/servers-own.ts';
 
 export interface ProofRequest
-  extends BackupAccess, RestoredQuestions, Omit<Comparing, 'pattern'>, Pick<Counting, 'onInventory'> {
-  backup: RecognisedBackup;
+  extends BackupAccess, ProbeRequest, RestoredQuestions, Omit<Comparing, 'pattern'>, Pick<Counting, 'onInventory'> {
   /** One of `backup.copies`, or its name; default the newest. */
   copy?: DatedCopy | string | undefined;
   choice?: CopyChoice | undefined;
   by: string;
-  /** Its secret is among `secrets`. */
-  key?: BackupProbe['key'];
   /** Those of `assert` that are newer than the copy. Where it lacks their subject, that is a warning. */
   laterChecks?: readonly QueryAssertion[] | undefined;
-  /** More of a runbook's check. Paths in it are absolute. */
-  check?: Partial<Pick<BackupProbe, 'max_age' | 'rpo' | 'sums' | 'sha256' | 'restore' | 'cipher'>> | undefined;
   /** Another backup of the same place, of the same kind of server, has rows. */
   isBesideData?: boolean | undefined;
   runbook?: string | null | undefined;
-  /** Of the production backup, where this is a sample: bytes, or "300GB". */
-  fullSize?: number | string | undefined;
   /** The time of a restore is needed, so files are written too, if there is room. */
   isTimed?: boolean | undefined;
   onProgress?: ((progress: ProofProgress) => void) | undefined;
@@ -75,36 +61,4 @@ export async function restoreCopy(request: ProofRequest, copy: DatedCopy, given:
 function comparingOf({ backup, choice, against, onCounted }: ProofRequest): Comparing {
   const isDrawn = choice !== undefined && choice.by !== 'newest' && choice.by !== 'person';
   return { pattern: backup.pattern, against: isDrawn ? 'nothing' : against, onCounted };
-}
-
-/** An older copy may be of another kind than the newest. @returns a result where there is nothing to restore */
-export async function buildProbe(
-  request: Pick<ProofRequest, 'backup' | 'key' | 'fullSize' | 'check'>,
-  copy: DatedCopy,
-  context: ProbeContext,
-): Promise<BackupProbe | ProbeResult> {
-  const { backup, key, fullSize, check } = request;
-  const probeOf = (engine: BackupEngine, at: string, answer: RecognisedBackup['cipher']): BackupProbe => ({
-    ...probeFor({ ...backup.source, at }, engine),
-    ...check,
-    level: key === undefined ? 'restored' : 'key-proven',
-    key,
-    full_size: typeof fullSize === 'number' ? `${fullSize}B` : fullSize,
-    cipher:
-      check?.cipher ??
-      (answer === undefined && repositoryOf(engine)?.isAlwaysEncrypted !== true
-        ? undefined
-        : { secret: BACKUP_SECRET, answer }),
-  });
-  if (backup.engine !== null && repositoryOf(backup.engine) !== null)
-    return { ...probeOf(backup.engine, backup.pattern, backup.cipher), restore: { ...check?.restore, set: copy.name } };
-  const at = copy.at ?? backup.source.at;
-  if (check?.cipher !== undefined && backup.engine !== null) return probeOf(backup.engine, at, undefined);
-  const kind = await withPlace(backup.source, context, async (place) => {
-    const [found] = (await findCopies(at, place)).copies;
-    return found === undefined ? null : identifyCopy(found, place, context);
-  });
-  if (kind === null) return backupFailed('missing', `There is no backup at ${at}.`, { path: at, level: null });
-  if (kind.engine !== null) return probeOf(kind.engine, at, kind.cipher);
-  return resultOfUnopened(kind, { ...copy, at }, backup.engine !== null);
 }

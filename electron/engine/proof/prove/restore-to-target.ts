@@ -9,7 +9,7 @@ import { listFiles } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../base/tool/temporary-folder.ts';
 import { FILES } from '../backup/contents/content.ts';
-import { FORMATS, repositoryOf } from '../backup/formats.ts';
+import { FORMATS } from '../backup/formats.ts';
 import { backupTitle } from '../backup/copies/detect-content.ts';
 import { severalDatabases } from '../backup/restore/choose-parts.ts';
 import {
@@ -23,13 +23,14 @@ import { describeWay } from '../backup/restore/describe-way.ts';
 import { requireFreePath, type RestoreTarget, UNFINISHED } from '../backup/restore/restore-target.ts';
 import { tableAskedOf } from '../backup/restore/selection.ts';
 import { stageBackup } from '../backup/restore/stage-backup.ts';
-import { type Level, partOf, type RestoreOrder, type Staged } from '../backup/restore/staged.ts';
+import { type Level, levelOfCopy, partOf, type RestoreOrder, type Staged } from '../backup/restore/staged.ts';
 import { type ServerLogin, TargetServer } from '../backup/restore/target-server.ts';
 import { withStoredCredentials } from '../backup/sources/s3/stored-credentials.ts';
 import { trackProgress } from '../backup/track-progress.ts';
 import { findingOf } from '../examine/guard-probe.ts';
 import type { ProbeContext } from '../examine/probe.ts';
-import { buildProbe, type ProofRequest } from './restore-copy.ts';
+import { buildProbe } from '../backup/recognise/build-probe.ts';
+import type { ProofRequest } from './restore-copy.ts';
 
 export interface RestoreRequest extends Pick<
   ProofRequest,
@@ -94,16 +95,7 @@ export async function restoreToTarget(
   const probe = await buildProbe(request, copy, given).catch((thrown: unknown) => findingOf(thrown, given.signal));
   if ('outcome' in probe)
     return { ...nothingWritten(probe.outcome === 'fail' ? 'fail' : 'unknown', probe.summary), commands: [] };
-  const { engine } = probe;
-  const { layers, cipher } = backup;
-  const level: Level = {
-    engine,
-    name: copy.name,
-    isFolder: repositoryOf(engine) !== null,
-    layers,
-    cipher,
-    evidence: {},
-  };
+  const level = levelOfCopy(backup, copy, probe.engine);
   const describe = (way: readonly Level[], content: Staged | null): string[] =>
     describeWay({
       at: probe.at,

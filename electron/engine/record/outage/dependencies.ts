@@ -2,7 +2,7 @@
 import type { SecretSource } from '../../../contract/front-matter.ts';
 import type { UnavailableDependency, Dependent } from '../../../contract/outage.ts';
 import type { Audience, Runbook, Step } from '../../../contract/runbook.ts';
-import { describeFallback } from '../../../contract/step.ts';
+import { describeFallback, stageOrderOf } from '../../../contract/step.ts';
 
 /** Every thing that a runbook names as able to go down. */
 export function listDependencies({ front, steps, checks, audiences }: Runbook): string[] {
@@ -11,6 +11,7 @@ export function listDependencies({ front, steps, checks, audiences }: Runbook): 
     ...new Set([
       ...(front.lost ?? []),
       ...steps.flatMap(({ block }) => [...(block.needs_alive ?? []), ...(block.alternate?.when_dead ?? [])]),
+      ...steps.flatMap(({ block }) => stageOrderOf(block)?.needs_alive ?? []),
       ...checks.flatMap(({ block }) => block.needs_alive ?? []),
       ...sources.flatMap((source) => (typeof source === 'object' ? (source.needs_alive ?? []) : [])),
       ...audiences.flatMap(({ channels }) => channels.map(kindOf)),
@@ -66,6 +67,10 @@ function stepsOn(runbook: Runbook, on: string): Dependent[] {
   return steps.flatMap((step): Dependent[] => {
     const { alternate, modes, teardown } = step.block;
     if (teardown === true || (modes?.live ?? 'run') !== 'run') return [];
+    const stage = stageOrderOf(step.block);
+    const other = stage?.needs_alive.includes(on) === true ? stage.backup.or_at : undefined;
+    if (other !== undefined && !needsOf(runbook, step).includes(on))
+      return [{ kind: 'step', id: step.id, title: step.title, otherwise: `from ${other.at}`, vital: true }];
     if (!needsOf(runbook, step).includes(on) && alternate?.when_dead.includes(on) !== true) return [];
     return [{ kind: 'step', id: step.id, title: step.title, otherwise: otherWay(step, steps, on), vital: true }];
   });

@@ -108,7 +108,12 @@ export class Assembly {
     const { audience, inject, symptoms, findings } = this.lists;
     const steps = [...this.steps.keys()];
     fillNeeds(steps, this.statesNeeds);
-    const joined = this.joiner.finish({ front, steps, checks: [...this.checks.keys()] });
+    const named = [
+      ...this.parts.flatMap(({ value }) => value.checks ?? []),
+      ...inject.flatMap(({ value }) => value.affects ?? []),
+      ...symptoms.flatMap(({ value }) => value.flatMap(({ check }) => check ?? [])),
+    ];
+    const joined = this.joiner.finish({ front, steps, checks: [...this.checks.keys()] }, named);
     for (const check of joined.checks) if (!this.checks.has(check)) this.checks.set(check, () => locate(['system']));
     const [former] = this.former;
     const parts = this.parts.map(({ value }) => PartSummary.parse(value));

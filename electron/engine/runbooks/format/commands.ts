@@ -1,5 +1,5 @@
 /** Finds the programs in a command line, also those that run inside others: `kubectl exec … -- psql …`, `sudo`, `env X=… cmd`, `sh -c`. */
-import type { StepBlock } from '../../../contract/step.ts';
+import { stageOrderOf, type StepBlock } from '../../../contract/step.ts';
 import { rowsOf } from './table-rows.ts';
 import type { FieldPath } from '../../base/files/lint-finding.ts';
 import { guessCommands, readShell } from '../../base/shell/read-shell.ts';
@@ -446,6 +446,11 @@ export function kubectlWords(args: readonly string[]): string[] {
 
 export function kubectlVerb(args: readonly string[]): string {
   return kubectlWords(args)[0] ?? '';
+}
+
+/** What a step does by its kind, whatever its commands are; null for nothing. */
+export function destructiveEffectOfKind(block: StepBlock): string | null {
+  return stageOrderOf(block) === undefined ? null : 'it replaces what is there';
 }
 
 /** What a command line destroys, in it or inside it; null when nothing is known. */

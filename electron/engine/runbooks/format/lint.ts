@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { LintFinding, LintReport } from '../../../contract/runbook.ts';
+import { stageOrderOf } from '../../../contract/step.ts';
 import type { RunbookDraft } from './draft.ts';
 import { errorAt, sortAndDeduplicate, warningAt } from '../../base/files/lint-finding.ts';
 import { placeFinding } from './includes.ts';
@@ -11,7 +12,7 @@ import { COMMAND_RULES } from './lint/command-rules.ts';
 import { lintReferencedRunbooks, type RunbookCache } from './lint/neighbour-rules.ts';
 import { DRAFT_RULES } from './lint/plan-rules.ts';
 import { SUBJECT_RULES } from './lint/step-rules.ts';
-import { type LintSubject, lintSubjectsOf } from './lint/subject.ts';
+import { isMain, type LintSubject, lintSubjectsOf } from './lint/subject.ts';
 import { parseRunbook } from './parse.ts';
 import { readRunbookBytes } from './read-runbook.ts';
 import { decodeText } from '../../base/files/decode-text.ts';
@@ -106,7 +107,9 @@ export function lintDraft(draft: RunbookDraft, at: Date): LintFinding[] {
 
 /** One finding a rule and command line, at its first word. */
 function* judgeCommands(subject: LintSubject): Iterable<LintFinding> {
-  for (const used of subject.argvs)
+  // Blackstart wrote the commands of a restore, so their author could change nothing.
+  const isRestore = subject.step !== null && stageOrderOf(subject.step.block) !== undefined;
+  for (const used of subject.argvs.filter((one) => !isRestore || !isMain(one)))
     for (const [rule, judge] of Object.entries(COMMAND_RULES)) {
       const advice = used.commands.map((command) => judge({ subject, used, command })).find((one) => one !== null);
       if (advice !== undefined) yield warningAt(subject.locate(used.path), rule, advice.message, advice.fix);

@@ -9,6 +9,7 @@ export interface TableRow {
   name: string;
   /** The step as if it were written for this row alone. */
   block: StepBlock;
+  action?: StepAction;
 }
 
 export function tableOf(block: StepBlock): readonly Row[] {
@@ -41,8 +42,9 @@ export function rowsOf(block: StepBlock): TableRow[] {
   return rows;
 }
 
-function rowOfAction(block: StepBlock, { title, ...action }: StepAction): TableRow {
-  return { name: title, block: { ...block, kind: 'run', actions: undefined, ...action } };
+function rowOfAction(block: StepBlock, action: StepAction): TableRow {
+  const { title, stage: _stage, by_hand: _byHand, only_if: _onlyIf, hides_rows: _hidesRows, ...program } = action;
+  return { name: title, action, block: { ...block, kind: 'run', actions: undefined, ...program } };
 }
 
 function rowsOfTable(block: StepBlock): TableRow[] {

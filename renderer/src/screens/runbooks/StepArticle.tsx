@@ -129,10 +129,12 @@ function ForEach({ rows }: { rows: NonNullable<StepOf<'run'>['for_each']> }) {
   );
 }
 
-function Action({ action: { title, run, pipe, stdin, wait_until: wait, verify = [] } }: { action: StepAction }) {
+function Action({ action }: { action: StepAction }) {
+  const { title, run, pipe, stdin, wait_until: wait, verify = [], by_hand: byHand } = action;
   const held = [...(wait === undefined ? [] : [wait]), ...verify].map(describeAssertion).join('; ');
   const rows: [string, string][] = [
     ...(stdin !== undefined && 'file' in stdin ? [[STEP.input, stdin.file] satisfies [string, string]] : []),
+    ...(byHand === undefined ? [] : [[STEP.byHand, byHand] satisfies [string, string]]),
     ...(held === '' ? [] : [[STEP.doneWhen, held] satisfies [string, string]]),
   ];
   return (

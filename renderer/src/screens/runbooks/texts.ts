@@ -171,6 +171,7 @@ export const STEP = {
     `Run and check it once for each row, in order (${pluralize(rows, 'row', 'rows')}). Stop at the first that fails.`,
   task: 'Task',
   where: 'Where',
+  byHand: 'Without Blackstart',
   input: 'Reads',
   who: 'Who',
   approval: 'Approval',

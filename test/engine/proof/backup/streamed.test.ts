@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { type Header, pack } from 'tar-stream';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Probe } from '../../../../electron/contract/check.ts';
+import { BackupToProve } from '../../../../electron/contract/check.ts';
 import { listFiles } from '../../../../electron/engine/base/files/file-access.ts';
 import { type BackupResult, proveBackup } from '../../../../electron/engine/proof/backup/prove-backup.ts';
 import type { ProbeContext } from '../../../../electron/engine/proof/examine/probe.ts';
@@ -33,9 +33,8 @@ function prove(
   more: Partial<ProbeContext> = { streamsFiles: true },
   look: (files: RestoredFiles) => Promise<void> = async () => {},
 ): Promise<BackupResult> {
-  const probe = Probe.parse({ kind: 'backup', engine: 'tar', level: 'restored', ...given });
-  if (probe.kind !== 'backup') throw new Error('It is no backup.');
-  return proveBackup(probe, bench.context({ passwordSecret: 'key', ...more }), {
+  const { engine = 'tar', ...probe } = BackupToProve.parse({ kind: 'backup', level: 'restored', ...given });
+  return proveBackup({ ...probe, engine }, bench.context({ passwordSecret: 'key', ...more }), {
     name: 'site',
     madeMs: Date.now(),
     whileRestored: async (_query, _tables, files) => (files === undefined ? undefined : look(files)),

@@ -11,12 +11,13 @@ import type { ProbeContext } from '../../examine/probe.ts';
 import { fileSystemLimit } from '../../examine/system-limits.ts';
 import { type RestoredBackup, RestoreFailed } from '../format.ts';
 import { queryFolder } from './folder-query.ts';
-import { filesInFolder } from '../../examine/restored-files.ts';
+import { type FileOwners, filesInFolder } from '../../examine/restored-files.ts';
 
-/** @param fill writes the files into `target`, and may keep its own in `scratch` */
+/** @param fill writes the files into `target`, and may keep its own in `scratch` @param owners of a format that records them */
 export async function restoreIntoFolder(
   context: ProbeContext,
   fill: (target: string, scratch: string) => Promise<void>,
+  owners?: (target: string) => Promise<FileOwners>,
 ): Promise<RestoredBackup> {
   const scratch = createTemporaryFolder(context.scratchDir);
   const stop = async (): Promise<void> => removeRestoredFolder(scratch);
@@ -26,7 +27,7 @@ export async function restoreIntoFolder(
     context.progress('restoring into a folder');
     await fill(target, scratch);
     if (process.getuid?.() !== 0 && context.keepsFiles !== true) makeAccessibleToOwner(target);
-    const files = filesInFolder(target);
+    const files = { ...filesInFolder(target), ...(owners === undefined ? {} : { owners: () => owners(target) }) };
     return {
       query: (question) => queryFolder(files, question),
       stop,

@@ -36,7 +36,7 @@ export async function identifyCopy(
   copy: FoundCopy,
   place: Place,
   context: ProbeContext,
-  secret: string = BACKUP_SECRET,
+  secret: string = context.passwordSecret ?? BACKUP_SECRET,
 ): Promise<IdentifiedCopy> {
   const { folder, ...file } = copy;
   if (folder !== undefined) {

@@ -6,6 +6,7 @@ import { countOf, formatBytes } from '../../../../contract/wording.ts';
 import { type FoundFile, isFolder, listFiles } from '../../../base/files/file-access.ts';
 import { toSlashes } from '../../../base/platform/paths.ts';
 import { FILES } from '../contents/content.ts';
+import { ownersOnDisk } from '../contents/file-owners.ts';
 import { copyFiles } from '../contents/copy-files.ts';
 import { restoreIntoFolder } from '../contents/restore-into-folder.ts';
 import { faultDamaged } from '../fault.ts';
@@ -32,8 +33,10 @@ export const folder: FileFormat = {
   },
   stream: passOverFolder,
   restore: (path, context) =>
-    restoreIntoFolder(context, (target) =>
-      (context.keepsFiles === true ? copyTree : copyFiles)(path, target, context.signal),
+    restoreIntoFolder(
+      context,
+      (target) => (context.keepsFiles === true ? copyTree : copyFiles)(path, target, context.signal),
+      async () => ownersOnDisk(path),
     ),
 };
 

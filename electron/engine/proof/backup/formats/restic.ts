@@ -39,6 +39,7 @@ import { withFreeSpace } from '../levels/with-free-space.ts';
 import { fileSystemLimit } from '../../examine/system-limits.ts';
 import { backupFailed, faultDamaged, faultEmpty, prefixFault } from '../fault.ts';
 import type { RepositoryCopy, RepositoryFormat, RepositoryListing } from '../format.ts';
+import { isRoot, ownersInPass, ownersOnDisk } from '../contents/file-owners.ts';
 import { FILES } from '../contents/content.ts';
 import { isFile, isFolder } from '../../../base/files/file-access.ts';
 import { filesInFolder, type RestoredFiles } from '../../examine/restored-files.ts';
@@ -450,7 +451,8 @@ async function restoreAndJudge(repository: Repository, newest: Snapshot): Promis
     return ladder.fail('restored', 'restic restore', prefixFault('it cannot be restored', found));
   }
   if (process.getuid?.() !== 0 && context.keepsFiles !== true) makeAccessibleToOwner(target);
-  const files = filesInFolder(target);
+  const owners = async () => (isRoot() ? ownersOnDisk(target) : ownersInPass(repository.passOver(newest), context));
+  const files = { ...filesInFolder(target), owners };
   recordRestoreRate(repository, start, Number(evidence['size']));
   if (files.list.length === 0)
     return ladder.fail('restored', 'restic restore', faultEmpty('the snapshot is empty: it contains no file'));

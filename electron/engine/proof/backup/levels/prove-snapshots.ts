@@ -13,6 +13,7 @@ import { levelProven, PROOF_LEVELS, ProofLadder } from './ladder.ts';
 import { judgeStreamed, shouldStream, withStreamedFiles } from './prove-streamed.ts';
 import type { FilePass } from '../streamed/file-pass.ts';
 import { withFreeSpace } from './with-free-space.ts';
+import { isRoot, ownersInPass, ownersOnDisk } from '../contents/file-owners.ts';
 
 /** Each step throws FaultError when the backup is to blame, and InconclusiveError when this laptop is. */
 export interface SnapshotReader {
@@ -146,7 +147,13 @@ async function proveNewest(
   }
   await withFreeSpace(context, size, async (guarded) => {
     const start = context.clock.uptime();
-    const restored = await restoreIntoFolder(guarded, (target) => opened.restore(target, guarded));
+    const { pass } = opened;
+    const restored = await restoreIntoFolder(
+      guarded,
+      (target) => opened.restore(target, guarded),
+      async (target) =>
+        pass === undefined ? (isRoot() ? ownersOnDisk(target) : new Map()) : ownersInPass(pass, guarded),
+    );
     try {
       recordRestoreRate(proof, start, size);
       ladder.set('restored', levelProven(reader.program, restored.detail));

@@ -10,7 +10,8 @@ import { partOf, type RestoreOrder, type Staged } from './staged.ts';
 
 export type RestoreResult = Omit<BackupRestore, 'id' | 'name' | 'copy' | 'to' | 'only' | 'commands'>;
 
-const describe = ({ part, summary }: LevelFinding): string => (part === '' ? summary : `In ${part}: ${summary}`);
+export const describeFinding = ({ part, summary }: LevelFinding): string =>
+  part === '' ? summary : `In ${part}: ${summary}`;
 
 export function nothingWritten(outcome: 'fail' | 'unknown', why: string, notes: string[] = []): RestoreResult {
   const summary = `${why} Nothing was written.`;
@@ -21,7 +22,7 @@ export function nothingWritten(outcome: 'fail' | 'unknown', why: string, notes: 
 export function explainNothingStaged(findings: readonly LevelFinding[], { only, target }: RestoreOrder): RestoreResult {
   for (const outcome of ['fail', 'unknown'] as const) {
     const found = findings.filter((one) => one.outcome === outcome);
-    if (found.length > 0) return nothingWritten(outcome, found.map(describe).join(' '));
+    if (found.length > 0) return nothingWritten(outcome, found.map(describeFinding).join(' '));
   }
   const what =
     target.kind === 'folder'
@@ -45,9 +46,9 @@ export function concludeRestore(
     files === null || tables.length > 0
       ? counted.amount
       : `${countOf(files.count, 'file', 'files')} with ${formatBytes(files.bytes)}`;
-  const damaged = findings.filter(({ outcome }) => outcome === 'fail').map(describe);
+  const damaged = findings.filter(({ outcome }) => outcome === 'fail').map(describeFinding);
   const warnings = [
-    ...findings.filter(({ outcome }) => outcome === 'warn' || outcome === 'unknown').map(describe),
+    ...findings.filter(({ outcome }) => outcome === 'warn' || outcome === 'unknown').map(describeFinding),
     ...(tables.length > 0 && counted.isEmpty ? ['There are no rows. Check that this is the right copy.'] : []),
   ];
   const done = `${amount} went into ${target.at}.`;

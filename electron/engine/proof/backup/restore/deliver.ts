@@ -8,6 +8,7 @@ import { errorCode, errorMessage } from '../../../base/platform/attempt.ts';
 import { moveTree } from '../contents/copy-tree.ts';
 import { listSome } from '../contents/list-some.ts';
 import { FORMATS } from '../formats.ts';
+import { countScript } from './count-script.ts';
 import { partOf, type Staged, type StagedDatabase } from './staged.ts';
 import { ServerRefused, type TargetServer } from './target-server.ts';
 
@@ -113,10 +114,8 @@ async function takeBack({ names }: Database, server: TargetServer, isCreated: bo
 }
 
 async function compareCounts({ tables }: Database, server: TargetServer, notes: string[]): Promise<Delivery> {
-  const sql = [server.client.beforeCounting, ...tables.map(({ query }) => `${query};`)].join('\n');
   try {
-    const counts = await server.ask(sql);
-    const short = tables.filter(({ rows }, index) => Number(counts[index] ?? 0) < rows).map(({ name }) => name);
+    const short = (await server.ask(countScript(server.client, tables))).slice(0, -1);
     if (short.length === 0) return { ...DONE, notes };
     const fault = `The server took the data, but these tables have fewer rows than the backup: ${listSome(short)}. Do not use the database before you know why.`;
     return { written: 'some', fault, notes };

@@ -32,6 +32,8 @@ export interface Journey {
   way: readonly Level[];
   /** Null where the restore did not get that far: then the commands open only the copy itself. */
   content: StagedContent | null;
+  /** The caller has its own commands that load a dump. */
+  isOnlyOpened?: boolean;
 }
 
 export function describeWay(journey: Journey): string[] {
@@ -118,9 +120,13 @@ function lastCommands(journey: Journey, level: Level, places: StockPlaces): Stoc
   const file = posix.join(target.at, plainName(level.name));
   if (format.isRestoredFirst === true)
     return [makeFolder(target.at), ...intoFolder(level, { ...places, database: file })];
-  return [
+  const opened = [
     makeFolder(target.at),
     level.isFolder ? copyFolder(places.input.file, file) : writePlain(places.input, file),
+  ];
+  if (journey.isOnlyOpened === true) return opened;
+  return [
+    ...opened,
     { comment: 'Blackstart stops here. To load it:' },
     ...intoFolder(level, { ...places, input: { file, stages: [] }, folder: 'restored-data' }),
   ];

@@ -17,6 +17,7 @@ import { proveByFormat } from '../prove-backup.ts';
 import { chooseParts, identifyParts, type InnerBackup, isWholePart } from './choose-parts.ts';
 import { matchesPath, tableAskedOf } from './selection.ts';
 import { type ScratchCopy, stageDatabase } from './stage-database.ts';
+import { ownedDumpObserver } from './stage-owned-dump.ts';
 import { type Level, partOf, plainName, type RestoreOrder, type Staged, type StagedContent } from './staged.ts';
 import { writeDataFolder, writePlainCopy } from './write-plain.ts';
 
@@ -28,6 +29,8 @@ export interface LevelFinding extends ProbeResult {
 export interface Staging {
   staged: Staged[];
   findings: LevelFinding[];
+  /** Archives inside it that were not opened. */
+  archivesLeft: number;
 }
 
 interface Work extends Staging {
@@ -54,10 +57,10 @@ export async function stageBackup(
 ): Promise<Staging> {
   const passwordSecret = probe.cipher?.secret ?? given.passwordSecret;
   const context = { ...given, passwordSecret, keepsFiles: order.target.kind === 'folder' };
-  const work: Work = { order, context, staged: [], findings: [], refusal: null };
+  const work: Work = { order, context, staged: [], findings: [], archivesLeft: 0, refusal: null };
   await stageLevel(work, probe, [level], level);
   if (work.refusal !== null) throw work.refusal;
-  return { staged: work.staged, findings: work.findings };
+  return { staged: work.staged, findings: work.findings, archivesLeft: work.archivesLeft };
 }
 
 async function stageLevel(work: Work, probe: BackupProbe, way: readonly Level[], level: Level): Promise<void> {
@@ -106,6 +109,13 @@ function observerFor(reading: Reading, level: Level): { observer: BackupObserver
     return { observer: { openParts }, isRestored: true };
   }
   const table = order.only === null || isWholePart(order, partOf(way)) ? null : tableAskedOf(order.only, partOf(way));
+  if (
+    order.step !== undefined &&
+    order.target.kind === 'server' &&
+    table === null &&
+    format.writeWithOwners !== undefined
+  )
+    return { observer: ownedDumpObserver(format.writeWithOwners, ownedStaging(reading)), isRestored: true };
   if (order.target.kind !== 'folder' || order.only !== null)
     return { observer: databaseObserver(reading, level, table), isRestored: true };
   const file = plainName(level.name);
@@ -131,6 +141,18 @@ function observerFor(reading: Reading, level: Level): { observer: BackupObserver
     },
   };
   return { observer, isRestored: true };
+}
+
+function ownedStaging({ work, way, folder }: Reading): Parameters<typeof ownedDumpObserver>[1] {
+  return {
+    ...{ order: work.order, context: work.context, folder },
+    keep(database) {
+      const staged = { kind: 'database' as const, ...database, folder, way };
+      work.staged.push(staged);
+      return staged;
+    },
+    refuse: (error) => void (work.refusal ??= error),
+  };
 }
 
 function databaseObserver({ work, folder, keep }: Reading, level: Level, table: string | null): BackupObserver {
@@ -163,6 +185,11 @@ async function stageFiles({ work, way, folder, keep }: Reading, files: RestoredF
   const above = way.length > 1 ? `${partOf(way)}/` : '';
   const isWanted = (path: string): boolean => order.only === null || matchesPath(order.only, `${above}${path}`);
   const parts = await identifyParts(files, way, context);
+  order.step?.wanted.see(files.list, above);
+  work.archivesLeft += parts.filter(
+    (part) => !('level' in part) || FORMATS[part.level.engine].content === FILES,
+  ).length;
+  if (way.length > 1) work.archivesLeft -= 1;
   const noteClosed = (part: InnerBackup): void => {
     if ('finding' in part) work.findings.push({ ...part.finding, part: forPeople(`${above}${part.name}`) });
   };
@@ -171,8 +198,10 @@ async function stageFiles({ work, way, folder, keep }: Reading, files: RestoredF
     for (const part of parts.filter(({ name, isOwn }) => isOwn && isWanted(name)))
       if ('probe' in part) await read(work, { ...part.probe, level: 'listed' }, [...way, part.level], {});
       else noteClosed(part);
+    const isAny = order.step !== undefined && files.list.some(({ name }) => isWanted(name));
+    const owners = isAny ? await files.owners?.() : undefined;
     const paths = moveTree(await files.onDisk(files.list.map(({ name }) => name)), folder, isWanted);
-    if (paths.length > 0) return keep({ kind: 'files', paths: order.only === null ? null : paths });
+    if (paths.length > 0) return keep({ kind: 'files', paths: order.only === null ? null : paths, owners });
   }
   const before = work.staged.length;
   for (const group of chooseParts(parts, above, order)) {

@@ -7,6 +7,7 @@ import { countTables, forPeople } from '../contents/count-tables.ts';
 import { listSome } from '../contents/list-some.ts';
 import type { SqlDialect } from '../contents/sql-dialects.ts';
 import { RestoreFailed } from '../format.ts';
+import { askNewestRow } from './newest-row.ts';
 import { isTable } from './selection.ts';
 import type { RestoreOrder, StagedDatabase } from './staged.ts';
 
@@ -54,6 +55,7 @@ export async function stageDatabase(
     tables,
     names: names.filter((one) => table === null || isTable(one, table, name)),
     roles: isOriginal ? await lines(dialect.client?.roles?.list) : [],
+    newest: await askNewestRow(query, order.step?.newest),
   };
 }
 

@@ -1,8 +1,13 @@
 /** What a restore has read out of a backup before it touches the target. */
 import type { BackupEngine } from '../../../../contract/check.ts';
 import type { KnownAnswer } from '../../../../contract/known-answer.ts';
-import type { CountedTable } from '../../../../contract/prove.ts';
+import type { CountedTable, DatedCopy, RecognisedBackup } from '../../../../contract/prove.ts';
 import type { Evidence } from '../../../../contract/readiness.ts';
+import type { FileOwners } from '../../examine/restored-files.ts';
+import type { OwnedDump } from '../format.ts';
+import { repositoryOf } from '../formats.ts';
+import type { WantedPaths } from '../levels/judge-demands.ts';
+import type { NewestRow } from './newest-row.ts';
 import type { RestoreTarget } from './restore-target.ts';
 
 export interface RestoreOrder {
@@ -12,6 +17,8 @@ export interface RestoreOrder {
   database: string | undefined;
   /** A database that has nothing that a dump could replace. */
   isTargetEmpty: boolean;
+  /** Of a `restore` step. It keeps owners and rights, and replaces a whole database. */
+  step?: { newest: string; wanted: WantedPaths };
 }
 
 /** The copy itself, or a backup inside it. */
@@ -24,6 +31,10 @@ export interface Level {
   cipher: KnownAnswer | undefined;
   /** Filled when the level has been read. */
   evidence: Evidence;
+}
+
+export function levelOfCopy({ layers, cipher }: RecognisedBackup, { name }: DatedCopy, engine: BackupEngine): Level {
+  return { engine, name, isFolder: repositoryOf(engine) !== null, layers, cipher, evidence: {} };
 }
 
 export interface StagedDatabase {
@@ -39,11 +50,15 @@ export interface StagedDatabase {
   names: string[];
   /** That the file names. */
   roles: string[];
+  /** Of a dump that was staged with its owners. `tables` is empty then if this laptop has no server for it. */
+  owned?: OwnedDump;
+  /** What the query `newest` has answered. */
+  newest?: NewestRow | undefined;
 }
 
 export type StagedContent =
   /** `paths` is null for all files. */
-  | { kind: 'files'; paths: string[] | null }
+  | { kind: 'files'; paths: string[] | null; owners?: FileOwners | undefined }
   /** The backup itself, decrypted and unpacked. `file` is null where the folder is a server's data folder. */
   | { kind: 'plain'; file: string | null }
   | ({ kind: 'database' } & StagedDatabase);

@@ -1,5 +1,6 @@
 /** One pass over the files of a backup, in the order in which it holds them. Each format that can be streamed gives one. */
 import type { ProbeContext } from '../../examine/probe.ts';
+import type { FileOwner } from '../../examine/restored-files.ts';
 
 export interface PassedEntry {
   name: string;
@@ -12,6 +13,7 @@ export interface PassedEntry {
   /** Bytes in the backup; for a sparse file without its holes, but perhaps with a map of them. */
   stored: number;
   mtimeMs: number;
+  owner?: FileOwner;
 }
 
 /** The chunk is valid only during the call. @param at its place in the file; what no chunk covers is a hole */

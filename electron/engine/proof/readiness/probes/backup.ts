@@ -1,12 +1,22 @@
 /** `backup`: one backup is proven level by level as far as the check asks, with the dumps and archives inside it. */
-import { Evidence } from '../../../../contract/readiness.ts';
+import { Evidence, type ProbeResult } from '../../../../contract/readiness.ts';
 import { proveAndCompare } from '../../backup/prove-and-compare.ts';
-import type { ProbeRunner } from '../../examine/probe.ts';
+import type { Counting } from '../../backup/prove-backup.ts';
+import { proveNamedBackup } from '../../backup/recognise/prove-named.ts';
+import { isRecognisedByContent } from '../../backup/recognise/recognise-named.ts';
+import type { BackupProbe, ProbeContext, ProbeRunner } from '../../examine/probe.ts';
 import { howToAccept, needsAccepting } from '../../../../contract/comparison.ts';
 
-export const probeBackup: ProbeRunner<'backup'> = async (probe, context) => {
-  const { outcome, evidence, parts, comparison, ...result } = await proveAndCompare(probe, context, null);
+export const probeBackup: ProbeRunner<'backup'> = (probe, context) => {
+  const { engine } = probe;
+  return engine === undefined || isRecognisedByContent(probe)
+    ? proveNamedBackup(probe, context, proveKnown)
+    : proveKnown({ ...probe, engine }, context, null);
+};
+
+async function proveKnown(probe: BackupProbe, context: ProbeContext, counting: Counting | null): Promise<ProbeResult> {
+  const { outcome, evidence, parts, comparison, ...result } = await proveAndCompare(probe, context, counting);
   const isDoubted = comparison !== undefined && needsAccepting(comparison);
   const summary = isDoubted ? `${result.summary} ${howToAccept(comparison)}` : result.summary;
   return { outcome, summary, evidence: parts.length === 0 ? evidence : { ...evidence, ...Evidence.parse({ parts }) } };
-};
+}

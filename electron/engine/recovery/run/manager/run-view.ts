@@ -11,7 +11,7 @@ import type { SecretStore } from '../../../base/secrets/secret.ts';
 import { Assertion } from '../../../../contract/assertion.ts';
 import { evaluateExpression, valueTypes } from '../../../runbooks/format/expression.ts';
 import { rowsOf, tableOf } from '../../../runbooks/format/table-rows.ts';
-import { rowStepsOf } from '../steps/table-step.ts';
+import { isLeftOut, rowStepsOf } from '../steps/table-step.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
 import { describeAssertion } from '../../../../contract/describe-assertion.ts';
 import { destructiveEffectOfStep } from '../rules/line-gate.ts';
@@ -134,15 +134,17 @@ function preview(run: RunViewSource, step: StepState, names: TemplateVariables):
 
 function rowsShown(run: RunViewSource, whole: StepState, names: TemplateVariables): RunView['steps'][number]['rows'] {
   const table = tableOf(whole.plan.block);
-  return rowStepsOf(whole, names).map(({ name, isDone, step }, index) => ({
-    name,
-    done: isDone,
-    values: Object.fromEntries(
-      Object.entries(table[index] ?? {}).map(([column, text]) => [column, shownText(run, text, names, {})]),
-    ),
-    commands: preview(run, step, names),
-    env: environmentShown(run, step, names),
-  }));
+  return rowStepsOf(whole, names)
+    .filter((row) => !isLeftOut(row, names))
+    .map(({ name, isDone, step }, index) => ({
+      name,
+      done: isDone,
+      values: Object.fromEntries(
+        Object.entries(table[index] ?? {}).map(([column, text]) => [column, shownText(run, text, names, {})]),
+      ),
+      commands: preview(run, step, names),
+      env: environmentShown(run, step, names),
+    }));
 }
 
 function environmentShown(

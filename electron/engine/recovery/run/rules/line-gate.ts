@@ -2,7 +2,7 @@
 import { goesByLines, isLineRunning } from '../../../../contract/run/line-pace.ts';
 import { attestationOf, runbookOf } from '../../../../contract/run/plan.ts';
 import { type RunState, type StepState, requireStep, valuesInScope } from '../../../../contract/run/state.ts';
-import { commandLinesOf, destructiveEffectOfLine } from '../../../runbooks/format/commands.ts';
+import { commandLinesOf, destructiveEffectOfKind, destructiveEffectOfLine } from '../../../runbooks/format/commands.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 import { downWithAlternate, modeRule } from './mode-rules.ts';
 import { fillForDisplay } from './template-variables.ts';
@@ -40,6 +40,8 @@ function wasJustApproved(runState: RunState, { plan }: StepState): boolean {
 
 /** What the linter says of the commands that the step starts in this run, as written and with their values; null for none. */
 export function destructiveEffectOfStep(runState: RunState, step: StepState): string | null {
+  const ofKind = modeRule(runState, step).do === 'run' ? destructiveEffectOfKind(step.plan.block) : null;
+  if (ofKind !== null) return ofKind;
   const names = { values: valuesInScope(runState, step.plan.scope), captures: new Set<string>() };
   for (const argv of commandsInThisRun(runState, step)) {
     const why =

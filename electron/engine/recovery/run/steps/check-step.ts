@@ -39,7 +39,7 @@ export async function executeCheckStep(context: RunContext, execution: StepExecu
   const attempt = step.attempts + 1;
   await recordIntent(context, execution, { attempt, purpose: 'work', shown: [], what: `probes: ${probe.kind}` });
   const begun = context.clock.uptime();
-  const probed = await runProbe(probe, contextOf(context, step, attempt, signal));
+  const probed = await runProbe(probe, probeContextOf(context, step, attempt, signal));
   const hostKey = HostKey.safeParse(probed.evidence['host_key']);
   if (hostKey.success) throw new HostKeyNeeded(hostKey.data);
   recordProofOfRun(context.journal, context.id, probe, probed);
@@ -62,7 +62,7 @@ export async function executeCheckStep(context: RunContext, execution: StepExecu
   });
 }
 
-function faultOf({ outcome, evidence, summary }: ProbeResult): { fault?: ObservedFault } {
+export function faultOf({ outcome, evidence, summary }: ProbeResult): { fault?: ObservedFault } {
   const read = BackupEvidence.safeParse(evidence);
   return outcome !== 'fail' || !read.success || read.data.fault === undefined
     ? {}
@@ -138,7 +138,7 @@ function credentialSecret(context: RunContext, step: StepState, probe: Probe): s
   return name in (runbookOf(context.runState.plan, step.plan.scope).front.secrets ?? {}) ? [name] : [];
 }
 
-function contextOf(
+export function probeContextOf(
   context: RunContext,
   step: StepState,
   attempt: number,

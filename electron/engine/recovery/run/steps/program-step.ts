@@ -187,6 +187,8 @@ export interface ProgramOptions {
   signal?: AbortSignal;
   letGo?: AbortSignal;
   redactor?: Redactor;
+  /** Those who watch do not get its output. */
+  isUnpublished?: boolean;
 }
 
 export async function runPreparedProgram(
@@ -230,7 +232,7 @@ export async function runPreparedProgram(
       },
       onOutput: (bytes) => {
         silence.noteOutput();
-        if (block.kind !== 'secret') context.publishOutput(path, offset, bytes);
+        if (block.kind !== 'secret' && choices.isUnpublished !== true) context.publishOutput(path, offset, bytes);
         offset += bytes.length;
       },
     });

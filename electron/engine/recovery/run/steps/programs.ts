@@ -4,7 +4,7 @@ import { isAbsolute, join, resolve } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import type { RunState, StepState } from '../../../../contract/run/state.ts';
-import { actionsOf, ownPrograms, type StepBlock, type StepOf } from '../../../../contract/step.ts';
+import { actionsOf, ownPrograms, stageOrderOf, type StepBlock, type StepOf } from '../../../../contract/step.ts';
 import { secretNameIn, variablesIn, withoutEmptyOptions } from '../../../runbooks/format/template.ts';
 import { secretForEnvironment } from '../../../record/credentials/secret-file.ts';
 import { decodeText } from '../../../base/files/decode-text.ts';
@@ -43,7 +43,15 @@ export function findStepSecrets(block: StepBlock, stages: readonly (readonly str
   const poll = 'wait_until' in block ? (block.wait_until?.run ?? []) : [];
   const texts = [...stages.flat(), ...poll, ...(block.undo?.run ?? [])];
   const stdin = 'stdin' in block && block.stdin !== undefined && 'secret' in block.stdin ? [block.stdin.secret] : [];
-  return [...new Set([...filesNamedIn(texts), ...findAssertionSecrets(block), ...stdin, ...ofActions])];
+  return [
+    ...new Set([
+      ...filesNamedIn(texts),
+      ...findAssertionSecrets(block),
+      ...stdin,
+      ...ofActions,
+      ...(stageOrderOf(block)?.secrets ?? []),
+    ]),
+  ];
 }
 
 /** Names of secrets that a step's assertions are given: they run in its environment. */

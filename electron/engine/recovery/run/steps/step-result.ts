@@ -115,6 +115,21 @@ function rpoFrom(runState: RunState, scope: string): string | undefined {
   return runbookOf(runState.plan, scope).front.targets?.rpo_from;
 }
 
+/** Whether the runbook of this scope, or one that calls it, says itself from what the RPO is measured. */
+export function namesOwnRpo(runState: RunState, scope: string): boolean {
+  if (runbookOf(runState.plan, scope).front.targets?.rpo_from !== undefined) return true;
+  return scope !== '' && namesOwnRpo(runState, requireStep(runState, scope).plan.scope);
+}
+
+/** From the newest recovered row to the outage. */
+export function measureLoss(
+  { created, createdAt }: RunState,
+  newestMs: number,
+): { newest_at: string; achieved_ms: number } {
+  const outage = created.outage_at === null ? createdAt.wall : Date.parse(created.outage_at);
+  return { newest_at: new Date(newestMs).toISOString(), achieved_ms: Math.max(0, outage - newestMs) };
+}
+
 /** The result, and what it measures: the newest recovered row against the outage. */
 export function createFinalEvents(context: RunContext, { step }: StepExecution, data: ResultData): RunEventBody[] {
   const from = rpoFrom(context.runState, step.plan.scope);
@@ -123,16 +138,12 @@ export function createFinalEvents(context: RunContext, { step }: StepExecution, 
   const attached = data.ok ? attachments(context, step) : [];
   const at = newest === undefined ? Number.NaN : Date.parse(newest);
   if (!data.ok || newest === undefined || Number.isNaN(at)) return [result, ...attached];
-  const outage =
-    context.runState.created.outage_at === null
-      ? context.runState.createdAt.wall
-      : Date.parse(context.runState.created.outage_at);
   return [
     result,
     ...attached,
     {
       type: 'rpo.measured',
-      data: { step: step.plan.path, newest_at: new Date(at).toISOString(), achieved_ms: Math.max(0, outage - at) },
+      data: { step: step.plan.path, ...measureLoss(context.runState, at) },
     },
   ];
 }

@@ -1,12 +1,21 @@
 /** A step with `for_each` or with several actions: its rows run in order, and another attempt goes on with the first row that is not done. */
 import type { AssertionResult } from '../../../../contract/assertion.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
+import { type StepAction, stageOrderOf } from '../../../../contract/step.ts';
 import { rowsOf, tableOf, withColumnNames } from '../../../runbooks/format/table-rows.ts';
 import type { OutputSink } from '../../../base/tool/tool.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { fillForDisplay, type TemplateVariables } from '../rules/template-variables.ts';
-import { findRunningCopy, judgeProgram, prepareProgram, recordIntent, runPreparedProgram } from './program-step.ts';
+import {
+  type Attempt,
+  findRunningCopy,
+  judgeProgram,
+  prepareProgram,
+  recordIntent,
+  runPreparedProgram,
+} from './program-step.ts';
 import { selectPrograms, showStages } from './programs.ts';
+import { executeStageAction, restoreEvents, withoutRows, withStagingFolder } from './restore-step.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { discardOutput, storeOutput } from './run-helper.ts';
 import { storeAssertions } from './step-result.ts';
@@ -18,15 +27,23 @@ export interface RowStep {
   name: string;
   isDone: boolean;
   step: StepState;
+  action: StepAction | undefined;
 }
 
 export function rowStepsOf(step: StepState, names: TemplateVariables): RowStep[] {
-  return rowsOf(step.plan.block).map(({ name, block }) => ({
+  return rowsOf(step.plan.block).map(({ name, block, action }) => ({
+    action,
     key: name,
     name: fillForDisplay(name, names),
     isDone: step.rowsDone.includes(name),
     step: { ...step, plan: { ...step.plan, block } },
   }));
+}
+
+/** Not while the value of its condition is unknown. */
+export function isLeftOut({ action }: RowStep, { values }: TemplateVariables): boolean {
+  const condition = action?.only_if;
+  return condition !== undefined && (values[condition.name] ?? condition.is) !== condition.is;
 }
 
 export function underRowName(name: string, results: readonly AssertionResult[]): AssertionResult[] {
@@ -43,10 +60,16 @@ interface TableOutput {
 }
 
 export async function executeTableStep(context: RunContext, execution: StepExecution): Promise<void> {
-  const { step, signal } = execution;
-  const copy = findRunningCopy(context, step.plan.path);
+  const copy = findRunningCopy(context, execution.step.plan.path);
   if (copy !== null) return context.record(() => [copy]);
-  const rows = rowStepsOf(step, context.templateVariables(step.plan.scope));
+  return withStagingFolder(context, execution.step, (folder) => executeRows(context, execution, folder));
+}
+
+async function executeRows(context: RunContext, execution: StepExecution, folder: string): Promise<void> {
+  const { step, signal } = execution;
+  // What a restore staged is gone, and nobody knows what has happened at its place since.
+  const rowsDone = stageOrderOf(step.plan.block) === undefined ? step.rowsDone : [];
+  const rows = rowStepsOf({ ...step, rowsDone }, context.templateVariables(step.plan.scope));
   const open = rows.filter(({ isDone }) => !isDone);
   // A mistake in the last row of a table shows before the first has changed anything. An action may need what an earlier one finds.
   const isTable = tableOf(step.plan.block).length > 0;
@@ -72,8 +95,10 @@ export async function executeTableStep(context: RunContext, execution: StepExecu
   let data = emptyResult(step, attempt, 'work');
   try {
     for (const row of open) {
+      if (isLeftOut(row, context.templateVariables(step.plan.scope))) continue;
       if (signal.aborted) data = { ...data, ok: false, how: 'killed', reason: `It was stopped before ${row.name}.` };
-      else data = await executeRow(context, { ...execution, step: row.step }, row, { attempt, output, results });
+      else
+        data = await executeRow(context, { ...execution, step: row.step }, row, { attempt, output, results, folder });
       if (!data.ok) break;
     }
   } catch (thrown) {
@@ -85,46 +110,80 @@ export async function executeTableStep(context: RunContext, execution: StepExecu
   const duration_ms = Math.max(0, Math.round(context.clock.uptime() - begun));
   await context.record(() => [
     { type: 'step.result', data: { ...data, duration_ms, ...storeAssertions(context, results) } },
+    ...(data.ok ? restoreEvents(context, step) : []),
   ]);
+}
+
+interface TableAttempt {
+  attempt: number;
+  output: TableOutput;
+  results: AssertionResult[];
+  /** Of a step that stages a backup. */
+  folder: string;
 }
 
 async function executeRow(
   context: RunContext,
   execution: StepExecution,
-  { key, name }: RowStep,
-  { attempt, output, results }: { attempt: number; output: TableOutput; results: AssertionResult[] },
+  row: RowStep,
+  table: TableAttempt,
 ): Promise<ResultData> {
-  const row = { step: execution.step.plan.path, attempt, row: key };
+  const { attempt, output, results, folder } = table;
+  const about = { step: execution.step.plan.path, attempt, row: row.key };
   const store = (value: unknown) => context.journal.blobs.put(Buffer.from(JSON.stringify(value)));
   const prepared = prepareProgram(context, execution);
   try {
     await context.record(
-      () => [{ type: 'step.row-intent', data: { ...row, commands: store(prepared.shown) } }],
+      () => [{ type: 'step.row-intent', data: { ...about, commands: store(prepared.shown) } }],
       execution.signal,
     );
-    const sink: OutputSink = {
-      ...discardOutput(), // the end of a row does not close the output of the step
-      ready: () => output.sink.ready(),
-      write: (bytes) => {
-        output.size += bytes.length;
-        output.sink.write(bytes);
-      },
-    };
-    const heading = Buffer.from(`${output.size === 0 ? '' : '\n'}── ${context.redactor().text(name)}\n`);
-    context.publishOutput(row.step, output.size, heading);
-    sink.write(heading);
-    const tried = { number: attempt, prepared };
-    const outcome = await runPreparedProgram(context, execution, tried, { sink, offset: output.size });
-    const judged = await judgeProgram(context, execution, tried, outcome);
-    results.push(...underRowName(name, judged.results));
-    if (!judged.data.ok) return { ...judged.data, reason: `${name}: ${judged.data.reason ?? 'It failed.'}` };
+    const print = (text: string): void => printInto(output, context, about.step, text);
+    print(`${output.size === 0 ? '' : '\n'}── ${row.name}\n`);
+    const stage = row.action?.stage;
+    const judged =
+      stage === undefined
+        ? await runRow(context, execution, { number: attempt, prepared }, { output, hides: row.action?.hides_rows })
+        : { data: await executeStageAction(context, execution, stage, { attempt, folder, print }), results: [] };
+    results.push(...underRowName(row.name, judged.results));
+    if (!judged.data.ok) return { ...judged.data, reason: `${row.name}: ${judged.data.reason ?? 'It failed.'}` };
     const { captures } = judged.data;
     const found = Object.keys(captures).length === 0 ? {} : { captures };
     await context.record(() => [
-      { type: 'step.row-done', data: { ...row, assertions: store(judged.results), ...found } },
+      { type: 'step.row-done', data: { ...about, assertions: store(judged.results), ...found } },
     ]);
     return judged.data;
   } finally {
     prepared.files.remove();
   }
+}
+
+function printInto(output: TableOutput, context: RunContext, step: string, text: string): void {
+  const bytes = Buffer.from(context.redactor().text(text));
+  context.publishOutput(step, output.size, bytes);
+  output.size += bytes.length;
+  output.sink.write(bytes);
+}
+
+async function runRow(
+  context: RunContext,
+  execution: StepExecution,
+  tried: Attempt,
+  { output, hides }: { output: TableOutput; hides: StepAction['hides_rows'] },
+): ReturnType<typeof judgeProgram> {
+  if (hides !== undefined) {
+    const hidden = { sink: discardOutput(), isUnpublished: true };
+    const outcome = withoutRows(await runPreparedProgram(context, execution, tried, hidden), hides);
+    if (!outcome.ok) printInto(output, context, execution.step.plan.path, outcome.stderr.text);
+    return judgeProgram(context, execution, tried, outcome);
+  }
+  const sink: OutputSink = {
+    ...discardOutput(), // the end of a row does not close the output of the step
+    ready: () => output.sink.ready(),
+    write: (bytes) => {
+      output.size += bytes.length;
+      output.sink.write(bytes);
+    },
+  };
+  const outcome = await runPreparedProgram(context, execution, tried, { sink, offset: output.size });
+  return judgeProgram(context, execution, tried, outcome);
 }

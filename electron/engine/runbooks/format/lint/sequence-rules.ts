@@ -47,7 +47,8 @@ const KEEPS =
 const MAKES_EMPTY = /^(?:createdb|initdb) |\bcreate database\b/imu;
 
 function* restoreWithoutCopy(step: Placed, earlier: Placed[], later: Placed[]): Iterable<LintFinding> {
-  if (step.programs.length === 0 || step.text.includes('{{scratch.')) return;
+  const keepsByItself = step.subject.step?.block.at?.does === 'restore';
+  if (keepsByItself || step.programs.length === 0 || step.text.includes('{{scratch.')) return;
   if (!OVERWRITES.test(step.text) && !(DROPS.test(step.text) && later.some(({ text }) => LOADS.test(text)))) return;
   const isSafe = ({ programs, text }: Placed): boolean =>
     programs.length === 0

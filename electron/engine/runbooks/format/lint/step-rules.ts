@@ -1,6 +1,12 @@
 /** What a step or a check forgets: proof, gates, waiting, budgets. */
 import { needsStepOutput } from '../../../../contract/assertion.ts';
-import { commandLinesOf, destructiveEffect, kubectlVerb, programBaseName } from '../commands.ts';
+import {
+  commandLinesOf,
+  destructiveEffect,
+  destructiveEffectOfKind,
+  kubectlVerb,
+  programBaseName,
+} from '../commands.ts';
 import { isPsqlScript } from './database-rules.ts';
 import { findPlaceholder } from './shell-rules.ts';
 import {
@@ -110,7 +116,7 @@ function* ungated({ step, argvs, draft }: LintSubject): SubjectAdvice {
   )
     return;
   for (const used of argvs.filter((each) => isMain(each) || each.use === 'alternate')) {
-    const why = used.commands.map(destructiveEffect).find((found) => found !== null);
+    const why = destructiveEffectOfKind(block) ?? used.commands.map(destructiveEffect).find((found) => found !== null);
     if (why !== undefined && why !== null) {
       yield {
         message: `This step starts without a confirmation, although ${why}.`,

@@ -125,6 +125,10 @@ function probeFaults(probe: Probe, locate: FieldLocator): LintFinding[] {
       : [];
   }
   if (probe.kind !== 'backup') return [];
+  if ((probe.rows ?? probe.holds ?? probe.only) !== undefined && ['seen', 'listed', 'intact'].includes(probe.level))
+    return [
+      errorAt(locate(['level']), 'backup-level', 'rows, holds and only need a restore.', 'Write level: restored.'),
+    ];
   if (probe.level === 'asserted' && probe.assert === undefined)
     return [
       errorAt(

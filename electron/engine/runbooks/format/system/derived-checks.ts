@@ -1,10 +1,12 @@
 /** The checks that nobody writes: they follow from the system file and from what the steps do. */
 import type { CheckBlock } from '../../../../contract/check.ts';
 import type { Check, Runbook, Step } from '../../../../contract/runbook.ts';
+import { stageOrderOf } from '../../../../contract/step.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
 import { commandLinesOf } from '../commands.ts';
 import { evaluateExpression, valueTypes } from '../expression.ts';
 import { neededPrograms } from '../needed-programs.ts';
+import { checkIdOfBackup, checkOfBackup } from './backups.ts';
 import { asWords } from './places/command-words.ts';
 import type { ResolvedPlace } from './places/place-kind.ts';
 import { describePlace, machineOf, reach, Scene } from './scene.ts';
@@ -14,14 +16,20 @@ type Unfinished = Pick<Runbook, 'front' | 'steps' | 'checks'>;
 interface Derived {
   block: CheckBlock;
   steps: Step[];
+  /** The runbook names it, although no step needs it. */
+  isNamed?: boolean;
 }
 
-/** A check that the runbook has under the same id stands in its place. */
-export function deriveChecks(runbook: Unfinished, system: SystemFile): Check[] {
+/** A check that the runbook has under the same id stands in its place. @param named the ids of checks that its other blocks name */
+export function deriveChecks(runbook: Unfinished, system: SystemFile, named: readonly string[]): Check[] {
   const steps = runbook.steps.filter(({ block }) => (block.modes?.live ?? 'run') === 'run' && block.teardown !== true);
   const isNeeded = neededByDefault(runbook);
-  return [...keyChecks(steps, system), ...placeChecks(steps, system), ...toolChecks(steps, runbook)]
-    .filter(({ block, steps: from }) => from.length > 0 && !runbook.checks.some(({ id }) => id === block.id))
+  const backups = backupChecks(runbook, system, named);
+  return [...backups, ...keyChecks(steps, system), ...placeChecks(steps, system), ...toolChecks(steps, runbook)]
+    .filter(
+      ({ block, steps: from, isNamed = false }) =>
+        (from.length > 0 || isNamed) && !runbook.checks.some(({ id }) => id === block.id),
+    )
     .map(({ block, steps: from }) => ({
       id: block.id,
       line: 1,
@@ -53,6 +61,20 @@ const toId = (name: string): string =>
     .toLowerCase()
     .replace(/[^a-z0-9]+/gu, '-')
     .slice(0, 50);
+
+function backupChecks({ front, steps }: Unfinished, system: SystemFile, named: readonly string[]): Derived[] {
+  const ofComponents = (front.components ?? []).flatMap(({ covered_by = [] }) => covered_by);
+  return Object.entries(system.backups ?? {}).map(([name, backup]) => {
+    const id = checkIdOfBackup(name);
+    return {
+      block: checkOfBackup(name, backup, system, front),
+      steps: steps.filter(({ block }) =>
+        block.kind === 'check' ? block.check === id : stageOrderOf(block)?.name === name,
+      ),
+      isNamed: [...named, ...ofComponents].includes(id),
+    };
+  });
+}
 
 function keyChecks(steps: readonly Step[], { secrets = {} }: SystemFile): Derived[] {
   return Object.entries(secrets).flatMap(([name, { sources }]) => {

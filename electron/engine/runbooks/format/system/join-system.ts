@@ -45,8 +45,11 @@ export class SystemJoiner {
     return this.#trying(locate, () => spellOutCheck(written, new Scene(this.#live.system, 'check')));
   }
 
-  /** Once all blocks are read. Each step gets what a rehearsal does in its stead. */
-  finish(runbook: Pick<Runbook, 'front' | 'steps' | 'checks'>): Pick<Runbook, 'checks' | 'system'> {
+  /** Once all blocks are read. Each step gets what a rehearsal does in its stead. @param named ids of checks that other blocks name */
+  finish(
+    runbook: Pick<Runbook, 'front' | 'steps' | 'checks'>,
+    named: readonly string[],
+  ): Pick<Runbook, 'checks' | 'system'> {
     const scene = new Scene(this.#live.system, 'rehearsal');
     const before: Step[] = [];
     for (const step of runbook.steps) {
@@ -60,9 +63,10 @@ export class SystemJoiner {
     }
     if (this.#system === null) return { checks: runbook.checks };
     const { file, definition, values } = this.#system;
+    const formerly = Object.values(this.#system.former.runbooks?.[runbook.front.id]?.checks ?? {});
     const scratch = { ...scene.scratch };
     return {
-      checks: [...runbook.checks, ...deriveChecks(runbook, definition)],
+      checks: [...runbook.checks, ...deriveChecks(runbook, definition, [...named, ...formerly])],
       system: {
         file,
         title: definition.title,

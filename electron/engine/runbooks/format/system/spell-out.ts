@@ -4,6 +4,7 @@ import { type StepAction, StepBlock } from '../../../../contract/step.ts';
 import type { WrittenCheck, WrittenStep, WrittenStepOf } from '../../../../contract/written-step.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import { PlaceMistake } from './places/place-kind.ts';
+import { spellRestore } from './restore/spell-restore.ts';
 import { describePlace, machineOf, type Scene } from './scene.ts';
 import { expectations, StepPlacer } from './step-placer.ts';
 import { spellSwitching } from './stop-and-start.ts';
@@ -11,7 +12,7 @@ import { asksWorks, asWaitStep } from './works.ts';
 
 type Fields = Record<string, unknown>;
 
-const BUDGETS: Partial<Record<WrittenStep['kind'], string>> = { sql: '1m', stop: '2m', start: '5m' };
+const BUDGETS: Partial<Record<WrittenStep['kind'], string>> = { sql: '1m', stop: '2m', start: '5m', restore: '15m' };
 
 /** @throws PlaceMistake, and in a rehearsal NoSandbox */
 export function spellOutStep(written: WrittenStep, scene: Scene): StepBlock {
@@ -76,6 +77,11 @@ function spellWork(step: WrittenStep, placer: StepPlacer): Fields {
     case 'sql': {
       const run = placer.sql(step.query);
       return { kind: 'run', query: undefined, run, ...spellResults(step, placer) };
+    }
+    case 'restore': {
+      const { actions, needs_alive } = spellRestore(step, placer);
+      const written = { backup: undefined, before: undefined, only: undefined };
+      return { kind: 'run', ...written, needs_alive, ...withActions(step, actions, placer) };
     }
     case 'stop':
     case 'start': {

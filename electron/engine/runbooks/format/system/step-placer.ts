@@ -43,6 +43,11 @@ export class StepPlacer {
     return asWords({ ...reached, env: {} });
   }
 
+  /** A program that changes only this folder or file, which need not exist. */
+  onMachineOf(place: ResolvedPlace, argv: readonly string[], readsInput = false): string[] {
+    return this.#looking(() => this.at(machineOf(place), argv, { readsInput }));
+  }
+
   /** A program beside the step's main one. If it has no business at the step's place, as `jq` at a cluster, it stays on this laptop. */
   beside(argv: readonly string[], on: string | undefined, settings: Settings = {}): string[] {
     if (on === undefined && this.#on === undefined) return this.#here(argv);

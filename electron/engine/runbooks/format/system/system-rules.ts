@@ -1,9 +1,11 @@
 /** What a system file must hold to, beyond its schema. */
 import type { Param } from '../../../../contract/front-matter.ts';
-import type { Place, SystemFile } from '../../../../contract/system.ts';
+import { Id } from '../../../../contract/scalars.ts';
+import type { Backup, Place, SystemFile } from '../../../../contract/system.ts';
 import { closestWord } from '../../../base/files/lint-finding.ts';
 import { paramValueProblem } from '../params.ts';
 import { BUILT_IN_VARIABLES, parseTemplate } from '../template.ts';
+import { checkIdOfBackup } from './backups.ts';
 import { kindOf, MAY_LIE_ON } from './places/behaviour-of.ts';
 import type { SystemFault } from './read-system.ts';
 import { parentNameOf, THIS_LAPTOP } from './scene.ts';
@@ -20,6 +22,7 @@ export function* checkSystem(system: SystemFile, values: Values): Iterable<Syste
     ),
   );
   yield* checkValues(system, values);
+  for (const [name, backup] of Object.entries(system.backups ?? {})) yield* checkBackup(name, backup, system);
   yield* checkWorks(system, values);
   for (const [name, place] of Object.entries(live)) yield* checkPlace(['places', name], place, live, system);
   for (const [name, place] of Object.entries(sandboxes)) {
@@ -51,19 +54,42 @@ function* checkValues({ rehearsal }: SystemFile, values: Values): Iterable<Syste
     }
 }
 
+/** @param captured the field that may name what a step captures */
+function* checkTemplates(
+  path: string[],
+  fields: object,
+  system: SystemFile,
+  captured: string | null,
+): Iterable<SystemFault> {
+  const known = [...Object.keys(system.values ?? {}), ...BUILT_IN_VARIABLES];
+  for (const [field, value] of Object.entries(fields))
+    for (const text of typeof value === 'object' ? Object.entries({ ...value }).flat() : [value]) {
+      const parsed = parseTemplate(String(text));
+      if (!parsed.ok) yield { path: [...path, field], message: `${parsed.fault.message}.`, fix: 'Write {{name}}.' };
+      for (const part of parsed.ok && field !== captured ? parsed.parts : [])
+        if ('name' in part && !known.includes(part.name)) yield unknown([...path, field], 'value', part.name, known);
+    }
+}
+
+function* checkBackup(name: string, backup: Backup, system: SystemFile): Iterable<SystemFault> {
+  const path = ['backups', name];
+  yield* checkTemplates(path, backup, system, null);
+  if (!Id.safeParse(checkIdOfBackup(name)).success)
+    yield { path, message: 'This name is too long for the id of its check.', fix: 'Shorten it.' };
+  if (backup.key !== undefined && system.secrets?.[backup.key] === undefined)
+    yield {
+      path: [...path, 'key'],
+      message: 'The field key must name a secret, and there is none of this name.',
+      fix: 'Add the secret to secrets, and write its name here. Never write a passphrase into this file.',
+    };
+}
+
 function* checkPlace(path: string[], place: Place, all: Places, system: SystemFile): Iterable<SystemFault> {
   const name = path.at(-1) ?? '';
   if (name === THIS_LAPTOP) yield { path, message: `The name ${name} is taken.`, fix: 'Choose another name.' };
   if (place === 'laptop') return;
-  const known = [...Object.keys(system.values ?? {}), ...BUILT_IN_VARIABLES];
   // A step captures the address of a server that the run creates. The name is checked where a step uses the place.
-  const isCaptured = (field: string): boolean => field === 'host' && 'new' in place && place.new === true;
-  for (const [field, text] of Object.entries(place)) {
-    const parsed = parseTemplate(String(text));
-    if (!parsed.ok) yield { path: [...path, field], message: `${parsed.fault.message}.`, fix: 'Write {{name}}.' };
-    for (const part of parsed.ok && !isCaptured(field) ? parsed.parts : [])
-      if ('name' in part && !known.includes(part.name)) yield unknown([...path, field], 'value', part.name, known);
-  }
+  yield* checkTemplates(path, place, system, 'new' in place && place.new === true ? 'host' : null);
   if ('password' in place && place.password !== undefined && system.secrets?.[place.password] === undefined)
     yield {
       path: [...path, 'password'],

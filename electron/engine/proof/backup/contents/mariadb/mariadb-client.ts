@@ -1,5 +1,6 @@
 /** The client of MariaDB or MySQL. */
 import { findProgramPath } from '../../../../base/tool/find-program.ts';
+import { MYSQL_LOAD_OPTIONS } from '../../../../runbooks/format/system/restore/load-commands.ts';
 import { mostTellingLine } from '../../../examine/run-program.ts';
 import { mysqlMessageWithoutValues } from '../../../examine/without-values.ts';
 import { mariaDbAdvice } from '../../../servers/install-advice.ts';
@@ -23,7 +24,7 @@ export function restoreMysqlSql(input: StockInput, options: string[], database: 
   return feed(input, [
     ...mariaDb(options),
     ...(database === null ? [] : [`--database=${database}`]),
-    ...['--binary-mode', '--loose-skip-print-query-on-error', '--max-allowed-packet=1G'],
+    ...MYSQL_LOAD_OPTIONS,
   ]);
 }
 

@@ -1,13 +1,11 @@
 /** psql and its companions. */
 import { findProgramPath } from '../../../../base/tool/find-program.ts';
+import { PSQL } from '../../../../runbooks/format/system/restore/load-commands.ts';
 import { mostTellingLine } from '../../../examine/run-program.ts';
 import { postgresMessageWithoutValues } from '../../../examine/without-values.ts';
 import { postgresAdvice } from '../../../servers/install-advice.ts';
 import type { ServerClient } from '../server-client.ts';
 import { findPostgres } from './find-postgres.ts';
-
-/** Terse, because the details of an error quote rows. */
-export const PSQL = ['psql', '-Xq', '--set=ON_ERROR_STOP=1', '--set=VERBOSITY=terse'];
 
 export const createDatabase = (name: string): string[] => ['createdb', '--template=template0', name];
 
@@ -42,7 +40,7 @@ export const POSTGRES_CLIENT: ServerClient = {
     findProgramPath(program, { PATH: findPostgres(env)?.folder ?? '' }) ?? findProgramPath(program, env),
   installAdvice: () => postgresAdvice(),
   ask: (_, database) => [...PSQL, '-At', '--no-password', `--dbname=${database ?? 'postgres'}`, '--file=-'],
-  beforeCounting: 'SET search_path = public; SET row_security = off;',
+  beforeCounting: "SET client_encoding = 'UTF8'; SET search_path = public; SET row_security = off;",
   countDatabases: (name) => `SELECT count(*) FROM pg_database WHERE datname = '${name}'`,
   names: `SELECT n.nspname || '.' || c.relname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
     WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') AND n.nspname !~ '^(pg_|information_schema$)'

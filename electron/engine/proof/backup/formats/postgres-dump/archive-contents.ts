@@ -17,6 +17,7 @@ export interface ArchiveEntry {
   tablespace: string | null;
   /** How its rows are stored, from version 1.14 on. */
   accessMethod: string | null;
+  owner: string | null;
   hasData: boolean;
   /** Its file, in the formats that have one for each table. */
   file: string | null;
@@ -50,7 +51,7 @@ async function readEntry(bytes: ArchiveBytes, { version, kind, offsetSize }: Arc
   const [schema, tablespace] = [await text('latin1'), await text('latin1')];
   const accessMethod = version >= 14 ? await text('latin1') : null;
   if (version >= 16) await bytes.takeInt(); // kind of relation
-  await bytes.takeText(); // owner
+  const owner = await text('latin1');
   await bytes.takeText(); // whether its rows have numbers of their own
   for (let needed = await bytes.takeText(); needed !== null; needed = await bytes.takeText()) continue;
   const place = kind === 'custom' ? await readPlace(bytes, offsetSize) : { file: await text() };
@@ -70,6 +71,7 @@ async function readEntry(bytes: ArchiveBytes, { version, kind, offsetSize }: Arc
     schema,
     tablespace,
     accessMethod,
+    owner,
     file,
     hasData,
   };

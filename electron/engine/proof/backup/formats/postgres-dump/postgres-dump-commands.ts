@@ -1,5 +1,6 @@
 /** How psql and pg_restore restore a dump. */
-import { createDatabase, PSQL } from '../../contents/postgres/postgres-client.ts';
+import { PG_RESTORE, PSQL } from '../../../../runbooks/format/system/restore/load-commands.ts';
+import { createDatabase } from '../../contents/postgres/postgres-client.ts';
 import type { Format } from '../../format.ts';
 import {
   feed,
@@ -11,7 +12,7 @@ import {
 
 /** Everything then belongs to the user who restores. */
 export function restoreArchive(input: StockInput, database: string, options: string[]): StockProgram {
-  const restore = ['pg_restore', '--exit-on-error', '--no-owner', '--no-privileges', '--no-tablespaces'];
+  const restore = [...PG_RESTORE, '--no-owner', '--no-privileges', '--no-tablespaces'];
   const argv = [...restore, `--dbname=${database}`, ...options];
   return input.stages.length > 0 ? feed(input, argv) : { run: [...argv, input.file] };
 }

@@ -43,6 +43,7 @@ import { Readable } from 'node:stream';
 import { ArchiveBytes } from './archive-bytes.ts';
 import { readArchiveHead } from './archive-head.ts';
 import { exportPostgres } from '../../contents/postgres/export-postgres.ts';
+import { writeOwnedDump } from './write-owned-dump.ts';
 import { ARCHIVE_COMMANDS, serverSqlCommands, SQL_COMMANDS } from './postgres-dump-commands.ts';
 
 /** Of one database, or of a whole server with its roles. */
@@ -71,6 +72,8 @@ const formatOf = (scope: DumpScope): Omit<FileFormat, 'marks' | 'stockCommands'>
   mayHoldDatabases: scope === 'cluster',
   origin: originBy(/^-- (?:Dumped from database version|Adminer\S* \S+ PostgreSQL) (\d[\w.-]*)/mu),
   inspect: (path, context) => inspectDump(path, scope, context),
+  writeWithOwners: (path, wanted, file, context) =>
+    writeOwnedDump({ path, open: () => openAny(path, context) }, wanted, file, context),
   restore: (path, context, options) => restoreAnyDump(path, scope, context, options),
 });
 

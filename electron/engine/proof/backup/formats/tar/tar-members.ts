@@ -107,6 +107,11 @@ function describe(header: Header, block: Buffer, records: Records): Member {
     size,
     mtimeMs: Number(records.get('mtime') ?? header.mtime) * 1000,
     stored,
+    owner: {
+      uid: Number(records.get('uid') ?? numberIn(block, 108, 8)),
+      gid: Number(records.get('gid') ?? numberIn(block, 116, 8)),
+      mode: numberIn(block, 100, 8) & 0o7777,
+    },
     isSparse,
     listing: records.get('GNU.dumpdir'),
   };

@@ -22,7 +22,8 @@ import { type BackupInspection, type RestoredBackup, RestoreFailed, notListed, t
 import { fileSystemLimit } from '../../../examine/system-limits.ts';
 import { toSlashes } from '../../../../base/platform/paths.ts';
 import { faultCutOff, faultDamaged, faultEmpty, type FoundFault, prefixFault } from '../../fault.ts';
-import type { EntryVisitor } from '../../streamed/file-pass.ts';
+import { ownersInPass } from '../../contents/file-owners.ts';
+import type { EntryVisitor, FilePass } from '../../streamed/file-pass.ts';
 import { FILES } from '../../contents/content.ts';
 import { filesInFolder, type RestoredFiles } from '../../../examine/restored-files.ts';
 import { extractTar } from './tar-commands.ts';
@@ -49,7 +50,8 @@ export const tar: FileFormat = {
       mkdirSync(target, { mode: 0o700 });
       await unpack(path, target, folder, reading, context);
       if (process.getuid?.() !== 0 && context.keepsFiles !== true) makeAccessibleToOwner(target);
-      const files = filesInFolder(target);
+      const pass: FilePass<unknown> = (visit) => readTar(path, context, undefined, visit);
+      const files = { ...filesInFolder(target), owners: () => ownersInPass(pass, context) };
       compare(files, reading);
       return {
         query: (question) => queryFolder(files, question),

@@ -1,40 +1,46 @@
 /** What lies at an address. Of ten thousand copies, only the beginning of the newest is read. */
-import { EngineError } from '../../../contract/errors.ts';
+import type { BackupEngine } from '../../../../contract/check.ts';
+import { EngineError } from '../../../../contract/errors.ts';
 import {
   type BackupSource,
   describePassedOver,
   type PassedOver,
   type RecognisedBackup,
-} from '../../../contract/prove.ts';
-import { errorCode, errorMessage } from '../../base/platform/attempt.ts';
-import { dateBackup } from '../backup/copies/made-at.ts';
-import { InconclusiveError, type ProbeContext } from '../examine/probe.ts';
+} from '../../../../contract/prove.ts';
+import { errorCode, errorMessage } from '../../../base/platform/attempt.ts';
+import { dateBackup } from '../copies/made-at.ts';
+import { InconclusiveError, type ProbeContext } from '../../examine/probe.ts';
 import { describeBackup, traitsOf } from './describe-backup.ts';
-import { findCopies, type FoundCopies, type FoundCopy } from '../backup/copies/find-copies.ts';
-import { type CopySeries, groupSeries } from '../backup/copies/group-series.ts';
+import { findCopies, type FoundCopies, type FoundCopy } from '../copies/find-copies.ts';
+import { type CopySeries, groupSeries } from '../copies/group-series.ts';
 import {
   isUnfinishedOf,
   listPassedOver,
   looksLikeBackup,
   type PassedFiles,
   warnOfUnprovenBackups,
-} from '../backup/copies/passed-over.ts';
-import { isGrowing } from '../../base/files/unfinished.ts';
-import { identifyCopy } from '../backup/copies/identify-copy.ts';
-import type { Place } from '../backup/sources/place.ts';
-import { withPlace, normalizeAddress } from '../backup/sources/with-place.ts';
+} from '../copies/passed-over.ts';
+import { isGrowing } from '../../../base/files/unfinished.ts';
+import { identifyCopy } from '../copies/identify-copy.ts';
+import type { Place } from '../sources/place.ts';
+import { withPlace, normalizeAddress } from '../sources/with-place.ts';
 import { recogniseRepository } from './recognise-repository.ts';
-import { backupName, hasBackupName } from '../backup/copies/series.ts';
-import { FORMATS, KINDS_READ } from '../backup/formats.ts';
-import { warnOfMissingCopies } from '../backup/copies/missing-copies.ts';
+import { backupName, hasBackupName } from '../copies/series.ts';
+import { FORMATS, KINDS_READ } from '../formats.ts';
+import { warnOfMissingCopies } from '../copies/missing-copies.ts';
 
 /** Of files whose names say nothing, only so many are opened. */
 const MOST_OPENED = 500;
 
-export async function recogniseBackup(given: BackupSource, context: ProbeContext): Promise<RecognisedBackup> {
+/** @param engine the kind that a check names */
+export async function recogniseBackup(
+  given: BackupSource,
+  context: ProbeContext,
+  engine?: BackupEngine,
+): Promise<RecognisedBackup> {
   try {
     const source = { ...given, at: normalizeAddress(given.at) };
-    return await withPlace(source, context, (place) => recogniseAt(source, place, context));
+    return await withPlace(source, context, (place) => recogniseAt(source, place, context, engine));
   } catch (cause) {
     if (['EACCES', 'EPERM'].includes(errorCode(cause)))
       throw new EngineError('refused', `Your account may not read the backup (${errorMessage(cause)}).`, {
@@ -63,8 +69,13 @@ export async function recogniseBackup(given: BackupSource, context: ProbeContext
   }
 }
 
-async function recogniseAt(source: BackupSource, place: Place, context: ProbeContext): Promise<RecognisedBackup> {
-  const found = await withoutGrowingCopies(await findCopies(source.at, place), place);
+async function recogniseAt(
+  source: BackupSource,
+  place: Place,
+  context: ProbeContext,
+  engine: BackupEngine | undefined,
+): Promise<RecognisedBackup> {
+  const found = await withoutGrowingCopies(await findCopies(source.at, place, engine), place);
   const all = await groupSeries(found, place);
   const { backups, passed } = await onlyBackups(all, found, place, context);
   // One that cannot be opened is named among the others, and says why when its turn comes.

@@ -1,8 +1,8 @@
 /** The one line about a backup: "PostgreSQL 16 dump, 1.2 GB, made 9 h ago; 41 older copies". */
-import type { DatedCopy, RecognisedBackup } from '../../../contract/prove.ts';
-import { formatAgo, formatBytes, countOf } from '../../../contract/wording.ts';
-import type { BackupEngine } from '../../../contract/check.ts';
-import { FORMATS, repositoryOf } from '../backup/formats.ts';
+import type { DatedCopy, RecognisedBackup } from '../../../../contract/prove.ts';
+import { formatAgo, formatBytes, countOf } from '../../../../contract/wording.ts';
+import type { BackupEngine } from '../../../../contract/check.ts';
+import { FORMATS, repositoryOf } from '../formats.ts';
 
 export function describeBackup(title: string, [newest, ...older]: readonly DatedCopy[], now: number): string {
   if (newest === undefined) return title;

@@ -1,16 +1,16 @@
 /** A repository, listed by its own program. */
-import { EngineError } from '../../../contract/errors.ts';
-import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
-import { type ProbeContext } from '../examine/probe.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+import type { BackupSource, RecognisedBackup } from '../../../../contract/prove.ts';
+import { type ProbeContext } from '../../examine/probe.ts';
 import { describeBackup, traitsOf } from './describe-backup.ts';
-import { backupTitle } from '../backup/copies/detect-content.ts';
-import type { FoundCopy } from '../backup/copies/find-copies.ts';
-import { listRepository } from '../backup/copies/list-repository.ts';
-import type { Place } from '../backup/sources/place.ts';
-import { BACKUP_SECRET } from '../backup/probe-for.ts';
-import { backupName } from '../backup/copies/series.ts';
-import type { BackupEngine } from '../../../contract/check.ts';
-import type { RepositoryFormat } from '../backup/format.ts';
+import { backupTitle } from '../copies/detect-content.ts';
+import type { FoundCopy } from '../copies/find-copies.ts';
+import { listRepository } from '../copies/list-repository.ts';
+import type { Place } from '../sources/place.ts';
+import { BACKUP_SECRET } from '../probe-for.ts';
+import { backupName } from '../copies/series.ts';
+import type { BackupEngine } from '../../../../contract/check.ts';
+import type { RepositoryFormat } from '../format.ts';
 
 export async function recogniseRepository(
   given: BackupSource,
@@ -21,7 +21,7 @@ export async function recogniseRepository(
 ): Promise<RecognisedBackup> {
   const { at, folder } = repository;
   const found = { source: { ...given, at }, engine, format, marks: folder?.marks ?? [] };
-  const listed = await listRepository(found, place, context, BACKUP_SECRET);
+  const listed = await listRepository(found, place, context, context.passwordSecret ?? BACKUP_SECRET);
   const [{ known }, { title }] = [listed, format.repository];
   const closed: RecognisedBackup = {
     name: backupName(known.source.stanza?.replaceAll('*', '') ?? at),

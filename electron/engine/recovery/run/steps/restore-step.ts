@@ -1,0 +1,137 @@
+/** What a `restore` step has beyond its stock commands: the staged copy, and the record of what came back. */
+import { createHash, randomBytes } from 'node:crypto';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { EngineError } from '../../../../contract/errors.ts';
+import type { RunEventBody } from '../../../../contract/run/events.ts';
+import { requireStep, type StepState } from '../../../../contract/run/state.ts';
+import { PREVIOUS, STAGE_FACTS, type StageFact, StageOrder } from '../../../../contract/stage-order.ts';
+import { type StepAction, stageOrderOf } from '../../../../contract/step.ts';
+import { formatBytes, formatUtcDateTime } from '../../../../contract/wording.ts';
+import { removeWhenKilled } from '../../../base/tool/remove-when-killed.ts';
+import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
+import type { ToolOutcome } from '../../../base/tool/tool.ts';
+import { MARIADB_CLIENT } from '../../../proof/backup/contents/mariadb/mariadb-client.ts';
+import { POSTGRES_CLIENT } from '../../../proof/backup/contents/postgres/postgres-client.ts';
+import { stageForStep } from '../../../proof/backup/restore/for-step/stage-for-step.ts';
+import { removeLeftoverData } from '../../../proof/prove/proof-context.ts';
+import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
+import { emptyResult, type ResultData } from '../rules/common-events.ts';
+import { fillWithVariables } from '../rules/template-variables.ts';
+import { faultOf, probeContextOf } from './check-step.ts';
+import type { RunContext, StepExecution } from './run-context.ts';
+import { measureLoss, namesOwnRpo } from './step-result.ts';
+
+/** Plain data lives for one attempt, however that ends. @param work gets the folder, or nothing for a step that stages nothing */
+export async function withStagingFolder(
+  context: RunContext,
+  step: StepState,
+  work: (folder: string) => Promise<void>,
+): Promise<void> {
+  if (stageOrderOf(step.plan.block) === undefined) return work('');
+  const parent = join(context.dataDir, 'scratch');
+  removeLeftoverData(context.dataDir);
+  return removeWhenKilled(['/dev/shm', '/tmp', tmpdir(), parent], async () => {
+    const folder = createTemporaryFolder(parent);
+    try {
+      await work(folder);
+    } finally {
+      removeRestoredFolder(folder);
+    }
+  });
+}
+
+interface Staging {
+  attempt: number;
+  folder: string;
+  print(text: string): void;
+}
+
+export async function executeStageAction(
+  context: RunContext,
+  { step, signal }: StepExecution,
+  written: StageOrder,
+  { attempt, folder, print }: Staging,
+): Promise<ResultData> {
+  const order = fillOrder(context, step, written);
+  let last = '';
+  const progress = (doing: string): void => {
+    if (doing !== last) print(`… ${doing}\n`);
+    last = doing;
+  };
+  const isFirstDown = order.needs_alive.some((name) => context.runState.dead.includes(name));
+  const probing = { ...probeContextOf(context, step, attempt, signal), scratchDir: folder, progress };
+  const input = await stageForStep(order, isFirstDown, probing);
+  const result = emptyResult(step, attempt, 'work');
+  if ('outcome' in input) {
+    const found = { ...input, summary: context.redactor().text(input.summary).slice(0, 1800) };
+    const reason = `${found.summary} Nothing was changed.`;
+    print(`${reason}\n`);
+    return { ...result, ok: false, how: signal.aborted ? 'killed' : 'judged', reason, ...faultOf(found) };
+  }
+  const facts = { ...input.facts, ...namesOfAttempt(context, step, order), staged: folder };
+  const { source = '', copy = '', made_at: madeAt = '', bytes, sha256 = '', amount = '' } = facts;
+  const lines = [
+    `The copy is ${copy}, made at ${formatUtcDateTime(madeAt)}, ${formatBytes(Number(bytes))}: ${amount}.`,
+    `It was read to its end from ${source}.${sha256 === '' ? '' : ` Its SHA-256 is ${sha256}.`}`,
+  ];
+  print(`${[...lines, ...input.notes].join('\n')}\n`);
+  const captures = STAGE_FACTS.map(
+    (fact) => [`${order.prefix}_${fact}`, context.redactor().text(facts[fact] ?? '')] as const,
+  );
+  return { ...result, ok: true, how: 'judged', reason: null, captures: Object.fromEntries(captures) };
+}
+
+function fillOrder(context: RunContext, { plan }: StepState, written: StageOrder): StageOrder {
+  const names = context.templateVariables(plan.scope);
+  const filled = StageOrder.safeParse(fillNestedTemplates(written, (text) => fillWithVariables(text, names, 'text')));
+  if (filled.success) return filled.data;
+  throw new EngineError('refused', `A value in the rows of the backup ${written.name} is not a whole number.`, {
+    hint: 'Correct the value.',
+  });
+}
+
+/** Every attempt loads under the same name, so it can remove what the last one left. None ever uses a kept name again. */
+function namesOfAttempt(
+  context: RunContext,
+  { plan }: StepState,
+  { into, target }: StageOrder,
+): Partial<Record<StageFact, string>> {
+  const ofRun = createHash('sha256').update(`${context.id}/${plan.path}`).digest('hex').slice(0, 8);
+  const now = new Date(context.clock.now()).toISOString().slice(0, 19).replace(/[-:]/gu, '').replace('T', '_');
+  // A name of a database has at most 63 bytes.
+  const start = into === 'postgres' || into === 'mysql' ? `${target.replace(/\W/gu, '_').slice(0, 32)}_` : '';
+  return { new: `${start}new_${ofRun}`, kept: `${start}before_${now}_${randomBytes(2).toString('hex')}` };
+}
+
+/** The outcome with the server's complaint in place of all that the client printed. */
+export function withoutRows(outcome: ToolOutcome, server: NonNullable<StepAction['hides_rows']>): ToolOutcome {
+  const client = server === 'postgres' ? POSTGRES_CLIENT : MARIADB_CLIENT;
+  const complaint = outcome.ok ? '' : `${client.complaint(outcome.stderr.text)}\n`;
+  return { ...outcome, stdout: { text: '', truncated: false }, stderr: { text: complaint, truncated: false } };
+}
+
+/** Of a step that has succeeded: which copy is in place, and how much data is lost. None for another kind of step. */
+export function restoreEvents({ runState }: RunContext, { plan }: StepState): RunEventBody[] {
+  const order = stageOrderOf(plan.block);
+  if (order === undefined) return [];
+  const { captures } = requireStep(runState, plan.path);
+  const fact = (name: StageFact | typeof PREVIOUS): string => captures[`${order.prefix}_${name}`] ?? '';
+  const step = plan.path;
+  const restored: RunEventBody = {
+    type: 'backup.restored',
+    data: {
+      ...{ step, backup: order.name, copy: fact('copy'), source: fact('source'), made_at: fact('made_at') },
+      size: Number(fact('bytes')),
+      sha256: fact('sha256') === '' ? null : fact('sha256'),
+      amount: fact('amount'),
+      kept: fact(PREVIOUS) === 'nothing' ? null : fact(PREVIOUS),
+    },
+  };
+  if (namesOwnRpo(runState, plan.scope)) return [restored];
+  const loss = measureLoss(runState, Date.parse(fact('newest_at')));
+  return [
+    restored,
+    { type: 'rpo.measured', data: { step, ...loss, newest_of: fact('newest_of') === 'row' ? 'row' : 'copy' } },
+  ];
+}

@@ -1,0 +1,39 @@
+/** The backups of a system file, as their checks and `restore` steps read them. */
+import { CheckBlock, type ProbeOf } from '../../../../contract/check.ts';
+import type { FrontMatter } from '../../../../contract/front-matter.ts';
+import type { Backup, SystemFile } from '../../../../contract/system.ts';
+
+export const checkIdOfBackup = (name: string): string => `backup-${name}`;
+
+/** Where it lies, what opens it, and what it must hold. */
+export function probeOfBackup(backup: Backup): ProbeOf<'backup'> {
+  const { at, or_at: other, endpoint, region, credentials, key, engine, only, database, stanza, holds } = backup;
+  return {
+    kind: 'backup',
+    level: 'restored',
+    ...{ at, endpoint, region, credentials, engine, only, database, stanza, holds },
+    or_at: typeof other === 'string' ? { at: other } : other,
+    cipher: key === undefined ? undefined : { secret: key },
+    rows: Object.entries(backup.rows ?? {}).map(([table, min]) => ({ table, min })),
+  };
+}
+
+/** A copy that is older than the RPO would lose more than the system allows. */
+export function checkOfBackup(name: string, backup: Backup, system: SystemFile, front: FrontMatter): CheckBlock {
+  const { max_age, schedule, keeps, covers = [], needs_alive, or_at } = backup;
+  const covered = covers.filter((id) => front.components?.some((component) => component.id === id));
+  const block: CheckBlock = {
+    ...probeOfBackup(backup),
+    id: checkIdOfBackup(name),
+    title: `The backup ${name} restores`,
+    ...{ max_age, schedule, keeps },
+    rpo: max_age === undefined ? (system.targets?.rpo ?? front.targets?.rpo) : undefined,
+    covers: covered.length === 0 ? undefined : covered,
+    needs_alive: or_at === undefined ? needs_alive : undefined,
+    severity: 'blocker',
+    expires: '7d',
+    remedy:
+      'Look at the backup job, and prove an older copy. If the data has changed on purpose, correct the system file.',
+  };
+  return CheckBlock.parse(JSON.parse(JSON.stringify(block)));
+}

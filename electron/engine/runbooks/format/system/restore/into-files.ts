@@ -1,0 +1,169 @@
+/** A folder and an SQLite file are written with the programs that every Linux has, also where that is BusyBox. */
+import type { StepAction } from '../../../../../contract/step.ts';
+import { keptName, type RestoreSpelling, stagedFile } from './restore-spelling.ts';
+
+/** Values go in as arguments, so the shell never reads them as commands. */
+const script = (lines: readonly string[], ...values: string[]): string[] => [
+  'sh',
+  '-c',
+  lines.join('; '),
+  'sh',
+  ...values,
+];
+
+const IF_ROOT = 'if [ "$(id -u)" = 0 ]; then';
+const ENTRIES = ['-mindepth', '1', '-maxdepth', '1'];
+const moveInto = (folder: string): string[] => ['-exec', 'sh', '-c', 'mv -- "$@" "$0"', folder, '{}', '+'];
+
+/** Beside the folder, where no application serves it. Inside, if it is a mount point or nothing can be written beside it. */
+const FIND_ROOM = [
+  'set -e',
+  'umask 022',
+  'mkdir -p -- "$1"',
+  'cd -P -- "$1"',
+  '[ "$PWD" != / ]',
+  'if [ -w .. ] && [ "$(stat -c %d .)" = "$(stat -c %d ..)" ]; then echo "$PWD.blackstart-"; else echo "$PWD/.blackstart-"; fi',
+];
+
+/** A folder that only gets single files stays as it is, unless it was lost. */
+const OWN_THE_FOLDER = [
+  'set -e',
+  'if [ "$3" = files ] && [ -n "$(ls -A "$1/.")" ]; then exit; fi',
+  `${IF_ROOT} chown "$(stat -c %u:%g "$2")" "$1/."; elif [ ! -O "$1" ]; then exit 0; fi`,
+  '[ -z "$4" ] || chmod "$4" "$1/."',
+];
+
+const KEEP_NAMESAKES =
+  'd=$1; shift; for f; do f=$d/${f##*/}; if [ -e "$f" ] || [ -L "$f" ]; then mv -- "$f" "$0" || exit; fi; done';
+
+/** The content is moved, and not the folder: that may be a mount point, or be mounted into a container. */
+export function intoFolder(spelling: RestoreSpelling): StepAction[] {
+  const { place, placer, target, named, fact } = spelling;
+  const there = (argv: string[], readsInput = false): string[] => placer.onMachineOf(place, argv, readsInput);
+  const [fresh, kept] = [`{{${named('room')}}}${fact('new')}`, `{{${named('room')}}}${fact('kept')}`];
+  const form = (is: string): StepAction['only_if'] => ({ name: named('form'), is });
+  const others = ['!', '-name', 'lost+found', '!', '-name', '.blackstart-*'];
+  return [
+    {
+      title: 'Find room on the disk of the folder',
+      run: there(script(FIND_ROOM, target)),
+      capture: { [named('room')]: { regex: String.raw`^/.*\.blackstart-$`, type: 'string' } },
+    },
+    { title: 'Remove what an earlier attempt unpacked', run: there(['rm', '-rf', fresh]) },
+    { title: 'Create a folder for the new files', run: there(['mkdir', '-m', '700', fresh]) },
+    {
+      title: 'Unpack the files',
+      run: there(['tar', '-x', '-p', '--numeric-owner', '-f', '-', '-C', fresh], true),
+      stdin: stagedFile(spelling, 'data'),
+    },
+    ...giveFiles(spelling, fresh),
+    {
+      title: 'Count the files',
+      run: there(script([String.raw`find "$1" -type f -print0 | tr -dc '\000' | wc -c`], fresh)),
+      verify: [{ title: 'It has all files of the backup', number: { equals: fact('files') } }],
+    },
+    {
+      title: 'Give the folder its owner and its mode',
+      run: there(script(OWN_THE_FOLDER, target, fresh, fact('form'), fact('mode'))),
+    },
+    { title: 'Create a folder for the old files', run: there(['mkdir', '-m', '700', kept]) },
+    {
+      title: 'Keep all that is there, if the whole folder is restored',
+      only_if: form('folder'),
+      run: there(['find', `${target}/.`, ...ENTRIES, ...others, ...moveInto(kept)]),
+    },
+    {
+      title: 'Keep the files of the same names, if single files are restored',
+      only_if: form('files'),
+      run: there(['find', fresh, ...ENTRIES, '-exec', 'sh', '-c', KEEP_NAMESAKES, kept, target, '{}', '+']),
+    },
+    {
+      title: 'Move the new files in',
+      run: there(['find', fresh, ...ENTRIES, ...moveInto(`${target}/.`)]),
+    },
+    {
+      title: 'Remove the folders that are empty now',
+      run: there(
+        script(
+          ['rmdir "$1" || exit', 'if rmdir "$2" 2>/dev/null; then echo Kept: nothing; else echo "Kept: $2"; fi'],
+          fresh,
+          kept,
+        ),
+      ),
+      capture: keptName(spelling),
+    },
+  ];
+}
+
+/** On a rebuilt machine the application may have another number than in the backup. */
+function giveFiles({ place, placer, target, owner, named, fact }: RestoreSpelling, fresh: string): StepAction[] {
+  const likeFolder: StepAction = {
+    title: 'Give the files to the owner of the folder, if the backup names no owners',
+    only_if: { name: named('owners'), is: 'present' },
+    run: placer.onMachineOf(place, script([`${IF_ROOT} chown -hR "$(stat -c %u:%g "$1/.")" "$2"; fi`], target, fresh)),
+  };
+  if (owner === undefined) return [likeFolder];
+  const chown = ['-exec', 'chown', '-h', '--', owner, '{}', '+'];
+  return [
+    likeFolder,
+    {
+      title: 'Give the files of their main owner to the owner of the place',
+      only_if: { name: named('owners'), is: 'place' },
+      run: placer.onMachineOf(place, ['find', fresh, '-user', fact('main_owner'), ...chown]),
+    },
+  ];
+}
+
+/** SQLite writes its log beside the database, so the owner needs the folder too. */
+const MAKE_FOLDER = [
+  'set -e',
+  'umask 022',
+  'd=$(dirname -- "$1")',
+  'if [ ! -d "$d" ]; then mkdir -p -- "$d"; [ -z "$2" ] || chown -- "$2" "$d"; fi',
+];
+
+const OWN_THE_FILE = [
+  'set -e',
+  'if [ -e "$1" ]; then like=$1; chmod "$(stat -L -c %a "$1")" "$2"; else like=$(dirname -- "$1"); fi',
+  `${IF_ROOT} chown "$(stat -L -c %u:%g "$like")" "$2"; fi`,
+  '[ -z "$3" ] || chown -- "$3" "$2"',
+];
+
+/** Copies, so that the database and its log stay together whenever this is interrupted. */
+const KEEP_THE_FILE = [
+  'set -e',
+  'for end in "" -wal -shm -journal; do if [ -e "$1$end" ]; then [ ! -e "$2$end" ]; cp -p -- "$1$end" "$2$end"; fi; done',
+];
+
+const REPLACE_THE_FILE = [
+  'set -e',
+  'rm -f -- "$1-wal" "$1-shm" "$1-journal"',
+  'mv -- "$2" "$1"',
+  'if [ -e "$3" ]; then echo "Kept: $3"; else echo Kept: nothing; fi',
+];
+
+export function intoSqlite(spelling: RestoreSpelling): StepAction[] {
+  const { place, placer, target, owner = '', fact } = spelling;
+  const there = (argv: string[], readsInput = false): string[] => placer.onMachineOf(place, argv, readsInput);
+  const [fresh, kept] = [`${target}.${fact('new')}`, `${target}.${fact('kept')}`];
+  return [
+    { title: 'Create the folder of the database, if it is missing', run: there(script(MAKE_FOLDER, target, owner)) },
+    {
+      title: 'Write the database beside what is there',
+      run: there(script(['set -e', 'umask 077', 'rm -f -- "$1"', 'cat > "$1"'], fresh), true),
+      stdin: stagedFile(spelling, 'data'),
+    },
+    {
+      title: 'Compare it with the file that was counted',
+      run: there(['sha256sum', '--', fresh]),
+      verify: [{ title: 'Every byte has arrived', stdout: { contains: fact('staged_sha256') } }],
+    },
+    { title: 'Give it its owner and its mode', run: there(script(OWN_THE_FILE, target, fresh, owner)) },
+    { title: 'Keep what is there, with its log', run: there(script(KEEP_THE_FILE, target, kept)) },
+    {
+      title: 'Put the new database in its place',
+      run: there(script(REPLACE_THE_FILE, target, fresh, kept)),
+      capture: keptName(spelling),
+    },
+  ];
+}

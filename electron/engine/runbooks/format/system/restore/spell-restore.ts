@@ -1,0 +1,101 @@
+/** The actions of `restore`. The copy is read first, then loaded beside what is there, counted, and only then swapped in. */
+import { STAGE_FACTS, type StageOrder } from '../../../../../contract/stage-order.ts';
+import type { StepAction } from '../../../../../contract/step.ts';
+import type { Backup } from '../../../../../contract/system.ts';
+import type { WrittenStepOf } from '../../../../../contract/written-step.ts';
+import { closestWord } from '../../../../base/files/lint-finding.ts';
+import { probeOfBackup } from '../backups.ts';
+import { kindOf } from '../places/behaviour-of.ts';
+import { withQuotedValues } from '../places/command-words.ts';
+import { PlaceMistake, type ResolvedPlace } from '../places/place-kind.ts';
+import { Scene } from '../scene.ts';
+import type { StepPlacer } from '../step-placer.ts';
+import { intoFolder, intoSqlite } from './into-files.ts';
+import { intoMysql } from './into-mysql.ts';
+import { intoPostgres } from './into-postgres.ts';
+import type { RestoreSpelling } from './restore-spelling.ts';
+
+type Restore = WrittenStepOf<'restore'>;
+
+const SQL_QUOTES = { "'": 'sql', '"': 'sqlname' };
+const KINDS = {
+  postgres: { spell: intoPostgres, quotes: SQL_QUOTES, input: 'the dump' },
+  mysql: { spell: intoMysql, quotes: { "'": 'mysql', '`': 'mysqlname' }, input: 'the dump, without lines with USE,' },
+  sqlite: { spell: intoSqlite, quotes: SQL_QUOTES, input: 'the database file' },
+  folder: { spell: intoFolder, quotes: {}, input: 'a tar archive of the content of the folder' },
+} as const;
+
+export function spellRestore(
+  step: Restore,
+  placer: StepPlacer,
+): Pick<Restore, 'needs_alive'> & { actions: StepAction[] } {
+  const backup = findBackup(step, placer.scene);
+  const place = placer.place();
+  const into = kindOf(place.definition);
+  if (into !== 'postgres' && into !== 'mysql' && into !== 'sqlite' && into !== 'folder')
+    throw new PlaceMistake(
+      `Nothing can be restored onto ${place.name}.`,
+      'Name a place with postgres, mysql, sqlite or folder.',
+    );
+  const prefix = step.id.replaceAll('-', '_').slice(0, 48);
+  const named = (word: string): string => `${prefix}_${word}`;
+  const { owner } = place.behaviour.fields;
+  const target = targetOf(place);
+  const spelling: RestoreSpelling = { place, placer, target, owner, named, fact: (fact) => `{{${named(fact)}}}` };
+  const { system } = placer.scene;
+  const stage: StageOrder = {
+    name: step.backup,
+    backup: probeOfBackup({ ...backup, only: step.only ?? backup.only }),
+    needs_alive: backup.needs_alive ?? [],
+    secrets: secretsOf(backup).filter((name) => system?.secrets?.[name] !== undefined),
+    before: step.before ?? '',
+    newest: withQuotedValues(backup.newest ?? '', KINDS[into].quotes),
+    into,
+    known_as: targetOf(new Scene(system, 'check').place(system?.places?.[step.on] === undefined ? 'laptop' : step.on)),
+    target,
+    owner: owner ?? '',
+    prefix,
+  };
+  const needed = [...(step.needs_alive ?? []), ...(backup.or_at === undefined ? stage.needs_alive : [])];
+  return {
+    actions: [stageAction(stage, spelling), ...KINDS[into].spell(spelling)],
+    needs_alive: needed.length === 0 ? undefined : [...new Set(needed)],
+  };
+}
+
+const targetOf = ({ behaviour: { fields } }: ResolvedPlace): string => fields['database'] ?? fields['path'] ?? '';
+
+function findBackup({ backup: name }: Restore, { system }: Scene): Backup {
+  const backup = system?.backups?.[name];
+  if (backup !== undefined) return backup;
+  const meant = closestWord(name, Object.keys(system?.backups ?? {}));
+  const fix = meant === null ? 'Add it to backups in the system file.' : `Did you mean ${meant}?`;
+  throw new PlaceMistake(`There is no backup ${name}.`, fix, ['backup']);
+}
+
+/** `credentials` may name a secret, or a profile or a file. */
+function secretsOf({ key, credentials, or_at: other }: Backup): string[] {
+  const names = [key, credentials, typeof other === 'object' ? other.credentials : undefined];
+  return names.flatMap((name) => name?.replace(/^secret:/u, '') ?? []);
+}
+
+function stageAction(stage: StageOrder, { named, fact }: RestoreSpelling): StepAction {
+  const { name, backup, before, into } = stage;
+  const { at, or_at: other, only, cipher } = backup;
+  const sentences = [
+    `Take the newest copy at ${at}${other === undefined ? '' : `, or else at ${other.at}`}.`,
+    ...(before === '' ? [] : [`It must be from before ${before}, if that is given.`]),
+    `Fetch it, ${cipher === undefined ? '' : `decrypt it with ${cipher.secret}, `}and unpack it.`,
+    ...(only === undefined ? [] : [`Take ${only} out of it.`]),
+    `Save ${KINDS[into].input} as ${fact('staged')}/data.`,
+    `Choose two unused names for ${fact('new')} and ${fact('kept')}.`,
+    ...(into === 'postgres' ? ['In place of roles.sql, create the roles that the dump names.'] : []),
+    ...(into === 'postgres' || into === 'mysql' ? ['In place of counts.sql, count the rows of the main tables.'] : []),
+  ];
+  return {
+    title: `Choose a copy of ${name}, fetch it and read it to its end`,
+    stage,
+    by_hand: sentences.join(' '),
+    capture: Object.fromEntries(STAGE_FACTS.map((one) => [named(one), { json: `/${one}`, type: 'string' }])),
+  };
+}
