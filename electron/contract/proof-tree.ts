@@ -1,5 +1,6 @@
 /** A proof is a tree: the copy, and the dumps, databases and archives that were found inside it. */
 import { z } from 'zod';
+import { BackupEngine } from './check.ts';
 
 export const ProofOutcome = z.enum(['pass', 'warn', 'fail', 'unknown']);
 export type ProofOutcome = z.infer<typeof ProofOutcome>;
@@ -9,6 +10,8 @@ export interface ProofNode {
   name: string;
   /** "PostgreSQL 16 dump" */
   title: string;
+  /** Of a part that was opened. Proofs of older versions have none. */
+  engine?: BackupEngine | undefined;
   /** `unknown`: it was not opened. The worst of its own and what its parts mean for it. */
   outcome: ProofOutcome;
   /** What came back, what is wrong, or why it was not opened. */
@@ -19,6 +22,7 @@ export interface ProofNode {
 export const ProofNode: z.ZodType<ProofNode, ProofNode> = z.object({
   name: z.string(),
   title: z.string(),
+  engine: BackupEngine.optional(),
   outcome: ProofOutcome,
   summary: z.string(),
   get parts() {

@@ -44,6 +44,10 @@ export const KeptRunbook = z.object({
   id: z.string(),
   title: z.string(),
   path: z.string(),
+  /** The system file and the runbook, as they were saved. */
+  files: z.array(z.object({ path: z.string(), text: z.string() })),
+  /** What `runbook add` takes to sign them: the runbook, or the folder that was added with it. */
+  sign_path: z.string(),
   steps: z.array(KeptStep),
   /** Why some steps are untried; null when all have worked. */
   untried: z.string().nullable(),
@@ -51,10 +55,19 @@ export const KeptRunbook = z.object({
   rehearsal: z.object({ run: z.string(), ok: z.boolean() }).nullable(),
   /** The proof with the kept checks; the first one when they were not tried. */
   proof: BackupProof,
-  /** When the result of the runbook's check expires; null when it has not passed. */
+  /** The same of the system's further backups. */
+  other_proofs: z.array(BackupProof),
+  /** When the result of the checks expires; null when one has not passed. */
   good_until: Timestamp.nullable(),
 });
 export type KeptRunbook = z.infer<typeof KeptRunbook>;
+
+/** Where the rehearsal has succeeded. */
+export function describeTried({ steps }: KeptRunbook): string {
+  return steps.every(({ tried }) => tried)
+    ? 'The commands of these steps have just worked on this laptop.'
+    : 'The data came back in temporary places on this laptop. The other steps act on the live system, which a rehearsal never reaches.';
+}
 
 /** "1,200 rows", "2 days" */
 export function formatAmount(amount: number, unit: ProposedCheck['unit']): string {

@@ -6,6 +6,7 @@ import { CopySearch, TimerSystem } from './nightly.ts';
 import { KeptRunbook, KnownSecret, ProposedCheck } from './proposed-check.ts';
 import { BackupProof, BackupSource, ProofProgress, RecognisedBackup } from './prove.ts';
 import { Size } from './scalars.ts';
+import { OwnSystem, SystemAnswers, SystemPart } from './system-answers.ts';
 
 /** The one piece of long work of a window. It stays after its end, until a page has shown how it ended. */
 export const ProveActivity = z.object({
@@ -27,6 +28,9 @@ export type ProveActivity = z.infer<typeof ProveActivity>;
 const ProofView = z.object({
   proof: BackupProof,
   proposed: z.array(ProposedCheck),
+  parts: z.array(SystemPart),
+  /** Those that its parts could be added to. */
+  systems: z.array(OwnSystem),
   /** Where a runbook is saved unless the person chooses another folder. */
   folder: z.string(),
   /** The runbook that was written from it since the window opened. */
@@ -75,6 +79,7 @@ export const PROVE_METHODS = {
       secret: KnownSecret.optional(),
       name: Filled,
       into: Filled,
+      answers: SystemAnswers,
       rehearse: z.boolean().optional(),
     }),
     result: none,

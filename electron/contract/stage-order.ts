@@ -12,6 +12,9 @@ export const StageOrder = z.strictObject({
   needs_alive: z.array(Id),
   secrets: z.array(Name),
   before: z.string(),
+  copy: z.string().optional(),
+  /** False: the place must be new or empty. */
+  replace: z.boolean().optional(),
   /** A query for the time of the newest row. */
   newest: z.string(),
   into: z.enum(['postgres', 'mysql', 'sqlite', 'folder']),

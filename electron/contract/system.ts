@@ -1,7 +1,7 @@
 /** The system file, `system.yaml`: what all runbooks of one system share. */
 import { z } from 'zod';
 import { Application, Works } from './application.ts';
-import { BackupAge, BackupEngine, keeping, OtherSource, RowCount } from './check.ts';
+import { BackupAge, BackupEngine, BackupToProve, keeping, OtherSource, RowCount } from './check.ts';
 import { FrontMatter, Param } from './front-matter.ts';
 import { Id, Name } from './scalars.ts';
 
@@ -87,6 +87,11 @@ export const Backup = z.strictObject({
   stanza: z.string().optional(),
   rows: z.record(z.string(), RowCount).optional(),
   holds: z.array(z.string()).optional(),
+  /** Further questions of its check, and the key of the application that must open what it has stored. */
+  assert: BackupToProve.shape.assert,
+  app_key: BackupToProve.shape.key,
+  /** The id of its check, if that is not backup-NAME. */
+  check: Id.optional(),
   /** A query for the time of the newest row. */
   newest: z.string().optional(),
   max_age: BackupAge.optional(),

@@ -84,8 +84,12 @@ export const WrittenStep = z.discriminatedUnion('kind', [
     backup: Id,
     /** A time: the newest copy that was made before it is taken. */
     before: z.string().optional(),
+    /** A path or a snapshot, in place of the newest copy. */
+    copy: z.string().optional(),
     /** In place of the backup's own. */
     only: z.string().optional(),
+    /** False: the step fails if something is there, so it needs no confirmation. */
+    replace: z.boolean().optional(),
   }),
   CommonStep.extend({ kind: z.literal('stop'), ...workloads }),
   CommonStep.extend({

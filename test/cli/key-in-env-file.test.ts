@@ -37,7 +37,7 @@ function save(keyFile: string) {
 it('finds the variable that opens the column, and the saved runbook reads it from there', async () => {
   const saved = await save('.env');
   expect(saved.status, saved.stderr).toBe(0);
-  const text = readFileSync(join(cli.folder, 'blog.runbook.md'), 'utf8');
+  const text = readFileSync(join(cli.folder, 'blog.system.yaml'), 'utf8');
   expect([text.includes('variable: SEAL_KEY'), text.includes(KEY)]).toEqual([true, false]);
   expect((await cli.run('ready', 'blog-restore', '--json')).json()).toMatchObject({ state: 'READY' });
   cli.write('.env', `OTHER_KEY=${KEY}\n`);

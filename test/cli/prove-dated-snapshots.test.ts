@@ -14,8 +14,8 @@ it('takes restic snapshots with dated names for one backup, and saves no runbook
   for (const day of [1, 2]) restic(['backup', '--stdin', `--stdin-filename=db-2026-04-0${day}.csv`], 'lamp,1');
   const save = ['prove', 'repo', '--save', '--no-rehearse', '--name', 'db'];
   const file = join(cli.folder, 'db.runbook.md');
-  expect((await cli.run(...save, '--stanza', '/db-*.csv')).stderr).toContain('changes with the date');
+  expect((await cli.run(...save, '--stanza', '/db-2026-04-02.csv')).stderr).toContain('changes with the date');
   expect(existsSync(file)).toBe(false);
   expect((await cli.run(...save)).stdout).toContain('1 older copy');
-  expect(readFileSync(file, 'utf8')).not.toMatch(/db-2026|stanza|--path/u);
+  expect(readFileSync(join(cli.folder, 'db.system.yaml'), 'utf8')).not.toMatch(/db-2026|stanza|--path/u);
 });

@@ -1,13 +1,14 @@
 import { execFileSync } from 'node:child_process';
 import { createCipheriv, randomBytes } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, utimesSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { KeptRunbook } from '../../electron/contract/proposed-check.ts';
 import { sitAt } from '../support/at-terminal.ts';
 import { commandFolder } from '../support/command-folder.ts';
+import { isLongRun } from '../support/property-seed.ts';
 
 const DAY_MS = 86_400_000;
 const keptOf = ({ stdout }: { stdout: string }) =>
@@ -57,21 +58,28 @@ it('saves a rehearsed draft that lints clean, is never overwritten, and judges t
   cli.addCopy(0, { rows: 7 });
   utimesSync(first, new Date(), new Date());
   const rehearsal = await cli.run('run', kept.id, '--mode', 'rehearsal');
-  expect([rehearsal.status, rehearsal.stderr]).toEqual([1, expect.stringContaining('found 7')]);
+  expect([rehearsal.status, rehearsal.stderr]).toEqual([1, expect.stringContaining('has 7 rows')]);
 });
 
 it('fails a fresh copy of stale data, and restores live only into a new folder', async () => {
   const cli = shop({ PASS: 'a long passphrase of Kim' });
+  const older = cli.addCopy(2, { rows: 1300 });
   cli.addCopy(1);
   await cli.save('--no-rehearse');
-  expect(cli.text().match(/\*\*Untried\.\*\*/gu)).toHaveLength(4);
+  expect(cli.text()).toContain('**Untried.** The rehearsal was declined.');
   await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASS');
-  const live = () =>
-    cli.run('run', 'shop-restore', '--mode', 'live', '--operator', 'Kim', '--acknowledge-unsigned', 'test');
+  const live = (...more: string[]) =>
+    cli.run('run', 'shop-restore', '--mode', 'live', '--operator', 'Kim', '--acknowledge-unsigned', 'test', ...more);
   expect(await live()).toMatchObject({ status: 0 });
   const restored = cli.write('shop-restored/shop.db', 'newer data');
   expect((await live()).status).toBe(1);
   expect(readFileSync(restored, 'utf8')).toBe('newer data');
+  const answers = cli.write('answers.yaml', 'notes: { check-file: Written for an earlier version. }');
+  const chosen = ['--param', `backup=${older}`, '--param', `folder=${cli.folder}/other`, '--answers', answers];
+  await cli.run('ready', 'shop-restore', ...chosen.slice(0, 4));
+  expect(await live(...chosen)).toMatchObject({ status: 0 });
+  const count = execFileSync('sqlite3', [`${cli.folder}/other/shop.db`, 'SELECT count(*) FROM "my {{orders}}"']);
+  expect(String(count)).toBe('1300\n');
 
   cli.addCopy(0, { staleDays: 5 });
   expect(await cli.run('ready', 'shop-restore')).toMatchObject({
@@ -84,8 +92,8 @@ it('says which steps are untried when a program is missing, and leaves no run op
   const cli = shop({ PATH: '/nowhere' });
   cli.addCopy(0);
   const result = await cli.save();
-  expect([result.status, keptOf(result).untried]).toEqual([1, expect.stringContaining('Install mkdir')]);
-  expect(cli.text()).not.toContain('Every command');
+  expect([result.status, keptOf(result).untried]).toEqual([1, expect.stringContaining('Install')]);
+  expect(cli.text()).toContain('**Untried.**');
   expect((await cli.run('runs', '--json')).stdout).toContain('aborted');
 });
 
@@ -102,21 +110,34 @@ it('asks at a terminal, and proves the key without writing the secret', async ()
     env: { PATH: process.env['PATH'] ?? '' },
   });
   for (const value of ['another value', 'smtp-secret']) {
-    await person.at('Save a runbook', '');
+    await person.at('Make a system', '');
     expect(existsSync(cli.path)).toBe(false);
     await person.at('write an age as', '1=1,000');
     await person.at('write an age as', '');
     await person.at('Enter to skip', 'notes.text');
     await person.at('not encrypted', 'app.key');
     await person.at('Enter for any', value);
-    await person.at('Folder for', '');
-    await person.at('Name [', '');
+    for (const question of [
+      'Name of',
+      'Folder for',
+      'Back within',
+      'Lose at',
+      'Restore onto',
+      'Path of',
+      'Owner,',
+      'Service to',
+      'How to see',
+      'Whom to',
+    ])
+      await person.at(question, '');
     await person.at('Rehearse now', 'n');
   }
-  await person.at('Untried: Copy the database');
+  await person.at('Untried: Restore database');
+  await person.at('do you sign', '');
   const { shown } = await person.end();
-  expect(cli.text()).toMatch(/level: key-proven.*min: 1000/su);
-  expect(shown + cli.text()).not.toMatch(/smtp-secret|plain_sha256/u);
+  const system = readFileSync(join(cli.folder, 'shop.system.yaml'), 'utf8');
+  expect(system).toMatch(/: 1000\b.*app_key:/su);
+  expect(shown + system + cli.text()).not.toMatch(/smtp-secret|plain_sha256/u);
   expect((await cli.run('ready', 'shop-restore')).status).toBe(0);
 });
 
@@ -155,19 +176,50 @@ it('asks the kept checks when the folder is proven again, but not the age of one
   cli.addCopy(0, { rows: 7 });
   expect(await cli.run('prove', 'nas {{x}}')).toMatchObject({
     status: 1,
-    stdout: expect.stringContaining('At least 1,200'),
+    stdout: expect.stringContaining('at least 1200'),
   });
   expect(await cli.run('prove', old)).toMatchObject({ status: 0 });
 });
 
-it('saves the check of a kind whose commands it does not know, so that the night proves it with its password', async () => {
+it('restores a zip with a password, and the night proves it', async () => {
   const cli = shop({ WORDS: 'the lamp is lit' });
   execFileSync('zip', ['-qj', '-P', 'the lamp is lit', 'site.zip', cli.addCopy(0), cli.write('home.txt', 'text')], {
     cwd: cli.folder,
   });
   const kept = keptOf(await cli.run('prove', 'site.zip', '--passphrase-env', 'WORDS', '--save', '--json'));
-  expect(kept).toMatchObject({ rehearsal: null, steps: [{ id: 'restore', tried: false }] });
+  expect(kept).toMatchObject({ untried: null, steps: [{ id: 'restore', tried: true }] });
   expect((await cli.run('prove', '--all', '--json')).json()).toMatchObject({
-    backups: [{ runbook: 'site-restore', outcome: 'pass' }],
+    backups: [{ runbook: 'site-restore', check: 'backup-restores', outcome: 'pass' }],
   });
+});
+
+it('joins the backups of a folder under one name', async () => {
+  const cli = shop();
+  cli.addCopy(0);
+  execFileSync('tar', ['-czf', 'nas {{x}}/uploads.tar.gz', '-C', cli.folder, basename(cli.write('a.txt', 'text'))], {
+    cwd: cli.folder,
+  });
+  const kept = keptOf(await cli.save('--name', 'shop', '--min-rows', 'notes=1'));
+  expect(kept).toMatchObject({
+    untried: null,
+    steps: [{ id: 'restore' }, { tried: true }],
+    other_proofs: [{ outcome: 'pass' }],
+  });
+  expect((await cli.run('prove', '--all', '--json')).json()).toMatchObject({
+    backups: [{ outcome: 'pass' }, { outcome: 'pass' }],
+  });
+});
+
+it.runIf(isLongRun)('restores all databases of a server at once, beside a dump of one', async () => {
+  const cli = shop();
+  const table = 'CREATE TABLE public.t (a text);\nCOPY public.t (a) FROM stdin;\nx\n\\.\n';
+  const dump = (kind: string, sql: string): string =>
+    `--\n-- PostgreSQL ${kind} dump\n--\n${sql}--\n-- PostgreSQL ${kind} dump complete\n--\n`;
+  const databases = ['one', 'two'].map((name) => `CREATE DATABASE ${name};\n\\connect ${name}\n${table}`);
+  cli.write('nas {{x}}/all.sql', dump('database cluster', databases.join('')));
+  cli.write('nas {{x}}/wiki.sql', dump('database', table));
+  const kept = keptOf(await cli.save('--name', 'shop'));
+  expect(kept.untried).toBeNull();
+  expect(kept.steps.map(({ id }) => id)).toEqual(expect.arrayContaining(['empty', 'restore', 'count']));
+  expect((await cli.run('runbook', 'lint', cli.path)).stdout).toContain('0 errors, 0 warnings');
 });

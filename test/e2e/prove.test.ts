@@ -28,6 +28,7 @@ import { blackstart } from '../integration/command-line.ts';
 import { enterUntil } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
+import { ADD } from '../../renderer/src/screens/runbooks/texts.ts';
 
 const PASSPHRASE = 'four words of a kind';
 const folder = mkdtempSync(join(tmpdir(), 'blackstart-prove-'));
@@ -115,13 +116,14 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await look('came-back');
   });
 
-  it('keeps a changed limit in a runbook, also when the page is left meanwhile', async () => {
+  it('keeps a changed limit in a system, and signs it, also when the page is left meanwhile', async () => {
     const limit = page.getByLabel(/^Limit: At least .* in orders/u);
     await limit.fill('many');
     await page.getByText(KEEP.needLimits).waitFor();
     await limit.fill('1,111');
     await enterUntil(page, () => heading(KEEP.title).isVisible());
     await page.getByLabel(KEEP.folder, { exact: true }).fill(at('own'));
+    await page.getByLabel('Restore onto').fill('root@shop.example.com');
     await look('keep');
     await button(KEEP.submit).click();
     await button(STOP.open).waitFor();
@@ -129,9 +131,13 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await button(PROVING.showResult).click({ timeout: 90_000 });
     await heading('Shop is proven until').waitFor();
     await look('kept');
-    const runbook = readFileSync(at('own', 'shop.runbook.md'), 'utf8');
-    expect(runbook).toContain('min: 1111');
-    expect(runbook).not.toContain(PASSPHRASE);
+    const system = readFileSync(at('own', 'shop.system.yaml'), 'utf8');
+    expect(system).toContain('orders: 1111');
+    expect(system).not.toContain(PASSPHRASE);
+    await button(KEPT.sign).click();
+    await page.getByLabel(/name/iu).fill('Kim Lee');
+    await page.getByLabel(ADD.sign).check();
+    await enterUntil(page, () => page.getByText(KEPT.signed.word, { exact: true }).isVisible());
   });
 
   it('finds since when a table is empty', async () => {

@@ -12,7 +12,10 @@ export interface Typist {
 
 const PATIENCE_MS = 30_000;
 
-export function sitAt(argv: readonly string[], { env, cwd }: { env: Record<string, string>; cwd: string }): Typist {
+export function sitAt(
+  argv: readonly string[],
+  { env, cwd, patienceMs = PATIENCE_MS }: { env: Record<string, string>; cwd: string; patienceMs?: number },
+): Typist {
   const terminal = spawn(BLACKSTART, [...argv], { env: { ...env, NO_COLOR: '1' }, cwd, cols: 200, rows: 50 });
   let shown = '';
   let read = 0;
@@ -25,7 +28,7 @@ export function sitAt(argv: readonly string[], { env, cwd }: { env: Record<strin
   });
   return {
     async at(words, answer) {
-      const end = performance.now() + PATIENCE_MS;
+      const end = performance.now() + patienceMs;
       while (!shown.includes(words, read)) {
         if (performance.now() > end) throw new Error(`"${words}" did not come after:\n${shown.slice(read)}`);
         await new Promise((resolve) => setTimeout(resolve, 20));

@@ -20,7 +20,7 @@ export interface SshHost {
   name: string;
   /** Of whoever logs in. */
   home: string;
-  /** Words before a command that runs in the host's network. */
+  /** Words before a command that runs in the host's network, and with its mounts. */
   inside: readonly string[];
   fingerprint(): string;
   /** `TYPE KEY`. */
@@ -88,7 +88,7 @@ export class SshLab {
   }
 
   /**
-   * Two networks of their own, joined by a cable. The jump host's door is a port on this machine's loopback, which is the only
+   * Two networks with mounts of their own, joined by a cable. The jump host's door is a port on this machine's loopback, which is the only
    * thing here that changes: its sessions run in the first network, and the host lives in the second.
    */
   async behindJumpHost(): Promise<JumpedHost> {
@@ -106,9 +106,9 @@ export class SshLab {
   }
 
   async #startNetwork(): Promise<{ pid: string; inside: string[] }> {
-    const pid = String(this.start('unshare', '--net', 'sleep', '3600').pid);
+    const pid = String(this.start('unshare', '--net', '--mount', 'sleep', '3600').pid);
     await vi.waitUntil(() => readFileSync(`/proc/${pid}/comm`, 'utf8') === 'sleep\n', 20_000);
-    return { pid, inside: ['nsenter', `--net=/proc/${pid}/ns/net`] };
+    return { pid, inside: ['nsenter', `--net=/proc/${pid}/ns/net`, `--mount=/proc/${pid}/ns/mnt`] };
   }
 
   async #startHost(address: string, port: number, inside: readonly string[]): Promise<SshHost> {

@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from 'commander';
-import { describeError, EngineError, type ErrorEnvelope, toEnvelope } from '../../contract/errors.ts';
+import { EngineError, type ErrorEnvelope, toEnvelope } from '../../contract/errors.ts';
 import { EXIT, exitStatusOf, type ExitStatus } from '../../contract/exit-codes.ts';
 import { type BackupProof, type BackupSource, describePassedOver } from '../../contract/prove.ts';
 import type { KeptRunbook } from '../../contract/proposed-check.ts';
@@ -13,7 +13,8 @@ import {
   type SourceOptions,
   withSourceOptions,
 } from '../prove/open-backup.ts';
-import { checkKeepOptions, keepInTerminal, type KeepOptions, withKeepOptions } from '../prove/keep.ts';
+import { checkKeepOptions, type KeepOptions, withKeepOptions } from '../prove/keep-options.ts';
+import { keepInTerminal, type ProvenBackup } from '../prove/keep.ts';
 import {
   printPick,
   readPickWords,
@@ -114,6 +115,7 @@ async function provePaths(
   const results: Results = { proofs: [], runbooks: [], errors: [], unsaved: [] };
   const sources = paths.map((path) => sourceOf(session, path, options));
   const typed: Uint8Array[] = [];
+  const proven: ProvenBackup[] = [];
   const system = new ProvenSystem();
   const putOff = new Set<BackupSource>();
   session.writer();
@@ -137,18 +139,7 @@ async function provePaths(
           options,
           signal,
         );
-        const proven = { proof: first, passphrase: opened.passphrase, signal };
-        const kept = await keepInTerminal(session, proven, options).catch((thrown: unknown) => {
-          if (!(thrown instanceof EngineError) || signal.aborted || sources.length === 1) throw thrown;
-          results.unsaved.push({ path: source.at, error: toEnvelope(thrown) });
-          session.terminal.line(`  The runbook was not saved. ${describeError(thrown)}`);
-          return null;
-        });
-        // a runbook is tried on the newest copy, which does not stand for one that somebody chose
-        if (kept !== null && first.choice.by !== 'newest') results.proofs.push(first);
-        results.proofs.push(kept?.proof ?? first);
-        if (kept !== null) results.runbooks.push(kept);
-        if (first.runbook === null) offerStarter(session, kept?.proof ?? first);
+        proven.push({ proof: first, passphrase: opened.passphrase });
       } catch (thrown) {
         const cause = signal.aborted
           ? new EngineError('bad', 'The proof was cancelled.', { hint: 'Run the command again to prove it.' })
@@ -163,17 +154,35 @@ async function provePaths(
       }
       if (sources.length > 1) session.terminal.line();
     }
+    await judgeAndKeep(session, { proven, system, results }, options, { signal, isAlone: sources.length === 1 });
   } finally {
     for (const passphrase of typed) passphrase.fill(0);
   }
-  for (const amended of await session.writer().proofs.judgeTogether(system, signal)) {
-    printAmended(session.terminal, amended);
-    // Saving a runbook has proven the copy again, and that proof stands in its place.
-    const index = results.proofs.findIndex(({ id }) => id === amended.proof.id);
-    if (index >= 0) results.proofs[index] = amended.proof;
-    else if (amended.nodes.some(({ outcome }) => outcome !== 'pass')) results.proofs.push(amended.proof);
-  }
   return conclude(session, results, await writePages(session, results.proofs, options.page));
+}
+
+async function judgeAndKeep(
+  session: Session,
+  { proven, system, results }: { proven: readonly ProvenBackup[]; system: ProvenSystem; results: Results },
+  options: Options,
+  run: { signal: AbortSignal; isAlone: boolean },
+): Promise<void> {
+  const amended = await session.writer().proofs.judgeTogether(system, run.signal);
+  for (const one of amended) printAmended(session.terminal, one);
+  const { runbooks, unsaved } = await keepInTerminal(session, proven, options, run);
+  results.runbooks.push(...runbooks.map(({ runbook }) => runbook));
+  results.unsaved.push(...unsaved);
+  for (const { proof: first } of proven) {
+    const together = amended.find(({ proof }) => proof.id === first.id);
+    const [again] = runbooks.flatMap(
+      ({ runbook, from }) => [runbook.proof, ...runbook.other_proofs][from.indexOf(first)] ?? [],
+    );
+    // Saving has proven the newest copy again. That stands neither for a copy that somebody chose, nor for a fault between backups.
+    const saysMore = first.choice.by !== 'newest' || together?.nodes.some(({ outcome }) => outcome !== 'pass') === true;
+    if (again === undefined || saysMore) results.proofs.push(together?.proof ?? first);
+    if (again !== undefined) results.proofs.push(again);
+    if (first.runbook === null) offerStarter(session, again ?? first);
+  }
 }
 
 function otherSources(

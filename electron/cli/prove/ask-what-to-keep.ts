@@ -1,119 +1,151 @@
-/** The questions between a proof and its runbook. Enter takes what is proposed. */
+/** The questions between the proofs and their system. Enter takes what is proposed. */
+import { dirname } from 'node:path';
 import { describeError, EngineError } from '../../contract/errors.ts';
+import type { BackupProof } from '../../contract/prove.ts';
 import {
-  describeCheck,
-  formatAmount,
-  holdsNow,
-  type KnownSecret,
-  type ProposedCheck,
-} from '../../contract/proposed-check.ts';
-import { type KeepRequest, placeRunbook } from '../../engine/console/runbook-from-proof/keep-proof.ts';
-import { QuestionCancelled, Questions } from '../run-in-terminal/questions.ts';
+  answerProblem,
+  labelsOfPart,
+  mayNeedSudo,
+  ownerProblem,
+  type PartAnswer,
+  proposeAnswers,
+  proposeTarget,
+  SYSTEM_QUESTIONS,
+  type SystemAnswers,
+  type SystemPart,
+  targetProblem,
+  type TextAnswer,
+} from '../../contract/system-answers.ts';
+import { isPartOf } from '../../engine/console/runbook-from-proof/choose-parts.ts';
+import type { KeepRequest } from '../../engine/console/runbook-from-proof/keep-proof.ts';
+import { offerParts, proposeSystemName } from '../../engine/console/runbook-from-proof/offer-parts.ts';
+import { listOwnSystems, placeSystem, systemIdOf } from '../../engine/console/runbook-from-proof/own-systems.ts';
+import { QuestionCancelled } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
+import { askChecks } from './ask-checks.ts';
+import type { Dialog } from './dialog.ts';
 
-export type KeepChoice = Pick<KeepRequest, 'name' | 'into' | 'checks' | 'knownSecret' | 'rehearse'>;
+export type KeepChoice = Pick<KeepRequest, 'name' | 'into' | 'backups' | 'rehearse'> & { answers: SystemAnswers };
 
-interface Dialog {
-  session: Session;
-  say(text: string): void;
-  ask(question: string): Promise<string>;
-  askHidden(question: string): Promise<string>;
-}
-
-/** @throws QuestionCancelled when the person wants no runbook */
-export async function askWhatToKeep(
-  session: Session,
-  proposed: KeepChoice,
-  signal: AbortSignal | undefined,
-): Promise<KeepChoice> {
-  const questions = new Questions(session.io);
-  const dialog: Dialog = {
-    session,
-    say: (text) => questions.say(text),
-    ask: async (question) => (await questions.line(question, signal)).trim(),
-    askHidden: (question) => questions.hidden(question, signal),
+export function proposeChoice({ path }: Session, backups: KeepChoice['backups']): KeepChoice {
+  const proofs = backups.map(({ proof }) => proof);
+  return {
+    name: proposeSystemName(proofs),
+    into: path('.'),
+    backups,
+    answers: { ...proposeAnswers(proofs), parts: [] },
   };
-  await questions.discardTypedLines();
-  if (!(await agrees(dialog, '\nSave a runbook with checks and restore commands?')))
+}
+
+export function chosenProofs({ backups, answers }: KeepChoice): BackupProof[] {
+  return backups.map(({ proof }) => proof).filter((proof) => answers.parts.some((part) => isPartOf(part, proof)));
+}
+
+/** @param proposed after a refusal, the answers of the first try @throws QuestionCancelled when the person wants no system */
+export async function askWhatToKeep(dialog: Dialog, proposed: KeepChoice): Promise<KeepChoice> {
+  await dialog.discardTypedLines();
+  const these = proposed.backups.length === 1 ? 'this backup' : 'these backups';
+  if (!(await dialog.agrees(`\nMake a system of ${these}, with checks and a runbook?`)))
     throw new QuestionCancelled('declined');
-  const checks = await askChecks(dialog, proposed.checks);
-  const knownSecret = await askKnownSecret(dialog);
-  const place = await askPlace(dialog, proposed);
+  const parts = await askParts(dialog, proposed);
+  const isChosen = ({ proof }: KeepChoice['backups'][number]): boolean => parts.some((part) => isPartOf(part, proof));
+  const checked = await askChecks(dialog, proposed.backups.filter(isChosen));
+  const backups = proposed.backups.map((one) => checked.find(({ proof }) => proof === one.proof) ?? one);
+  const named = await askName(dialog, { ...proposed, backups });
+  const answers = await askAnswers(dialog, named, parts);
   dialog.say(
-    'A rehearsal tries the commands in a scratch place. They run with full rights: say no if you do not trust this backup.',
+    '\nA rehearsal restores into temporary places on this laptop. It runs with full rights: say no if you do not trust a backup.',
   );
-  return { ...place, checks, knownSecret, rehearse: await agrees(dialog, 'Rehearse now?') };
+  return { ...named, answers, rehearse: await dialog.agrees('Rehearse now?') };
 }
 
-async function agrees({ ask }: Dialog, question: string): Promise<boolean> {
+async function askParts(dialog: Dialog, { backups, answers }: KeepChoice): Promise<SystemPart[]> {
+  const wasChosen = ({ id }: SystemPart): boolean => answers.parts.some((one) => one.id === id);
+  const parts = backups
+    .flatMap(({ proof }) => offerParts(proof))
+    .toSorted((a, b) => Number(a.kind === 'folder') - Number(b.kind === 'folder'))
+    .map((part) => ({ ...part, ticked: answers.parts.length === 0 ? part.ticked : wasChosen(part) }));
+  if (parts.length === 1) return parts;
   for (;;) {
-    const answer = await ask(`${question} [Y/n] `);
-    if (/^(?:y|yes|n|no|)$/iu.test(answer)) return !/^n/iu.test(answer);
-  }
-}
-
-async function askChecks({ say, ask }: Dialog, proposed: readonly ProposedCheck[]): Promise<readonly ProposedCheck[]> {
-  for (let checks = proposed; ;) {
-    say('\nWhat must hold every time:');
-    for (const [index, check] of checks.entries())
-      say(
-        `${String(index + 1).padStart(3)} [${check.ticked ? 'x' : ' '}] ${describeCheck(check)} (${holdsNow(check) ? '' : 'fails '}now: ${formatAmount(check.found, check.unit)})`,
-      );
-    const answer = await ask(
-      'Enter keeps these. 2 ticks or unticks line 2. 1=500 sets the limit of line 1; write an age as 3d: ',
-    );
-    if (answer === '') return checks;
-    for (const word of answer.replace(/\s*=\s*/gu, '=').split(/,?\s+/u)) {
-      const changed = applyChange(checks, word);
-      if (changed === null) say(`"${word}" was not understood. Write an age with its unit: 12h or 3d.`);
-      checks = changed ?? checks;
+    dialog.say('\nThe parts of the system:');
+    for (const [index, { ticked, title }] of parts.entries())
+      dialog.say(`${String(index + 1).padStart(3)} [${ticked ? 'x' : ' '}] ${title}`);
+    const answer = await dialog.ask('Enter confirms these. 2 ticks or unticks part 2: ');
+    if (answer === '' && parts.some(({ ticked }) => ticked)) return parts.filter(({ ticked }) => ticked);
+    for (const word of answer.split(/[\s,]+/u)) {
+      const part = parts[Number(word) - 1];
+      if (part === undefined) dialog.say(`Tick at least one part, by its number from 1 to ${parts.length}.`);
+      else part.ticked = !part.ticked;
     }
   }
 }
 
-function applyChange(checks: readonly ProposedCheck[], word: string): ProposedCheck[] | null {
-  const [, line, amount, unit] = /^(\d+)(?:=([1-9][\d,]{0,14})([hd])?)?$/u.exec(word) ?? [];
-  const index = Number(line) - 1;
-  const check = checks[index];
-  if (check === undefined) return null;
-  if (amount === undefined) return checks.with(index, { ...check, ticked: !check.ticked });
-  if ((check.unit === 'hour') !== (unit !== undefined)) return null;
-  return checks.with(index, {
-    ...check,
-    ticked: true,
-    limit: Number(amount.replaceAll(',', '')) * (unit === 'd' ? 24 : 1),
-  });
-}
-
-async function askKnownSecret({ say, ask, askHidden, session }: Dialog): Promise<KnownSecret | undefined> {
-  say(
-    'Optional: every copy can be checked for a value that you know, or for a secret that your application’s key must open.',
-  );
-  const place = await ask('Where is it? TABLE.COLUMN, or a file in the backup (Enter to skip): ');
-  if (place === '') return undefined;
-  const keyFile = await ask('File of the key that opens it (Enter if it is not encrypted): ');
-  if (keyFile === '') return { place, value: (await ask('The value (it is written into the runbook): ')) || undefined };
-  return {
-    place,
-    key_file: session.typedPath(keyFile),
-    value: (await askHidden('What it must open to (not shown, not saved; Enter for any): ')) || undefined,
-  };
-}
-
-async function askPlace(
-  { say, ask, session }: Dialog,
-  proposed: KeepChoice,
-): Promise<Pick<KeepChoice, 'name' | 'into'>> {
-  const typed = await ask(`Folder for the runbook [${proposed.into}]: `);
-  const into = typed === '' ? proposed.into : session.typedPath(typed);
+async function askName(dialog: Dialog, proposed: KeepChoice): Promise<KeepChoice> {
+  const { session } = dialog;
+  const systems = listOwnSystems(session.writer());
+  const names = systems.map(({ name }) => name).join(', ');
+  dialog.say(names === '' ? '' : `\nTo add this to a system that you have, give its name: ${names}.`);
   for (;;) {
-    const name = (await ask(`Name [${proposed.name}]: `)).replace(/(?:\.runbook)?\.md$/u, '') || proposed.name;
+    const typed = await dialog.askValue('Name of the system', proposed.name, (text) =>
+      text === '' ? 'Enter a name.' : null,
+    );
+    const name = typed.replace(/(?:\.runbook)?\.md$/u, '');
+    const own = systems.find((one) => one.name === systemIdOf(name));
+    if (own !== undefined) {
+      if (!(await dialog.agrees(`Add it to ${own.path}? That must then be signed again.`))) continue;
+      const { host, via, sudo } = own;
+      const answers = { ...proposed.answers, extends: true, host, via, sudo };
+      return { ...proposed, name: own.name, into: dirname(own.path), answers };
+    }
+    const folder = await dialog.ask(`Folder for its files [${proposed.into}]: `);
+    const into = folder === '' ? proposed.into : session.typedPath(folder);
     try {
-      placeRunbook(session.writer(), name, into);
-      return { name, into };
+      placeSystem(session.writer(), name, into);
+      return { ...proposed, name, into, answers: { ...proposed.answers, extends: false } };
     } catch (thrown) {
       if (!(thrown instanceof EngineError) || thrown.code !== 'refused') throw thrown;
-      say(describeError(thrown));
+      dialog.say(describeError(thrown));
     }
   }
+}
+
+async function askAnswers(dialog: Dialog, choice: KeepChoice, parts: readonly SystemPart[]): Promise<SystemAnswers> {
+  const answers = { ...choice.answers };
+  const ask = async (...fields: TextAnswer[]): Promise<void> => {
+    for (const field of fields) {
+      const { label, hint } = SYSTEM_QUESTIONS[field];
+      dialog.say(`\n${hint}`);
+      answers[field] = await dialog.askValue(label, answers[field], (text) => answerProblem(field, text));
+    }
+  };
+  dialog.say('\nEnter takes what stands in brackets, and a hyphen takes it away.');
+  if (!answers.extends) await ask('rto', 'rpo');
+  await ask('host');
+  if (answers.host !== '') await ask('via');
+  const wasAsked = answers.host === choice.answers.host;
+  answers.sudo =
+    mayNeedSudo(answers.host) &&
+    (await dialog.agrees('Use sudo there? It must not ask for a password.', !wasAsked || answers.sudo));
+  answers.parts = [];
+  for (const part of parts) answers.parts.push(await askTarget(dialog, part, choice, answers.host));
+  if (answers.extends) return answers;
+  await ask('service', 'works');
+  if (answers.works !== '') await ask('works_text');
+  await ask('notify');
+  return answers;
+}
+
+async function askTarget(dialog: Dialog, part: SystemPart, choice: KeepChoice, host: string): Promise<PartAnswer> {
+  const { id } = part;
+  if (part.kind === 'commands') {
+    dialog.say(`\n${part.title} is restored by its own programs on this laptop. A run asks where it goes.`);
+    return { id, to: '', owner: '' };
+  }
+  const before = choice.answers.parts.find((one) => one.id === id);
+  const usual = before?.to ?? proposeTarget(part, systemIdOf(choice.name), host, choice.into);
+  const labels = labelsOfPart(part);
+  dialog.say(`\n${part.title}`);
+  const to = await dialog.askValue(`  ${labels.to}`, usual, (text) => targetProblem(part, text));
+  const owner = await dialog.askValue(`  ${labels.owner}`, before?.owner ?? '', (text) => ownerProblem(part, text));
+  return { id, to, owner };
 }

@@ -1,154 +1,233 @@
-/** Makes a runbook of a proof: tries its checks, rehearses its commands, saves it and adds it to the library. */
-import { accessSync, constants, lstatSync, mkdirSync } from 'node:fs';
-import { basename, resolve } from 'node:path';
+/** Makes a system of proofs, or adds them to one: tries their checks, saves its files, links and rehearses its runbook. */
+import { hash } from 'node:crypto';
+import { accessSync, constants, existsSync, mkdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { formatCommand } from '../../../contract/describe-assertion.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import { holdsNow, type KeptRunbook } from '../../../contract/proposed-check.ts';
-import { shorten, toId } from '../../runbooks/authoring/runbook-text.ts';
-import { saveRunbook } from '../../runbooks/authoring/save-runbook.ts';
-import type { DataFolder } from '../data-folder/open-data-folder.ts';
-import { withDiskErrors } from '../../base/files/durable-file.ts';
-import { BACKUP_SECRET } from '../../proof/backup/probe-for.ts';
-import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
-import { parseRunbook } from '../../runbooks/format/parse.ts';
-import { KEY_PASSPHRASE } from './plan-input.ts';
-import { toAssertions } from './propose-checks.ts';
-import { refusePinnedSnapshot } from './refuse-pinned.ts';
-import { notRehearsed, type Rehearsed, rehearseDraft } from './rehearse-draft.ts';
-import type { PlannedStep, RestorePlan } from './restore-plan.ts';
-import { type ChecksRequest, tryChecks } from './try-checks.ts';
-import { CHECK_ID, planRestore, type RunbookContent, writeRunbook } from './write-runbook.ts';
 import { isProven } from '../../../contract/nightly.ts';
+import type { KeptRunbook } from '../../../contract/proposed-check.ts';
+import type { BackupProof } from '../../../contract/prove.ts';
+import { actionsOf, type StepBlock } from '../../../contract/step.ts';
+import type { SystemAnswers } from '../../../contract/system-answers.ts';
+import { parseTypedDuration } from '../../../contract/typed-duration.ts';
+import { withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
+import { shorten } from '../../runbooks/authoring/runbook-text.ts';
+import { saveRunbook } from '../../runbooks/authoring/save-runbook.ts';
+import { checkIdOfBackup } from '../../runbooks/format/system/backups.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { chooseParts, isPartOf } from './choose-parts.ts';
+import { placeSystem, requireOwnSystem, type SystemFiles } from './own-systems.ts';
+import { addBackup, type PlannedBackup } from './plan-backup.ts';
+import { addChosenPart, addWholeBackup, type ChosenPart } from './plan-parts.ts';
+import { addHost, planService } from './plan-service.ts';
+import { refusePinnedSnapshot } from './refuse-pinned.ts';
+import { notRehearsed, type Rehearsed, rehearseSaved } from './rehearse-saved.ts';
+import { SystemPlan } from './system-plan.ts';
+import { type BackupToKeep, type Progress, type TriedBackup, tryChecks } from './try-checks.ts';
+import { type SystemContent, type SystemTexts, type Untried, writeSystem } from './write-system.ts';
+import { runReadinessChecks } from '../data-folder/run-readiness-checks.ts';
 
-export interface KeepRequest extends ChecksRequest {
+/** Of the first backup, where nobody was asked. */
+const CHECK_ID = 'backup-restores';
+
+export interface KeepRequest extends Progress {
+  backups: readonly BackupToKeep[];
   name: string;
   /** The person's own folder. */
   into: string;
-  /** Default: who made the proof. */
-  by?: string | undefined;
+  /** Without them, each backup goes whole to a new place, and the runbook is a draft. */
+  answers?: SystemAnswers | undefined;
   /** False leaves every command untried. */
   rehearse?: boolean | undefined;
   onStage?: ((stage: string) => void) | undefined;
 }
 
-/** @throws EngineError `refused` when the file or the id is taken */
-export function placeRunbook(
-  { library }: DataFolder,
-  name: string,
-  into: string,
-): { id: string; system: string; path: string } {
-  const system = toId(name, 'backup');
-  const [id, path] = [`${system}-restore`, resolve(into, `${system}${RUNBOOK_SUFFIX}`)];
-  const hint = 'Choose another name. Nothing was overwritten.';
-  if (withDiskErrors('saving the runbook', () => lstatSync(path, { throwIfNoEntry: false })) !== undefined)
-    throw new EngineError('refused', `The file ${path} already exists.`, { hint });
-  const owner = library.list().find((entry) => entry.id === id && entry.path !== path);
-  if (owner !== undefined)
-    throw new EngineError('refused', `The runbook ${id} already exists: ${owner.path}.`, { hint });
-  return { id, system, path };
+/** All that can be refused at once. @throws EngineError */
+export function checkKeepRequest(
+  folder: DataFolder,
+  request: KeepRequest,
+): { files: SystemFiles; parts: ChosenPart[] } {
+  const { name, into, answers } = request;
+  const proofs = request.backups.map(({ proof }) => proof);
+  proofs.forEach(requireKeepable);
+  const files = answers?.extends === true ? requireOwnSystem(folder, name) : placeSystem(folder, name, into);
+  return { files, parts: answers === undefined ? [] : chooseParts(proofs, answers) };
 }
 
-/** The runbook is linked and not signed: a signature says that a person has read it. */
-export async function keepProof(folder: DataFolder, request: KeepRequest): Promise<KeptRunbook> {
-  const { by = request.proof.by, into } = request;
-  const { engine, source } = request.proof.backup;
-  if (engine === null || !isProven(request.proof.outcome))
+function requireKeepable({ backup: { engine }, outcome }: BackupProof): void {
+  if (engine === null || !isProven(outcome))
     throw new EngineError('refused', 'This backup is not proven, so no runbook is saved.', {
       hint: 'Prove a copy that restores.',
     });
-  const { id, system, path } = placeRunbook(folder, request.name, into);
-  withDiskErrors('saving the runbook', () => {
-    mkdirSync(into, { recursive: true });
-    accessSync(into, constants.W_OK);
-  });
-  request.onStage?.('Trying the checks on the newest copy');
-  const tried = await tryChecks(folder, request, { by, runbook: id });
-  refusePinnedSnapshot(tried.proof, tried.questions);
-  const content: RunbookContent = {
-    ...tried,
-    id,
-    system,
-    engine,
-    into: resolve(into),
-    name: shorten(request.name.replace(/[\p{C}{}]/gu, ' '), 100) || system,
-    owner: by,
-    now: new Date(tried.proof.ended_at),
-    counts: toAssertions(
-      request.proof,
-      request.checks.filter((check) => check.ticked && check.kind === 'rows' && holdsNow(check)),
-    ),
-    hasPassphrase: (request.passphrase ?? source.passphrase_file ?? source.passphrase_env) !== undefined,
-  };
-  const plan = planRestore(content);
-  requireValid(writeRunbook(content, plan, new Set(), null), path);
-  const { worked, untried, rehearsal } = await folder.exclusively(() =>
-    rehearsePlan(folder, request, content, plan, basename(path)),
-  );
-  if (request.signal?.aborted === true)
-    throw new EngineError('refused', 'It was stopped, and nothing was saved.', {
-      hint: 'Save again when you have the time.',
+  if (engine === 'velero')
+    throw new EngineError('refused', 'A Velero backup can only be restored into a cluster.', {
+      hint: 'Write its runbook with: blackstart runbook new',
     });
-  await folder.exclusively(async () => {
-    saveRunbook(path, writeRunbook(content, plan, new Set(worked.keys()), untried), null);
-    await folder.added.add({ path, digest: folder.added.plan(path).digest, link: true, sign: false, by });
+}
+
+/** The runbook is linked and not signed: a signature says that a person has read it. */
+export async function keepProofs(folder: DataFolder, request: KeepRequest): Promise<KeptRunbook> {
+  const { files, parts } = checkKeepRequest(folder, request);
+  withDiskErrors('saving the runbook', () => {
+    mkdirSync(dirname(files.path), { recursive: true });
+    accessSync(dirname(files.path), constants.W_OK);
   });
+  const tried = await tryAll(folder, request, files, parts);
+  return folder.exclusively(async () => {
+    // Somebody may have written or edited the files while the checks were tried.
+    const { content, backups } = planSystem(request, checkKeepRequest(folder, request).files, tried, parts);
+    const texts = writeSystem(content);
+    const rehearsed = await saveAndRehearse(folder, request, { content, texts, backups });
+    await checkPrograms(folder, content.path);
+    return describeKept(folder, content, backups, rehearsed);
+  });
+}
+
+async function tryAll(folder: DataFolder, request: KeepRequest, files: SystemFiles, parts: readonly ChosenPart[]) {
+  const { answers } = request;
+  const rpo =
+    files.existing?.definition.targets?.rpo ?? (answers?.extends === false ? parseTypedDuration(answers.rpo) : null);
+  const tried: TriedBackup[] = [];
+  for (const backup of request.backups) {
+    const own = parts.filter((part) => isPartOf(part, backup.proof));
+    if (answers !== undefined && own.length === 0) continue;
+    request.onStage?.(`Trying the checks on the newest copy of ${backup.proof.backup.name}`);
+    const holds = own.flatMap(({ only = '.' }) => (only === '.' ? [] : [only]));
+    const one = await tryChecks(folder, { ...request, ...backup }, { runbook: files.id, rpo, holds });
+    refusePinnedSnapshot(one.proof, one.questions);
+    tried.push(one);
+  }
+  if (request.signal?.aborted !== true) return tried;
+  throw new EngineError('refused', 'It was stopped, and nothing was saved.', {
+    hint: 'Save again when you have the time.',
+  });
+}
+
+function planSystem(
+  request: KeepRequest,
+  files: SystemFiles,
+  tried: readonly TriedBackup[],
+  parts: readonly ChosenPart[],
+) {
+  const { answers } = request;
+  const { system, existing } = files;
+  const { steps = [], front, former } = existing?.runbook ?? {};
+  const taken = [...steps.map(({ id }) => id), ...(former?.removed ?? []), ...Object.keys(front?.params ?? {})];
+  const plan = new SystemPlan(existing?.definition, answers?.extends === false ? ['stop', 'start'] : taken);
+  const setting = { plan, system, into: dirname(files.path) };
+  const host = answers && addHost(plan, answers);
+  const backups = tried.map((one, index) => {
+    const check = answers === undefined && index === 0 ? CHECK_ID : undefined;
+    const stored = existing === null && hasSamePassphrase(one, tried) ? system : null;
+    return addBackup(plan, one, { system, stored, check });
+  });
+  if (answers === undefined) for (const backup of backups) addWholeBackup(setting, backup);
+  for (const part of parts)
+    for (const backup of backups.filter(({ asked }) => isPartOf(part, asked)))
+      addChosenPart(setting, backup, part, host);
+  const name = shorten(request.name.replace(/[\p{C}{}]/gu, ' '), 100) || system;
+  const asked = answers?.extends === false ? { answers, service: planService(plan, answers, name, host) } : null;
+  const { by: owner = '', ended_at: now = '' } = tried[0]?.proof ?? {};
+  return { backups, content: { ...files, name, plan, asked, owner, now: new Date(now) } };
+}
+
+/** As the first that was typed. */
+function hasSamePassphrase({ passphrase }: TriedBackup, all: readonly TriedBackup[]): boolean {
+  const first = all.find((one) => one.passphrase !== undefined)?.passphrase;
+  return passphrase === undefined || Buffer.from(passphrase).equals(Buffer.from(first ?? ''));
+}
+
+interface Saving {
+  content: SystemContent;
+  texts: SystemTexts;
+  backups: readonly PlannedBackup[];
+}
+
+/** The first text is that of a success, so that a rehearsal that succeeds is one of the very bytes that stay. */
+async function saveAndRehearse(folder: DataFolder, request: KeepRequest, saving: Saving): Promise<Rehearsed> {
+  const { content, texts, backups } = saving;
+  const { path, plan, existing, owner: by } = content;
+  const untriedOf = ({ worked, untried }: Rehearsed): Untried => ({
+    steps: plan.steps.map(({ id }) => id).filter((id) => !worked.has(id)),
+    why: untried ?? 'A rehearsal leaves out what a person does on the real server.',
+  });
+  let digest = existing === null ? null : hash('sha256', readFileSync(path));
+  const save = async (rehearsed: Rehearsed): Promise<void> => {
+    const text = texts.runbook(untriedOf(rehearsed));
+    if (hash('sha256', text) === digest) return;
+    digest = saveRunbook(path, text, digest);
+    if (existing === null)
+      await folder.added.add({ path, digest: folder.added.plan(path).digest, link: true, sign: false, by });
+  };
+  for (const [file, text] of texts.beside) saveBeside(file, text);
+  const reason = plan.cannotRehearse ?? (request.rehearse === false ? 'The rehearsal was declined.' : null);
+  const programs = plan.steps.filter(({ modes }) => modes === undefined).map(({ id }) => [id, 0] as const);
+  await save(reason === null ? { rehearsal: null, untried: null, worked: new Map(programs) } : notRehearsed(reason));
+  if (reason !== null) return notRehearsed(reason);
+  request.onStage?.('Rehearsing the runbook');
+  const typed = backups.flatMap(({ passphraseFor: name, passphrase }) =>
+    name === null || passphrase === undefined ? [] : [[name, Buffer.from(passphrase).toString('utf8')] as const],
+  );
+  const { signal = new AbortController().signal } = request;
+  const rehearsed = await rehearseSaved(folder, { path, by, typed: Object.fromEntries(typed), signal });
+  await save(rehearsed);
+  const left = untriedOf(rehearsed);
+  return { ...rehearsed, untried: left.steps.length === 0 ? rehearsed.untried : left.why };
+}
+
+/** A live run needs their results. No place is contacted: the person has not read the files yet. */
+async function checkPrograms(folder: DataFolder, path: string): Promise<void> {
   const { runbook } = folder.library.find(path);
-  const [result] = folder.readiness.recordProof(runbook, CHECK_ID, tried.proof).checks;
+  const only = runbook.checks
+    .filter(({ follows, block }) => follows !== undefined && block.kind === 'tool')
+    .map(({ id }) => id);
+  if (only.length > 0) await runReadinessChecks(folder, runbook, { only });
+}
+
+function saveBeside(path: string, text: string): void {
+  withDiskErrors('saving the system file', () => {
+    if (existsSync(path)) writeFileDurably(realpathSync(path), text, statSync(path).mode & 0o777);
+    else writeFileDurably(path, text, 0o644);
+  });
+}
+
+function describeKept(
+  { library, readiness, added }: DataFolder,
+  { id, path, systemPath }: SystemContent,
+  backups: readonly PlannedBackup[],
+  { worked, untried, rehearsal }: Rehearsed,
+): KeptRunbook {
+  const { runbook } = library.find(path);
+  const ends = backups.map(({ name, entry, proof }) => {
+    const check = checkIdOfBackup(name, entry);
+    // Of a dump with several databases, the one with the checks may have been left out.
+    if (!runbook.checks.some((one) => one.id === check)) return null;
+    const result = readiness.recordProof(runbook, check, proof).checks.find((one) => one.id === check);
+    return isProven(proof.outcome) ? (result?.expires_at ?? null) : null;
+  });
+  const [proof, ...others] = backups.map((one) => one.proof);
+  if (proof === undefined) throw new Error('A system was saved without a backup.');
   return {
-    id,
-    path,
-    untried,
-    rehearsal,
-    title: runbook.front.title,
-    steps: plan.steps.map((step) => ({
-      id: step.id,
-      title: step.title,
-      command: commandOf(step),
-      tried: worked.has(step.id),
-      took_ms: worked.get(step.id) ?? null,
+    ...{ id, path, untried, rehearsal, proof, other_proofs: others, title: runbook.front.title },
+    files: [systemPath, path].map((file) => ({ path: file, text: readFileSync(file, 'utf8') })),
+    sign_path: added.list().find(({ runbooks }) => runbooks.some((one) => one.path === path))?.from ?? path,
+    steps: runbook.steps.map(({ id: step, title, block }) => ({
+      ...{ id: step, title, command: commandsOf(block) },
+      tried: worked.has(step),
+      took_ms: worked.get(step) ?? null,
     })),
-    proof: tried.proof,
-    good_until: isProven(tried.proof.outcome) ? (result?.expires_at ?? null) : null,
+    good_until: ends.includes(null) ? null : (ends[0] ?? null),
   };
 }
 
-/** A limit or a name can be more than the format takes. */
-function requireValid(text: string, path: string): void {
-  const fault = parseRunbook(Buffer.from(text), path).findings.find(({ severity }) => severity === 'error');
-  if (fault !== undefined) throw new EngineError('refused', `Nothing was saved. ${fault.message}`, { hint: fault.fix });
-}
-
-/** The text is that of a success, so that a rehearsal that succeeds is one of the very bytes that are saved. */
-async function rehearsePlan(
-  folder: DataFolder,
-  request: KeepRequest,
-  content: RunbookContent,
-  plan: RestorePlan,
-  file: string,
-): Promise<Rehearsed> {
-  if (plan.cannotRehearse !== undefined) return notRehearsed(plan.cannotRehearse);
-  if (request.rehearse === false) return notRehearsed('The rehearsal was declined.');
-  request.onStage?.('Rehearsing the commands of the runbook');
-  const { passphrase, signal = new AbortController().signal } = request;
-  const programs = new Set(plan.steps.filter(({ modes }) => modes === undefined).map(({ id }) => id));
-  const byHand =
-    programs.size === plan.steps.length ? null : 'A rehearsal leaves out what a person does on the real server.';
-  const name = content.proof.backup.source.key_file === undefined ? BACKUP_SECRET : KEY_PASSPHRASE;
-  const typed = passphrase === undefined ? null : { name, value: Buffer.from(passphrase).toString('utf8') };
-  const rehearsed = await rehearseDraft(folder, {
-    file,
-    text: writeRunbook(content, plan, programs, byHand),
-    by: content.owner,
-    typed,
-    signal,
-  });
-  return { ...rehearsed, untried: rehearsed.untried ?? byHand };
-}
-
-function commandOf(step: PlannedStep): string {
-  if ('confirm' in step) return '';
-  const { run = [], pipe = [run], stdin } = step;
+/** One a line. */
+function commandsOf(block: StepBlock): string {
   const show = (word: string): string => (/[\s"']/u.test(word) ? formatCommand([word]) : word);
-  const input = stdin !== undefined && 'file' in stdin ? ` < ${stdin.file}` : '';
-  return pipe.map((argv, index) => `${argv.map(show).join(' ')}${index === 0 ? input : ''}`).join(' | ');
+  const lines = [...(block.kind === 'run' ? [block] : []), ...actionsOf(block)].map(
+    ({ run = [], pipe = [run], stdin }) => {
+      const input = stdin !== undefined && 'file' in stdin ? ` < ${stdin.file}` : '';
+      return pipe.map((argv, index) => `${argv.map(show).join(' ')}${index === 0 ? input : ''}`).join(' | ');
+    },
+  );
+  return lines.filter((line) => line !== '').join('\n');
 }

@@ -94,6 +94,6 @@ export async function detectCipher(
     ? 'Name the variable as FILE#VARIABLE, and check the column.'
     : 'Check the key file and the column.';
   throw new EngineError('bad', `Nothing was saved: ${what} the stored secrets.`, {
-    hint: `${first} AES-256-GCM, ChaCha20-Poly1305, Fernet and openssl enc (24 characters or more) are recognised. For another format, save without the key and add "key" to the check in the runbook.`,
+    hint: `${first} AES-256-GCM, ChaCha20-Poly1305, Fernet and openssl enc (24 characters or more) are recognised. For another format, save without the key and add "app_key" to the backup in the system file.`,
   });
 }

@@ -4,15 +4,13 @@ import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { isFolder } from '../../base/files/file-access.ts';
-import { BACKUP_SECRET } from '../../proof/backup/probe-for.ts';
 import { isS3Address } from '../../proof/backup/sources/s3/s3-address.ts';
 import type { BackupInput, RestoreFacts } from './restore-plan.ts';
 import { awsCommand } from '../../proof/backup/stock/fetch-commands.ts';
 import { gpgUnlock, hasAgeIdentity, through, throughLayer } from '../../proof/backup/stock/layer-commands.ts';
 
-export const KEY_FILE = `{{secret_file:${BACKUP_SECRET}}}`;
-export const KEY_PASSPHRASE = `${BACKUP_SECRET}_passphrase`;
-export const AWS_VARIABLES = [
+const fileOf = (secret: string): string => `{{secret_file:${secret}}}`;
+const AWS_VARIABLES = [
   'AWS_PROFILE',
   'AWS_ACCESS_KEY_ID',
   'AWS_SECRET_ACCESS_KEY',
@@ -102,7 +100,7 @@ function openLayer(input: BackupInput, layer: string, facts: RestoreFacts): Back
       hint: 'Write its runbook with: blackstart runbook new',
     });
   if (layer === 'gpg' && source.key_file !== undefined) return openGpgByKey(input, facts);
-  if (layer !== 'age' || hasAgeIdentity(cipher)) return throughLayer(input, layer, cipher, KEY_FILE);
+  if (layer !== 'age' || hasAgeIdentity(cipher)) return throughLayer(input, layer, cipher, fileOf(facts.secret));
   const file = '{{work}}/decrypted';
   return withWorkFolder({
     ...input,
@@ -116,7 +114,7 @@ function openLayer(input: BackupInput, layer: string, facts: RestoreFacts): Back
   });
 }
 
-function openGpgByKey(input: BackupInput, { hasPassphrase }: RestoreFacts): BackupInput {
+function openGpgByKey(input: BackupInput, { secret, hasPassphrase }: RestoreFacts): BackupInput {
   const gpg = ['gpg', '--batch', '--homedir={{keyring}}'];
   const keyring = {
     type: 'string',
@@ -124,10 +122,13 @@ function openGpgByKey(input: BackupInput, { hasPassphrase }: RestoreFacts): Back
     rehearsal: '{{scratch.dir.path}}',
     prompt: 'Folder of GnuPG; the key stays there',
   } as const;
-  const steps = [...input.steps, { title: 'Import the key', id: 'import-key', run: [...gpg, '--import', KEY_FILE] }];
+  const steps = [
+    ...input.steps,
+    { title: 'Import the key', id: 'import-key', run: [...gpg, '--import', fileOf(secret)] },
+  ];
   return through({ ...input, steps, params: { ...input.params, keyring }, scratch: TEMPORARY_FOLDER }, [
     ...gpg,
-    ...(hasPassphrase ? gpgUnlock(`{{secret_file:${KEY_PASSPHRASE}}}`) : []),
+    ...(hasPassphrase ? gpgUnlock(fileOf(`${secret}_passphrase`)) : []),
     '--decrypt',
   ]);
 }

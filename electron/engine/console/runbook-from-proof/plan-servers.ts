@@ -1,25 +1,17 @@
-/** Restores into a database server. Each begins with a step that fails where data would be overwritten. */
+/** Restores of a whole server. Each begins with a step that fails where data would be overwritten. */
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { Param } from '../../../contract/front-matter.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
-import { isFolder } from '../../base/files/file-access.ts';
-import { firstBytes } from '../../proof/backup/layers/detect-encryption.ts';
 import { folderOptions, restoreByMongorestore } from '../../proof/backup/contents/mongodb/restore-mongodump.ts';
-import { type BackupInput, countStep, type PlannedStep, type RestoreFacts, type RestorePlan } from './restore-plan.ts';
-import { createMariaDbDatabase, mariaDb, restoreMysqlSql } from '../../proof/backup/contents/mariadb/mariadb-client.ts';
-import { createDatabase, POSTGRES_ROLES } from '../../proof/backup/contents/postgres/postgres-client.ts';
-import {
-  restoreArchive,
-  restoreServerSql,
-  restoreSql,
-} from '../../proof/backup/formats/postgres-dump/postgres-dump-commands.ts';
+import { type BackupInput, type CommandStep, countStep, type RestoreFacts, type RestorePlan } from './restore-plan.ts';
+import { mariaDb, restoreMysqlSql } from '../../proof/backup/contents/mariadb/mariadb-client.ts';
+import { POSTGRES_ROLES } from '../../proof/backup/contents/postgres/postgres-client.ts';
+import { pgBackRestRestore } from '../../proof/backup/formats/pgbackrest/pgbackrest-commands.ts';
+import { restoreServerSql } from '../../proof/backup/formats/postgres-dump/postgres-dump-commands.ts';
+import { isS3Address } from '../../proof/backup/sources/s3/s3-address.ts';
+import { TEMPORARY_FOLDER } from './plan-input.ts';
 
-const CREATE = {
-  title: 'Create the database',
-  id: 'create',
-  prose: 'This fails if the database exists, so nothing is overwritten. Do not skip it: start again with another name.',
-};
 const REQUIRE_EMPTY = {
   title: 'Check that the server is empty',
   id: 'empty',
@@ -29,24 +21,28 @@ const REQUIRE_EMPTY = {
 const RESTORE = { title: 'Restore the dump', id: 'restore' };
 const hasTables = (run: string[]) => [{ title: 'Tables came back', run, expect: { number: { min: 1 } } }];
 
-/** The pattern keeps out what SQL or a connection string would read as more than a name. */
-function databaseParam({ system, layout }: RestoreFacts): Record<string, Param> {
-  if (layout.database !== null) return {};
-  return {
-    database: {
-      type: 'string',
-      default: system.replaceAll('-', '_'),
-      rehearsal: 'rehearsal',
-      pattern: '^[\\w-]+$',
-      confirm: true,
-      prompt: 'Name of the new database',
-    },
-  };
-}
+export const POSTGRES_SERVER = {
+  host: { type: 'host', default: 'localhost', confirm: true, prompt: 'Server to restore onto' },
+  port: { type: 'int', default: 5432, prompt: 'Its port' },
+  user: {
+    type: 'string',
+    default: 'postgres',
+    pattern: '^[\\w.@-]+$',
+    prompt: 'Its superuser (password from ~/.pgpass)',
+  },
+} as const;
 
-function databaseOf({ layout }: RestoreFacts): string {
-  return layout.database === null ? '{{database}}' : escapeTemplate(layout.database);
-}
+export const MYSQL_LOGIN = { confirm: true, prompt: 'Option file with host, user and password under [client]' };
+
+export const newFolderParam = (path: string): Param => ({
+  type: 'string',
+  default: escapeTemplate(path),
+  pattern: '^(/|[A-Za-z]:)',
+  confirm: true,
+  prompt: 'Full path of a new folder to restore into',
+});
+
+const databaseOf = ({ layout }: RestoreFacts): string => escapeTemplate(layout.database ?? '');
 
 export function planPostgres(facts: RestoreFacts, input: BackupInput): RestorePlan {
   const { layout, proof } = facts;
@@ -59,63 +55,31 @@ export function planPostgres(facts: RestoreFacts, input: BackupInput): RestorePl
     prose: 'Roles that exist stay as they are. New ones cannot log in until you allow it with ALTER ROLE.',
     run: POSTGRES_ROLES.create(layout.accounts.map(escapeTemplate)),
   };
-  const steps: PlannedStep[] = [
-    layout.database === null
-      ? { ...CREATE, run: createDatabase('{{database}}') }
-      : { ...REQUIRE_EMPTY, run: ['psql', '-XAt', '--dbname=postgres', '-c', inUse] },
+  const steps: CommandStep[] = [
+    { ...REQUIRE_EMPTY, run: ['psql', '-XAt', '--dbname=postgres', '-c', inUse] },
     ...(layout.accounts.length === 0 || proof.backup.engine === 'postgres-dumpall' ? [] : [roles]),
-    { ...restorePostgres(facts, input), verify: hasTables([...ask, 'SELECT count(*) FROM pg_stat_user_tables']) },
+    {
+      ...RESTORE,
+      prose: 'sed leaves out what fails on a new server. Roles in the dump get their old passwords back.',
+      ...restoreServerSql(input, '{{user}}'),
+      verify: hasTables([...ask, 'SELECT count(*) FROM pg_stat_user_tables']),
+    },
     countStep(facts, ask),
   ];
+  const { host, port, user } = POSTGRES_SERVER;
   return {
     params: {
-      host: {
-        type: 'host',
-        default: 'localhost',
-        rehearsal: '{{scratch.pg.host}}',
-        confirm: true,
-        prompt: 'Server to restore onto',
-      },
-      port: { type: 'int', default: 5432, rehearsal: '{{scratch.pg.port}}', prompt: 'Its port' },
-      user: {
-        type: 'string',
-        default: 'postgres',
-        rehearsal: '{{scratch.pg.user}}',
-        pattern: '^[\\w.@-]+$',
-        prompt: 'Its superuser (password from ~/.pgpass)',
-      },
-      ...databaseParam(facts),
+      host: { ...host, rehearsal: '{{scratch.pg.host}}' },
+      port: { ...port, rehearsal: '{{scratch.pg.port}}' },
+      user: { ...user, rehearsal: '{{scratch.pg.user}}' },
     },
     scratch: { pg: { kind: 'postgres', database: 'postgres', offline: true } },
     steps: steps.map((step) => ({ ...step, env: { PGHOST: '{{host}}', PGPORT: '{{port}}', PGUSER: '{{user}}' } })),
   };
 }
 
-function restorePostgres({ proof, layout }: RestoreFacts, input: BackupInput): PlannedStep {
-  if (proof.backup.engine === 'postgres-custom') {
-    const prose = 'Everything then belongs to the user who restores. Give your application its rights afterwards.';
-    const { at = '' } = proof.copy;
-    // pg_restore refuses several jobs for its tar format
-    const isParallel =
-      input.stages.length === 0 &&
-      input.file === '{{backup}}' &&
-      (isFolder(at) || firstBytes(at).toString('latin1', 0, 5) === 'PGDMP');
-    return { ...RESTORE, prose, ...restoreArchive(input, '{{database}}', isParallel ? ['--jobs=4'] : []) };
-  }
-  if (layout.database === null) {
-    const dropsFirst = proof.evidence['drops_first'] === true;
-    const prose = 'sed leaves out what the dump removes first, because a new database does not have it.';
-    return { ...RESTORE, ...(dropsFirst ? { prose } : {}), ...restoreSql(input, '{{database}}', dropsFirst) };
-  }
-  return {
-    ...RESTORE,
-    prose: 'sed leaves out what fails on a new server. Roles in the dump get their old passwords back.',
-    ...restoreServerSql(input, '{{user}}'),
-  };
-}
-
 export function planMariaDb(facts: RestoreFacts, input: BackupInput): RestorePlan {
-  const { database, accounts } = facts.layout;
+  const { accounts } = facts.layout;
   const login = ['--defaults-file={{login}}'];
   const client = mariaDb(login);
   const inside = [...client, `--database=${databaseOf(facts)}`];
@@ -128,29 +92,19 @@ export function planMariaDb(facts: RestoreFacts, input: BackupInput): RestorePla
     prose: 'New accounts are locked. Set a password before you unlock one.',
     run: [...client, '-e', accounts.map(escapeTemplate).map(provide).join(' ')],
   };
+  const file = escapeTemplate(join(homedir(), '.my.cnf'));
   return {
-    params: {
-      login: {
-        type: 'file',
-        default: escapeTemplate(join(homedir(), '.my.cnf')),
-        rehearsal: '{{scratch.db.options}}',
-        confirm: true,
-        prompt: 'Option file with host, user and password under [client]',
-      },
-      ...databaseParam(facts),
-    },
+    params: { login: { type: 'file', default: file, rehearsal: '{{scratch.db.options}}', ...MYSQL_LOGIN } },
     scratch: { db: { kind: 'mariadb' } },
     steps: [
-      database === null
-        ? { ...CREATE, run: createMariaDbDatabase(login, '{{database}}') }
-        : {
-            ...REQUIRE_EMPTY,
-            run: [...client, '-Ne', `${tables} NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')`],
-          },
+      {
+        ...REQUIRE_EMPTY,
+        run: [...client, '-Ne', `${tables} NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')`],
+      },
       ...(accounts.length === 0 ? [] : [definers]),
       {
         ...RESTORE,
-        ...restoreMysqlSql(input, login, database === null ? '{{database}}' : null),
+        ...restoreMysqlSql(input, login, null),
         verify: hasTables([...inside, '-Ne', `${tables} = database()`]),
       },
       countStep(facts, [...inside, '-Ne']),
@@ -180,5 +134,47 @@ export function planMongoDb({ proof }: RestoreFacts, input: BackupInput): Restor
       { ...RESTORE, ...program, verify: hasTables(count), modes },
     ],
     cannotRehearse: 'A rehearsal has no scratch MongoDB. Try the runbook live on a test server.',
+  };
+}
+
+export function planPgBackRest({ proof: { backup, evidence }, folder, secret }: RestoreFacts): RestorePlan {
+  const stanza = typeof evidence['stanza'] === 'string' ? evidence['stanza'] : '';
+  const isRemote = isS3Address(backup.pattern);
+  const repository = isRemote ? null : escapeTemplate(backup.pattern);
+  const env = { PGBACKREST_REPO1_CIPHER_TYPE: 'aes-256-cbc', PGBACKREST_REPO1_CIPHER_PASS: { secret } };
+  const steps: CommandStep[] = [
+    {
+      title: 'Create the folder',
+      id: 'create',
+      prose:
+        'This fails if the folder exists, so nothing is overwritten. Do not skip it: start again with another folder.',
+      run: ['mkdir', '-m', '700', '{{folder}}'],
+    },
+    {
+      title: 'Create the folders of the server',
+      id: 'folders',
+      run: ['mkdir', '-m', '700', '{{folder}}/data', '{{folder}}/tablespaces'],
+    },
+    {
+      title: 'Restore the newest backup',
+      id: 'restore',
+      run: pgBackRestRestore(repository, escapeTemplate(stanza), '{{folder}}'),
+      ...(backup.cipher === undefined ? {} : { env }),
+      verify: [{ file: '{{folder}}/data/global/pg_control', exists: true }],
+    },
+    {
+      title: 'Start PostgreSQL',
+      id: 'start',
+      prose:
+        'Give the folder to the account of PostgreSQL. The server reads its log from the repository, so it needs the same access and passphrase. Archiving is off until you switch it on.',
+      confirm: 'I started PostgreSQL on {{folder}}/data, and its recovery has ended.',
+      modes: { rehearsal: 'simulate' },
+    },
+  ];
+  return {
+    params: { folder: { ...newFolderParam(folder), rehearsal: '{{scratch.dir.path}}/restored' } },
+    scratch: TEMPORARY_FOLDER,
+    steps,
+    ...(isRemote ? { cannotRehearse: 'pgBackRest needs the object store and its keys in pgbackrest.conf.' } : {}),
   };
 }

@@ -6,6 +6,7 @@ import { unitsOf, type BackupProof, type CountedTable, ownTables } from '../../.
 import { HOUR_MS } from '../../../contract/wording.ts';
 import { FORMATS } from '../../proof/backup/formats.ts';
 import { isPassingTable } from '../../proof/backup/comparison/comes-and-goes.ts';
+import { withoutDates } from '../../proof/backup/copies/series.ts';
 
 const MOST_COUNTED = 3;
 const MOST_NOT_EMPTY = 4;
@@ -105,7 +106,8 @@ export function toAssertions({ backup, tables }: BackupProof, checks: readonly P
     return [
       {
         title,
-        query,
+        // The files of tomorrow's copy may lie in a folder with another date.
+        query: unitsOf(backup).item === 'file' ? withoutDates(query) : query,
         ...(check.kind === 'entry-age' ? { max_age: formatHours(check.limit) } : { number: { min: check.limit } }),
       },
     ];

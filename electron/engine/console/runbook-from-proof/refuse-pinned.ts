@@ -1,4 +1,4 @@
-/** restic selects snapshots only by an exact path, host or tag. With a date in it, a runbook would stay on one snapshot. */
+/** With a date in its stanza or in a check, a runbook would stay on one snapshot of restic. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { isDated } from '../../proof/backup/copies/series.ts';
@@ -11,11 +11,7 @@ export function refusePinnedSnapshot(
   if (backup.engine !== 'restic') return;
   const { stanza } = backup.source;
   const hasDatedPath = [evidence['paths']].flat().some((path) => typeof path === 'string' && isDated(path));
-  if (
-    stanza !== undefined &&
-    stanza !== evidence['host'] &&
-    (isDated(stanza) || (hasDatedPath && stanza.includes('*')))
-  )
+  if (stanza !== undefined && stanza !== evidence['host'] && isDated(stanza))
     throw new EngineError(
       'refused',
       `Nothing was saved: the name ${stanza} changes with the date, so a runbook could not restore the newest snapshot.`,

@@ -1,4 +1,4 @@
-/** The restore of one backup as parts of a runbook. Texts in a plan are templates, so names from outside are escaped. */
+/** A restore by stock commands, for what the `restore` step cannot do. Texts in a plan are templates, so names from outside are escaped. */
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { FrontMatter } from '../../../contract/front-matter.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
@@ -10,20 +10,21 @@ import type { DumpLayout } from './dump-layout.ts';
 export interface RestoreFacts {
   proof: BackupProof;
   layout: DumpLayout;
-  system: string;
-  /** Folder of the runbook. */
-  into: string;
+  /** Where files go, unless a run names another folder. */
+  folder: string;
   /** The kept counts of rows that hold now. */
   counts: readonly QueryAssertion[];
+  /** The name of the secret that opens the backup. */
+  secret: string;
   hasPassphrase: boolean;
 }
 
-export type PlannedStep = { title: string; prose?: string } & (
-  Omit<StepOf<'run'>, 'kind'> | Omit<StepOf<'manual'>, 'kind'>
+export type CommandStep = { title: string; prose?: string } & (
+  Omit<StepOf<'run'>, 'kind' | 'actions' | 'at'> | Omit<StepOf<'manual'>, 'kind' | 'at'>
 );
 
 export interface RestorePlan extends Pick<FrontMatter, 'params' | 'scratch' | 'env_pass'> {
-  steps: PlannedStep[];
+  steps: CommandStep[];
   /** Why no rehearsal can run by itself. */
   cannotRehearse?: string;
 }
@@ -31,10 +32,16 @@ export interface RestorePlan extends Pick<FrontMatter, 'params' | 'scratch' | 'e
 /** With the way to the plain content of the newest copy. */
 export interface BackupInput extends RestorePlan, StockInput {}
 
+/** A backup that is too large for this laptop was not timed, so a slow disk is assumed: 10 MB a second. */
+export function budgetOf({ evidence }: BackupProof): string {
+  const expectedMs = Number(evidence['projected_ms'] ?? Number(evidence['size'] ?? 0) / 10_000);
+  return `${Math.max(5, Math.ceil((2 * expectedMs) / 60_000))}m`;
+}
+
 const MOST_COUNTS = 3;
 
 /** @param ask the client's command, to which the query is added */
-export function countStep({ counts, proof }: RestoreFacts, ask: readonly string[]): PlannedStep {
+export function countStep({ counts, proof }: RestoreFacts, ask: readonly string[]): CommandStep {
   const largest: QueryAssertion = { query: proof.tables[0]?.query ?? '' };
   const [first = largest, ...rest] = counts.slice(0, MOST_COUNTS);
   const run = ({ query }: QueryAssertion): string[] => [...ask, escapeTemplate(query)];

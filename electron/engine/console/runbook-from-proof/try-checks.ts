@@ -3,6 +3,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { KnownSecret, ProposedCheck } from '../../../contract/proposed-check.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { BackupEvidence } from '../../../contract/readiness.ts';
+import { durationSeconds } from '../../../contract/scalars.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import type { ProofRequest } from '../../proof/prove/proofs.ts';
 import { type BackupProbe, QueryFailed } from '../../proof/examine/probe.ts';
@@ -13,31 +14,36 @@ import { type DumpLayout, readDumpLayout } from './dump-layout.ts';
 import { APP_SECRET, detectCipher, plantedRowAssertion, storedSecretQuery } from './known-secret.ts';
 import { formatHours, toAssertions } from './propose-checks.ts';
 
-export interface ChecksRequest extends Pick<ProofRequest, 'passphrase' | 'signal' | 'onProgress'> {
+export interface BackupToKeep extends Pick<ProofRequest, 'passphrase'> {
   proof: BackupProof;
   /** Those that are not ticked are left out. */
   checks: readonly ProposedCheck[];
   knownSecret?: KnownSecret | undefined;
 }
 
-interface TriedChecks {
-  proof: BackupProof;
+export type Progress = Pick<ProofRequest, 'signal' | 'onProgress'>;
+
+/** Its `proof` is the one with the checks, and its `checks` are those that were ticked. */
+export interface TriedBackup extends BackupToKeep {
+  /** The proof that the person saw. */
+  asked: BackupProof;
   layout: DumpLayout;
   appKey: AppKeySource | undefined;
-  questions: Pick<BackupProbe, 'assert' | 'key' | 'max_age'>;
+  questions: Pick<BackupProbe, 'assert' | 'key' | 'max_age' | 'holds'>;
 }
 
 /** A check that fails is a result. @throws EngineError `bad` when the copy does not restore, or the known secret is not found */
 export async function tryChecks(
   { proofs }: DataFolder,
-  request: ChecksRequest,
-  about: { by: string; runbook: string },
-): Promise<TriedChecks> {
+  request: BackupToKeep & Progress,
+  system: { runbook: string; rpo: string | null; holds: string[] },
+): Promise<TriedBackup> {
   const { proof: first, knownSecret, passphrase, signal, onProgress } = request;
   const ticked = request.checks.filter((check) => check.ticked);
   const planted = plantedRow(first, knownSecret);
   const assert = [...toAssertions(first, ticked), ...planted];
-  const [max_age] = ticked.filter(({ kind }) => kind === 'copy-age').map(({ limit }) => formatHours(limit));
+  const max_age = ageBelowRpo(ticked, system.rpo);
+  const holds = system.holds.length === 0 ? undefined : system.holds;
   const { source, pattern, engine } = first.backup;
   // a given name would hide whether the dump creates its database by itself
   const database =
@@ -48,7 +54,7 @@ export async function tryChecks(
   const common = {
     backup,
     fullSize: full === size ? undefined : full,
-    by: about.by,
+    by: first.by,
     passphrase,
     signal,
     onProgress,
@@ -59,10 +65,10 @@ export async function tryChecks(
     const layouts: DumpLayout[] = [];
     const proof = await proofs.prove({
       ...common,
-      ...about,
+      runbook: system.runbook,
       assert,
       key,
-      check: { max_age },
+      check: { max_age: max_age ?? system.rpo ?? undefined, holds },
       isTimed: true, // for the time limits of the runbook's steps
       whileRestored: async (query) => void layouts.push(await readDumpLayout(backup, query)),
     });
@@ -75,13 +81,20 @@ export async function tryChecks(
     // the runbook finds its copies by the pattern that was asked here
     return {
       proof: { ...proof, backup: { ...proof.backup, pattern } },
-      layout,
-      appKey,
-      questions: { max_age, assert: assert.length === 0 ? undefined : assert, key },
+      ...{ asked: first, checks: ticked, appKey, passphrase, layout },
+      questions: { max_age, holds, assert: assert.length === 0 ? undefined : assert, key },
     };
   } finally {
     secrets.forgetAll();
   }
+}
+
+/** A backup without an age of its own may be as old as the system's RPO, and never older. */
+function ageBelowRpo(checks: readonly ProposedCheck[], rpo: string | null): string | undefined {
+  const hours = checks.find(({ kind }) => kind === 'copy-age')?.limit;
+  return hours === undefined || (rpo !== null && hours * 3_600 >= durationSeconds(rpo))
+    ? undefined
+    : formatHours(hours);
 }
 
 function notRestored({ summary }: BackupProof): EngineError {

@@ -7,7 +7,9 @@ import type { ProofView } from '../../../contract/prove-methods.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { saveRunbook } from '../../runbooks/authoring/save-runbook.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
-import { keepProof, placeRunbook } from '../runbook-from-proof/keep-proof.ts';
+import { checkKeepRequest, keepProofs } from '../runbook-from-proof/keep-proof.ts';
+import { offerParts } from '../runbook-from-proof/offer-parts.ts';
+import { listOwnSystems } from '../runbook-from-proof/own-systems.ts';
 import { proposeChecks } from '../runbook-from-proof/propose-checks.ts';
 import { normalizeWords } from '../nightly/auditor-pick.ts';
 import { signProofPage } from '../../reports/signed-pages/proof-page.ts';
@@ -55,12 +57,14 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
       });
       return {};
     },
-    'prove.keep': ({ id, checks, secret, name, into: typed, rehearse }) => {
+    'prove.keep': ({ id, checks, secret, name, into: typed, answers, rehearse }) => {
       const [proof, into] = [proofs.get(id), resolveTypedPath(typed)];
       const knownSecret = secret && { ...secret, key_file: secret.key_file && resolveTypedPath(secret.key_file) };
-      placeRunbook(folder, name, into); // a name that is taken is refused while the form is still open
+      const request = { name, into, answers, rehearse, backups: [{ proof, checks, knownSecret }] };
+      checkKeepRequest(folder, request); // a name that is taken is refused while the form is still open
       worker.start({ task: 'keep', ...about(proof) }, async (task) => {
-        const runbook = await keepProof(folder, { ...task, proof, checks, knownSecret, name, into, rehearse });
+        const backups = [{ proof, checks, knownSecret, passphrase: task.passphrase }];
+        const runbook = await keepProofs(folder, { ...task, ...request, backups });
         kept.set(runbook.proof.id, runbook);
         publisher.emit({ event: 'runbooks.changed' });
         return runbook.proof.id;
@@ -101,6 +105,8 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
         proof,
         runbook,
         proposed: isProven(proof.outcome) ? proposeChecks(proof) : [],
+        parts: offerParts(proof),
+        systems: runbook === null ? listOwnSystems(folder) : [],
         folder: join(homedir(), 'runbooks'),
         kept: runbook === null ? null : (kept.get(id) ?? null),
         search: searches.get(id) ?? null,

@@ -231,7 +231,7 @@ function senselessLevel(probe: BackupProbe): string | null {
 
 function withCounts(
   found: ProbeResult,
-  { amount, isOnlyRoles, databases, amountsByDatabase }: RestoredContent,
+  { amount, isOnlyRoles, databases, roots, amountsByDatabase }: RestoredContent,
 ): ProbeResult {
   if (found.evidence['reason'] === 'cancelled') return { ...found, summary: 'The proof was cancelled.' };
   if (found.outcome === 'unknown') return found;
@@ -244,6 +244,10 @@ function withCounts(
   return {
     outcome: isOnlyRoles && found.outcome === 'pass' ? 'warn' : found.outcome,
     summary: sentences.join(' '),
-    evidence: { ...found.evidence, ...(databases.length <= 1 ? {} : { databases: [...databases] }) },
+    evidence: {
+      ...found.evidence,
+      ...(databases.length <= 1 ? {} : { databases: [...databases] }),
+      ...(roots.length === 0 ? {} : { roots: [...roots] }),
+    },
   };
 }

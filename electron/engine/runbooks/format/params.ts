@@ -173,6 +173,8 @@ function pick(param: Param, candidates: readonly string[]): string | undefined {
 
 /** @param own the text comes from the runbook, so built-ins in it are filled; what an operator types is never expanded */
 function checkText(param: Param, text: string, own: boolean, mode: Mode, context: Context): Checked {
+  // A path with an empty default may be left out.
+  if (text === '' && param.default === '' && (param.type === 'file' || param.type === 'directory')) return good(text);
   const names = own ? variablesIn(text) : [];
   if (names.some((name) => name.startsWith('scratch.') || !Object.hasOwn(context.builtIns, name)))
     return { ok: true, value: text };

@@ -16,7 +16,6 @@ import { noSteps } from './outline-findings.ts';
 import { readPart } from './parts.ts';
 import { repeated } from './rules/identity-rules.ts';
 import { STRUCTURE_RULES } from './rules/structure-rules.ts';
-import { FORMER_FILE } from './system/read-system.ts';
 import { withSystemNames } from './system/shared-values.ts';
 
 /** A runbook as it is used, or why it cannot be. */
@@ -65,9 +64,9 @@ export function parseRunbook(bytes: Uint8Array, path: string, readBeside = readB
   const { draft, findings, id, parts: blocks, lookup, ownParams } = new Assembly(outline, path, readBeside).finish();
   const { system } = lookup;
   const passedOver: Record<string, string> = {};
+  const ownFiles = [system?.file, system?.compose?.file, system?.formerFile];
   for (const [file, digest] of Object.entries(lookup.digests))
-    (digest !== '' && [system?.file, system?.compose?.file, FORMER_FILE].includes(file) ? included : passedOver)[file] =
-      digest;
+    (digest !== '' && ownFiles.includes(file) ? included : passedOver)[file] = digest;
   const digests = Object.values(included);
   const sha256 = digests.length === 0 ? ofFile : hash('sha256', [ofFile, ...digests].join('\n'));
   const finished = (runbook: Runbook, ownDefaults: object = {}): Runbook => {

@@ -1,16 +1,24 @@
+/** Makes a system of a proof, or adds the proof to one. */
 import type { ProposedCheck } from '../../../../electron/contract/proposed-check.ts';
 import type { ProofView } from '../../../../electron/contract/prove-methods.ts';
+import { mayNeedSudo, proposeAnswers, proposeTarget } from '../../../../electron/contract/system-answers.ts';
 import { useNavigation } from '../../app/navigation.ts';
-import { CheckField, PassphraseField, TextField, usePassphrase } from '../../components/Fields.tsx';
+import { CheckField, PassphraseField, SelectField, TextField, usePassphrase } from '../../components/Fields.tsx';
 import { firstMissing, FormDialog, emptyToNull, useForm } from '../../components/FormDialog.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { PathField } from '../../components/PathField.tsx';
+import { type Answers, hasProblem, HostFields, type PartDraft, PartFields, ServiceFields } from './SystemFields.tsx';
 import { KEEP } from './texts.ts';
 import { useReopening } from './use-reopening.tsx';
 
 interface KeepForm {
+  /** The system that it is added to; empty for a new one. */
+  system: string;
   name: string;
   into: string;
+  answers: Answers;
+  /** By part. A place that nobody has typed follows the name and the host. */
+  changes: Record<string, Partial<PartDraft>>;
   rehearse: boolean;
   hasSecret: boolean;
   place: string;
@@ -20,21 +28,43 @@ interface KeepForm {
 /** By proof: a second try begins with the answers of the first. */
 const submitted = new Map<string, KeepForm>();
 
+function firstForm({ proof, folder }: ProofView): KeepForm {
+  const secret = { hasSecret: false, place: '', keyFile: '' };
+  const answers = { ...proposeAnswers([proof]), sudo: true };
+  return { system: '', name: proof.backup.name, into: folder, answers, changes: {}, rehearse: true, ...secret };
+}
+
+function partsOf({ parts }: ProofView, { system, name, into, answers, changes }: KeepForm): PartDraft[] {
+  const folder = (system || name).trim().toLowerCase().replace(/\W+/gu, '-');
+  return parts.map((part) => ({
+    ...part,
+    to: proposeTarget(part, folder, answers.host, into),
+    owner: '',
+    ...changes[part.id],
+  }));
+}
+
+function withSystem({ systems }: ProofView, { answers }: KeepForm, system: string): Partial<KeepForm> {
+  const own = systems.find(({ name }) => name === system);
+  const { host, via, sudo } = own ?? answers;
+  return { system, answers: { ...answers, extends: own !== undefined, host, via, sudo } };
+}
+
+function answersToSend({ answers }: KeepForm, chosen: readonly PartDraft[]) {
+  const { host, via, sudo } = answers;
+  const parts = chosen.map(({ id, to, owner }) => ({ id, to, owner }));
+  return { ...answers, via: host.trim() === '' ? '' : via, sudo: sudo && mayNeedSudo(host), parts };
+}
+
 export function KeepDialog({ view, checks, onClose }: { view: ProofView; checks: ProposedCheck[]; onClose(): void }) {
-  const { id, backup } = view.proof;
+  const { id } = view.proof;
   const { client } = useEngine();
   const { go } = useNavigation();
-  const { form, field } = useForm<KeepForm>(
-    submitted.get(id) ?? {
-      name: backup.name,
-      into: view.folder,
-      rehearse: true,
-      hasSecret: false,
-      place: '',
-      keyFile: '',
-    },
-  );
-  const { name, into, rehearse, hasSecret, place } = form;
+  const { form, field, put } = useForm<KeepForm>(() => submitted.get(id) ?? firstForm(view));
+  const { system, into, answers, changes, rehearse, hasSecret, place } = form;
+  const name = system || form.name;
+  const parts = partsOf(view, form);
+  const chosen = parts.filter(({ ticked }) => ticked);
   const keyFile = emptyToNull(form.keyFile) ?? undefined;
   const value = usePassphrase();
   const reopening = useReopening(view);
@@ -42,17 +72,25 @@ export function KeepDialog({ view, checks, onClose }: { view: ProofView; checks:
     submitted.set(id, form);
     await reopening.open();
     const secret = hasSecret ? { place: place.trim(), key_file: keyFile, value: value.take() || undefined } : undefined;
-    await client.call('prove.keep', { id, checks, name, into, secret, rehearse });
+    await client.call('prove.keep', { id, checks, name, into, secret, rehearse, answers: answersToSend(form, chosen) });
     go({ screen: 'proving' });
   });
   const missing = firstMissing(
     [name, KEEP.needName],
     [into, KEEP.needFolder],
+    [chosen.length > 0, KEEP.needPart],
+    [!hasProblem(answers, chosen), KEEP.needAnswers],
     [!hasSecret || place, KEEP.needPlace],
     [!hasSecret || keyFile !== undefined || value.isTyped, KEEP.needValue],
   );
+  const asking = { answers, onChange: field('answers').onChange };
+  const options = [
+    { value: '', label: KEEP.newSystem },
+    ...view.systems.map((one) => ({ value: one.name, label: one.name })),
+  ];
   return (
     <FormDialog
+      wide
       id={`keep ${id}`}
       title={KEEP.title}
       label={KEEP.submit}
@@ -60,10 +98,31 @@ export function KeepDialog({ view, checks, onClose }: { view: ProofView; checks:
       submit={keep}
       onClose={onClose}
     >
-      <p className="t2">{KEEP.what}</p>
-      <TextField autoFocus required label={KEEP.name} {...field('name')} />
-      <PathField folder required label={KEEP.folder} {...field('into')} />
+      <p className="t2">{system === '' ? KEEP.what : KEEP.whatIsAdded}</p>
+      {options.length > 1 && (
+        <SelectField
+          label={KEEP.system}
+          value={system}
+          options={options}
+          onChange={(one) => put(withSystem(view, form, one))}
+        />
+      )}
+      {system === '' && (
+        <div className="keep-pair">
+          <TextField autoFocus required label={KEEP.name} {...field('name')} />
+          <PathField folder required label={KEEP.folder} {...field('into')} />
+        </div>
+      )}
       {reopening.field}
+      <HostFields {...asking} />
+      {parts.map((part) => (
+        <PartFields
+          key={part.id}
+          part={part}
+          onChange={(change) => put({ changes: { ...changes, [part.id]: { ...changes[part.id], ...change } } })}
+        />
+      ))}
+      {system === '' && <ServiceFields {...asking} />}
       <CheckField label={KEEP.rehearse} {...field('rehearse')} />
       <CheckField label={KEEP.secret} {...field('hasSecret')} />
       {hasSecret && (

@@ -1,15 +1,27 @@
-import type { KeptRunbook } from '../../../../electron/contract/proposed-check.ts';
+/** The system that was saved: which steps have worked, and both files, to read and to sign. */
+import { useState } from 'react';
+import { describeTried, type KeptRunbook } from '../../../../electron/contract/proposed-check.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
+import { useQuery } from '../../engine-context.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
+import { AddRunbookDialog } from '../runbooks/AddRunbookDialog.tsx';
 import { KEPT } from './texts.ts';
 
-export function KeptCard({ kept: { id, title, path, steps, untried } }: { kept: KeptRunbook }) {
+export function KeptCard({ kept }: { kept: KeptRunbook }) {
+  const { id, title, steps, untried, files, sign_path } = kept;
+  const [isSigning, setIsSigning] = useState(false);
+  const { result, reload } = useQuery('runbook.added', {});
+  const isSigned = result?.added.find(({ from }) => from === sign_path)?.signature.state === 'signed';
+  const close = (): void => {
+    setIsSigning(false);
+    reload();
+  };
   return (
     <section className="card" aria-label={KEPT.title(title)}>
       <header>
         <h2 className="cut nw">{KEPT.title(title)}</h2>
-        <StatusWord badge state={KEPT.draft} />
+        <StatusWord badge state={isSigned ? KEPT.signed : KEPT.unsigned} />
         <span className="grow" />
         <Button look="quiet" to={{ screen: 'runbook', id }}>
           {KEPT.open}
@@ -21,23 +33,26 @@ export function KeptCard({ kept: { id, title, path, steps, untried } }: { kept: 
             <span className="t3 num">{index + 1}</span>
             <b className="med">{escapeInvisible(step.title)}</b>
             <span className={step.tried ? 't2' : 'tx c-amber'}>{KEPT.took(step)}</span>
-            {step.command !== '' && (
-              <div className="cmd" translate="no">
-                {escapeInvisible(step.command)
-                  .split(/\{\{(.+?)\}\}/u)
-                  .map((piece, at) => (
-                    <span key={at} className={at % 2 === 1 ? 'param' : undefined}>
-                      {piece}
-                    </span>
-                  ))}
-              </div>
-            )}
           </li>
         ))}
       </ol>
-      <p className="card-foot">
-        {untried === null && KEPT.worked} {KEPT.saved} <span className="mono s12">{escapeInvisible(path)}</span>
-      </p>
+      <div className="body stack s13">
+        {untried === null && <p className="t2">{describeTried(kept)}</p>}
+        {files.map(({ path, text }) => (
+          <details key={path} className="folded" open>
+            <summary className="mono anywhere">{escapeInvisible(path)}</summary>
+            <div className="cmd" translate="no">
+              {text.split(/\r?\n/u).map(escapeInvisible).join('\n')}
+            </div>
+          </details>
+        ))}
+        {!isSigned && (
+          <div className="row">
+            <Button onPress={() => setIsSigning(true)}>{KEPT.sign}</Button>
+          </div>
+        )}
+      </div>
+      {isSigning && <AddRunbookDialog path={sign_path} onClose={close} />}
     </section>
   );
 }

@@ -110,7 +110,7 @@ function Proof({ view, reload }: { view: ProofView; reload(): void }) {
   const timer = useQuery('timer.view', runbook === null ? null : {});
   const ticked = checks.filter((check) => check.ticked);
   const isGood = isRestored(proof);
-  const canKeep = isGood && runbook === null;
+  const canKeep = isGood && runbook === null && view.parts.length > 0;
   const until = kept?.good_until != null && Date.parse(kept.good_until) > now ? kept.good_until : null;
   const tree = proof.tree?.parts.length === 0 ? undefined : proof.tree;
   const levels = <Levels title={RESULT.copy(proof)} levels={ladderLevels(proof)} />;

@@ -244,21 +244,29 @@ export const RESULT = {
 
 export const KEEP = {
   checks: 'What must be true every time',
-  open: (count: number) => `Save ${pluralize(count, 'check', 'checks')} as a runbook…`,
+  open: (count: number) => `Make a system with ${pluralize(count, 'check', 'checks')}…`,
   limitOf: (title: string) => `Limit: ${title}`,
   unit: ({ unit, limit }: ProposedCheck) => (unit === 'hour' ? '' : `${unit}${limit === 1 ? '' : 's'}`),
   invalidLimit: ({ unit }: ProposedCheck) =>
     unit === 'hour' ? 'Enter hours or days, such as 36 hours.' : 'Enter a whole number above 0.',
   needLimits: 'Correct the marked limit.',
   found: (amount: string, holds: boolean) => `${holds ? 'now' : 'would fail now:'} ${amount}`,
-  title: 'Save the checks as a runbook',
-  what: 'Blackstart writes the checks and the restore commands. Then it restores the backup again to try them.',
+  title: 'Make a system of this backup',
+  what: 'Blackstart writes a system file and a runbook, rehearses it, and shows you both. You can add more backups later.',
+  whatIsAdded:
+    'Blackstart adds the backup to the system file and its runbook. Your edits stay, and both must be signed again.',
+  system: 'Add it to',
+  newSystem: 'A new system',
+  sudo: 'Use sudo there. It must not ask for a password',
+  ownPrograms: 'It is restored by its own programs on this laptop. A run asks where it goes.',
+  needPart: 'Tick at least one part.',
+  needAnswers: 'Correct the marked field.',
   name: 'Name of the system',
   needName: 'Enter a name.',
-  folder: 'Folder for the runbook',
+  folder: 'Folder for its files',
   needFolder: 'Choose a folder.',
   rehearse:
-    'Try the commands now. Only for a backup that you trust: commands in a dump run on this laptop with your rights',
+    'Rehearse now, in temporary places. Only for a backup that you trust: commands in a dump run on this laptop with your rights',
   secret: 'Also check that the backup holds a value that you know, such as a stored password',
   place: { label: 'Where is it stored?', hint: 'A column, such as settings.smtp_password, or a file of the archive.' },
   needPlace: 'Enter where the value is stored.',
@@ -267,19 +275,19 @@ export const KEEP = {
     label: 'Expected value',
     hint: hasKey
       ? 'Optional. It is compared once and never saved.'
-      : 'Without a key file, this value is written into the runbook.',
+      : 'Without a key file, this value is written into the system file.',
   }),
   needValue: 'Enter a key file or the expected value.',
-  submit: 'Save and try runbook',
+  submit: 'Save system',
 };
 
 export const KEPT = {
   title: (title: string) => `Runbook: ${escapeInvisible(title)}`,
-  draft: { shape: 'needs', tone: 'amber', word: 'Draft: add RTO, RPO and approvers' } as const,
+  unsigned: { shape: 'needs', tone: 'amber', word: 'Not signed' } as const,
+  signed: { shape: 'sensed', tone: 'green', word: 'Signed' } as const,
+  sign: 'Sign both files…',
   open: 'Open runbook',
   took: ({ tried, took_ms }: KeptStep) => (!tried ? 'not tried' : took_ms === null ? 'worked' : formatElapsed(took_ms)),
-  worked: 'These commands have just worked on this laptop.',
-  saved: 'Saved as',
   rehearse: 'Rehearse it…',
   nightly: 'Prove it every night…',
 };
@@ -308,7 +316,8 @@ export const NIGHTLY = {
   webhook: 'File with the address of a webhook, optional',
   prometheus: 'File for the textfile collector of Prometheus, optional',
   nobody: 'Nobody is notified of a failure, unless you enter a mail address or a webhook.',
-  typedPassphrase: 'Nobody can type a passphrase at night. In the runbook, name a file or the keyring as its source.',
+  typedPassphrase:
+    'Nobody can type a passphrase at night. In the system file, name a file or the keyring as its source.',
   submit: (isSet: boolean) => (isSet ? 'Replace timer' : 'Set timer'),
   remove: 'Remove timer',
   replaces: 'A new timer replaces this command and its notifications:',

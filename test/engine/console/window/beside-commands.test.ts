@@ -68,7 +68,7 @@ it('lets commands and the night work, and shows what they did', async () => {
   await good('prove', '--all');
   await expect.poll(() => news).toContain('folder.changed');
   expect((await call('people.list', {})).people).toMatchObject([{ name: 'Mara Lind' }]);
-  expect((await call('readiness.view', { id: 'till-restore' })).checks).toMatchObject([{ outcome: 'pass' }]);
+  expect((await call('readiness.view', { id: 'till-restore' })).state).toBe('READY');
   expect((await call('run.list', {})).runs).toMatchObject([{ state: 'succeeded' }]);
   await expect(call('people.enroll', { name: 'Mara Lind', roles: [], passphrase: WORDS })).rejects.toMatchObject({
     code: 'refused',

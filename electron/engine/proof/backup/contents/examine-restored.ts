@@ -15,6 +15,7 @@ import { faultEmpty } from '../fault.ts';
 import type { Format } from '../format.ts';
 import type { RestoredFiles } from '../../examine/restored-files.ts';
 import { holdsOnlyServersOwn } from './servers-own.ts';
+import { findRoots } from './find-roots.ts';
 
 export type ProofCheck = BackupProof['checks'][number];
 
@@ -41,6 +42,8 @@ export class RestoredContent {
   amount = '';
   /** Of a server: the one that takes the queries, then the others. */
   databases: string[] = [];
+  /** Of files: the paths that have a place of their own. */
+  roots: string[] = [];
   /** A sentence, where there are several. */
   amountsByDatabase = '';
   isEmpty = false;
@@ -90,6 +93,7 @@ export class RestoredContent {
       });
       [this.amount, this.isEmpty] = [counted.amount, counted.isEmpty];
       this.tables.sort((a, b) => b.rows - a.rows);
+      if (files !== undefined) this.roots = findRoots(files.list).filter((path) => forPeople(path) === path);
       await this.#countOthers(format, madeMs);
     } catch (thrown) {
       if (!(thrown instanceof QueryFailed)) throw thrown;

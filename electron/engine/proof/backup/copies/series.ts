@@ -24,8 +24,11 @@ export const isDated = (name: string): boolean => name.search(STAMPS) >= 0;
 
 /** The same for all copies of a backup: `shop-*.dump`. */
 export function seriesPattern(name: string): string {
-  return escapePattern(name).replace(STAMPS, (stamp) => stamp.replace(/[^/]+/gu, '*'));
+  return withoutDates(escapePattern(name));
 }
+
+export const withoutDates = (pattern: string): string =>
+  pattern.replace(STAMPS, (stamp) => stamp.replace(/[^/]+/gu, '*'));
 
 /** Also without a version or an id. Whether these name another backup, only the times of the copies can tell. */
 export function untaggedPattern(name: string): string {

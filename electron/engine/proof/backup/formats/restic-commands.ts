@@ -4,8 +4,7 @@ import type { StockPlaces } from '../stock/stock-command.ts';
 
 type Repository = Pick<StockPlaces, 'source' | 'folder' | 'copy'> & { at: string; keyFile: string };
 
-/** @param series options that say of which backup `latest` is the newest */
-export function resticRestore({ at, source, keyFile, copy, folder }: Repository, series: string[] = []): string[] {
+export function resticRestore({ at, source, keyFile, copy, folder }: Repository): string[] {
   return [
     'restic',
     `--repo=${resticAddress(at, source.endpoint)}`,
@@ -13,7 +12,7 @@ export function resticRestore({ at, source, keyFile, copy, folder }: Repository,
     '--no-lock',
     '--no-cache',
     ...(source.region === undefined ? [] : [`--option=s3.region=${source.region}`]),
-    ...['restore', copy, ...series, `--target=${folder}`, '--verify'],
+    ...['restore', copy, `--target=${folder}`, '--verify'],
   ];
 }
 

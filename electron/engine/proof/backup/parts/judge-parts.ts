@@ -11,12 +11,14 @@ import { STALE_DAYS } from '../copies/missing-copies.ts';
 import { excuseServersOwn } from '../contents/servers-own.ts';
 import { isPassingTable } from '../comparison/comes-and-goes.ts';
 import type { Content } from '../contents/content.ts';
+import type { BackupEngine } from '../../../../contract/check.ts';
 
 export interface OpenedPart {
   found: FoundPart;
   /** As it is shown. */
   name: string;
   title: string;
+  engine?: BackupEngine;
   /** Null when its bytes are of no format that is opened. */
   content: Content | null;
   isDatabase: boolean;
@@ -82,10 +84,11 @@ function describePart({ name, outcome, summary }: ProofNode): string {
 
 /** @param hasData whether some database of the backup has rows */
 function toNode(part: OpenedPart, hasData: boolean): ProofNode | null {
-  const { found, name, title, content, result, amount, parts } = part;
+  const { found, name, title, engine, content, result, amount, parts } = part;
   const node = (outcome: ProofOutcome, text: string): ProofNode => ({
     name,
     title,
+    ...(engine === undefined ? {} : { engine }),
     outcome,
     summary: capitalize(text),
     parts,

@@ -111,6 +111,7 @@ async function provePart(
     found,
     name,
     title,
+    engine: probe.engine,
     content,
     isDatabase: content.isFiles !== true || Number(result.evidence['databases_not_restored'] ?? 0) > 0,
     result,

@@ -6,6 +6,7 @@ import { commandLinesOf, destructiveEffectOfKind, destructiveEffectOfLine } from
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 import { downWithAlternate, modeRule } from './mode-rules.ts';
 import { fillForDisplay } from './template-variables.ts';
+import { stageOrderOf } from '../../../../contract/step.ts';
 
 /** Whether a step whose turn it is waits for a person's start. */
 export function waitsInLine(runState: RunState, step: StepState): boolean {
@@ -40,6 +41,7 @@ function wasJustApproved(runState: RunState, { plan }: StepState): boolean {
 
 /** What the linter says of the commands that the step starts in this run, as written and with their values; null for none. */
 export function destructiveEffectOfStep(runState: RunState, step: StepState): string | null {
+  if (stageOrderOf(step.plan.block)?.replace === false) return null;
   const ofKind = modeRule(runState, step).do === 'run' ? destructiveEffectOfKind(step.plan.block) : null;
   if (ofKind !== null) return ofKind;
   const names = { values: valuesInScope(runState, step.plan.scope), captures: new Set<string>() };

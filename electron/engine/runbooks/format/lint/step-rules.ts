@@ -24,6 +24,7 @@ import {
 } from './subject.ts';
 import { rolloutCheck } from './rollout-rules.ts';
 import { vacuous } from './vacuous-rules.ts';
+import { stageOrderOf } from '../../../../contract/step.ts';
 
 function* unreviewed({ step }: LintSubject): SubjectAdvice {
   if (step?.block.unreviewed !== true) return;
@@ -110,6 +111,7 @@ function* ungated({ step, argvs, draft }: LintSubject): SubjectAdvice {
     block.point_of_no_return === true ||
     block.approve !== undefined ||
     block.teardown === true ||
+    stageOrderOf(block)?.replace === false ||
     approvedBefore ||
     block.modes?.live === 'skip' ||
     block.modes?.live === 'simulate'

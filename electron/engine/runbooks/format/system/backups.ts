@@ -3,7 +3,7 @@ import { CheckBlock, type ProbeOf } from '../../../../contract/check.ts';
 import type { FrontMatter } from '../../../../contract/front-matter.ts';
 import type { Backup, SystemFile } from '../../../../contract/system.ts';
 
-export const checkIdOfBackup = (name: string): string => `backup-${name}`;
+export const checkIdOfBackup = (name: string, { check }: Backup): string => check ?? `backup-${name}`;
 
 /** Where it lies, what opens it, and what it must hold. */
 export function probeOfBackup(backup: Backup): ProbeOf<'backup'> {
@@ -20,13 +20,14 @@ export function probeOfBackup(backup: Backup): ProbeOf<'backup'> {
 
 /** A copy that is older than the RPO would lose more than the system allows. */
 export function checkOfBackup(name: string, backup: Backup, system: SystemFile, front: FrontMatter): CheckBlock {
-  const { max_age, schedule, keeps, covers = [], needs_alive, or_at } = backup;
+  const { max_age, schedule, keeps, covers = [], needs_alive, or_at, assert, app_key: key } = backup;
   const covered = covers.filter((id) => front.components?.some((component) => component.id === id));
   const block: CheckBlock = {
     ...probeOfBackup(backup),
-    id: checkIdOfBackup(name),
+    id: checkIdOfBackup(name, backup),
+    level: key === undefined ? (assert === undefined ? 'restored' : 'asserted') : 'key-proven',
     title: `The backup ${name} restores`,
-    ...{ max_age, schedule, keeps },
+    ...{ assert, key, max_age, schedule, keeps },
     rpo: max_age === undefined ? (system.targets?.rpo ?? front.targets?.rpo) : undefined,
     covers: covered.length === 0 ? undefined : covered,
     needs_alive: or_at === undefined ? needs_alive : undefined,

@@ -65,7 +65,7 @@ const toId = (name: string): string =>
 function backupChecks({ front, steps }: Unfinished, system: SystemFile, named: readonly string[]): Derived[] {
   const ofComponents = (front.components ?? []).flatMap(({ covered_by = [] }) => covered_by);
   return Object.entries(system.backups ?? {}).map(([name, backup]) => {
-    const id = checkIdOfBackup(name);
+    const id = checkIdOfBackup(name, backup);
     return {
       block: checkOfBackup(name, backup, system, front),
       steps: steps.filter(({ block }) =>

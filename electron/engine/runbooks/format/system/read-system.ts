@@ -25,6 +25,8 @@ export interface System {
   former: FormerFile;
   /** The Compose file of its application; the digest is empty when the file is not there. */
   compose?: { file: string; sha256: string };
+  /** Its name, whether it is there or not. */
+  formerFile: string;
 }
 
 export interface SystemLookup {
@@ -56,10 +58,13 @@ export function findSystem(name: unknown, readBeside: ReadBeside): SystemLookup 
     const values = paramsOf(read.value);
     for (const { path, message, fix } of checkSystem(read.value, values))
       lookup.faults.push({ ...errorAt(read.locate(path), 'system', message, fix), file });
-    const former = readBeside(FORMER_FILE);
-    lookup.digests[FORMER_FILE] = digestOf(former);
-    const names = former === null ? null : readYaml(FormerFile, textOf(former), FORMER_FILE, lookup);
-    const system: System = { file, definition: read.value, values, former: names?.value ?? {} };
+    const own = file === SYSTEM_FILE ? null : readBeside(`${id}.${FORMER_FILE}`);
+    const formerFile = own === null ? FORMER_FILE : `${id}.${FORMER_FILE}`;
+    const former = own ?? readBeside(FORMER_FILE);
+    if (file !== SYSTEM_FILE) lookup.digests[`${id}.${FORMER_FILE}`] = '';
+    lookup.digests[formerFile] = digestOf(former);
+    const names = former === null ? null : readYaml(FormerFile, textOf(former), formerFile, lookup);
+    const system: System = { file, definition: read.value, values, former: names?.value ?? {}, formerFile };
     const { application } = read.value;
     if (application !== undefined && 'compose' in application) {
       system.compose = { file: application.compose, sha256: digestOf(readBeside(application.compose)) };

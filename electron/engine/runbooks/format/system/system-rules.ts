@@ -74,7 +74,7 @@ function* checkTemplates(
 function* checkBackup(name: string, backup: Backup, system: SystemFile): Iterable<SystemFault> {
   const path = ['backups', name];
   yield* checkTemplates(path, backup, system, null);
-  if (!Id.safeParse(checkIdOfBackup(name)).success)
+  if (!Id.safeParse(checkIdOfBackup(name, backup)).success)
     yield { path, message: 'This name is too long for the id of its check.', fix: 'Shorten it.' };
   if (backup.key !== undefined && system.secrets?.[backup.key] === undefined)
     yield {

@@ -11,14 +11,14 @@ import {
 } from '../../stock/stock-command.ts';
 
 /** Everything then belongs to the user who restores. */
-export function restoreArchive(input: StockInput, database: string, options: string[]): StockProgram {
+function restoreArchive(input: StockInput, database: string, options: string[]): StockProgram {
   const restore = [...PG_RESTORE, '--no-owner', '--no-privileges', '--no-tablespaces'];
   const argv = [...restore, `--dbname=${database}`, ...options];
   return input.stages.length > 0 ? feed(input, argv) : { run: [...argv, input.file] };
 }
 
 /** @param dropsFirst sed leaves out what the dump removes first, because a new database does not have it */
-export function restoreSql(input: StockInput, database: string, dropsFirst: boolean): StockProgram {
+function restoreSql(input: StockInput, database: string, dropsFirst: boolean): StockProgram {
   const once = [...PSQL, '--single-transaction', `--dbname=${database}`, '--file=-'];
   return dropsFirst ? feed(input, ['sed', '-E', '1,/^CREATE /{/^(DROP|ALTER .* DROP) /d;}'], once) : feed(input, once);
 }

@@ -29,7 +29,9 @@ export async function stageForStep(
     stageSource({ ...order, backup: source }, before.text, context).catch((thrown: unknown) =>
       explain(thrown, context),
     );
-  const [source, other] = sourcesOf(order.backup);
+  const [source, other] = sourcesOf(
+    isPath(order.copy) ? { ...order.backup, at: order.copy ?? '', or_at: undefined } : order.backup,
+  );
   if (source === undefined) return NO_SOURCE;
   const first =
     isFirstDown && other !== undefined
@@ -39,6 +41,15 @@ export async function stageForStep(
   const second = await stageAt(other);
   if ('outcome' in second) return { ...second, summary: `${first.summary} At ${other.at}: ${second.summary}` };
   return { ...second, notes: [`${first.summary} So the copy comes from ${other.at}.`, ...second.notes] };
+}
+
+const isPath = (copy = ''): boolean => /[/\\]/u.test(copy);
+
+/** restic's snapshots go by the first characters of their ids. */
+function isMeant({ name }: DatedCopy, { copy = '' }: StageOrder): boolean {
+  return (
+    ['', 'latest', name].includes(copy) || isPath(copy) || (/^[\da-f]{8,64}$/u.test(copy) && copy.slice(0, 8) === name)
+  );
 }
 
 /** The hints of a refusal name options of the command. */
@@ -56,7 +67,9 @@ async function stageSource(
   const backup = await recogniseNamed(order.backup, context);
   if ('outcome' in backup) return backup;
   const isEarly = (time: string | undefined): boolean => before === null || Date.parse(time ?? '') < Date.parse(before);
-  for (const copy of backup.copies.filter(({ made_at }) => isEarly(made_at))) {
+  const named = backup.copies.filter((copy) => isMeant(copy, order));
+  if (named.length === 0) return unknown('refused', `The backup ${order.name} has no copy ${order.copy ?? ''}.`);
+  for (const copy of named.filter(({ made_at }) => isEarly(made_at))) {
     const input = await stageCopy({ order: demandsOn(copy, backup, order), backup, copy }, context);
     // Reading it all may have shown that it is younger than its name.
     if ('outcome' in input || isEarly(input.facts.made_at)) return input;

@@ -14,6 +14,7 @@ import { intoFolder, intoSqlite } from './into-files.ts';
 import { intoMysql } from './into-mysql.ts';
 import { intoPostgres } from './into-postgres.ts';
 import type { RestoreSpelling } from './restore-spelling.ts';
+import { requireEmpty } from './require-empty.ts';
 
 type Restore = WrittenStepOf<'restore'>;
 
@@ -49,6 +50,8 @@ export function spellRestore(
     needs_alive: backup.needs_alive ?? [],
     secrets: secretsOf(backup).filter((name) => system?.secrets?.[name] !== undefined),
     before: step.before ?? '',
+    copy: step.copy,
+    replace: step.replace,
     newest: withQuotedValues(backup.newest ?? '', KINDS[into].quotes),
     into,
     known_as: targetOf(new Scene(system, 'check').place(system?.places?.[step.on] === undefined ? 'laptop' : step.on)),
@@ -58,7 +61,11 @@ export function spellRestore(
   };
   const needed = [...(step.needs_alive ?? []), ...(backup.or_at === undefined ? stage.needs_alive : [])];
   return {
-    actions: [stageAction(stage, spelling), ...KINDS[into].spell(spelling)],
+    actions: [
+      stageAction(stage, spelling),
+      ...(step.replace === false ? [requireEmpty(into, spelling)] : []),
+      ...KINDS[into].spell(spelling),
+    ],
     needs_alive: needed.length === 0 ? undefined : [...new Set(needed)],
   };
 }
@@ -85,6 +92,7 @@ function stageAction(stage: StageOrder, { named, fact }: RestoreSpelling): StepA
   const sentences = [
     `Take the newest copy at ${at}${other === undefined ? '' : `, or else at ${other.at}`}.`,
     ...(before === '' ? [] : [`It must be from before ${before}, if that is given.`]),
+    ...(stage.copy === undefined ? [] : ['If the run names another copy, take that one.']),
     `Fetch it, ${cipher === undefined ? '' : `decrypt it with ${cipher.secret}, `}and unpack it.`,
     ...(only === undefined ? [] : [`Take ${only} out of it.`]),
     `Save ${KINDS[into].input} as ${fact('staged')}/data.`,

@@ -1,13 +1,11 @@
-/** Rehearses a text before it is saved, so that a crash cannot leave a file that calls untried commands tried. */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+/** The first rehearsal of a runbook that was just saved. Nobody is asked anything, and no run stays open. */
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { KeptRunbook } from '../../../contract/proposed-check.ts';
 import { isFinalRunStatus } from '../../../contract/run/final-status.ts';
+import { stageOrderOf } from '../../../contract/step.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { runWithAnswers } from '../../recovery/run/manager/run-with-answers.ts';
-import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 
 export interface Rehearsed extends Pick<KeptRunbook, 'rehearsal' | 'untried'> {
   /** Milliseconds by the id of each step that worked. */
@@ -15,39 +13,36 @@ export interface Rehearsed extends Pick<KeptRunbook, 'rehearsal' | 'untried'> {
 }
 
 interface RehearsalRequest {
-  file: string;
-  text: string;
+  path: string;
   by: string;
-  /** A passphrase that a person typed, and its name in the runbook. */
-  typed: { name: string; value: string } | null;
+  /** Passphrases that a person typed, by their names in the system file. */
+  typed: Readonly<Record<string, string>>;
   signal: AbortSignal;
 }
 
 export const notRehearsed = (untried: string): Rehearsed => ({ rehearsal: null, untried, worked: new Map() });
 
-export function rehearseDraft(folder: DataFolder, request: RehearsalRequest): Promise<Rehearsed> {
-  return removeAfter(createTemporaryFolder(join(folder.dataDir, 'scratch')), async (temporary) => {
-    const path = join(temporary, request.file);
-    writeFileSync(path, request.text);
-    try {
-      return await rehearse(folder, path, request);
-    } catch (thrown) {
-      if (thrown instanceof EngineError) return notRehearsed(`The rehearsal could not start. ${describeError(thrown)}`);
-      throw thrown;
-    }
-  });
+export async function rehearseSaved(folder: DataFolder, request: RehearsalRequest): Promise<Rehearsed> {
+  try {
+    return await rehearse(folder, request);
+  } catch (thrown) {
+    if (thrown instanceof EngineError) return notRehearsed(`The rehearsal could not start. ${describeError(thrown)}`);
+    throw thrown;
+  }
 }
 
 async function rehearse(
   { runs, people, dataDir, library }: DataFolder,
-  path: string,
-  { by, typed, signal }: RehearsalRequest,
+  { path, by, typed, signal }: RehearsalRequest,
 ): Promise<Rehearsed> {
-  const { runbook } = library.find(path);
-  const abort = { reason: 'The first rehearsal of a draft did not reach its end', by };
-  const isAsked = typed !== null && runbook.front.secrets?.[typed.name] !== undefined;
-  const answers = isAsked ? { secrets: { [typed.name]: { env: 'typed' } } } : {};
-  const options = { people, folder: dataDir, env: { typed: typed?.value } };
+  const abort = { reason: 'The first rehearsal of a saved runbook did not reach its end', by };
+  // A rehearsal restores only into temporary places and sandboxes.
+  const restores = library.find(path).runbook.steps.filter(({ block }) => stageOrderOf(block) !== undefined);
+  const answers = {
+    secrets: Object.fromEntries(Object.keys(typed).map((name) => [name, { env: name }])),
+    point_of_no_return: Object.fromEntries(restores.map(({ id }) => [id, id])),
+  };
+  const options = { people, folder: dataDir, env: typed };
   const live = await runs.start({ id: path, mode: 'rehearsal', params: {}, operator: by }, 'auto', answers);
   const { state, why } = await runWithAnswers(live, answers, { ...options, signal });
   const { steps } = runs.view(live.id);

@@ -1,0 +1,50 @@
+/** Questions with a proposal, which Enter takes. Each throws QuestionCancelled when the person leaves. */
+import { Questions } from '../run-in-terminal/questions.ts';
+import type { Session } from '../session.ts';
+
+export class Dialog {
+  readonly session: Session;
+  readonly #questions: Questions;
+  readonly #signal: AbortSignal;
+
+  constructor(session: Session, signal: AbortSignal) {
+    this.session = session;
+    this.#questions = new Questions(session.io);
+    this.#signal = signal;
+  }
+
+  say(text: string): void {
+    this.#questions.say(text);
+  }
+
+  /** After long work. */
+  discardTypedLines(): Promise<void> {
+    return this.#questions.discardTypedLines();
+  }
+
+  async ask(question: string): Promise<string> {
+    return (await this.#questions.line(question, this.#signal)).trim();
+  }
+
+  askHidden(question: string): Promise<string> {
+    return this.#questions.hidden(question, this.#signal);
+  }
+
+  async agrees(question: string, proposed = true): Promise<boolean> {
+    for (;;) {
+      const answer = await this.ask(`${question} ${proposed ? '[Y/n]' : '[y/N]'} `);
+      if (/^(?:y|yes|n|no|)$/iu.test(answer)) return answer === '' ? proposed : /^y/iu.test(answer);
+    }
+  }
+
+  /** A hyphen answers "none". @param problemOf says why an answer is asked for again */
+  async askValue(label: string, proposed: string, problemOf: (text: string) => string | null): Promise<string> {
+    for (;;) {
+      const typed = await this.ask(proposed === '' ? `${label}: ` : `${label} [${proposed}]: `);
+      const answer = typed === '' ? proposed : typed === '-' ? '' : typed;
+      const problem = problemOf(answer);
+      if (problem === null) return answer;
+      this.say(problem);
+    }
+  }
+}

@@ -1,0 +1,75 @@
+/** What was saved and tried, and the offer to sign it. */
+import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import { describeError, EngineError } from '../../contract/errors.ts';
+import { describeTried, type KeptRunbook } from '../../contract/proposed-check.ts';
+import { isProven } from '../../contract/nightly.ts';
+import { formatElapsed, formatUtcDateTime } from '../../contract/wording.ts';
+import { QuestionCancelled } from '../run-in-terminal/questions.ts';
+import type { Session } from '../session.ts';
+import type { Dialog } from './dialog.ts';
+
+export function printKept({ terminal }: Session, kept: KeptRunbook): void {
+  const { id, files, steps, untried, good_until } = kept;
+  const good = terminal.paint('green', '✓');
+  terminal.line();
+  terminal.line(`Saved ${files.map(({ path }) => path).join(' and ')}. On this laptop, the runbook is ${id}.`);
+  for (const proof of [kept.proof, ...kept.other_proofs]) {
+    for (const { title, ok, found } of proof.checks)
+      terminal.line(`  ${ok ? good : terminal.paint('red', '✕')} ${title}: ${found}`);
+    const until = good_until === null ? '' : ` until ${formatUtcDateTime(good_until)}`;
+    const key = proof.level === 'key-proven' ? 'The key opens the stored secrets. ' : '';
+    terminal.line(
+      isProven(proof.outcome)
+        ? `${key}${proof.backup.name} is proven${until} (proof ${proof.id}).`
+        : terminal.paint('red', `Not proven: ${proof.summary}`),
+    );
+  }
+  terminal.line();
+  for (const { title, tried, took_ms } of steps)
+    terminal.line(
+      tried
+        ? `  ${good} ${title} (${formatElapsed(took_ms ?? 0)})`
+        : `  ${terminal.paint('amber', '? Untried:')} ${title}`,
+    );
+  terminal.line(untried ?? describeTried(kept));
+}
+
+/** Shows both files. The signature is for the bytes that were shown. @returns whether they are signed */
+export async function offerSigning(dialog: Dialog, { path, sign_path, files, proof }: KeptRunbook): Promise<boolean> {
+  const { session } = dialog;
+  // The signature of a folder covers more than is shown here.
+  if (sign_path !== path) return false;
+  try {
+    const { added } = await session.signing();
+    const plan = added.plan(path);
+    for (const file of files) {
+      session.terminal.line(`\n${session.terminal.paint('bold', file.path)}\n`);
+      for (const line of readFileSync(file.path, 'utf8').trimEnd().split(/\r?\n/u))
+        session.terminal.line(`  ${line}`.trimEnd());
+    }
+    const others = plan.files
+      .map((one) => one.path)
+      .filter((name) => !files.some((one) => basename(one.path) === name));
+    if (others.length > 0) dialog.say(`\nThe signature also covers ${others.join(', ')}.`);
+    await dialog.discardTypedLines();
+    if (!(await dialog.agrees(`\nHave you read both files, and do you sign them as ${proof.by}?`, false))) return false;
+    await added.add({ path, digest: plan.digest, link: true, sign: true, by: proof.by });
+    return true;
+  } catch (thrown) {
+    if (thrown instanceof EngineError) dialog.say(describeError(thrown));
+    else if (!(thrown instanceof QuestionCancelled)) throw thrown;
+    return false;
+  }
+}
+
+export function printNextSteps({ terminal, command }: Session, kept: KeptRunbook, isSigned: boolean): void {
+  const { id, sign_path, rehearsal } = kept;
+  terminal.line();
+  if (isSigned) terminal.line('Both files are signed.');
+  if (rehearsal?.ok === false) terminal.line(`See why:     ${command(['status', rehearsal.run])}`);
+  terminal.line(`Read it:     ${command(['runbook', 'show', id])}`);
+  if (!isSigned) terminal.line(`Sign it:     ${command(['runbook', 'add', sign_path, '--sign'])}`);
+  terminal.line(`Check it:    ${command(['ready', id])}`);
+  terminal.line(`Rehearse it: ${command(['run', id, '--mode', 'rehearsal'])}`);
+}

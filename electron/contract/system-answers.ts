@@ -1,0 +1,182 @@
+/** What a person says to make a system of proven backups. Terminal and window ask the same, and judge it alike. */
+import { z } from 'zod';
+import type { BackupProof } from './prove.ts';
+import { parseTypedDuration } from './typed-duration.ts';
+import { HOUR_MS } from './wording.ts';
+
+/** Something of a backup that has a place of its own: a database, a folder, a settings file. */
+export const SystemPart = z.object({
+  /** `PROOF/NUMBER` */
+  id: z.string(),
+  title: z.string(),
+  /** Of its place. `commands`: the `restore` step cannot do it, and a run asks where it goes. */
+  kind: z.enum(['postgres', 'mysql', 'sqlite', 'folder', 'commands']),
+  /** Its path inside an archive or a repository. */
+  only: z.string().optional(),
+  /** Of a backup with several. */
+  database: z.string().optional(),
+  /** The folder gets single files, and keeps its others. */
+  keeps_others: z.boolean().optional(),
+  /** The name of the database, or a path. One that is not absolute lies below the folder of the system. */
+  usual_place: z.string(),
+  ticked: z.boolean(),
+});
+export type SystemPart = z.infer<typeof SystemPart>;
+
+const Text = z.string().trim().max(1000);
+
+export const PartAnswer = z.strictObject({ id: z.string(), to: Text, owner: Text });
+export type PartAnswer = z.infer<typeof PartAnswer>;
+
+/** As they were typed. An empty text means none, and an empty `host` this laptop. */
+export const SystemAnswers = z.strictObject({
+  /** The parts go into the system of this name that exists. Only they and their host are used then. */
+  extends: z.boolean(),
+  parts: z.array(PartAnswer).min(1),
+  rto: Text,
+  rpo: Text,
+  host: Text,
+  via: Text,
+  sudo: z.boolean(),
+  service: Text,
+  works: Text,
+  works_text: Text,
+  notify: Text,
+});
+export type SystemAnswers = z.infer<typeof SystemAnswers>;
+
+/** A system that more backups can be added to. */
+export const OwnSystem = SystemAnswers.pick({ host: true, via: true, sudo: true }).extend({
+  name: z.string(),
+  /** Of the runbook that restores it. */
+  path: z.string(),
+});
+export type OwnSystem = z.infer<typeof OwnSystem>;
+
+export type TextAnswer = 'rto' | 'rpo' | 'host' | 'via' | 'service' | 'works' | 'works_text' | 'notify';
+
+export const SYSTEM_QUESTIONS: Readonly<Record<TextAnswer, { label: string; hint: string }>> = {
+  rto: { label: 'Back within', hint: 'How long the system may be down, such as 4h.' },
+  rpo: { label: 'Lose at most', hint: 'How old the newest copy may be, such as 24h.' },
+  host: { label: 'Restore onto', hint: 'A host by SSH, such as root@shop.example.com. Without one, this laptop.' },
+  via: { label: 'Jump host', hint: 'Only if SSH reaches the host through another one.' },
+  service: {
+    label: 'Service to stop and start',
+    hint: 'Units of systemd, or a Compose folder and its services: /srv/shop web. Without one, a person does it.',
+  },
+  works: {
+    label: 'How to see that it works',
+    hint: 'An address that answers 200, or a command on the host. Without one, a person looks.',
+  },
+  works_text: { label: 'Text that the answer has', hint: 'Best something out of the data, such as a product’s name.' },
+  notify: { label: 'Whom to notify', hint: 'A name, and perhaps mail addresses and phone numbers, between commas.' },
+};
+
+/** `USER@HOST:PORT`; an IPv6 address stands between brackets. */
+const LOGIN = /^(?:(\w[\w.-]*)@)?(\w[\w.-]*|\[[\da-f:]+\])(?::(\d{1,5}))?$/iu;
+
+export function parseLogin(text: string): { user?: string; host: string; port?: number } | null {
+  const [, user, host, port] = LOGIN.exec(text) ?? [];
+  if (host === undefined || (port !== undefined && (Number(port) < 1 || Number(port) > 65_535))) return null;
+  return {
+    ...(user === undefined ? {} : { user }),
+    host: host.replace(/^\[|\]$/gu, ''),
+    ...(port === undefined ? {} : { port: Number(port) }),
+  };
+}
+
+/** `NAME`, or `USER@HOST:PORT/NAME` of a server that its own account does not reach. */
+export function parseDatabase(text: string): { name: string; user?: string; host?: string; port?: number } | null {
+  const slash = text.indexOf('/');
+  const [login, name] = [slash < 0 ? {} : parseLogin(text.slice(0, slash)), text.slice(slash + 1)];
+  return login === null || !/^[\p{L}\p{N}_][\p{L}\p{N}_ .$-]{0,62}$/u.test(name) ? null : { ...login, name };
+}
+
+/** The words of a command; quotes keep spaces together. Null for what only a shell understands. */
+export function splitCommand(text: string): string[] | null {
+  const words = text.match(/(?:'[^']*'|"[^"$`\\]*"|[^\s'"|&;<>$`\\])+/gu) ?? [];
+  if (words.join('').replace(/\s/gu, '') !== text.replace(/\s/gu, '')) return null;
+  return words.map((word) => word.replace(/'([^']*)'|"([^"]*)"/gu, '$1$2'));
+}
+
+export const splitList = (text: string): string[] => text.split(/[\s,]+/u).filter((word) => word !== '');
+
+export const isAddress = (text: string): boolean => /^\w+:\/\//u.test(text);
+
+/** Folders that many programs share. Replacing one as a whole would take the others' files away. */
+export const isSharedFolder = (path: string): boolean =>
+  /^(?:|etc|home(?:\/[^/]+)?|mnt|opt|root|srv(?:\/www)?|tmp|usr(?:\/local(?:\/(?:etc|share))?|\/share)?|var(?:\/(?:backups|lib|local|log|opt|spool|tmp|www))?)$/u.test(
+    path
+      .split('/')
+      .filter((name) => name !== '' && name !== '.')
+      .join('/'),
+  );
+
+function serviceProblem(text: string): string | null {
+  const words = splitList(text);
+  const names = text.startsWith('/') ? words.slice(1) : words;
+  if (names.length > 0 && names.every((name) => /^\w[\w@:.-]*$/u.test(name))) return null;
+  return 'Write the names of the units, such as gitea, or a Compose folder and its services, such as /srv/shop web.';
+}
+
+function worksProblem(text: string): string | null {
+  if (isAddress(text))
+    return /^https?:\/\/[^\s/@]+(?:\/\S*)?$/u.test(text)
+      ? null
+      : 'Write an http or https address, without a login and without spaces.';
+  if (/^[\w-]+(?:\.[\w-]+)+(?::\d+)?(?:\/\S*)?$/u.test(text)) return 'Begin an address with https:// or http://.';
+  return splitCommand(text) === null ? 'Write one program with its arguments. No shell reads it.' : null;
+}
+
+/** @returns a sentence that says what to write; null when the answer is good */
+export function answerProblem(field: TextAnswer, typed: string): string | null {
+  const text = typed.trim();
+  if (field === 'rto' || field === 'rpo')
+    return /[1-9]/u.test(parseTypedDuration(text) ?? '') ? null : 'Write a time such as 30m, 4h or 2d.';
+  if (text === '') return null;
+  if (field === 'host' || field === 'via')
+    return parseLogin(text) === null ? 'Write USER@HOST, or USER@HOST:PORT.' : null;
+  if (field === 'service') return serviceProblem(text);
+  return field === 'works' ? worksProblem(text) : null;
+}
+
+export const isOnServer = ({ kind }: SystemPart): boolean => kind === 'postgres' || kind === 'mysql';
+
+export function targetProblem(part: SystemPart, typed: string): string | null {
+  const to = typed.trim();
+  if (part.kind === 'commands') return null;
+  if (isOnServer(part)) return parseDatabase(to) === null ? 'Write its name, or USER@HOST:PORT/NAME.' : null;
+  if (!/^(?:\/|[A-Za-z]:)/u.test(to) || to.split('/').includes('..')) return 'Write the full path, from / on.';
+  if (part.kind === 'sqlite') return to.endsWith('/') || isSharedFolder(to) ? 'Write the path of the file.' : null;
+  return part.keeps_others !== true && isSharedFolder(to)
+    ? `All that is in ${to} would be replaced. Name a folder that only this system uses.`
+    : null;
+}
+
+export function ownerProblem(part: SystemPart, typed: string): string | null {
+  const pattern = isOnServer(part) ? /^(?!-)\P{C}{0,100}$/u : /^(?:\w[\w.-]*(?::\w[\w.-]*)?)?$/u;
+  return pattern.test(typed.trim()) ? null : 'Write the name of an account, such as www-data.';
+}
+
+export function labelsOfPart(part: SystemPart): { to: string; owner: string } {
+  const to = isOnServer(part) ? 'Name of the database' : part.kind === 'sqlite' ? 'Path of the file' : 'Folder';
+  return { to, owner: 'Owner, if not as in the backup' };
+}
+
+/** @param system its id @param into the folder of the runbook */
+export function proposeTarget(part: SystemPart, system: string, host: string, into: string): string {
+  const { usual_place: usual } = part;
+  if (isOnServer(part) || part.kind === 'commands' || usual.startsWith('/')) return usual;
+  const top = host.trim() === '' ? `${into}/${system}-restored` : `/srv/${system}`;
+  return usual === '' ? top : `${top}/${usual}`;
+}
+
+export const mayNeedSudo = (host: string): boolean => host.trim() !== '' && !host.trim().startsWith('root@');
+
+export function proposeAnswers(proofs: readonly BackupProof[]): Omit<SystemAnswers, 'parts'> {
+  const ageHours =
+    Math.max(...proofs.map(({ copy, ended_at }) => Date.parse(ended_at) - Date.parse(copy.made_at))) / HOUR_MS;
+  const rpo = ageHours < 24 ? '24h' : ageHours < 48 ? '2d' : '8d';
+  const none = { host: '', via: '', service: '', works: '', works_text: '' };
+  return { extends: false, rto: '4h', rpo, sudo: false, notify: 'The team', ...none };
+}

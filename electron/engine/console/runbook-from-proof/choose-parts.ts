@@ -1,0 +1,52 @@
+/** Holds a person's answers against the proofs, before anything is restored or written. */
+import { EngineError } from '../../../contract/errors.ts';
+import type { BackupProof } from '../../../contract/prove.ts';
+import {
+  answerProblem,
+  isOnServer,
+  ownerProblem,
+  SYSTEM_QUESTIONS,
+  type SystemAnswers,
+  targetProblem,
+} from '../../../contract/system-answers.ts';
+import { offerParts } from './offer-parts.ts';
+import type { ChosenPart } from './plan-parts.ts';
+
+const ASKED = ['host', 'via', 'rto', 'rpo', 'service', 'works'] as const;
+
+function refuseProblem(subject: string, problem: string | null): void {
+  if (problem !== null) throw new EngineError('usage', `The answer for "${subject}" is invalid.`, { hint: problem });
+}
+
+const withSlash = (path: string): string => path.replace(/\/*$/u, '/');
+
+/** Replacing a folder takes away what an earlier step has put into it. */
+function replaces(later: ChosenPart, earlier: ChosenPart): boolean {
+  if (later.kind === 'commands' || later.keeps_others === true) return false;
+  if (isOnServer(later)) return earlier.kind === later.kind && earlier.to === later.to;
+  return !isOnServer(earlier) && withSlash(earlier.to).startsWith(withSlash(later.to));
+}
+
+/** @returns them in the order of their steps: a folder before what goes into it @throws EngineError `usage` */
+export function chooseParts(proofs: readonly BackupProof[], answers: SystemAnswers): ChosenPart[] {
+  for (const field of ASKED) refuseProblem(SYSTEM_QUESTIONS[field].label, answerProblem(field, answers[field]));
+  const offered = proofs.flatMap(offerParts);
+  const ordered: ChosenPart[] = [];
+  for (const answer of answers.parts) {
+    const part = offered.find(({ id }) => id === answer.id);
+    if (part === undefined)
+      throw new EngineError('usage', `No proof has the part ${answer.id}.`, { hint: 'Prove the backup again.' });
+    refuseProblem(part.title, targetProblem(part, answer.to) ?? ownerProblem(part, answer.owner));
+    const chosen = { ...part, ...answer };
+    const same = ordered.find((other) => replaces(chosen, other) && replaces(other, chosen));
+    if (same !== undefined)
+      throw new EngineError('usage', `"${same.title}" and "${part.title}" would both replace ${answer.to}.`, {
+        hint: 'Give each a place of its own.',
+      });
+    const inner = ordered.findIndex((other) => replaces(chosen, other));
+    ordered.splice(inner < 0 ? ordered.length : inner, 0, chosen);
+  }
+  return ordered;
+}
+
+export const isPartOf = ({ id }: Pick<ChosenPart, 'id'>, proof: BackupProof): boolean => id.startsWith(`${proof.id}/`);

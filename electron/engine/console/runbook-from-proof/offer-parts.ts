@@ -1,0 +1,121 @@
+/** The parts of a proven backup that could each go to a place of their own, and where they usually lie. */
+import { posix } from 'node:path';
+import type { BackupEngine } from '../../../contract/check.ts';
+import type { ProofNode } from '../../../contract/proof-tree.ts';
+import type { BackupProof } from '../../../contract/prove.ts';
+import { isSharedFolder, type SystemPart } from '../../../contract/system-answers.ts';
+import { isProven } from '../../../contract/nightly.ts';
+import { FILES } from '../../proof/backup/contents/content.ts';
+import { hasServersOwnName, holdsOnlyServersOwn } from '../../proof/backup/contents/servers-own.ts';
+import { MYSQL, POSTGRES, SQLITE } from '../../proof/backup/contents/sql-dialects.ts';
+import { backupName, withoutDates } from '../../proof/backup/copies/series.ts';
+import { FORMATS } from '../../proof/backup/formats.ts';
+
+type Offer = Omit<SystemPart, 'id'>;
+
+/** What a scratch server calls a database that its dump does not name. */
+const UNNAMED = /^(?:restored|blackstart_scratch|postgres)$/u;
+
+export const listIn = ({ evidence }: BackupProof, field: string): string[] =>
+  [evidence[field]].flat().filter((one) => typeof one === 'string');
+
+/** Roles and maintenance databases, beside the dumps of an application. */
+export const isServersOwn = ({ backup, tables }: BackupProof): boolean =>
+  hasServersOwnName(backup.name) &&
+  (tables.every(({ rows }) => rows === 0) || holdsOnlyServersOwn(tables, backup.name));
+
+function databaseKindOf(engine: BackupEngine): 'postgres' | 'mysql' | 'sqlite' | null {
+  const { dialect } = FORMATS[engine].content;
+  return dialect === POSTGRES ? 'postgres' : dialect === MYSQL ? 'mysql' : dialect === SQLITE ? 'sqlite' : null;
+}
+
+const toDatabaseName = (name: string): string => name.replace(/\W+/gu, '_').slice(0, 60) || 'restored';
+
+export function offerParts(proof: BackupProof): SystemPart[] {
+  const { engine } = proof.backup;
+  if (engine === null || engine === 'velero' || !isProven(proof.outcome)) return [];
+  const offers = FORMATS[engine].content === FILES ? offerFiles(proof) : offerDatabases(proof, engine);
+  return offers.map((offer, index) => ({ ...offer, id: `${proof.id}/${index + 1}` }));
+}
+
+function offerDatabases(proof: BackupProof, engine: BackupEngine): Offer[] {
+  const { name, source } = proof.backup;
+  const whole = { title: `${name} (${proof.tree?.title ?? engine})`, ticked: !isServersOwn(proof) };
+  const kind = databaseKindOf(engine);
+  if (engine === 'mongodump' || engine === 'pgbackrest') return [{ ...whole, kind: 'commands', usual_place: '' }];
+  if (kind === null) return [{ ...whole, kind: 'folder', usual_place: toDatabaseName(name) }];
+  if (kind === 'sqlite') return [{ ...whole, kind, usual_place: `${toDatabaseName(name)}.db` }];
+  const several = listIn(proof, 'databases').filter((one, index) => index === 0 || !hasServersOwnName(one));
+  if (several.length > 0)
+    return several.map((database) => ({
+      title: `The database ${database} of ${name}`,
+      kind,
+      database,
+      usual_place: database,
+      ticked: true,
+    }));
+  const named = source.database === undefined || UNNAMED.test(source.database) ? null : source.database;
+  return [{ ...whole, kind, usual_place: named ?? toDatabaseName(name) }];
+}
+
+/** An archive that begins with etc/ or var/ says where its files were. */
+function usualPath(path: string, isFile: boolean): string {
+  if (path.includes('/') && isSharedFolder(path.slice(0, path.indexOf('/'))))
+    return `/${isFile ? posix.dirname(path) : path.replace(/\/$/u, '')}`;
+  return isFile ? '' : backupName(posix.basename(path));
+}
+
+/** `only` finds tomorrow's copy too. It has no way to say `[`, so any character stands for it. */
+const toOnly = (path: string): string => withoutDates(path.replace(/\/$/u, '').replace(/[*?[\]]/gu, '?'));
+
+function offerFiles(proof: BackupProof): Offer[] {
+  const { name } = proof.backup;
+  const roots = listIn(proof, 'roots');
+  const inner = offerInner(proof.tree?.parts ?? [], '', roots, name);
+  const folders = roots
+    .filter((path) => !proof.tree?.parts.some((part) => part.name === path))
+    .map((path): Offer => {
+      const isFile = !path.endsWith('/');
+      const title = `The ${isFile ? 'file' : 'folder'} ${toOnly(path)} of ${name}`;
+      const usual_place = usualPath(path, isFile);
+      return { title, kind: 'folder', only: toOnly(path), keeps_others: isFile, usual_place, ticked: true };
+    });
+  const isOnlyDumps =
+    proof.tables.reduce((sum, { part, rows }) => sum + (part === undefined ? rows : 0), 0) <= inner.length;
+  const ticked = folders.length === 0 && !(isOnlyDumps && inner.some((one) => one.ticked));
+  return [...inner, ...folders, { title: `All files of ${name}`, kind: 'folder', only: '.', usual_place: '', ticked }];
+}
+
+/** @param above the path of the archive that holds them, with its slash */
+function offerInner(nodes: readonly ProofNode[], above: string, roots: readonly string[], backup: string): Offer[] {
+  return nodes.flatMap(({ name, title, engine, outcome, parts }): Offer[] => {
+    if (engine === undefined || !isProven(outcome) || 'repository' in FORMATS[engine]) return [];
+    const path = `${above}${name}`;
+    const offer = { title: `${toOnly(path)} of ${backup} (${title})`, only: toOnly(path) };
+    const comesWithFiles = roots.length === 0 || roots.some((root) => root.endsWith('/') && path.startsWith(root));
+    const kind = databaseKindOf(engine);
+    if (kind === 'sqlite') {
+      const folder = usualPath(path, true);
+      const file = `${backupName(posix.basename(name))}.db`;
+      const usual_place = folder === '' ? file : posix.join(folder, posix.basename(name));
+      return [{ ...offer, kind, usual_place, ticked: !comesWithFiles }];
+    }
+    const own = backupName(posix.basename(name));
+    const usual_place = toDatabaseName(/^(?:db|database|dump|backup|)$/u.test(own) ? backup : own);
+    if (kind !== null) return [{ ...offer, kind, usual_place, ticked: !hasServersOwnName(name) }];
+    if (FORMATS[engine].content !== FILES) return [];
+    const isCollected =
+      !name.includes('/') && nodes.some((one) => one.engine !== undefined && databaseKindOf(one.engine) !== null);
+    return [
+      ...offerInner(parts, `${path}/`, [], backup),
+      { ...offer, kind: 'folder', only: `${offer.only}/*`, usual_place: own, ticked: isCollected || !comesWithFiles },
+    ];
+  });
+}
+
+/** "shop" of shop-db and shop-uploads. */
+export function proposeSystemName(proofs: readonly BackupProof[]): string {
+  const [first = [], ...others] = proofs.map(({ backup }) => backup.name.split(/(?=[-_. ])/u));
+  const differs = first.findIndex((word, index) => others.some((other) => other[index] !== word));
+  return (differs > 0 ? first.slice(0, differs) : first).join('');
+}

@@ -1,0 +1,98 @@
+/** A proven backup as the system file names it: where it lies, what opens it, and what it must hold. */
+import type { SecretSpec } from '../../../contract/front-matter.ts';
+import { unitsOf } from '../../../contract/prove.ts';
+import { Backup } from '../../../contract/system.ts';
+import { FORMATS, repositoryOf } from '../../proof/backup/formats.ts';
+import { BACKUP_SECRET } from '../../proof/backup/probe-for.ts';
+import { escapeTemplate, toId } from '../../runbooks/authoring/runbook-text.ts';
+import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
+import { APP_SECRET } from './known-secret.ts';
+import { listIn } from './offer-parts.ts';
+import { toAssertions } from './propose-checks.ts';
+import type { SystemPlan } from './system-plan.ts';
+import type { TriedBackup } from './try-checks.ts';
+
+export interface PlannedBackup extends TriedBackup {
+  /** In the system file. */
+  name: string;
+  entry: Backup;
+  /** The secret that a passphrase is for; null where the backup needs none. */
+  passphraseFor: string | null;
+}
+
+const hasPassphrase = ({ passphrase, proof: { backup } }: TriedBackup): boolean =>
+  (passphrase ?? backup.source.passphrase_file ?? backup.source.passphrase_env) !== undefined;
+
+function isEncrypted(tried: TriedBackup): boolean {
+  const { backup } = tried.proof;
+  if (repositoryOf(backup.engine)?.isAlwaysEncrypted === true || backup.cipher !== undefined) return true;
+  const mayHavePassword = backup.engine !== null && FORMATS[backup.engine].mayHavePassword === true;
+  return mayHavePassword && (hasPassphrase(tried) || backup.source.key_file !== undefined);
+}
+
+const inFile = (path: string, prompt: string, variable?: string): SecretSpec => ({
+  sources: [{ file: escapeTemplate(path), variable }, 'prompt'],
+  prompt,
+});
+
+/** @param stored the name of a passphrase in the credential store */
+function addKey(plan: SystemPlan, tried: TriedBackup, name: string, stored: string) {
+  if (!isEncrypted(tried)) return { key: undefined, passphraseFor: null };
+  const { source, cipher } = tried.proof.backup;
+  const { key_file: keyFile, passphrase_file: file, passphrase_env: env } = source;
+  const prompt = 'Passphrase of the backup';
+  const passphrase: SecretSpec =
+    file === undefined
+      ? { sources: [...(env === undefined ? [] : [{ env }]), { keychain: `backup/${stored}` }, 'prompt'], prompt }
+      : inFile(file, prompt);
+  const binary = cipher?.kind === 'openpgp' ? { binary: true } : {};
+  const spec = keyFile === undefined ? passphrase : { ...inFile(keyFile, 'Key of the backup'), ...binary };
+  const key = plan.share('secrets', BACKUP_SECRET, spec, name);
+  if (keyFile === undefined) return { key, passphraseFor: key };
+  const passphraseFor = hasPassphrase(tried) ? `${key}_passphrase` : null;
+  if (passphraseFor !== null && plan.existing?.secrets?.[passphraseFor] === undefined)
+    plan.entries.secrets[passphraseFor] = passphrase;
+  return { key, passphraseFor };
+}
+
+/** "db" of the backup shop-db in the system shop. */
+function nameInSystem({ proof: { backup } }: TriedBackup, system: string): string {
+  const rest = toId(backup.name, system).replace(new RegExp(`^${system}(?:-|$)`, 'u'), '');
+  return toId(rest, unitsOf(backup).item === 'file' ? 'files' : 'database');
+}
+
+/** Counts of rows stand under `rows`, where the `restore` step reads them too. */
+function demandsOf({ asked: proof, checks, questions }: TriedBackup): Pick<Backup, 'rows' | 'assert'> {
+  const counts = unitsOf(proof.backup).item === 'row' ? checks.filter(({ kind }) => kind === 'rows') : [];
+  const titles = toAssertions(proof, counts).map(({ title }) => title);
+  const assert = questions.assert?.filter(({ title }) => !titles.includes(title)) ?? [];
+  const rows = counts.map(({ table, limit }) => [escapeTemplate(table ?? ''), limit] as const);
+  return {
+    rows: rows.length === 0 ? undefined : Object.fromEntries(rows),
+    assert: assert.length === 0 ? undefined : assert,
+  };
+}
+
+/** @param stored the name of its passphrase in the credential store; without it, one of its own */
+export function addBackup(
+  plan: SystemPlan,
+  tried: TriedBackup,
+  { system, stored, check }: { system: string; stored: string | null; check: string | undefined },
+): PlannedBackup {
+  const { proof, questions, appKey } = tried;
+  const wanted = nameInSystem(tried, system);
+  const { key, passphraseFor } = addKey(plan, tried, wanted, stored ?? `${system}-${wanted}`);
+  const { endpoint, region, credentials, stanza } = proof.backup.source;
+  const secret =
+    appKey && plan.share('secrets', APP_SECRET, inFile(appKey.file, 'Key of the application', appKey.variable), wanted);
+  const { rows, assert } = demandsOf(tried);
+  const texts = {
+    at: proof.backup.pattern,
+    ...{ endpoint, region, credentials, stanza, key },
+    database: listIn(proof, 'databases')[0],
+    ...{ max_age: questions.max_age, holds: questions.holds, rows, assert, check },
+    app_key: questions.key && { ...questions.key, secret: secret ?? APP_SECRET },
+  };
+  const entry = Backup.parse(fillNestedTemplates(texts, escapeTemplate));
+  return { ...tried, entry, passphraseFor, name: plan.add('backups', wanted, entry) };
+}

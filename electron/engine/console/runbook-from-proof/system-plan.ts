@@ -1,0 +1,73 @@
+/** What saving adds to a system file and its runbook, under names that are free. Its texts are templates. */
+import { isDeepStrictEqual } from 'node:util';
+import type { SystemFile } from '../../../contract/system.ts';
+import type { WrittenStep } from '../../../contract/written-step.ts';
+
+export type PlannedStep = { title: string; prose?: string | undefined } & WrittenStep;
+
+export interface Setting {
+  plan: SystemPlan;
+  system: string;
+  /** Folder of the runbook. */
+  into: string;
+}
+
+export const SECTIONS = ['values', 'secrets', 'scratch', 'backups', 'places'] as const;
+type Section = (typeof SECTIONS)[number];
+type Entries = { [S in Section]: NonNullable<SystemFile[S]> };
+
+/** @param more is added to `wanted` if that is taken, and a number if that is not enough */
+function freeName(wanted: string, more: string, joint: string, isFree: (name: string) => boolean): string {
+  const longer = more === '' || more === wanted ? wanted : `${wanted}${joint}${more.replaceAll('-', joint)}`;
+  for (let count = 0; ; count += 1) {
+    const name = count === 0 ? wanted : count === 1 ? longer : `${longer}${joint}${count}`;
+    if (isFree(name)) return name;
+  }
+}
+
+/** Without the fields that are undefined, as a file has it. */
+const asWritten = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
+
+export class SystemPlan {
+  readonly entries: Entries = { values: {}, secrets: {}, scratch: {}, backups: {}, places: {} };
+  readonly variables = new Set<string>();
+  /** Those that bring data back. */
+  readonly steps: PlannedStep[] = [];
+  /** The checks of backups that no `restore` step names. */
+  readonly components: { id: string; title: string; covered_by: string }[] = [];
+  /** Why no rehearsal can run by itself. */
+  cannotRehearse: string | undefined;
+  readonly existing: SystemFile | null;
+  readonly #taken: ReadonlySet<string>;
+
+  /** @param taken ids of steps and names of parameters that the runbook has */
+  constructor(existing: SystemFile | null = null, taken: readonly string[] = []) {
+    this.existing = existing;
+    this.#taken = new Set(taken);
+  }
+
+  /** @returns the name that it has got */
+  add<S extends Section>(section: S, wanted: string, entry: Entries[S][string], more = ''): string {
+    const present = { ...this.existing?.[section], ...this.entries[section] };
+    const isFree = (name: string): boolean =>
+      !Object.hasOwn(present, name) && !(section === 'values' && this.#taken.has(name));
+    const name = freeName(wanted, more, section === 'backups' || section === 'places' ? '-' : '_', isFree);
+    Object.assign(this.entries[section], { [name]: entry });
+    return name;
+  }
+
+  /** The name of an equal entry; null without one. */
+  find<S extends Section>(section: S, entry: Entries[S][string]): string | null {
+    const present = Object.entries({ ...this.existing?.[section], ...this.entries[section] });
+    return present.find(([, other]) => isDeepStrictEqual(asWritten(other), asWritten(entry)))?.[0] ?? null;
+  }
+
+  share<S extends Section>(section: S, wanted: string, entry: Entries[S][string], more = ''): string {
+    return this.find(section, entry) ?? this.add(section, wanted, entry, more);
+  }
+
+  addStep(step: PlannedStep, more = ''): void {
+    const isFree = (id: string): boolean => !this.#taken.has(id) && !this.steps.some((one) => one.id === id);
+    this.steps.push({ ...step, id: freeName(step.id, more, '-', isFree) });
+  }
+}

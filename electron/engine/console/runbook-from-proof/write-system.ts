@@ -1,0 +1,138 @@
+/** The texts of a system's files: new ones, or those that are there with what a plan adds. */
+import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import type { SystemAnswers } from '../../../contract/system-answers.ts';
+import { stageOrderOf } from '../../../contract/step.ts';
+import { parseTypedDuration } from '../../../contract/typed-duration.ts';
+import { withEntries, withFrontEntries, withStepsAt } from '../../runbooks/authoring/extend-text.ts';
+import { type Author, formatBlock, formatFrontMatter, formatYaml } from '../../runbooks/authoring/runbook-text.ts';
+import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
+import { type ParsedRunbook, parseRunbook } from '../../runbooks/format/parse.ts';
+import type { SystemFiles } from './own-systems.ts';
+import { asProse } from './plan-parts.ts';
+import type { ServicePlan } from './plan-service.ts';
+import { type PlannedStep, SECTIONS, type SystemPlan } from './system-plan.ts';
+
+export interface SystemContent extends SystemFiles, Author {
+  /** For people. */
+  name: string;
+  plan: SystemPlan;
+  /** Null where nobody was asked, or the system exists. */
+  asked: { answers: SystemAnswers; service: ServicePlan } | null;
+}
+
+/** Which of the planned steps have not worked in a rehearsal, and why. */
+export interface Untried {
+  steps: readonly string[];
+  why: string;
+}
+
+export interface SystemTexts {
+  /** By path. */
+  beside: Map<string, string>;
+  runbook(untried: Untried | null): string;
+}
+
+/** Of runbooks that earlier versions saved. The `restore` step does their work. */
+const FORMER_STEPS = 'find download decrypt import-key create empty roles accounts wal journal check-file count'.split(
+  ' ',
+);
+const FORMER_VALUES = ['work', 'keyring'];
+
+function formatSteps(steps: readonly PlannedStep[], untried: Untried | null): string[] {
+  const first = steps.find(({ id }) => untried?.steps.includes(id));
+  return steps.flatMap((step) => {
+    const { title, prose = '', id, kind, ...fields } = step;
+    const mark =
+      untried?.steps.includes(id) === true ? `**Untried.** ${step === first ? asProse(untried.why) : ''}` : '';
+    const texts = [prose, mark.trim()].filter((text) => text !== '');
+    return [`### ${title}`, ...texts, formatBlock('step', { id, kind, ...fields })];
+  });
+}
+
+function newRunbook(content: SystemContent, untried: Untried | null): string {
+  const { id, name, system, plan, asked, systemPath } = content;
+  const scenario = `The data of ${name} is lost. Its backups are still there.`;
+  const components = plan.components.length === 0 ? undefined : plan.components;
+  const draft = asked === null ? true : undefined;
+  const steps =
+    asked === null
+      ? plan.steps.map((step) => (step === plan.steps.at(-1) ? { ...step, restores_service: true } : step))
+      : [...asked.service.before, ...plan.steps, ...asked.service.after];
+  const parts = [
+    formatFrontMatter({ id, title: `Restore ${name}`, system, scenario, draft, components }, content),
+    `The backups, their checks and the places stand in \`${basename(systemPath)}\`.`,
+    asked === null
+      ? 'To finish this draft, add `targets: { rto: 1h, rpo: 24h }`, the steps that start your application, and whom to notify.'
+      : 'A server that was lost needs its programs and accounts first: this runbook brings back the data.',
+    '## Restore',
+    ...formatSteps(steps, untried),
+    ...(asked === null ? [] : ['## Who must know', formatBlock('audience', asked.service.audience)]),
+  ];
+  return `${parts.join('\n\n')}\n`;
+}
+
+function withPlan(text: string, { entries, variables, existing }: SystemPlan): string {
+  const added = [...variables].filter((name) => existing?.env_pass?.includes(name) !== true);
+  return SECTIONS.reduce((all, field) => withEntries(all, field, entries[field]), withEntries(text, 'env_pass', added));
+}
+
+function newSystemFile({ system, name, plan, asked }: SystemContent): string {
+  const [rto, rpo] = [asked?.answers.rto, asked?.answers.rpo].map((text) => text && parseTypedDuration(text));
+  const head = formatYaml({ blackstart: 1, system, title: name, targets: asked === null ? undefined : { rto, rpo } });
+  return withEntries(withPlan(`${head}\n`, plan), 'works', asked?.service.works ?? {});
+}
+
+/** Command lines and answers files that were written for a runbook of `--save` keep working. */
+function formerFile({ id, plan }: SystemContent): string {
+  const unused = FORMER_VALUES.filter((name) => !(name in plan.entries.values)).map(
+    (name) => [name, 'string'] as const,
+  );
+  const removed = FORMER_STEPS.filter((step) => !plan.steps.some((one) => one.id === step));
+  const names = formatYaml({ unused_values: Object.fromEntries(unused), runbooks: { [id]: { removed } } });
+  return `# Names that runbooks of earlier versions had. Without scripts that use them, you can delete this file.\n${names}\n`;
+}
+
+function parseWith({ path }: SystemFiles, beside: SystemTexts['beside'], text: string): ParsedRunbook {
+  const planned = new Map([...beside].map(([file, own]) => [basename(file), Buffer.from(own)]));
+  return parseRunbook(Buffer.from(text), path, (file) => planned.get(file) ?? readBesideOnDisk(path)(file));
+}
+
+/** The new steps go beside the last restore, where a step waits for them and the recovery clock still runs. */
+function extendRunbook(content: SystemContent, beside: SystemTexts['beside']): SystemTexts['runbook'] {
+  const { path, plan, existing } = content;
+  const old = withFrontEntries(readFileSync(path, 'utf8'), 'components', plan.components);
+  const steps = existing?.runbook.steps ?? [];
+  const last = steps.findLast(({ id, block }) => stageOrderOf(block) !== undefined || id.startsWith('restore'));
+  const ways = [
+    ...(last?.block.restores_service === true ? [] : [{ where: 'after', step: last } as const]),
+    { where: 'before', step: last } as const,
+  ].filter(({ step }) => step?.block.when === undefined);
+  for (const { where, step } of ways) {
+    const write = (untried: Untried | null): string | null =>
+      withStepsAt(old, where, step?.id ?? '', formatSteps(plan.steps, untried).join('\n\n'));
+    const text = write(null);
+    if (text === null) continue;
+    const { runbook } = parseWith(content, beside, text);
+    const isAwaited = runbook?.steps.some(({ needs }) => needs.includes(plan.steps.at(-1)?.id ?? '')) !== false;
+    if (isAwaited) return (untried) => write(untried) ?? text;
+  }
+  throw new EngineError('refused', `Nothing was saved: it is not clear where ${path} should restore this backup.`, {
+    hint: 'Make a new system of it, and call its runbook from that one.',
+  });
+}
+
+/** @throws EngineError `refused` for texts that Blackstart would not read: a limit or a name can be more than the format takes */
+export function writeSystem(content: SystemContent): SystemTexts {
+  const { systemPath, formerPath, plan, existing, asked } = content;
+  const systemText = existing === null ? newSystemFile(content) : withPlan(readFileSync(systemPath, 'utf8'), plan);
+  const beside = new Map([[systemPath, systemText]]);
+  if (existing === null && asked === null && plan.steps[0]?.kind === 'restore')
+    beside.set(formerPath, formerFile(content));
+  const runbook: SystemTexts['runbook'] =
+    existing === null ? (untried) => newRunbook(content, untried) : extendRunbook(content, beside);
+  const fault = parseWith(content, beside, runbook(null)).findings.find(({ severity }) => severity === 'error');
+  if (fault !== undefined) throw new EngineError('refused', `Nothing was saved. ${fault.message}`, { hint: fault.fix });
+  return { beside, runbook };
+}

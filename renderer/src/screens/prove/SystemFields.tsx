@@ -1,0 +1,101 @@
+/** The questions that make a system of a proof: its parts with their places, its targets, its service. */
+import {
+  answerProblem,
+  labelsOfPart,
+  mayNeedSudo,
+  ownerProblem,
+  type PartAnswer,
+  SYSTEM_QUESTIONS,
+  type SystemAnswers,
+  type SystemPart,
+  targetProblem,
+  type TextAnswer,
+} from '../../../../electron/contract/system-answers.ts';
+import { CheckField, TextField } from '../../components/Fields.tsx';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { KEEP } from './texts.ts';
+
+export type Answers = Omit<SystemAnswers, 'parts'>;
+export type PartDraft = SystemPart & PartAnswer;
+
+interface AnswerProps {
+  answers: Answers;
+  onChange(answers: Answers): void;
+}
+
+function AnswerField({ name, answers, onChange }: AnswerProps & { name: TextAnswer }) {
+  return (
+    <TextField
+      {...SYSTEM_QUESTIONS[name]}
+      value={answers[name]}
+      problem={answerProblem(name, answers[name])}
+      onChange={(text) => onChange({ ...answers, [name]: text })}
+    />
+  );
+}
+
+export function HostFields(props: AnswerProps) {
+  const { answers } = props;
+  return (
+    <>
+      <div className="keep-pair">
+        <AnswerField name="host" {...props} />
+        {answers.host.trim() !== '' && <AnswerField name="via" {...props} />}
+      </div>
+      {mayNeedSudo(answers.host) && (
+        <CheckField label={KEEP.sudo} value={answers.sudo} onChange={(sudo) => props.onChange({ ...answers, sudo })} />
+      )}
+    </>
+  );
+}
+
+export function ServiceFields(props: AnswerProps) {
+  return (
+    <div className="keep-pair">
+      <AnswerField name="rto" {...props} />
+      <AnswerField name="rpo" {...props} />
+      <AnswerField name="service" {...props} />
+      <AnswerField name="notify" {...props} />
+      <AnswerField name="works" {...props} />
+      {props.answers.works.trim() !== '' && <AnswerField name="works_text" {...props} />}
+    </div>
+  );
+}
+
+export function PartFields({ part, onChange }: { part: PartDraft; onChange(change: Partial<PartDraft>): void }) {
+  const labels = labelsOfPart(part);
+  const title = escapeInvisible(part.title);
+  return (
+    <div className="stack" role="group" aria-label={title}>
+      <CheckField label={title} value={part.ticked} onChange={(ticked) => onChange({ ticked })} />
+      {part.ticked && part.kind === 'commands' && <p className="s12 t3 keep-part">{KEEP.ownPrograms}</p>}
+      {part.ticked && part.kind !== 'commands' && (
+        <div className="keep-pair keep-part">
+          <TextField
+            mono
+            label={labels.to}
+            value={part.to}
+            problem={targetProblem(part, part.to)}
+            onChange={(to) => onChange({ to })}
+          />
+          <TextField
+            mono
+            label={labels.owner}
+            value={part.owner}
+            problem={ownerProblem(part, part.owner)}
+            onChange={(owner) => onChange({ owner })}
+          />
+        </div>
+      )}
+    </div>
+  );
+}
+
+export function hasProblem(answers: Answers, parts: readonly PartDraft[]): boolean {
+  const fields: TextAnswer[] = answers.extends ? ['host'] : ['host', 'rto', 'rpo', 'service', 'works'];
+  return (
+    fields.some((name) => answerProblem(name, answers[name]) !== null) ||
+    (answers.host.trim() !== '' && answerProblem('via', answers.via) !== null) ||
+    parts.some((part) => (targetProblem(part, part.to) ?? ownerProblem(part, part.owner)) !== null)
+  );
+}

@@ -1,0 +1,108 @@
+/** From two backups to a live recovery on another host, with nothing but answers to the terminal's questions. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { z } from 'zod';
+import { RunDocument } from '../../electron/contract/run.ts';
+import { sitAt } from '../support/at-terminal.ts';
+import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
+import { GITEA_ADDRESS, GiteaHost } from '../support/gitea-host.ts';
+import { isLongRun } from '../support/property-seed.ts';
+import { CAN_RUN_SSHD, type JumpedHost, type SshHost, SshLab } from '../support/ssh-host.ts';
+import { tmpdir } from 'node:os';
+
+const PREFIX = join(tmpdir(), 'blackstart-test-gitea');
+const ATTACHMENT = 'The lamp is lit.';
+const RESTORES = ['restore-db', 'restore-gitea', 'restore-settings'];
+const OPERATOR = {
+  point_of_no_return: Object.fromEntries(RESTORES.map((id) => [id, id])),
+  confirmations: { notify: {} },
+};
+
+const keysOf = (...hosts: SshHost[]) => ({
+  host_keys: Object.fromEntries(hosts.map((host) => [host.name, { fingerprint: host.fingerprint(), by: 'Kim' }])),
+});
+
+async function answerQuestions(cli: CommandFolder, home: string, { jump, host }: JumpedHost): Promise<void> {
+  const env = { PATH: process.env['PATH'] ?? '', HOME: home };
+  const kim = sitAt(['prove', 'nas', '--by', 'Kim', '--data-dir', cli.data], {
+    cwd: cli.folder,
+    env,
+    patienceMs: 600_000,
+  });
+  const enter = async (...questions: string[]): Promise<void> => {
+    for (const question of questions) await kim.at(question, '');
+  };
+  await enter('Make a system', 'Enter confirms', 'write an age', 'write an age', 'Enter to skip');
+  await enter('Name of the system [forge]', 'Folder for', 'Back within', 'Lose at most');
+  await kim.at('Restore onto', `root@${host.address}`);
+  await kim.at('Jump host', `root@${jump.address}:${jump.port}`);
+  await kim.at('Name of the database', 'gitea');
+  await enter('Owner,', 'Folder [/srv/gitea]', 'Owner,', 'Folder [/srv/settings]', 'Owner,');
+  await kim.at('Service to stop', 'gitea');
+  await kim.at('How to see', `${GITEA_ADDRESS}/api/v1/users/ada`);
+  await kim.at('Text that', '"login":"ada"');
+  await enter('Whom to notify', 'Rehearse now');
+  await kim.at('do you sign', 'y');
+  const { status, shown } = await kim.end();
+  expect(status, shown).toBe(0);
+}
+
+it.runIf(isLongRun && CAN_RUN_SSHD)(
+  'brings a destroyed Gitea back live, also over a connection that is cut and with a changed host key',
+  async () => {
+    if (!existsSync(join(PREFIX, 'bin', 'gitea')))
+      execFileSync('micromamba', ['create', '-y', '-p', PREFIX, '-c', 'conda-forge', 'gitea']);
+    const lab = new SshLab();
+    const cli = commandFolder({ HOME: lab.home, PASS: 'a long passphrase of Kim' });
+    onTestFinished(() => {
+      lab.close();
+      cli.remove();
+    });
+    const hosts = await lab.behindJumpHost();
+    const { jump, host } = hosts;
+    const gitea = new GiteaHost(lab, host);
+    const address = await gitea.install(PREFIX, ATTACHMENT);
+    // It takes long enough to unpack that the connection can be cut meanwhile.
+    await gitea.sh('head -c 40M /dev/urandom > /srv/gitea/large; chown www-data: /srv/gitea/large');
+    mkdirSync(join(cli.folder, 'nas'));
+    await gitea.backUp(join(cli.folder, 'nas'), new Date().toISOString().slice(0, 10));
+    await answerQuestions(cli, lab.home, hosts);
+    await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASS');
+
+    const carry = async (words: string[], more: object = {}) => {
+      const answers = cli.write('answers.json', JSON.stringify({ ...OPERATOR, ...more }));
+      const said = await cli.run(...words, '--operator', 'Kim', '--answers', answers, '--json');
+      expect(said.stdout, said.stderr).not.toBe('');
+      return { ...z.object({ run: RunDocument }).parse(said.json()).run, said: said.stderr };
+    };
+    const live = (more?: object) => carry(['run', 'forge-restore', '--mode', 'live'], more);
+    const expectBack = async ({ state, said }: Awaited<ReturnType<typeof carry>>): Promise<void> => {
+      expect(state, said).toBe('succeeded');
+      expect(await gitea.openAsAda(address)).toBe(ATTACHMENT);
+    };
+
+    await gitea.destroy();
+    await expect(gitea.openAsAda(address)).rejects.toThrow('connect');
+    await expectBack(await live(keysOf(jump, host)));
+
+    await gitea.destroy();
+    const cutOff = live();
+    await Promise.race([cutOff, gitea.sh('until [ -e /srv/gitea.blackstart-new_*/large ]; do sleep 0.02; done')]);
+    jump.dropConnections();
+    const cut = await cutOff;
+    expect(cut.steps.find(({ id }) => id === 'restore-gitea')?.state, cut.said).toBe('unknown');
+    const retry = { 'restore-gitea': [{ do: 'retry', reason: 'The connection is back', by: 'Kim' }] };
+    await expectBack(await carry(['resume', cut.id], { failures: retry }));
+
+    await gitea.destroy();
+    const former = keysOf(host);
+    await host.rebuild();
+    const waiting = await live(former);
+    expect(waiting.said).toContain(host.fingerprint());
+    expect(waiting.steps.filter(({ state }) => state === 'succeeded')).toEqual([]);
+    await expectBack(await carry(['resume', waiting.id], keysOf(host)));
+  },
+  1_800_000,
+);
