@@ -23,6 +23,8 @@ export const StageOrder = z.strictObject({
   /** The same of the place that is written. */
   target: z.string(),
   owner: z.string(),
+  /** The place is a folder that the run makes for its own work. */
+  is_new: z.literal(true).optional(),
   /** Each fact is captured as PREFIX_FACT. */
   prefix: Name,
 });

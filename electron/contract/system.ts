@@ -57,7 +57,13 @@ export const PLACE_KINDS = {
     ...on,
   }),
   sqlite: z.strictObject({ sqlite: Text, owner: Text.optional(), ...on }),
-  folder: z.strictObject({ folder: Text, owner: Text.optional(), ...on }),
+  folder: z.strictObject({
+    folder: Text,
+    owner: Text.optional(),
+    /** The run makes it for its own work, so a restore there needs no confirmation. */
+    new: z.boolean().optional(),
+    ...on,
+  }),
   aws: z.strictObject({
     /** The region. */
     aws: Text,

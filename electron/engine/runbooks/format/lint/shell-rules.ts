@@ -1,6 +1,7 @@
 /** What a shell would have expanded, split or found, and a command line without a shell does not. */
 import { isReadByShell, isShell, kubectlVerb, inlineShellScript, isLocalWrapper } from '../commands.ts';
 import type { RunbookDraft } from '../draft.ts';
+import { withoutSecretLoader } from '../system/places/command-words.ts';
 import { TEXT_TOOLS } from './secret-rules.ts';
 import { type ProgramUse, type Judge, isInnermost, positionalArguments, optionValues } from './subject.ts';
 
@@ -147,8 +148,13 @@ export const shellSyntaxInArgv: Judge = (found) => {
       };
 };
 
+/** Behind `ssh`, the words that load a secret are still there. */
+const loadsSecret = ({ program, args }: ProgramUse['command']): boolean =>
+  withoutSecretLoader([program, ...args]).length <= args.length;
+
 export const shell: Judge = ({ command }) =>
   (isShell(command.program) &&
+    !loadsSecret(command) &&
     (inlineShellScript(command.program, command.args) !== null ||
       (positionalArguments(command.args).length === 0 &&
         !command.args.some((arg) => /^--(?:version|help)$/u.test(arg))))) ||

@@ -113,6 +113,7 @@ function* ungated({ step, argvs, draft }: LintSubject): SubjectAdvice {
     block.teardown === true ||
     stageOrderOf(block)?.replace === false ||
     approvedBefore ||
+    stageOrderOf(block)?.is_new === true ||
     block.modes?.live === 'skip' ||
     block.modes?.live === 'simulate'
   )

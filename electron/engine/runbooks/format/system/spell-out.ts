@@ -3,6 +3,7 @@ import { CheckBlock } from '../../../../contract/check.ts';
 import { type StepAction, StepBlock } from '../../../../contract/step.ts';
 import type { WrittenCheck, WrittenStep, WrittenStepOf } from '../../../../contract/written-step.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
+import { kindOf } from './places/behaviour-of.ts';
 import { PlaceMistake } from './places/place-kind.ts';
 import { spellRestore } from './restore/spell-restore.ts';
 import { describePlace, machineOf, type Scene } from './scene.ts';
@@ -119,7 +120,9 @@ function spellProgram(step: WrittenStepOf<'run' | 'secret'>, placer: StepPlacer)
   const isWhole = pipe?.every((stage) => Array.isArray(stage) && place.behaviour.takes(stage)) ?? true;
   // The step's variables and folder go along to another machine, unless a part of its pipe stays here.
   const travels = isWhole && (machineOf(place)?.definition ?? 'laptop') !== 'laptop';
-  const settings = travels ? { env, cwd } : {};
+  // A folder would otherwise take the place of the step's own.
+  const movesCwd = travels || (isWhole && kindOf(place.definition) === 'folder');
+  const settings = { ...(travels ? { env } : {}), ...(movesCwd ? { cwd } : {}) };
   if (!travels) Object.assign(placer.env, env);
   if (travels && step.kind === 'run' && step.tty === true)
     throw new PlaceMistake('A step on another machine has no terminal.', 'Remove tty.', ['tty']);
@@ -129,7 +132,8 @@ function spellProgram(step: WrittenStepOf<'run' | 'secret'>, placer: StepPlacer)
       : placer.at(place, argv, { ...settings, readsInput: stdin !== undefined });
   const background = step.kind === 'run' ? step.background : undefined;
   return {
-    ...(travels ? { env: undefined, cwd: undefined } : {}),
+    ...(travels ? { env: undefined } : {}),
+    ...(movesCwd ? { cwd: undefined } : {}),
     run: run && main(run),
     pipe: pipe && placer.pipe(pipe, stdin !== undefined, on, settings),
     background: background && { ...background, stop: placer.beside(background.stop, undefined, settings) },

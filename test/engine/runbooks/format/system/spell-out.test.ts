@@ -43,6 +43,15 @@ const lines = (step: object, values?: Record<string, string>): string[] =>
   filled(sound([step]).steps[0]?.block, values).map((argv) => argv.join(' '));
 
 describe('a command at a place', () => {
+  it('runs in the folder that its step names, also at a folder of this laptop', () => {
+    const step = { kind: 'run', on: 'files', cwd: '/srv/other', run: ['ls'], verify: [{ run: ['pwd'] }] };
+    const { steps } = sound([step], { places: { files: { folder: '/srv/files' } } });
+    expect(filled(steps[0]?.block).map((argv) => argv.join(' '))).toEqual([
+      'env -C /srv/other ls',
+      'env -C /srv/other pwd',
+    ]);
+  });
+
   it.each([
     ['cluster', ['kubectl', 'get', 'pods'], 'kubectl --context=prod --namespace=shop get pods'],
     ['cluster', ['kubectl', 'get', 'pods', '-A'], 'kubectl --context=prod get pods -A'],
@@ -243,6 +252,17 @@ describe('the system file', () => {
     const runbook = sound([{ kind: 'run', run: ['jq', '{{name}}'] }], SYSTEM, { 'former.yaml': former });
     expect(runbook.former).toEqual({ renamed: {}, removed: ['old'], checks: { 'has-jq': 'tool-jq' } });
     expect(Object.keys(runbook.system?.unasked ?? {})).toEqual(['endpoint', 'rows', 'label', 'engine']);
+  });
+
+  it('takes the former names of a system that shares its folder from its own file', () => {
+    const files = {
+      'shop.system.yaml': systemText(SYSTEM),
+      'shop.former.yaml': 'runbooks: {shop-restore: {removed: [own]}}',
+      'former.yaml': 'runbooks: {shop-restore: {removed: [shared]}}',
+    };
+    const { runbook, included } = read([{ kind: 'run', run: ['jq'] }], SYSTEM, files);
+    expect(runbook?.former?.removed).toEqual(['own']);
+    expect(Object.keys(included)).toEqual(['shop.system.yaml', 'shop.former.yaml']);
   });
 
   it('lets an old name lead to another value in one runbook, unless that runbook uses the name today', () => {

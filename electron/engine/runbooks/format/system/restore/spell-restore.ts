@@ -1,7 +1,7 @@
 /** The actions of `restore`. The copy is read first, then loaded beside what is there, counted, and only then swapped in. */
 import { STAGE_FACTS, type StageOrder } from '../../../../../contract/stage-order.ts';
 import type { StepAction } from '../../../../../contract/step.ts';
-import type { Backup } from '../../../../../contract/system.ts';
+import type { Backup, Place } from '../../../../../contract/system.ts';
 import type { WrittenStepOf } from '../../../../../contract/written-step.ts';
 import { closestWord } from '../../../../base/files/lint-finding.ts';
 import { probeOfBackup } from '../backups.ts';
@@ -57,6 +57,7 @@ export function spellRestore(
     known_as: targetOf(new Scene(system, 'check').place(system?.places?.[step.on] === undefined ? 'laptop' : step.on)),
     target,
     owner: owner ?? '',
+    is_new: isNewFolder(system?.places?.[step.on]) ? true : undefined,
     prefix,
   };
   const needed = [...(step.needs_alive ?? []), ...(backup.or_at === undefined ? stage.needs_alive : [])];
@@ -69,6 +70,8 @@ export function spellRestore(
     needs_alive: needed.length === 0 ? undefined : [...new Set(needed)],
   };
 }
+
+const isNewFolder = (place?: Place): boolean => typeof place === 'object' && 'folder' in place && place.new === true;
 
 const targetOf = ({ behaviour: { fields } }: ResolvedPlace): string => fields['database'] ?? fields['path'] ?? '';
 
