@@ -3,14 +3,9 @@ import { existsSync, statSync } from 'node:fs';
 import { EngineError } from '../contract/errors.ts';
 import { NEW_RUNBOOK_QUESTIONS, type NewRunbookAnswers } from '../contract/new-runbook.ts';
 import type { BackupProof } from '../contract/prove.ts';
-import {
-  listStarters,
-  personaliseStarter,
-  readStarter,
-  starterFor,
-  takesBackup,
-} from '../engine/runbooks/starters/starters.ts';
-import { saveNewRunbook } from './runbook-file.ts';
+import { listStarters, readStarter, starterFor, takesBackup } from '../engine/runbooks/starters/starters.ts';
+import { saveStarter } from '../engine/runbooks/starters/save-starter.ts';
+import { newRunbookPath } from './runbook-file.ts';
 import type { Session } from './session.ts';
 import { isProven } from '../contract/nightly.ts';
 import { currentAuthor } from '../engine/console/tasks/runbooks.ts';
@@ -44,17 +39,14 @@ export function copyStarter(
   const starter = readStarter(from);
   const { id, tried, untried } = starter;
   const backups = options.backup === undefined ? null : backupPattern(session, options.backup);
-  const path = saveNewRunbook(
-    session,
-    { id, text: personaliseStarter(starter, currentAuthor(), backups) },
-    options.out,
-  );
+  const path = newRunbookPath(session, id, options.out);
+  const system = saveStarter(starter, { path, id, author: currentAuthor(), backups });
   const { terminal } = session;
-  terminal.document({ id, path, tried, untried });
+  terminal.document({ id, path, system_file: system, tried, untried });
   terminal.line(`Wrote ${path}, a draft.`);
   terminal.line(`Tried: ${tried}`);
   terminal.line(`Untried: ${untried}`);
-  terminal.line('Open it, and put your own paths and names under "params".');
+  terminal.line(`Put your own paths and names under "values" in ${system}.`);
   terminal.line(`Rehearse it: ${session.command(['run', path, '--mode', 'rehearsal'])}`);
   terminal.line(`Add it to this laptop: ${session.command(['runbook', 'add', path, '--link'])}`);
 }

@@ -47,14 +47,29 @@ export const vaultwarden: Scenario = {
   ],
 };
 
+const GITLAB_DUMP = `--
+-- PostgreSQL database dump
+--
+
+CREATE TABLE public.projects (id integer);
+
+COPY public.projects (id) FROM stdin;
+1
+\\.
+
+--
+-- PostgreSQL database dump complete
+--
+`;
 const PACK_GITLAB = 'tar -cf 1_gitlab_backup.tar backup_information.yml db';
 
 export const gitlab: Scenario = {
   starter: 'gitlab',
   programs: [],
+  absent: ['runuser', 'gitlab-ctl', 'gitlab-backup', 'gitlab-rails', 'gitlab-rake'],
   async build(site) {
     site.write('backup_information.yml', '---\n:gitlab_version: 17.5.1\n');
-    site.write('db/database.sql', '--\n-- PostgreSQL database dump complete\n--\n');
+    site.write('db/database.sql', GITLAB_DUMP);
     site.write('keys.json', JSON.stringify({ gitlab_rails: { db_key_base: 'good' } }));
     site.write('live/gitlab-secrets.json', 'damaged');
     site.sh(`gzip db/database.sql; ${PACK_GITLAB}`);

@@ -5,7 +5,7 @@ import type { Site } from './site.ts';
 
 const SQL = 'mysql --defaults-file=login.cnf -BN';
 const DUMP = 'mysqldump --defaults-file=login.cnf';
-const PROGRAMS = ['mysql', 'mysqldump', 'mariadbd', 'mariadb-install-db'];
+const PROGRAMS = ['mysql', 'mysqldump', 'mariadb', 'mariadb-dump'];
 const WEB = '127.0.0.1:18471';
 
 async function startMariadb(site: Site, database: string): Promise<Record<string, string>> {
@@ -30,20 +30,17 @@ export const mariadb: Scenario = {
       `${SQL} app`,
       "CREATE TABLE notes (state text, bytes blob); INSERT INTO notes VALUES ('good', 0xff000d0a); CREATE VIEW shown AS SELECT * FROM notes",
     );
-    site.sh(`${DUMP} --add-drop-database --databases app | gzip > dump.sql.gz`);
+    // Neither the other database of the dump nor its line for a replica may reach the server.
+    site.sh(SQL, "CREATE DATABASE other; CREATE TABLE other.notes AS SELECT 'old' AS state");
+    const forReplica = "sed '0,/^DROP TABLE/s//CHANGE MASTER TO MASTER_LOG_POS=4;\\n&/'";
+    site.sh(`${DUMP} --add-drop-database --databases app other | ${forReplica} | gzip > dump.sql.gz`);
+    site.sh(SQL, "UPDATE other.notes SET state = 'new'");
     site.sh(`${SQL} app`, "UPDATE notes SET state = 'damaged'; CREATE TABLE newer (id int)");
     return params;
   },
-  present: `${SQL} app -e 'SELECT state FROM shown WHERE bytes = 0xff000d0a'`,
-  kept: 'grep -o damaged app-before-*/dump.sql',
-  faults: [
-    { step: 'dump-fits', spoil: `${DUMP} --all-databases | gzip > dump.sql.gz` },
-    {
-      step: 'dump-fits',
-      spoil: `${DUMP} app | sed '/^DROP TABLE/i CHANGE MASTER TO MASTER_LOG_POS=4;' | gzip > dump.sql.gz`,
-    },
-    { step: 'dump-whole', spoil: `${DUMP} app | head -n -20 | gzip > dump.sql.gz` },
-  ],
+  present: `${SQL} app -e 'SHOW SLAVE STATUS; SELECT state FROM shown WHERE bytes = 0xff000d0a AND "new" IN (SELECT state FROM other.notes)'`,
+  kept: `grep -q damaged *-app-before/dump.sql; ${SQL} "$(${SQL} -e 'SHOW DATABASES LIKE "app_before%"')" -e 'SELECT state FROM notes'`,
+  faults: [{ step: 'dump-whole', spoil: `${DUMP} app | head -n -20 | gzip > dump.sql.gz` }],
 };
 
 const INSTALL = `<?php
@@ -86,7 +83,7 @@ export const wordpress: Scenario = {
     };
   },
   present: `(curl -fs http://${WEB}/ | grep -oP '<title>\\K\\w+'; cat live/wp-content/uploads/*/*/note.txt) | uniq`,
-  kept: 'grep -q damaged wordpress-before-*/dump.sql; cat live.restore-*/before/wp-content/uploads/*/*/note.txt',
+  kept: 'grep -q damaged *-wordpress-before/dump.sql; cat live.restore/*/before/wp-content/uploads/*/*/note.txt',
   faults: [{ step: 'read-site', spoil: 'tar --exclude=uploads -cf files.tar live' }],
 };
 
@@ -94,6 +91,7 @@ export const wordpress: Scenario = {
 export const nextcloud: Scenario = {
   starter: 'nextcloud',
   programs: PROGRAMS,
+  absent: ['runuser'],
   async build(site) {
     const params = await startMariadb(site, 'nextcloud');
     for (const file of ['occ', 'config/config.php', 'data/.ncdata', 'data/kim/files/note'])

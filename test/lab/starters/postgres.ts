@@ -26,7 +26,7 @@ archive_mode = on\narchive_command = 'cp %p ${site.path('wal')}/%f'\n`,
 function fromDump(backup: string, dump: string, faults: Scenario['faults']): Scenario {
   return {
     starter: 'postgres',
-    programs: ['psql', 'pg_restore', 'createdb'],
+    programs: ['psql', 'pg_restore'],
     async build(site) {
       await startPostgres(site);
       site.sh(`pg_dump -h "$PWD" -U postgres app ${dump} > ${backup}; ${DAMAGE}`);
@@ -38,9 +38,9 @@ function fromDump(backup: string, dump: string, faults: Scenario['faults']): Sce
   };
 }
 
-export const postgres = fromDump('app.dump', '-Fc', [{ step: 'load', spoil: 'truncate -s -20 app.dump' }]);
-export const postgresText = fromDump('app.sql.gz', '| gzip', [
-  { step: 'text-fits', spoil: 'pg_dump -h "$PWD" -U postgres --create --clean app | gzip > app.sql.gz' },
+export const postgres = fromDump('app.dump', '-Fc', [{ step: 'dump-whole', spoil: 'truncate -s -20 app.dump' }]);
+export const postgresText = fromDump('app.sql.gz', '--create --clean | gzip', [
+  { step: 'dump-whole', spoil: 'pg_dump -h "$PWD" -U postgres app | head -n -20 | gzip > app.sql.gz' },
 ]);
 
 export const postgresPitr: Scenario = {
@@ -59,7 +59,7 @@ export const postgresPitr: Scenario = {
     return { backup: 'base-*', wal: site.path('wal'), folder: site.path('live'), restore_to, query };
   },
   present: `test ! -e wal/00000002.history; ${readStopped('live')}`,
-  kept: readStopped('live.restore-*/before'),
+  kept: readStopped('live.restore/*/before'),
   faults: [{ step: 'replay', spoil: 'rm wal/*' }],
 };
 

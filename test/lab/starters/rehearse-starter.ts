@@ -16,6 +16,8 @@ export interface Scenario {
   units?: readonly string[];
   /** Real programs besides the system's own tools. */
   programs: readonly string[];
+  /** Programs that only a live run starts, and that the lab lacks. `ready` looks for them. */
+  absent?: readonly string[];
   env?: Record<string, string>;
   /** Makes a site that holds "good", backs it up, and changes it to "damaged". Returns the parameters. */
   build(site: Site): Promise<Record<string, string>>;
@@ -26,7 +28,8 @@ export interface Scenario {
   faults: readonly { step: string; spoil?: string; env?: Record<string, string> }[];
 }
 
-const TOOLS = 'awk chown cp date env find grep gzip install mkdir mv rm sed sort tail tar tee test touch true wc xargs';
+const TOOLS =
+  'awk chown cp date env find grep gzip install mkdir mktemp mv rm sed sh sort tail tar tee test touch true wc xargs';
 const OPERATOR = 'Operator of the lab';
 const LIVE = ['--acknowledge-unsigned', 'This is the lab.', '--proceed-not-ready', 'This is the lab.'];
 const FILE = 'copy.runbook.md';
@@ -37,7 +40,7 @@ function command(site: Site, argv: readonly string[], env: Record<string, string
 }
 
 function answerEverything(site: Site): string {
-  const { runbook } = parseRunbook(readFileSync(site.path(FILE)), FILE);
+  const { runbook } = parseRunbook(readFileSync(site.path(FILE)), site.path(FILE));
   const blocks = runbook?.steps.map(({ block }) => block) ?? [];
   const attested = runbook?.checks.filter(({ block }) => block.kind === 'attest') ?? [];
   return writeAnswers(site.place, {
@@ -93,6 +96,7 @@ export function rehearseStarter(scenario: Scenario, mode: 'rehearsal' | 'live'):
     programs: { ...Object.fromEntries(real), systemctl: 'stand-in', docker: 'stand-in' },
     async prepare(place) {
       const site = new Site(place);
+      for (const name of scenario.absent ?? []) site.addFailingStandIn(name);
       const { backup = '', ...others } = await scenario.build(site);
       params = others;
       const copied = await command(site, [
@@ -117,7 +121,7 @@ export function rehearseStarter(scenario: Scenario, mode: 'rehearsal' | 'live'):
         ...(await failedChecks(site, params)),
         ...(await missedFaults(site, scenario, params)),
         ...expectOutput(site, scenario.present, 'damaged'),
-        ...expectOutput(site, "find . -name '*.restore-*' -o -name '*-before-*'", ''),
+        ...expectOutput(site, "find . -name '*.restore' -o -name '*-before'", ''),
       ];
     },
     finish: async (place) => new Site(place).stopServices(),

@@ -7,11 +7,12 @@ import { PG_BIN } from '../postgres-server.ts';
 import type { RehearsalPlace } from '../rehearsal.ts';
 
 const SYSTEMCTL = `#!/bin/sh
-# A stand-in: a service is a script in the folder above.
+# A stand-in: a service is a script in the folder above. It refuses a start that would wait for the unit.
 site=$(dirname "$(dirname "$0")")
-case $1 in
-  start) exec env -i PATH="$PATH" /sbin/start-stop-daemon --start --background --make-pidfile --pidfile "$site/$2.pid" --chdir "$site" --startas /bin/sh -- "$site/$2.service" ;;
-  stop) exec /sbin/start-stop-daemon --stop --oknodo --retry 60 --remove-pidfile --pidfile "$site/$2.pid" ;;
+case "$1 $2" in
+  'start --no-block') exec env -i PATH="$PATH" /sbin/start-stop-daemon --start --background --make-pidfile --pidfile "$site/$3.pid" --chdir "$site" --startas /bin/sh -- "$site/$3.service" ;;
+  'stop --no-block') exec /sbin/start-stop-daemon --stop --oknodo --retry 60 --remove-pidfile --pidfile "$site/$3.pid" ;;
+  'show --property=ActiveState') if /sbin/start-stop-daemon --status --pidfile "$site/$4.pid"; then echo active; else echo inactive; fi ;;
   *) exit 64 ;;
 esac
 `;
@@ -39,15 +40,21 @@ export class Site {
     this.sh(`mkdir -p '${dirname(name)}'; cat > '${name}'`, text);
   }
 
+  addFailingStandIn(program: string): void {
+    this.write(`bin/${program}`, '#!/bin/sh\nexit 64\n');
+    this.sh(`chmod +x bin/${program}`);
+  }
+
   /** @param probe succeeds when the service is up */
   async serve(name: string, command: string, probe: string): Promise<void> {
     this.write('bin/systemctl', SYSTEMCTL);
     this.write(`${name}.service`, `exec ${command} >> ${name}.log 2>&1\n`);
-    this.sh(`chmod +x bin/systemctl; systemctl start ${name}`);
+    this.sh(`chmod +x bin/systemctl; systemctl start --no-block ${name}`);
     await until(`${name} answers`, () => this.sh(`${probe} > /dev/null; echo up`) === 'up', 90_000);
   }
 
   stopServices(): void {
-    for (const file of globSync(this.path('*.service'))) this.sh(`systemctl stop ${basename(file, '.service')}`);
+    for (const file of globSync(this.path('*.service')))
+      this.sh(`systemctl stop --no-block ${basename(file, '.service')}`);
   }
 }

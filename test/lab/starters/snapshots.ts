@@ -18,8 +18,8 @@ export const redis: Scenario = {
     return { backup: '*.rdb', folder: site.path('live'), port: REDIS_PORT };
   },
   present: `${REDIS} GET state`,
-  kept: 'grep -rho damaged live.restore-*/before/appendonlydir',
-  faults: [{ step: 'load', spoil: 'sed -i s/good/evil/ night.rdb' }],
+  kept: 'grep -rho damaged live.restore/*/before/appendonlydir',
+  faults: [{ step: 'unpack', spoil: 'sed -i s/good/evil/ night.rdb' }],
 };
 
 const [CLIENT, PEER] = ['http://127.0.0.1:18473', 'http://127.0.0.1:18474'];
@@ -40,6 +40,6 @@ export const etcd: Scenario = {
     return { backup: '*.db', folder: site.path('live'), tool: 'etcdctl', url: CLIENT, ...cluster };
   },
   present: `${ETCD} get state --print-value-only`,
-  kept: 'grep -ao damaged live.restore-*/before/member/snap/db | uniq',
-  faults: [{ step: 'restore', spoil: 'LC_ALL=C sed -i s/good/evil/ night.db' }],
+  kept: 'grep -ao damaged live.restore/*/before/member/snap/db | uniq',
+  faults: [{ step: 'unpack', spoil: 'LC_ALL=C sed -i s/good/evil/ night.db' }],
 };

@@ -5,7 +5,6 @@ import { isProven } from '../../../contract/nightly.ts';
 import type { KeptRunbook } from '../../../contract/proposed-check.ts';
 import type { ProofView } from '../../../contract/prove-methods.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
-import { saveRunbook } from '../../runbooks/authoring/save-runbook.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { checkKeepRequest, keepProofs } from '../runbook-from-proof/keep-proof.ts';
 import { offerParts } from '../runbook-from-proof/offer-parts.ts';
@@ -15,7 +14,8 @@ import { normalizeWords } from '../nightly/auditor-pick.ts';
 import { signProofPage } from '../../reports/signed-pages/proof-page.ts';
 import { writeReport } from '../../reports/run-report/write-report.ts';
 import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
-import { personaliseStarter, readStarter, starterFor, takesBackup } from '../../runbooks/starters/starters.ts';
+import { saveStarter } from '../../runbooks/starters/save-starter.ts';
+import { readStarter, starterFor, takesBackup } from '../../runbooks/starters/starters.ts';
 import { BackupOpener, resolveTypedPath } from './backup-opener.ts';
 import { ProveWorker } from './prove-worker.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
@@ -130,11 +130,10 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
     'prove.starter': ({ id, name, into }) => {
       const [{ by, backup }, starter] = [proofs.get(id), readStarter(name)];
       const backups = takesBackup(starter, backup) ? backup.pattern : null;
-      const text = personaliseStarter(starter, { owner: by, now: new Date(clock.now()) }, backups);
       // The runbook that is kept of the same proof may have the starter's own id and file name.
       const ownId = `${starter.name}-recovery`;
       const path = join(into, `${ownId}${RUNBOOK_SUFFIX}`);
-      saveRunbook(path, text.replace(/^id: .*/mu, `id: ${ownId}`), null);
+      saveStarter(starter, { path, id: ownId, author: { owner: by, now: new Date(clock.now()) }, backups });
       return { path };
     },
   } satisfies Partial<Handlers>;

@@ -1,10 +1,10 @@
 /** Ready recoveries: runbooks to copy. Their files end in `.starter`, so the library does not list them. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, isAbsolute, join } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
-import { type Author, escapeTemplate } from '../authoring/runbook-text.ts';
+import { FORMER_FILE, SYSTEM_FILE } from '../format/system/read-system.ts';
 import { findInstallation } from '../../base/tool/installation.ts';
 
 const SUFFIX = '.starter';
@@ -23,8 +23,11 @@ export interface Starter {
 
 export interface StarterText extends Starter {
   id: string;
-  /** A whole runbook that needs no other file. */
+  /** The runbook, with the text of its includes. */
   text: string;
+  /** The texts of the files beside it. */
+  system: string;
+  former: string | null;
 }
 
 const startersFolder = (): string => join(findInstallation().runbooks, 'starters');
@@ -53,6 +56,7 @@ export function readStarter(typed: string): StarterText {
   const text = readText(`${name}${SUFFIX}`).replace(/^```yaml include\nfile: (.+)\n```\n/gmu, (_block, file: string) =>
     readText(file),
   );
+  const former = `${name}.${FORMER_FILE}`;
   const find = (pattern: RegExp): string => pattern.exec(text)?.[1]?.replaceAll('\n', ' ') ?? '';
   return {
     name,
@@ -61,19 +65,9 @@ export function readStarter(typed: string): StarterText {
     tried: find(/\*\*Tried:\*\* (.+?)\n\n/su),
     untried: find(/\*\*Untried:\*\* (.+?)\n\n/su),
     text,
+    system: readText(`${name}.${SYSTEM_FILE}`),
+    former: existsSync(join(startersFolder(), former)) ? readText(former) : null,
   };
-}
-
-/** The text as this person's own. @param backups an absolute pattern that finds their backups */
-export function personaliseStarter({ text }: StarterText, { owner, now }: Author, backups: string | null): string {
-  const own = text
-    .replace(/^owner: .*/mu, () => `owner: ${JSON.stringify(owner)}`)
-    .replace(/^reviewed: .*/mu, `reviewed: ${now.toISOString().slice(0, 10)}`);
-  if (backups === null) return own;
-  const placed = own.replace(/(?<=^ {2}backup: .*glob: )'[^']*'/mu, () => JSON.stringify(escapeTemplate(backups)));
-  return /\.sql(?:\.gz|\*)?$/u.test(backups)
-    ? placed.replace('engine: postgres-custom', 'engine: postgres-plain')
-    : placed;
 }
 
 /** Applications come first. Each is offered only for a kind of backup that its recovery deals with. */

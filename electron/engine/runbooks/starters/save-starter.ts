@@ -1,0 +1,57 @@
+/** Writes the files of a ready recovery into a person's folder, and never over one that is there. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { withDiskErrors } from '../../base/files/durable-file.ts';
+import { namesInFolder } from '../../base/files/file-access.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { type Author, escapeTemplate } from '../authoring/runbook-text.ts';
+import { saveRunbook } from '../authoring/save-runbook.ts';
+import { RUNBOOK_SUFFIX } from '../format/library.ts';
+import { FORMER_FILE, SYSTEM_FILE } from '../format/system/read-system.ts';
+import type { StarterText } from './starters.ts';
+
+export interface StarterCopy {
+  /** Of the runbook. */
+  path: string;
+  id: string;
+  author: Author;
+  /** An absolute pattern that finds their backups. */
+  backups: string | null;
+}
+
+/** @returns the path of the system file @throws EngineError `refused` when the runbook is there already */
+export function saveStarter(starter: StarterText, { path, id, author, backups }: StarterCopy): string {
+  const folder = dirname(path);
+  const name = freeSystemName(starter.name, folder);
+  const named = (text: string): string => text.replace(/^system: .*/mu, `system: ${name}`);
+  const writeBeside = (file: string, text: string): string => {
+    const target = join(folder, `${name}.${file}`);
+    withDiskErrors('saving the system', () => writeFileSync(target, text, { flag: 'wx', mode: 0o644 }));
+    return target;
+  };
+  saveRunbook(path, named(starter.text).replace(/^id: .*/mu, `id: ${id}`), null);
+  if (starter.former !== null) writeBeside(FORMER_FILE, starter.former.replace(` ${starter.id}:`, ` ${id}:`));
+  return writeBeside(SYSTEM_FILE, personalise(named(starter.system), author, backups));
+}
+
+/** A runbook that is in the folder already must not get the new system file, nor the new runbook an old one. */
+function freeSystemName(wanted: string, folder: string): string {
+  const files = namesInFolder(folder);
+  const stated = files
+    .filter((file) => file.endsWith(RUNBOOK_SUFFIX) || file === SYSTEM_FILE)
+    .map((file) => attempt(() => readFileSync(join(folder, file), 'utf8')) ?? '')
+    .map((text) => /^["']?system["']?: *["']?([\w-]+)/mu.exec(text)?.[1]);
+  for (let number = 1; ; number += 1) {
+    const name = number === 1 ? wanted : `${wanted}-${number}`;
+    const hasFile = [SYSTEM_FILE, FORMER_FILE].some((file) => files.includes(`${name}.${file}`));
+    if (!hasFile && !stated.includes(name)) return name;
+  }
+}
+
+function personalise(system: string, { owner, now }: Author, backups: string | null): string {
+  const own = system
+    .replace(/^owner: .*/mu, () => `owner: ${JSON.stringify(owner)}`)
+    .replace(/^reviewed: .*/mu, `reviewed: ${now.toISOString().slice(0, 10)}`);
+  if (backups === null) return own;
+  return own.replace(/(?<=^ {2}backup: .*glob: )'[^']*'/mu, () => JSON.stringify(escapeTemplate(backups)));
+}

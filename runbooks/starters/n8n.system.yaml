@@ -1,0 +1,23 @@
+blackstart: 1
+system: n8n
+title: n8n
+owner: operations
+reviewed: 2026-12-26
+values:
+  backup: { type: file, glob: '/var/backups/n8n/*.tar*', pick: newest, confirm: true, prompt: Archive of the folder .n8n }
+  folder: { type: string, default: /home/n8n/.n8n, pattern: '^/.*[^/.]$', confirm: true, prompt: Data folder }
+  service: { type: string, default: n8n, prompt: Name of the systemd service }
+  account: { type: string, default: n8n, rehearsal: '', pattern: '^[\w.-]*$', prompt: Account of the service }
+  url: { type: url, default: 'http://127.0.0.1:5678/healthz/readiness', prompt: Address that answers when the service is back }
+backups:
+  files: { at: '{{backup}}', holds: [database.sqlite], max_age: 26h }
+places:
+  server: laptop # or { ssh: root@HOST }
+  data: { folder: '{{folder}}', on: server }
+  copy: { folder: '{{folder}}.restore/new', new: true, on: server }
+secrets:
+  encryption_key: { sources: [{ env: N8N_ENCRYPTION_KEY }, prompt], prompt: Encryption key of n8n }
+works:
+  run: [curl, --fail, --silent, --show-error, --location, --max-time, '20', '{{url}}']
+  expect: { contains: '"ok"' }
+  on: server
