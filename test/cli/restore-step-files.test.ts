@@ -141,23 +141,26 @@ it.runIf(isRoot)('replaces an SQLite file, and keeps the old one with its log', 
 describe('the check of a backup', () => {
   const place = { folder: '/srv/uploads' };
 
-  it('fails for a file that is missing, a copy that is older than the RPO, and a wrong key', async () => {
-    sh(
-      `tar -cz old | openssl enc -aes-256-cbc -pbkdf2 -k '${KEY}' > backups/etc.tgz.enc; touch -d '3 hours ago' backups/*`,
-    );
-    const judge = async (backup: object, system: object = {}) => {
-      write({ key: 'key', ...backup }, place, {}, system);
-      const { outcome = '', summary = '' } = (await bench.check('backup-files')) ?? {};
-      return `${outcome}: ${summary}`;
-    };
-    expect(await judge({ holds: ['.env'], max_age: '1d' }, { targets: { rpo: '1h' } })).toMatch(/^pass/u);
-    expect(await judge({ holds: ['.env', 'app.ini'] })).toMatch(/^fail.* does not hold app\.ini/u);
-    expect(await judge({}, { targets: { rpo: '1h' } })).toMatch(/^fail.* old/u);
-    expect(await judge({}, { secrets: { key: { sources: [{ env: 'PASS' }] } } })).toMatch(/^fail.* does not open/u);
-    expect(await judge({}, { secrets: { key: { sources: [{ env: 'ABSENT' }] } } })).toMatch(
-      /^unknown.* not available/u,
-    );
-  });
+  it.runIf(isLongRun)(
+    'fails for a file that is missing, a copy that is older than the RPO, and a wrong key',
+    async () => {
+      sh(
+        `tar -cz old | openssl enc -aes-256-cbc -pbkdf2 -k '${KEY}' > backups/etc.tgz.enc; touch -d '3 hours ago' backups/*`,
+      );
+      const judge = async (backup: object, system: object = {}) => {
+        write({ key: 'key', ...backup }, place, {}, system);
+        const { outcome = '', summary = '' } = (await bench.check('backup-files')) ?? {};
+        return `${outcome}: ${summary}`;
+      };
+      expect(await judge({ holds: ['.env'], max_age: '1d' }, { targets: { rpo: '1h' } })).toMatch(/^pass/u);
+      expect(await judge({ holds: ['.env', 'app.ini'] })).toMatch(/^fail.* does not hold app\.ini/u);
+      expect(await judge({}, { targets: { rpo: '1h' } })).toMatch(/^fail.* old/u);
+      expect(await judge({}, { secrets: { key: { sources: [{ env: 'PASS' }] } } })).toMatch(/^fail.* does not open/u);
+      expect(await judge({}, { secrets: { key: { sources: [{ env: 'ABSENT' }] } } })).toMatch(
+        /^unknown.* not available/u,
+      );
+    },
+  );
 
   it('does not guess among several backups', async () => {
     sh('tar -cf backups/etc-2026-03-01.tar old/.env; tar -cf backups/up-2026-03-01.tar old/uploads');

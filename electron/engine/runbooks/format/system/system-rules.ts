@@ -3,6 +3,7 @@ import type { Param } from '../../../../contract/front-matter.ts';
 import { Id } from '../../../../contract/scalars.ts';
 import type { Backup, Place, SystemFile } from '../../../../contract/system.ts';
 import { closestWord } from '../../../base/files/lint-finding.ts';
+import { isRecord } from '../../../base/files/plain-data.ts';
 import { paramValueProblem } from '../params.ts';
 import { BUILT_IN_VARIABLES, parseTemplate } from '../template.ts';
 import { checkIdOfBackup } from './backups.ts';
@@ -57,13 +58,13 @@ function* checkValues({ rehearsal }: SystemFile, values: Values): Iterable<Syste
 /** @param captured the field that may name what a step captures */
 function* checkTemplates(
   path: string[],
-  fields: object,
+  fields: Readonly<Record<string, unknown>>,
   system: SystemFile,
   captured: string | null,
 ): Iterable<SystemFault> {
   const known = [...Object.keys(system.values ?? {}), ...BUILT_IN_VARIABLES];
   for (const [field, value] of Object.entries(fields))
-    for (const text of typeof value === 'object' ? Object.entries({ ...value }).flat() : [value]) {
+    for (const text of isRecord(value) ? Object.entries(value).flat() : [value].flat()) {
       const parsed = parseTemplate(String(text));
       if (!parsed.ok) yield { path: [...path, field], message: `${parsed.fault.message}.`, fix: 'Write {{name}}.' };
       for (const part of parsed.ok && field !== captured ? parsed.parts : [])

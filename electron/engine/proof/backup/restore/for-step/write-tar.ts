@@ -39,7 +39,7 @@ export async function writeTar(
 ): Promise<{ files: number; bytes: number }> {
   const total = { files: 0, bytes: 0 };
   const firstNames = new Map<number, Buffer>();
-  async function* pack(name: Buffer): AsyncGenerator<Buffer> {
+  async function* pack(name: Buffer): AsyncGenerator<Buffer, void, void> {
     const path = Buffer.concat([Buffer.from(packing.top), SLASH, name]);
     const state = lstatSync(path);
     const entry = describe(name, state, packing);
@@ -63,7 +63,7 @@ export async function writeTar(
     yield* content;
     yield padding(state.size);
   }
-  async function* whole(): AsyncGenerator<Buffer> {
+  async function* whole(): AsyncGenerator<Buffer, void, void> {
     yield* pack(Buffer.from('.'));
     yield Buffer.alloc(2 * BLOCK);
   }
