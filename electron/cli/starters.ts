@@ -9,12 +9,16 @@ import { newRunbookPath } from './runbook-file.ts';
 import type { Session } from './session.ts';
 import { isProven } from '../contract/nightly.ts';
 import { currentAuthor } from '../engine/console/tasks/runbooks.ts';
+import { listExamples } from '../engine/runbooks/starters/copy-example.ts';
 
 export function printStarters(session: Session): void {
   const starters = listStarters();
-  session.terminal.document({ starters });
+  const examples = listExamples();
+  session.terminal.document({ starters, examples });
   for (const { name, title } of starters) session.terminal.line(`${name.padEnd(15)}${title}`);
   session.terminal.line(`Copy one: ${session.command(['runbook', 'new', '--from', 'NAME'])}`);
+  session.terminal.line(`Whole systems: ${examples.map(({ name }) => name).join(', ')}`);
+  session.terminal.line(`Copy one: ${session.command(['runbook', 'new', '--from', 'SYSTEM', '--as', 'NAME'])}`);
 }
 
 function backupPattern(session: Session, typed: string): string {

@@ -9,8 +9,11 @@ import type { Session } from '../session.ts';
 import { copyStarter, printStarters } from '../starters.ts';
 import { parseTypedPath } from '../../engine/base/files/typed-path.ts';
 import { composeRunbook } from '../../engine/console/tasks/runbooks.ts';
+import { listExamples } from '../../engine/runbooks/starters/copy-example.ts';
+import { copyExampleSystem, type CopyOptions } from '../copy-example.ts';
+import { appendParam } from '../option-values.ts';
 
-type NewOptions = Partial<NewRunbookAnswers> & { out?: string; from?: string | true };
+type NewOptions = Partial<NewRunbookAnswers> & CopyOptions & { from?: string | true };
 
 async function askMissing({ terminal, io }: Session, given: NewOptions): Promise<NewRunbookAnswers> {
   const answers = { ...NO_ANSWERS };
@@ -38,11 +41,28 @@ export function runbookNewCommand(): CliCommand {
   );
   for (const { name, question } of NEW_RUNBOOK_QUESTIONS) command.option(`--${name} <text>`, `answers "${question}"`);
   return command
-    .option('--from [name]', 'copy a ready-made runbook, such as wordpress; without a name, list them')
+    .option(
+      '--from [name]',
+      'copy a ready-made runbook, such as wordpress, or an example system; without a name, list them',
+    )
+    .option('--as <name>', 'the name of your copy of an example system')
+    .option(
+      '--param <name=value>',
+      'a value of that copy (repeatable); at a terminal the others are asked',
+      appendParam,
+    )
     .option(...OUT_OPTION)
     .example('blackstart runbook new')
     .handle(async (session, options: NewOptions) => {
       if (options.from === true) return printStarters(session);
+      const example = listExamples().find(({ name }) => name === String(options.from).toLowerCase());
+      if (example !== undefined) return copyExampleSystem(session, example.name, options);
+      if ((options.as ?? options.param) !== undefined)
+        throw new EngineError('usage', '--as and --param are for the copy of an example system.', {
+          hint: `Add --from with one of ${listExamples()
+            .map(({ name }) => name)
+            .join(', ')}.`,
+        });
       if (options.from !== undefined) return copyStarter(session, options.from, options);
       const { terminal } = session;
       const answers = await askMissing(session, options);

@@ -1,0 +1,83 @@
+/** `runbook new --from EXAMPLE --as NAME` in the terminal. */
+import { join } from 'node:path';
+import { EngineError } from '../contract/errors.ts';
+import { currentAuthor } from '../engine/console/tasks/runbooks.ts';
+import { SYSTEM_FILE } from '../engine/runbooks/format/system/read-system.ts';
+import {
+  copyExample,
+  type ExampleCopy,
+  requireFreeFolder,
+  saveCopy,
+  setValue,
+} from '../engine/runbooks/starters/copy-example.ts';
+import { QuestionCancelled, Questions } from './run-in-terminal/questions.ts';
+import type { Session } from './session.ts';
+
+export interface CopyOptions {
+  as?: string;
+  out?: string;
+  param?: Record<string, string>;
+}
+
+const KEEP_THE_REST = '.';
+
+export async function copyExampleSystem(session: Session, example: string, options: CopyOptions): Promise<void> {
+  const { terminal } = session;
+  const { as: system, param: given = {} } = options;
+  if (system === undefined)
+    throw new EngineError('usage', `${example} is a whole system, and its copy needs a name.`, {
+      hint: 'Add --as NAME, such as --as shop.',
+    });
+  const copy = copyExample(example, system, currentAuthor());
+  const folder = session.path(options.out ?? system);
+  requireFreeFolder(folder);
+  for (const [name, value] of Object.entries(given)) setValue(copy, name, value);
+  if (terminal.interactive) await askValues(session, copy, Object.keys(given));
+  const runbooks = saveCopy(copy, folder);
+  terminal.document({ system, path: folder, runbooks });
+  terminal.line(`Wrote the system ${system} into ${folder}, with these drafts: ${runbooks.join(', ')}.`);
+  terminal.line(
+    `Its values, places and backups stand in ${join(folder, SYSTEM_FILE)}. Read them, and name a sandbox under "rehearsal".`,
+  );
+  terminal.line(
+    'The people in contacts.yaml are invented, and the targets and known gaps are those of the example. Put in your own.',
+  );
+  terminal.line(`Check it: ${session.command(['runbook', 'lint', folder])}`);
+  terminal.line(`Add it to this laptop: ${session.command(['runbook', 'add', folder, '--link'])}`);
+}
+
+async function askValues({ io }: Session, copy: ExampleCopy, given: readonly string[]): Promise<void> {
+  const questions = new Questions(io);
+  const open = copy.values.filter(({ name }) => !given.includes(name));
+  questions.say(
+    `The system has ${open.length} values. Enter keeps the one in brackets; "${KEEP_THE_REST}" keeps all that are left.`,
+  );
+  try {
+    for (const value of open) if (!(await askValue(questions, copy, value))) return;
+  } catch (thrown) {
+    if (!(thrown instanceof QuestionCancelled)) throw thrown;
+    throw new EngineError('usage', 'Nothing was written, because the questions were left.', {
+      hint: 'Run the command again.',
+    });
+  }
+}
+
+/** @returns whether to ask on */
+async function askValue(
+  questions: Questions,
+  copy: ExampleCopy,
+  { name, param }: ExampleCopy['values'][number],
+): Promise<boolean> {
+  if (param.prompt !== undefined) questions.say(param.prompt);
+  for (;;) {
+    const typed = (await questions.line(`${name} [${String(param.default)}]: `)).trim();
+    if (typed === '' || typed === KEEP_THE_REST) return typed === '';
+    try {
+      setValue(copy, name, typed);
+      return true;
+    } catch (thrown) {
+      if (!(thrown instanceof EngineError)) throw thrown;
+      questions.say(thrown.message);
+    }
+  }
+}

@@ -1,0 +1,143 @@
+/** An example system as somebody's own: its files under another name, with their values. */
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { isMap, isScalar, parseDocument } from 'yaml';
+import { EngineError } from '../../../contract/errors.ts';
+import type { Param } from '../../../contract/front-matter.ts';
+import { Id } from '../../../contract/scalars.ts';
+import { withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
+import { closestWord } from '../../base/files/lint-finding.ts';
+import { findInstallation } from '../../base/tool/installation.ts';
+import type { Author } from '../authoring/runbook-text.ts';
+import { RUNBOOK_SUFFIX } from '../format/library.ts';
+import { paramValueProblem } from '../format/params.ts';
+import { parseRunbook } from '../format/parse.ts';
+import { toRunbookError } from '../format/read-runbook.ts';
+import { findSystem, FORMER_FILE, SYSTEM_FILE } from '../format/system/read-system.ts';
+
+export interface ExampleCopy {
+  system: string;
+  /** The text of each file, by its path in the new folder. */
+  files: Map<string, string>;
+  /** What another team has to look at: those with a default that is no choice. */
+  values: { name: string; param: Param }[];
+}
+
+/** Longer names would make the ids of the runbooks too long. */
+const LONGEST_NAME = 30;
+
+export function listExamples(): { name: string; title: string }[] {
+  const root = findInstallation().runbooks;
+  return readdirSync(root).flatMap((name) => {
+    const read = (file: string): Buffer | null =>
+      existsSync(join(root, name, file)) ? readFileSync(join(root, name, file)) : null;
+    const title = findSystem(name, read).system?.definition.title;
+    return title === undefined ? [] : [{ name, title }];
+  });
+}
+
+/** @throws EngineError `usage` for a name that a system cannot have */
+export function copyExample(example: string, system: string, author: Author): ExampleCopy {
+  if (!Id.safeParse(system).success || system.length > LONGEST_NAME || system === example)
+    throw new EngineError('usage', `"${system}" cannot be the name of the copy.`, {
+      hint: `Choose a new name of at most ${LONGEST_NAME} small letters, digits and "-", such as shop.`,
+    });
+  const folder = join(findInstallation().runbooks, example);
+  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(
+    (path) => path !== FORMER_FILE && statSync(join(folder, path)).isFile(),
+  );
+  const files = new Map(
+    paths.map((path) => {
+      const text = asOwn(readFileSync(join(folder, path), 'utf8').replaceAll('\r\n', '\n'), author);
+      return [renamed(path, example, system), renamed(text, example, system)];
+    }),
+  );
+  const { values = {} } = findSystem(system, (file) => bytesOf(files, file)).system ?? {};
+  const open = Object.entries(values).filter(
+    ([, param]) =>
+      param.default !== undefined && param.default !== '' && param.type !== 'bool' && param.type !== 'enum',
+  );
+  return { system, files, values: open.map(([name, param]) => ({ name, param })) };
+}
+
+function bytesOf(files: ExampleCopy['files'], path: string): Buffer | null {
+  const text = files.get(path);
+  return text === undefined ? null : Buffer.from(text);
+}
+
+/** Where the example's name is a part of a name in SQL or of a variable, a hyphen cannot stand. */
+function renamed(text: string, from: string, to: string): string {
+  return text.replace(
+    new RegExp(`(_?)(?<![a-z])(${from})(?![a-z])(_?)`, 'giu'),
+    (_all, before: string, found: string, after: string) => {
+      const isJoined = before !== '' || after !== '';
+      const name = isJoined ? to.replaceAll('-', '_') : to;
+      const capital =
+        isJoined && found === from.toUpperCase() ? name.toUpperCase() : name.charAt(0).toUpperCase() + name.slice(1);
+      return `${before}${found === from ? name : capital}${after}`;
+    },
+  );
+}
+
+/** The example's past tests, its document and its verified contacts are not facts of the copy. */
+function asOwn(text: string, { owner, now }: Author): string {
+  return text
+    .replace(/^(?:history|source):.*\n(?:[ -] .*\n)*/gmu, '')
+    .replace(/,\s*verified: [\d-]+/gu, '')
+    .replace(/^owner: .*/mu, () => `owner: ${JSON.stringify(owner)}`)
+    .replace(/^reviewed: .*/mu, `reviewed: ${now.toISOString().slice(0, 10)}`)
+    .replace(/^---\nblackstart: 1\n/u, '$&draft: true\n');
+}
+
+/** Changes only that value in the system file; its comments and its order stay. @throws EngineError `usage` */
+export function setValue({ files, system }: ExampleCopy, name: string, value: string): void {
+  const { values = {} } = findSystem(system, (file) => bytesOf(files, file)).system ?? {};
+  const text = files.get(SYSTEM_FILE) ?? '';
+  const declared: unknown = parseDocument(text).getIn(['values', name], true);
+  const node: unknown = isMap(declared) ? declared.get('default', true) : declared;
+  const param = values[name];
+  if (param === undefined || !isScalar(node) || node.range == null) {
+    const meant = closestWord(
+      name,
+      Object.keys(values).filter((one) => one !== name),
+    );
+    throw new EngineError('usage', `The example has no value ${name} that is set beforehand.`, {
+      hint: meant === null ? `Its values stand in ${SYSTEM_FILE}.` : `Did you mean ${meant}?`,
+    });
+  }
+  const problem = paramValueProblem(param, value);
+  if (problem !== null)
+    throw new EngineError('usage', `The value ${name} is invalid: ${problem}.`, { hint: 'Give another one.' });
+  const isPlain = param.type === 'int' || param.type === 'bool';
+  const [start, end] = node.range;
+  files.set(
+    SYSTEM_FILE,
+    `${text.slice(0, start)}${isPlain ? value : `'${value.replaceAll("'", "''")}'`}${text.slice(end)}`,
+  );
+}
+
+/** @returns the ids of its runbooks @throws EngineError `refused` when the values break a runbook */
+export function saveCopy({ files }: ExampleCopy, folder: string): string[] {
+  const ids = [...files]
+    .filter(([path]) => path.endsWith(RUNBOOK_SUFFIX))
+    .map(([path, text]) => {
+      const { runbook, findings } = parseRunbook(Buffer.from(text), join(folder, path), (file) => bytesOf(files, file));
+      if (runbook === null) throw toRunbookError(findings, join(folder, path));
+      return runbook.front.id;
+    });
+  withDiskErrors('saving the copy', () => {
+    for (const [path, text] of files) {
+      mkdirSync(dirname(join(folder, path)), { recursive: true });
+      writeFileDurably(join(folder, path), text, 0o644);
+    }
+  });
+  return ids.toSorted();
+}
+
+/** @throws EngineError `refused` */
+export function requireFreeFolder(folder: string): void {
+  if (existsSync(folder) && (!statSync(folder).isDirectory() || readdirSync(folder).length > 0))
+    throw new EngineError('refused', `${folder} exists already, and is not an empty folder.`, {
+      hint: 'Name another one with --out. Nothing was overwritten.',
+    });
+}
