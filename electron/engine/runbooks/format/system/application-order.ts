@@ -3,7 +3,7 @@ import type { Application, Works } from '../../../../contract/application.ts';
 import type { Place } from '../../../../contract/system.ts';
 import { kindOf } from './places/behaviour-of.ts';
 import type { ResolvedPlace } from './places/place-kind.ts';
-import type { System } from './read-system.ts';
+import type { System } from './system.ts';
 import { machineOf, Scene } from './scene.ts';
 import { NothingToAsk } from './works.ts';
 

@@ -11,7 +11,7 @@ import { COMMON_STEP_FIELDS, type StepBlock } from '../../../../contract/step.ts
 import { WrittenStep, type WrittenStepOf } from '../../../../contract/written-step.ts';
 import { orderOf } from './application-order.ts';
 import { kindOf } from './places/behaviour-of.ts';
-import type { System } from './read-system.ts';
+import type { System } from './system.ts';
 import { Scene, THIS_LAPTOP } from './scene.ts';
 import { spellOutStep } from './spell-out.ts';
 import { NothingToAsk, PATIENCE, questionOf, WHAT_TO_ADD } from './works.ts';

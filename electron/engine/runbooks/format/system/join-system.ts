@@ -8,7 +8,7 @@ import { errorAt } from '../../../base/files/lint-finding.ts';
 import type { FieldLocator } from '../draft.ts';
 import { deriveChecks } from './derived-checks.ts';
 import { PlaceMistake } from './places/place-kind.ts';
-import type { System } from './read-system.ts';
+import type { System } from './system.ts';
 import { rehearseStep } from './rehearsed-steps.ts';
 import { Scene } from './scene.ts';
 import { spellOutCheck, spellOutStep } from './spell-out.ts';

@@ -6,28 +6,16 @@ import { Id } from '../../../../contract/scalars.ts';
 import { SystemFile } from '../../../../contract/system.ts';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import { decodeText } from '../../../base/files/decode-text.ts';
-import { errorAt, type FieldPath } from '../../../base/files/lint-finding.ts';
+import { errorAt } from '../../../base/files/lint-finding.ts';
 import { validateBlock } from '../../../base/files/validate.ts';
 import { parseBlock } from '../../../base/files/yaml-block.ts';
 import type { FieldLocator } from '../draft.ts';
 import { digestOf, type ReadBeside } from '../includes.ts';
 import { checkSystem } from './system-rules.ts';
+import type { System } from './system.ts';
 
 export const SYSTEM_FILE = 'system.yaml';
 export const FORMER_FILE = 'former.yaml';
-
-export interface System {
-  /** Its name, in the folder of the runbook. */
-  file: string;
-  definition: SystemFile;
-  /** Each as a parameter, with its value for rehearsals. */
-  values: Record<string, Param>;
-  former: FormerFile;
-  /** The Compose file of its application; the digest is empty when the file is not there. */
-  compose?: { file: string; sha256: string };
-  /** Its name, whether it is there or not. */
-  formerFile: string;
-}
 
 export interface SystemLookup {
   system: System | null;
@@ -35,12 +23,6 @@ export interface SystemLookup {
   faults: (LintFinding & { file: string })[];
   /** Of each file that was looked for; empty for one that is not there or is not this system's. */
   digests: Record<string, string>;
-}
-
-export interface SystemFault {
-  path: FieldPath;
-  message: string;
-  fix: string;
 }
 
 /** A folder with several systems has a `NAME.system.yaml` for each. A file of that name that is not Blackstart's is passed over. */

@@ -7,7 +7,7 @@ import { NoSandbox, type Scene } from './scene.ts';
 import { spellOutCheck, spellOutStep } from './spell-out.ts';
 import { asksWorks, NothingToAsk } from './works.ts';
 import { askApplication } from './application-steps.ts';
-import type { System } from './read-system.ts';
+import type { System } from './system.ts';
 
 const OF_CHECK_ALONE = /^(?:id|title|severity|expires|remedy|suspects|needs_alive|covers|target)$/u;
 

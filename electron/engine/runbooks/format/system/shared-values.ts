@@ -3,7 +3,7 @@ import type { Param } from '../../../../contract/front-matter.ts';
 import type { FormerIds, Runbook } from '../../../../contract/runbook.ts';
 import { SharedFront } from '../../../../contract/system.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
-import type { System } from './read-system.ts';
+import type { System } from './system.ts';
 import { takesValue } from '../../../../contract/shown-params.ts';
 
 /** Of these, a runbook has the system's entries beside its own. Any other field that it has replaces the system's. */

@@ -8,7 +8,7 @@ import { paramValueProblem } from '../params.ts';
 import { BUILT_IN_VARIABLES, parseTemplate } from '../template.ts';
 import { checkIdOfBackup } from './backups.ts';
 import { kindOf, MAY_LIE_ON } from './places/behaviour-of.ts';
-import type { SystemFault } from './read-system.ts';
+import type { SystemFault } from './system.ts';
 import { parentNameOf, THIS_LAPTOP } from './scene.ts';
 import { checkWorks } from './works-rules.ts';
 
