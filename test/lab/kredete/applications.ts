@@ -18,26 +18,28 @@ interface Setting {
   server: PostgresServer;
   /** DATABASE_HOST of credit origination, which is ready only while that database takes writes. */
   host: string;
-  /** Whose Parameter Store the API platform reads. */
-  region: string;
+  /** By namespace: the region whose Parameter Store its API platform reads. */
+  regions: Readonly<Record<string, string>>;
 }
 
-export function deployApplications(place: LabPlace, { server, host, region }: Setting): void {
+export function deployApplications(place: LabPlace, { server, host, regions }: Setting): void {
   const password = randomBytes(12).toString('hex');
   sqlOn(server, `DROP ROLE IF EXISTS ${ACCOUNT}; CREATE ROLE ${ACCOUNT} LOGIN PASSWORD '${password}'`);
-  deleteNamespace(place, NAMESPACE);
-  applyObjects(place, [
-    namespaceOf(NAMESPACE),
-    {
-      apiVersion: 'v1',
-      kind: 'Secret',
-      metadata: { name: 'database', namespace: NAMESPACE },
-      stringData: { password },
-    },
-    deployment('credit-origination', creditOrigination(host, server.port)),
-    deployment('api-platform', apiPlatform(region)),
-  ]);
-  inNamespace(place, 'wait', '--for=condition=Available', 'deployment/api-platform', '--timeout=120s');
+  for (const [namespace, region] of Object.entries(regions)) {
+    deleteNamespace(place, namespace);
+    applyObjects(place, [
+      namespaceOf(namespace),
+      {
+        apiVersion: 'v1',
+        kind: 'Secret',
+        metadata: { name: 'database', namespace },
+        stringData: { password },
+      },
+      deployment(namespace, 'credit-origination', creditOrigination(host, server.port)),
+      deployment(namespace, 'api-platform', apiPlatform(region)),
+    ]);
+    kubectl(place, ['-n', namespace, 'wait', '--for=condition=Available', 'deployment/api-platform', '--timeout=120s']);
+  }
 }
 
 export function inNamespace(place: LabPlace, ...words: string[]): string {
@@ -45,27 +47,28 @@ export function inNamespace(place: LabPlace, ...words: string[]): string {
 }
 
 /** Applications that do not run, or that use another database than the one at `host`. */
-export function addressFaults(place: LabPlace, host: string): string[] {
+export function addressFaults(place: LabPlace, host: string, namespace = NAMESPACE): string[] {
+  const ask = (...words: string[]): string => kubectl(place, ['--namespace', namespace, ...words]).trim();
   const living =
     '--output=go-template={{range .items}}{{if not .metadata.deletionTimestamp}}{{.metadata.name}} {{end}}{{end}}';
   return ['credit-origination', 'api-platform'].flatMap((name) => {
-    const pods = inNamespace(place, 'get', 'pods', `--selector=app=${name}`, living);
+    const pods = ask('get', 'pods', `--selector=app=${name}`, living);
     if (pods === '') return [`${name} has no pod`];
     return pods.split(' ').flatMap((pod) => {
-      const used = inNamespace(place, 'exec', pod, '--', 'cat', '/tmp/address');
+      const used = ask('exec', pod, '--', 'cat', '/tmp/address');
       return used === host ? [] : [`${name} looks for its database at ${used}`];
     });
   });
 }
 
 /** On the host's network, so that the servers on loopback are within its reach. */
-function deployment(name: string, container: object): object {
+function deployment(namespace: string, name: string, container: object): object {
   const labels = { app: name, tier: 'api' };
   const containers = [{ name, imagePullPolicy: 'Never', ...container }];
   return {
     apiVersion: 'apps/v1',
     kind: 'Deployment',
-    metadata: { name, namespace: NAMESPACE, labels },
+    metadata: { name, namespace, labels },
     spec: {
       replicas: 1,
       selector: { matchLabels: { app: name } },

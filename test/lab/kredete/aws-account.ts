@@ -1,13 +1,10 @@
-/** Kredete's emulated AWS account: each database only in its own region, and an address for each region. */
-import { once } from 'node:events';
-import { createServer, request, type Server } from 'node:http';
+/** Kredete's emulated AWS account: each database only in its own region. */
 import type { LabPlace } from '../unit.ts';
-import { aws, AWS_URL, emptyAws } from '../units/moto.ts';
+import { aws, emptyAws } from '../units/moto.ts';
 
 export const PRIMARY_REGION = 'af-south-1';
 export const STANDBY_REGION = 'eu-west-1';
 export const ADDRESS_PARAMETER = '/kredete/database-host';
-const PORTS = { [PRIMARY_REGION]: 15001, [STANDBY_REGION]: 15002 };
 const AURORA = '--engine=aurora-postgresql';
 const LOGIN = ['--master-username=kredete_dba', '--master-user-password=not-used-here'];
 const GLOBAL = '--global-cluster-identifier=kredete-global';
@@ -46,25 +43,4 @@ export async function createDatabases(place: LabPlace, kind: StandbyKind): Promi
 export function publishAddress(place: LabPlace, region: string, host: string): void {
   const parameter = [`--name=${ADDRESS_PARAMETER}`, `--value=${host}`, '--type=String'];
   aws(place, region, 'ssm', 'put-parameter', ...parameter, '--overwrite');
-}
-
-/** The emulation answers for all regions at one address. These refuse what is signed for another region, as AWS does. */
-export function openRegionAddresses(): Promise<Server[]> {
-  return Promise.all(
-    Object.entries(PORTS).map(async ([region, port]) => {
-      const server = createServer((asked, answer) => {
-        const { method, headers, url: path } = asked;
-        if (headers.authorization?.includes(`/${region}/`) !== true) {
-          answer.writeHead(403).end(`This is the address of ${region}; the request is signed for another region.`);
-          return;
-        }
-        const passed = request(AWS_URL, { method, headers, path }, (reply) => {
-          reply.pipe(answer.writeHead(reply.statusCode ?? 502, reply.headers));
-        });
-        asked.pipe(passed.on('error', (error) => answer.destroy(error)));
-      });
-      await once(server.listen(port, '127.0.0.1').unref(), 'listening');
-      return server;
-    }),
-  );
 }

@@ -1,14 +1,14 @@
 /** What Kredete's rehearsals have in common: rows, a kit, answers. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
 import { filesWith } from '../../support/secret-traces.ts';
 import { kubeconfigOf } from '../kubernetes/cluster.ts';
 import { giveToLab } from '../lab-account.ts';
 import type { LabPerson, RehearsalPlace } from '../rehearsal.ts';
 import { awsFiles } from '../units/moto.ts';
 import type { Fidelity, LabPlace } from '../unit.ts';
-import { writePhoto } from '../write-photo.ts';
+import type { AwsGateway } from './aws-gateway.ts';
+import { STANDBY_REGION } from './aws-account.ts';
 
 export const APPLICATIONS = 500;
 
@@ -18,6 +18,8 @@ export const PROGRAMS: Readonly<Record<string, Fidelity>> = {
   psql: 'real',
   kubectl: 'real',
   xargs: 'real',
+  env: 'emulated', // it only starts aws
+  sh: 'real', // it only gives psql its password
 };
 
 export const APPROVER: LabPerson = {
@@ -32,45 +34,37 @@ export function applicationRows(newest: Date): string {
     INSERT INTO credit_applications SELECT g, 'applicant ' || g, '${newest.toISOString()}'::timestamptz - (${APPLICATIONS} - g) * interval '1 minute' FROM generate_series(1, ${APPLICATIONS}) g;`;
 }
 
-export interface KredeteKit {
-  kit: string;
-  photo: string;
-}
-
-/** @param password of the database's administrator */
-export function makeKit(place: RehearsalPlace, password: string): KredeteKit {
+/** @param password of the database's administrator @returns its folder */
+export function makeKit(place: RehearsalPlace, password: string): string {
   const kit = join(place.folder, 'kit');
   mkdirSync(kit, { mode: 0o700 });
   writeFileSync(join(kit, 'db-password'), `${password}\n`, { mode: 0o600 });
   writeFileSync(join(kit, 'dr-cluster-password.json'), `${JSON.stringify({ MasterUserPassword: password })}\n`, {
     mode: 0o600,
   });
-  const photo = join(kit, 'dashboard.png');
-  writePhoto(photo);
-  writeKubeconfig(place, join(kit, 'kubeconfig'));
+  copyFileSync(kubeconfigOf(place, 'admin'), join(kit, 'kubeconfig'));
   giveToLab(kit);
-  return { kit, photo };
+  return kit;
 }
 
-const Kubeconfig = z.looseObject({ contexts: z.array(z.looseObject({ name: z.string() })).length(1) });
+/** Sandboxes, as a team writes them into the system file. */
+export const sandbox = {
+  aws: ({ url }: AwsGateway, region = STANDBY_REGION) => ({ aws: region, profile: 'drill', endpoint: url }),
+  cluster: (namespace: string) => ({ kubernetes: 'lab', namespace }),
+  database: (host: string, port: number) => ({
+    postgres: 'kredete',
+    host,
+    port,
+    user: 'postgres',
+    password: 'db_password',
+  }),
+};
 
-/** The administrator's, with the context that the runbooks name for rehearsals. */
-function writeKubeconfig(place: LabPlace, path: string): void {
-  const config = Kubeconfig.parse(JSON.parse(readFileSync(kubeconfigOf(place, 'admin'), 'utf8')));
-  writeFileSync(
-    path,
-    JSON.stringify({
-      ...config,
-      contexts: config.contexts.map((context) => ({ ...context, name: 'drill' })),
-      'current-context': 'drill',
-    }),
-    { mode: 0o600 },
-  );
-}
+export const PROMOTE = 'SELECT pg_promote(true, 60) WHERE pg_is_in_recovery()';
 
 /** What the tools of a run need to find the emulated AWS account and the lab's cluster. */
 export function toolEnv(place: LabPlace, kit: string): Record<string, string> {
-  return { ...awsFiles(place), AWS_EC2_METADATA_DISABLED: 'true', KUBECONFIG: join(kit, 'kubeconfig') };
+  return { ...awsFiles(place), KUBECONFIG: join(kit, 'kubeconfig') };
 }
 
 export function writeAnswers(place: RehearsalPlace, text: string): string {

@@ -13,23 +13,25 @@ import { BUSYBOX } from '../kubernetes/images.ts';
 import { giveToLab } from '../lab-account.ts';
 import { passwordOf } from '../postgres-server.ts';
 import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
-import { makeBucket, removeBucket, writeCredentials } from '../s3/client.ts';
+import { makeBucket, removeBucket, S3_ENDPOINT, S3_REGION, writeCredentials } from '../s3/client.ts';
 import { serve } from '../units/health.ts';
+import { DNS_PORT, moveName, ZONE } from '../units/knot.ts';
 import { aws, emptyAws } from '../units/moto.ts';
 import { labPostgres, POSTGRES_PORT } from '../units/postgres.ts';
 import { installVelero, removeVelero, velero, veleroFolder } from '../units/velero.ts';
 import { ACCOUNT, addressFaults, deployApplications, inNamespace, NAMESPACE } from './applications.ts';
 import { createCluster, publishAddress, STANDBY_REGION } from './aws-account.ts';
+import { type AwsGateway, openAwsGateway } from './aws-gateway.ts';
 import {
   APPLICATIONS,
   applicationRows,
   APPROVER,
   makeKit,
   PROGRAMS,
+  sandbox,
   secretsIn,
   toolEnv,
   writeAnswers,
-  type KredeteKit,
 } from './kredete-lab.ts';
 
 const DATABASE = 'kredete';
@@ -38,24 +40,26 @@ const RESTORED_HOST = '127.0.0.1';
 const VELERO_BUCKET = 'kredete-velero';
 /** The backup holds more than the applications' namespace. */
 const OTHER_NAMESPACE = 'kredete-ingress';
-const COMPONENTS = [18081, 18082, 18083, 18084, 18085];
+const COMPONENTS = { api: 18081, origination: 18082, partner: 18083, portal: 18084, admin: 18085 };
+const NAME = `api.${ZONE}`;
+/** Workers that would pay again from the older data. */
+const WORKERS = { Deployment: 'payout-worker', StatefulSet: 'payout-ledger' };
 
 export function fullRecovery(source: 'snapshot' | 's3'): Rehearsal {
+  let gateway: AwsGateway | undefined;
   return {
     runbook: 'kredete-full-recovery',
     variant: source,
-    units: ['postgres', 'moto', 'terraform', 'kubelet', 's3', 'velero', 'health'],
+    units: ['postgres', 'moto', 'terraform', 'kubelet', 's3', 'velero', 'health', 'knot'],
     programs: {
       ...PROGRAMS,
       terraform: 'real',
       pg_restore: 'real',
-      echo: 'real',
       kdig: 'real',
       velero: 'stand-in',
       bash: 'stand-in', // the smoke test
       curl: 'real',
       grep: 'real',
-      dd: 'real',
     },
     people: [APPROVER],
     async prepare(place) {
@@ -68,16 +72,24 @@ export function fullRecovery(source: 'snapshot' | 's3'): Rehearsal {
       backUpDatabase(place, source, new Date(outage.getTime() - 20 * 60_000));
       loseEverything(place);
       serveComponents(place);
+      moveName(place, NAME, LOST_HOST);
+      gateway = await openAwsGateway(STANDBY_REGION, {
+        hosts: { 'kredete-dr': RESTORED_HOST, 'kredete-cluster': RESTORED_HOST }, // moto may keep the name of a snapshot's source
+        moveName: (address) => moveName(place, NAME, address),
+      });
       return {
         outageAt: outage.toISOString(),
-        answers: writeAnswers(place, answers(source, kit.photo)),
-        params: { kit: kit.kit, applications_min: String(APPLICATIONS) },
-        env: { ...toolEnv(place, kit.kit), PATH: `${veleroFolder(place)}:/usr/local/bin:/usr/bin:/bin` },
+        answers: writeAnswers(place, answers(source)),
+        params: { kit, applications_min: String(APPLICATIONS), dr_address: RESTORED_HOST },
+        system: { name: 'kredete', fields: { rehearsal: sandboxes(place, kit, gateway) } },
+        env: { ...toolEnv(place, kit), PATH: `${veleroFolder(place)}:/usr/local/bin:/usr/bin:/bin` },
       };
     },
     check: async (place) => [...secretsIn(place), ...afterwards(place)],
     async finish(place) {
-      for (const port of COMPONENTS) serve(place, port, []);
+      gateway?.server.close();
+      moveName(place, NAME, RESTORED_HOST);
+      for (const port of Object.values(COMPONENTS)) serve(place, port, []);
       loseEverything(place);
       await removeBucket(VELERO_BUCKET);
       dropDatabase(place);
@@ -87,8 +99,44 @@ export function fullRecovery(source: 'snapshot' | 's3'): Rehearsal {
   };
 }
 
+function sandboxes(place: RehearsalPlace, kit: string, gateway: AwsGateway): object {
+  const urls = Object.entries(COMPONENTS).map(
+    ([name, port]) => [`${name}_url`, `http://127.0.0.1:${port}/health`] as const,
+  );
+  return {
+    values: {
+      ...Object.fromEntries(urls),
+      ...{ zone_name: ZONE, public_name: NAME, dns_server: '127.0.0.1', dns_port: DNS_PORT },
+      ...{ change_batch: join(kit, 'dns-failover.json'), db_class: 'db.r5.large', db_subnets: 'default' },
+      ...{ platform_namespaces: OTHER_NAMESPACE, start_list: 'api-platform credit-origination', replicas: 1 },
+      velero_location: `region=${S3_REGION},s3ForcePathStyle=true,s3Url=${S3_ENDPOINT}`,
+      velero_credentials: join(place.dataDir, 'rehearsal', 'kredete', 'velero-credentials'),
+    },
+    places: {
+      standby: sandbox.aws(gateway),
+      'dr-k8s': sandbox.cluster(NAMESPACE),
+      'dr-db': sandbox.database(RESTORED_HOST, POSTGRES_PORT),
+    },
+  };
+}
+
+/** It is in the API tier too, so that only its name tells it from the others. */
+function worker(kind: string, name: string): object {
+  const labels = { app: name, tier: 'api' };
+  const containers = [{ name, image: BUSYBOX, imagePullPolicy: 'Never' }];
+  // No node has this label: the size counts, and no pod has to run.
+  const template = { metadata: { labels }, spec: { nodeSelector: { pays: 'yes' }, containers } };
+  const spec = { replicas: 1, selector: { matchLabels: labels }, template };
+  return {
+    apiVersion: 'apps/v1',
+    kind,
+    metadata: { name, namespace: NAMESPACE, labels },
+    spec: kind === 'StatefulSet' ? { ...spec, serviceName: name } : spec,
+  };
+}
+
 /** Below the kit, with its checksums, and where the rehearsal runs it. */
-async function putRepositoryInKit(place: RehearsalPlace, { kit }: KredeteKit): Promise<void> {
+async function putRepositoryInKit(place: RehearsalPlace, kit: string): Promise<void> {
   const from = join(import.meta.dirname, 'repository');
   const sums = globSync('**/*.{tf,sh}', { cwd: from })
     .sort()
@@ -114,11 +162,16 @@ async function putRepositoryInKit(place: RehearsalPlace, { kit }: KredeteKit): P
 
 /** The applications as they ran with the lost database, saved by the schedule that rehearsals restore. */
 async function backUpApplications(place: RehearsalPlace): Promise<void> {
-  deployApplications(place, { server: labPostgres(place).server, host: LOST_HOST, region: STANDBY_REGION });
+  deployApplications(place, {
+    server: labPostgres(place).server,
+    host: LOST_HOST,
+    regions: { [NAMESPACE]: STANDBY_REGION },
+  });
   const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'backup', image: BUSYBOX }] } };
   const spec = { schedule: '0 2 1 1 *', jobTemplate: { spec: { template } } };
   applyObjects(place, [
     { apiVersion: 'batch/v1beta1', kind: 'CronJob', metadata: { name: 'backup', namespace: NAMESPACE }, spec },
+    ...Object.entries(WORKERS).map(([kind, name]) => worker(kind, name)),
   ]);
   deleteNamespace(place, OTHER_NAMESPACE);
   kubectl(place, ['create', 'namespace', OTHER_NAMESPACE]);
@@ -149,8 +202,6 @@ async function fillAccount(place: RehearsalPlace): Promise<void> {
   await emptyAws();
   createCluster(place, STANDBY_REGION);
   publishAddress(place, STANDBY_REGION, LOST_HOST);
-  const cluster = ['--name=kredete-dr', '--role-arn=arn:aws:iam::123456789012:role/eks', '--resources-vpc-config={}'];
-  aws(place, STANDBY_REGION, 'eks', 'create-cluster', ...cluster);
   for (const bucket of ['kredete-terraform-state', 'kredete-postgres-full']) {
     aws(
       place,
@@ -257,7 +308,7 @@ function serveComponents(place: RehearsalPlace): void {
     min: APPLICATIONS,
     ...asksPostgres(server, 'SELECT count(*) FROM credit_applications'),
   } as const;
-  for (const port of COMPONENTS)
+  for (const port of Object.values(COMPONENTS))
     serve(place, port, [
       {
         path: '/health',
@@ -280,7 +331,11 @@ function afterwards(place: RehearsalPlace): string[] {
     'describe-db-clusters',
     '--query=DBClusters[].DBClusterIdentifier',
   );
+  const paying = Object.entries(WORKERS).filter(
+    ([kind, name]) => inNamespace(place, 'get', kind, name, '--output=jsonpath={.spec.replicas}') !== '0',
+  );
   return [
+    ...paying.map(([, name]) => `${name} was started on the older data`),
     ...(kept === String(APPLICATIONS) ? [] : [`the restored database holds ${kept} applications`]),
     ...addressFaults(place, RESTORED_HOST),
     ...(other === '' ? [`the deployment in ${OTHER_NAMESPACE} was not restored`] : []),
@@ -289,14 +344,13 @@ function afterwards(place: RehearsalPlace): string[] {
   ];
 }
 
-function answers(source: 'snapshot' | 's3', photo: string): string {
+function answers(source: 'snapshot' | 's3'): string {
   return `decisions: { regulator-question: 'yes', choose-database-source: ${source}, choose-cutover: needed }
 confirmations:
   tell-engineering: { note: Written into the channel. }
   tell-executives: { note: Mail sent. }
   tell-partners: { note: Put on the status page. }
   call-regulator: { note: Spoke to the duty desk. }
-  look: { note: The rows were counted; MongoDB and Kafka are not in the lab., evidence: ${photo}, checklist: [true, true, true, true] }
   tell-executives-restored: { note: Mail sent. }
   tell-partners-restored: { note: Put on the status page. }
 approvals:

@@ -1,25 +1,28 @@
 /**
- * The failover of Kredete's region, as it happens by itself: the primary is dead, the name has moved, the parameter was written. What nothing
- * does by itself, the promotion, is done by the runbook's rehearsal on a real standby; RDS, Route 53 and Parameter Store are emulated.
+ * The failover of Kredete's region, as it happens by itself: the primary is dead, the name has moved, the real standby is promoted,
+ * the parameter was written. RDS, Route 53 and Parameter Store are emulated.
  */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { deleteNamespace } from '../kubernetes/cluster.ts';
 import { giveToLab } from '../lab-account.ts';
 import { passwordOf, sqlOn, startServer, stopServer } from '../postgres-server.ts';
 import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
-import { moveName, ZONE } from '../units/knot.ts';
+import { DNS_PORT, moveName, ZONE } from '../units/knot.ts';
 import { aws, emptyAws } from '../units/moto.ts';
-import { ask } from '../units/redis.ts';
-import { pairIn, PRIMARY_HOST, renewPair, STANDBY_HOST } from '../units/standby-pair.ts';
+import { ask, REDIS_PORT } from '../units/redis.ts';
+import { PAIR_PORT, pairIn, PRIMARY_HOST, renewPair, STANDBY_HOST } from '../units/standby-pair.ts';
 import { addressFaults, deployApplications, NAMESPACE } from './applications.ts';
 import { createDatabases, publishAddress, STANDBY_REGION } from './aws-account.ts';
+import { type AwsGateway, openAwsGateway } from './aws-gateway.ts';
 import {
   APPLICATIONS,
   applicationRows,
   APPROVER,
   makeKit,
   PROGRAMS,
+  PROMOTE,
+  sandbox,
   secretsIn,
   toolEnv,
   writeAnswers,
@@ -27,7 +30,6 @@ import {
 
 const DATABASE = 'kredete';
 const NAME = `api.${ZONE}`;
-/** What the runbook expects in a rehearsal when eu-west-1 is active. */
 const STANDBY_ADDRESS = '127.0.0.9';
 const PRIMARY_ADDRESS = '127.0.0.1';
 const CACHED = 'application:1';
@@ -36,6 +38,7 @@ const CACHED = 'application:1';
 type Way = 'automatic' | 'by-hand';
 
 export function regionFailover(way: Way): Rehearsal {
+  let gateway: AwsGateway | undefined;
   return {
     runbook: 'kredete-region-failover',
     ...(way === 'by-hand' ? { variant: 'by hand', people: [APPROVER] } : {}),
@@ -44,32 +47,48 @@ export function regionFailover(way: Way): Rehearsal {
     async prepare(place) {
       const outage = new Date();
       const pair = await renewPair(place, DATABASE, applicationRows(new Date(outage.getTime() - 4 * 60_000)));
-      const { kit, photo } = makeKit(place, passwordOf(pair.primary));
+      const kit = makeKit(place, passwordOf(pair.primary));
       writeFileSync(join(kit, 'redis-password'), readFileSync(join(place.state, 'redis', 'password')), { mode: 0o600 });
       giveToLab(kit);
       await createDatabases(place, 'replica');
-      writeChangeBatch(place);
+      gateway = await openAwsGateway(STANDBY_REGION, { hosts: { 'kredete-standby': STANDBY_HOST } });
       const healthCheck = publish(place);
       // The pods ran before the outage, so they know the old address.
       publishAddress(place, STANDBY_REGION, PRIMARY_HOST);
       const host = way === 'automatic' ? STANDBY_HOST : PRIMARY_HOST;
-      deployApplications(place, { server: pair.primary, host, region: STANDBY_REGION });
+      deployApplications(place, { server: pair.primary, host, regions: { [NAMESPACE]: STANDBY_REGION } });
       stopServer(pair.primary);
       happenByItself(place);
       return {
-        params: { kit, health_check: healthCheck },
-        answers: writeAnswers(place, answers(way, photo)),
+        params: { kit, health_check: healthCheck, standby_address: STANDBY_ADDRESS, standby_host: STANDBY_HOST },
+        system: { name: 'kredete', fields: { rehearsal: sandboxes(gateway, writeChangeBatch(kit)) } },
+        answers: writeAnswers(place, answers(way)),
         env: toolEnv(place, kit),
         outageAt: outage.toISOString(),
       };
     },
     check: async (place) => [...secretsIn(place), ...afterwards(place), ...addressFaults(place, STANDBY_HOST)],
     async finish(place) {
+      gateway?.server.close();
       deleteNamespace(place, NAMESPACE);
       moveName(place, NAME, PRIMARY_ADDRESS);
       ask(place, 'DEL', CACHED);
       startServer(pairIn(place).primary);
       await emptyAws();
+    },
+  };
+}
+
+function sandboxes(gateway: AwsGateway, batch: string): object {
+  return {
+    values: {
+      ...{ zone_name: ZONE, public_name: NAME, dns_server: '127.0.0.1', dns_port: DNS_PORT, change_batch: batch },
+      ...{ standby_port: PAIR_PORT, replicas: 1, redis_host: '127.0.0.1', redis_port: REDIS_PORT },
+    },
+    places: {
+      standby: sandbox.aws(gateway),
+      'standby-k8s': sandbox.cluster(NAMESPACE),
+      'standby-db': sandbox.database(STANDBY_HOST, PAIR_PORT),
     },
   };
 }
@@ -99,6 +118,7 @@ function publish(place: RehearsalPlace): string {
 /** What Route 53 and the jobs of eu-west-1 do in the first minutes, with nobody at a keyboard. */
 function happenByItself(place: RehearsalPlace): void {
   moveName(place, NAME, STANDBY_ADDRESS);
+  sqlOn(pairIn(place).standby, PROMOTE);
   publishAddress(place, STANDBY_REGION, STANDBY_HOST);
   ask(place, 'SET', CACHED, 'warm');
 }
@@ -112,18 +132,15 @@ function afterwards(place: RehearsalPlace): string[] {
   return kept === String(APPLICATIONS + 1) ? [] : [`the new primary holds ${kept} applications`];
 }
 
-function writeChangeBatch(place: RehearsalPlace): void {
-  const folder = join(place.dataDir, 'rehearsal', 'kredete');
+function writeChangeBatch(kit: string): string {
+  const file = join(kit, 'dns-failover.json');
   const ResourceRecordSet = { Name: NAME, Type: 'A', TTL: 60, ResourceRecords: [{ Value: STANDBY_ADDRESS }] };
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(
-    join(folder, 'dns-failover.json'),
-    JSON.stringify({ Changes: [{ Action: 'UPSERT', ResourceRecordSet }] }),
-  );
-  giveToLab(place.dataDir);
+  writeFileSync(file, JSON.stringify({ Changes: [{ Action: 'UPSERT', ResourceRecordSet }] }));
+  giveToLab(file);
+  return file;
 }
 
-function answers(way: Way, photo: string): string {
+function answers(way: Way): string {
   const approval = `[{ by: ${APPROVER.name}, credential_env: ${APPROVER.credentialEnv} }]`;
   const approvals = `approvals: { move-name: ${approval}, promote-by-hand: ${approval} }
 point_of_no_return: { move-name: move-name, promote-by-hand: promote-by-hand }
@@ -137,6 +154,5 @@ ${way === 'by-hand' ? approvals : ''}confirmations:
   alert-seen: { note: The person on duty was rung; the lab has no PagerDuty., checklist: [true] }
   tell-executives-restored: { note: Mail sent. }
   tell-partners-restored: { note: Put on the status page. }
-  look: { note: The rows were counted; MongoDB and Kafka are not in the lab., evidence: ${photo}, checklist: [true, true, true, true] }
 `;
 }

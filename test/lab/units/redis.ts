@@ -11,7 +11,7 @@ import type { LabPlace, LabUnit } from '../unit.ts';
 
 // Debian's redis-server would start a service of its own; its program is the one of redis-tools under another name.
 const PACKAGES = ['redis-tools'];
-const PORT = 15_379;
+export const REDIS_PORT = 15_379;
 
 export const unit: LabUnit = {
   name: 'redis',
@@ -28,7 +28,7 @@ export const unit: LabUnit = {
     writeFileSync(join(folder, 'password'), `${password}\n`, { mode: 0o600 });
     writeFileSync(
       join(folder, 'redis.conf'),
-      `bind 127.0.0.1\nport ${PORT}\ndir ${folder}\nrequirepass ${password}\nsave 60 1\n`,
+      `bind 127.0.0.1\nport ${REDIS_PORT}\ndir ${folder}\nrequirepass ${password}\nsave 60 1\n`,
       { mode: 0o600 },
     );
     giveToLab(folder);
@@ -53,7 +53,7 @@ export const unit: LabUnit = {
   async status(place) {
     const folder = join(place.state, 'redis');
     return daemonRuns(folder, 'redis')
-      ? { address: `127.0.0.1:${PORT}`, 'password in': join(folder, 'password') }
+      ? { address: `127.0.0.1:${REDIS_PORT}`, 'password in': join(folder, 'password') }
       : null;
   },
 };
@@ -61,7 +61,7 @@ export const unit: LabUnit = {
 /** The password goes by the environment: a command line can be read by everybody. */
 export function ask(place: LabPlace, ...command: string[]): string {
   const password = readFileSync(join(place.state, 'redis', 'password'), 'utf8').trim();
-  return execFileSync('redis-cli', ['-p', String(PORT), ...command], {
+  return execFileSync('redis-cli', ['-p', String(REDIS_PORT), ...command], {
     env: { ...labEnv(), REDISCLI_AUTH: password },
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'pipe'],

@@ -35,7 +35,8 @@ const { values, positionals } = parseArgs({
     'from-schedule': text,
     'from-backup': text,
     'restore-volumes': text,
-    'exclude-resources': text,
+    'include-resources': text,
+    'exclude-resources': { ...text, multiple: true },
     'resource-modifier-configmap': text,
     provider: text,
     plugins: text,
@@ -307,10 +308,10 @@ async function restore(given: string): Promise<number> {
     only.includes(kind === 'Namespace' ? metadata.name : (metadata.namespace ?? '')),
   );
   const started = moment(new Date());
-  const excluded = values['exclude-resources']?.split(',') ?? [];
-  const wanted = objects.filter(
-    (object) => !excluded.includes(resourceOf(object)) && isSelected(object, values.selector),
-  );
+  const excluded = (values['exclude-resources'] ?? []).flatMap((list) => list.split(','));
+  const isIncluded = (resource: string): boolean =>
+    !excluded.includes(resource) && (values['include-resources']?.split(',').includes(resource) ?? true);
+  const wanted = objects.filter((object) => isIncluded(resourceOf(object)) && isSelected(object, values.selector));
   const modified = applyModifiers(cluster, values['resource-modifier-configmap'], wanted);
   const { restored, skipped, errors } = putBack(cluster, modified);
   const phase = errors.length === 0 ? 'Completed' : 'PartiallyFailed';

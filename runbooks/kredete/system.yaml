@@ -1,0 +1,99 @@
+blackstart: 1
+system: kredete
+title: Kredete
+owner: platform-operations
+reviewed: 2026-11-20
+review_every: 90d
+pace: lines
+source: { document: Kredete Disaster Recovery }
+targets: { rto: 4h, rpo: 1h, rpo_from: newest_row, availability: 99.99 % (at present 99.995 %) }
+roles: { operator: { min: 1 }, dba: { min: 1 }, incident-lead: {}, vp-engineering: { approves: true }, compliance: { signs: true } }
+env_pass: [KUBECONFIG, AWS_CONFIG_FILE, AWS_SHARED_CREDENTIALS_FILE, AWS_CA_BUNDLE]
+secrets:
+  db_password: { sources: [{ file: '{{kit}}/db-password' }, { keychain: blackstart/kredete-dba }, prompt] }
+  redis_password: { sources: [{ file: '{{kit}}/redis-password' }, { keychain: blackstart/kredete-redis }, prompt] }
+  dr_cluster_password: { sources: [{ file: '{{kit}}/dr-cluster-password.json' }, prompt], prompt: 'db_password as {"MasterUserPassword": "…"}' }
+values:
+  # From the document.
+  primary_region: af-south-1
+  standby_region: eu-west-1
+  cluster: kredete-cluster
+  primary: kredete-primary
+  standby: kredete-standby
+  dr_cluster: kredete-dr
+  deployment: credit-origination
+  api_selector: tier=api
+  mongo_bucket: kredete-mongo-backups
+  tf_dir: /media/kit/kredete/repository/terraform/environments/dr
+  smoke_test: /media/kit/kredete/repository/scripts/dr-smoke-test.sh
+  change_batch: /media/kit/kredete/dns-failover.json
+  # The rest are examples. Put in your own.
+  kit: /media/kit/kredete
+  aws_profile: kredete-break-glass
+  primary_host: { type: host, required: true, prompt: Address of the primary }
+  standby_host: { type: host, required: true, prompt: Address of the standby (…eu-west-1.rds.amazonaws.com) }
+  primary_port: 5432
+  standby_port: 5432
+  db_port: 5432
+  db_user: kredete_dba
+  db_name: kredete
+  db_parameter: /kredete/database-host
+  db_engine: aurora-postgresql
+  db_class: db.r6g.xlarge
+  db_subnets: kredete-dr
+  db_group_output: database_security_group_id
+  global_cluster: kredete-global
+  table: credit_applications
+  newest_query: SELECT max(created_at) FROM credit_applications
+  cluster_lag_query: SELECT json_build_object('below_100_ms', max(replica_lag_in_msec) < 100) FROM aurora_replica_status()
+  round_trip_ms: 0 # Added to the 100 ms that are allowed between regions.
+  primary_context: kredete-af-south-1 # Empty if one cluster serves all clients.
+  standby_context: kredete-eu-west-1
+  dr_context: kredete-dr
+  eks_cluster: kredete-dr
+  k8s_namespace: kredete
+  platform_namespaces: vault,mongodb,redis,kafka,cert-manager,ingress-nginx # No GitOps, external-dns or applications.
+  start_list: api-platform credit-origination partner-integrations customer-portal admin-dashboard # No worker that pays.
+  replicas: { type: int, min: 1, default: 3 }
+  velero_schedule: daily
+  velero_plugin: velero/velero-plugin-for-aws:v1.10.1
+  velero_location: region=eu-west-1
+  velero_credentials: /media/kit/kredete/velero-credentials
+  velero_bucket: kredete-velero
+  full_bucket: kredete-postgres-full
+  incremental_bucket: kredete-postgres-incremental
+  wal_bucket: kredete-postgres-wal
+  archive_bucket: kredete-postgres-archive
+  vault_bucket: kredete-vault-snapshots
+  tfstate_bucket: kredete-terraform-state
+  tfstate_table: kredete-terraform-locks
+  smoke_says: All smoke tests passed
+  zone_name: { type: host, default: kredete.com }
+  public_name: { type: host, default: api.kredete.com }
+  dns_server: { type: host, default: 1.1.1.1 }
+  dns_port: 53
+  redis_host: { type: host, default: redis.eu-west-1.kredete.internal }
+  redis_port: 6379
+  public_url: { type: url, default: 'https://api.kredete.com/health' }
+  api_url: { type: url, default: 'https://api.dr.kredete.com/health' }
+  origination_url: { type: url, default: 'https://origination.dr.kredete.com/health' }
+  partner_url: { type: url, default: 'https://partners.dr.kredete.com/health' }
+  portal_url: { type: url, default: 'https://portal.dr.kredete.com/health' }
+  admin_url: { type: url, default: 'https://admin.dr.kredete.com/health' }
+places:
+  primary: { aws: '{{primary_region}}', profile: '{{aws_profile}}' }
+  standby: { aws: '{{standby_region}}', profile: '{{aws_profile}}' }
+  primary-k8s: { kubernetes: '{{primary_context}}', namespace: '{{k8s_namespace}}' }
+  standby-k8s: { kubernetes: '{{standby_context}}', namespace: '{{k8s_namespace}}' }
+  dr-k8s: { kubernetes: '{{dr_context}}', namespace: '{{k8s_namespace}}', new: true }
+  primary-db: { postgres: '{{db_name}}', host: '{{primary_host}}', port: '{{primary_port}}', user: '{{db_user}}', password: db_password }
+  standby-db: { postgres: '{{db_name}}', host: '{{standby_host}}', port: '{{standby_port}}', user: '{{db_user}}', password: db_password }
+  dr-db: { postgres: '{{db_name}}', host: '{{db_host}}', port: '{{db_port}}', user: '{{db_user}}', password: db_password, new: true }
+rehearsal:
+  # Name a sandbox for each place, and its addresses. Without one, the steps there are not proven.
+  places: { primary-db: none, standby-db: none, dr-db: none }
+  values:
+    aws_profile: drill
+    velero_schedule: drill # Backups of test applications: production's hold its secrets.
+    tf_dir: '{{data_dir}}/rehearsal/kredete/terraform/environments/dr'
+    smoke_test: '{{data_dir}}/rehearsal/kredete/scripts/dr-smoke-test.sh'
