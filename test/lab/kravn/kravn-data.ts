@@ -74,7 +74,7 @@ function auditLog(newest: Date): Value[][] {
   });
 }
 
-/** With what text goes wrong on: a missing actor, letters beyond ASCII, quotes, a backslash. */
+/** With what text goes wrong on: a missing actor, letters beyond ASCII, quotes, a backslash, a tab, a line break. */
 function entryFields(seq: number, at: Date): (string | null)[] {
   const actor = seq % 5 === 0 ? null : `u${seq % USERS}`;
   const details = JSON.stringify({ n: seq, text: 'it\'s "ünïcode" \\ and 界' });
@@ -84,7 +84,7 @@ function entryFields(seq: number, at: Date): (string | null)[] {
     'auth',
     'login',
     actor,
-    actor === null ? null : 'person@exämple.com',
+    actor === null ? null : 'person\t@exämple.com\n',
     'viewer',
     null,
     null,

@@ -32,7 +32,6 @@ export function makeKravnKit(place: LabPlace, folder: string, engine: Dialect, n
   giveToLab(kit);
   const secret = randomBytes(24).toString('base64url');
   const backup = backUp(place, engine, backups, kravnSql(engine, secret, newest));
-  writeSums(join(backups, 'SHA256SUMS'), [backup]);
   const texts = {
     'kravn-secret': secret,
     'canary.txt': sealValue('canary of Kravn', Buffer.from(secret)),

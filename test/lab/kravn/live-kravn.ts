@@ -1,6 +1,6 @@
-/** Kravn's restore as a live run on the lab's cluster, because a rehearsal leaves out every step that changes a cluster. */
+/** Kravn's restore as a live run on the lab's cluster, because a rehearsal without a sandbox leaves out every step that changes a cluster. */
 import { execFileSync } from 'node:child_process';
-import { chmodSync, copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ticked, typed, writeAnswers, type Answers } from '../answers.ts';
 import { labEnv } from '../daemon.ts';
@@ -9,13 +9,15 @@ import { BUSYBOX } from '../kubernetes/images.ts';
 import { application, namespaceOf } from '../kubernetes/pods.ts';
 import { giveToLab } from '../lab-account.ts';
 import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
-import { mariadb, MARIADB_PORT, MARIADB_USER } from '../units/mariadb.ts';
+import { mariadb } from '../units/mariadb.ts';
 import { VERSION } from './kravn-kit.ts';
 import { nameImage } from './name-image.ts';
 import { DATABASE, KRAVN_PORT, kravnRehearsal, serveKravn } from './rehearse-kravn.ts';
 
 const NAMESPACE = 'kravn';
-const VOLUME = 'kravn-data';
+/** The chart adds its own name to that of this release. */
+const [RELEASE, NAME] = ['gateway', 'gateway-kravn'];
+const VOLUME = `${NAME}-data`;
 const OLD_FILES = ['kravn.sqlite', 'kravn.sqlite-wal'];
 const OLD_KEY = Buffer.from('the key of today, rotated after the backup').toString('base64');
 const OLD_URL = Buffer.from('the address of the old database').toString('base64');
@@ -31,7 +33,7 @@ export function liveKravn(engine: 'mysql' | 'sqlite'): Rehearsal {
     isLive: true,
     units: [...base.units, 'kubelet'],
     // The real curl, but what it asks is the lab's endpoint and not Kravn.
-    programs: { ...base.programs, kubectl: 'real', curl: 'stand-in' },
+    programs: { ...base.programs, kubectl: 'real', echo: 'real', curl: 'stand-in' },
     people: [{ name: 'Operator of the lab', roles: ['operator', 'dba'], credentialEnv: 'LAB_OPERATOR' }, OWNER],
     async prepare(place) {
       clearCluster(place);
@@ -46,12 +48,7 @@ export function liveKravn(engine: 'mysql' | 'sqlite'): Rehearsal {
         params: {
           ...prepared.params,
           database: DATABASE,
-          mysql_host: '127.0.0.1',
-          mysql_port: String(MARIADB_PORT),
-          mysql_user: MARIADB_USER,
-          store_host: '127.0.0.1',
-          store_port: String(KRAVN_PORT),
-          kravn_url: `http://127.0.0.1:${KRAVN_PORT}`,
+          ...(engine === 'sqlite' ? { release: RELEASE } : {}),
           helper_image: nameImage(place, BUSYBOX, 'drill.local/kravn', VERSION),
         },
         answers: writeAnswers(place, answersOf(engine, join(place.folder, 'kit', 'logged-in.png'))),
@@ -120,20 +117,20 @@ function leaveOldData(place: RehearsalPlace): void {
       name: 'kravn-dragonfly',
       labels: {
         'app.kubernetes.io/name': 'kravn',
-        'app.kubernetes.io/instance': 'kravn',
+        'app.kubernetes.io/instance': RELEASE,
         'app.kubernetes.io/component': 'dragonfly',
       },
     }),
     {
       apiVersion: 'v1',
       kind: 'Secret',
-      metadata: { namespace: NAMESPACE, name: 'kravn-database' },
+      metadata: { namespace: NAMESPACE, name: `${NAME}-database` },
       data: { DATABASE_URL: OLD_URL },
     },
     {
       apiVersion: 'v1',
       kind: 'Secret',
-      metadata: { namespace: NAMESPACE, name: 'kravn-secret' },
+      metadata: { namespace: NAMESPACE, name: `${NAME}-secret` },
       data: { KRAVN_SECRET: OLD_KEY },
     },
     {
@@ -152,11 +149,8 @@ function leaveOldData(place: RehearsalPlace): void {
 }
 
 function lostData(place: RehearsalPlace): string[] {
-  const folders = readdirSync(volumeOf(place)).map((name) => join(volumeOf(place), name));
-  const isKept = (name: string): boolean =>
-    folders
-      .map((folder) => join(folder, name))
-      .some((file) => existsSync(file) && readFileSync(file, 'utf8') === `old ${name}`);
+  const contents = readdirSync(volumeOf(place)).map((name) => readFileSync(join(volumeOf(place), name), 'utf8'));
+  const isKept = (name: string): boolean => contents.includes(`old ${name}`);
   const keys = kubectl(place, ['--namespace', NAMESPACE, 'get', 'secrets', '--output=jsonpath={.items[*].data.kept}']);
   return [
     ...OLD_FILES.filter((name) => !isKept(name)),

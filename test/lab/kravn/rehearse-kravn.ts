@@ -22,6 +22,18 @@ const UNIT_OF: Readonly<Record<Dialect, readonly string[]>> = {
 
 const READY = { path: '/readyz', good: { body: { status: 'ok' } }, bad: { status: 503, body: { status: 'error' } } };
 
+/** Readiness checks ask these also in a rehearsal. Where the lab has no such server, its endpoint refuses them. */
+const LAB_VALUES = {
+  ...Object.fromEntries(
+    ['pg', 'mysql', 'sqlserver', 'store'].map((name) => [`${name}_host`, { default: '127.0.0.1' }]),
+  ),
+  pg_port: String(KRAVN_PORT),
+  store_port: KRAVN_PORT,
+  mysql_port: MARIADB_PORT,
+  mysql_user: MARIADB_USER,
+  kravn_url: { default: `http://127.0.0.1:${KRAVN_PORT}` },
+};
+
 const NAME_OF: Readonly<Record<Dialect, string>> = { postgres: 'PostgreSQL', mysql: 'MariaDB', sqlite: 'SQLite' };
 
 export function kravnRehearsal(engine: Dialect): Rehearsal {
@@ -34,13 +46,13 @@ export function kravnRehearsal(engine: Dialect): Rehearsal {
       psql: 'real',
       pg_restore: 'real',
       mysql: 'real',
+      mariadb: 'real',
       sqlite3: 'real',
       perl: 'real',
-      sed: 'real',
+      grep: 'real',
+      tr: 'real',
+      dd: 'real',
       tail: 'real',
-      tee: 'real',
-      install: 'real',
-      sha256sum: 'real',
       rm: 'real',
       helm: 'real',
     },
@@ -60,6 +72,7 @@ export function kravnRehearsal(engine: Dialect): Rehearsal {
           users_min: String(USERS),
           audit_min: String(AUDIT_ENTRIES),
         },
+        system: { name: 'kravn', fields: { values: LAB_VALUES } },
         answers: writeAnswers(place, engine, made.photo),
         env: { PATH: `${binFolder(place)}:/usr/local/bin:/usr/bin:/bin` },
         outageAt: outageAt.toISOString(),

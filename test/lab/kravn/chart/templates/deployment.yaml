@@ -1,7 +1,7 @@
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "name" . }}
   labels: { app.kubernetes.io/name: kravn, app.kubernetes.io/instance: {{ .Release.Name }} }
 spec:
   replicas: {{ .Values.replicaCount }}
@@ -40,5 +40,5 @@ spec:
           securityContext: { runAsUser: 1000 }
           command: [chmod, a+r, /data/kravn.sqlite]
           volumeMounts: [{ name: data, mountPath: /data }]
-      volumes: [{ name: data, persistentVolumeClaim: { claimName: {{ .Release.Name }}-data } }]
+      volumes: [{ name: data, persistentVolumeClaim: { claimName: {{ include "name" . }}-data } }]
       {{- end }}

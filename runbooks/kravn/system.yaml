@@ -1,0 +1,58 @@
+blackstart: 1
+system: kravn
+title: Kravn
+owner: platform-operations
+reviewed: 2026-11-20
+review_every: 90d
+pace: lines
+compliance: [Continuity requirements of regulated organisations]
+source: { document: Disaster recovery & business continuity, author: AddLayer }
+targets: { rpo: 24h, rpo_from: newest_row }
+roles: { operator: { min: 1 }, dba: {}, service-owner: { approves: true }, compliance: { signs: true } }
+env_pass: [KUBECONFIG]
+
+values:
+  backup: { type: file, confirm: true, prompt: Backup file (none for a managed database) }
+  written_by: { type: string, required: true, prompt: Version of Kravn that wrote the backup }
+  deploy_version: { type: string, required: true, prompt: 'Version to deploy: the same or a newer one' }
+  users_min: { type: int, min: 1, required: true, prompt: Fewest users that must be there }
+  audit_min: { type: int, min: 1, required: true, prompt: Your last count of audit entries before the backup }
+  helper_image: { type: string, pattern: '@sha256:', prompt: 'For SQLite: Kravn''s image, by digest' }
+  database: kravn_restored # a new name; of a managed database, the name that it had
+  kit: /media/kit/kravn
+  chart: /media/kit/kravn/chart/kravn.tgz
+  release: kravn
+  k8s_namespace: kravn
+  kravn_url: { type: url, default: https://kravn.example.com }
+  pg_host: { type: host, default: kravn-db.internal }
+  pg_port: '5432'
+  pg_user: kravn
+  mysql_host: { type: host, default: kravn-mysql.internal }
+  mysql_port: 3306
+  mysql_user: kravn
+  sqlserver_host: { type: host, default: kravn-mssql.internal }
+  sqlserver_port: 1433
+  sqlite_copy: '{{run_dir}}/kravn.sqlite'
+  store_host: { type: host, default: kravn-dragonfly.kravn.svc }
+  store_port: 6379
+
+secrets:
+  kravn_secret: { sources: [{ file: '{{kit}}/kravn-secret' }, { escrow: kravn-secret }, prompt], prompt: KRAVN_SECRET of the backup }
+  database_url: { sources: [{ file: '{{kit}}/database-url' }, prompt], prompt: DATABASE_URL of the restored database }
+  pg_password: { sources: [{ file: '{{kit}}/pg-password' }, { keychain: blackstart/kravn-pg }, prompt] }
+  mysql_password: { sources: [{ file: '{{kit}}/mysql-password' }, { keychain: blackstart/kravn-mysql }, prompt] }
+  present_key: { sources: [prompt] } # the run reads it from the cluster
+
+backups:
+  sqlite: { at: '{{backup}}' }
+
+places:
+  cluster: { kubernetes: current, namespace: '{{k8s_namespace}}' }
+  postgres: { postgres: '{{database}}', host: '{{pg_host}}', port: '{{pg_port}}', user: '{{pg_user}}', password: pg_password }
+  mysql: { mysql: '{{database}}', host: '{{mysql_host}}', port: '{{mysql_port}}', user: '{{mysql_user}}', password: mysql_password, client: mysql }
+  helper: { pod: 'deployment/{{release}}-helper', on: cluster }
+  volume: { sqlite: /data/kravn.sqlite, on: helper }
+
+rehearsal:
+  places: { volume: none } # to start Kravn in a rehearsal, name sandboxes for cluster and your database instead
+  values: { database: kravn_rehearsal, kravn_url: http://kravn.localhost, sqlserver_host: 127.0.0.1, sqlite_copy: '{{run_dir}}/kravn.sqlite' }

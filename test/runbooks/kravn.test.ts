@@ -1,0 +1,66 @@
+/** The small programs in Kravn's runbook, with the real sqlite3 and perl: what they must refuse. Its rehearsals show what they accept. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { ownPrograms, type StepBlock } from '../../electron/contract/step.ts';
+import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
+import { fillTemplate } from '../../electron/engine/runbooks/format/template.ts';
+import { AUDIT_ENTRIES, kravnSql, USERS } from '../lab/kravn/kravn-data.ts';
+import { SHIPPED } from '../support/shipped-runbooks.ts';
+
+const steps = listRunbooks([join(SHIPPED, 'kravn')])[0]?.runbook?.steps ?? [];
+const blockOf = (id: string): StepBlock => steps.find((step) => step.id === id)?.block ?? expect.fail(`no step ${id}`);
+const cwd = mkdtempSync(join(tmpdir(), 'bs-kravn-'));
+afterAll(() => rmSync(cwd, { recursive: true }));
+
+function run(argv: readonly string[] | undefined, values: Record<string, string>, input = '') {
+  const [program = '', ...words] = (argv ?? []).map((word) => fillTemplate(word, values, { in: 'path' }));
+  return spawnSync(program, words, { cwd, input, encoding: 'utf8' });
+}
+
+describe('the test of the restored data', () => {
+  const data = kravnSql('sqlite', 'of no value', new Date('2026-05-01T12:00:00Z'));
+  const exportSql = readFileSync(join(SHIPPED, 'kravn', 'export.sql'), 'utf8');
+  const least = { users_min: String(USERS), audit_min: String(AUDIT_ENTRIES - 1) };
+  const BROKEN = 'FAULT: the chain is broken';
+
+  it.each([
+    ['sound data', '', []],
+    ['a changed entry', "UPDATE audit_log SET ip = '10.0.0.2' WHERE seq = 70;", [BROKEN]],
+    ['a missing entry', 'DELETE FROM audit_log WHERE seq = 70;', [BROKEN]],
+    ['a missing end', `DELETE FROM audit_log WHERE seq > ${AUDIT_ENTRIES - 2};`, ['FAULT: too few audit']],
+    ['no administrator', "UPDATE users SET role = 'viewer';", ['FAULT: too few admins']],
+    ['no credentials', "UPDATE servers SET auth_value = '', plugin_config = '';", ['FAULT: too few credentials']],
+  ])('judges %s', (_, damage, faults) => {
+    const input = `${data}${damage}\n${exportSql}`;
+    const rows = execFileSync('sqlite3', ['-bail', '-ascii', ':memory:'], { input, encoding: 'utf8' });
+    const { stdout } = run(ownPrograms(blockOf('verify-data'))[0], least, rows);
+    expect(stdout).toContain('newest: 2026-05-01T');
+    expect(stdout.match(/^FAULT.*/gmu) ?? []).toEqual(faults);
+  });
+});
+
+describe('the test of DATABASE_URL', () => {
+  const [compare] = ownPrograms(blockOf('right-database'));
+  const values = {
+    database: 'restored',
+    ...{ pg_user: 'kravn', pg_host: 'pg', pg_port: '5432' },
+    ...{ mysql_user: 'kravn', mysql_host: 'my', mysql_port: '3306' },
+    ...{ sqlserver_host: 'ms', sqlserver_port: '1433' },
+  };
+
+  it.each([
+    ['postgres://kravn:p@ss/word@pg/restored?sslmode=require', true],
+    ['mysql://kravn:x@my:3306/restored', true],
+    ['sqlserver://anybody:x@ms/restored', true],
+    ['postgres://kravn:x@pg/old', false],
+    ['postgres://kravn:x@old.pg/restored', false],
+    ['postgres://kravn:x@pg:5433/restored', false],
+    ['postgres://old-kravn:x@pg/restored', false],
+    ['no address', false],
+  ])('%s leads to the restored database: %s', (url, isRight) => {
+    expect(run(compare, values, url).status === 0).toBe(isRight);
+  });
+});
