@@ -1,4 +1,5 @@
 /** What a step or a check forgets: proof, gates, waiting, budgets. */
+import type { Step } from '../../../../contract/runbook.ts';
 import { needsStepOutput } from '../../../../contract/assertion.ts';
 import {
   commandLinesOf,
@@ -101,18 +102,24 @@ function* restoreWithoutVerify(subject: LintSubject): SubjectAdvice {
     };
 }
 
+/** An `approve` step covers the step after it, or a row of restores: a system may have many databases. */
+function isApprovedBefore(step: Step, steps: readonly Step[]): boolean {
+  const isRestore = ({ block }: Step): boolean => block.at?.does === 'restore';
+  const earlier = steps.slice(0, steps.indexOf(step)).filter(({ id }) => step.needs.includes(id));
+  return earlier.some(
+    (one) => one.block.kind === 'approve' || (isRestore(step) && isRestore(one) && isApprovedBefore(one, steps)),
+  );
+}
+
 function* ungated({ step, argvs, draft }: LintSubject): SubjectAdvice {
   if (step === null) return;
   const { block } = step;
-  const approvedBefore = step.needs.some((need) =>
-    draft.runbook.steps.some((other) => other.id === need && other.block.kind === 'approve'),
-  );
   if (
     block.point_of_no_return === true ||
     block.approve !== undefined ||
     block.teardown === true ||
     stageOrderOf(block)?.replace === false ||
-    approvedBefore ||
+    isApprovedBefore(step, draft.runbook.steps) ||
     stageOrderOf(block)?.is_new === true ||
     block.modes?.live === 'skip' ||
     block.modes?.live === 'simulate'

@@ -100,6 +100,19 @@ describe('a command at a place', () => {
       'destructive-ungated',
     );
   });
+
+  it('lets one approval cover a row of restores, and nothing after that', () => {
+    const restore = { kind: 'restore', backup: 'dump', on: 'db' };
+    const ungated = (...steps: object[]): number => {
+      const { draft } = read(steps, { ...SYSTEM, backups: { dump: { at: '/backups' } } });
+      const findings = lintDraft(draft ?? expect.fail(), new Date('2026-10-02'));
+      return findings.filter(({ rule }) => rule === 'destructive-ungated').length;
+    };
+    const approve = { kind: 'approve', by: ['dba'] };
+    expect(ungated(restore, restore)).toBe(2);
+    expect(ungated(approve, restore, restore, restore)).toBe(0);
+    expect(ungated(approve, restore, { kind: 'sql', on: 'db', query: 'DROP TABLE orders' }, restore)).toBe(2);
+  });
 });
 
 describe('stop and start', () => {
