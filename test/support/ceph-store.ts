@@ -38,8 +38,6 @@ export interface CephUser {
   uid: string;
   key: string;
   secret: string;
-  /** A namespace of its own for its buckets. */
-  tenant?: string;
 }
 
 /** How long one of its commands may stand still. */
@@ -70,12 +68,11 @@ export async function startCeph(store: CephStore, users: readonly CephUser[]): P
   store.start('osd.0', ['ceph-osd', '-i', '0', '-f']);
   store.start('client.rgw', ['radosgw', '-n', 'client.rgw', '-f']);
   await store.answers(`http://127.0.0.1:${gateway}/`);
-  for (const { uid, key, secret, tenant } of users)
+  for (const { uid, key, secret } of users)
     run(
       'radosgw-admin',
       'user',
       'create',
-      ...(tenant === undefined ? [] : ['--tenant', tenant]),
       '--uid',
       uid,
       '--display-name',

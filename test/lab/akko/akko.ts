@@ -20,7 +20,7 @@ export const DASHBOARDS = 50_000;
 
 export interface Akko {
   place: RehearsalPlace;
-  /** Folder of the break-glass kit: kubeconfig, credentials, dumps. The runbooks' rehearsals look for it there, below the data folder. */
+  /** Folder of the break-glass kit: kubeconfig, credentials, dumps. */
   kit: string;
   /** Host folder that the pod sees as /backups. */
   backups: string;

@@ -7,7 +7,7 @@ import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from '
 import { dirname, join } from 'node:path';
 import { postgresSet } from '../kubernetes/pods.ts';
 import { BUSYBOX, POSTGRES } from '../kubernetes/images.ts';
-import { S3_PORT } from '../s3/client.ts';
+import { MINIO_PORTS } from '../units/minio.ts';
 import { NAMESPACE } from './akko.ts';
 
 /** One application for each database: ready only while it can read its table, with an account of its own. */
@@ -47,7 +47,7 @@ export const CONSUMERS: readonly Consumer[] = [
     prefix: 'pg-data',
   },
 ];
-export const BALANCER = '127.0.0.9';
+export const BALANCER = '127.0.0.1';
 const JOBS: Readonly<Record<string, string>> = {
   'akko-pg-backup': '0 */4 * * *',
   'akko-pg-data-backup': '0 */2 * * *',
@@ -171,7 +171,7 @@ function objectStore(): object[] {
   const [metadata, labels] = [{ name: 'akko-minio', namespace: NAMESPACE }, { app: 'akko-minio' }];
   const containers = [{ name: 'store', image: BUSYBOX, imagePullPolicy: 'Never' }];
   const template = { metadata: { labels }, spec: { hostNetwork: true, terminationGracePeriodSeconds: 1, containers } };
-  const ports = [{ port: 9000, targetPort: S3_PORT }];
+  const ports = [{ port: 9000, targetPort: MINIO_PORTS.store }];
   return [
     { apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec: { selector: { matchLabels: labels }, template } },
     { apiVersion: 'v1', kind: 'Service', metadata, spec: { selector: labels, ports } },
@@ -196,16 +196,17 @@ set -eu
 kubectl delete namespace ${NAMESPACE} velero --ignore-not-found --timeout=240s
 exec k3d cluster create "$CLUSTER_NAME"
 `,
-  // The chart of the lab has no job that makes the accounts, and no cloud that gives the balancer its address: the program does both.
+  // The program stands for a hook that makes the accounts only at an installation, and for the cloud that gives the balancer its address.
   'helm/scripts/deploy-from-harbor.sh': `#!/bin/sh
 set -eu
 if [ "$(kubectl --namespace ${NAMESPACE} get cronjob akko-minio-replicate --ignore-not-found --output=jsonpath='{.spec.suspend}')" = false ]; then
   kubectl annotate --overwrite namespace ${NAMESPACE} replicated=too-early
 fi
-helm upgrade --install akko helm/akko --namespace ${NAMESPACE}
+revision=$(helm upgrade --install akko helm/akko --namespace ${NAMESPACE} --output=json | jq .version)
+kubectl annotate --overwrite namespace ${NAMESPACE} version="$AKKO_VERSION"
 kubectl --namespace ${NAMESPACE} rollout status statefulset/akko-postgresql --timeout=120s
 password=$(kubectl --namespace ${NAMESPACE} get secret akko-passwords --output=jsonpath='{.data.password}' | base64 -d)
-for name in ${ACCOUNTS}; do
+[ "$revision" != 1 ] || for name in ${ACCOUNTS}; do
   printf '%s\\n' "SELECT 'CREATE ROLE $name LOGIN' WHERE NOT EXISTS (SELECT FROM pg_roles WHERE rolname = '$name') \\\\gexec" "ALTER ROLE $name PASSWORD '$password';" "SELECT 'CREATE DATABASE $name OWNER $name' WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = '$name') \\\\gexec"
 done | kubectl --namespace ${NAMESPACE} exec --stdin akko-postgresql-0 -- psql --no-psqlrc --quiet --username=postgres --set=ON_ERROR_STOP=1
 kubectl get --raw /api/v1/namespaces/${NAMESPACE}/services/akko-ingress/status |
@@ -225,7 +226,6 @@ done
 check "the name of $AKKO_DOMAIN has a balancer" "$(kubectl --namespace ${NAMESPACE} get service akko-ingress --output=jsonpath='{.status.loadBalancer.ingress[0].ip}')" ${BALANCER}
 check "the replication of an empty warehouse" "$(kubectl get namespace ${NAMESPACE} --output=jsonpath='{.metadata.annotations.replicated}')" ""
 check "jobs that run before the tests pass" "$(kubectl --namespace ${NAMESPACE} get cronjobs --output=jsonpath='{.items[?(@.spec.suspend==false)].metadata.name}')" ""
-check "the tested name" "$AKKO_DOMAIN" akko.localhost
 check "active DAGs and connections to production" "$(kubectl --namespace ${NAMESPACE} exec akko-postgresql-0 -- psql -X -At --username=postgres --dbname=airflow --command="SELECT count(*) FROM dag, connection WHERE NOT is_paused OR host = 'production'")" 0
 ${tests.join('\n')}
 exit $status

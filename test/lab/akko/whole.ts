@@ -3,43 +3,33 @@ import { randomBytes } from 'node:crypto';
 import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DeleteObjectCommand, ListObjectsV2Command, PutBucketVersioningCommand } from '@aws-sdk/client-s3';
 import { labEnv } from '../daemon.ts';
 import { replaceWithImportedKit } from '../imported-kit.ts';
 import { applyObjects, deleteNamespace, kubeconfigOf, kubectl } from '../kubernetes/cluster.ts';
 import { namespaceOf } from '../kubernetes/pods.ts';
 import { giveToLab } from '../lab-account.ts';
 import type { RehearsalPlace } from '../rehearsal.ts';
-import {
-  COLD_KEY,
-  makeBucket,
-  putObject,
-  removeBucket,
-  s3Client,
-  S3_ENDPOINT,
-  S3_KEY,
-  S3_SECRET,
-  writeCredentials,
-} from '../s3/client.ts';
+import { makeBucket, removeBucket, writeCredentials } from '../s3/client.ts';
 import { binFolder } from '../units/helm.ts';
-import { FIRST_ADDRESS, moveName, updateKey } from '../units/knot.ts';
+import { moveName, updateKey } from '../units/knot.ts';
+import { minioPrograms } from '../units/minio.ts';
 import { toolFolder } from '../units/stand-ins.ts';
 import { installVelero, removeVelero, velero, veleroFolder } from '../units/velero.ts';
 import { akkoOf, BUCKET, dump, NAMESPACE, sql, type Akko } from './akko.ts';
 import { addOldCredentials } from './old-credentials.ts';
 import { CONSUMERS, makeAkkoRepository, type Site } from './release.ts';
+import { DOMAIN } from './sandbox.ts';
+import { endWarehouse, startWarehouse } from './warehouse.ts';
 
 export const ROWS = 400;
-const WAREHOUSE = 'akko-warehouse';
-/** The kit is older than the disaster: its alias leads to AKKO's front door, where no object storage answers. */
-const LOST_STORE = 'http://127.0.0.1:17488';
-const FILES = 12;
-const FILE_BYTES = 4096;
+/** Where the names lead before the disaster. */
+const OLD_ADDRESS = '127.0.0.9';
 const SCHEDULE = 'akko-velero-ns-akko';
 
 /** PATH of a run, and of what the lab itself does with the release's programs. */
 export function akkoEnv(place: RehearsalPlace): Record<string, string> {
-  return { PATH: `${toolFolder(place)}:${veleroFolder(place)}:${binFolder(place)}:/usr/local/bin:/usr/bin:/bin` };
+  const folders = [minioPrograms, toolFolder, veleroFolder, binFolder].map((folderOf) => folderOf(place));
+  return { PATH: `${folders.join(':')}:/usr/local/bin:/usr/bin:/bin` };
 }
 
 /** It runs, is filled, and has backups of everything; returns the moment up to which they are trusted. */
@@ -66,32 +56,14 @@ export async function startWhole(place: RehearsalPlace, site: Site = {}): Promis
 
 async function makeKit(akko: Akko, site: Site): Promise<void> {
   const { place, kit, backups } = akko;
-  for (const path of [
-    kit,
-    join(kit, 'mc'),
-    join(kit, 'images'),
-    join(kit, 'dumps', 'pg'),
-    join(kit, 'dumps', 'pg-data'),
-    backups,
-  ])
+  for (const path of [kit, join(kit, 'images'), join(kit, 'dumps', 'pg'), join(kit, 'dumps', 'pg-data'), backups])
     mkdirSync(path, { recursive: true, mode: 0o755 });
   chmodSync(backups, 0o777);
   copyFileSync(kubeconfigOf(place, 'admin'), join(kit, 'kubeconfig'));
   copyFileSync(updateKey(place), join(kit, 'dns.key'));
   writeCredentials(join(kit, 's3-credentials'));
   writeFileSync(join(kit, 'registry.json'), JSON.stringify({ auths: {} }), { mode: 0o600 });
-  const alias = (url: string, accessKey: string): object => ({
-    url,
-    accessKey,
-    secretKey: S3_SECRET,
-    api: 'S3v4',
-    path: 'on',
-  });
-  writeFileSync(
-    join(kit, 'mc', 'config.json'),
-    JSON.stringify({ version: '10', aliases: { cold: alias(S3_ENDPOINT, COLD_KEY), akko: alias(LOST_STORE, S3_KEY) } }),
-    { mode: 0o600 },
-  );
+  await startWarehouse(akko);
   makeAkkoRepository(join(kit, 'repository'), randomBytes(12).toString('hex'), {
     ...site,
     volumes: { '/backups': backups, ...site.volumes },
@@ -100,29 +72,6 @@ async function makeKit(akko: Akko, site: Site): Promise<void> {
   await replaceWithImportedKit(place, join(kit, 'repository'));
   moveNameBack(place);
   await makeBucket(BUCKET);
-  await makeBucket(WAREHOUSE);
-  await makeBucket(WAREHOUSE, {}, s3Client(COLD_KEY));
-  await s3Client(COLD_KEY).send(
-    new PutBucketVersioningCommand({ Bucket: WAREHOUSE, VersioningConfiguration: { Status: 'Enabled' } }),
-  );
-  for (let index = 0; index < FILES; index += 1)
-    await putObject(WAREHOUSE, `facts/data/part-${index}.parquet`, randomBytes(FILE_BYTES), s3Client(COLD_KEY));
-}
-
-/** The replication has passed on what the attacker did: one file overwritten, one deleted, one added. */
-export async function damageReplica(): Promise<void> {
-  const cold = s3Client(COLD_KEY);
-  for (const key of ['facts/data/part-0.parquet', 'ransom.txt'])
-    await putObject(WAREHOUSE, key, Buffer.from('pay'), cold);
-  await cold.send(new DeleteObjectCommand({ Bucket: WAREHOUSE, Key: 'facts/data/part-1.parquet' }));
-}
-
-export async function findWarehouseFaults(): Promise<string[]> {
-  const { Contents = [] } = await s3Client().send(new ListObjectsV2Command({ Bucket: WAREHOUSE }));
-  return [
-    ...(Contents.length === FILES ? [] : [`the warehouse has ${Contents.length} files, not ${FILES}`]),
-    ...Contents.filter(({ Size }) => Size !== FILE_BYTES).map(({ Key = '' }) => `${Key} is the attacker's`),
-  ];
 }
 
 function inRepository({ place, kit }: Akko, program: string): void {
@@ -131,7 +80,7 @@ function inRepository({ place, kit }: Akko, program: string): void {
     ...akkoEnv(place),
     KUBECONFIG: kubeconfigOf(place, 'admin'),
     AKKO_VERSION: '2026.04',
-    AKKO_DOMAIN: 'akko.customer.example',
+    AKKO_DOMAIN: DOMAIN,
   };
   execFileSync('bash', [program], {
     cwd: join(kit, 'repository'),
@@ -167,11 +116,11 @@ export function loseCluster(place: RehearsalPlace): string {
 export async function endWhole(place: RehearsalPlace): Promise<void> {
   loseCluster(place);
   moveNameBack(place);
-  for (const bucket of [BUCKET, WAREHOUSE]) await removeBucket(bucket);
-  await removeBucket(WAREHOUSE, s3Client(COLD_KEY));
+  await removeBucket(BUCKET);
+  await endWarehouse(place);
 }
 
 function moveNameBack(place: RehearsalPlace): void {
   for (const prefix of ['', 'keycloak.', 'logs.'])
-    moveName(place, `${prefix}akko.customer.example`, FIRST_ADDRESS, 60, 'customer.example');
+    moveName(place, `${prefix}${DOMAIN}`, OLD_ADDRESS, 60, 'customer.example');
 }

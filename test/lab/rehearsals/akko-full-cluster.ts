@@ -1,11 +1,13 @@
 /**
  * Drill 2: the cluster is lost with all that ran in it. Objects come back from the bucket, the installation is laid over them, eight databases
- * are replayed from their dumps, the warehouse from its replica, and a real name server leads to the new balancer. Velero, k3d and mc are
+ * are replayed from their dumps, the warehouse from its replica, and a real name server leads to the new balancer. Velero and k3d are
  * stand-ins, the release's programs are the lab's, and the one cluster that the lab has is emptied instead of made anew.
  */
 import { join } from 'node:path';
-import { CONSUMERS } from '../akko/release.ts';
-import { akkoEnv, endWhole, findWarehouseFaults, loseCluster, ROWS, startWhole } from '../akko/whole.ts';
+import { BALANCER, CONSUMERS } from '../akko/release.ts';
+import { akkoEnv, endWhole, loseCluster, ROWS, startWhole } from '../akko/whole.ts';
+import { akkoSandbox, DOMAIN, FRONT, HARBOR } from '../akko/sandbox.ts';
+import { findWarehouseFaults } from '../akko/warehouse.ts';
 import { NAMESPACE, POD, type Akko } from '../akko/akko.ts';
 import { ticked, typed, writeAnswers, type Answers } from '../answers.ts';
 import { kubectl } from '../kubernetes/cluster.ts';
@@ -13,35 +15,27 @@ import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
 import { serve } from '../units/health.ts';
 import { resolve } from '../units/knot.ts';
 
-const [HARBOR, FRONT] = [17485, 17488];
 const REPLAYS = ['keycloak', 'airflow', 'openmetadata', 'superset', 'mlflow', 'polaris', 'aden', 'data'].map(
   (name) => `replay-${name}`,
 );
 
 export const rehearsal: Rehearsal = {
   runbook: 'akko-full-cluster',
-  units: ['cluster-dns', 's3', 'knot', 'helm', 'health', 'velero', 'stand-ins'],
+  units: ['cluster-dns', 's3', 'knot', 'helm', 'health', 'velero', 'minio', 'stand-ins'],
   programs: {
     kubectl: 'real',
-    aws: 'real',
     jq: 'real',
-    gzip: 'real',
-    zgrep: 'real',
-    xargs: 'real',
-    tee: 'real',
-    cut: 'real',
     dd: 'real',
     rm: 'real',
     sed: 'real',
     find: 'real',
-    env: 'stand-in', // it starts the lab's scripts
     curl: 'real',
     true: 'real',
     helm: 'real',
     knsupdate: 'real',
     kdig: 'real',
     velero: 'stand-in',
-    mc: 'stand-in',
+    mc: 'real',
     k3d: 'stand-in',
     bash: 'stand-in', // the real bash, but the scripts are the lab's
   },
@@ -55,13 +49,14 @@ export const rehearsal: Rehearsal = {
     serveFront(akko);
     return {
       outageAt,
+      system: akkoSandbox(place),
       env: akkoEnv(place),
       params: { last_good: lastGood },
       answers: writeAnswers(place, rebuildAnswers('')),
     };
   },
   check: async (place) =>
-    resolve(place, 'akko.customer.example') === '127.0.0.9'
+    resolve(place, DOMAIN) === BALANCER
       ? [...left(place), ...(await findWarehouseFaults())]
       : ['the name does not lead to the new balancer'],
   async finish(place) {

@@ -1,11 +1,18 @@
 /** Drill 3 that ends in drill 2: the backups bring the stolen account and the old secrets into the new cluster. */
 import { AUDIT_BUCKET, breakIn, identityIn, newSecond, receiptsIn } from '../akko/compromise.ts';
 import { OLD_CREDENTIALS_ARE_USELESS } from '../akko/old-credentials.ts';
-import { akkoEnv, damageReplica, startWhole } from '../akko/whole.ts';
+import { NAMESPACE } from '../akko/akko.ts';
+import { akkoSandbox } from '../akko/sandbox.ts';
+import { damageReplica } from '../akko/warehouse.ts';
+import { akkoEnv, startWhole } from '../akko/whole.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import { removeBucket } from '../s3/client.ts';
 import { rehearsal as rebuild, rebuildAnswers, serveFront } from './akko-full-cluster.ts';
 import { rehearsal as compromise, compromiseAnswers } from './akko-ransomware.ts';
+
+/** Only drill 2 uses the version, and the operator gives it to drill 3. */
+const VERSION = '2026.04.1';
+const VERSION_ARRIVED = `check "the version" "$(kubectl get namespace ${NAMESPACE} --output=jsonpath={.metadata.annotations.version})" ${VERSION}`;
 
 export const rehearsal: Rehearsal = {
   ...rebuild,
@@ -15,7 +22,10 @@ export const rehearsal: Rehearsal = {
   programs: { ...rebuild.programs, ...compromise.programs },
   people: compromise.people ?? [],
   async prepare(place) {
-    const site = { volumes: { '/receipts': receiptsIn(place) }, tests: OLD_CREDENTIALS_ARE_USELESS };
+    const site = {
+      volumes: { '/receipts': receiptsIn(place) },
+      tests: [...OLD_CREDENTIALS_ARE_USELESS, VERSION_ARRIVED],
+    };
     const { akko, lastGood } = await startWhole(place, site);
     identityIn(akko);
     const since = await newSecond();
@@ -24,8 +34,9 @@ export const rehearsal: Rehearsal = {
     serveFront(akko);
     return {
       outageAt: since,
+      system: akkoSandbox(place),
       env: akkoEnv(place),
-      params: { compromised_since: since, last_good: lastGood },
+      params: { compromised_since: since, last_good: lastGood, version: VERSION },
       answers: compromiseAnswers(place, 'cluster', rebuildAnswers('rebuild-cluster/')),
     };
   },

@@ -13,6 +13,7 @@ import {
   SUSPECT,
 } from '../akko/compromise.ts';
 import { putRepositoryInKit } from '../akko/repository.ts';
+import { akkoSandbox } from '../akko/sandbox.ts';
 import { ticked, typed, writeAnswers, type Answers } from '../answers.ts';
 import { giveToLab } from '../lab-account.ts';
 import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
@@ -24,20 +25,12 @@ export const rehearsal: Rehearsal = {
   units: ['kubelet', 's3', 'akko-services'],
   programs: {
     kubectl: 'real',
-    aws: 'real',
     jq: 'real',
-    gzip: 'real',
-    tail: 'real',
-    zgrep: 'real',
-    grep: 'real',
     install: 'real',
     tee: 'real',
     find: 'real',
-    sort: 'real',
     sed: 'real',
     sha256sum: 'real',
-    date: 'real',
-    rm: 'real',
     cp: 'real',
     awk: 'real',
     xargs: 'real',
@@ -59,6 +52,7 @@ export const rehearsal: Rehearsal = {
     await breakIn(akko);
     const outageAt = dropDashboards(akko);
     return {
+      system: akkoSandbox(place),
       outageAt,
       params: { compromised_since: compromisedSince, last_good: lastGood },
       answers: compromiseAnswers(place, 'database'),

@@ -1,6 +1,4 @@
 /** Drill 1: a dropped table comes back from the newest dump of before the damage, while its application waits for it. */
-import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import {
   akkoOf,
   DASHBOARDS,
@@ -12,12 +10,16 @@ import {
   startAkko,
   startSuperset,
 } from '../akko/akko.ts';
+import { akkoSandbox } from '../akko/sandbox.ts';
 import { typed, ticked, writeAnswers } from '../answers.ts';
 import { kubectl } from '../kubernetes/cluster.ts';
 import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
 
-/** What an earlier run kept of the damaged database: the only copy of it. */
-const EARLIER = { file: 'superset_metadata-before-restore.dump', text: 'kept by the first run' };
+/** The databases of the server that a restore has kept or left. */
+export function findOtherDatabases(place: RehearsalPlace, database: string): string[] {
+  const names = sql(akkoOf(place), `SELECT datname FROM pg_database WHERE datname LIKE '${database}_%'`);
+  return names.split('\n').filter((name) => name !== '');
+}
 
 export function writeDrillAnswers(place: RehearsalPlace): string {
   return writeAnswers(place, {
@@ -34,17 +36,7 @@ export function writeDrillAnswers(place: RehearsalPlace): string {
 export const rehearsal: Rehearsal = {
   runbook: 'akko-single-database',
   units: ['kubelet', 's3'],
-  programs: {
-    kubectl: 'real',
-    aws: 'real',
-    jq: 'real',
-    gzip: 'real',
-    tail: 'real',
-    zgrep: 'real',
-    tee: 'real',
-    date: 'real',
-    rm: 'real',
-  },
+  programs: { kubectl: 'real' },
   people: [{ name: 'Dora', roles: ['dba'], credentialEnv: 'DORA' }],
   async prepare(place) {
     const akko = await startAkko(place);
@@ -53,9 +45,8 @@ export const rehearsal: Rehearsal = {
     const outageAt = dropDashboards(akko);
     // A job that runs after the damage makes a dump without the table: the runbook must pass it over.
     await dump(akko, 'superset_metadata');
-    writeFileSync(join(akko.backups, EARLIER.file), EARLIER.text);
-    chmodSync(join(akko.backups, EARLIER.file), 0o666);
     return {
+      system: akkoSandbox(place),
       outageAt,
       params: { last_good: lastGood, rows_min: String(DASHBOARDS) },
       answers: writeDrillAnswers(place),
@@ -71,9 +62,9 @@ export const rehearsal: Rehearsal = {
       'akko-superset',
       '--output=jsonpath={.status.readyReplicas}',
     ]);
-    const kept = readFileSync(join(akkoOf(place).backups, EARLIER.file), 'utf8');
+    const kept = findOtherDatabases(place, 'superset_metadata');
     return [
-      ...(kept === EARLIER.text ? [] : ['the copy that an earlier run kept was overwritten']),
+      ...(kept.length === 1 ? [] : ['the damaged database was not kept']),
       ...(rows === String(DASHBOARDS) ? [] : [`${rows} dashboards are back, not ${DASHBOARDS}`]),
       ...(ready === '1' ? [] : ['Superset is not ready']),
     ];

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { endAkko } from '../akko/akko.ts';
 import { backUpNamespace, runBackupJobs, startArchivingAkko } from '../akko/backup-jobs.ts';
 import { putRepositoryInKit } from '../akko/repository.ts';
+import { akkoSandbox } from '../akko/sandbox.ts';
 import { ticked, writeAnswers } from '../answers.ts';
 import { giveToLab } from '../lab-account.ts';
 import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
@@ -29,6 +30,7 @@ export const rehearsal: Rehearsal = {
       Buffer.from('{"audit_type":"lab","user":"nobody"}\n'),
     );
     return {
+      system: akkoSandbox(place),
       params: { quarter: quarter() },
       answers: answers(place),
       env: { PATH: `${veleroFolder(place)}:/usr/local/bin:/usr/bin:/bin` },

@@ -17,15 +17,12 @@ export const S3_REGION = 'us-east-1';
 export const S3_KEY = 'labkey';
 export const S3_SECRET = 'lab-secret-of-no-value';
 
-/** A tenant of its own, whose buckets are others than those of the same name beside it: a second object store. */
-export const COLD_KEY = 'coldkey';
-
-export function s3Client(key = S3_KEY): S3Client {
+export function s3Client(endpoint = S3_ENDPOINT): S3Client {
   return new S3Client({
-    endpoint: S3_ENDPOINT,
+    endpoint,
     region: S3_REGION,
     forcePathStyle: true,
-    credentials: { accessKeyId: key, secretAccessKey: S3_SECRET },
+    credentials: { accessKeyId: S3_KEY, secretAccessKey: S3_SECRET },
     requestChecksumCalculation: 'WHEN_REQUIRED',
     responseChecksumValidation: 'WHEN_REQUIRED',
   });
@@ -72,7 +69,8 @@ export async function putObject(
 }
 
 /** Everything in the bucket and the bucket. What Object Lock keeps stays, and is no error: it goes with the server. */
-export async function removeBucket(name: string, client = s3Client()): Promise<void> {
+export async function removeBucket(name: string): Promise<void> {
+  const client = s3Client();
   const found = await client.send(new ListObjectVersionsCommand({ Bucket: name })).catch(() => null);
   for (const { Key, VersionId } of [...(found?.Versions ?? []), ...(found?.DeleteMarkers ?? [])])
     await client.send(new DeleteObjectCommand({ Bucket: name, Key, VersionId })).catch(() => undefined);

@@ -7,9 +7,8 @@ import { giveToLab } from '../lab-account.ts';
 import { unitFolder } from '../place.ts';
 import type { LabPlace, LabUnit } from '../unit.ts';
 
-/** Those that AKKO's runbooks name for rehearsals. */
-const KEYCLOAK = 'http://127.0.0.1:17487';
-const LOGS = 'http://127.0.0.1:17428';
+export const KEYCLOAK = 'http://127.0.0.1:17487';
+export const LOGS = 'http://127.0.0.1:17428';
 const DAEMONS = [
   ['keycloak', KEYCLOAK],
   ['logs', LOGS],

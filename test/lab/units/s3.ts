@@ -5,7 +5,7 @@ import { CEPH_DAEMONS, CEPH_PACKAGES, cephEnvironment, startCeph } from '../../s
 import { daemonRuns, startDaemon, stopDaemon, until } from '../daemon.ts';
 import { ensurePackages, packagesMissing } from '../packages.ts';
 import { unitFolder } from '../place.ts';
-import { COLD_KEY, S3_ENDPOINT, S3_KEY, S3_PORT, S3_SECRET } from '../s3/client.ts';
+import { S3_ENDPOINT, S3_KEY, S3_PORT, S3_SECRET } from '../s3/client.ts';
 import type { LabUnit } from '../unit.ts';
 
 const PACKAGES = [...CEPH_PACKAGES, 'awscli'];
@@ -56,9 +56,6 @@ async function start(folder: string): Promise<void> {
       },
       answers: (url) => until(`the gateway answers, see ${folder}/log`, async () => (await fetch(url)).ok, 60_000),
     },
-    [
-      { tenant: 'cold', uid: 'cold', key: COLD_KEY, secret: S3_SECRET },
-      { uid: 'lab', key: S3_KEY, secret: S3_SECRET },
-    ],
+    [{ uid: 'lab', key: S3_KEY, secret: S3_SECRET }],
   );
 }

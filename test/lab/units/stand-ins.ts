@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { unitFolder } from '../place.ts';
 import type { LabPlace, LabUnit } from '../unit.ts';
 
-const NAMES = ['mc', 'k3d', 'vault'] as const;
+const NAMES = ['k3d', 'vault'] as const;
 
 export const unit: LabUnit = {
   name: 'stand-ins',
   fidelity: 'stand-in',
   needs: [],
-  what: 'stand-ins for mc, k3d and vault',
+  what: 'stand-ins for k3d and vault',
   missing: async () => null,
   async up(place) {
     unitFolder(place, unit.name);
