@@ -94,7 +94,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       step.approvals.push({ ...event.data, at: event.wall, verdict: 'refused', unattended: false });
       return halts(run, step, 'failed', `Refused by ${event.data.name}: ${event.data.reason}`, at);
     case 'step.secret':
-      if (step.plan.block.kind === 'secret' && step.effect === null && step.undoing === null) {
+      if (isItsOwnSecret(step, event.data.name) && step.effect === null && step.undoing === null) {
         begin(run, step, at);
         personDid(run, step, at);
       } else if (step.state === 'waiting') {
@@ -156,6 +156,11 @@ function moveLine(run: RunState, step: StepState, { type }: StepEvent, at: Clock
   const isAnswer =
     type === 'step.confirmed' || type === 'step.decided' || (type === 'step.secret' && step.state === 'waiting');
   if (isAnswer || type === 'step.released' || type === 'step.retried') continueLine(run, step, at);
+}
+
+/** A `secret` step may first need another secret, such as the token for its program. That one does not end it. */
+function isItsOwnSecret({ plan: { block } }: StepState, name: string): boolean {
+  return block.kind === 'secret' && block.secret === name;
 }
 
 /** Parallel steps that waited for the same start are judged again. */

@@ -120,6 +120,19 @@ describe('secrets', () => {
     expect(lab.events(done.live.id, 'step.secret')[0]?.data).toMatchObject({ name: 'fresh', length: 17 });
   });
 
+  it('that a program needs to fetch another one do not end its step', async () => {
+    const done = await openLab().drive(
+      step('fetch', 'kind: secret\nsecret: fresh\nenv: { TOKEN: { secret: token } }\nrun: [printenv, TOKEN]') +
+        step('use', 'kind: run\nrun: [cat]\nstdin: { secret: fresh }'),
+      {
+        front: 'secrets:\n  fresh: { sources: [prompt] }\n  token: { sources: [prompt] }',
+        answers: { secrets: { token: { env: 'TOKEN' } } },
+        env: { TOKEN: SECRET },
+      },
+    );
+    expect(done.state, done.why).toBe('succeeded');
+  });
+
   it('of another fingerprint halt the step', async () => {
     const lab = openLab();
     writeFileSync(join(lab.folder, 'books', 'pw.txt'), SECRET);
