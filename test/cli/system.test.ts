@@ -91,3 +91,14 @@ it('asks an SQLite file inside a sandbox folder, and does not create one that is
   expect((await rehearse(system, { whole }, '--param', 'file=other.db')).steps[0]).toMatchObject({ state: 'failed' });
   expect(existsSync(join(cli.folder, 'other.db'))).toBe(false);
 });
+
+it('leaves out a step whose condition needs a value from a step without a sandbox', async () => {
+  const capture = { is_down: { stdout: true, type: 'bool' } };
+  const steps = [
+    { id: 'look', kind: 'run', on: 'server', run: ['echo', 'true'], capture, budget: '1m' },
+    { id: 'mend', kind: 'run', on: 'server', run: ['true'], when: 'is_down', budget: '1m' },
+  ];
+  const places = { server: { ssh: 'root@shop.invalid' } };
+  const { status, stderr } = await rehearse({ places }, { whole: runbookText('whole', steps) });
+  expect(status, stderr).toBe(0);
+});

@@ -1,6 +1,7 @@
 /** A runbook as one run carries it out. */
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { Mode } from '../../../../contract/vocabulary.ts';
+import { withoutOpenCondition } from './rehearsed-steps.ts';
 import { namesUsedIn } from './shared-values.ts';
 
 /**
@@ -9,11 +10,12 @@ import { namesUsedIn } from './shared-values.ts';
  */
 export function runbookForMode(runbook: Runbook, mode: Mode, given: readonly string[]): Runbook {
   const isRehearsal = mode === 'rehearsal';
-  const steps = runbook.steps.map(({ rehearsed, ...step }) =>
+  const chosen = runbook.steps.map(({ rehearsed, ...step }) =>
     isRehearsal && rehearsed !== undefined ? { ...step, block: { ...rehearsed, ...ofPart(step) } } : step,
   );
   const { system, front } = runbook;
-  if (system === undefined) return { ...runbook, steps };
+  if (system === undefined) return { ...runbook, steps: chosen };
+  const steps = isRehearsal ? chosen.map((step) => withoutOpenCondition(step, chosen)) : chosen;
   const used = namesUsedIn({ ...runbook, steps });
   const params = Object.entries(front.params ?? {}).flatMap(([name, param]) => {
     const declared = system.unasked[name];

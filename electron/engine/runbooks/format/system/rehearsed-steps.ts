@@ -62,6 +62,16 @@ function valueNeverTaken(block: StepBlock, before: readonly Step[]): string | un
     ...[...text.matchAll(/\{\{(\w+)[|}]/gu)].map(([, name = '']) => name),
     ...(block.when?.match(/\w+/gu) ?? []),
   ];
+  return leftOutTaker(names, before);
+}
+
+/** A step that is left out anyway does not wait for a condition whose value no step of the rehearsal takes. */
+export function withoutOpenCondition(step: Step, steps: readonly Step[]): Step {
+  const isOpen = isLeftOut(step.block) && leftOutTaker(step.block.when?.match(/\w+/gu) ?? [], steps) !== undefined;
+  return isOpen ? { ...step, block: { ...step.block, when: undefined } } : step;
+}
+
+function leftOutTaker(names: readonly string[], before: readonly Step[]): string | undefined {
   return names
     .map((name) => before.filter((step) => name in capturesOf(step.block)))
     .find((takers) => takers.length > 0 && takers.every((step) => isLeftOut(step.rehearsed ?? step.block)))?.[0]?.id;
