@@ -32,6 +32,7 @@ const PACKAGES = [
     'ssss',
     'skopeo',
     'git',
+    'jq',
     'dbus',
     'gnome-keyring',
     'libsecret-tools',

@@ -105,9 +105,15 @@ function programsOf({ run, pipe, wait_until, background, verify = [], modes, act
   const main = typeof other === 'object' ? [other.run, ...(other.pipe ?? [])] : [run, ...(pipe ?? [])];
   const all = [...main, wait_until?.run, background?.stop, ...verify.map((assertion) => assertion.run)];
   const ofActions = actions.flatMap((action) => programsOf({ id: '', kind: 'run', ...action }));
-  return [...new Set([...all.flatMap((argv) => (argv === undefined ? [] : [argv[0] ?? ''])), ...ofActions])].map(
+  return [...new Set([...all.flatMap((argv) => (argv === undefined ? [] : [programIn(argv)])), ...ofActions])].map(
     (path) => path.split('/').pop() ?? path,
   );
+}
+
+/** In a folder or with variables, a program is started by `env`. */
+function programIn(argv: readonly string[]): string {
+  const words = argv[0] === 'env' ? argv.slice(argv[1] === '-C' ? 3 : 1) : argv;
+  return words.find((word) => !/^\w+=/u.test(word)) ?? '';
 }
 
 function kindOf(block: Programs | undefined, programs: readonly string[], known: Rehearsal['programs']): keyof Count {

@@ -16,6 +16,12 @@ const NEWLY_ASKED: Readonly<Record<string, readonly string[]>> = {
   'kredete-full-recovery': ['protect-mongo-backups: confirmation', 'restore-other-stores: confirmation evidence=note'],
 };
 
+/** The same for the answers of every release. */
+const ASKED_SINCE: Readonly<Record<string, readonly string[]>> = {
+  // Only when the primary's node is down, where the run could not go on before.
+  'veza-database-failover': ['node-is-off: confirmation'],
+};
+
 const plans = plansIn(SHIPPED);
 const Questions = z.record(z.string(), z.record(z.string(), z.string()));
 const released = globSync(join(import.meta.dirname, '*/questions.json')).flatMap((file) =>
@@ -51,6 +57,6 @@ describe.each(released)('answers of %s for %s', (release, id, steps) => {
       const asked = questionsOf(plan, step).filter((word) => !word.startsWith('option=') && !given.includes(word));
       return asked.length === 0 ? [] : [`${step.path}: ${asked.join(' ')}`];
     });
-    expect(open).toEqual(release === 'f91b718' ? (NEWLY_ASKED[id] ?? []) : []);
+    expect(open).toEqual([...(release === 'f91b718' ? (NEWLY_ASKED[id] ?? []) : []), ...(ASKED_SINCE[id] ?? [])]);
   });
 });

@@ -1,20 +1,33 @@
 /** What the lab's one cluster and one password cannot show of Veza's runbooks. */
 import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { commandLinesOf } from '../../electron/engine/runbooks/format/commands.ts';
-import { shippedRunbooks } from '../support/shipped-runbooks.ts';
+import { SHIPPED, shippedRunbooks } from '../support/shipped-runbooks.ts';
 
 const blocks = shippedRunbooks()
   .filter(({ front }) => front.system === 'veza')
   .flatMap(({ steps }) => steps.map(({ block }) => block));
 
-it('names the context in every kubectl command, except in the steps that find it', () => {
+it('names the context in every kubectl command', () => {
   const unpinned = blocks.filter((block) =>
     commandLinesOf(block).some(
       ({ argv }) => argv[0] === 'kubectl' && !argv.some((word) => word.startsWith('--context={{')),
     ),
   );
-  expect(new Set(unpinned.map(({ id }) => id))).toEqual(new Set(['right-cluster', 'not-primary']));
+  expect(unpinned.map(({ id }) => id)).toEqual([]);
+});
+
+it.each([
+  ['postgresql://veza_user:secret@db:5432/veza_db', true],
+  ['host=db.veza.svc.cluster.local dbname=veza_db\n', true],
+  ['postgresql://veza_user:secret@db.other:5432/veza_db', false],
+  ['postgresql://veza_user:secret@db-old/veza_db', false],
+  ['postgresql://veza_user:secret@db/veza_db_test', false],
+])('knows whether %s leads to the database: %s', (input, leads) => {
+  const names = Object.entries({ host: 'db', ns: 'veza', db: 'veza_db' }).flatMap((pair) => ['--arg', ...pair]);
+  const words = ['-Rs', ...names, '-f', join(SHIPPED, 'veza/leads-to.jq')];
+  expect(execFileSync('jq', words, { input, encoding: 'utf8' })).toBe(`${leads}\n`);
 });
 
 it.each([

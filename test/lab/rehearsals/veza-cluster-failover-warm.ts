@@ -8,11 +8,12 @@ import { failoverAnswers } from '../veza/failover-answers.ts';
 import { faultsOfKeptCopy, writeLateRow } from '../veza/late-row.ts';
 import { endRebuilt, faultsOfRegion, prepareZone, REBUILD_PROGRAMS } from '../veza/rebuild.ts';
 import { dumpVeza, faults, newestDump, startVeza, USERS } from '../veza/veza.ts';
+import { sandbox } from '../veza/sandbox.ts';
 
 export const rehearsal: Rehearsal = {
   runbook: 'veza-cluster-failover',
   variant: 'running cluster, Vault down',
-  units: ['cluster-dns', 'postgres', 'second-node-stand-in', 'knot'],
+  units: ['cluster-dns', 'second-node-stand-in', 'knot'],
   programs: REBUILD_PROGRAMS,
   async prepare(place) {
     ensurePackages(['jq']);
@@ -27,6 +28,7 @@ export const rehearsal: Rehearsal = {
     return {
       params: { dump_file: chosen, users_min: String(USERS) },
       options: ['--dead', 'vault'],
+      system: sandbox(place),
       answers: writeAnswers(place, { ...answers, decisions: { ...answers.decisions, 'begin-activation': 'full' } }),
     };
   },

@@ -11,15 +11,16 @@ import {
   REBUILD_PROGRAMS,
 } from '../veza/rebuild.ts';
 import { faults } from '../veza/veza.ts';
+import { sandbox } from '../veza/sandbox.ts';
 
 export const rehearsal: Rehearsal = {
   runbook: 'veza-cluster-failover',
-  units: ['cluster-dns', 'postgres', 'terraform', 'stand-ins', 'second-node-stand-in', 'knot'],
+  units: ['cluster-dns', 'terraform', 'vault', 'second-node-stand-in', 'knot'],
   programs: REBUILD_PROGRAMS,
   async prepare(place) {
     const { veza, params, outageAt, env } = await loseEverything(place);
     prepareZone(veza);
-    return { params, outageAt, env, answers: writeAnswers(place, failoverAnswers('')) };
+    return { params, outageAt, env, system: sandbox(place), answers: writeAnswers(place, failoverAnswers('')) };
   },
   check: async (place) => [...(await faults(place)), ...faultsOfRegion(place), ...faultsOfRebuild(place, 'rehearsal')],
   finish: endRebuilt,

@@ -3,10 +3,11 @@ import { typed, writeAnswers } from '../answers.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import { faultsOfRebuild, loseEverything, REBUILD_PROGRAMS } from '../veza/rebuild.ts';
 import { endVeza, faults } from '../veza/veza.ts';
+import { sandbox } from '../veza/sandbox.ts';
 
 export const rehearsal: Rehearsal = {
   runbook: 'veza-cluster-rebuild',
-  units: ['cluster-dns', 'postgres', 'terraform', 'stand-ins', 'second-node-stand-in'],
+  units: ['cluster-dns', 'terraform', 'vault', 'second-node-stand-in'],
   programs: REBUILD_PROGRAMS,
   async prepare(place) {
     const { params, outageAt, env } = await loseEverything(place);
@@ -14,6 +15,7 @@ export const rehearsal: Rehearsal = {
       params,
       outageAt,
       env,
+      system: sandbox(place),
       answers: writeAnswers(place, {
         decisions: { 'restore-data/choose-dump': 'newest' },
         confirmations: { 'backups-run': { note: 'The lab has no backup job.' } },

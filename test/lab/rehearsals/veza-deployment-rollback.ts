@@ -2,6 +2,7 @@
 import { ticked, typed, writeAnswers } from '../answers.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import { deployFaulty, endVeza, faults, startVeza } from '../veza/veza.ts';
+import { sandbox } from '../veza/sandbox.ts';
 
 export const rehearsal: Rehearsal = {
   runbook: 'veza-deployment-rollback',
@@ -11,6 +12,7 @@ export const rehearsal: Rehearsal = {
     deployFaulty(await startVeza(place));
     return {
       params: {},
+      system: sandbox(place),
       answers: writeAnswers(place, {
         decisions: {
           'went-back': 'us',

@@ -5,10 +5,11 @@ import type { Rehearsal } from '../rehearsal.ts';
 import { failoverAnswers } from '../veza/failover-answers.ts';
 import { endRebuilt, loseEverything, nameMoved, prepareZone, REBUILD_PROGRAMS } from '../veza/rebuild.ts';
 import { NAMESPACE } from '../veza/repository.ts';
+import { sandbox } from '../veza/sandbox.ts';
 
 export const rehearsal: Rehearsal = {
   runbook: 'veza-full-drill',
-  units: ['cluster-dns', 'postgres', 'terraform', 'stand-ins', 'second-node-stand-in', 'knot'],
+  units: ['cluster-dns', 'terraform', 'vault', 'second-node-stand-in', 'knot'],
   programs: REBUILD_PROGRAMS,
   async prepare(place) {
     const { veza, params, outageAt, env } = await loseEverything(place);
@@ -25,6 +26,7 @@ export const rehearsal: Rehearsal = {
       params,
       outageAt,
       env,
+      system: sandbox(place),
       answers: writeAnswers(place, { ...called, confirmations: { ...called.confirmations, ...confirmations } }),
     };
   },

@@ -2,6 +2,7 @@
 import { ticked, typed, writeAnswers } from '../answers.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import { endVeza, faults, startVeza } from '../veza/veza.ts';
+import { sandbox } from '../veza/sandbox.ts';
 
 export const rehearsal: Rehearsal = {
   runbook: 'veza-node-failure',
@@ -10,7 +11,8 @@ export const rehearsal: Rehearsal = {
   async prepare(place) {
     await startVeza(place);
     return {
-      params: {},
+      params: { node: 'drill' },
+      system: sandbox(place),
       answers: writeAnswers(place, {
         decisions: { 'database-there': 'fine', 'longer-than-an-hour': 'no' },
         confirmations: { 'replace-node': { note: 'The lab has no other node.', checklist: ticked(2) } },

@@ -3,10 +3,11 @@ import { ticked, writeAnswers } from '../answers.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import { ageRepository, makeHistory } from '../veza/history.ts';
 import { dumpVeza, endVeza, startVeza } from '../veza/veza.ts';
+import { sandbox } from '../veza/sandbox.ts';
 
 export const rehearsal: Rehearsal = {
   runbook: 'veza-pre-recovery',
-  units: ['cluster-dns', 'postgres'],
+  units: ['cluster-dns'],
   programs: { kubectl: 'real' },
   async prepare(place) {
     const veza = await startVeza(place);
@@ -14,7 +15,8 @@ export const rehearsal: Rehearsal = {
     makeHistory(veza);
     return {
       outageAt: ageRepository(veza),
-      params: {},
+      params: { restore_from: 'repository' },
+      system: sandbox(place),
       answers: writeAnswers(place, {
         confirmations: {
           'incident-details': { note: 'A rehearsal: nothing happened.', checklist: ticked(4) },

@@ -5,6 +5,7 @@ import type { Rehearsal } from '../rehearsal.ts';
 import { NAMESPACE } from '../veza/repository.ts';
 import { endVeza, faults, putImageInKit, startVeza } from '../veza/veza.ts';
 import { REGISTRY } from '../units/registry.ts';
+import { sandbox } from '../veza/sandbox.ts';
 
 export const rehearsal: Rehearsal = {
   runbook: 'veza-redeploy',
@@ -12,7 +13,11 @@ export const rehearsal: Rehearsal = {
   programs: { kubectl: 'real', git: 'real', skopeo: 'real' },
   async prepare(place) {
     putImageInKit(await startVeza(place));
-    return { params: {}, answers: writeAnswers(place, { decisions: { 'choose-image': 'kit' } }) };
+    return {
+      params: {},
+      system: sandbox(place),
+      answers: writeAnswers(place, { decisions: { 'choose-image': 'kit' } }),
+    };
   },
   async check(place) {
     const image = kubectl(place, [

@@ -1,7 +1,8 @@
 /** The runbook itself rolls out a version whose image does not exist, notices it, and goes back. */
 import { ticked, typed, writeAnswers } from '../answers.ts';
 import type { Rehearsal } from '../rehearsal.ts';
-import { endVeza, faults, startVeza } from '../veza/veza.ts';
+import { endVeza, faults, FAULTY_IMAGE, startVeza } from '../veza/veza.ts';
+import { sandbox } from '../veza/sandbox.ts';
 
 export const rehearsal: Rehearsal = {
   runbook: 'veza-rollback-test',
@@ -10,7 +11,8 @@ export const rehearsal: Rehearsal = {
   async prepare(place) {
     await startVeza(place);
     return {
-      params: {},
+      params: { faulty_image: FAULTY_IMAGE },
+      system: sandbox(place),
       answers: writeAnswers(place, {
         decisions: { 'roll-back/choose-revision': 'before' },
         confirmations: {

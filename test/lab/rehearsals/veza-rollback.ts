@@ -2,6 +2,7 @@
 import { typed, writeAnswers } from '../answers.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import { deployFaulty, endVeza, faults, startVeza } from '../veza/veza.ts';
+import { sandbox } from '../veza/sandbox.ts';
 
 export const rehearsal: Rehearsal = {
   runbook: 'veza-rollback',
@@ -11,6 +12,7 @@ export const rehearsal: Rehearsal = {
     deployFaulty(await startVeza(place));
     return {
       params: {},
+      system: sandbox(place),
       answers: writeAnswers(place, {
         decisions: { 'choose-revision': 'before' },
         point_of_no_return: typed('undo-rollout'),

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { unitFolder } from '../place.ts';
 import type { LabPlace, LabUnit } from '../unit.ts';
 
-const NAMES = ['k3d', 'vault'] as const;
+const NAMES = ['k3d'] as const;
 
 export const unit: LabUnit = {
   name: 'stand-ins',
   fidelity: 'stand-in',
   needs: [],
-  what: 'stand-ins for k3d and vault',
+  what: 'a stand-in for k3d',
   missing: async () => null,
   async up(place) {
     unitFolder(place, unit.name);

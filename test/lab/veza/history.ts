@@ -3,9 +3,10 @@
  * by a real server that is gone, and end after a moment at which the data was still right.
  */
 import { createHash } from 'node:crypto';
-import { globSync, mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { giveToLab } from '../lab-account.ts';
+import { ensurePackages } from '../packages.ts';
 import {
   createServer,
   dropServer,
@@ -31,8 +32,9 @@ export interface History {
   outageAt: string;
 }
 
-/** Takes about ten seconds, with the programs of the unit `postgres`. The password of the application's account is put into the kit as `pg-password`. */
+/** Takes about ten seconds. The password of the application's account is put into the kit as `pg-password`. */
 export function makeHistory(veza: Veza, { isDamaged } = { isDamaged: true }): History {
+  ensurePackages(['postgresql-15', 'pgbackrest']);
   const folder = join(veza.place.folder, 'past');
   const server = serverIn(folder, 'data', PORT);
   const kit = (name: string): string => join(veza.kit, name);
@@ -71,6 +73,17 @@ export function ageRepository({ kit }: Veza): string {
     writeFileSync(path, text.replace(/(?<=backrest-checksum=")\w+/u, checksumOf(text)));
   }
   return then.toISOString();
+}
+
+/** The kit loses all its WAL; only a store elsewhere has it. Returns the values that name the store. */
+export function moveWalToStore({ kit, place }: Veza): Record<string, string> {
+  const store = join(place.folder, 'store');
+  for (const name of ['pgbackrest', 'wal'])
+    cpSync(join(kit, name), join(store, name), { recursive: true, preserveTimestamps: true });
+  for (const path of globSync(['pgbackrest/archive/veza/*/0*', 'wal/*'], { cwd: kit }))
+    rmSync(join(kit, path), { recursive: true });
+  giveToLab(store);
+  return { repository_source: join(store, 'pgbackrest'), wal_source: join(store, 'wal') };
 }
 
 /** pgBackRest hashes an info file as JSON, without the last section, which holds the checksum. */

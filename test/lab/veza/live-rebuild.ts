@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { typed, writeAnswers, type Answers } from '../answers.ts';
 import type { Rehearsal } from '../rehearsal.ts';
-import { DNS_PORT } from '../units/knot.ts';
 import { failoverAnswers } from './failover-answers.ts';
-import { ageRepository, makeHistory, USERS_AT_MOMENT } from './history.ts';
+import { ageRepository, makeHistory, moveWalToStore, USERS_AT_MOMENT } from './history.ts';
 import { endRebuilt, faultsOfRebuild, loseEverything, nameMoved, prepareZone, REBUILD_PROGRAMS } from './rebuild.ts';
 import { ADDRESSES } from './regions.ts';
-import { HEALTH_PORT, NAMESPACE } from './repository.ts';
+import { NAMESPACE } from './repository.ts';
+import { labValues } from './sandbox.ts';
 import { faults } from './veza.ts';
 
 const PUBLIC_PORT = 25_458;
@@ -26,11 +26,13 @@ export function liveRebuild(region: 'primary' | 'dr'): Rehearsal {
     runbook: isFailover ? 'veza-cluster-failover' : 'veza-cluster-rebuild',
     variant: 'live, from the hourly backups',
     isLive: true,
-    units: ['cluster-dns', 'postgres', 'terraform', 'stand-ins', 'second-node-stand-in', 'knot'],
+    units: ['cluster-dns', 'terraform', 'vault', 'second-node-stand-in', 'knot'],
     programs: {
       ...REBUILD_PROGRAMS,
       curl: 'stand-in',
       install: 'real',
+      rsync: 'real',
+      test: 'real',
       pgbackrest: 'real',
       postgres: 'real',
       pg_ctl: 'real',
@@ -57,7 +59,14 @@ export function liveRebuild(region: 'primary' | 'dr'): Rehearsal {
         outageAt: ageRepository(veza),
         params: {
           ...params,
-          ...labParams(veza.kit),
+          ...labValues(place),
+          ...moveWalToStore(veza),
+          restore_from: 'repository',
+          k8s_namespace: NAMESPACE,
+          vault_path: 'secret/veza/rehearsal',
+          dns_cached: 'false',
+          public_scheme: 'http',
+          public_port: String(PUBLIC_PORT),
           kubeconfig: join(veza.kit, isFailover ? 'kubeconfig-dr' : 'kubeconfig'),
         },
         options: ['--acknowledge-unsigned', 'This is the lab.', '--proceed-not-ready', 'This is the lab.'],
@@ -99,28 +108,4 @@ function kubeconfigFor(port: number): string {
     contexts: [{ name: 'lost', context: { cluster: 'lost' } }],
     clusters: [{ name: 'lost', cluster: { server: `http://127.0.0.1:${port}` } }],
   });
-}
-
-function labParams(kit: string): Record<string, string> {
-  const web = `http://127.0.0.1:${HEALTH_PORT}`;
-  return {
-    kit,
-    repo: join(kit, 'repo'),
-    restore_from: 'repository',
-    work_port: '25457',
-    k8s_namespace: NAMESPACE,
-    replicas: '1',
-    vault_path: 'secret/veza/rehearsal',
-    health_url: `${web}/health`,
-    web_url: `${web}/`,
-    auth_url: `${web}/auth/health`,
-    dns_server: '127.0.0.1',
-    dns_port: String(DNS_PORT),
-    dns_cached: 'false',
-    zone: 'veza.test',
-    public_name: 'app.veza.test',
-    public_scheme: 'http',
-    public_port: String(PUBLIC_PORT),
-    dr_address: ADDRESSES.dr,
-  };
 }

@@ -1,14 +1,14 @@
 /** What the rehearsals share in which everything that ran is lost and comes back from the kit. */
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { z } from 'zod';
 import { kubectl } from '../kubernetes/cluster.ts';
 import { giveToLab } from '../lab-account.ts';
 import { ensurePackages } from '../packages.ts';
 import { labRun } from '../postgres-server.ts';
 import type { RehearsalPlace } from '../rehearsal.ts';
 import { DNS_PORT, moveNamesBack, resolve, updateKey } from '../units/knot.ts';
-import { toolFolder } from '../units/stand-ins.ts';
+import { askVault, VAULT_ADDR, vaultFolder } from '../units/vault.ts';
 import type { Fidelity } from '../unit.ts';
 import { ADDRESSES, faultsOfTerraform } from './regions.ts';
 import { NAMESPACE } from './repository.ts';
@@ -27,7 +27,7 @@ export const REBUILD_PROGRAMS: Readonly<Record<string, Fidelity>> = {
   dd: 'real',
   pg_restore: 'real',
   kdig: 'real',
-  vault: 'stand-in',
+  vault: 'real',
 };
 
 export interface Lost {
@@ -39,7 +39,7 @@ export interface Lost {
 
 /** It ran, a dump was made, and then all was lost but the kit. The kit has no fresh WAL, which must not stop the recovery. */
 export async function loseEverything(place: RehearsalPlace): Promise<Lost> {
-  ensurePackages(['jq', 'curl']);
+  ensurePackages(['jq', 'curl', 'rsync', 'postgresql-15']);
   const veza = await startVeza(place);
   // The dump names an account that a new server lacks.
   sql(veza, 'CREATE ROLE monitoring; GRANT SELECT ON users TO monitoring');
@@ -47,8 +47,9 @@ export async function loseEverything(place: RehearsalPlace): Promise<Lost> {
   const outageAt = await loseVeza(veza);
   addTraps(veza);
   const env = {
-    PATH: `${toolFolder(place)}:/usr/local/bin:/usr/bin:/bin`,
-    VAULT_ADDR: pathToFileURL(writeVault(veza)).href,
+    PATH: `${vaultFolder(place)}:/usr/local/bin:/usr/bin:/bin`,
+    VAULT_ADDR,
+    VAULT_TOKEN: await fillVault(veza),
   };
   return { veza, outageAt, env, params: { dump_file: newestDump(veza), users_min: String(USERS) } };
 }
@@ -84,21 +85,14 @@ export function faultsOfRebuild(place: RehearsalPlace, region: keyof typeof ADDR
   ];
 }
 
-/** What Vault holds, where its stand-in looks. It outlived the cluster. */
-function writeVault({ kit, place }: Veza): string {
-  const path = join(place.folder, 'vault.json');
-  writeFileSync(
-    path,
-    JSON.stringify({
-      'secret/veza/rehearsal': {
-        'database-url': readFileSync(join(kit, 'database-url'), 'utf8'),
-        'session-key': SESSION_KEY,
-      },
-    }),
-    { mode: 0o600 },
-  );
-  giveToLab(path);
-  return path;
+/** Vault outlived the cluster. Returns a token that may read these secrets and no others. */
+async function fillVault({ kit, place }: Veza): Promise<string> {
+  const path = 'secret/data/veza/rehearsal';
+  const data = { 'database-url': readFileSync(join(kit, 'database-url'), 'utf8'), 'session-key': SESSION_KEY };
+  await askVault(place, path, { data });
+  await askVault(place, 'sys/policies/acl/veza', { policy: `path "${path}" { capabilities = ["read"] }` });
+  const answer = await askVault(place, 'auth/token/create', { policies: ['veza'] });
+  return z.object({ auth: z.object({ client_token: z.string() }) }).parse(JSON.parse(answer)).auth.client_token;
 }
 
 /** The key for the zone goes into the kit; the name leads to the region that is lost, also by IPv6. */

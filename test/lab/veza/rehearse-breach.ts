@@ -13,7 +13,6 @@ import { giveToLab } from '../lab-account.ts';
 import { ensurePackages } from '../packages.ts';
 import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
 import { REGISTRY } from '../units/registry.ts';
-import { makeHistory } from './history.ts';
 import { NAMESPACE } from './repository.ts';
 import {
   deleteUsers,
@@ -27,23 +26,25 @@ import {
   vezaOf,
   type Veza,
 } from './veza.ts';
+import { sandbox } from './sandbox.ts';
 
 const NEW_PASSWORD = 'a-new-password-of-the-lab';
 
 export const breach: Rehearsal = {
   runbook: 'veza-security-incident',
-  units: ['cluster-dns', 'postgres', 'registry'],
-  programs: { kubectl: 'real', tar: 'real', tee: 'real', jq: 'real', git: 'real', skopeo: 'real' },
+  units: ['cluster-dns', 'registry'],
+  programs: { kubectl: 'real', tar: 'real', dd: 'real', jq: 'real', git: 'real', skopeo: 'real' },
   async prepare(place) {
     ensurePackages(['jq']);
     const veza = await startVeza(place);
     const dump = dumpVeza(veza);
-    const { moment } = makeHistory(veza);
+    const moment = new Date().toISOString();
     putImageInKit(veza);
     const outageAt = deleteUsers(veza);
     return {
       outageAt,
-      params: { damaged_since: moment, named_backup: dump, users_min: String(USERS) },
+      params: { damaged_since: moment, named_backup: dump, users_min: String(USERS), operator_network: '127.0.0.1/32' },
+      system: sandbox(place),
       answers: writeAnswers(place, {
         decisions: {
           'need-restore': 'yes',
@@ -100,7 +101,13 @@ export const breachOfOnlySuperuser: Rehearsal = {
     inNamespace('patch', 'secret', 'veza-secrets', `--patch=${JSON.stringify({ stringData })}`);
     const override = [{ do: 'override', by: 'Operator of the lab', reason: 'The lab made it.' }];
     return {
-      params: { pg_admin: 'veza_user', damaged_since: new Date().toISOString(), users_min: String(USERS) },
+      params: {
+        pg_admin: 'veza_user',
+        damaged_since: new Date().toISOString(),
+        users_min: String(USERS),
+        operator_network: '127.0.0.1/32',
+      },
+      system: sandbox(place),
       answers: writeAnswers(place, {
         decisions: { 'need-restore': 'no', 'need-deploy': 'no', 'longer-than-an-hour': 'yes' },
         confirmations: confirmations(writeEvidence(veza)),

@@ -4,31 +4,36 @@ import type { Rehearsal } from '../rehearsal.ts';
 import { makeHistory, USERS_AT_MOMENT } from './history.ts';
 import { faultsOfKeptCopy, writeLateRow } from './late-row.ts';
 import { deleteUsers, dumpVeza, endVeza, faults, startVeza, USERS } from './veza.ts';
+import { sandbox } from './sandbox.ts';
 
 export function dataRestore(source: 'dump' | 'moment', variant: string): Rehearsal {
   const users = source === 'dump' ? USERS : USERS_AT_MOMENT;
   return {
     runbook: 'veza-data-restore',
     variant,
-    units: ['cluster-dns', 'postgres'],
+    units: ['cluster-dns'],
     programs: {
       kubectl: 'real',
       pgbackrest: 'real',
       pg_ctl: 'real',
       pg_dump: 'real',
       psql: 'real',
-      install: 'real',
+      jq: 'real',
+      postgres: 'real',
+      sha256sum: 'real',
       dd: 'real',
       pg_restore: 'real',
     },
     async prepare(place) {
       const veza = await startVeza(place);
       dumpVeza(veza);
-      const { moment } = makeHistory(veza);
+      // A team that only has dumps has no repository.
+      const moment = source === 'dump' ? new Date().toISOString() : makeHistory(veza).moment;
       writeLateRow(veza);
       return {
         outageAt: deleteUsers(veza),
         params: { damaged_since: moment, users_min: String(users) },
+        system: sandbox(place),
         answers: writeAnswers(place, answers(source)),
       };
     },

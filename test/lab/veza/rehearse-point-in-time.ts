@@ -1,18 +1,20 @@
-/** Users were deleted; the database comes back as it was a moment before, from backups and archived WAL alone. */
+/** Users were deleted; the database comes back as it was a moment before, from backups and from WAL that the kit does not have yet. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { filesWith } from '../../support/secret-traces.ts';
 import { typed, writeAnswers } from '../answers.ts';
+import { ensurePackages } from '../packages.ts';
 import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
-import { makeHistory, USERS_AT_MOMENT } from './history.ts';
+import { makeHistory, moveWalToStore, USERS_AT_MOMENT } from './history.ts';
 import { faultsOfKeptCopy, writeLateRow } from './late-row.ts';
 import { deleteUsers, endVeza, faults, startVeza, vezaOf, type Veza } from './veza.ts';
+import { sandbox } from './sandbox.ts';
 
 export function pointInTime(way: 'pgbackrest' | 'base-backup', variant: string): Rehearsal {
   return {
     runbook: 'veza-point-in-time',
     variant,
-    units: ['cluster-dns', 'postgres'],
+    units: ['cluster-dns'],
     programs: {
       kubectl: 'real',
       pgbackrest: 'real',
@@ -20,19 +22,29 @@ export function pointInTime(way: 'pgbackrest' | 'base-backup', variant: string):
       pg_dump: 'real',
       psql: 'real',
       tar: 'real',
-      touch: 'real',
+      tee: 'real',
+      rsync: 'real',
+      postgres: 'real',
+      sha256sum: 'real',
       install: 'real',
       dd: 'real',
       pg_restore: 'real',
     },
     async prepare(place) {
+      ensurePackages(['rsync']);
       const veza = await startVeza(place);
       const { moment, outageAt } = makeHistory(veza);
       writeLateRow(veza);
       deleteUsers(veza);
       return {
         outageAt,
-        params: { ...historyParams(veza), restore_to: moment, users_min: String(USERS_AT_MOMENT) },
+        params: {
+          ...historyParams(veza),
+          ...moveWalToStore(veza),
+          restore_to: moment,
+          users_min: String(USERS_AT_MOMENT),
+        },
+        system: sandbox(place),
         answers: writeAnswers(place, {
           decisions: { 'choose-way': way },
           confirmations: { 'damage-gone': { note: 'The deleted users are there.' } },

@@ -37,6 +37,7 @@ export function makeRepository(folder: string, files: VezaFiles): void {
   git('add', '--all');
   git('commit', '--quiet', '--message=What runs');
   git('bundle', 'create', '--quiet', join(folder, 'veza.bundle'), 'main');
+  git('remote', 'add', 'origin', join(folder, 'veza.bundle'));
 }
 
 function inLab(cwd: string, argv: readonly string[]): void {

@@ -15,6 +15,7 @@ import { healthy, makeVezaKit, SCHEMA, USERS, type Veza } from './veza.ts';
 
 const PRIMARY = 'postgres-0';
 export const STANDBY = 'postgres-standby';
+export const DEAD_NODE = 'stand-in-for-a-dead-node';
 const NEXT_STANDBY = 'postgres-standby-next';
 const STANDBY_SERVICE = 'postgres-standby-service';
 
@@ -93,6 +94,19 @@ export async function breakPrimary(place: RehearsalPlace): Promise<string> {
   const outageAt = new Date().toISOString();
   await until('the backend has noticed', async () => !(await healthy()), 30_000);
   return outageAt;
+}
+
+/** The primary's pod now belongs to a node without a kubelet, so nothing confirms its end. */
+export async function losePrimaryNode(place: RehearsalPlace): Promise<void> {
+  const inNamespace = (...words: string[]): string => kubectl(place, ['--namespace', NAMESPACE, ...words]);
+  applyObjects(place, [
+    { apiVersion: 'v1', kind: 'Node', metadata: { name: DEAD_NODE }, spec: { unschedulable: true } },
+  ]);
+  const spec = { template: { spec: { nodeName: DEAD_NODE } } };
+  inNamespace('patch', 'statefulset/postgres', `--patch=${JSON.stringify({ spec })}`);
+  inNamespace('delete', 'pod', PRIMARY, '--ignore-not-found', '--wait=false');
+  const node = (): string => inNamespace('get', 'pod', PRIMARY, '--output=jsonpath={.spec.nodeName}');
+  await until('the primary is on the dead node', () => node() === DEAD_NODE, 60_000);
 }
 
 const READY = { exec: { command: ['psql', '--username=postgres', '--command=select 1'] }, periodSeconds: 1 };

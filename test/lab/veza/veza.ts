@@ -1,6 +1,6 @@
 /**
  * Veza in the lab's cluster: its database with users, its backend that is well while it can read them, its backup volume with a dump, and
- * the kit of a break-glass laptop where the runbooks' rehearsals look for it.
+ * the kit of a break-glass laptop.
  */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -15,10 +15,10 @@ import type { RehearsalPlace } from '../rehearsal.ts';
 import { HEALTH_PORT, makeRepository, NAMESPACE, POD } from './repository.ts';
 
 export const USERS = 1200;
+export const FAULTY_IMAGE = `drill.local/faulty@sha256:${'0'.repeat(64)}`;
 
 export interface Veza {
   place: RehearsalPlace;
-  /** `{{data_dir}}/rehearsal/veza` of the runbooks. */
   kit: string;
   /** What pods see as /backups. */
   backups: string;
@@ -174,7 +174,7 @@ export function deployFaulty({ place }: Veza): void {
     'set',
     'image',
     'deployment/veza-backend-api',
-    `veza-backend-api=drill.local/faulty@sha256:${'0'.repeat(64)}`,
+    `veza-backend-api=${FAULTY_IMAGE}`,
   ]);
 }
 

@@ -1,0 +1,123 @@
+blackstart: 1
+system: veza
+title: Veza platform
+owner: devops
+reviewed: 2026-11-20
+review_every: 90d
+pace: lines
+source:
+  document: Disaster Recovery Plan for Veza Platform
+  references: [runbooks/database-failover.md, runbooks/rollback-procedure.md, runbooks/cluster-failover.md, runbooks/data-restore.md,
+    runbooks/security-incident.md]
+targets:
+  rto: 4h
+  rpo: 1h
+  rpo_from: newest_row
+  mtd: 4h
+  data_loss: 1h
+  classes:
+    - { id: critical-services, title: 'Backend API, frontend, authentication', rto: 1h }
+    - { id: database, title: 'PostgreSQL with a standby; hourly incremental and daily full backups', rto: 2h, rpo: 1h }
+    - { id: platform, title: The complete platform in the DR region, rto: 4h }
+    - { id: non-critical-services, title: 'Chat server, monitoring and others', rto: 8h }
+    - { id: application-state, title: 'Application state, replicated in real time', rpo: 15m }
+    - { id: uploads, title: 'User uploads, synced to S3 every hour', rpo: 1h }
+    - { id: configuration, title: Configuration in Git, rpo: 5m }
+roles: { operator: { min: 1 }, incident-lead: { approves: true }, cto: { approves: true } }
+env_pass: [AWS_PROFILE, AWS_REGION, AWS_CONFIG_FILE, AWS_SHARED_CREDENTIALS_FILE, VAULT_ADDR, VAULT_CACERT, DOCKER_HOST, DOCKER_CONFIG]
+secrets:
+  pg_password: { sources: [{ file: '{{kit}}/pg-password' }, { keychain: blackstart/veza-pg }, prompt] }
+
+values:
+  # From the document
+  k8s_namespace: veza-production
+  backend: veza-backend-api
+  replicas: 3
+  primary_pod: postgres-pod
+  pg_service: postgres-service
+  pg_user: veza_user
+  pg_database: veza_db
+  pg_image: postgres:15-alpine
+  backup_claim: postgres-backup-storage
+  app_secret: veza-secrets
+  incident_level: { type: enum, values: [P0, P1, P2], default: P0 }
+  # Assumed: compare these with your installation
+  impact: Veza does not work as usual
+  frontend: veza-frontend
+  selector: app=veza-backend-api
+  config_map: veza-config
+  account: default # service account of the backend
+  binding: veza-backend-api # its role binding
+  image: registry.veza.example/veza-backend-api
+  registry_tls: { type: enum, values: ['true', 'false'], default: 'true' }
+  pg_admin: postgres # superuser
+  other_logins: postgres # your other database accounts, with commas
+  primary_owner: statefulset/postgres
+  standby_pod: postgres-standby
+  standby_service: postgres-standby-service
+  tables_min: 1
+  newest_query: SELECT max(created_at) FROM users
+  uploads_copy: s3://veza-uploads-backup/uploads
+  vault_path: secret/veza/production
+  workspace: dr # of Terraform
+  var_file: dr.tfvars
+  zone: veza.com
+  dns_port: 53
+  dns_cached: true
+  public_scheme: { type: enum, values: [https, http], default: https }
+  public_port: 443
+  # On this laptop
+  kit: /media/kit/veza
+  kubeconfig: /media/kit/veza/kubeconfig
+  dr_kubeconfig: /media/kit/veza/kubeconfig-dr
+  repo: /media/kit/veza/repo
+  bundle: /media/kit/veza/veza.bundle
+  kit_image: /media/kit/veza/image
+  standby_manifests: /media/kit/veza/repo/k8s/postgres-standby-next
+  dump_file: { type: file, glob: /media/kit/veza/backups/veza_db_*.dump, pick: newest, confirm: true }
+  repository: /media/kit/veza/pgbackrest
+  repo_config: /media/kit/veza/pgbackrest.conf
+  stanza: veza
+  base_backup: /media/kit/veza/base/base.tar.gz
+  wal_archive: /media/kit/veza/wal
+  repository_source: '' # where rsync finds the newest repository, such as backup@host:/var/lib/pgbackrest
+  wal_source: '' # the same for wal_archive
+  pg_bin: /usr/lib/postgresql/15/bin
+  work_folder: '{{run_dir}}/pgdata'
+  work_port: 55440
+  # Asked at the start, unless you give them a default
+  api_server: { type: url, required: true, prompt: Address of the cluster's API }
+  health_url: { type: url, required: true, prompt: Health endpoint of the backend }
+  web_url: { type: url, required: true, prompt: Frontend in the DR region }
+  auth_url: { type: url, required: true, prompt: Authentication in the DR region }
+  users_min: { type: int, min: 1, required: true, prompt: Lowest expected number of users }
+  dns_server: { type: host, required: true }
+  public_name: { type: string, required: true, prompt: Name under which users reach Veza }
+  dr_address: { type: string, required: true, prompt: Public IPv4 address of the DR region }
+  damaged_since: { type: datetime, format: postgres, required: true, prompt: Last time at which the data was right }
+  named_backup: { type: string, default: '', prompt: 'Dump to restore, if not the newest' }
+  fix_commit: { type: string, default: FETCH_HEAD, prompt: 'Commit to deploy (FETCH_HEAD: the newest of main)' }
+
+places:
+  cluster: { kubernetes: current, kubeconfig: '{{kubeconfig}}', namespace: '{{k8s_namespace}}', new: true } # a failover builds it
+  old-cluster: { kubernetes: current, kubeconfig: '{{kit}}/kubeconfig', namespace: '{{k8s_namespace}}' }
+  primary: { pod: '{{primary_pod}}', on: cluster }
+  standby: { pod: '{{standby_pod}}', on: cluster }
+  helper: { pod: postgres-restore, on: cluster }
+  db: { postgres: '{{pg_database}}', user: '{{pg_user}}', on: primary }
+  db-admin: { postgres: '{{pg_database}}', user: '{{pg_admin}}', on: primary }
+  standby-db: { postgres: '{{pg_database}}', user: '{{pg_admin}}', on: standby }
+  clone: { folder: '{{repo}}' } # Terraform, builds and DNS updates run here
+
+# To rehearse every step, replace these places by a test `cluster` and a second `clone`.
+# Then add their values here: api_server, the three URLs, and for DNS dns_server, dns_port, zone, public_name and dr_address.
+rehearsal:
+  places: { db: none, db-admin: none, standby-db: none, clone: none }
+  values:
+    k8s_namespace: veza-dr-test
+    vault_path: secret/veza/rehearsal
+    workspace: rehearsal
+    var_file: rehearsal.tfvars
+    image: registry.veza.example/test/veza-backend-api
+    work_folder: '{{scratch.dir.path}}/pgdata'
+scratch: { dir: { kind: directory } }

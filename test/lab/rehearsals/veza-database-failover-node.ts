@@ -1,0 +1,3 @@
+import { databaseFailover } from '../veza/rehearse-database-failover.ts';
+
+export const rehearsal = databaseFailover('node');
