@@ -188,7 +188,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await button(CHOSEN.start).click();
     await page
       .locator('.page-head')
-      .getByText(/fails the check .At least 1,111/u)
+      .getByText(/needs at least 1111/u)
       .waitFor();
   });
 
