@@ -268,7 +268,9 @@ const RunbookFields = z.object({
   part_of: Id.optional(), // of a part: the id of the whole
 });
 /** It has a name of its own, because written out it is too long for the compiler. */
-export interface Runbook extends z.infer<typeof RunbookFields> {}
+export interface Runbook extends z.infer<typeof RunbookFields> {
+  path: string;
+}
 export const Runbook: z.ZodType<Runbook> = RunbookFields;
 
 /** Whether somebody trusted vouches for the bytes of a runbook. */

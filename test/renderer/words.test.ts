@@ -63,6 +63,11 @@ describe('times in words', () => {
 });
 
 describe('a command', () => {
+  it('stands between double quotes where it has quoted words of its own, unless a shell would read more into it', () => {
+    expect(text(['ssh', 'db', "ls 'a b'"])).toBe(`ssh db "ls 'a b'"`);
+    expect(text(['ssh', 'db', "ls '$a'"])).toBe(String.raw`ssh db 'ls '\''$a'\'''`);
+  });
+
   it('is quoted only where a shell would need it', () => {
     expect(text(['psql', '-d', 'my db', '--file=/a/b.sql', '', "it's"])).toBe(
       "psql -d 'my db' --file=/a/b.sql '' 'it'\\''s'",
@@ -131,7 +136,7 @@ describe('a command to type on another machine', () => {
         PGHOST: 'db.example',
         PGPASSWORD: '‹secret pg, 9 bytes›',
       }),
-    ).toBe(`PGHOST=db.example PGPASSWORD=‹secret pg, 9 bytes› psql -c \\\n    "SELECT 'a b'" ''`);
+    ).toBe("PGHOST=db.example PGPASSWORD=‹secret pg, 9 bytes› psql -c \\\n    'SELECT '\\''a b'\\''' ''");
   });
 
   it('goes over lines where it is long, and keeps the stages of a pipe', () => {

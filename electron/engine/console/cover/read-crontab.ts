@@ -218,6 +218,9 @@ function containerOf(shell: Shell, programs: readonly StartedProgram[]): string 
   return `${posix.dirname(pathIn(shell, option('-f', '--file') ?? 'compose.yaml'))}#${name}`;
 }
 
+const otherHost = ({ host }: Dump): string | undefined =>
+  host === undefined || LOCAL_HOSTS.includes(host) ? undefined : host;
+
 function addDump(
   shell: Shell,
   { program, inside }: StartedProgram,
@@ -226,11 +229,10 @@ function addDump(
 ): void {
   const { inventory, where } = shell;
   const isLocal = inside.every(isLocalWrapper);
-  const isOwnHost = dump.host === undefined || LOCAL_HOSTS.includes(dump.host);
   // A file that a container writes is not at that path on the host.
   const target = localPath(shell, dump.target === undefined ? output : isLocal ? dump.target : null);
   const family = familyOf(program) ?? '';
-  const server = isOwnHost ? (container ?? (isLocal ? family : where)) : (dump.host ?? '');
+  const server = otherHost(dump) ?? container ?? (isLocal ? family : where);
   const running = findServer(inventory, dump, container, isLocal);
   for (const name of dump.databases ?? [null]) {
     const isPlain = /^[\w.-]+$/u.test(name ?? 'all');

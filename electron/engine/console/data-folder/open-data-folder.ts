@@ -134,7 +134,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     escrow: escrow.access,
     findRunbook: (wanted) => library.find(wanted),
     readiness: (runbook, params) => readiness.view(runbook, params).state,
-    checked: (runbook, params, dead) => readiness.view(runbook, params, dead),
+    checked: (runbook, params, down) => readiness.view(runbook, params, down),
     stock: () => readStockInjects(options.runbookDirs),
     faults: (runbook, params) => backupFaultsOf(readiness.view(runbook, params)),
     ...(options.inhibitSleep === undefined ? {} : { inhibitSleep: options.inhibitSleep }),

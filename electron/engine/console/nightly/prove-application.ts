@@ -55,11 +55,15 @@ export async function proveApplication(
       'No rehearsal of this system starts its application. It needs a works step, and no sandbox for its data.',
     );
   const scratch = createTemporaryFolder(join(folder.dataDir, 'scratch'));
-  return judge(await removeAfter(scratch, () => rehearseAside(folder, runbook, scratch, signal)), runbook, signal);
+  return judge(
+    await removeAfter(scratch, () => rehearseInOwnFolder(folder, runbook, scratch, signal)),
+    runbook,
+    signal,
+  );
 }
 
 /** With a journal of its own, it is no drill, and its lock keeps nobody from starting a recovery. */
-async function rehearseAside(
+async function rehearseInOwnFolder(
   folder: DataFolder,
   runbook: Runbook,
   scratch: string,

@@ -70,20 +70,22 @@ const ComposeFile = z.looseObject({
 
 /** Services of a profile are not among them. @throws Lacking */
 export function readComposeFile({ file, sha256 }: { file: string; sha256: string }): ComposeService[] {
-  const lacks = (what: string): Lacking => new Lacking(`A Compose file ${basename(file)} ${what}`);
+  const needed = (what: string): Lacking => new Lacking(`A Compose file ${basename(file)} ${what}`);
   const bytes = attempt(() => readNamedFile(file, SIZE_LIMITS.runbook));
-  if (bytes === null) throw lacks('beside the system file.');
-  if (hash('sha256', bytes) !== sha256) throw lacks('that stays as it was when the runbook was read. Rehearse again.');
+  if (bytes === null) throw needed('beside the system file.');
+  if (hash('sha256', bytes) !== sha256) throw needed('that stays as it was when the runbook was read. Rehearse again.');
   const checked = <T>(schema: z.ZodType<T>, value: unknown, where: string[]): T => {
     const { data, error } = schema.safeParse(value);
     if (data !== undefined) return data;
-    throw lacks(
+    throw needed(
       `that can be read. Correct the field ${[...where, ...(error?.issues[0]?.path ?? ['services'])].join('.')}.`,
     );
   };
-  const whole = checked(ComposeFile, readYaml(bytes.toString('utf8'), lacks), []);
+  const whole = checked(ComposeFile, readYaml(bytes.toString('utf8'), needed), []);
   if ('include' in whole || Object.values(whole.services).some((fields) => 'extends' in fields))
-    throw lacks('without include and extends. Write it as one file, as "docker compose config --no-interpolate" does.');
+    throw needed(
+      'without include and extends. Write it as one file, as "docker compose config --no-interpolate" does.',
+    );
   return Object.entries(whole.services)
     .map(([name, fields]) => ({
       ...checked(Service, fields, ['services', name]),
@@ -95,12 +97,12 @@ export function readComposeFile({ file, sha256 }: { file: string; sha256: string
     .filter(({ profiles }) => profiles.length === 0);
 }
 
-function readYaml(text: string, lacks: (what: string) => Lacking): unknown {
+function readYaml(text: string, needed: (what: string) => Lacking): unknown {
   try {
     return parse(text, { merge: true, logLevel: 'error' });
   } catch (thrown) {
     // The further lines of the message quote the file, which may hold passwords.
-    throw lacks(`that is valid YAML: ${errorMessage(thrown).split('\n')[0] ?? ''}`);
+    throw needed(`that is valid YAML: ${errorMessage(thrown).split('\n')[0] ?? ''}`);
   }
 }
 

@@ -151,7 +151,7 @@ export async function proveBackup(
   const tables = [...content.tables, ...inside.tables];
   return {
     ...withProblems(
-      depth > 1 ? counted : withLacks(counted, [describeFewRows(probe, tables), wanted.paths.describeMissing()]),
+      depth > 1 ? counted : withMissing(counted, [describeFewRows(probe, tables), wanted.paths.describeMissing()]),
       judged.flatMap(({ problems }) => problems),
     ),
     amount: content.amount,
@@ -167,8 +167,8 @@ export async function proveBackup(
 }
 
 /** What seems to be missing may lie in a part that this laptop could not open. */
-function withLacks(found: ProbeResult, lacks: readonly (string | null)[]): ProbeResult {
-  const sentences = lacks.filter((one) => one !== null);
+function withMissing(found: ProbeResult, missing: readonly (string | null)[]): ProbeResult {
+  const sentences = missing.filter((one) => one !== null);
   if (sentences.length === 0 || !isProven(found.outcome)) return found;
   const summary = [found.summary, 'But it is not as its check demands.', ...sentences].join(' ');
   return 'databases_not_restored' in found.evidence

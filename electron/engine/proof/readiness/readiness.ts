@@ -111,15 +111,15 @@ export class ReadinessChecks {
     return { ...planChecks(runbook, called, changed), params };
   }
 
-  /** @param dead what counts as down; default what is marked on this laptop */
-  view(runbook: Runbook, params?: ValuesByName, dead?: readonly string[]): ReadinessReport {
-    return this.#report(this.plan(runbook, params), dead);
+  /** @param down what counts as down; default what is marked on this laptop */
+  view(runbook: Runbook, params?: ValuesByName, down?: readonly string[]): ReadinessReport {
+    return this.#report(this.plan(runbook, params), down);
   }
 
-  #report(plan: GivenPlan, dead: readonly string[] = this.#servicesDown()): ReadinessReport {
+  #report(plan: GivenPlan, down: readonly string[] = this.#servicesDown()): ReadinessReport {
     this.#readNewEvents();
     const { clock, warnings } = this.#deps;
-    const report = buildReadinessReport(plan, this.#recorded, clock.now(), dead, warnings?.(plan.runbook));
+    const report = buildReadinessReport(plan, this.#recorded, clock.now(), down, warnings?.(plan.runbook));
     return Object.keys(plan.params).length === 0 ? report : { ...report, params: plan.params };
   }
 

@@ -33,7 +33,7 @@ export function findWayHome(text: string): string | undefined {
 }
 
 /** Whether the words can only mean the host that the page is logged in to. */
-export function meansLogin(words: string, place: SshPlace): boolean {
-  const isPlain = /\bon the (?:server|host|machine)$/iu.test(words);
-  return isPlain || words.split(/[^\w.@-]+/u).some((word) => [place.ssh, shortHostName(place)].includes(word));
+export function meansLogin(phrase: string, place: SshPlace): boolean {
+  const isPlain = /\bon the (?:server|host|machine)$/iu.test(phrase);
+  return isPlain || phrase.split(/[^\w.@-]+/u).some((word) => [place.ssh, shortHostName(place)].includes(word));
 }

@@ -429,14 +429,14 @@ function joined(before: string, text: string): string {
 
 /**
  * Without `needs` a step needs the one before it. Steps of the teardown stand apart: they run at the end of a rehearsal,
- * so nothing waits for them by default, and they wait only for each other.
+ * so nothing waits for them by default, and they wait only for each other. One that also runs live waits for the step before it too.
  */
 function fillNeeds(steps: readonly Step[], stated: ReadonlySet<Step>): void {
   const last: { main?: string; teardown?: string } = {};
   for (const step of steps) {
     const lane = step.block.teardown === true ? 'teardown' : 'main';
-    const before = last[lane];
-    if (!stated.has(step)) step.needs = before === undefined ? [] : [before];
+    const isLiveToo = lane === 'teardown' && step.block.modes?.live === 'run';
+    if (!stated.has(step)) step.needs = [isLiveToo ? last.main : undefined, last[lane]].flatMap((id) => id ?? []);
     last[lane] = step.id;
   }
 }

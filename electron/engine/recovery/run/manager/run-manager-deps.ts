@@ -20,8 +20,8 @@ export interface RunManagerDeps {
   people: People;
   findRunbook: FindRunbook;
   readiness(runbook: Runbook, params: Params): ReadinessState;
-  /** All that readiness knows; a run keeps it for its report. @param dead default what is marked as down */
-  checked?(runbook: Runbook, params: Params, dead?: readonly string[]): ReadinessReport;
+  /** All that readiness knows; a run keeps it for its report. @param down default what is marked as down */
+  checked?(runbook: Runbook, params: Params, down?: readonly string[]): ReadinessReport;
   /** What readiness last found wrong with backups of a runbook; default nothing. */
   faults?(runbook: Runbook, params: Params): (ObservedFault & { check: string })[];
   /** Environment that tools inherit the allowed names from. */

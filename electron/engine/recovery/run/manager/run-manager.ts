@@ -546,8 +546,8 @@ export class RunManager {
     this.#index.save();
   }
 
-  #keepReadiness(runbook: Runbook, params: StartRequest['params'], dead: readonly string[] | undefined) {
-    const report = this.#deps.checked?.(runbook, params, dead);
+  #keepReadiness(runbook: Runbook, params: StartRequest['params'], down: readonly string[] | undefined) {
+    const report = this.#deps.checked?.(runbook, params, down);
     if (report === undefined) return {};
     const { sha256, size } = this.#deps.journal.blobs.put(Buffer.from(JSON.stringify(report)));
     return { checked: { sha256, size } };

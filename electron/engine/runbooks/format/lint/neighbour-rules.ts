@@ -57,6 +57,9 @@ export function lintReferencedRunbooks(draft: RunbookDraft, known: RunbookCache 
   ];
 }
 
+const isShared = (caller: Runbook, called: Runbook, name: string): boolean =>
+  caller.system?.values.includes(name) === true && takesValue(called, name);
+
 function* judgeCalls(draft: RunbookDraft, neighbours: OtherRunbooks): Iterable<LintFinding> {
   for (const [step, locate] of draft.steps) {
     const { block } = step;
@@ -92,8 +95,7 @@ function* judgeCalls(draft: RunbookDraft, neighbours: OtherRunbooks): Iterable<L
         );
     for (const [name, param] of Object.entries(params)) {
       const value = block.params?.[name] ?? param.default ?? ('glob' in param ? param.glob : undefined);
-      const isShared = draft.runbook.system?.values.includes(name) === true && takesValue(called, name);
-      if (param.required === true && value === undefined && !isShared)
+      if (param.required === true && value === undefined && !isShared(draft.runbook, called, name))
         yield errorAt(
           at,
           'missing-field',

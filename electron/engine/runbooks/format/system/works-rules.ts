@@ -17,27 +17,7 @@ export function* checkWorks(system: SystemFile, values: Values): Iterable<System
   ] as const)
     if (on !== undefined && on !== THIS_LAPTOP && !(on in places))
       yield { path, message: `There is no place ${on}.`, fix: 'Add it to places, or correct the name.' };
-  for (const [index, name] of (application?.data ?? []).entries())
-    if (!isDataPlace(places[name]))
-      yield {
-        path: ['application', 'data', index],
-        message: `There is no database or folder ${name}.`,
-        fix: 'Name a place with postgres, mysql, sqlite or folder.',
-      };
-  for (const [name, value] of Object.entries(application?.env ?? {}))
-    if (typeof value === 'object' && system.secrets?.[value.secret] === undefined)
-      yield {
-        path: ['application', 'env', name],
-        message: `There is no secret ${value.secret}.`,
-        fix: 'Add it to secrets.',
-      };
-  for (const name of JSON.stringify(application ?? {}).match(/(?<=\{\{)\w+(?=\}\})/gu) ?? [])
-    if (!(name in values) && !BUILT_IN_VARIABLES.some((one) => one === name))
-      yield {
-        path: ['application'],
-        message: `There is no value ${name}.`,
-        fix: 'Add it to values, or correct the name.',
-      };
+  yield* checkApplication(system, values);
   if (works === undefined && (application ?? rehearsal?.works) !== undefined)
     yield {
       path: application === undefined ? ['rehearsal', 'works'] : ['application'],
@@ -50,6 +30,32 @@ export function* checkWorks(system: SystemFile, values: Values): Iterable<System
       message: 'This is the live system, which a rehearsal never asks.',
       fix: 'Name the address of a sandbox, or remove the line.',
     };
+}
+
+function* checkApplication(system: SystemFile, values: Values): Iterable<SystemFault> {
+  const { application, places = {} } = system;
+  if (application === undefined) return;
+  for (const [index, name] of (application.data ?? []).entries())
+    if (!isDataPlace(places[name]))
+      yield {
+        path: ['application', 'data', index],
+        message: `There is no database or folder ${name}.`,
+        fix: 'Name a place with postgres, mysql, sqlite or folder.',
+      };
+  for (const [name, value] of Object.entries(application.env ?? {}))
+    if (typeof value === 'object' && system.secrets?.[value.secret] === undefined)
+      yield {
+        path: ['application', 'env', name],
+        message: `There is no secret ${value.secret}.`,
+        fix: 'Add it to secrets.',
+      };
+  for (const name of JSON.stringify(application).match(/(?<=\{\{)\w+(?=\}\})/gu) ?? [])
+    if (!(name in values) && !BUILT_IN_VARIABLES.some((one) => one === name))
+      yield {
+        path: ['application'],
+        message: `There is no value ${name}.`,
+        fix: 'Add it to values, or correct the name.',
+      };
 }
 
 function asksTheSame(live: Works, sandbox: Works, values: Values): boolean {

@@ -136,6 +136,14 @@ describe('stop and start', () => {
   });
 });
 
+it('a step that cleans up in a live run too does not start before the step above it', () => {
+  const { steps } = sound([
+    { id: 'work', kind: 'run', run: ['date'] },
+    { kind: 'run', run: ['rm', 'x'], teardown: true, modes: { live: 'run' }, verify: [{ file: 'x', exists: false }] },
+  ]);
+  expect(steps[1]?.needs).toEqual(['work']);
+});
+
 describe('a rehearsal', () => {
   const ask = (on: string) => ({ kind: 'sql', on, query: 'SELECT 1' });
   const SANDBOX = { ...SYSTEM, rehearsal: { places: { cluster: { kubernetes: 'staging', namespace: 'shop' } } } };

@@ -60,9 +60,9 @@ export async function stageCopy(choice: Choice, context: ProbeContext): Promise<
     context.signal.throwIfAborted();
     const staged = chooseStaged(staging, asked);
     if ('outcome' in staged) return staged;
-    const lack = findLack(staged, order, staging.archivesLeft > 0 ? null : wanted);
-    if (lack !== null)
-      return backupFailed('wrong-content', `${copy.name} is not as the system file demands. ${lack}`, {});
+    const missing = findMissing(staged, order, staging.archivesLeft > 0 ? null : wanted);
+    if (missing !== null)
+      return backupFailed('wrong-content', `${copy.name} is not as the system file demands. ${missing}`, {});
     const input =
       staged.kind === 'database' && target.kind !== 'folder'
         ? await prepareDatabase(staged, { order, dialect: target.dialect }, context)
@@ -98,7 +98,7 @@ function chooseStaged({ staged, findings }: Staging, order: RestoreOrder): Stage
 }
 
 /** @param wanted null where they may lie in an archive that was not opened */
-function findLack(staged: Staged, { backup }: StageOrder, wanted: WantedPaths | null): string | null {
+function findMissing(staged: Staged, { backup }: StageOrder, wanted: WantedPaths | null): string | null {
   const missing = wanted?.describeMissing() ?? null;
   if (missing !== null || staged.kind !== 'database' || staged.tables.length === 0) return missing;
   if ((backup.rows ?? []).length > 0) return describeFewRows(backup, staged.tables);
