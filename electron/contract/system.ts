@@ -71,6 +71,8 @@ export const PLACE_KINDS = {
     profile: Text.optional(),
     credentials: Text.optional(),
     endpoint: Text.optional(),
+    /** By service, such as `rds`; each goes before `endpoint`. */
+    endpoints: z.record(Id, Text).optional(),
   }),
 } as const;
 export type PlaceKindName = keyof typeof PLACE_KINDS;

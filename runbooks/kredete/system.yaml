@@ -30,6 +30,15 @@ values:
   # The rest are examples. Put in your own.
   kit: /media/kit/kredete
   aws_profile: kredete-break-glass
+  # Empty: the usual address of that service.
+  primary_rds_url: { type: url, default: '' }
+  primary_ssm_url: { type: url, default: '' }
+  standby_rds_url: { type: url, default: '' }
+  standby_ssm_url: { type: url, default: '' }
+  s3_url: { type: url, default: '' }
+  dynamodb_url: { type: url, default: '' }
+  eks_url: { type: url, default: '' }
+  route53_url: { type: url, default: '' }
   primary_host: { type: host, required: true, prompt: Address of the primary }
   standby_host: { type: host, required: true, prompt: Address of the standby (…eu-west-1.rds.amazonaws.com) }
   primary_port: 5432
@@ -81,8 +90,9 @@ values:
   portal_url: { type: url, default: 'https://portal.dr.kredete.com/health' }
   admin_url: { type: url, default: 'https://admin.dr.kredete.com/health' }
 places:
-  primary: { aws: '{{primary_region}}', profile: '{{aws_profile}}' }
-  standby: { aws: '{{standby_region}}', profile: '{{aws_profile}}' }
+  primary: { aws: '{{primary_region}}', profile: '{{aws_profile}}', endpoints: { rds: '{{primary_rds_url}}', ssm: '{{primary_ssm_url}}' } }
+  standby: { aws: '{{standby_region}}', profile: '{{aws_profile}}', endpoints: { rds: '{{standby_rds_url}}', ssm: '{{standby_ssm_url}}',
+    s3: '{{s3_url}}', dynamodb: '{{dynamodb_url}}', eks: '{{eks_url}}', route53: '{{route53_url}}' } }
   primary-k8s: { kubernetes: '{{primary_context}}', namespace: '{{k8s_namespace}}' }
   standby-k8s: { kubernetes: '{{standby_context}}', namespace: '{{k8s_namespace}}' }
   dr-k8s: { kubernetes: '{{dr_context}}', namespace: '{{k8s_namespace}}', new: true }

@@ -173,8 +173,7 @@ function pick(param: Param, candidates: readonly string[]): string | undefined {
 
 /** @param own the text comes from the runbook, so built-ins in it are filled; what an operator types is never expanded */
 function checkText(param: Param, text: string, own: boolean, mode: Mode, context: Context): Checked {
-  // A path with an empty default may be left out.
-  if (text === '' && param.default === '' && (param.type === 'file' || param.type === 'directory')) return good(text);
+  if (isLeftEmpty(param, text)) return good(text);
   const names = own ? variablesIn(text) : [];
   if (names.some((name) => name.startsWith('scratch.') || !Object.hasOwn(context.builtIns, name)))
     return { ok: true, value: text };
@@ -187,6 +186,11 @@ function checkText(param: Param, text: string, own: boolean, mode: Mode, context
   return problem === null ? checked : bad(problem);
 }
 
+/** A path or an address with an empty default may be left out. */
+function isLeftEmpty({ type, default: usual }: Param, text: string): boolean {
+  return text === '' && usual === '' && (type === 'file' || type === 'directory' || type === 'url');
+}
+
 function patternProblem(pattern: string, value: string): string | null {
   const expression = new RegExp(pattern, 'mu');
   const matched = runWithTimeLimit(() => expression.test(value));
@@ -196,6 +200,7 @@ function patternProblem(pattern: string, value: string): string | null {
 
 /** Why a value that the runbook itself gives can never be used; null when it can, or when only the start of a run can tell. */
 export function paramValueProblem(param: Param, text: string): string | null {
+  if (isLeftEmpty(param, text)) return null;
   if (text.includes('{{') || (param.pattern !== undefined && !isPattern(param.pattern))) return null;
   const unsafe = refusal(param, text);
   if (unsafe !== null || param.type === 'file' || param.type === 'directory') return unsafe;

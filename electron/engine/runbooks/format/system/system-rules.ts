@@ -118,7 +118,7 @@ function* checkParent(path: string[], place: Place, all: Places, above: string[]
 }
 
 /** What tells one place from another. Who logs in does not. */
-const ADDRESS_FIELDS = /^(?!(?:user|owner|password|identity|via|sudo|as|new|client|engine|credentials)$)/u;
+const ADDRESS_FIELDS = /^(?!(?:user|owner|password|identity|via|sudo|as|new|client|engine|credentials|endpoints)$)/u;
 
 function* checkSandbox(path: string[], sandbox: Place, live: Places, values: Values): Iterable<SystemFault> {
   if (sandbox === 'laptop') return;

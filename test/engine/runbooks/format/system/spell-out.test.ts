@@ -67,6 +67,18 @@ describe('a command at a place', () => {
     expect(lines({ kind: 'run', on, run }, { endpoint: '' })).toEqual([expected]);
   });
 
+  it('takes the address that an AWS service has of its own', () => {
+    const places = { cloud: { aws: 'eu-west-1', endpoints: { rds: '{{rds}}', s3: '{{s3}}' } } };
+    const values = { rds: { type: 'url', default: '' }, s3: { type: 'url', default: '' } };
+    const { steps } = sound(
+      ['rds', 's3api', 'ssm'].map((service) => ({ kind: 'run', on: 'cloud', run: ['aws', service] })),
+      { places, values },
+    );
+    expect(
+      steps.flatMap(({ block }) => filled(block, { rds: '', s3: 'https://s3.example' })).map((argv) => argv.slice(2)),
+    ).toEqual([['rds'], ['--endpoint-url=https://s3.example', 's3api'], ['ssm']]);
+  });
+
   it('goes through every place that it lies on', () => {
     const [argv] = filled(sound([{ kind: 'run', on: 'web', run: ['ls', 'a b'] }]).steps[0]?.block);
     expect(argv?.slice(2)).toEqual([

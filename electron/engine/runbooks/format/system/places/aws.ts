@@ -13,7 +13,8 @@ const GLOBAL_SERVICES: ReadonlySet<string> = new Set([
 ]);
 const GLOBAL_REGION = 'us-east-1';
 
-export function awsRegion({ aws: region, account, profile, credentials, endpoint }: PlaceOf<'aws'>): PlaceBehaviour {
+export function awsRegion(place: PlaceOf<'aws'>): PlaceBehaviour {
+  const { aws: region, account, profile, credentials, endpoint, endpoints = {} } = place;
   const takes = (argv: readonly string[]): boolean => programOf(argv) === 'aws';
   const keys = credentials === undefined ? {} : { AWS_SHARED_CREDENTIALS_FILE: credentials };
   return {
@@ -32,7 +33,7 @@ export function awsRegion({ aws: region, account, profile, credentials, endpoint
       const argv = withOptions(command.argv, [
         ['--region', GLOBAL_SERVICES.has(service) ? GLOBAL_REGION : region],
         ['--profile', profile],
-        ['--endpoint-url', endpoint],
+        ['--endpoint-url', endpoints[service.replace(/^s3api$/u, 's3')] ?? endpoint],
       ]);
       return { ...command, argv, env };
     },
