@@ -84,7 +84,7 @@ function fill(akko: Akko): void {
   );
   sql(
     akko,
-    "CREATE TABLE orders AS SELECT g AS id, md5(g::text) AS customer, now() - g * interval '1 second' AS placed_at FROM generate_series(1, 20000) g",
+    "CREATE TABLE facts AS SELECT g AS id, md5(g::text) AS customer, now() - g * interval '1 second' AS updated_at FROM generate_series(1, 20000) g",
     'akko_data',
   );
 }

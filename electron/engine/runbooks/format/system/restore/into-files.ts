@@ -150,7 +150,8 @@ export function intoSqlite(spelling: RestoreSpelling): StepAction[] {
     { title: 'Create the folder of the database, if it is missing', run: there(script(MAKE_FOLDER, target, owner)) },
     {
       title: 'Write the database beside what is there',
-      run: there(script(['set -e', 'umask 077', 'rm -f -- "$1"', 'cat > "$1"'], fresh), true),
+      // As the last command, cat would take the shell's place and close its output. containerd then ends the input too.
+      run: there(script(['set -e', 'umask 077', 'rm -f -- "$1"', 'cat > "$1"', 'echo written'], fresh), true),
       stdin: stagedFile(spelling, 'data'),
     },
     {
