@@ -203,8 +203,8 @@ function labOf(site: Site, happened: Accident, answers: string, health: HealthSe
     tenants_min: String(TENANTS),
     hostname: HOSTNAME,
     health_url: health.url,
-    pg_bin: PG_BIN,
     ...QUERIES,
+    pg_bin: PG_BIN,
   });
   return {
     ...happened,
