@@ -114,6 +114,8 @@ export const FormerFile = z.strictObject({
       ]),
     )
     .optional(),
+  /** Services that no step depends on any more. They can still be marked as down. */
+  unused_services: z.array(Id).optional(),
   /** Renamed checks, for all runbooks that have the new one. */
   checks: FormerIds.shape.checks,
   /** By the id of a runbook or of a part. */

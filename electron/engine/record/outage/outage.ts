@@ -65,7 +65,7 @@ function requireKnownDependencies(
   down: readonly string[],
   [no, yes]: readonly [string, string],
 ): void {
-  const known = new Set(runbooks.flatMap(listDependencies));
+  const known = new Set(runbooks.flatMap((one) => [...listDependencies(one), ...(one.system?.unused_services ?? [])]));
   const unknown = down.find((one) => !known.has(one));
   if (unknown === undefined) return;
   const meant = closestWord(unknown, [...known]);

@@ -87,7 +87,13 @@ export function withSystemNames(runbook: Runbook, { values, former }: System, ow
   return {
     ...runbook,
     front: { ...runbook.front, params },
-    system: { ...runbook.system, own: [...own], unasked, renamed: Object.fromEntries(renamed) },
+    system: {
+      ...runbook.system,
+      own: [...own],
+      unasked,
+      renamed: Object.fromEntries(renamed),
+      unused_services: former.unused_services ?? [],
+    },
     former: formerIdsOf(runbook, former),
   };
 }
