@@ -243,6 +243,7 @@ const SystemShare = z.object({
   /** Values that it does not use, as the system declares them. As its parameters they are accepted, and not asked for. */
   unasked: z.record(Name, Param),
   renamed: z.record(Name, Name),
+  unused_services: z.array(Id).optional(),
   /** Paths on this laptop that its places name: files with keys, and where live data lies. */
   files: z.object({ keys: z.array(z.string()), live: z.array(z.string()) }),
   pins: z.array(PinnedPlace),

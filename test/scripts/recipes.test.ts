@@ -22,8 +22,8 @@ const ENTRIES = [
   ['electron/contract/check.ts', "defineKind('power'", "defineKind('tide', {}),"],
   [
     'electron/contract/step.ts',
-    "z.strictObject({ kind: z.literal('wait')",
-    "z.strictObject({ kind: z.literal('ring'), ...common }),",
+    "check: z.strictObject({ kind: z.literal('check')",
+    "ring: z.strictObject({ kind: z.literal('ring'), ...common }),",
   ],
   ['renderer/src/app/route.ts', 'outage: object', 'weather: object;'],
 ] as const;
