@@ -1,5 +1,5 @@
 checks: { key-escrow: key-master-key, target-script: tool-curl, sandbox-drill: iac }
-unused_services: [acme, corporate-ca, iac, kit-image, kit-tls, managed-database, secret-manager]
+unused_services: [kit-image, kit-tls, secret-manager]
 runbooks:
   ampora-total-loss:
     renamed: { build-vm: build-cluster }

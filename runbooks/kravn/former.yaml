@@ -3,7 +3,6 @@ checks: { postgres-backup: backup-postgres, mysql-backup: backup-mysql, sqlite-b
   tool-postgres: tool-pg-restore, tool-sqlite: tool-sqlite3, backup-job-ran: backup-cronjob,
   ha-replicas: high-availability, ha-external-database: high-availability, ha-shared-store: high-availability, ha-store-wired: high-availability,
   ha-stable-secret: high-availability, ha-zones: high-availability }
-unused_services: [kms, managed-database]
 runbooks:
   kravn-restore:
     renamed: { log-in-sqlserver: log-in }

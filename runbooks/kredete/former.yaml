@@ -1,7 +1,5 @@
 renamed_values: { source_cluster: cluster }
-unused_values: { health_word: string }
 checks: { terraform-environment: repository, cluster-access: place-standby-k8s }
-unused_services: [af-south-1, dns, dynamodb-eu-west-1, k8s-eu-west-1, pagerduty, rds-eu-west-1, redis-eu-west-1, route53, s3-af-south-1, s3-eu-west-1]
 runbooks:
   kredete-database-failover:
     renamed_values: { region: primary_region, rds_url: primary_rds_url, ssm_url: primary_ssm_url, k8s_context: standby_context }

@@ -76,6 +76,7 @@ values:
   vault_bucket: kredete-vault-snapshots
   tfstate_bucket: kredete-terraform-state
   tfstate_table: kredete-terraform-locks
+  health_word: Failure # What Route 53's checkers report of the lost region.
   smoke_says: All smoke tests passed
   zone_name: { type: host, default: kredete.com }
   public_name: { type: host, default: api.kredete.com }

@@ -2,7 +2,6 @@
 renamed_values: { commit: fix_commit, backup: dump_file }
 checks: { terraform-files: repo-files, namespace-file: repo-files, secrets-files: repo-files, backend-files: repo-files, frontend-files: repo-files,
   standby-follows: standby-fresh, wal-fresh: repository, copy-here: newest-dump, test-access: cluster-access }
-unused_services: [database-standby, docker, dr-region]
 runbooks:
   veza-node-failure: { removed: [none-failing] }
   veza-database-failover:

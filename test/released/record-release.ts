@@ -9,10 +9,9 @@ import { join } from 'node:path';
 import { split } from 'shamir-secret-sharing';
 import { z } from 'zod';
 import { callCommand, type Said } from '../support/call-command.ts';
-import { shippedRunbooks } from '../support/shipped-runbooks.ts';
 import { describeCommands } from './describe-commands.ts';
 import { recordQuestions } from './questions.ts';
-import { readShown, type Shipped } from './shipped.ts';
+import { readGaps, readShown, type Shipped } from './shipped.ts';
 import { HARBOUR, LINES, VIEWS } from './views.ts';
 
 const HERE = import.meta.dirname;
@@ -286,9 +285,7 @@ json('commands.json', describeCommands());
 json('questions.json', recordQuestions(join(HERE, '../../runbooks')));
 json(
   'gaps.json',
-  shippedRunbooks()
-    .flatMap(({ front, findings, parts = [] }) => [{ id: front.id, findings }, ...parts])
-    .flatMap(({ id, findings = [] }) => findings.map((gap) => `${id}/${gap.id}`)),
+  readGaps((await good('finding', 'list', '--json', '--runbooks', join(HERE, '../../runbooks'))).stdout),
 );
 json('shipped.json', await readShipped());
 writeFileSync(

@@ -11,7 +11,7 @@ import { z } from 'zod';
 import { ROOT } from '../../scripts/places.mjs';
 import { callCommand, type Said } from '../support/call-command.ts';
 import { CommandShape, describeCommands } from './describe-commands.ts';
-import { readFormerChecks, readShown, Shipped } from './shipped.ts';
+import { readFormerChecks, readGaps, readShown, Shipped } from './shipped.ts';
 import { HARBOUR, VIEWS } from './views.ts';
 import { whatIsGone } from './what-is-gone.ts';
 
@@ -95,17 +95,9 @@ describe.each(RELEASES)('release %s', (release) => {
     expect(gone).toEqual([]);
   });
 
-  it('the known gaps of shipped runbooks are listed under the ids that they had', async () => {
-    const { findings } = z
-      .object({ findings: z.array(z.object({ runbook: z.string(), id: z.string() })) })
-      .parse(JSON.parse((await good('finding', 'list', '--json', '--runbooks', join(ROOT, 'runbooks'))).stdout));
-    const listed = findings.map(({ runbook, id }) => `${runbook}/${id}`);
-    expect(
-      z
-        .array(z.string())
-        .parse(read('gaps.json'))
-        .filter((gap) => !listed.includes(gap)),
-    ).toEqual([]);
+  it('the known gaps of shipped runbooks are listed as they were', async () => {
+    const { stdout } = await good('finding', 'list', '--json', '--runbooks', join(ROOT, 'runbooks'));
+    expect(readGaps(stdout)).toEqual(read('gaps.json'));
   });
 
   it('a runbook with every block and field of the format still loads', async () => {

@@ -3,6 +3,17 @@ import { z } from 'zod';
 
 const named = z.array(z.looseObject({ id: z.string() })).transform((all) => all.map(({ id }) => id));
 
+/** The known gaps of runbooks, out of `finding list --json` and in its order. */
+export function readGaps(listed: string): object[] {
+  const text = z.string().nullable();
+  const gap = z.object({ runbook: text, id: text, title: text, severity: text, owner: text, description: text });
+  return z
+    .object({ findings: z.array(gap.extend({ source: z.string() })) })
+    .parse(JSON.parse(listed))
+    .findings.filter(({ source }) => source === 'runbook')
+    .map((one) => gap.parse(one));
+}
+
 /** The document of `runbook show --json`. */
 const Shown = z.object({
   runbook: z.looseObject({
