@@ -100,6 +100,11 @@ export function variablesIn(text: string): string[] {
   return [...new Set(parsed.parts.flatMap((part) => ('name' in part ? [part.name] : [])))];
 }
 
+/** The names of the values that any text inside a block asks for. */
+export function valuesFilledInto(block: unknown): string[] {
+  return [...JSON.stringify(block).matchAll(/\{\{(\w+)[|}]/gu)].map(([, name = '']) => name);
+}
+
 /**
  * The text with every name replaced by its value.
  * @param values by name; `secret_file:NAME` and `scratch.X.Y` are names like any other

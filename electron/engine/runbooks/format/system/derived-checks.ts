@@ -56,7 +56,7 @@ function neededByDefault(runbook: Unfinished): (step: Step) => boolean {
   };
 }
 
-const toId = (name: string): string =>
+const asPartOfId = (name: string): string =>
   name
     .toLowerCase()
     .replace(/[^a-z0-9]+/gu, '-')
@@ -85,7 +85,7 @@ function keyChecks(steps: readonly Step[], { secrets = {} }: SystemFile): Derive
     const named = new RegExp(`"secret":"${name}"|secret_file:${name}\\}`, 'u');
     const block: CheckBlock = {
       kind: 'escrow',
-      id: `key-${toId(name)}`,
+      id: `key-${asPartOfId(name)}`,
       title: `The custodians hold the key ${key}`,
       key,
       severity: sources.length === 1 ? 'blocker' : 'warning',
@@ -142,7 +142,7 @@ function toolChecks(steps: readonly Step[], { checks }: Unfinished): Derived[] {
       steps: from,
       block: {
         kind: 'tool',
-        id: `tool-${toId(tool)}`,
+        id: `tool-${asPartOfId(tool)}`,
         title: `${tool} is on this laptop`,
         tool,
         severity: 'blocker',

@@ -8,6 +8,7 @@ import { spellOutCheck, spellOutStep } from './spell-out.ts';
 import { asksWorks, NothingToAsk } from './works.ts';
 import { askApplication } from './application-steps.ts';
 import type { System } from './system.ts';
+import { valuesFilledInto } from '../template.ts';
 
 const OF_CHECK_ALONE = /^(?:id|title|severity|expires|remedy|suspects|needs_alive|covers|target)$/u;
 
@@ -57,11 +58,7 @@ function notProven(live: StepBlock, provenBy: string): StepBlock {
 /** A step that is left out captures nothing, so a step that needs such a value is left out too. @returns the id of the first */
 function valueNeverTaken(block: StepBlock, before: readonly Step[]): string | undefined {
   if (isLeftOut(block) || ['decide', 'approve', 'notify', 'manual'].includes(block.kind)) return undefined;
-  const text = JSON.stringify({ ...block, at: undefined });
-  const names = [
-    ...[...text.matchAll(/\{\{(\w+)[|}]/gu)].map(([, name = '']) => name),
-    ...(block.when?.match(/\w+/gu) ?? []),
-  ];
+  const names = [...valuesFilledInto({ ...block, at: undefined }), ...(block.when?.match(/\w+/gu) ?? [])];
   return leftOutTaker(names, before);
 }
 

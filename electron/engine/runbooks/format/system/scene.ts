@@ -62,12 +62,7 @@ export class Scene {
   #insideSandbox(name: string, live: Place): ResolvedPlace | null {
     const parent = parentNameOf(live);
     if (parent === undefined || parent === THIS_LAPTOP || hasOwnAddress(live)) return null;
-    try {
-      return this.#onItsParent(name, live);
-    } catch (thrown) {
-      if (thrown instanceof NoSandbox) return null;
-      throw thrown;
-    }
+    return this.#has(parent) ? this.#onItsParent(name, live) : null;
   }
 
   #temporary(name: string, live: Place): ResolvedPlace {

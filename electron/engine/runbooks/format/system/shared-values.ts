@@ -5,6 +5,7 @@ import { SharedFront } from '../../../../contract/system.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import type { System } from './system.ts';
 import { takesValue } from '../../../../contract/shown-params.ts';
+import { valuesFilledInto } from '../template.ts';
 
 /** Of these, a runbook has the system's entries beside its own. Any other field that it has replaces the system's. */
 const JOINED = ['secrets', 'scratch', 'params'] as const;
@@ -44,11 +45,10 @@ export function namesUsedIn({
   introduction,
 }: Runbook): Set<string> {
   const blocks = [steps, checks, audiences, injects, symptoms, introduction, front.secrets];
-  const filled = [...JSON.stringify(blocks).matchAll(/\{\{(\w+)[|}]/gu)].map(([, name = '']) => name);
   const conditions = [...steps.map(({ block }) => block), ...audiences].flatMap(
     ({ when = '' }) => when.match(/\w+/gu) ?? [],
   );
-  return new Set([...filled, ...conditions]);
+  return new Set([...valuesFilledInto(blocks), ...conditions]);
 }
 
 /** A parameter that is accepted, but nobody is asked for it and no file is looked for. */
@@ -103,7 +103,7 @@ function usedByPins({ system, steps }: Runbook): string[] {
   const text = JSON.stringify(steps);
   return [...(system?.pins ?? []), ...(system?.rehearsal.pins ?? [])]
     .filter(({ name }) => text.includes(`{{place.${name}.`))
-    .flatMap(({ ask }) => [...ask.join(' ').matchAll(/\{\{(\w+)[|}]/gu)].map(([, name = '']) => name));
+    .flatMap(({ ask }) => valuesFilledInto(ask));
 }
 
 const paramOfType = (type: Exclude<Param['type'], 'enum'>): Param =>

@@ -2,6 +2,7 @@
 import type { PlaceOf } from '../../../../../contract/system.ts';
 import { programOf, withQuotedValues } from './command-words.ts';
 import type { PlaceBehaviour, PlaceSetting } from './place-kind.ts';
+import { MACHINE_ANSWERS } from './machines.ts';
 
 const TEMPORARY_FOLDER = { kind: 'directory', temporary: true } as const;
 
@@ -12,7 +13,7 @@ function wholePath(path: string, { parent }: PlaceSetting): string {
 }
 
 /** What was lost need not be there; the machine must answer. */
-const test = { run: ['echo', 'reached'], verify: [{ stdout: { contains: 'reached' } }] };
+const test = MACHINE_ANSWERS;
 
 export function folder(place: PlaceOf<'folder'>, setting: PlaceSetting): PlaceBehaviour {
   const path = wholePath(place.folder, setting);

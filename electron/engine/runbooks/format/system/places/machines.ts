@@ -12,10 +12,8 @@ import {
 import { composeProgram } from './compose.ts';
 import type { PlaceBehaviour, PlaceSetting } from './place-kind.ts';
 
-const machine = {
-  takes: () => true,
-  test: { run: ['echo', 'reached'], verify: [{ stdout: { contains: 'reached' } }] },
-} satisfies Partial<PlaceBehaviour>;
+export const MACHINE_ANSWERS = { run: ['echo', 'reached'], verify: [{ stdout: { contains: 'reached' } }] };
+const machine = { takes: () => true, test: MACHINE_ANSWERS } satisfies Partial<PlaceBehaviour>;
 
 export const LAPTOP: PlaceBehaviour = { ...machine, title: 'this laptop', fields: {}, enter: (command) => command };
 
