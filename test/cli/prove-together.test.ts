@@ -67,6 +67,16 @@ describe('in one backup', () => {
     expect([proof.outcome, nodesOf(proof)]).toEqual(['warn', ['Key and database warn']]);
   });
 
+  it('says that it saw none of the files of a column that is named like files', async () => {
+    shell(`sqlite3 bare.db "CREATE TABLE scans(file_path text); INSERT INTO scans SELECT value || '.pdf' FROM generate_series(1, 4)"
+      tar -cf bare.tar bare.db`);
+    const { proof } = await prove('bare.tar');
+    expect(proof.tree?.parts.at(-1)).toMatchObject({
+      outcome: 'pass',
+      summary: 'The files for 4 entries of scans.file_path are not among those that were opened.',
+    });
+  });
+
   it.runIf(isLongRun)('an older copy of the database may name files that were deleted since', async () => {
     shell(`cp app.db old.db; sqlite3 old.db "UPDATE notes SET deleted_at = NULL"; touch -d 2020-01-01 old.db
       tar -cf two.tar old.db app.db up`);

@@ -50,7 +50,7 @@ export interface RestoredBackup {
   exported?: DatabaseExport;
   /** What a person should know although it is restored, as a sentence without its full stop. */
   warning?: string;
-  /** How this laptop differs from the real server, as whole sentences. It is no warning. */
+  /** What the proof cannot tell, or how this laptop differs from the real server, as whole sentences. It is no warning. */
   note?: string;
   /** Why this is no restore, where only its content could be laid open: it is asked all the same, and the finding is unknown at best. */
   unproven?: {
@@ -103,6 +103,8 @@ export interface Marks {
   folder?: RegExp;
   /** Stands in for `folder` where a check has named the kind. */
   folderOfCheck?: RegExp;
+  /** Such a folder is a part where it lies among the files of a backup, and no backup by itself. */
+  folderInside?: RegExp;
   /** How many levels of such a folder a check has to list; default all. */
   depth?: number;
   /** Its program keeps the copies in a folder of this name, beside other data. */

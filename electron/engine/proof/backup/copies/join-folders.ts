@@ -30,6 +30,11 @@ const FOLDER_KINDS = [
   ...UNOPENED_KINDS.map((unopened) => ({ engine: null, unopened, marks: unopened.marks })),
 ].flatMap(({ marks, ...kind }) => (marks.folder === undefined ? [] : [{ kind, mark: marks.folder }]));
 
+const KINDS_INSIDE = ENGINES.flatMap((engine) => {
+  const mark = FORMATS[engine].marks.folderInside;
+  return mark === undefined ? [] : [{ kind: { engine }, mark }];
+});
+
 const marksOf = ({ engine }: { engine: BackupEngine | null }): Marks => (engine === null ? {} : FORMATS[engine].marks);
 
 /** @param at what was named */
@@ -59,11 +64,12 @@ export function joinFolders(all: readonly PlacedFile[], at: string, options: Joi
 function findMarkedFolders(
   files: readonly PlacedFile[],
   at: string,
-  { engine, isNamed = (path) => path === at }: JoinOptions,
+  { engine, isInsideBackup, isNamed = (path) => path === at }: JoinOptions,
 ): Map<string, JoinedFolder> {
   const kinds = FOLDER_KINDS.filter(({ kind }) => engine === undefined || kind.engine === engine).map((one) =>
     engine === undefined ? one : { ...one, mark: marksOf(one.kind).folderOfCheck ?? one.mark },
   );
+  if (isInsideBackup === true) kinds.push(...KINDS_INSIDE);
   const folders = new Map<string, JoinedFolder>();
   for (const file of files) {
     const { kind, mark } = kinds.find((one) => one.mark.test(file.at)) ?? {};

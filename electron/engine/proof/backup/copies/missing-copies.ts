@@ -32,6 +32,22 @@ export async function warnOfMissingCopies(
   ];
 }
 
+/** Of the newest copies, whose distances show how often the job runs. */
+const COPIES_OF_RHYTHM = { fewest: 3, most: 10 };
+
+/** @param copies newest first @returns a sentence if the job has missed three of its turns, and more than a week */
+export function warnOfStoppedJob(copies: readonly { made_at: string }[], now: number): string[] {
+  const times = copies.slice(0, COPIES_OF_RHYTHM.most).map(({ made_at }) => Date.parse(made_at));
+  const [newest = now] = times;
+  const longestGap = Math.max(...times.slice(1).map((time, index) => (times[index] ?? time) - time));
+  // Copies of one day were made by hand, or have all got the time at which they were moved.
+  const hasRhythm = times.length >= COPIES_OF_RHYTHM.fewest && newest - (times.at(-1) ?? newest) > DAY_MS;
+  const days = Math.floor((now - newest) / DAY_MS);
+  if (!hasRhythm || days < STALE_DAYS || now - newest < 3 * longestGap) return [];
+  const gap = pluralize(Math.max(1, Math.round(longestGap / DAY_MS)), 'day', 'days');
+  return [`No copy has come for ${days} days. Before that, they were at most ${gap} apart. Look at the backup job.`];
+}
+
 const placeOf = ({ at, name }: FoundCopy): string => at.slice(0, -name.length - 1);
 const timeOf = (folder: string): number => parseTimeInName(posix.basename(folder))?.from ?? Number.NaN;
 

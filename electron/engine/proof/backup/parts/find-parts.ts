@@ -17,6 +17,7 @@ import { detectCompression } from '../layers/compression.ts';
 import { detectUnopenedKind } from '../unopened-kinds.ts';
 import type { RestoredFiles } from '../../examine/restored-files.ts';
 import { isChecksumList } from '../levels/sums-beside.ts';
+import { isOfWorkingCopy } from '../formats/git/scratch-repository.ts';
 
 export interface FoundPart extends FoundCopy {
   /** If it is broken, the backup fails. Any other part can only bring a warning. */
@@ -129,6 +130,8 @@ function chooseParts(restored: RestoredFiles, root: string, layouts: readonly Fo
     const hasWord = BACKUP_WORD.test(path);
     const depth = path.split('/').length;
     const isNear = depth <= NEAR_TOP || hasWord;
+    if (item.folder !== undefined && isOfWorkingCopy(item.name))
+      return isNear ? [{ ...found, isOwn: false, named }] : [];
     // What `restic --stdin` or a pipe into tar has stored need not have any ending.
     const isAlone = items.length === 1 && (hasBackupName(item.name) || !posix.basename(item.name).includes('.'));
     const isDatabase = (rank < MOST_SNIFFED || named !== null || hasWord) && looksLikeDatabase(item, restored);

@@ -90,7 +90,7 @@ function toNode(part: OpenedPart, hasData: boolean): ProofNode | null {
     title,
     ...(engine === undefined ? {} : { engine }),
     outcome,
-    summary: capitalize(text),
+    summary: text.startsWith(posix.basename(name)) ? text : capitalize(text),
     parts,
   });
   const isEmpty = result.evidence['fault'] === 'empty' && !parts.some(({ outcome }) => outcome === 'fail');

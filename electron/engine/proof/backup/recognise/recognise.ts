@@ -27,7 +27,7 @@ import { withPlace, normalizeAddress } from '../sources/with-place.ts';
 import { recogniseRepository } from './recognise-repository.ts';
 import { backupName, hasBackupName } from '../copies/series.ts';
 import { FORMATS, KINDS_READ } from '../formats.ts';
-import { warnOfMissingCopies } from '../copies/missing-copies.ts';
+import { warnOfMissingCopies, warnOfStoppedJob } from '../copies/missing-copies.ts';
 
 /** Of files whose names say nothing, only so many are opened. */
 const MOST_OPENED = 500;
@@ -92,6 +92,7 @@ async function recogniseAt(
     const unfinished = found.unfinished.filter((file) => isUnfinishedOf(file, series.newest));
     const warnings = [
       ...(found.isNamedAlone ? [] : await warnOfMissingCopies(series, unfinished, rest, place)),
+      ...warnOfStoppedJob(backup.copies, context.clock.now()),
       ...warnOfUnprovenBackups(
         passed,
         backups.map(({ newest }) => newest),

@@ -35,7 +35,9 @@ export function findMissingFiles(own: Inventory, beside: readonly Inventory[]): 
     const missing = paths.length - countIn(system);
     const mayLieElsewhere = (holdsThem([own]) ? [own] : system).some(({ hasUnlistedFiles }) => hasUnlistedFiles);
     const isCompared = holdsThem(system) && (missing === 0 || !mayLieElsewhere);
-    return isCompared || known !== null ? [{ rows, missing, isCompared }] : [];
+    // Such files may be kept in an object store, so it is said that they were not seen, and that is no warning.
+    const isWorthNaming = known !== null || (NAMES_FILES.test(rows.label) && paths.length >= FEWEST_OF_NAMED.count);
+    return isCompared || isWorthNaming ? [{ rows, missing, isCompared }] : [];
   });
   // A table often has both the name that a file was uploaded with and the name that it is stored under.
   const best = [...Map.groupBy(judged, ({ rows }) => rows.table).values()].flatMap((columns) =>

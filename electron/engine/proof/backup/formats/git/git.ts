@@ -6,7 +6,7 @@ import { InconclusiveError } from '../../../examine/probe.ts';
 import { copyFiles } from '../../contents/copy-files.ts';
 import { type FileFormat, RestoreFailed } from '../../format.ts';
 import { firstBytes } from '../../layers/detect-encryption.ts';
-import { COMMITS, type GitRunner, restoredByGit } from './scratch-repository.ts';
+import { COMMITS, type GitRunner, isOfWorkingCopy, restoredByGit } from './scratch-repository.ts';
 import { withPlainFile } from '../../stock/stock-command.ts';
 
 /** Objects and references only: no configuration, no hooks, and no list of other folders with objects. */
@@ -45,12 +45,13 @@ export const gitBare: FileFormat = {
   title: () => 'bare git repository',
   stockCommands: ({ input, folder }) => [{ run: ['git', 'clone', '--mirror', '--no-local', input.file, folder] }],
   marks: {
-    // Whatever its name, its objects show it. A folder `.git` belongs to somebody's files.
+    // Whatever its name, its objects show it.
     folder: new RegExp(
       String.raw`(?:(?<=[^/]\.git)/(?:HEAD|config|packed-refs)|/(?=objects/)(?<!/\.git/.*)${OBJECT})$`,
       'u',
     ),
     folderOfCheck: new RegExp(`/(?:HEAD|${OBJECT})$`, 'u'),
+    folderInside: new RegExp(String.raw`(?<=/\.git)/(?:HEAD|${OBJECT})$`, 'u'),
     ownsInnerFolders: true,
   },
   content: COMMITS,
@@ -66,7 +67,9 @@ export const gitBare: FileFormat = {
       throw new RestoreFailed('it is damaged: its file HEAD is missing or names no branch');
     await create(git, /^\s*objectformat\s*=\s*sha256/imu.test(config));
     await copyFiles(path, folder, signal, DATA);
-    if (listFiles(join(folder, 'objects')).length > 0 && (await git('for-each-ref', '--count=1')) === '')
+    // A working copy may have staged files and no commit, or a commit and no branch.
+    const needsReference = !isOfWorkingCopy(path) && listFiles(join(folder, 'objects')).length > 0;
+    if (needsReference && (await git('for-each-ref', '--count=1')) === '')
       throw new RestoreFailed('it is damaged: it has objects, but no branch or tag that leads to them');
     await git(
       ...OLD_MISTAKES.flatMap((name) => ['-c', `fsck.${name}=ignore`]),

@@ -1,5 +1,6 @@
 /** A git repository of our own, into which a backup is restored. No configuration or hook of the backup or of this laptop is used. */
 import { devNull } from 'node:os';
+import { basename } from 'node:path';
 import { countOf } from '../../../../../contract/wording.ts';
 import { findProgramPath } from '../../../../base/tool/find-program.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../../../base/tool/temporary-folder.ts';
@@ -38,6 +39,8 @@ export const COMMITS: Content = {
     return { isEmpty: false, amount: `1 repository with ${countOf(rows, 'commit', 'commits')}` };
   },
 };
+
+export const isOfWorkingCopy = (path: string): boolean => basename(path) === '.git';
 
 /** git checks every object while `fill` restores it, and nothing short of that can tell whether they are whole. */
 export function restoredByGit(fill: Fill): Pick<BackupReader, 'preview' | 'inspect' | 'restore'> {
@@ -81,7 +84,8 @@ async function restoreBy(fill: Fill, path: string, context: ProbeContext): Promi
   };
   try {
     await fill(path, git, folder, context);
-    const isShallow = (await git('rev-parse', '--is-shallow-repository')) === 'true';
+    // Programs are often deployed as shallow clones.
+    const isShallow = !isOfWorkingCopy(path) && (await git('rev-parse', '--is-shallow-repository')) === 'true';
     const warning = 'It is a shallow clone, so it lacks the older history. Clone with --mirror, and without --depth';
     return {
       stop,

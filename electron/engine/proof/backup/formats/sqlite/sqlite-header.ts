@@ -35,6 +35,9 @@ export function checkSqliteHeader(path: string): FoundFault | null {
   return existsSync(`${path}-wal`) || existsSync(`${path}-journal`) ? null : missingPages(bytes, size);
 }
 
+/** In this mode, the newest changes lie in the file `-wal` for as long as a program has the database open. */
+export const usesWriteAheadLog = (path: string): boolean => firstBytes(path).bytes[18] === 2;
+
 /** The count in the header is valid only if the last writer knew it: then two counters are the same. */
 function missingPages(header: Buffer, size: number): FoundFault | null {
   const written = header.readUInt16BE(16);

@@ -1,9 +1,10 @@
 /** `sqlite`: a database file, examined as a copy in a child process of its own. */
-import { notListed, type FileFormat } from '../../format.ts';
+import { existsSync } from 'node:fs';
+import { notListed, type FileFormat, type RestoredBackup } from '../../format.ts';
 import { levelProven, levelUnprovable } from '../../levels/ladder.ts';
 import { askSqlite, faultText, restoreSqlite } from './ask-sqlite.ts';
 import { copySqliteFiles } from './sqlite-copy.ts';
-import { checkSqliteHeader } from './sqlite-header.ts';
+import { checkSqliteHeader, usesWriteAheadLog } from './sqlite-header.ts';
 import { createTemporaryFolder, removeAfter } from '../../../../base/tool/temporary-folder.ts';
 import { faultDamaged, faultEmpty } from '../../fault.ts';
 import { SQLITE_TABLES } from '../../contents/content.ts';
@@ -23,7 +24,7 @@ export const sqlite: FileFormat = {
   ],
   isRestoredFirst: true,
   needsPlainFile: true,
-  beside: ['-wal', '-journal'],
+  beside: ['-wal', '-journal', '-shm'],
 
   async inspect(path, context) {
     const fault = checkSqliteHeader(path);
@@ -40,9 +41,21 @@ export const sqlite: FileFormat = {
     });
   },
 
-  restore: (path, context) =>
-    restoreSqlite(context, 'as a copy', async (folder) => ({
+  restore: async (path, context) => ({
+    ...describeMissingLog(path),
+    ...(await restoreSqlite(context, 'as a copy', async (folder) => ({
       copy: copySqliteFiles(path, folder),
       advice: COPY_SAFELY,
-    })),
+    }))),
+  }),
 };
+
+/** A copy by `.backup` looks the same as one that was copied without its log. Only a file `-shm` shows that the database was open. */
+function describeMissingLog(path: string): Pick<RestoredBackup, 'warning' | 'note'> {
+  if (!usesWriteAheadLog(path) || existsSync(`${path}-wal`)) return {};
+  return existsSync(`${path}-shm`)
+    ? { warning: `Its -shm file is there, but the -wal file with the newest changes is missing. ${COPY_SAFELY}` }
+    : {
+        note: 'If it was copied as a file while the application ran, the newest changes stayed behind in its -wal file.',
+      };
+}
