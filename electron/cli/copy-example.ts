@@ -6,12 +6,15 @@ import { SYSTEM_FILE } from '../engine/runbooks/format/system/read-system.ts';
 import {
   copyExample,
   type ExampleCopy,
+  listOpenValues,
+  type OpenValue,
   requireFreeFolder,
   saveCopy,
   setValue,
 } from '../engine/runbooks/starters/copy-example.ts';
 import { QuestionCancelled, Questions } from './run-in-terminal/questions.ts';
 import type { Session } from './session.ts';
+import { RUNBOOK_SUFFIX } from '../engine/runbooks/format/library.ts';
 
 export interface CopyOptions {
   as?: string;
@@ -32,7 +35,7 @@ export async function copyExampleSystem(session: Session, example: string, optio
   const folder = session.path(options.out ?? system);
   requireFreeFolder(folder);
   for (const [name, value] of Object.entries(given)) setValue(copy, name, value);
-  if (terminal.interactive) await askValues(session, copy, Object.keys(given));
+  if (terminal.interactive) await askValues(session, copy);
   const runbooks = saveCopy(copy, folder);
   terminal.document({ system, path: folder, runbooks });
   terminal.line(`Wrote the system ${system} into ${folder}, with these drafts: ${runbooks.join(', ')}.`);
@@ -43,17 +46,25 @@ export async function copyExampleSystem(session: Session, example: string, optio
     'The people in contacts.yaml are invented, and the targets and known gaps are those of the example. Put in your own.',
   );
   terminal.line(`Check it: ${session.command(['runbook', 'lint', folder])}`);
+  terminal.line(
+    `Read its commands: ${session.command(['runbook', 'show', join(folder, `${runbooks[0] ?? ''}${RUNBOOK_SUFFIX}`), '--commands'])}`,
+  );
+  terminal.line('When a runbook is right, remove its line "draft: true".');
   terminal.line(`Add it to this laptop: ${session.command(['runbook', 'add', folder, '--link'])}`);
 }
 
-async function askValues({ io }: Session, copy: ExampleCopy, given: readonly string[]): Promise<void> {
+async function askValues({ io }: Session, copy: ExampleCopy): Promise<void> {
   const questions = new Questions(io);
-  const open = copy.values.filter(({ name }) => !given.includes(name));
+  const open = listOpenValues(copy);
   questions.say(
     `The system has ${open.length} values. Enter keeps the one in brackets; "${KEEP_THE_REST}" keeps all that are left.`,
   );
   try {
-    for (const value of open) if (!(await askValue(questions, copy, value))) return;
+    for (const { name } of open) {
+      // An earlier answer may have changed it.
+      const value = listOpenValues(copy).find((one) => one.name === name);
+      if (value !== undefined && !(await askValue(questions, copy, value))) return;
+    }
   } catch (thrown) {
     if (!(thrown instanceof QuestionCancelled)) throw thrown;
     throw new EngineError('usage', 'Nothing was written, because the questions were left.', {
@@ -63,12 +74,9 @@ async function askValues({ io }: Session, copy: ExampleCopy, given: readonly str
 }
 
 /** @returns whether to ask on */
-async function askValue(
-  questions: Questions,
-  copy: ExampleCopy,
-  { name, param }: ExampleCopy['values'][number],
-): Promise<boolean> {
-  if (param.prompt !== undefined) questions.say(param.prompt);
+async function askValue(questions: Questions, copy: ExampleCopy, { name, param, note }: OpenValue): Promise<boolean> {
+  const help = param.prompt ?? note;
+  if (help !== null) questions.say(help);
   for (;;) {
     const typed = (await questions.line(`${name} [${String(param.default)}]: `)).trim();
     if (typed === '' || typed === KEEP_THE_REST) return typed === '';

@@ -40,7 +40,7 @@ values:
   version: '2026.04'
   domain: { type: host, default: akko.customer.example }
   k8s_namespace: akko
-  release: akko
+  release: akko # of Helm; the pods and services below begin with it
   pod: akko-postgresql-0
   pg_service: svc/akko-postgresql
   pg_user: postgres

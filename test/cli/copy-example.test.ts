@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
@@ -24,7 +24,9 @@ it.each(listExamples().map(({ name }) => name))(
     const all = files
       .map(({ parentPath, name }) => `${name}\n${readFileSync(join(parentPath, name), 'utf8')}`)
       .join('\n');
-    expect(all.match(new RegExp(`.*(?<![a-z])${example}(?![a-z]).*|verified: \\d.*|^history:`, 'gimu'))).toBeNull();
+    // A variable in capitals is read by a program, so it keeps its name.
+    const own = all.replace(/\b[A-Z]+(?:_[A-Z\d]+)+\b/gu, '');
+    expect(own.match(new RegExp(`.*(?<![a-z])${example}(?![a-z]).*|verified: \\d.*|^history:`, 'gimu'))).toBeNull();
     const entries = listRunbooks([folder]);
     expect(entries.length).toBeGreaterThan(0);
     for (const { runbook } of entries) expect(runbook?.front).toMatchObject({ system: 'my-shop', draft: true });
@@ -41,4 +43,33 @@ it('writes a value as it is given, and nothing where one is wrong or the folder 
     pg_host: { default: 'db.shop.example' },
   });
   expect(errorOf(await copy('ampora')).code).toBe('refused');
+});
+
+it('lets later values follow a given one, keeps the variables of programs, and prints the commands with the new names', async () => {
+  const given = ['kit=/srv/spare', 'domain=data.shop.example', 'release=lake', 'replica_bucket=north'];
+  expect((await copy('akko', ...given.flatMap((one) => ['--param', one]))).status).toBe(0);
+  const path = join(cli.folder, 'my-shop', 'my-shop-full-cluster.runbook.md');
+  expect(
+    listRunbooks([join(cli.folder, 'my-shop')]).find((one) => one.path === path)?.runbook?.front.params,
+  ).toMatchObject({
+    repository: { default: '/srv/spare/repository' },
+    keycloak_url: { default: 'https://keycloak.data.shop.example' },
+    mirror_source: { default: 'cold/north' },
+    bucket: { default: 'my-shop-backups' },
+  });
+  expect(readFileSync(path, 'utf8')).toContain('AKKO_DOMAIN');
+  const { stdout } = await cli.run('runbook', 'show', path, '--commands');
+  expect(stdout).toMatch(/\$ kubectl .* patch cronjobs lake-pg-backup /u);
+  expect(stdout).toContain(
+    'Take the newest copy at s3://my-shop-backups/pg/keycloak_20*.sql.gz, or else at /srv/spare/dumps/',
+  );
+});
+
+it('says at the value itself that it cannot use another one', async () => {
+  await copy('akko');
+  const file = join(cli.folder, 'my-shop', 'system.yaml');
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/mc_config: .*/u, "mc_config: '{{kit}}/mc'"));
+  const { status, stdout } = await cli.run('runbook', 'lint', join(cli.folder, 'my-shop'));
+  expect(status).toBe(1);
+  expect(stdout).toMatch(/system\.yaml.*A value cannot use the value kit/u);
 });

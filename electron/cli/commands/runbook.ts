@@ -13,6 +13,7 @@ import { runbookNewCommand } from './runbook-new.ts';
 import { runbookImportCommand, runbookReviewCommand } from './runbook-import.ts';
 import { summariseRunbook } from '../../engine/console/tasks/runbooks.ts';
 import { printFindings } from '../runbook-file.ts';
+import { printCommands } from '../print-commands.ts';
 
 export function runbookCommand(): CliCommand {
   return new CliCommand('runbook')
@@ -51,10 +52,12 @@ function showCommand(): CliCommand {
   return new CliCommand('show')
     .description('print the text of a runbook, or its content with --json')
     .argument('<id>', 'its id, or the path of its file')
+    .option('--commands', 'print each step with its commands, filled with the usual values')
     .example('blackstart runbook show first-drill')
-    .handle(({ terminal, reader, io }, id: string) => {
+    .handle(({ terminal, reader, io }, id: string, { commands }: { commands?: true }) => {
       const { runbook, signature, bytes } = reader().library.find(id);
       if (terminal.json) terminal.document({ runbook, signature });
+      else if (commands === true) printCommands(terminal, runbook, reader().dataDir);
       else io.stdout.write(bytes);
     });
 }

@@ -1,7 +1,7 @@
 /** An example system as somebody's own: its files under another name, with their values. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { isMap, isScalar, parseDocument } from 'yaml';
+import { isMap, isNode, isScalar, parseDocument } from 'yaml';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Param } from '../../../contract/front-matter.ts';
 import { Id } from '../../../contract/scalars.ts';
@@ -14,13 +14,21 @@ import { paramValueProblem } from '../format/params.ts';
 import { parseRunbook } from '../format/parse.ts';
 import { toRunbookError } from '../format/read-runbook.ts';
 import { findSystem, FORMER_FILE, SYSTEM_FILE } from '../format/system/read-system.ts';
+import { capitalize } from '../../../contract/wording.ts';
 
 export interface ExampleCopy {
   system: string;
   /** The text of each file, by its path in the new folder. */
   files: Map<string, string>;
-  /** What another team has to look at: those with a default that is no choice. */
-  values: { name: string; param: Param }[];
+  /** The values that a person has set. */
+  given: Set<string>;
+}
+
+export interface OpenValue {
+  name: string;
+  param: Param;
+  /** The comment behind it in the system file. */
+  note: string | null;
 }
 
 /** Longer names would make the ids of the runbooks too long. */
@@ -52,12 +60,19 @@ export function copyExample(example: string, system: string, author: Author): Ex
       return [renamed(path, example, system), renamed(text, example, system)];
     }),
   );
+  return { system, files, given: new Set() };
+}
+
+/** What another team has to look at: the values that are set beforehand, and that nobody has given yet. */
+export function listOpenValues({ system, files, given }: ExampleCopy): OpenValue[] {
   const { values = {} } = findSystem(system, (file) => bytesOf(files, file)).system ?? {};
-  const open = Object.entries(values).filter(
-    ([, param]) =>
-      param.default !== undefined && param.default !== '' && param.type !== 'bool' && param.type !== 'enum',
-  );
-  return { system, files, values: open.map(([name, param]) => ({ name, param })) };
+  const document = parseDocument(files.get(SYSTEM_FILE) ?? '');
+  return Object.entries(values)
+    .filter(([name, param]) => !given.has(name) && (param.default ?? '') !== '')
+    .map(([name, param]) => {
+      const node: unknown = document.getIn(['values', name], true);
+      return { name, param, note: (isNode(node) ? node.comment?.trim() : undefined) ?? null };
+    });
 }
 
 function bytesOf(files: ExampleCopy['files'], path: string): Buffer | null {
@@ -65,16 +80,15 @@ function bytesOf(files: ExampleCopy['files'], path: string): Buffer | null {
   return text === undefined ? null : Buffer.from(text);
 }
 
-/** Where the example's name is a part of a name in SQL or of a variable, a hyphen cannot stand. */
+/** In a name of SQL, a hyphen cannot stand. A variable in capitals keeps its name, because a program reads it. */
 function renamed(text: string, from: string, to: string): string {
   return text.replace(
     new RegExp(`(_?)(?<![a-z])(${from})(?![a-z])(_?)`, 'giu'),
-    (_all, before: string, found: string, after: string) => {
+    (all, before: string, found: string, after: string) => {
       const isJoined = before !== '' || after !== '';
       const name = isJoined ? to.replaceAll('-', '_') : to;
-      const capital =
-        isJoined && found === from.toUpperCase() ? name.toUpperCase() : name.charAt(0).toUpperCase() + name.slice(1);
-      return `${before}${found === from ? name : capital}${after}`;
+      if (isJoined && found === from.toUpperCase()) return all;
+      return `${before}${found === from ? name : capitalize(name)}${after}`;
     },
   );
 }
@@ -89,8 +103,26 @@ function asOwn(text: string, { owner, now }: Author): string {
     .replace(/^---\nblackstart: 1\n/u, '$&draft: true\n');
 }
 
-/** Changes only that value in the system file; its comments and its order stay. @throws EngineError `usage` */
-export function setValue({ files, system }: ExampleCopy, name: string, value: string): void {
+/**
+ * Open values that contain the former one follow it, as a path follows its folder. The bare name of the system is in too many for that.
+ * @throws EngineError `usage`
+ */
+export function setValue(copy: ExampleCopy, name: string, value: string): void {
+  const open = listOpenValues(copy);
+  const former = open.find((one) => one.name === name)?.param.default;
+  writeValue(copy, name, value);
+  copy.given.add(name);
+  if (typeof former !== 'string' || !/[-_./]/u.test(former.replace(copy.system, ''))) return;
+  const whole = new RegExp(String.raw`(?<![\w-])${former.replace(/\W/gu, '\\$&')}(?![\w-])`, 'g');
+  for (const other of open.filter((one) => one.name !== name)) {
+    const text = String(other.param.default);
+    const followed = text.replace(whole, () => value);
+    if (followed !== text && paramValueProblem(other.param, followed) === null) writeValue(copy, other.name, followed);
+  }
+}
+
+/** Changes only that value in the system file; its comments and its order stay. */
+function writeValue({ files, system }: ExampleCopy, name: string, value: string): void {
   const { values = {} } = findSystem(system, (file) => bytesOf(files, file)).system ?? {};
   const text = files.get(SYSTEM_FILE) ?? '';
   const declared: unknown = parseDocument(text).getIn(['values', name], true);

@@ -5,7 +5,7 @@ import type { Backup, Place, SystemFile } from '../../../../contract/system.ts';
 import { closestWord } from '../../../base/files/lint-finding.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import { paramValueProblem } from '../params.ts';
-import { BUILT_IN_VARIABLES, parseTemplate } from '../template.ts';
+import { BUILT_IN_VARIABLES, parseTemplate, valuesFilledInto } from '../template.ts';
 import { checkIdOfBackup } from './backups.ts';
 import { kindOf, MAY_LIE_ON } from './places/behaviour-of.ts';
 import type { SystemFault } from './system.ts';
@@ -52,6 +52,9 @@ function* checkValues({ rehearsal }: SystemFile, values: Values): Iterable<Syste
     ] as const) {
       const problem = text === undefined ? null : paramValueProblem(param, String(text));
       if (problem !== null) yield { path, message: `The value ${name} is invalid: ${problem}.`, fix: 'Correct it.' };
+      const other = valuesFilledInto(text ?? '').find((one) => Object.hasOwn(values, one));
+      if (other !== undefined)
+        yield { path, message: `A value cannot use the value ${other}.`, fix: 'Write it out in full.' };
     }
 }
 

@@ -1,0 +1,31 @@
+/** `runbook show --commands`: each step with the commands of a live run, filled with the usual values. */
+import { dirname } from 'node:path';
+import { withoutQuotingMarks } from '../contract/quoting.ts';
+import type { Runbook } from '../contract/runbook.ts';
+import { ownPrograms } from '../contract/step.ts';
+import { fillForDisplay, showArgv } from '../engine/recovery/run/rules/template-variables.ts';
+import { resolveParams } from '../engine/runbooks/format/params.ts';
+import { rowsOf } from '../engine/runbooks/format/table-rows.ts';
+import { quoteForShell } from './own-command.ts';
+import type { Terminal } from './terminal.ts';
+
+/** What only a run knows, such as a captured value, stays in braces. */
+export function printCommands(terminal: Terminal, runbook: Runbook, dataDir: string): void {
+  const builtIns = { runbook_dir: dirname(runbook.path), data_dir: dataDir };
+  const { questions } = resolveParams(runbook, {}, 'live', { builtIns });
+  const values = Object.fromEntries(questions.flatMap(({ name, value }) => (value === null ? [] : [[name, value]])));
+  const names = { values: { ...builtIns, ...values }, captures: new Set<string>() };
+  const shown = (text: string): string => withoutQuotingMarks(fillForDisplay(text, names));
+  for (const [index, { title, block }] of runbook.steps.entries()) {
+    terminal.line(terminal.paint('bold', `${index + 1}. ${shown(title)}`));
+    if (block.when !== undefined) terminal.line(`   only if ${block.when}`);
+    if (block.at !== undefined) terminal.line(`   on ${shown(block.at.title)}`);
+    if (block.kind === 'call') terminal.line(`   the steps of ${block.runbook}`);
+    const rows = rowsOf(block);
+    for (const row of rows.length === 0 ? [{ block, action: undefined }] : rows) {
+      const stages = ownPrograms(row.block).map((argv) => showArgv(argv, names).map(quoteForShell).join(' '));
+      if (stages.length > 0) terminal.line(`   $ ${stages.join(' | ')}`);
+      else if (row.action?.by_hand !== undefined) terminal.line(`   ${shown(row.action.by_hand)}`);
+    }
+  }
+}
