@@ -65,6 +65,39 @@ describe('the parts of a backup', () => {
     expect(nodesOf(proof)).toEqual(['0 users.tar.gz pass']);
   });
 
+  const FAR = 'opt/stacks/shop/export';
+  const DUMP = 'sqlite3 ../full .dump';
+  const NOISE = 'head -c 50000 /dev/urandom > photo';
+
+  it.each([
+    ['a sound dump', `${DUMP} | gzip >`, 'pass', 'pass'],
+    ['a dump that is cut', `${DUMP} | head -c 110 | gzip >`, 'fail', 'fail'],
+    ['a small dump that is cut', `${NOISE}; ${DUMP} | head -c 110 | gzip >`, 'warn', 'fail'],
+    ['what a failed dump leaves', `${NOISE}; : | gzip >`, 'warn', 'fail'],
+  ])('include %s far from the top', async (what, write, outcome, ofPart) => {
+    const name = `far-${what.replaceAll(' ', '-')}`;
+    const { proof } = await prove(pack(name, `mkdir -p ${FAR}; ${write} ${FAR}/shop.sql.gz`));
+    expect(nodesOf(proof)).toEqual([`0 ${name}.tar.gz ${outcome}`, `1 ${FAR}/shop.sql.gz ${ofPart}`]);
+  });
+
+  it('do not include the SQL that programs bring', async () => {
+    const script = `${NOISE}; for at in usr/share/doc/shop srv/shop/app/testdata; do
+        mkdir -p $at; ${DUMP} | head -c 110 | gzip > $at/shop.sql.gz; done
+      mkdir -p ${FAR}; echo 'SELECT 1;' | tee ${FAR}/report.sql | gzip > ${FAR}/query.sql.gz; : > ${FAR}/later.sql`;
+    expect(nodesOf((await prove(pack('programs', script))).proof)).toEqual(['0 programs.tar.gz pass']);
+  });
+
+  it('are a warning if an archive holds no file, but not if a git repository is new', async () => {
+    const script = 'cp ../full app.db; mkdir up; tar -czf uploads.tgz up; git init -q --bare new.git';
+    const { proof } = await prove(pack('unmounted', script));
+    expect(nodesOf(proof).toSorted()).toEqual([
+      '0 unmounted.tar.gz warn',
+      '1 app.db pass',
+      '1 new.git pass',
+      '1 uploads.tgz warn',
+    ]);
+  });
+
   it('may be empty beside a full database: a cache passes, any other is a warning', async () => {
     const { proof } = await prove(pack('beside', 'cp ../full app.db; cp ../unused cache.db; cp ../unused shop.db'));
     expect(nodesOf(proof).toSorted()).toEqual([

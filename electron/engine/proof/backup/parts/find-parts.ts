@@ -17,12 +17,13 @@ import { detectCompression } from '../layers/compression.ts';
 import { detectUnopenedKind } from '../unopened-kinds.ts';
 import type { RestoredFiles } from '../../examine/restored-files.ts';
 import { isChecksumList } from '../levels/sums-beside.ts';
+import { findFarDumps, WRAPPING } from './far-dumps.ts';
 import { isOfWorkingCopy } from '../formats/git/scratch-repository.ts';
 
 export interface FoundPart extends FoundCopy {
   /** If it is broken, the backup fails. Any other part can only bring a warning. */
   isOwn: boolean;
-  /** Its name says that it is a dump, a database or an archive, so it is reported whatever it holds. */
+  /** Its name says that it is a dump, a database or an archive. An own part with such a name is reported whatever it holds. */
   named: 'dump' | 'database' | 'archive' | null;
   /** Its share of the restored bytes, from 0 to 1. */
   share: number;
@@ -40,8 +41,10 @@ const NEAR_TOP = 3;
 const MOST_AT_TOP = 50;
 /** Of files whose names say nothing, the largest are opened to see whether they are a database. */
 const MOST_SNIFFED = 200;
+/** A dump with this share of all bytes is the backup's own, however deep it lies. */
+const REAL_SHARE = 0.1;
 
-const WRAPPINGS = String.raw`(?:\.(?:gz|zst|xz|bz2|lz4|lz|zip|7z|age|gpg|pgp|enc))*$`;
+const WRAPPINGS = `(?:${WRAPPING})*$`;
 const NAMES = [
   ['dump', new RegExp(String.raw`\.(?:sql|dump|pgdump|rdb)${WRAPPINGS}`, 'iu')],
   ['database', new RegExp(String.raw`\.sqlite3?${WRAPPINGS}`, 'iu')],
@@ -120,6 +123,7 @@ function chooseParts(restored: RestoredFiles, root: string, layouts: readonly Fo
     const mayBePart = rank < MOST_SNIFFED || item.folder !== undefined || MAY_BE_PART.test(name);
     return mayBePart || layoutOfPart(layouts, name) !== undefined ? [{ ...item, name }] : [];
   });
+  const farDumps = findFarDumps(candidates, restored);
   return candidates.flatMap((item, rank): FoundPart[] => {
     const found = { ...item, madeMs: item.mtimeMs, share: bytes === 0 ? 1 : item.size / bytes };
     const layout = layoutOfPart(layouts, item.name);
@@ -136,12 +140,14 @@ function chooseParts(restored: RestoredFiles, root: string, layouts: readonly Fo
     const isAlone = items.length === 1 && (hasBackupName(item.name) || !posix.basename(item.name).includes('.'));
     const isDatabase = (rank < MOST_SNIFFED || named !== null || hasWord) && looksLikeDatabase(item, restored);
     const isRepository = repositoryOf(item.folder?.engine) !== null;
+    const isFarDump = farDumps.has(item.name) && !isSourceCode(item.name);
     const isOwn =
       isAlone ||
+      (isFarDump && named === 'dump' && found.share >= REAL_SHARE) ||
       (isRepository && isNear) ||
       (named === 'archive' ? hasWord || (depth === 1 && !isCollection) : isNear && (named !== null || isDatabase)) ||
       (hasWord && (hasBackupName(item.name) || item.folder !== undefined));
-    if (!isOwn && !isDatabase && !isRepository) return [];
+    if (!isOwn && !isDatabase && !isRepository && !isFarDump) return [];
     return [{ ...found, isOwn, named }];
   });
 }

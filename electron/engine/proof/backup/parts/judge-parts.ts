@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { ProofNode, ProofOutcome } from '../../../../contract/proof-tree.ts';
 import type { CountedTable } from '../../../../contract/prove.ts';
 import { BackupFault, type ProbeResult } from '../../../../contract/readiness.ts';
-import { capitalize, DAY_MS, pluralize } from '../../../../contract/wording.ts';
+import { capitalize, DAY_MS, pluralize, toSentence } from '../../../../contract/wording.ts';
 import type { PartsVerdict } from '../../examine/probe.ts';
 import { repositoryOf } from '../formats.ts';
 import type { FoundPart } from './find-parts.ts';
@@ -79,7 +79,7 @@ function excused(part: OpenedPart, all: readonly OpenedPart[]): OpenedPart {
 
 function describePart({ name, outcome, summary }: ProofNode): string {
   const state = { fail: 'fails', unknown: 'is not proven', warn: 'has a warning', pass: 'is proven' }[outcome];
-  return `Its part ${name} ${state}. ${summary}`;
+  return `Its part ${name} ${state}. ${toSentence(summary)}`;
 }
 
 /** @param hasData whether some database of the backup has rows */
@@ -102,10 +102,14 @@ function toNode(part: OpenedPart, hasData: boolean): ProofNode | null {
       amount === '' ? result.summary : `${amount} came back.${typeof note === 'string' ? ` ${note}` : ''}`,
     );
   if (!isEmpty) return node(result.outcome, result.summary);
-  if (!found.isOwn) return null;
-  // GitLab packs an archive for each of its features, also for those that nobody uses.
+  // Far from the top, a database without rows may be a program's template. A dump without any text is a job that failed.
+  if (!found.isOwn) return content === null && found.named === 'dump' ? node('fail', result.summary) : null;
   const isArchive = holds === 'files' && repositoryOf(found.folder?.engine) === null;
-  if (isArchive && found.share < 1) return node('pass', 'It holds no file.');
+  // GitLab packs an archive for each of its features, also for those that nobody uses. A git repository may be new.
+  if (isArchive && found.share < 1)
+    return found.layout === undefined && found.folder === undefined
+      ? node('warn', 'It holds no file. Check that its folder was mounted when it was packed.')
+      : node('pass', 'It holds no file.');
   if (holds === 'database' && hasData && isPassingTable(posix.basename(name))) return node('pass', 'It holds no rows.');
   // An empty dump is a job that failed. An empty database beside a full one may never have been used.
   const mayBeUnused = hasData && found.layout === undefined && (holds === 'database' || found.named === 'database');

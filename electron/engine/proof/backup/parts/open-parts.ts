@@ -66,7 +66,8 @@ async function openPart(
   const kind = await identifyCopy(found, THIS_LAPTOP, context, secret);
   const { engine, title, cipher } = kind;
   const isKnown = engine !== null || kind.advice !== undefined || kind.needs !== undefined;
-  if (!isKnown && found.named === null && found.layout === undefined) return null;
+  const isReported = found.isOwn ? found.named !== null : kind.fault !== undefined;
+  if (!isKnown && !isReported && found.layout === undefined) return null;
   if (opener.depth >= DEEPEST)
     return notOpened(found, unknown('too-deep', `Blackstart opens at most ${DEEPEST} archives inside each other.`));
   if (opener.opened.count >= MOST_PARTS)
