@@ -1,4 +1,5 @@
 /** Backups that Blackstart knows and does not open. They are named with what to do, and are never green. */
+import { findStoredTables, TABLE_FILE } from './contents/mariadb/table-files.ts';
 import type { FoundFault } from './fault.ts';
 import type { Marks } from './format.ts';
 import { findWalGFault } from './formats/wal-g.ts';
@@ -6,9 +7,11 @@ import type { Place } from './sources/place.ts';
 
 export interface UnopenedKind {
   title: string;
-  marks: Pick<Marks, 'bytes' | 'folder'>;
+  marks: Pick<Marks, 'bytes' | 'folder' | 'members'>;
   isDatabase: boolean;
   advice: string;
+  /** Of a folder that is usually a piece of another kind. It counts only outside of any other, and if its marks fit this. */
+  isLoosePiece?(marks: readonly string[]): boolean;
   /** Of a folder: what the names of its files alone show to be wrong. @param marks those that fit `marks.folder` */
   findFault?(at: string, marks: readonly string[], place: Place): Promise<FoundFault | null>;
 }
@@ -52,7 +55,19 @@ export const UNOPENED_KINDS: readonly UnopenedKind[] = [
     findFault: findWalGFault,
   },
   byItsProgram('Proxmox disk image', { bytes: /^VMA\0/u }, false, 'vma verify'),
-  dataFolder('MariaDB or MySQL', /\/ibdata1$/u, 'mariadb-dump or mysqldump'),
+  dataFolder(
+    'MariaDB or MySQL',
+    /\/(?:ibdata1|mysql\.ibd|aria_log_control|mysql\/user\.frm)$/u,
+    'mariadb-dump or mysqldump',
+  ),
+  {
+    title: 'Table files of MariaDB or MySQL',
+    marks: { folder: TABLE_FILE, members: TABLE_FILE },
+    isDatabase: true,
+    advice:
+      'No server starts from table files without the rest of its data folder. Back the database up with mariadb-dump or mysqldump, and prove that.',
+    isLoosePiece: (marks) => findStoredTables(marks).described.length > 0,
+  },
   dataFolder('MongoDB', /\/WiredTiger$/u, 'mongodump'),
 ];
 

@@ -24,7 +24,8 @@ beforeAll(async () => {
   try {
     source.sql(`CREATE DATABASE ferry; USE ferry;
       CREATE TABLE crossings(id int PRIMARY KEY, pier varchar(40), KEY(pier)); INSERT INTO crossings SELECT seq, concat('pier ', seq) FROM seq_1_to_400;
-      FLUSH TABLES crossings FOR EXPORT; UNLOCK TABLES; ALTER USER root@localhost IDENTIFIED BY 'tide';`);
+      CREATE TABLE piers(id int) PARTITION BY HASH(id) PARTITIONS 2; CREATE TABLE notices(line text, FULLTEXT(line));
+      FLUSH TABLES crossings, piers, notices FOR EXPORT; UNLOCK TABLES; ALTER USER root@localhost IDENTIFIED BY 'tide';`);
     const socket = source.sql('SELECT @@socket', 'tide').trim();
     const options = [`--socket=${socket}`, '--user=root', '--password=tide', `--target-dir=${bench.folder}`];
     stream = execFileSync('mariabackup', ['--no-defaults', '--backup', '--stream=xbstream', ...options], {
@@ -43,7 +44,7 @@ describe('a backup of mariabackup', () => {
     writeFileSync(at('ferry.xb.zst'), execFileSync('zstd', ['-1'], { input: stream, maxBuffer: 2 ** 28 }));
     const { proof } = await proveOnce({}, at('ferry.xb.zst'));
     expect(proof).toMatchObject({ outcome: 'pass', backup: { engine: 'mariabackup' } });
-    expect(rowsOf(proof)).toEqual({ crossings: 400 });
+    expect(rowsOf(proof)).toEqual({ crossings: 400, piers: 0, notices: 0 });
   });
 
   it('comes back from a folder, which stays as it is, and whose settings are not used', async () => {
@@ -55,7 +56,7 @@ describe('a backup of mariabackup', () => {
     const before = readFileSync(join(folder, 'xtrabackup_checkpoints'), 'utf8');
     const { proof } = await proveOnce({}, folder);
     expect(proof.outcome).toBe('pass');
-    expect(rowsOf(proof)).toEqual({ crossings: 400 });
+    expect(rowsOf(proof)).toEqual({ crossings: 400, piers: 0, notices: 0 });
     expect(readFileSync(join(folder, 'xtrabackup_checkpoints'), 'utf8')).toBe(before);
   });
 
@@ -77,6 +78,22 @@ describe('a backup of mariabackup', () => {
     rmSync(join(unpack('lacking'), 'ferry', 'crossings.ibd'));
     expect(await bench.probe({ ...probe, at: at('lacking'), level: 'restored' })).toMatchObject({ outcome: 'fail' });
     expect(readdirSync(at('data', 'scratch'))).toEqual([]);
+  });
+
+  it('warns of a data file that has lost its table', async () => {
+    rmSync(join(unpack('nameless'), 'ferry', 'piers.frm'));
+    const { proof } = await proveOnce({}, at('nameless'));
+    expect(proof.outcome).toBe('warn');
+    expect(proof.summary).toContain('1 table has a data file and no .frm file, and did not come back: ferry.piers.');
+  });
+
+  it.each([
+    ['without the files of InnoDB', "--exclude='ib*' --exclude=backup-my.cnf .", 'Data folder of MariaDB or MySQL'],
+    ['of one database', 'ferry', 'Table files of MariaDB or MySQL'],
+  ])('is not proven as a tar %s', async (name, members, title) => {
+    execFileSync('sh', ['-c', `tar -cf "$0.tar" -C "$0" ${members}`, unpack(name)]);
+    const { proof } = await proveOnce({}, at(`${name}.tar`));
+    expect([proof.outcome, proof.tree?.parts.map((part) => part.title)]).toEqual(['unknown', [title]]);
   });
 
   it('is not judged with the programs of another series', async () => {

@@ -35,7 +35,12 @@ const KINDS_INSIDE = ENGINES.flatMap((engine) => {
   return mark === undefined ? [] : [{ kind: { engine }, mark }];
 });
 
-const marksOf = ({ engine }: { engine: BackupEngine | null }): Marks => (engine === null ? {} : FORMATS[engine].marks);
+type FolderKind = Omit<JoinedFolder['folder'], 'marks'>;
+
+const rankOf = ({ engine, unopened }: FolderKind): number =>
+  Number(engine !== null) + Number(unopened?.isLoosePiece === undefined);
+const marksOf = ({ engine, unopened }: FolderKind): Marks =>
+  engine === null ? (unopened?.marks ?? {}) : FORMATS[engine].marks;
 
 /** @param at what was named */
 export function joinFolders(all: readonly PlacedFile[], at: string, options: JoinOptions = {}): JoinedItem[] {
@@ -48,6 +53,11 @@ export function joinFolders(all: readonly PlacedFile[], at: string, options: Joi
   }
   const owners = [...folders.values()].filter(({ folder }) => marksOf(folder).ownsInnerFolders === true);
   for (const root of folders.keys()) if (owners.some((owner) => root.startsWith(`${owner.at}/`))) folders.delete(root);
+  for (const [root, { folder }] of folders) {
+    if (folder.unopened?.isLoosePiece === undefined) continue;
+    const isInside = [...root.matchAll(/\//gu)].some(({ index }) => folders.has(root.slice(0, index)));
+    if (isInside || !folder.unopened.isLoosePiece(folder.marks)) folders.delete(root);
+  }
   if (folders.size === 0) return [...files];
   const loose = files.filter((file) => {
     const around = [...file.at.matchAll(/\//gu)]
@@ -78,7 +88,8 @@ function findMarkedFolders(
     // one database of a mongodump can be named alone
     const root = marksOf(kind).members !== undefined && isNamed(parent) && !isNamed(found) ? parent : found;
     // a backup of mariabackup also has the files of a data folder, and the kind that can be opened counts
-    if (kind.engine !== null && folders.get(root)?.folder.engine === null) folders.delete(root);
+    const before = folders.get(root);
+    if (before !== undefined && rankOf(kind) > rankOf(before.folder)) folders.delete(root);
     const item = folders.get(root) ?? { at: root, size: 0, mtimeMs: 0, folder: { ...kind, marks: [] } };
     item.folder.marks.push(file.at);
     folders.set(root, item);

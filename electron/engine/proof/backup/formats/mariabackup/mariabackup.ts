@@ -1,9 +1,10 @@
 /** `mariabackup`: a full backup as a folder or a stream. A copy is prepared by mariabackup, started, and its tables are checked. */
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { EngineError } from '../../../../../contract/errors.ts';
 import { countOf, formatBytes } from '../../../../../contract/wording.ts';
-import { isFolder, tryReadText } from '../../../../base/files/file-access.ts';
+import { isFolder, listFiles, tryReadText } from '../../../../base/files/file-access.ts';
+import { toSlashes } from '../../../../base/platform/paths.ts';
 import { findProgramPath } from '../../../../base/tool/find-program.ts';
 import { mariaDbLaptopFault } from '../../../examine/laptop-faults.ts';
 import { InconclusiveError, type ProbeContext, QueryFailed } from '../../../examine/probe.ts';
@@ -16,9 +17,11 @@ import {
   type ScratchMariaDb,
   startScratchMariaDb,
 } from '../../contents/mariadb/scratch-mariadb.ts';
+import { findStoredTables } from '../../contents/mariadb/table-files.ts';
+import { listSome } from '../../contents/list-some.ts';
 import { runAsAccount } from '../../contents/postgres/account.ts';
 import { FaultError } from '../../fault.ts';
-import { type FileFormat, notListed, RestoreFailed } from '../../format.ts';
+import { type FileFormat, notListed, type RestoredBackup, RestoreFailed } from '../../format.ts';
 import { levelProven, levelUnprovable } from '../../levels/ladder.ts';
 import { chooseDatabase } from '../mysqldump/restore-text.ts';
 import { readFacts, writeFiles } from './backup-files.ts';
@@ -79,11 +82,18 @@ export const mariabackup: FileFormat = {
     try {
       // An added image is passed over: the server has to be the one that came with this mariabackup.
       const { dataDir: _, ...host } = context;
-      const server = await startScratchMariaDb(host, context.scratchDir, { fill: prepareCopy(path, program, context) });
+      let lost: Pick<RestoredBackup, 'warning'> = {};
+      const fill: FillDataFolder = async (account, folders) => {
+        const options = await prepareCopy(path, program, context)(account, folders);
+        lost = describeLostTables(folders.dataDir);
+        return options;
+      };
+      const server = await startScratchMariaDb(host, context.scratchDir, { fill });
       scratch = server;
       const checked = await checkTables(server, context);
       const inside = await chooseDatabase(server, database, context);
       return {
+        ...lost,
         query: (sql) => server.query(sql, inside),
         stop: () => server.stop(),
         exported: exportMariaDb(server, context, { database: inside, isNamed: true }),
@@ -146,6 +156,16 @@ const prepareCopy =
       );
     return layout.map((line) => `--${line}`);
   };
+
+/** The server knows a table only by its .frm file, and says nothing of rows that have none. */
+function describeLostTables(dataDir: string): Pick<RestoredBackup, 'warning'> {
+  const { undescribed } = findStoredTables(listFiles(dataDir).map(({ path }) => toSlashes(relative(dataDir, path))));
+  if (undescribed.length === 0) return {};
+  const names = listSome(undescribed.map((table) => table.replace('/', '.')));
+  return {
+    warning: `${countOf(undescribed.length, 'table has', 'tables have')} a data file and no .frm file, and did not come back: ${names}. Check that all files of the backup are copied`,
+  };
+}
 
 /** @returns how many were checked @throws RestoreFailed */
 async function checkTables(scratch: ScratchMariaDb, context: ProbeContext): Promise<number> {
