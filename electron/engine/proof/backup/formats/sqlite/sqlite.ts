@@ -5,6 +5,7 @@ import { levelProven, levelUnprovable } from '../../levels/ladder.ts';
 import { askSqlite, faultText, restoreSqlite } from './ask-sqlite.ts';
 import { copySqliteFiles } from './sqlite-copy.ts';
 import { checkSqliteHeader, usesWriteAheadLog } from './sqlite-header.ts';
+import { hasLostCommits } from './sqlite-log.ts';
 import { createTemporaryFolder, removeAfter } from '../../../../base/tool/temporary-folder.ts';
 import { faultDamaged, faultEmpty } from '../../fault.ts';
 import { SQLITE_TABLES } from '../../contents/content.ts';
@@ -42,7 +43,7 @@ export const sqlite: FileFormat = {
   },
 
   restore: async (path, context) => ({
-    ...describeMissingLog(path),
+    ...(existsSync(`${path}-wal`) ? await describeLog(path, context.signal) : describeMissingLog(path)),
     ...(await restoreSqlite(context, 'as a copy', async (folder) => ({
       copy: copySqliteFiles(path, folder),
       advice: COPY_SAFELY,
@@ -50,9 +51,17 @@ export const sqlite: FileFormat = {
   }),
 };
 
+async function describeLog(path: string, signal: AbortSignal): Promise<Pick<RestoredBackup, 'warning'>> {
+  if (!(await hasLostCommits(`${path}-wal`, signal))) return {};
+  return {
+    warning:
+      'Its -wal file is damaged, so SQLite has left out the changes after the damage. Make the copy with: sqlite3 FILE ".backup COPY"',
+  };
+}
+
 /** A copy by `.backup` looks the same as one that was copied without its log. Only a file `-shm` shows that the database was open. */
 function describeMissingLog(path: string): Pick<RestoredBackup, 'warning' | 'note'> {
-  if (!usesWriteAheadLog(path) || existsSync(`${path}-wal`)) return {};
+  if (!usesWriteAheadLog(path)) return {};
   return existsSync(`${path}-shm`)
     ? { warning: `Its -shm file is there, but the -wal file with the newest changes is missing. ${COPY_SAFELY}` }
     : {
