@@ -10,6 +10,7 @@ import { trackProgress } from '../backup/track-progress.ts';
 import { type Comparing, proveAndCompare } from '../backup/prove-and-compare.ts';
 import type { BackupResult, Counting } from '../backup/prove-backup.ts';
 import { backupTitle } from '../backup/copies/detect-content.ts';
+import { FORMATS } from '../backup/formats.ts';
 import { withStoredCredentials } from '../backup/sources/s3/stored-credentials.ts';
 import { isProven } from '../../../contract/nightly.ts';
 import { excuseServersOwn } from '../backup/contents/servers-own.ts';
@@ -45,6 +46,12 @@ export async function restoreCopy(request: ProofRequest, copy: DatedCopy, given:
       : await withStoredCredentials(probe, context, (withKeys) =>
           proveAndCompare(probe, withKeys, counting, comparingOf(request)),
         );
+  // Tables without units are shown in those of the newest copy, which may be of another kind.
+  if (!('outcome' in probe) && probe.engine !== request.backup.engine)
+    found.tables = found.tables.map((table) => ({
+      ...table,
+      units: table.units ?? FORMATS[probe.engine].content.units,
+    }));
   const mayBeExcused = request.isBesideData === true && !hasRows && !('outcome' in probe);
   const result = mayBeExcused ? { ...found, ...excuseServersOwn(found, copy.name) } : found;
   const { outcome } = result;

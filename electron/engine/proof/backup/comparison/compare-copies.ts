@@ -18,7 +18,7 @@ interface Found {
 
 export function compareCopies(before: CountedCopy, now: CountedCopy): Omit<Comparison, 'id' | 'is_accepted'> {
   const found: Found = { changes: [], totals: [] };
-  compareParts(before.counts, now.counts, [], found);
+  compareParts(inShapeOf(now.counts, before.counts), inShapeOf(before.counts, now.counts), [], found);
   const changes = found.changes.slice(0, MOST_CHANGES);
   const changed = changes.flatMap(({ count }) => (count === undefined ? [] : [{ ...count, is_warning: true }]));
   const totals = found.totals.filter(({ title }) => !changed.some((one) => one.title === title));
@@ -27,6 +27,18 @@ export function compareCopies(before: CountedCopy, now: CountedCopy): Omit<Compa
     before: { name: before.name, made_at: new Date(before.madeMs).toISOString() },
     changes: changes.map(({ kind, path, text }) => ({ kind, path, text })),
     counts: [...changed, ...totals.slice(0, MOST_TOTALS), size],
+  };
+}
+
+/** A zip that holds only a database is proven as that database. Beside a copy that holds more, it is an archive with one part. */
+function inShapeOf({ files, parts }: Counts, copy: Counts): Counts {
+  const { database } = copy;
+  const part = parts.find((one) => one.database !== undefined && one.database.units.item === database?.units.item);
+  if (files === undefined || part === undefined) return copy;
+  return {
+    name: copy.name,
+    files: { ...files, folders: [], settings: [], sampled: 0 },
+    parts: [{ ...copy, name: part.name }],
   };
 }
 

@@ -7,6 +7,7 @@ import { openPromise, type Entry, type ZipFile } from 'yauzl';
 import { errorMessage } from '../../../base/platform/attempt.ts';
 import { InconclusiveError } from '../../examine/probe.ts';
 import { isCompanionFile } from '../../../base/files/is-companion-file.ts';
+import { mayBeSettings } from '../contents/settings-files.ts';
 import { ContentFault } from './content-fault.ts';
 
 /** Of the names in a zip with several, as many as a line can say. */
@@ -28,14 +29,15 @@ export async function* unpackZip(path: string): AsyncGenerator<Buffer> {
   }
 }
 
-/** Whether the zip is only the compression of one file, with a few notes beside it. One that is cut off counts as such. */
+/** Whether the zip is only the compression of one file, with a few notes and no settings beside it. One that is cut off counts as such. */
 export async function wrapsOneFile(path: string): Promise<boolean> {
   let zip: ZipFile | undefined;
   try {
     zip = await openOrFault(path);
     if (zip.entryCount > MOST_WRAPPED) return false;
-    onlyBackup(await filesIn(zip));
-    return true;
+    const files = await filesIn(zip);
+    onlyBackup(files);
+    return !files.some(({ fileName, uncompressedSize }) => mayBeSettings({ name: fileName, size: uncompressedSize }));
   } catch (thrown) {
     return thrown instanceof ContentFault && thrown.kind === 'cut-off';
   } finally {
