@@ -32,6 +32,8 @@ export interface RestoredFiles {
   readonly list: readonly RestoredFile[];
   /** Symbolic links, with their targets. */
   links(): ReadonlyMap<string, string>;
+  /** Those without a file are among them, if the backup records them. */
+  folders(): Iterable<string>;
   /** The first bytes of a file; null where they are not at hand. */
   head(name: string): Buffer | null;
   /** The first bytes of some hundred files that are spread over all. */
@@ -52,6 +54,7 @@ export function filesInFolder(folder: string): RestoredFiles {
     list,
     head,
     links: () => linksBelow(folder, ''),
+    folders: () => foldersBelow(folder, ''),
     sample() {
       const large = list.filter(({ size }) => size >= SMALLEST_SAMPLED);
       const step = Math.ceil(large.length / MOST_SAMPLED);
@@ -68,4 +71,12 @@ function linksBelow(root: string, folder: string, found = new Map<string, string
     if (entry.isSymbolicLink()) found.set(name, attempt(() => readlinkSync(join(root, name))) ?? '');
   }
   return found;
+}
+
+function* foldersBelow(root: string, folder: string): Generator<string> {
+  for (const entry of attempt(() => readdirSync(join(root, folder), { withFileTypes: true })) ?? []) {
+    if (!entry.isDirectory()) continue;
+    yield `${folder}${entry.name}`;
+    yield* foldersBelow(root, `${folder}${entry.name}/`);
+  }
 }

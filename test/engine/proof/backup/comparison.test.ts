@@ -25,7 +25,14 @@ async function archive(folders: Record<string, number>, parts: Counts[] = []): P
       Array.from({ length: count }, (_, n) => ({ name: `${folder}/${n}.txt`, size: 9, mtimeMs: 0 })),
     )
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
-  const listOnlyStandIn = { list, links: () => new Map(), head: () => null, sample: () => [], onDisk: async () => '' };
+  const listOnlyStandIn = {
+    list,
+    links: () => new Map(),
+    folders: () => [],
+    head: () => null,
+    sample: () => [],
+    onDisk: async () => '',
+  };
   return { name: '', parts, files: await measureFiles(listOnlyStandIn, [], Buffer.alloc(32)) };
 }
 

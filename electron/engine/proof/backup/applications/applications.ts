@@ -120,6 +120,7 @@ export const APPLICATIONS: readonly Application[] = [
     source: 'read',
     layouts: [
       { file: /wp-content\/(?:uploads|themes|plugins)\//u },
+      { file: /wp-includes\/version\.php$/u },
       // UpdraftPlus
       { file: /uploads\//u, copy: /backup_.+-uploads\d*\.zip/u },
     ],

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { BackupFault } from '../../../../contract/readiness.ts';
 import { countOf } from '../../../../contract/wording.ts';
 import { readAt, withFile } from '../../../base/files/file-access.ts';
-import type { RestoredFile, RestoredFiles } from '../../examine/restored-files.ts';
+import type { RestoredFiles } from '../../examine/restored-files.ts';
 import { commonFolder } from '../contents/count-files.ts';
 import { USERS_FOLDERS } from '../contents/users-folders.ts';
 import type { Application, Layout, Manifest } from './application.ts';
@@ -42,7 +42,9 @@ export const comparable = (name: string): string => name.normalize().toLowerCase
 
 /** @param copy the name of the archive that the files came from */
 export async function findLayouts(files: RestoredFiles, copy: string, signal: AbortSignal): Promise<FoundLayout[]> {
-  const telling = files.list.filter(({ name }) => TELLING.test(name));
+  // A folder that has lost all its files still shows whose it is.
+  const names = [...files.list.map(({ name }) => name), ...Array.from(files.folders(), (name) => `${name}/`)];
+  const telling = names.filter((name) => TELLING.test(name));
   const common = commonFolder(files.list);
   const found: FoundLayout[] = [];
   for (const application of APPLICATIONS)
@@ -73,10 +75,10 @@ export function isRebuilt(layouts: readonly FoundLayout[], name: string): boolea
 }
 
 /** A backup that somebody has uploaded is not this backup's. @returns each root with its telling file */
-function findRoots({ file }: Layout, telling: readonly RestoredFile[], common: string): Map<string, string> {
+function findRoots({ file }: Layout, telling: readonly string[], common: string): Map<string, string> {
   const pattern = atAnyLevel(file);
   const roots = new Map<string, string>();
-  for (const { name } of telling) {
+  for (const name of telling) {
     const index = name.search(pattern);
     if (index < 0 || roots.has(name.slice(0, index))) continue;
     const below = name.slice(0, index).slice(common.length);

@@ -77,6 +77,10 @@ export class StreamedFiles implements RestoredFiles {
     return this.#tree.symlinks;
   }
 
+  folders(): Iterable<string> {
+    return this.#tree.folders;
+  }
+
   sample(): Buffer[] {
     return this.#kept.sample();
   }
