@@ -46,6 +46,62 @@ it('an SQLite file that was open and lacks its log is a warning, and a safe copy
   expect(open.summary).toContain('the -wal file with the newest changes is missing');
 });
 
+describe('the log of an SQLite file', () => {
+  const rows = (count: number): string => `INSERT INTO sales SELECT randomblob(900) FROM generate_series(1, ${count});`;
+  function copyOpen(name: string, ...statements: string[]): string {
+    const lines = ['PRAGMA journal_mode=WAL;', 'CREATE TABLE sales(n);', rows(1), 'PRAGMA wal_checkpoint(TRUNCATE);'];
+    const input = [...lines, ...statements, `.shell cp ${name}.db ${name}.db-wal ${name}/`].join('\n');
+    shell(`mkdir ${name}; echo '${input}' | sqlite3 ${name}.db`);
+    return `${name}/${name}.db`;
+  }
+
+  it.each([0, 3])('is a warning if its block %i is lost', async (block) => {
+    const copy = copyOpen(`holed${block}`, rows(100), rows(100));
+    shell(`dd if=/dev/zero of=${copy}-wal bs=4096 seek=${block} count=1 conv=notrunc`);
+    const proof = await prove(copy);
+    expect([proof.outcome, proof.tables[0]?.rows]).toEqual(['warn', 1]);
+    expect(proof.summary).toContain('Its -wal file is damaged');
+  });
+
+  it.each([
+    ['an earlier round', [rows(100), 'PRAGMA wal_checkpoint(RESTART);', rows(1)]],
+    ['a rollback', ['PRAGMA cache_size=2;', 'BEGIN;', rows(300), 'ROLLBACK;', rows(1)]],
+  ])('may end with the frames of %s', async (name, statements) => {
+    expect((await prove(copyOpen(name.replaceAll(' ', '-'), ...statements))).outcome).toBe('pass');
+  });
+});
+
+it('a zip of one database warns when its settings are gone, and not when they are new', async () => {
+  shell(`sqlite3 notes.db 'CREATE TABLE notes AS SELECT 1'; echo KEY=1 > .env
+    zip -q with.zip notes.db .env; zip -q without.zip notes.db`);
+  const [lost, gained] = [
+    await proveIn(place, '--compare', 'with.zip', 'without.zip'),
+    await proveIn(place, '--compare', 'without.zip', 'with.zip'),
+  ];
+  expect(lost.proofs[1]?.comparison?.changes.map(({ text }) => text)).toEqual([
+    'The settings or key file .env is gone.',
+  ]);
+  expect([lost.outcome, gained.outcome]).toEqual(['warn', 'pass']);
+});
+
+it('the empty folder for the files of an application is a warning, also after a restore', async () => {
+  shell(`mkdir -p blog/wp-content/uploads; sqlite3 blog/blog.db "CREATE TABLE wp_posts(a); CREATE TABLE wp_options(a);
+    CREATE TABLE wp_postmeta AS SELECT '_wp_attached_file' meta_key, value || '.jpg' meta_value FROM generate_series(1, 4)"
+    tar -cf blog.tar blog`);
+  for (const proof of [await prove('blog.tar'), await prove('blog.tar', '--full-size', '1GB')])
+    expect([proof.outcome, proof.summary]).toEqual([
+      'warn',
+      expect.stringContaining('4 attachments have a row and no file'),
+    ]);
+});
+
+it('a split, encrypted archive without its last piece names no secret', async () => {
+  shell(`mkdir pieces; echo lantern > words; head -c 30000 /dev/urandom > noise
+    tar -c noise | openssl enc -aes-256-cbc -pbkdf2 -pass file:words | head -c 20008 | split -b 10004 -d - pieces/site.tar.enc.`);
+  const proof = await prove('pieces', '--passphrase-file', 'words');
+  expect([proof.outcome, proof.summary.includes('backup_key')]).toEqual(['fail', false]);
+});
+
 it.each([
   ['nightly copies that stopped', [20, 21, 22], 'warn'],
   ['nightly copies that are a few days late', [5, 6, 7], 'pass'],

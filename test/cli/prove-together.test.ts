@@ -71,8 +71,10 @@ describe('in one backup', () => {
     shell(`sqlite3 bare.db "CREATE TABLE scans(file_path text); INSERT INTO scans SELECT value || '.pdf' FROM generate_series(1, 4)"
       tar -cf bare.tar bare.db`);
     const { proof } = await prove('bare.tar');
+    expect(proof.outcome).toBe('pass');
     expect(proof.tree?.parts.at(-1)).toMatchObject({
-      outcome: 'pass',
+      title: 'not compared',
+      outcome: 'unknown',
       summary: 'The files for 4 entries of scans.file_path are not among those that were opened.',
     });
   });
@@ -95,6 +97,7 @@ describe('across the backups of a folder', () => {
       'warn',
       [['app.db', 'warn']],
     ]);
+    expect((await place.run('prove', 'nas', '--no-save')).stdout).toContain('2 of 2 backups passed, 1 with a warning.');
     const listed = z
       .object({ proofs: z.array(BackupProof) })
       .parse((await place.run('prove', '--list', '--json')).json());

@@ -178,7 +178,8 @@ async function judgeAndKeep(
       ({ runbook, from }) => [runbook.proof, ...runbook.other_proofs][from.indexOf(first)] ?? [],
     );
     // Saving has proven the newest copy again. That stands neither for a copy that somebody chose, nor for a fault between backups.
-    const saysMore = first.choice.by !== 'newest' || together?.nodes.some(({ outcome }) => outcome !== 'pass') === true;
+    const hasFault = together?.nodes.some(({ outcome }) => outcome === 'warn' || outcome === 'fail') === true;
+    const saysMore = first.choice.by !== 'newest' || hasFault;
     if (again === undefined || saysMore) results.proofs.push(together?.proof ?? first);
     if (again !== undefined) results.proofs.push(again);
     if (first.runbook === null) offerStarter(session, again ?? first);
@@ -238,7 +239,9 @@ function conclude(
     ...(runbooks.length === 0 ? {} : { runbooks }),
     ...(unsaved.length === 0 ? {} : { unsaved }),
   });
-  if (outcomes.length > 1) terminal.line(`${good} of ${outcomes.length} backups passed.`);
+  const warned = outcomes.filter((one) => one === 'warn').length;
+  if (outcomes.length > 1)
+    terminal.line(`${good} of ${outcomes.length} backups passed${warned === 0 ? '' : `, ${warned} with a warning`}.`);
   if (good < proofs.length || runbooks.some(({ rehearsal }) => rehearsal?.ok === false)) return EXIT.bad;
   const [first] = [...errors, ...unsaved];
   return first === undefined ? EXIT.good : exitStatusOf(first.error.code);

@@ -2,6 +2,7 @@
 import type { Probe } from '../../../contract/check.ts';
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
+import { toSentence } from '../../../contract/wording.ts';
 import { errorCode, errorMessage } from '../../base/platform/attempt.ts';
 import { InconclusiveError, isNotTheBackupsFault, type ProbeContext, unknown } from './probe.ts';
 
@@ -16,7 +17,11 @@ export async function guardProbe(
     finding = await examine();
   } catch (thrown) {
     finding = findingOf(thrown, context.signal);
-    if (isNotTheBackupsFault(kind, finding.evidence)) finding.summary += ' This is not a fault of the backup.';
+    const meaning =
+      finding.evidence['reason'] === 'unsupported'
+        ? 'It is not known whether the backup is sound.'
+        : 'This is not a fault of the backup.';
+    if (isNotTheBackupsFault(kind, finding.evidence)) finding.summary = `${toSentence(finding.summary)} ${meaning}`;
   }
   return { ...finding, summary: context.redactor.text(finding.summary), evidence: masked(finding.evidence, context) };
 }

@@ -57,7 +57,7 @@ export async function detectOtherContent(
   if (bytes.length === 0)
     return isWrapped
       ? faultEmpty(
-          'the backup is empty: nothing was compressed into the file. This happens when the program before `| gzip` fails',
+          'the file is empty: nothing was compressed into it. This happens when the program before `| gzip` fails',
         )
       : null;
   const encoding = wideText(bytes);

@@ -51,7 +51,7 @@ export async function identifyCopy(
       return faultyContent(faultCutOff('the dump is cut off: its table of contents (toc.dat) is missing'));
     return { ...UNKNOWN_CONTENT, engine: folder.engine, title: backupTitle(folder.engine) };
   }
-  if (copy.size === 0) return faultyContent(faultEmpty('the backup is empty: 0 bytes'));
+  if (copy.size === 0) return faultyContent(faultEmpty('the file is empty: 0 bytes'));
   const { split } = copy;
   if (split?.isSpannedZip === true && split.fault === null) return unopenedContent(SPANNED_ZIP);
   if (split === undefined) return identifyFile(copy, place, { ...context, passwordSecret: secret }, secret);
@@ -106,7 +106,7 @@ function identifyBeginning(
       const isEmpty = (statSync(to, { throwIfNoEntry: false })?.size ?? 0) === 0;
       if (isEmpty && opened.ok !== true) continue;
       const inside = isEmpty
-        ? faultyContent(faultEmpty('the backup is empty: nothing was encrypted into the file'))
+        ? faultyContent(faultEmpty('the file is empty: nothing was encrypted into it'))
         : await detectContent(to, context);
       // with a wrong passphrase or wrong options, openssl gives noise
       if (program !== 'openssl' || isEmpty || inside.engine !== null || detectCompression(firstBytes(to)) !== null)

@@ -7,6 +7,7 @@ import type { SecretHandle } from '../../../base/secrets/secret.ts';
 import { tryGpg } from '../../examine/prove-by-gpg.ts';
 import { requireProgram } from '../../examine/run-program.ts';
 import { levelFailed, levelProven, type LevelResult } from '../levels/ladder.ts';
+import { BACKUP_SECRET } from '../probe-for.ts';
 
 type Cipher = NonNullable<ProbeOf<'backup'>['cipher']>;
 
@@ -38,9 +39,11 @@ export async function decryptSealedBackup(
       'not-decrypted',
       `The decryption gave no result: ${fault.undecided}. The key and the backup may both be good.`,
     );
+  // A person who gave the key to a command has never seen the name that it has here.
+  const tried = name === BACKUP_SECRET ? '' : ` (tried with the secret ${name})`;
   return fault === null
     ? levelProven(answer.kind, 'opened')
-    : levelFailed(answer.kind, { fault: 'wrong-key', detail: `${fault} (tried with the secret ${name})` });
+    : levelFailed(answer.kind, { fault: 'wrong-key', detail: `${fault}${tried}` });
 }
 
 /** A private key NAME that has a passphrase takes it from the secret NAME_passphrase. @returns why it did not open, or null */

@@ -32,12 +32,15 @@ export async function judgeTogether(
   const applications = APPLICATIONS.filter((one) =>
     [...own.layouts, ...own.databases].some(({ application }) => application === one),
   );
-  const otherRows = rows.filter((one) => one.rows.known === null).map(({ finding }) => finding);
+  const otherRows = rows.filter((one) => one.rows.known === null);
+  const compared = otherRows.filter(({ isCompared }) => isCompared).map(({ finding }) => finding);
+  const unseen = otherRows.filter(({ isCompared }) => !isCompared).map(({ finding }) => finding);
   const keys = own.keys.length > 0 ? own.keys : beside.flatMap((one) => one.keys);
   const key = await trySettingsKeys(keys, own.tokens, context);
   return [
     ...applications.map((one) => judgeApplication(one, own, beside, rows)),
-    ...(otherRows.length === 0 ? [] : [toJudged('Rows and files', 'compared', otherRows)]),
+    ...(compared.length === 0 ? [] : [toJudged('Rows and files', 'compared', compared)]),
+    ...(unseen.length === 0 ? [] : [toJudged('Files that rows name', 'not compared', unseen, ['unknown'])]),
     ...(key === null ? [] : [toJudged('Key and database', 'compared', [key])]),
   ];
 }
@@ -77,7 +80,7 @@ export function withProblems(result: ProbeResult, problems: readonly Finding[]):
   return backupFailed(failed.fault, `The files came back, but the backup is not complete. ${text}`, evidence);
 }
 
-/** @param ofParts what became of the parts that it speaks of; they have changed the outcome of the proof already */
+/** @param ofParts what became of the things that it speaks of; this shows in the node, and is no further problem of the proof */
 function toJudged(name: string, title: string, findings: readonly Finding[], ofParts: ProofOutcome[] = []): Judged {
   const sorted = findings.toSorted((a, b) => WORST_FIRST.indexOf(a.outcome) - WORST_FIRST.indexOf(b.outcome));
   const outcome = WORST_FIRST.find((one) => ofParts.includes(one) || sorted[0]?.outcome === one) ?? 'pass';

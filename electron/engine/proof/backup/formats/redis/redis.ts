@@ -52,7 +52,7 @@ export const redis: FileFormat = {
     if (/\xfa(?:\x0caof-preamble|\x08aof-base)\xc0\x01/u.test(head))
       throw new InconclusiveError(
         'unsupported',
-        'This is the beginning of an append-only file of Redis, without the changes since. Make a snapshot with: redis-cli --rdb dump.rdb',
+        'This is the beginning of an append-only file of Redis, and Blackstart cannot read the changes since. Make a snapshot with "redis-cli --rdb dump.rdb", and prove that.',
       );
     const end = END.exec(readText(path, Math.max(0, size - END_BYTES), END_BYTES));
     if (end === null) return notListed(faultCutOff('the snapshot is cut off: its end mark is missing'), 'end mark');
