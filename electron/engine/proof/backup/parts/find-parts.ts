@@ -136,20 +136,26 @@ function chooseParts(restored: RestoredFiles, root: string, layouts: readonly Fo
     const isNear = depth <= NEAR_TOP || hasWord;
     if (item.folder !== undefined && isOfWorkingCopy(item.name))
       return isNear ? [{ ...found, isOwn: false, named }] : [];
-    // What `restic --stdin` or a pipe into tar has stored need not have any ending.
-    const isAlone = items.length === 1 && (hasBackupName(item.name) || !posix.basename(item.name).includes('.'));
     const isDatabase = (rank < MOST_SNIFFED || named !== null || hasWord) && looksLikeDatabase(item, restored);
     const isRepository = repositoryOf(item.folder?.engine) !== null;
-    const isFarDump = farDumps.has(item.name) && !isSourceCode(item.name);
+    const { isFarDump, isMainDump } = weighFarDump({ ...found, named }, farDumps);
     const isOwn =
-      isAlone ||
-      (isFarDump && named === 'dump' && found.share >= REAL_SHARE) ||
+      isAlone(item, items.length) ||
+      isMainDump ||
       (isRepository && isNear) ||
       (named === 'archive' ? hasWord || (depth === 1 && !isCollection) : isNear && (named !== null || isDatabase)) ||
       (hasWord && (hasBackupName(item.name) || item.folder !== undefined));
-    if (!isOwn && !isDatabase && !isRepository && !isFarDump) return [];
-    return [{ ...found, isOwn, named }];
+    return [isOwn, isDatabase, isRepository, isFarDump].includes(true) ? [{ ...found, isOwn, named }] : [];
   });
+}
+
+/** What `restic --stdin` or a pipe into tar has stored need not have any ending. */
+const isAlone = ({ name }: Item, count: number): boolean =>
+  count === 1 && (hasBackupName(name) || !posix.basename(name).includes('.'));
+
+function weighFarDump({ name, named, share }: Pick<FoundPart, 'name' | 'named' | 'share'>, all: ReadonlySet<string>) {
+  const isFarDump = all.has(name) && !isSourceCode(name);
+  return { isFarDump, isMainDump: isFarDump && named === 'dump' && share >= REAL_SHARE };
 }
 
 function nameSays({ name, size, folder, split }: Item, files: RestoredFiles): FoundPart['named'] {

@@ -65,9 +65,7 @@ async function openPart(
   const { secret = BACKUP_SECRET } = opener;
   const kind = await identifyCopy(found, THIS_LAPTOP, context, secret);
   const { engine, title, cipher } = kind;
-  const isKnown = engine !== null || kind.advice !== undefined || kind.needs !== undefined;
-  const isReported = found.isOwn ? found.named !== null : kind.fault !== undefined;
-  if (!isKnown && !isReported && found.layout === undefined) return null;
+  if (!isReported(found, kind)) return null;
   if (opener.depth >= DEEPEST)
     return notOpened(found, unknown('too-deep', `Blackstart opens at most ${DEEPEST} archives inside each other.`));
   if (opener.opened.count >= MOST_PARTS)
@@ -91,6 +89,12 @@ async function openPart(
     parts.push(isLocked ? notOpened(found, hasOwnKey(), title) : part);
   }
   return parts;
+}
+
+/** Far from the top, a name alone makes no part: the bytes must show a format or a fault. */
+function isReported({ isOwn, named, layout }: FoundPart, { engine, advice, needs, fault }: IdentifiedCopy): boolean {
+  const isKnown = engine !== null || advice !== undefined || needs !== undefined;
+  return isKnown || layout !== undefined || (isOwn ? named !== null : fault !== undefined);
 }
 
 /** An application writes its own parts in a format that is known, so one of no format is damaged. */
