@@ -7,7 +7,7 @@ const ROOMS = {
   runbooks: 'format kit own-runbooks authoring starters',
   escrow: '',
   proof: 'servers examine backup readiness prove application',
-  recovery: 'incident comms tabletop run/rules run/steps run/manager',
+  recovery: 'incident comms copies tabletop run/rules run/steps run/unplanned run/manager',
   reports: 'signed-pages run-report imported-runs replicate',
   console: 'installation data-folder runbook-from-proof nightly drill home cover year tasks window',
 };

@@ -5,6 +5,7 @@ import { builtInsOf } from '../engine/console/data-folder/run-readiness-checks.t
 import { resolveParams } from '../engine/runbooks/format/params.ts';
 import type { Session } from './session.ts';
 import type { ParamQuestion } from '../contract/run-methods.ts';
+import { withOpenValues } from '../engine/runbooks/format/system/open-values.ts';
 
 /**
  * The values of `--param`, with paths made absolute. Only these start at the caller's folder: a default or a pattern starts at the
@@ -16,7 +17,10 @@ export function readGivenParams(
   mode: Mode,
   given: Readonly<Record<string, string>> = {},
 ): Record<string, string> {
-  const { questions } = resolveParams(runbook, given, mode, { builtIns: builtInsOf(writer(), runbook), base: io.cwd });
+  const { questions } = resolveParams(mode === 'live' ? withOpenValues(runbook) : runbook, given, mode, {
+    builtIns: builtInsOf(writer(), runbook),
+    base: io.cwd,
+  });
   const named = questions.filter(({ name }) => name in given);
   requireValidParams(named);
   const paths = named.filter(({ type }) => type === 'file' || type === 'directory');

@@ -36,6 +36,16 @@ import { type CommandRunner, CliCommand, descendants } from './cli-command.ts';
 import { optionDescription } from './command-tree.ts';
 import { usageError } from './usage-error.ts';
 
+/** In the order of the help. */
+const GROUPS = {
+  'The first day:': [proveCommand, statusCommand, runCommand, drillCommand, windowCommand],
+  'Systems:': [runbookCommand, readyCommand, coverCommand, timerCommand, examplesCommand],
+  'Recover:': [resumeCommand, abortCommand, takeoverCommand, restoreCommand, incidentCommand, outageCommand],
+  'Keys:': [escrowCommand, vaultCommand],
+  'Reports:': [reportCommand, runsCommand, findingCommand, recordCommand, replicateCommand],
+  'This laptop:': [peopleCommand, kitCommand, setupCommand, completionCommand, manualCommand],
+};
+
 export function buildProgram(runAction: CommandRunner): Command {
   const program = new CliCommand('blackstart')
     .description('The offline recovery console: prove readiness, recover against the clock, keep the record.')
@@ -52,38 +62,9 @@ export function buildProgram(runAction: CommandRunner): Command {
       (dir: string, all: string[]) => [...all, dir],
       [],
     );
-  for (const make of [
-    proveCommand,
-    restoreCommand,
-    runbookCommand,
-    readyCommand,
-    coverCommand,
-    runCommand,
-    resumeCommand,
-    abortCommand,
-    takeoverCommand,
-    runsCommand,
-    statusCommand,
-    reportCommand,
-    recordCommand,
-    peopleCommand,
-    outageCommand,
-    incidentCommand,
-    kitCommand,
-    vaultCommand,
-    escrowCommand,
-    drillCommand,
-    findingCommand,
-    replicateCommand,
-    timerCommand,
-    examplesCommand,
-    windowCommand,
-    setupCommand,
-    completionCommand,
-    manualCommand,
-  ]) {
-    program.addCommand(make());
-  }
+  for (const [heading, makers] of Object.entries(GROUPS))
+    for (const make of makers) program.addCommand(make().helpGroup(heading));
+  program.commandsGroup('This laptop:').helpCommand(true);
   for (const command of descendants(program)) finish(command, runAction);
   return program;
 }

@@ -19,6 +19,7 @@ import { printLines, printResult, formatStepLines } from './run-text.ts';
 import type { Session } from './session.ts';
 import type { Terminal } from './terminal.ts';
 import { isFinalRunStatus } from '../contract/run/final-status.ts';
+import { askToClose } from './run-in-terminal/closing.ts';
 
 interface RunInTerminalOptions {
   answers?: string;
@@ -81,6 +82,7 @@ export async function runInTerminal(
         given: { path: file ?? null, answers },
         isAsked,
       });
+    if (isAsked && file === undefined) await endOutage(session, folder, folder.runs.view(live.id));
     return outcome.exit;
   } finally {
     process
@@ -89,6 +91,26 @@ export async function runInTerminal(
       .removeListener('SIGHUP', interrupt);
     unwatch();
   }
+}
+
+/** Once the last system of an outage is recovered, the person who is there closes it. */
+async function endOutage(
+  session: Session,
+  folder: DataFolder,
+  { mode, state, incident, operator, runbook }: RunView,
+): Promise<void> {
+  if (mode !== 'live' || incident === undefined || operator === null) return;
+  const { total, closed } = folder.incidents.show(incident.id);
+  if (closed !== null) return;
+  if (state === 'aborted')
+    printCommand(session, 'The outage stays open. To start another attempt in it:', [
+      'run',
+      runbook.id,
+      '--mode',
+      'live',
+    ]);
+  if (state === 'succeeded' && total.recovered === total.of)
+    await askToClose(session, folder, incident.id, operator.name);
 }
 
 /** The person who was asked knows what is needed; everybody else is told, with the file that answers it. */

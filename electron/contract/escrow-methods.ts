@@ -12,7 +12,7 @@ import {
   VerificationPurpose,
   VerificationRecord,
 } from './escrow-register.ts';
-import { StepPath } from './run.ts';
+import { StepPath } from './run/step-path.ts';
 import { none, id } from './method-shapes.ts';
 
 export const ESCROW_METHODS = {

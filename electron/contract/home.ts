@@ -15,8 +15,24 @@ const DrillResult = z.object({
   rpo_target_s: z.number().nullable(),
   status: z.string(),
 });
-const SystemRow = z.object({
+/** Could it be recovered now? `probably`: its backups are proven, and its runbook was never tried. */
+export const Recoverable = z.enum(['down', 'no', 'unknown', 'probably', 'yes']);
+export type Recoverable = z.infer<typeof Recoverable>;
+
+export const SystemRow = z.object({
   system: z.string(),
+  /** Its system file's, else the title of its first runbook. */
+  title: z.string(),
+  recoverable: Recoverable,
+  /** In a few words, and why in a sentence or two. */
+  answer: z.string(),
+  because: z.string(),
+  /** As it was last measured, in a rehearsal or for real. */
+  takes_s: z.number().nullable(),
+  rto_s: z.number().nullable(),
+  /** The age of the newest proven copy; of several backups, the oldest of those. */
+  lost_s: z.number().nullable(),
+  rpo_s: z.number().nullable(),
   runbooks: z.array(z.string()),
   state: ReadinessState,
   why: z.string(), // one sentence

@@ -15,6 +15,8 @@ export const IncidentEvent = z.discriminatedUnion('type', [
     mode: IncidentMode,
     outage_at: Timestamp,
     declared_at: Timestamp,
+    /** The run whose start opened it. */
+    run: z.string().optional(),
   }),
   /** Said again of a runbook that is in already: its dependencies and its place are others from now on. `place` counts from 0. */
   defineEvent('incident.added', {
@@ -27,6 +29,8 @@ export const IncidentEvent = z.discriminatedUnion('type', [
     target_s: z.int().nullable(),
     /** From the start of a run to the service restored, as the critical path over budgets and measured times has it; null when nothing says. */
     expected_ms: z.int().nullable(),
+    /** A runbook of the same system whose attempt was given up for this one. */
+    replaces: Id.optional(),
   }),
   defineEvent('incident.outage-corrected', { ...of, ...OutageTimeChange.shape }),
   defineEvent('incident.removed', { ...of, runbook: Id, reason: z.string() }),

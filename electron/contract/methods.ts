@@ -12,7 +12,8 @@ import { OutageView } from './outage.ts';
 import { Person } from './record.ts';
 import { ReplicationProgress } from './replication.ts';
 import { CheckProgress, ReadinessReport } from './readiness.ts';
-import { RunView, StepPath } from './run.ts';
+import { RunView } from './run.ts';
+import { StepPath } from './run/step-path.ts';
 import { LintReport, Runbook, SignatureState } from './runbook.ts';
 import { Greeting, HomeView } from './home.ts';
 import { Typed, none, id, held } from './method-shapes.ts';
@@ -20,6 +21,7 @@ import { ESCROW_METHODS } from './escrow-methods.ts';
 import { PROVE_METHODS } from './prove-methods.ts';
 import { RECORD_METHODS } from './record-methods.ts';
 import { RUN_METHODS } from './run-methods.ts';
+import { SYSTEM_METHODS } from './system-view.ts';
 
 const RunbookRow = z.object({
   parts: z.array(z.object({ id: z.string(), title: z.string() })).optional(),
@@ -191,6 +193,7 @@ export const METHODS = {
   ...ESCROW_METHODS,
   ...PROVE_METHODS,
   ...RUN_METHODS,
+  ...SYSTEM_METHODS,
   ...RECORD_METHODS,
 } as const;
 export type MethodName = keyof typeof METHODS;

@@ -17,21 +17,14 @@ import {
   RecoveryTrigger,
 } from './report-facts.ts';
 import { ReportSignature, RevisionSignatures } from './report-signature.ts';
-import {
-  ApprovalView,
-  AttachmentView,
-  NoteView,
-  TimelineSpan,
-  StepPath,
-  StepStatus,
-  StepOrigin,
-  HandoverView,
-} from './run.ts';
+import { ApprovalView, AttachmentView, NoteView, TimelineSpan, StepStatus, StepOrigin, HandoverView } from './run.ts';
+import { StepPath } from './run/step-path.ts';
 import { SignatureState } from './runbook.ts';
 import { ExerciseView } from './tabletop/view.ts';
 import { Mode, ReadinessState, RunStatus } from './vocabulary.ts';
 import { TakeoverOrigin } from './run/summary.ts';
 import { OutageCorrection } from './outage-correction.ts';
+import { OutageSummary } from './outage-summary.ts';
 
 const Seconds = z.number().nullable();
 const Instant = z.string().nullable();
@@ -203,6 +196,8 @@ const ReportData = z.object({
       size: z.number().nullable(),
       level: z.string(),
       checked_at: Instant,
+      /** The number of the step that put this copy in place. Without it, the copy was only checked. */
+      restored_by: z.int().optional(),
     }),
   ),
   reconciliation: z.array(z.object({ what: z.string(), ok: z.boolean(), expected: z.string(), actual: z.string() })),
@@ -262,6 +257,8 @@ export const Report = z.object({
   blackstart_report: z.literal(1),
   generated_at: z.string(),
   generated_with: z.string(), // version of Blackstart: another one may draw the same report in another way
+  /** Of a live run: its whole outage, with the other attempts. Reports of earlier versions lack it. */
+  outage: OutageSummary.optional(),
   identity: Identity,
   scope: Scope,
   objectives: Objectives,

@@ -2,13 +2,16 @@
 import { z } from 'zod';
 import { HotWash, RecordedHotWash } from './after-action.ts';
 import { Person } from './record.ts';
-import { RunCommand, RunView, StepPath } from './run.ts';
+import { RunCommand, RunView } from './run.ts';
+import { StepPath } from './run/step-path.ts';
 import { InjectBlock, SignatureState } from './runbook.ts';
 import { IncidentMode, IncidentView } from './incident-view.ts';
 import { RunSummary } from './run/summary.ts';
 import { Mode, ReadinessState } from './vocabulary.ts';
 import { none, id } from './method-shapes.ts';
 import { OutageCorrectionRequest } from './outage-correction.ts';
+import { CopySlot } from './copies.ts';
+import { ClosingAnswers } from './closing.ts';
 
 /** A parameter as the Start screen asks for it. */
 export const ParamQuestion = z.object({
@@ -23,6 +26,23 @@ export const ParamQuestion = z.object({
 });
 export type ParamQuestion = z.infer<typeof ParamQuestion>;
 
+/** What a start would lead to. */
+export const StartOutlook = z.object({
+  copies: z.array(CopySlot),
+  expected_s: z.number().nullable(),
+  /** The first check that keeps it from being ready. */
+  doubt: z.string().nullable(),
+  /** The open one that a live run would join. `is_own`: this system is in it already, so its time holds. */
+  outage: z.object({ id: z.string(), outage_at: z.string(), is_own: z.boolean() }).nullable(),
+});
+export type StartOutlook = z.infer<typeof StartOutlook>;
+
+/** `ok` is null where it could not be tried. */
+export const PlaceTest = z.object({ title: z.string(), ok: z.boolean().nullable(), words: z.string() });
+export type PlaceTest = z.infer<typeof PlaceTest>;
+
+const Values = z.record(z.string(), z.string());
+
 export const RUN_METHODS = {
   /** What was said at the end of a run; null when nobody has. */
   'run.hot-wash': { params: z.strictObject({ run: z.string() }), result: RecordedHotWash.nullable() },
@@ -32,8 +52,9 @@ export const RUN_METHODS = {
   },
   'run.prepare': {
     params: z.strictObject({ id: z.string(), mode: Mode, params: z.record(z.string(), z.string()) }),
-    result: z.object({
+    result: StartOutlook.extend({
       questions: z.array(ParamQuestion),
+      of_places: z.array(z.string()),
       confirm: z.array(z.string()).optional(), // parameters that the runbook wants looked at
       fixed: z.array(z.string()).optional(), // those that the mode sets, whatever is given
       signature: SignatureState,
@@ -43,6 +64,17 @@ export const RUN_METHODS = {
       needs: z.array(z.enum(['operator', 'unsigned', 'not-ready', 'params', 'outage'])),
     }),
   },
+  /** Whether the places answer at which a live run with these values would act. With `run`, in place of those of that run. */
+  'run.test-places': {
+    params: z.strictObject({ id: z.string(), params: Values, run: z.string().optional() }),
+    result: z.object({ tests: z.array(PlaceTest) }),
+  },
+  /** Proves one copy with the checks of its runbook. */
+  'run.prove-copy': {
+    params: z.strictObject({ id: z.string(), check: z.string().nullable(), copy: z.string(), by: z.string() }),
+    result: z.object({ summary: z.string() }),
+  },
+  'run.copies': { params: z.strictObject({ run: z.string() }), result: z.object({ copies: z.array(CopySlot) }) },
   'run.start': {
     params: z.strictObject({
       id: z.string(),
@@ -57,6 +89,7 @@ export const RUN_METHODS = {
       incident: z.string().optional(),
       despite_dependencies: z.string().optional(),
       by: z.string().optional(),
+      what: z.string().optional(),
     }),
     result: z.object({ run: z.string() }),
   },
@@ -105,9 +138,18 @@ export const RUN_METHODS = {
     result: IncidentView,
   },
   'incident.close': {
-    params: z.strictObject({ id: z.string(), by: z.string(), reason: z.string().optional() }),
+    params: z.strictObject({
+      id: z.string(),
+      by: z.string(),
+      reason: z.string().optional(),
+      answers: ClosingAnswers.omit({ kept: true }).optional(),
+      keep: z.array(z.string()).optional(),
+      passphrase: z.string().optional(),
+    }),
     result: IncidentView,
   },
+  /** Oldest first. */
+  'incident.runs': { params: id, result: z.object({ runs: z.array(RunView) }) },
   'incident.report': { params: id, result: z.object({ html: z.string() }) },
   'incident.write': {
     params: z.strictObject({ id: z.string(), format: z.enum(['html', 'json']), path: z.string() }),

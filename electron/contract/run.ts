@@ -8,6 +8,17 @@ import { FacilitatorAction } from './tabletop/plan.ts';
 import { ExerciseView } from './tabletop/view.ts';
 import { WaitingFor } from './vocabulary.ts';
 import { HostKey } from './host-key.ts';
+import { Closing } from './closing.ts';
+import { ChosenCopy, RestoredCopy } from './copies.ts';
+import { StepPath } from './run/step-path.ts';
+import {
+  ChangedValue,
+  CommandTarget,
+  CommandView,
+  ToldStatus,
+  UNPLANNED_COMMANDS,
+  ValueView,
+} from './run/unplanned.ts';
 
 export const StepStatus = z.enum([
   'pending',
@@ -23,8 +34,6 @@ export const StepStatus = z.enum([
 ]);
 export type StepStatus = z.infer<typeof StepStatus>;
 
-/** Child steps of a call are `parent/child`. */
-export const StepPath = z.string().regex(/^[a-z][a-z0-9-]{0,63}(?:\/[a-z][a-z0-9-]{0,63})*$/u);
 const Seconds = z.number().nullable();
 
 /** The laptop on which a step was done, of a run that was taken over. */
@@ -188,7 +197,12 @@ export const StepView = RunStepDocument.extend({
   gotos: z.array(StepPath),
   fallback: StepPath.optional(), // of a failed step: where its `on_fail` says to continue, while the run still can
   approvals: z.array(ApprovalView),
-  approvals_needed: z.object({ quorum: z.int(), by: z.array(z.string()), not_self: z.boolean() }).nullable(),
+  /** `again_of`: the step whose approval is asked once more, because a value has changed since. */
+  approvals_needed: z
+    .object({ quorum: z.int(), by: z.array(z.string()), not_self: z.boolean(), again_of: StepPath.optional() })
+    .nullable(),
+  /** What Blackstart found when it looked at a step that was interrupted. `holds` is null where it has nothing to check. */
+  looked: z.object({ holds: z.boolean().nullable(), words: z.string() }).optional(),
   captures: z.record(z.string(), z.string()),
   forecast: z.object({ start: z.string(), end: z.string() }).nullable(),
   undoable: z.boolean(),
@@ -197,6 +211,8 @@ export const StepView = RunStepDocument.extend({
   teardown: z.boolean().optional(), // it cleans up, by itself or as a part of a call that does
   destructive: z.string().optional(), // with lines: what the linter says of a command that is still to run
   starts_line: z.boolean().optional(), // its start, or the answer to it, lets the rest of its line run
+  restores_service: z.boolean().optional(), // the clock stops with it
+  by_person: z.boolean().optional(), // a person skipped it
   by_hand: z.boolean().optional(), // succeeded on a person's word, proven as far as `assertions` says
   tty: z.boolean().optional(), // the tool has a terminal of its own and takes keystrokes
   /** What the operator is asked, by kind of step. */
@@ -261,6 +277,19 @@ export const RunView = RunDocument.extend({
   steps: z.array(StepView),
   spans: z.array(TimelineSpan),
   params: z.record(z.string(), z.string()),
+  /** Of a run that is not over and is no tabletop. */
+  values: z.array(ValueView).default([]),
+  changed_values: z.array(ChangedValue).default([]),
+  copies: z.array(ChosenCopy).default([]),
+  restored: z.array(RestoredCopy).default([]),
+  what: z.string().optional(),
+  aborted: z.string().optional(), // why
+  interruptions: z.int().default(0), // by a crash
+  closing: Closing.optional(), // of its outage
+  /** Where an unplanned command can run; only in a live run. */
+  targets: z.array(CommandTarget).default([]),
+  commands: z.array(CommandView).default([]),
+  status_updates: z.array(ToldStatus).default([]),
   notes: z.array(NoteView),
   attachments: z.array(AttachmentView),
   dead: z.array(z.string()), // the outage status
@@ -272,6 +301,8 @@ export const RunView = RunDocument.extend({
   begun_at: z.string().optional(),
   restored_at: z.string().nullable(),
   forecast_restored: z.string().nullable().optional(), // null once it is, or when the run is over
+  /** Until the service is back, if nothing else fails. */
+  work_left_s: Seconds.default(null),
   slack_s: Seconds,
   messages: z.array(
     z.object({
@@ -368,5 +399,6 @@ export const RunCommand = z.discriminatedUnion('do', [
   z.object({ do: z.literal('attest-time'), time: Timestamp, source: z.string() }),
   z.object({ do: z.literal('input'), step: StepPath, text: z.string() }), // keystrokes for a tty step; never journaled
   z.object({ do: z.literal('abort'), reason: z.string() }),
+  ...UNPLANNED_COMMANDS,
 ]);
 export type RunCommand = z.infer<typeof RunCommand>;

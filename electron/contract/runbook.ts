@@ -7,6 +7,7 @@ import { Day, Duration, Id, Name } from './scalars.ts';
 import { StepBlock } from './step.ts';
 import { TypedDay } from './typed-time.ts';
 import { WrittenCheck, WrittenStep } from './written-step.ts';
+import { SystemFile } from './system.ts';
 
 export const PhaseBlock = z.strictObject({ budget: Duration.optional() });
 export const SymptomsBlock = z
@@ -186,7 +187,7 @@ export const Contacts = z.record(
 export type Contacts = z.infer<typeof Contacts>;
 
 /** One step of the whole: its block, with what its place in the file says. `needs` is resolved (the default filled in). */
-export const Step = z.object({
+const StepFields = z.object({
   id: Id,
   title: z.string(),
   prose: z.string(), // Markdown between the heading and the block, and after it
@@ -197,8 +198,13 @@ export const Step = z.object({
   block: StepBlock,
   /** The block as a rehearsal carries it out, where the step has a place. */
   rehearsed: StepBlock.optional(),
+  /** Of a step that names a place: a live run spells it out again, with the addresses as values. */
+  written: WrittenStep.optional(),
 });
-export type Step = z.infer<typeof Step>;
+export interface Step extends z.infer<typeof StepFields> {
+  id: string;
+}
+export const Step: z.ZodType<Step> = StepFields;
 
 /** A `##` heading. Without steps it is a section to read. */
 export const Phase = z.object({
@@ -211,14 +217,19 @@ export const Phase = z.object({
 });
 export type Phase = z.infer<typeof Phase>;
 
-export const Check = z.object({
+const CheckFields = z.object({
   id: Id,
   line: z.int(),
   block: CheckBlock,
   /** Of a check that nobody wrote: the steps that it follows from. */
   follows: z.array(Id).optional(),
+  /** As of a step. */
+  written: WrittenCheck.optional(),
 });
-export type Check = z.infer<typeof Check>;
+export interface Check extends z.infer<typeof CheckFields> {
+  id: string;
+}
+export const Check: z.ZodType<Check> = CheckFields;
 
 /** A cluster whose context and address a run holds on to. */
 export const PinnedPlace = z.object({
@@ -232,10 +243,25 @@ export const PinnedPlace = z.object({
 });
 export type PinnedPlace = z.infer<typeof PinnedPlace>;
 
+const OpenedValue = z.union([z.object({ place: Id, field: z.string() }), z.object({ backup: Id })]);
+export type OpenedValue = z.infer<typeof OpenedValue>;
+
 /** What a runbook has from its system file, beyond its front matter, steps and checks. */
 const SystemShare = z.object({
   file: z.string(),
   title: z.string(),
+  definition: SystemFile.pick({
+    blackstart: true,
+    system: true,
+    title: true,
+    targets: true,
+    secrets: true,
+    backups: true,
+    places: true,
+    works: true,
+  }),
+  /** In a live run: the fields of places, and the copies of backups, that stand in its commands as values. */
+  opened: z.record(Name, OpenedValue).optional(),
   /** Of all values of the system. */
   values: z.array(Name),
   /** Those to which this runbook gives a default of its own. */

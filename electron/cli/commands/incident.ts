@@ -5,12 +5,17 @@ import type { Colour, Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
 import { writeIncidentReport } from '../../engine/console/tasks/export-report.ts';
 import { wholeNumber } from '../option-values.ts';
+import { NOTHING_SAID, OpenWork, WorksAnswer } from '../../contract/closing.ts';
+import { EXIT } from '../../contract/exit-codes.ts';
+import { closeOutage } from '../../engine/console/tasks/close-outage.ts';
+import { isInteractiveSession } from '../run-in-terminal.ts';
+import { askToClose } from '../run-in-terminal/closing.ts';
 
 const INCIDENT = 'id of the incident, the first characters of it, or "last" for the newest open one';
 
 export function incidentCommand(): CliCommand {
   return new CliCommand('incident')
-    .description('recover several systems that were lost at once')
+    .description('the outage that live runs belong to: its systems, its end and its report')
     .addCommand(openCommand())
     .addCommand(addCommand())
     .addCommand(removeCommand())
@@ -112,15 +117,42 @@ function closeCommand(): CliCommand {
     .argument('[incident]', INCIDENT, 'last')
     .requiredOption('--by <name>', 'your name, for the record')
     .option('--reason <text>', 'reason for closing it early, for the record')
-    .example('blackstart incident close last --by "Priya Raman"')
-    .handle(({ terminal, writer }, incident: string, options: { by: string; reason?: string }) => {
-      printIncident(terminal, writer().incidents.close(incident, options));
-    });
+    .choiceOption(
+      '--works <answer>',
+      'whether its systems work again; at a terminal you are asked',
+      WorksAnswer.options,
+    )
+    .repeatableOption('--open <text>', 'something that is still to do; it becomes an action item')
+    .example('blackstart incident close last --by "Priya Raman" --works yes')
+    .handle(
+      async (
+        session,
+        id: string,
+        { by, reason, works, open }: { by: string; reason?: string; works?: WorksAnswer; open: string[] },
+      ) => {
+        const folder = await session.signing();
+        const { mode, members, state } = folder.incidents.show(id);
+        const isSaid = works !== undefined || open.length > 0;
+        if (isInteractiveSession(session) && mode === 'live' && state === 'open' && !isSaid && reason === undefined)
+          return (await askToClose(session, folder, id, by)) ? EXIT.good : EXIT.waiting;
+        const said = works === undefined ? {} : Object.fromEntries(members.map(({ system }) => [system, works]));
+        const answers = {
+          ...NOTHING_SAID,
+          works: said,
+          open: open.map((title) => OpenWork.parse({ title: title.slice(0, 300), owner: '', due: null })),
+        };
+        printIncident(
+          session.terminal,
+          await closeOutage(folder, { id, by, reason, answers: isSaid ? answers : undefined }),
+        );
+        return EXIT.good;
+      },
+    );
 }
 
 function reportCommand(): CliCommand {
   return new CliCommand('report')
-    .description('write a short report: target and actual recovery time of each system')
+    .description('write the report of an outage, with all its attempts')
     .argument('[incident]', INCIDENT, 'last')
     .choiceOption('--format <format>', 'format of the report', ['html', 'json'], 'html')
     .option('-o, --output <file>', 'file to write')
@@ -133,7 +165,7 @@ function reportCommand(): CliCommand {
       ) => {
         if (output === undefined)
           throw new EngineError('usage', 'The report needs a file to be written to.', { hint: 'Add -o FILE.' });
-        writeIncidentReport(reader().incidents.report(incident), format, path(output));
+        writeIncidentReport(reader(), incident, format, path(output));
         terminal.document({ path: path(output) });
         terminal.line(`Written: ${path(output)}`);
       },

@@ -14,6 +14,7 @@ export interface RunOptions {
   param?: Record<string, string>;
   outageAt?: string;
   declaredAt?: string;
+  what?: string;
   operator?: string;
   dead?: string[];
   answers?: string;
@@ -36,6 +37,7 @@ export function runCommand(): CliCommand {
     )
     .option('--param <name=value>', 'set a parameter (repeatable)', appendParam)
     .option('--outage-at <time>', 'when the outage began; the recovery time counts from then')
+    .option('--what <text>', 'what has happened, for the first page of the report')
     .option('--declared-at <time>', 'when the disaster was declared')
     .option('--operator <name>', 'name of the operator; must be enrolled for a live run')
     .option('--dead <name...>', 'services to simulate as down in this drill')
@@ -67,6 +69,7 @@ export function runCommand(): CliCommand {
         params: readGivenParams(session, runbook, mode, param),
         outage_at: options.outageAt,
         declared_at: options.declaredAt,
+        what: options.what,
         operator: options.operator,
         acknowledge_unsigned: options.acknowledgeUnsigned,
         proceed_not_ready: options.proceedNotReady,
@@ -84,7 +87,7 @@ export function runCommand(): CliCommand {
     });
 }
 
-/** Nobody is made to join: but a run that stands beside its incident is seldom meant. */
+/** A live run joins its outage by itself. A rehearsal that stands beside its incident is seldom meant. */
 function warnOfOpenIncident(
   { terminal }: Session,
   { incidents }: DataFolder,
@@ -97,7 +100,7 @@ function warnOfOpenIncident(
     .find(
       (one) => one.state === 'open' && one.mode === mode && one.members.some((member) => member.runbook === runbook),
     );
-  if (named === undefined && open !== undefined)
+  if (named === undefined && open !== undefined && mode !== 'live')
     terminal.progress(
       `This run does not belong to the open incident ${open.id}, although ${runbook} is in it. To include a run, start it with --incident ${open.id}.`,
     );

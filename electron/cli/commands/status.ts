@@ -2,15 +2,18 @@ import { toRunDocument } from '../../contract/run/run-document.ts';
 import { readOwnOrImported } from '../../engine/console/tasks/own-or-imported.ts';
 import { printLines, printRun } from '../run-text.ts';
 import { CliCommand } from '../cli-command.ts';
+import { readHome } from '../../engine/console/home/read-home.ts';
+import { printSystems } from '../print-systems.ts';
 
 export function statusCommand(): CliCommand {
   return new CliCommand('status')
-    .description('show the state of a run and its steps')
-    .runArgument()
+    .description('could each system be recovered now? With a run: the state of its steps')
+    .argument('[run]', 'id of a run, the first characters of it, or "last"')
     .option('--steps', 'list every step, not only the phases')
-    .example('blackstart status last')
-    .handle(async ({ terminal, reader, command: typed }, run: string, options: { steps?: boolean }) => {
+    .example('blackstart status')
+    .handle(async ({ terminal, reader, command: typed }, run: string | undefined, options: { steps?: boolean }) => {
       const folder = reader();
+      if (run === undefined) return printSystems({ terminal, command: typed }, readHome(folder, Date.now()));
       const { view, isOwn } = await readOwnOrImported(
         () => ({ view: folder.runs.view(run), isOwn: true }),
         async () => ({ view: await folder.imported.view(run), isOwn: false }),

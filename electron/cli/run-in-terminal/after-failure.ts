@@ -7,6 +7,7 @@ import { askApprover } from './approval.ts';
 import { chooseFrom } from './choose-from.ts';
 import { switchPace } from './start-line.ts';
 import { availableStepActions, type StepAction } from './step-actions.ts';
+import { askCommands, askOtherCopy, askStatus, askToChange, printRunbook } from './unplanned.ts';
 
 /** Bytes of an output that are shown at once. */
 const SHOWN_BYTES = 8000;
@@ -25,7 +26,9 @@ export async function askAfterFailure(at: TerminalPrompt, view: RunView, step: S
       `  ${step.missing.join(' and ')} ${step.missing.length === 1 ? 'is' : 'are'} missing on this laptop. Install the missing program or put it into the kit's toolbox, then try again. Or do the step by hand.`,
     );
   if (step.state === 'unknown')
-    questions.say('  Check on the target system whether the step has finished, then answer.');
+    questions.say(
+      `  ${step.looked?.words ?? 'Check on the target system whether the step has finished, then answer.'}`,
+    );
   for (const { cause, fix } of step.suspects
     .filter(({ evidence }) => evidence.some(({ stance }) => stance === 'for'))
     .slice(0, 3))
@@ -62,6 +65,16 @@ async function take(at: TerminalPrompt, view: RunView, step: StepView, { way }: 
       return { command: { do: 'retry', step: id } };
     case 'retype':
       return { command: { do: 'retry', step: id, ask_again: true } };
+    case 'change':
+      return askToChange(at, view, step);
+    case 'copy':
+      return askOtherCopy(at, view, step);
+    case 'command':
+      return askCommands(at, view, step);
+    case 'status':
+      return askStatus(at, view);
+    case 'read':
+      return printRunbook(at, view);
     case 'unblock':
       return unblock(at, view, step);
     case 'refuse':
@@ -81,6 +94,8 @@ async function take(at: TerminalPrompt, view: RunView, step: StepView, { way }: 
     case 'abort':
       return abort(at);
     case 'done':
+      if (step.looked?.holds === true) return { command: { do: way, step: id, reason: 'Its checks pass' } };
+      return askReason(at, (reason) => ({ do: way, step: id, reason }));
     case 'skip':
     case 'defer':
     case 'override':

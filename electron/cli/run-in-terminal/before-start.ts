@@ -1,7 +1,7 @@
 /** What a run needs before it begins, asked of the person at the terminal: values, who runs it, and reasons to go on all the same. */
-import { EngineError, toEnvelope } from '../../contract/errors.ts';
+import { describeError, EngineError, toEnvelope } from '../../contract/errors.ts';
 import { TIME_EXAMPLES } from '../../contract/typed-time.ts';
-import { formatDuration, formatUtcDateTime } from '../../contract/wording.ts';
+import { capitalize, formatDuration, formatUtcDateTime } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
 import { parseIncidentTime } from '../../engine/recovery/incident/incident-times.ts';
 import type { StartRequest } from '../../engine/recovery/run/manager/start.ts';
@@ -10,6 +10,10 @@ import type { Session } from '../session.ts';
 import { chooseFrom } from './choose-from.ts';
 import { askPassphrase } from './terminal-prompt.ts';
 import { QuestionCancelled, Questions } from './questions.ts';
+import { type OfferedCopy, secondsLostWith, STANDING_WORDS } from '../../contract/copies.ts';
+import { roundedDuration } from '../../contract/outage-words.ts';
+import { proveOfferedCopy, testPlaces } from '../../engine/console/tasks/before-recovery.ts';
+import { chooseCopy } from './choose-copy.ts';
 
 /** @throws EngineError `waiting` when the person leaves; nothing has begun then */
 export async function askBeforeStart(
@@ -22,14 +26,94 @@ export async function askBeforeStart(
   return orNothing(async () => {
     const known = { ...request, params: await askParams(session, questions, folder, request) };
     if (known.mode !== 'live') return known;
-    const live = await askLive(questions, folder, known);
-    if (live.outage_at !== undefined || live.incident !== undefined) return live;
-    if (!isScripted) return { ...live, outage_at: await askOutageTime(questions) };
-    questions.say(
-      'No --outage-at was given, so the time before the declaration is not counted. You can add it later with the command "outage correct".',
-    );
-    return live;
+    const operator = known.operator ?? (await askOperatorName(questions, folder));
+    const passphrase = known.passphrase ?? (await passphraseOf(questions, folder, operator));
+    const timed = { ...known, operator, passphrase, outage_at: await askSince(questions, folder, known, isScripted) };
+    if (isScripted) return askReasons(questions, folder, timed);
+    const withCopies = { ...timed, params: await askCopies(questions, folder, timed) };
+    return askReasons(questions, folder, { ...withCopies, params: await askPlaces(questions, folder, withCopies) });
   });
+}
+
+async function askSince(
+  questions: Questions,
+  folder: DataFolder,
+  request: StartRequest,
+  isScripted: boolean,
+): Promise<string | undefined> {
+  if (request.incident !== undefined) return request.outage_at;
+  const { outage } = await folder.runs.prepare(request);
+  if (outage?.is_own === true) {
+    questions.say(
+      `This is another attempt in the outage that began at ${formatUtcDateTime(outage.outage_at)}. Its time stays.`,
+    );
+    return outage.outage_at;
+  }
+  if (request.outage_at !== undefined) return request.outage_at;
+  if (!isScripted) return askOutageTime(questions);
+  questions.say(
+    'No --outage-at was given, so the time before the declaration is not counted. You can add it later with the command "outage correct".',
+  );
+  return undefined;
+}
+
+/** Nobody is asked where the newest copy is proven, or is the only one. */
+async function askCopies(
+  questions: Questions,
+  folder: DataFolder,
+  request: StartRequest,
+): Promise<StartRequest['params']> {
+  const params = { ...request.params };
+  const outage = Date.parse(
+    parseIncidentTime('--outage-at', request.outage_at, Date.now()) ?? new Date().toISOString(),
+  );
+  for (;;) {
+    const { copies } = await folder.runs.prepare({ ...request, params });
+    const slot = copies.find((one) => !(one.name in params) && one.chosen !== null);
+    if (slot?.chosen == null) return params;
+    const prove = async ({ name: copy }: OfferedCopy): Promise<void> => {
+      questions.say(`Proving ${copy} …`);
+      const asked = { id: request.id, check: slot.check, copy, by: request.operator ?? '' };
+      questions.say(await proveOfferedCopy(folder, asked).then(({ summary }) => summary, describeError));
+    };
+    const isClear = slot.chosen.standing === 'proven' || slot.copies.length === 1;
+    const copy = isClear ? slot.chosen : await chooseCopy(questions, slot, outage, prove);
+    if (copy === null) continue;
+    params[slot.name] = copy.value;
+    questions.say(
+      `The copy of ${slot.title} is ${copy.name}. ${STANDING_WORDS[copy.standing]}. About ${roundedDuration(secondsLostWith(copy, outage))} of data will be lost.`,
+    );
+  }
+}
+
+async function askPlaces(
+  questions: Questions,
+  folder: DataFolder,
+  request: StartRequest,
+): Promise<StartRequest['params']> {
+  const params = { ...request.params };
+  for (;;) {
+    const tests = await testPlaces(folder, request.id, params);
+    for (const { title, words } of tests) questions.say(`${capitalize(title)}: ${words}`);
+    const prepared = await folder.runs.prepare({ ...request, params });
+    const listed = prepared.questions
+      .filter(({ name }) => prepared.of_places.includes(name))
+      .map(({ name, value }) => ({ id: name, name: `${name} = ${value || '(not set)'}` }));
+    if (!tests.some(({ ok }) => ok === false) || listed.length === 0) return params;
+    const chosen = await chooseFrom(
+      { questions, empty: null },
+      listed,
+      'Change a value? Number or name (Enter to go on as it is): ',
+    );
+    if (chosen === null) return params;
+    const value = (await questions.line(`New value of ${chosen.id}: `)).trim();
+    const { problem } =
+      (await folder.runs.prepare({ ...request, params: { ...params, [chosen.id]: value } })).questions.find(
+        ({ name }) => name === chosen.id,
+      ) ?? {};
+    if (problem == null) params[chosen.id] = value;
+    else questions.say(`That is invalid: ${problem}.`);
+  }
 }
 
 /** Of a live run that goes on: the person who goes on with it proves who they are. */
@@ -62,7 +146,7 @@ async function askParams(
 ): Promise<StartRequest['params']> {
   const params: Record<string, string> = { ...request.params };
   for (;;) {
-    const open = folder.runs.prepare({ ...request, params }).questions.find(({ problem }) => problem !== null);
+    const open = (await folder.runs.prepare({ ...request, params })).questions.find(({ problem }) => problem !== null);
     if (open === undefined) return params;
     questions.say(`${open.name}: ${open.problem ?? ''}`);
     const value = (await questions.line(`Value of ${open.name}: `)).trim();
@@ -70,11 +154,9 @@ async function askParams(
   }
 }
 
-async function askLive(questions: Questions, folder: DataFolder, request: StartRequest): Promise<StartRequest> {
-  const operator = request.operator ?? (await askOperatorName(questions, folder));
-  const passphrase = request.passphrase ?? (await passphraseOf(questions, folder, operator));
-  const known = { ...request, operator, passphrase };
-  const { needs, signature, readiness, short_of } = folder.runs.prepare(known);
+async function askReasons(questions: Questions, folder: DataFolder, request: StartRequest): Promise<StartRequest> {
+  const known = { ...request };
+  const { needs, signature, readiness, short_of, doubt } = await folder.runs.prepare(known);
   if (needs.includes('unsigned') && known.acknowledge_unsigned === undefined) {
     known.acknowledge_unsigned = await askWhy(
       questions,
@@ -87,7 +169,9 @@ async function askLive(questions: Questions, folder: DataFolder, request: StartR
     );
     known.proceed_not_ready = await askWhy(
       questions,
-      [WHY_NOT_READY[readiness], ...few.map((one) => `Only ${one}.`)].filter((words) => words !== '').join(' '),
+      [WHY_NOT_READY[readiness], doubt ?? '', ...few.map((one) => `Only ${one}.`)]
+        .filter((words) => words !== '')
+        .join(' '),
     );
   }
   return known;

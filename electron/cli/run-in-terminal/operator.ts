@@ -7,9 +7,15 @@ import { showLinesBefore, stepHeading } from './start-line.ts';
 import { indent, type TerminalPrompt, type PromptResult } from './terminal-prompt.ts';
 import { chooseStepAction, askAfterFailure } from './after-failure.ts';
 import { QuestionCancelled } from './questions.ts';
+import { needsLook } from '../../engine/recovery/run/rules/next-actions.ts';
 
 /** Asks for the step that needs somebody most. False when the person wants to leave the run. */
 export async function askOperator(at: TerminalPrompt, live: LiveRun): Promise<boolean> {
+  // Blackstart looks at an interrupted step before anybody is asked about it.
+  if (live.runState.order.some((one) => needsLook(live.runState, one))) {
+    await live.nextChange();
+    return true;
+  }
   const view = at.folder.runs.view(live.id);
   const step = nextStepNeedingPerson(view);
   if (step === null) return true;

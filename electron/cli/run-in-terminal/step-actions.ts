@@ -8,6 +8,11 @@ export interface StepAction {
   way:
     | 'retry'
     | 'retype'
+    | 'change'
+    | 'copy'
+    | 'command'
+    | 'status'
+    | 'read'
     | 'done'
     | 'skip'
     | 'defer'
@@ -42,9 +47,29 @@ export function availableStepActions(view: RunView, step: StepView): StepAction[
       'retype',
       `type ${typed.join(', ')} again, then try the step again`,
     ],
+    [
+      view.values.length > 0 && !isStillRunning,
+      'v',
+      'change',
+      needsDecision ? 'change a value, and try again' : 'change a value',
+    ],
+    [
+      view.mode === 'live' && view.values.some(({ is_copy }) => is_copy) && !isStillRunning,
+      'b',
+      'copy',
+      'take another copy of the backup',
+    ],
+    [view.targets.length > 0, 'c', 'command', 'run a command of your own'],
+    [true, 'm', 'status', 'write a status update'],
+    [true, 'i', 'read', 'read the whole runbook'],
     [step.waiting_for === 'third-party', 'u', 'unblock', 'the step is no longer blocked: continue'],
     [step.waiting_for === 'approval', 'n', 'refuse', 'refuse the approval'],
-    [byHand && step.waiting_for !== 'confirmation', 'h', 'done', 'mark it as done by hand'],
+    [
+      byHand && step.waiting_for !== 'confirmation',
+      'h',
+      'done',
+      step.looked?.holds === true ? 'it worked: go on' : 'mark it as done by hand',
+    ],
     [step.kind !== 'approve', 's', 'skip', 'skip the step'],
     [!isDeferred, 'd', 'defer', 'defer the step: do the other steps first, then come back to it'],
     [byHand && isStopped, 'o', 'override', 'override: continue although the step is not done'],

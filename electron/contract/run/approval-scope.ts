@@ -33,6 +33,9 @@ export function approvalScope(view: Pick<RunView, 'steps' | 'pace'>, step: StepV
         (state === 'pending' || state === 'waiting') && not_needed !== true && off_path !== true,
     )
     .filter((other) => view.pace === undefined || isLineStep(other));
+  const again = step.approvals_needed?.again_of;
+  if (again !== undefined)
+    return { chosen, next: after.filter(({ approvals_needed }) => approvals_needed?.again_of === again), more: 0 };
   const gate = after.findIndex(({ approvals_needed }) => approvals_needed !== null);
   const runsOn = (other: StepView): boolean => view.pace === 'lines' && other.phase === step.phase;
   const follows = ({ needs }: StepView): boolean => step.kind === 'approve' && needs.includes(step.id);

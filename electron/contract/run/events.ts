@@ -6,13 +6,17 @@ import { z } from 'zod';
 import { AssertionResult } from '../assertion.ts';
 import { Id, Name, Sha256 } from '../scalars.ts';
 import { ObservedFault } from '../suspect.ts';
-import { LinePace, StepPath, StepStatus } from '../run.ts';
+import { LinePace, StepStatus } from '../run.ts';
+import { StepPath } from './step-path.ts';
 import { EXERCISE_EVENTS } from '../tabletop/events.ts';
 import { defineEvent } from './define-event.ts';
 import { RunIncident, TakeoverOrigin } from './summary.ts';
 import { Mode, WaitingFor } from '../vocabulary.ts';
 import { OutageTimeChange } from '../outage-correction.ts';
 import { HostKey } from '../host-key.ts';
+import { UNPLANNED_EVENTS } from './unplanned.ts';
+import { Closing } from '../closing.ts';
+import { RestoredCopy } from '../copies.ts';
 
 const Blob = z.object({ sha256: Sha256, size: z.int() });
 export type BlobReference = z.infer<typeof Blob>;
@@ -84,6 +88,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
     /** What readiness had last found wrong with backups of this runbook. */
     faults: z.array(ObservedFault.extend({ check: Id })).optional(),
     run_dir: z.string(),
+    /** What has happened, in the operator's words. */
+    what: z.string().optional(),
     /** The incident that it is a part of. */
     incident: RunIncident.optional(),
     /** The run of another laptop that this one goes on with; `events`: that run's entries, byte for byte, a line each. */
@@ -112,6 +118,7 @@ export const RunEventBody = z.discriminatedUnion('type', [
   defineEvent('run.teardown', { ...reason }), // ordinary steps are over, teardown steps begin
   defineEvent('run.finished', { state: z.enum(['succeeded', 'aborted']) }),
   defineEvent('run.outage-corrected', OutageTimeChange.shape), // also after the end
+  defineEvent('run.concluded', Closing.omit({ at: true }).shape), // its outage was closed; mostly after the end
   defineEvent('run.noted', { step: StepPath.nullable(), text: z.string(), by: z.string() }),
   defineEvent('run.attached', { step: StepPath.nullable(), name: z.string(), blob: Blob, by: z.string() }),
   /** The operator changes. `statement`: what is done, what runs, what worries (`HandoverNotes`); `note`: signed by both over its digest. */
@@ -127,6 +134,7 @@ export const RunEventBody = z.discriminatedUnion('type', [
   defineEvent('outage.marked', { dead: z.array(z.string()), by: z.string() }), // the whole set of names that are down
   defineEvent('inject.fired', { inject: Id, by: z.string(), h_ms: z.int().optional() }), // by `schedule` when its time came; `h_ms` on the exercise clock
   ...EXERCISE_EVENTS,
+  ...UNPLANNED_EVENTS,
   /** `newest_of`, of a `restore` step: whether the time is that of the newest row, or only that of the copy. */
   defineEvent('rpo.measured', {
     newest_at: z.string(),
@@ -134,18 +142,7 @@ export const RunEventBody = z.discriminatedUnion('type', [
     newest_of: z.enum(['row', 'copy']).optional(),
     ...step,
   }),
-  /** The copy that a `restore` step has put in place. `kept`: the name of what was there before. */
-  defineEvent('backup.restored', {
-    ...step,
-    backup: Id,
-    copy: z.string(),
-    source: z.string(),
-    made_at: z.string(),
-    size: z.int(),
-    sha256: z.string().nullable(),
-    amount: z.string(),
-    kept: z.string().nullable(),
-  }),
+  defineEvent('backup.restored', RestoredCopy.shape),
   /** `asked`: the command that told where the place is, as JSON. `values` are its `{{place.NAME.FIELD}}`. */
   defineEvent('place.pinned', { name: Id, asked: z.string(), values: z.record(z.string(), z.string()) }),
   /** Also outside of a run. It holds for this laptop, until another key of that host is accepted. */
@@ -264,6 +261,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
     by: z.string(),
     verify: z.boolean().optional(),
     pasted: PastedOutput.optional(),
+    /** Its own program came to its end while Blackstart was stopped. */
+    by_itself: z.boolean().optional(),
     ...reason,
   }), // by hand; `verify`: what must hold is judged next, on what was `pasted` as well
   defineEvent('step.skipped', {
@@ -277,6 +276,9 @@ export const RunEventBody = z.discriminatedUnion('type', [
   defineEvent('step.goto', { ...step, to: StepPath, by: z.string(), ...reason }),
   defineEvent('step.retried', { ...step, by: z.string(), ...reason }),
   defineEvent('step.repeated', { ...step, ...reason }), // what it had done is gone, so it is done again
+  /** A value that it uses has changed, so what people allowed is asked again. `approval_of`: an earlier step whose approval had covered it. */
+  defineEvent('step.reconsidered', { ...step, approval_of: StepPath.nullable() }),
+  defineEvent('step.looked', { ...step, holds: z.boolean().nullable(), words: z.string() }), // at a step that was interrupted
   defineEvent('step.unreached', { ...step, ...reason }), // not executed
   defineEvent('step.undone', { ...step, by: z.string(), ...reason }), // asked for; an `undo` intent and result follow
   defineEvent('step.stopped', { ...step, by: z.string(), ...reason }), // a person stops what runs

@@ -10,9 +10,12 @@ import { isSettled } from './final-status.ts';
 export interface Forecast {
   /** Wall milliseconds, by step that is not over. */
   steps: ReadonlyMap<string, { start: number; end: number }>;
-  finish: number | null; // null when the run is over
+  /** Null when the run is over, and while a step has failed: nobody knows how long that takes to mend. */
+  finish: number | null;
   /** Of the step that restores service, else of the run. */
   restored: number | null;
+  /** Milliseconds of work until then, also while a step has failed. */
+  workLeft: number | null;
 }
 
 /** The milliseconds that earlier runs or its budget give a step; null when there is neither. */
@@ -45,7 +48,7 @@ export function forecastRun(
   now: ClockReading,
   ruledOut: (step: StepState) => boolean = () => false,
 ): Forecast {
-  if (run.finished !== null) return { steps: new Map(), finish: null, restored: null };
+  if (run.finished !== null) return { steps: new Map(), finish: null, restored: null, workLeft: null };
   const expectedMs = expectedTimes(run);
   const ends = new Map<string, number>();
   const steps = new Map<string, { start: number; end: number }>();
@@ -64,7 +67,13 @@ export function forecastRun(
       if (restoresService(run.plan, step.plan)) restored = Math.max(restored ?? 0, window.end);
     }
   }
-  return { steps, finish, restored: restored ?? finish };
+  const workLeft = (restored ?? finish) - now.wall;
+  const isStuck = run.order.some(
+    ({ state, abandonedByGoto }) => (state === 'failed' || state === 'unknown') && !abandonedByGoto,
+  );
+  // At the table the exercise clock decides how long a failure takes.
+  if (isStuck && run.exercise === null) return { steps, finish: null, restored: null, workLeft };
+  return { steps, finish, restored: restored ?? finish, workLeft };
 }
 
 const FIRST = 0;

@@ -23,6 +23,12 @@ import {
   recordStepOnExerciseClock,
 } from '../tabletop/reduce-exercise.ts';
 import { describeOutageCorrection, type OutageCorrection } from '../outage-correction.ts';
+import {
+  applyUnplannedEvent,
+  forgetRunningCommands,
+  isUnplannedEvent,
+  type UnplannedEvent,
+} from './reduce-unplanned.ts';
 
 /**
  * @param event the run's `run.created`
@@ -65,6 +71,13 @@ export function createRunState(
     clockSetBack: { inAll: 0, untilRestored: 0 },
     rpos: new Map(),
     restoredCopies: new Map(),
+    chosenCopies: new Map(),
+    changedValues: [],
+    ownValues: new Map(),
+    commands: [],
+    statusUpdates: [],
+    interruptions: 0,
+    closing: null,
     dead: [...new Set([...(plan.snapshot.root.runbook.front.lost ?? []), ...(data.dead ?? [])])],
     pins: [],
     scratch: new Map(),
@@ -111,12 +124,17 @@ export function applyEvent(run: RunState, event: RunEvent): void {
   run.seq = event.seq;
   // It is no sign of life: a run that was cut off stays last seen when it was.
   if (event.type === 'run.outage-corrected') return correctOutage(run, { ...event.data, at: event.wall });
+  if (event.type === 'run.concluded') {
+    run.closing = { ...event.data, at: event.wall };
+    return;
+  }
   const at = toClockReading(event);
   run.clockSetBack.inAll += clockSetBackMs(run.last, at);
   if (run.restoredAt === null && run.finished === null) run.clockSetBack.untilRestored = run.clockSetBack.inAll;
   run.before = run.last;
   run.last = at;
   if (isExerciseEvent(event)) return applyExerciseEvent(run, event, at);
+  if (isUnplannedEvent(event)) return applyUnplannedEvent(run, event);
   if (isStepEvent(event)) applyStepEvent(run, requireStep(run, event.data.step), event, at);
   else applyRun(run, event, at);
   if (run.exercise !== null) onExerciseClock(run, run.exercise, at);
@@ -135,7 +153,10 @@ function isStepEvent(event: RunEvent): event is StepEvent {
 
 function applyRun(
   run: RunState,
-  event: Exclude<RunEvent, StepEvent | ExerciseEvent | RunEventOf<'run.outage-corrected'>>,
+  event: Exclude<
+    RunEvent,
+    StepEvent | ExerciseEvent | UnplannedEvent | RunEventOf<'run.outage-corrected' | 'run.concluded'>
+  >,
   at: ClockReading,
 ): void {
   switch (event.type) {
@@ -256,6 +277,7 @@ function measured(run: RunState, { step, newest_of, ...data }: RunEventOf<'rpo.m
 }
 
 function resumed(run: RunState, data: RunEventOf<'run.resumed'>['data']): void {
+  if (run.parked === null) run.interruptions += 1;
   run.parked = null;
   run.pace = data.pace;
   run.engine = data.engine;
@@ -280,6 +302,7 @@ export function prepareToContinue(run: RunState, isLeftBehind: (step: StepState)
     const isUnfinished = step.state === 'failed' || step.state === 'unknown' || step.state === 'running';
     if ((run.mode === 'rehearsal' && isUnfinished) || isLeftBehind(step)) step.rowsDone = [];
   }
+  forgetRunningCommands(run);
   resetTeardown(run);
   holdLines(run);
 }

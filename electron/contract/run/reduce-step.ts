@@ -69,6 +69,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       step.survivors = event.data.survivors;
       step.output = event.data.output ?? step.output;
       step.undoing = null;
+      step.looked = null;
       return halts(run, step, 'unknown', event.data.reason, at);
     case 'step.survivors':
       return event.data.gone ? outlived(step) : undefined;
@@ -105,6 +106,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
     case 'step.done':
       return doneByHand(run, step, event.data, at);
     case 'step.skipped':
+      step.isSkippedByPerson = event.data.rule === 'person';
       step.offPath = ['when', 'alternate', 'teardown'].includes(event.data.rule);
       return finish(run, step, 'skipped', event.data.reason, at);
     case 'step.deferred':
@@ -118,6 +120,11 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       return retried(run, step, at);
     case 'step.repeated':
       return repeats(run, step, event.data.reason, at);
+    case 'step.reconsidered':
+      return reconsidered(run, step, event.data.approval_of, at);
+    case 'step.looked':
+      step.looked = { holds: event.data.holds, words: event.data.words };
+      return;
     case 'step.unreached':
       return finish(run, step, 'not_executed', event.data.reason, at);
     case 'step.undone':
@@ -383,9 +390,17 @@ function personDid(run: RunState, step: StepState, at: ClockReading): void {
 function doneByHand(
   run: RunState,
   step: StepState,
-  { reason, pasted, verify }: RunEventOf<'step.done'>['data'],
+  { reason, pasted, verify, by_itself }: RunEventOf<'step.done'>['data'],
   at: ClockReading,
 ): void {
+  if (by_itself === true)
+    return finish(
+      run,
+      step,
+      'succeeded',
+      `It came to its end while Blackstart was stopped. ${step.looked?.words ?? ''}`,
+      at,
+    );
   step.byHand = `Done by hand: ${reason}`;
   step.undoing = null;
   step.pasted = pasted ?? null;
@@ -409,12 +424,31 @@ function approves(run: RunState, step: StepState, event: RunEvent & { type: 'ste
     run.lookout.push(
       `${spoken(step)}: approved by ${name}, who was enrolled after the outage began. Nobody was enrolled earlier`,
     );
-  const wanted = approvalRequirement(step.plan);
+  const wanted = approvalRequirement(step);
   if (wanted === null || approvers(step).length < wanted.quorum) return;
+  if (step.askedAgain !== null) freeOthers(run, step, at);
   continueLine(run, step, at);
   step.released ||= goesByLines(run);
   if (step.plan.block.kind === 'approve') personDid(run, step, at);
   else rest(run, step, 'pending', at);
+}
+
+/** One approval had covered them all, so one does again. */
+function freeOthers(run: RunState, approved: StepState, at: ClockReading): void {
+  for (const step of run.order) {
+    if (step === approved || step.askedAgain?.again_of !== approved.askedAgain?.again_of) continue;
+    step.askedAgain = null;
+    if (step.waitingFor === 'approval') rest(run, step, 'pending', at);
+  }
+}
+
+function reconsidered(run: RunState, step: StepState, earlier: string | null, at: ClockReading): void {
+  Object.assign(step, { approvals: [], typed: false, released: false, commands: null });
+  // The rows of a table are separate work, and what is done of it stays done.
+  if (!('for_each' in step.plan.block)) step.rowsDone = [];
+  const rule = earlier === null ? null : approvalRequirement(requireStep(run, earlier));
+  if (rule !== null && earlier !== null) step.askedAgain = { ...rule, again_of: earlier };
+  if (step.state === 'waiting' && !step.reoffered && step.waitingFor !== 'third-party') rest(run, step, 'pending', at);
 }
 
 function retried(run: RunState, step: StepState, at: ClockReading): void {
@@ -449,6 +483,8 @@ function repeats(run: RunState, step: StepState, reason: string, at: ClockReadin
     finishedAt: null,
   });
   step.reason = reason;
+  run.restoredCopies.delete(step.plan.path);
+  run.rpos.delete(step.plan.path);
   if (restoresService(run.plan, step.plan)) run.restoredAt = null;
 }
 

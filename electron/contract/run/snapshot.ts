@@ -1,6 +1,6 @@
 /** What is frozen when a run begins, so that an edited or deleted file changes nothing for a run under way. */
 import { z } from 'zod';
-import { StepPath } from '../run.ts';
+import { StepPath } from './step-path.ts';
 import { Runbook } from '../runbook.ts';
 
 const RunbookSnapshot = z.object({

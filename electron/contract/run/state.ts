@@ -10,6 +10,9 @@ import type { Mode, WaitingFor } from '../vocabulary.ts';
 import type { ClockReading } from './clock-reading.ts';
 import type { OutageCorrection } from '../outage-correction.ts';
 import type { HostKey } from '../host-key.ts';
+import type { ChosenCopy } from '../copies.ts';
+import type { ChangedValue, ToldStatus, UnplannedCommand } from './unplanned.ts';
+import type { Closing } from '../closing.ts';
 
 export interface TimeInterval {
   what: 'tool' | 'human' | 'blocked' | 'approval' | 'halted';
@@ -37,6 +40,13 @@ export interface StepApproval {
   reason?: string;
 }
 
+export interface ApprovalRule {
+  by: readonly string[];
+  quorum: number;
+  not_self: boolean;
+  again_of?: string;
+}
+
 /** A text of an event: there, or in a blob. */
 export type InlineOrBlob<T> = { inline: T } | { blob: BlobReference };
 
@@ -55,6 +65,7 @@ export interface StepState {
   simulated: boolean;
   jumpedTo: boolean; // the target of a goto: its needs are waived
   bypassed: boolean; // a goto went past it: others may go on
+  isSkippedByPerson: boolean;
   offPath: boolean; // left out by a condition, a decision or a fallback: nothing is missing
   abandonedByGoto: boolean; // failed, and a goto left it behind
   reoffered: boolean; // deferred, and asked again at the end
@@ -85,6 +96,9 @@ export interface StepState {
   searched?: readonly string[] | undefined; // where the first of them was looked for, if no file has its name
   captures: Readonly<Record<string, string>>;
   approvals: StepApproval[];
+  /** The approval of an earlier step, which this one needs once more since a value has changed. */
+  askedAgain: ApprovalRule | null;
+  looked: { holds: boolean | null; words: string } | null;
   quietSince: ClockReading | null;
   survivors: readonly { pid: number; what: string }[];
   option: string | null;
@@ -136,6 +150,16 @@ export interface RunState {
   rpos: Map<string, { newestAt: string; achievedMs: number }>;
   /** By step. */
   restoredCopies: Map<string, RunEventOf<'backup.restored'>['data']>;
+  /** By the value that chooses it. */
+  chosenCopies: Map<string, ChosenCopy>;
+  changedValues: ChangedValue[];
+  /** What counts in place of a frozen value, by `NAME` or `CALL/NAME`. */
+  ownValues: Map<string, string>;
+  commands: UnplannedCommand[];
+  statusUpdates: ToldStatus[];
+  /** How often its process ended without a word. */
+  interruptions: number;
+  closing: Closing | null;
   dead: readonly string[];
   /** The newest first. */
   pins: RunEventOf<'place.pinned'>['data'][];
@@ -174,6 +198,7 @@ export function newStepState(plan: PlannedStep): StepState {
     simulated: false,
     jumpedTo: false,
     bypassed: false,
+    isSkippedByPerson: false,
     offPath: false,
     abandonedByGoto: false,
     reoffered: false,
@@ -203,6 +228,8 @@ export function newStepState(plan: PlannedStep): StepState {
     missing: [],
     captures: {},
     approvals: [],
+    askedAgain: null,
+    looked: null,
     quietSince: null,
     survivors: [],
     option: null,
@@ -232,11 +259,9 @@ export function stepAndCallers(run: RunState, step: StepState): StepState[] {
 }
 
 /** What a step's gate asks for, or null when it has none. */
-export function approvalRequirement({
-  block,
-}: PlannedStep): { by: readonly string[]; quorum: number; not_self: boolean } | null {
+export function approvalRequirement({ plan: { block }, askedAgain }: StepState): ApprovalRule | null {
   if (block.kind === 'approve') return { by: block.by, quorum: block.quorum, not_self: block.not_self };
-  return block.approve ?? null;
+  return block.approve ?? askedAgain;
 }
 
 /** Distinct people who approved and whom no refusal followed. */
@@ -248,6 +273,10 @@ export function approvers(step: StepState): string[] {
 export function valuesInScope(run: RunState, scope: string): Record<string, string> {
   const frozen = scope === '' ? run.plan.snapshot.root.params : (requireStep(run, scope).called ?? {});
   const values = { ...frozen };
+  for (const [path, value] of run.ownValues) {
+    const name = path.slice(path.lastIndexOf('/') + 1);
+    if (pathInScope(scope, name) === path) values[name] = value;
+  }
   for (const step of run.order) if (step.plan.scope === scope) Object.assign(values, step.captures);
   return values;
 }

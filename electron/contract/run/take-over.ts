@@ -53,6 +53,8 @@ function takeUp(runState: RunState, event: Created, device: string): RunState {
     operator: data.operator,
     parked: null,
   });
+  // The values at the top were frozen here as they stood there last, or were given again.
+  for (const path of runState.ownValues.keys()) if (!path.includes('/')) runState.ownValues.delete(path);
   prepareToContinue(runState, (step) => usedScratch(runState, step));
   // The person who was there is not here, unless it is the one who goes on.
   runState.present = runState.present

@@ -21,7 +21,7 @@ import type { ClockReading } from './clock-reading.ts';
 import { isSettled } from './final-status.ts';
 import { hasLines, isLineRunning } from './line-pace.ts';
 import type { Forecast } from './forecast.ts';
-import { attestationOf, runbookOf } from './plan.ts';
+import { attestationOf, restoresService, runbookOf } from './plan.ts';
 import { viewChannels, draftMessageFor } from './audiences.ts';
 import { maskContacts } from '../tabletop/mask-contacts.ts';
 import { iso } from '../wording.ts';
@@ -58,6 +58,8 @@ export interface RunViewSources {
   words?(step: StepState, assertion: Assertion): string;
   /** When a running step last printed something, RFC 3339. */
   lastOutput?(step: StepState): string | null;
+  /** The end of what an unplanned command has printed, as long as this process has it. */
+  commandOutput?(number: number): string | null;
   checkpointWords?: string | null;
 }
 
@@ -163,11 +165,14 @@ export function viewStep(run: RunState, step: StepState, given: StepSources): St
     gotos: gotosOf(run, step),
     ...fallbackOf(run, step),
     approvals: step.approvals.map((approval) => ({ ...approval })),
-    approvals_needed: approvalsNeeded(plan),
+    approvals_needed: approvalsNeeded(step),
+    ...(step.state === 'unknown' && step.looked !== null ? { looked: step.looked } : {}),
     captures: { ...step.captures },
     forecast: window === undefined ? null : { start: iso(window.start), end: iso(window.end) },
     ...placeInRun(run, step, sources),
     ...placeInLine(run, step, sources),
+    ...(restoresService(run.plan, plan) ? { restores_service: true } : {}),
+    ...(step.isSkippedByPerson && step.state === 'skipped' ? { by_person: true } : {}),
     ...(step.byHand === null ? {} : { by_hand: true }),
     undoable:
       plan.block.undo !== undefined &&
@@ -241,9 +246,9 @@ function waitedFor({ waitingFor, state, abandonedByGoto }: StepState): StepView[
   return state === 'failed' ? 'answer' : null;
 }
 
-function approvalsNeeded(plan: StepState['plan']): StepView['approvals_needed'] {
-  const gate = approvalRequirement(plan);
-  return gate === null ? null : { quorum: gate.quorum, by: [...gate.by], not_self: gate.not_self };
+function approvalsNeeded(step: StepState): StepView['approvals_needed'] {
+  const gate = approvalRequirement(step);
+  return gate === null ? null : { ...gate, by: [...gate.by] };
 }
 
 function reasonOf(
@@ -274,14 +279,23 @@ function otherWayOf(run: RunState, { plan }: StepState, fill: (text: string) => 
 }
 
 function whatRuns(step: StepState, sources: RunViewSources): Pick<StepView, 'commands' | 'rows' | 'env' | 'place'> {
-  const place = step.plan.block.at?.title;
+  const env = { ...sources.environment?.(step) };
+  const place = step.plan.block.at?.title ?? serverIn(env);
   return {
     ...(place === undefined ? {} : { place: sources.fill?.(step, place) ?? place }),
     commands:
       parsed(step.commands, sources, BlobSchemas.commands) ?? sources.preview?.(step) ?? ownPrograms(step.plan.block),
     ...sources.rows?.(step),
-    env: { ...sources.environment?.(step) },
+    env,
   };
+}
+
+/** A step without a place may name its server in variables, which its command does not show. */
+function serverIn(env: Readonly<Record<string, string>>): string | undefined {
+  const { PGHOST, PGPORT, PGUSER, MYSQL_HOST, MYSQL_TCP_PORT } = env;
+  const address = [PGHOST ?? MYSQL_HOST, PGPORT ?? MYSQL_TCP_PORT].filter((part) => part !== undefined).join(':');
+  if ((PGHOST ?? MYSQL_HOST) === undefined) return undefined;
+  return PGUSER === undefined ? address : `${address} as ${PGUSER}`;
 }
 
 /** Causes that the runbook names for this step, with what this run's checks say for and against them; those that a backup's fault speaks for first. */

@@ -56,6 +56,21 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
     ...(hasLines(run) ? { pace: run.stepByStep ? 'steps' : 'lines' } : {}),
     spans: run.stretches.map(toSpan),
     params: sources.params?.() ?? run.plan.snapshot.root.params,
+    values: [],
+    changed_values: [...run.changedValues],
+    copies: [...run.chosenCopies.values()],
+    restored: [...run.restoredCopies.values()],
+    ...(run.created.what === undefined ? {} : { what: run.created.what }),
+    ...(run.aborted === null ? {} : { aborted: run.aborted }),
+    interruptions: run.interruptions,
+    ...(run.closing === null ? {} : { closing: run.closing }),
+    targets: [],
+    commands: run.commands.map((command) => ({
+      ...command,
+      state: command.state === 'running' && !sources.alive ? 'unknown' : command.state,
+      output: sources.commandOutput?.(command.number) ?? (command.kept === null ? null : sources.load(command.kept)),
+    })),
+    status_updates: [...run.statusUpdates],
     notes: run.notes,
     attachments: run.attachments,
     dead: [...run.dead],
@@ -68,6 +83,7 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
     begun_at: iso(run.createdAt.wall),
     restored_at: run.restoredAt === null ? null : iso(run.restoredAt.wall),
     forecast_restored: forecast.restored === null || run.restoredAt !== null ? null : iso(forecast.restored),
+    work_left_s: forecast.workLeft === null || run.restoredAt !== null ? null : wholeSeconds(forecast.workLeft),
     slack_s:
       rto.target_s === null || forecast.restored === null || run.created.outage_at === null || run.restoredAt !== null
         ? null

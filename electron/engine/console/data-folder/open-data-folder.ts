@@ -41,6 +41,9 @@ import type { EscrowAccess } from '../../record/credentials/escrow-access.ts';
 import { createEscrowAccess } from '../../escrow/register/escrow-access.ts';
 import { SshTransport } from '../../base/tool/ssh/ssh-transport.ts';
 import { createHostKeyReader } from '../../record/journal/host-keys.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { forReadiness } from '../../runbooks/format/system/open-values.ts';
+import { listCopies } from './list-copies.ts';
 
 export interface DataFolder {
   readonly dataDir: string;
@@ -121,6 +124,10 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     ...(options.onProgress === undefined ? {} : { onProgress: options.onProgress }),
     ...(options.onReadiness === undefined ? {} : { onChanged: options.onReadiness }),
   });
+  const judge = (read: Runbook, given: Readonly<Record<string, string>>, down?: readonly string[]) => {
+    const { runbook, params } = forReadiness(read, given);
+    return readiness.view(runbook, params, down);
+  };
   const runs = new RunManager({
     clock,
     runTool,
@@ -133,10 +140,11 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     keychain: credentials,
     escrow: escrow.access,
     findRunbook: (wanted) => library.find(wanted),
-    readiness: (runbook, params) => readiness.view(runbook, params).state,
-    checked: (runbook, params, down) => readiness.view(runbook, params, down),
+    readiness: (runbook, params) => judge(runbook, params).state,
+    checked: judge,
+    offerCopies: (runbook, values, secrets) => listCopies(folder, runbook, values, secrets),
     stock: () => readStockInjects(options.runbookDirs),
-    faults: (runbook, params) => backupFaultsOf(readiness.view(runbook, params)),
+    faults: (runbook, params) => backupFaultsOf(judge(runbook, params)),
     ...(options.inhibitSleep === undefined ? {} : { inhibitSleep: options.inhibitSleep }),
   });
   const kits = createKitManager(
@@ -158,10 +166,11 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     find: (runbook) => library.find(runbook).runbook,
     expected: (runbook, mode) => runs.expectedRecoveryMs(runbook, mode),
     runs: () => runs.incidentViews(),
+    recorded: (events) => runs.takeRecorded(events),
   });
   const source = { reader: journal, dataDir, clock, device };
   const reportReader = createReportReader(source, (run) => runs.view(run));
-  return {
+  const folder: DataFolder = {
     dataDir,
     journal,
     library,
@@ -200,6 +209,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
       }
     },
   };
+  return folder;
 }
 
 /** The register of a data folder that may be written: its host for the verbs, and the way to keys for runs and checks. */

@@ -8,12 +8,15 @@ import { systemName, pluralize, formatDuration, toSentence } from '../../../cont
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { ProofLevel, type ReadinessState } from '../../../contract/vocabulary.ts';
 import type { IncidentView } from '../../../contract/incident-view.ts';
-import { isRehearsed, mostUrgentWork, type HomeView, type SystemRow } from '../../../contract/home.ts';
+import { mostUrgentWork, Recoverable, type HomeView, type SystemRow } from '../../../contract/home.ts';
 import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summary.ts';
 import { withParts } from '../../../contract/runbook-parts.ts';
 import { blocksRecovery } from '../../record/outage/dependencies.ts';
 import { type ScheduledDrill, FIRST_DRILL_ID } from '../../../contract/drill.ts';
 import { describeMissingRunbook } from '../../proof/readiness/build-readiness-report.ts';
+import type { ProofMark } from '../../recovery/copies/proof-marks.ts';
+import { listSystemBackups } from './backup-history.ts';
+import { answerForSystem } from './recoverable.ts';
 
 export interface HomeFacts {
   /** Without the examples, where those are hidden. */
@@ -33,6 +36,9 @@ export interface HomeFacts {
   incidents?: readonly IncidentView[];
   /** The most urgent first. */
   findings: readonly ActionItem[];
+  marks: readonly ProofMark[];
+  /** Milliseconds since 1970. */
+  now: number;
 }
 
 const WORST_FIRST: readonly ReadinessState[] = ['NOT_READY', 'NEEDS_VERIFICATION', 'READY_WITH_OVERRIDES', 'READY'];
@@ -41,12 +47,15 @@ export function createHomeView(facts: HomeFacts): HomeView {
   const { examples } = facts;
   const exampleIds = new Set(examples.runbooks.map(({ front }) => front.id));
   const systems = systemRows({ ...facts, runbooks: facts.runbooks.filter(({ front }) => !exampleIds.has(front.id)) });
+  const exampleRows = examples.hidden ? [] : systemRows({ ...facts, runbooks: examples.runbooks });
   const isFresh = facts.runs.length === 0 && facts.people.length === 0 && !facts.hasProvenBackup;
   const open = liveFirst(facts.runs.filter(({ state }) => state !== 'succeeded' && state !== 'aborted'));
   const incidents = liveFirst(facts.incidents ?? []);
   const urgent = mostUrgentWork(incidents[0], open[0]);
   return {
-    ...(urgent !== null && 'incident' in urgent ? incidentHeadline(urgent.incident) : headline(systems, open, isFresh)),
+    ...(urgent !== null && 'incident' in urgent
+      ? incidentHeadline(urgent.incident, [...systems, ...exampleRows])
+      : headline(systems, open, isFresh)),
     setup: {
       first_drill_at: lastMeasured([FIRST_DRILL_ID], facts.runs)?.finished_at ?? null,
       people: [...facts.people],
@@ -56,7 +65,7 @@ export function createHomeView(facts: HomeFacts): HomeView {
     examples: {
       hidden: examples.hidden,
       names: systemsOf(examples.runbooks),
-      systems: examples.hidden ? [] : systemRows({ ...facts, runbooks: examples.runbooks }),
+      systems: exampleRows,
     },
     dead: [...facts.dead],
     kit: facts.kit,
@@ -90,7 +99,11 @@ function systemsOf(runbooks: readonly Runbook[]): string[] {
 function systemRows(facts: HomeFacts): SystemRow[] {
   return systemsOf(facts.runbooks)
     .map((system) => systemRow(system, facts))
-    .sort((a, b) => rank(a.state) - rank(b.state) || compareCodeUnits(a.system.toLowerCase(), b.system.toLowerCase()));
+    .sort(
+      (a, b) =>
+        Recoverable.options.indexOf(a.recoverable) - Recoverable.options.indexOf(b.recoverable) ||
+        compareCodeUnits(a.system.toLowerCase(), b.system.toLowerCase()),
+    );
 }
 
 /** A drill never stands before a live recovery; otherwise the order stays. */
@@ -102,7 +115,12 @@ function rank(state: ReadinessState): number {
   return WORST_FIRST.indexOf(state);
 }
 
-function incidentHeadline({ title, mode, total }: IncidentView): { headline: string; detail: string } {
+type Headline = { headline: string; detail: string };
+
+function incidentHeadline({ title, mode, total, members }: IncidentView, systems: readonly SystemRow[]): Headline {
+  const names = (states: readonly string[]): string[] => [
+    ...new Set(members.filter(({ state }) => states.includes(state)).map(({ system }) => systemName(system))),
+  ];
   const back =
     total.of === 0
       ? 'It has no systems yet.'
@@ -111,26 +129,30 @@ function incidentHeadline({ title, mode, total }: IncidentView): { headline: str
     total.forecast_s === null
       ? ''
       : ` All are expected back ${formatDuration(total.forecast_s)} after the outage began.`;
+  if (mode !== 'live') return { headline: `An outage is being rehearsed: ${title}`, detail: `${back}${last}` };
+  const down = names(['blocked', 'ready', 'open', 'ended']);
+  const row = systems.find(({ system, recoverable }) => recoverable === 'down' && down.includes(systemName(system)));
+  if (down.length === 0 && total.of > 0)
+    return {
+      headline: `The recovery of ${names(['recovered']).join(' and ')} has ended`,
+      detail: 'Say whether it works, and close the outage.',
+    };
+  if (row === undefined) return { headline: `An outage is open: ${title}`, detail: `${back}${last}` };
   return {
-    headline: `${mode === 'live' ? 'An incident is open' : 'An incident is being rehearsed'}: ${title}`,
-    detail: `${back}${last}`,
+    headline: `${down.join(' and ')} ${down.length === 1 ? 'is' : 'are'} ${row.answer.replace('Down', 'down')}`,
+    detail: total.of === 1 ? row.because : `${back}${last}`,
   };
 }
 
-function headline(
-  systems: readonly SystemRow[],
-  open: readonly RunSummary[],
-  isFresh: boolean,
-): { headline: string; detail: string } {
-  const live = open.filter(({ mode }) => mode === 'live')[0];
+function headline(systems: readonly SystemRow[], open: readonly RunSummary[], isFresh: boolean): Headline {
+  const live = open.find(({ mode }) => mode === 'live');
   if (live !== undefined)
     return {
       headline: `A live recovery is running: ${live.title}`,
       detail: 'Open it to continue. No recorded work is lost.',
     };
-  const unready = systems.filter(({ state }) => state === 'NOT_READY' || state === 'NEEDS_VERIFICATION');
-  const first = unready[0];
-  if (systems.length === 0)
+  const [worst] = systems;
+  if (worst === undefined)
     return isFresh
       ? {
           headline: 'No backup is proven yet',
@@ -138,25 +160,19 @@ function headline(
         }
       : {
           headline: 'None of your systems is here yet',
-          detail: 'Add a runbook to see whether its system would recover.',
+          detail: 'Prove a backup and make a system of it, or add a runbook.',
         };
-  const untried = systems.find((system) => !isRehearsed(system));
-  if (first === undefined && untried !== undefined)
-    return {
-      headline: `${systemName(untried.system)} is not rehearsed yet`,
-      detail: 'No check blocks a recovery. A rehearsal shows whether it works, and how long it takes.',
-    };
-  if (first === undefined)
-    return {
-      headline: `${pluralize(systems.length, 'system is', 'systems are')} ready to be recovered`,
-      detail: 'Every blocking check has passed.',
-    };
-  if (systems.length === 1) return { headline: `${systemName(first.system)} is not ready yet`, detail: first.why };
-  const need = unready.length === 1 ? 'needs' : 'need';
-  return {
-    headline: `${unready.length} of ${pluralize(systems.length, 'system', 'systems')} ${need} you before ${unready.length === 1 ? 'it is' : 'they are'} ready`,
-    detail: `${systemName(first.system)} first: ${first.why}`,
+  const name = systemName(worst.system);
+  const others = systems.filter(({ recoverable }) => recoverable === worst.recoverable).length - 1;
+  const who = others === 0 ? name : `${name} and ${pluralize(others, 'other system', 'other systems')}`;
+  const headlines: Record<Recoverable, string> = {
+    down: `${who} ${others === 0 ? 'is' : 'are'} down`,
+    no: `${who} could not be recovered as planned`,
+    unknown: `Nobody knows whether ${who} could be recovered now`,
+    probably: `${who} could probably be recovered now`,
+    yes: `${others === 0 ? name : `All ${systems.length} systems`} could be recovered now`,
   };
+  return { headline: headlines[worst.recoverable], detail: others === 0 ? worst.because : `${name}: ${worst.because}` };
 }
 
 function systemRow(system: string, facts: HomeFacts): SystemRow {
@@ -165,8 +181,9 @@ function systemRow(system: string, facts: HomeFacts): SystemRow {
     .flatMap(({ front }) => facts.readiness.get(front.id) ?? [])
     .sort((a, b) => rank(a.state) - rank(b.state));
   const ids = runbooks.map(({ front }) => front.id);
-  return {
+  const row = {
     system,
+    title: runbooks.find((one) => one.system !== undefined)?.system?.title ?? runbooks[0]?.front.title ?? system,
     runbooks: ids,
     state: reports[0]?.state ?? 'NEEDS_VERIFICATION',
     why: why(reports),
@@ -179,6 +196,8 @@ function systemRow(system: string, facts: HomeFacts): SystemRow {
       facts.drills,
     ),
   };
+  const { incidents = [], marks, now } = facts;
+  return { ...row, ...answerForSystem(row, { runbooks, backups: listSystemBackups(runbooks, marks), incidents, now }) };
 }
 
 /** One sentence over all runbooks of a system: the worst first. */
@@ -196,14 +215,14 @@ function why(reports: readonly ReadinessReport[]): string {
     return 'Nothing proves that a recovery would work. Add a check that must pass (severity: blocker) to its runbook.';
   const never = blockers.filter(({ checked_at }) => checked_at === null);
   if (never.length === blockers.length)
-    return `None of its ${pluralize(blockers.length, 'check', 'checks')} has run yet.`;
+    return blockers.length === 1 ? 'Its check has not run yet.' : `None of its ${blockers.length} checks has run yet.`;
   const unproven = blockers.filter(({ outcome, expired }) => outcome === 'unknown' || expired);
   if (unproven.length > 0)
     return `${pluralize(unproven.length, 'check has', 'checks have')} to run, “${unproven[0]?.title ?? ''}” first.`;
   const overridden = checks.find(({ outcome }) => outcome === 'overridden');
   if (overridden !== undefined)
     return `“${overridden.title}” was overridden by ${overridden.override?.by ?? 'somebody'}.`;
-  return `All ${checks.length} checks have passed.`;
+  return checks.length === 1 ? 'Its check has passed.' : `All ${checks.length} checks have passed.`;
 }
 
 /** A check of a called runbook counts once, unless the call gives it values that lead to another result. */

@@ -27,9 +27,16 @@ export async function exportReport(
   return file;
 }
 
-export function writeIncidentReport(report: IncidentReport, format: 'html' | 'json', path: string): void {
-  writeReport(
-    path,
-    format === 'html' ? renderIncidentReport(report) : `${JSON.stringify(IncidentReport.parse(report), null, 2)}\n`,
-  );
+type Reports = Pick<DataFolderReader, 'reports' | 'incidents'>;
+
+/** A live outage has one report: that of its last run, which tells of all. The short one is for the rest, and for programs. */
+export function incidentReportText({ incidents, reports }: Reports, name: string, format: 'html' | 'json'): string {
+  const report = incidents.report(name);
+  if (format === 'json') return `${JSON.stringify(IncidentReport.parse(report), null, 2)}\n`;
+  const last = report.incident.mode === 'live' ? incidents.runs(name).at(-1) : undefined;
+  return last === undefined ? renderIncidentReport(report) : reports.fileOfRun(last.id, 'html').text;
+}
+
+export function writeIncidentReport(folder: Reports, name: string, format: 'html' | 'json', path: string): void {
+  writeReport(path, incidentReportText(folder, name, format));
 }

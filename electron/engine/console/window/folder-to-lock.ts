@@ -23,7 +23,8 @@ const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['record.replications', 'record.replicate', 'record.replicate.stop'] as const),
   ...(['report.status', 'report.verify', 'report.html', 'report.write'] as const),
   ...(['run.prepare', 'run.list', 'run.view', 'run.output', 'run.hot-wash', 'tabletop.stock'] as const),
-  ...(['incident.list', 'incident.view', 'incident.report', 'incident.write'] as const),
+  ...(['system.view', 'run.test-places', 'run.prove-copy', 'run.copies'] as const),
+  ...(['incident.list', 'incident.view', 'incident.runs', 'incident.report', 'incident.write'] as const),
 ]);
 
 /** @returns the folder whose lock the call needs: that of its run or runbook, else the laptop's own; null when it needs none */

@@ -2,15 +2,13 @@
 import { EngineError } from '../../../contract/errors.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
-import { renderIncidentReport } from '../../recovery/incident/incident-report.ts';
 import type { Handlers } from './serve-page.ts';
-import { writeIncidentReport } from '../tasks/export-report.ts';
+import { incidentReportText, writeIncidentReport } from '../tasks/export-report.ts';
+import { closeOutage } from '../tasks/close-outage.ts';
 
 /** @param changed called after each word about an incident */
-export function incidentHandlers(
-  { incidents, imported }: Pick<DataFolder, 'incidents' | 'imported'>,
-  changed: () => void,
-) {
+export function incidentHandlers(folder: DataFolder, changed: () => void) {
+  const { incidents, imported } = folder;
   const said = <T>(view: T): T => {
     changed();
     return view;
@@ -27,10 +25,11 @@ export function incidentHandlers(
       return said(incidents.add(id, what));
     },
     'incident.remove': ({ id, ...what }) => said(incidents.remove(id, what)),
-    'incident.close': ({ id, ...what }) => said(incidents.close(id, what)),
-    'incident.report': ({ id }) => ({ html: renderIncidentReport(incidents.report(id)) }),
+    'incident.close': async (closing) => said(await closeOutage(folder, closing)),
+    'incident.runs': ({ id }) => ({ runs: incidents.runs(id) }),
+    'incident.report': ({ id }) => ({ html: incidentReportText(folder, id, 'html') }),
     'incident.write': ({ id, format, path }) => {
-      writeIncidentReport(incidents.report(id), format, path);
+      writeIncidentReport(folder, id, format, path);
       return { path };
     },
     'run.takeover': async ({ run, ...request }) => ({

@@ -49,6 +49,9 @@ import {
 } from '../../runbooks/format/examples.ts';
 import { markOutage, viewOutage } from '../tasks/outage.ts';
 import { summariseRunbook } from '../tasks/runbooks.ts';
+import { readProofMarks } from '../../recovery/copies/proof-marks.ts';
+import { viewSystem } from '../home/system-view.ts';
+import { editSystem } from '../tasks/edit-system.ts';
 
 /** @throws EngineError as `openDataFolder` does */
 export function openConsoleEngine(options: DataFolderOptions): ConsoleEngine {
@@ -180,7 +183,19 @@ export class ConsoleEngine implements PageEngine {
       }),
       ...commsHandlers({ clock, library: real.library.inUse, runsOf: (run) => folders.ofRun(run).runs }),
       ...credentialHandlers(real, changedHome),
-      ...incidentHandlers(real, changedHome),
+      ...incidentHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
+      'system.view': async ({ system }) => {
+        const { systems, examples } = await this.#home();
+        return viewSystem(
+          real,
+          [...systems, ...examples.systems].find((row) => row.system === system),
+        );
+      },
+      'system.edit': async ({ system, edit, by }) => {
+        const signed = await editSystem(real, system, edit, by);
+        this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' });
+        return { signed };
+      },
       ...actionItemHandlers(folders, (id) => this.#publishActionItems(id)),
     };
   }
@@ -258,7 +273,7 @@ export class ConsoleEngine implements PageEngine {
         this.#publisher.emit({
           event: 'notice',
           level: 'attention',
-          text: `The key of this laptop is locked: ${locked}. Runs continue, but are not signed. Unlock the key on the Record screen.`,
+          text: `The key of this laptop is locked: ${locked}. Runs continue, but are not signed. Unlock the key under This laptop.`,
         });
     } catch (thrown) {
       if (!this.#closing.signal.aborted)
@@ -286,6 +301,8 @@ export class ConsoleEngine implements PageEngine {
       },
       people: people.list().flatMap(({ name, revoked_at }) => (revoked_at === null ? [name] : [])),
       hasProvenBackup: hasProvenBackup(journal),
+      marks: readProofMarks(journal),
+      now: this.#options.clock.now(),
       dead: readOutageStatus(journal).dead,
       incidents: incidents.list().filter(({ state }) => state === 'open'),
       readiness: new Map(

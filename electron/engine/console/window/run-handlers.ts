@@ -4,12 +4,21 @@ import { resumeBeforeCommand, createPageRunView } from './resume-run.ts';
 import type { Handlers } from './serve-page.ts';
 import { systemsByRole } from '../../record/people/known-roles.ts';
 import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
+import { toSlot } from '../../recovery/copies/chosen-copies.ts';
+import { proveOfferedCopy, testPlaces } from '../tasks/before-recovery.ts';
 
 export function runHandlers(folders: RealAndDrillFolders, runbookDirs: readonly string[]) {
   return {
     'run.prepare': async (request) => (await folders.openForWrite(request.id)).runs.prepare(request),
     'run.start': async (request) => ({
       run: (await (await folders.openForWrite(request.id)).runs.start(request, 'step')).id,
+    }),
+    'run.test-places': async ({ id, params, run }) => ({
+      tests: await testPlaces(folders.ofRunbook(id), id, params, run),
+    }),
+    'run.prove-copy': async (request) => ({ summary: (await proveOfferedCopy(folders.real, request)).summary }),
+    'run.copies': async ({ run }) => ({
+      copies: ((await folders.ofRun(run).runs.live(run)?.offerCopies()) ?? []).map(toSlot),
     }),
     'run.correct-outage': (request) => folders.ofRun(request.run).runs.correctOutageTime(request),
     'run.list': () => ({ runs: folders.listRunSummaries() }),

@@ -4,6 +4,7 @@ import type { Problems } from './problems.ts';
 import { checkSignature, readPublicKey, readSignedText, type PublicKey } from './signed-text.ts';
 import { isRecord, readStrictJson } from './strict-json.ts';
 import { MerkleTree } from './tree.ts';
+import { UnplannedReader } from './unplanned.ts';
 
 /** v, seq, prev, id, wall, boot, up, run, type, actor, data. */
 const FIELDS = 11;
@@ -20,6 +21,7 @@ interface ReadEvent {
   up: number;
   run: string | null;
   type: string;
+  actor: string;
   data: Record<string, unknown>;
 }
 
@@ -50,12 +52,14 @@ export class EntryReader {
   readonly leaves = new Map<number, string>();
   deviceKey: string | null = null;
   readonly #problems: Problems;
+  readonly #unplanned: UnplannedReader;
   readonly #wanted: ReadonlySet<number>;
   #leaf = '0'.repeat(64);
   #before: ReadEvent | null = null;
 
   constructor(problems: Problems, wantedSizes: Iterable<number>) {
     this.#problems = problems;
+    this.#unplanned = new UnplannedReader(problems);
     this.#wanted = new Set(wantedSizes);
   }
 
@@ -116,6 +120,7 @@ export class EntryReader {
     if (this.#before !== null) this.#judgeClocks(this.#before, event);
     this.#collect(seq, event);
     this.approvals.take(event);
+    this.#unplanned.take(event);
   }
 
   #judgeClocks(before: ReadEvent, event: ReadEvent): void {
@@ -207,7 +212,7 @@ function asEvent(value: unknown): ReadEvent | null {
   )
     return null;
   if ((run !== null && typeof run !== 'string') || !isRecord(data)) return null;
-  return { seq, prev, wall: at, boot, up, run, type, data };
+  return { seq, prev, wall: at, boot, up, run, type, actor, data };
 }
 
 /** An object of exactly `sha256` and `size`, perhaps with a `name`, names a blob, wherever it stands in an event. */

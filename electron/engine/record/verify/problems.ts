@@ -36,6 +36,8 @@ export type ProblemKind =
   | 'key.before-start'
   | 'key.after-end'
   | 'approval.signature'
+  | 'approval.outdated'
+  | 'command.unfounded'
   | 'blob.missing'
   | 'blob.size'
   | 'blob.digest'

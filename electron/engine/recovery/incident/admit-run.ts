@@ -21,7 +21,7 @@ export interface AdmittedRun {
 }
 
 /** Whether a run brought its system back. */
-function isBack({ restoredAt, finished }: RunState): boolean {
+export function isBack({ restoredAt, finished }: RunState): boolean {
   return restoredAt !== null || finished?.state === 'succeeded';
 }
 

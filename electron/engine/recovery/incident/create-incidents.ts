@@ -6,7 +6,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import type { IncidentView } from '../../../contract/incident-view.ts';
 import type { Mode } from '../../../contract/vocabulary.ts';
 import type { Clock } from '../../base/platform/clock.ts';
-import type { Journal, JournalReader } from '../../record/journal/journal.ts';
+import type { Journal, JournalEvent, JournalReader } from '../../record/journal/journal.ts';
 import { createIncidentReport } from './incident-report.ts';
 import {
   addToIncident,
@@ -16,6 +16,7 @@ import {
   removeFromIncident,
   findIncident,
   viewIncidentByName,
+  type ClosingRequest,
   type NewIncident,
 } from './incidents.ts';
 
@@ -23,6 +24,8 @@ export interface IncidentReader {
   /** The open ones first, each group newest first. */
   list(): IncidentView[];
   show(name: string): IncidentView;
+  /** Oldest first. */
+  runs(name: string): RunView[];
   report(name: string): IncidentReport;
 }
 
@@ -35,7 +38,7 @@ export interface Incidents extends IncidentReader {
     what: { runbooks: readonly string[]; after: readonly string[]; place?: number | undefined; by: string },
   ): IncidentView;
   remove(name: string, what: { runbook: string; by: string; reason: string }): IncidentView;
-  close(name: string, what: { by: string; reason?: string | undefined }): IncidentView;
+  close(name: string, what: ClosingRequest): IncidentView;
 }
 
 export interface IncidentDeps {
@@ -45,6 +48,8 @@ export interface IncidentDeps {
   expected(runbook: string, mode: Mode): number | null;
   /** Runs that belong to an incident. */
   runs(): RunView[];
+  /** Tells the runs of entries that were made for them. */
+  recorded(events: readonly JournalEvent[]): void;
 }
 
 export function createIncidentReader({
@@ -59,6 +64,10 @@ export function createIncidentReader({
   const show = (name: string): IncidentView => viewIncidentByName(journal, name, runs(), clock.now());
   return {
     show,
+    runs: (name) =>
+      runs()
+        .filter(({ incident }) => incident?.id === findIncident(journal, name).id)
+        .reverse(),
     list: () => listIncidents(journal, runs(), clock.now()),
     report: (name) => createIncidentReport(show(name), { now: clock.now(), laptop: hostname() }),
   };
@@ -101,7 +110,7 @@ export function createIncidents(sources: IncidentDeps): Incidents {
     },
     close(name, what) {
       const { id } = findIncident(journal, name);
-      closeIncident(journal, id, what, runs());
+      sources.recorded(closeIncident(journal, id, what, runs()));
       return reading.show(id);
     },
   };

@@ -1,4 +1,5 @@
 /** Opens, changes and closes incidents. Each change is journaled before anything follows from it. */
+import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import type { IncidentEvent } from '../../../contract/incident.ts';
 import type { RunView } from '../../../contract/run.ts';
@@ -7,12 +8,13 @@ import { durationSeconds } from '../../../contract/scalars.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import type { IncidentMode, IncidentView } from '../../../contract/incident-view.ts';
 import type { Clock } from '../../base/platform/clock.ts';
-import type { Journal, JournalReader } from '../../record/journal/journal.ts';
+import type { Journal, JournalEvent, JournalReader } from '../../record/journal/journal.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
 import { createRunId } from '../../record/journal/run-id.ts';
 import { parseIncidentTime } from './incident-times.ts';
 import { readIncidents, type IncidentRecord } from './read-incidents.ts';
 import { viewIncident } from './view-incident.ts';
+import { type ClosingAnswers, NOTHING_SAID } from '../../../contract/closing.ts';
 
 export interface NewIncident {
   title: string;
@@ -20,6 +22,8 @@ export interface NewIncident {
   outage_at?: string | undefined;
   declared_at?: string | undefined;
   by: string;
+  /** The run whose start opens it. */
+  run?: string | undefined;
 }
 
 /** A runbook that comes in, with what its run is expected to take. `after`: runbooks or systems of the incident. */
@@ -28,13 +32,14 @@ export interface NewMember {
   expected_ms: number | null;
   after: readonly string[];
   place?: number | undefined;
+  replaces?: string | undefined;
 }
 
 /** @throws EngineError `usage` without a name or title, for a time that is none, and for a live incident without its outage */
 export function openIncident(
   journal: Journal,
   clock: Clock,
-  { title, mode, outage_at, declared_at, by }: NewIncident,
+  { title, mode, outage_at, declared_at, by, run }: NewIncident,
 ): string {
   const now = clock.now();
   const begun = new Date(now).toISOString();
@@ -59,6 +64,7 @@ export function openIncident(
       outage_at: parseIncidentTime('--outage-at', outage_at, now) ?? declared,
       declared_at: declared,
       by: named(by),
+      ...(run === undefined ? {} : { run }),
     },
   });
   return id;
@@ -71,8 +77,8 @@ export function addToIncident(journal: Journal, id: string, joining: readonly Ne
     ...incident.members.map(({ runbook, system, after }) => ({ id: runbook.id, system, after })),
     ...joining.map(({ runbook: { front } }) => ({ id: front.id, system: front.system, after: [] })),
   ];
-  const events = joining.map(({ runbook: { front, sha256 }, expected_ms, after, place }): IncidentEvent => {
-    const at = incident.members.findIndex(({ runbook }) => runbook.id === front.id);
+  const events = joining.map(({ runbook: { front, sha256 }, expected_ms, after, place, replaces }): IncidentEvent => {
+    const at = incident.members.findIndex(({ runbook }) => runbook.id === (replaces ?? front.id));
     return {
       type: 'incident.added',
       data: {
@@ -85,6 +91,7 @@ export function addToIncident(journal: Journal, id: string, joining: readonly Ne
         place: place ?? (at === -1 ? incident.members.length + joining.length : at),
         target_s: front.targets?.rto === undefined ? null : durationSeconds(front.targets.rto),
         expected_ms,
+        ...(replaces === undefined ? {} : { replaces }),
       },
     };
   });
@@ -157,14 +164,24 @@ export function removeFromIncident(
   append(journal, { type: 'incident.removed', data: { incident: id, runbook, by: named(by), reason: reason.trim() } });
 }
 
-/** @throws EngineError `waiting` while runs go on or systems are not back, unless a reason is given */
+export interface ClosingRequest {
+  by: string;
+  reason?: string | undefined;
+  answers?: ClosingAnswers | undefined;
+  unattended?: boolean;
+}
+
+/**
+ * Each run of a live one gets what was said, so that its report and its bundle have it.
+ * @throws EngineError `waiting` while runs go on or systems are not back, unless a reason is given or somebody says how each stands
+ */
 export function closeIncident(
   journal: Journal,
   id: string,
-  { by, reason }: { by: string; reason?: string | undefined },
+  { by, reason, answers = NOTHING_SAID, unattended = false }: ClosingRequest,
   runs: readonly RunView[],
-): void {
-  requireOpenIncident(journal, id);
+): JournalEvent[] {
+  const { mode } = requireOpenIncident(journal, id);
   const who = named(by);
   const view = viewIncidentByName(journal, id, runs, 0);
   const open = runsOf(id, runs)
@@ -172,7 +189,10 @@ export function closeIncident(
     .map((run) => run.id);
   const lost = view.members.filter(({ state }) => state !== 'recovered').map(({ runbook }) => runbook);
   const why = reason?.trim() ?? '';
-  if (why === '' && (open.length > 0 || lost.length > 0)) {
+  const isUnsaid = view.members.some(
+    ({ runbook, system }) => lost.includes(runbook) && answers.works[system] === undefined,
+  );
+  if (why === '' && (open.length > 0 || isUnsaid)) {
     const reasons = [
       ...(open.length === 0 ? [] : [`${pluralize(open.length, 'run is', 'runs are')} still open (${open.join(', ')})`]),
       ...(lost.length === 0 ? [] : [`${lost.join(', ')} ${lost.length === 1 ? 'is' : 'are'} not back`]),
@@ -181,10 +201,16 @@ export function closeIncident(
       hint: 'Finish that first, or close it anyway with --reason TEXT. The record keeps the reason.',
     });
   }
-  append(journal, {
-    type: 'incident.closed',
-    data: { incident: id, by: who, reason: why === '' ? null : why, open, lost },
-  });
+  const concluded = { type: 'run.concluded', actor: 'engine', data: { ...answers, by: who, unattended } } as const;
+  return journal.appendAll([
+    {
+      type: 'incident.closed',
+      run: null,
+      actor: 'engine',
+      data: { incident: id, by: who, reason: why === '' ? null : why, open, lost },
+    },
+    ...(mode === 'live' ? runsOf(id, runs) : []).map((run) => ({ ...concluded, run: run.id })),
+  ]);
 }
 
 function named(by: string): string {
@@ -196,7 +222,7 @@ function named(by: string): string {
 }
 
 function append(journal: Journal, { type, data }: IncidentEvent): void {
-  journal.append({ type, run: null, actor: 'engine', data: { ...data } });
+  journal.append({ type, run: null, actor: 'engine', data: z.record(z.string(), z.json()).parse(data) });
 }
 
 /** A whole id, a unique beginning of one, or `last`. EngineError `not-found` or `usage`. */

@@ -5,7 +5,8 @@ import type { JournalEvent, JournalReader } from '../../record/journal/journal.t
 import type { OutageCorrection } from '../../../contract/outage-correction.ts';
 
 type Added = Extract<IncidentEvent, { type: 'incident.added' }>['data'];
-export type MemberRecord = Omit<Added, 'incident' | 'by' | 'place'>;
+/** `formerly`: the runbooks that were tried before for this system. */
+export type MemberRecord = Omit<Added, 'incident' | 'by' | 'place' | 'replaces'> & { formerly: string[] };
 
 export interface IncidentRecord {
   id: string;
@@ -15,6 +16,8 @@ export interface IncidentRecord {
   outage_corrections?: OutageCorrection[];
   declared_at: string;
   opened: { by: string; at: string };
+  /** The run whose start opened it. */
+  run?: string | undefined;
   closed: { by: string; at: string; reason: string | null } | null;
   members: MemberRecord[]; // in their order
 }
@@ -31,7 +34,7 @@ export function readIncidents(journal: Pick<JournalReader, 'events'>): IncidentR
 function apply(incidents: Map<string, IncidentRecord>, stored: JournalEvent): void {
   const { type, data } = IncidentEvent.parse({ type: stored.type, data: stored.data });
   if (type === 'incident.opened') {
-    const { incident: id, title, mode, outage_at, declared_at, by } = data;
+    const { incident: id, title, mode, outage_at, declared_at, by, run } = data;
     incidents.set(id, {
       id,
       title,
@@ -39,6 +42,7 @@ function apply(incidents: Map<string, IncidentRecord>, stored: JournalEvent): vo
       outage_at,
       declared_at,
       opened: { by, at: stored.wall },
+      run,
       closed: null,
       members: [],
     });
@@ -49,9 +53,14 @@ function apply(incidents: Map<string, IncidentRecord>, stored: JournalEvent): vo
     throw new Error(`the journal speaks of the incident ${data.incident}, which was never opened`);
   switch (type) {
     case 'incident.added': {
-      const { incident: _incident, by: _by, place, ...member } = data;
-      const others = incident.members.filter(({ runbook }) => runbook.id !== member.runbook.id);
-      incident.members = [...others.slice(0, place), member, ...others.slice(place)];
+      const { incident: _incident, by: _by, place, replaces, ...member } = data;
+      const { id } = member.runbook;
+      const gone = incident.members.filter(({ runbook }) => runbook.id === id || runbook.id === replaces);
+      const formerly = gone.flatMap((one) => [...one.formerly, one.runbook.id]).filter((one) => one !== id);
+      const others = incident.members
+        .filter((one) => !gone.includes(one))
+        .map((one) => ({ ...one, after: one.after.map((before) => (before === replaces ? id : before)) }));
+      incident.members = [...others.slice(0, place), { ...member, formerly }, ...others.slice(place)];
       return;
     }
     case 'incident.outage-corrected': {

@@ -29,7 +29,7 @@ export function viewIncident(record: IncidentRecord, runs: readonly RunView[], n
   const carried = record.members.map((member): MemberProgress =>
     findMemberProgress(
       member,
-      runs.filter(({ runbook }) => runbook.id === member.runbook.id),
+      runs.filter(({ runbook }) => runbook.id === member.runbook.id || member.formerly.includes(runbook.id)),
     ),
   );
   const stretches = carried.map((one) => createPathNode(one, record.closed !== null));

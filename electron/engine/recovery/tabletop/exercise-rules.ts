@@ -347,7 +347,7 @@ function note(
 /** Nothing runs, so no credential is asked; but who is not to be reached cannot approve here either. */
 function approve({ runState, exercise }: ActContext, path: string, named: string): CommandDecision {
   const step = runState.steps.get(path);
-  const wanted = step === undefined ? null : approvalRequirement(step.plan);
+  const wanted = step === undefined ? null : approvalRequirement(step);
   if (step === undefined || wanted === null) return reject(`Step ${path} needs no approval.`);
   if (step.waitingFor !== 'approval') return reject(`Step ${path} is not waiting for an approval.`);
   const who = exercise.people.get(named) ?? exercise.people.get(personId(named));

@@ -1,11 +1,12 @@
 /** Group 8: which backup came back, what was counted in it, and which keys opened it. */
-import { basename } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { z } from 'zod';
 import type { CheckResult } from '../../../contract/readiness.ts';
 import type { Report, ReportStep } from '../../../contract/report.ts';
 import type { ReportFacts } from '../../../contract/report-facts.ts';
 import { ProofLevel } from '../../../contract/vocabulary.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
+import type { RunView } from '../../../contract/run.ts';
 
 type Backup = Report['data']['backups'][number];
 
@@ -18,6 +19,7 @@ const Evidence = z.looseObject({
   sha256: z.string().nullish(),
   size: z.number().nullish(),
   age_s: z.number().nullish(),
+  snapshot: z.string().nullish(),
   label: z.string().nullish(), // the engine's own name of the backup
   rungs: z.array(z.object({ level: z.string(), ok: z.boolean().nullable(), detail: z.string() })).nullish(),
 });
@@ -57,8 +59,38 @@ function read(evidence: unknown, about: Omit<Found, 'evidence'>): Found[] {
     : [];
 }
 
+/** Where the run says which copies it has restored, another copy of the same backup that was only checked is left out. */
+export function backupRows(found: readonly Found[], { restored, copies, steps }: RunView): Backup[] {
+  const checked = checkedRows(found);
+  const rows = restored.map(({ step, copy, source, made_at, size, sha256 }): Backup => {
+    const isSame = (row: Backup): boolean =>
+      sha256 !== null && row.sha256 !== null ? row.sha256 === sha256 : row.location === source && row.id === copy;
+    const chosen = copies.find(({ name }) => name === copy);
+    const same = checked.find(isSame);
+    const provenAt = chosen?.proven_at ?? null;
+    return {
+      check: same?.check ?? step,
+      id: copy,
+      location: source,
+      taken_at: made_at,
+      sha256,
+      size,
+      level: same?.level ?? (provenAt === null ? 'not proven' : 'restored'),
+      checked_at: same?.checked_at ?? provenAt,
+      restored_by: steps.find(({ id }) => id === step)?.number ?? 0,
+    };
+  });
+  const isOfRestored = ({ location }: Backup): boolean =>
+    rows.some((row) => dirname(row.location) === dirname(location));
+  return [...rows, ...checked.filter((row) => !isOfRestored(row))];
+}
+
+export function isAmong(one: Found, backups: readonly Backup[]): boolean {
+  return backups.some(({ check }) => check.split(', ').includes(one.check));
+}
+
 /** One row a backup: of several looks at the same bytes, the highest proof level that was proven. */
-export function backupRows(found: readonly Found[]): Backup[] {
+function checkedRows(found: readonly Found[]): Backup[] {
   const rows = new Map<string, Backup>();
   for (const one of found) {
     const row = backupRow(one);
@@ -75,10 +107,10 @@ function levelIndex({ level }: Backup): number {
   return LADDER.findIndex((one) => one === level);
 }
 
-function backupRow({ check, at, evidence: { path, level, sha256, size, age_s, label } }: Found): Backup {
+function backupRow({ check, at, evidence: { path, level, sha256, size, age_s, label, snapshot } }: Found): Backup {
   return {
     check,
-    id: label ?? (path ? basename(path) : check),
+    id: label ?? snapshot?.replace(/^([\da-f]{8})[\da-f]{56}$/u, '$1') ?? (path ? basename(path) : check),
     location: path ?? label ?? check,
     sha256: sha256 ?? null,
     size: size ?? null,

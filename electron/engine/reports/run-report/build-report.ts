@@ -10,7 +10,7 @@ import { addPeriod, optionalSeconds } from '../../../contract/scalars.ts';
 import { formatUtcTime } from '../../../contract/wording.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { JournalEvent } from '../../record/journal/journal.ts';
-import { backupRows, foundBackups, buildReconciliation } from './build-data.ts';
+import { backupRows, foundBackups, buildReconciliation, isAmong } from './build-data.ts';
 import { programBaseName, buildExecution, buildLines, listNotExecuted, type PlannedTimes } from './build-execution.ts';
 import { buildIntegrity, type RecordFacts } from './build-integrity.ts';
 import { checkApprovals, type CheckedApproval } from './build-approvals.ts';
@@ -22,6 +22,7 @@ import { readRunFacts, type RunFacts } from './run-facts.ts';
 import { shownSteps } from './shown-steps.ts';
 import { buildResults } from './build-results.ts';
 import { communications } from './build-communications.ts';
+import { summariseOutage } from '../../../contract/outage-summary.ts';
 
 export interface ReportSources {
   view: RunView;
@@ -47,6 +48,8 @@ export interface ReportSources {
   /** Action items of this run, and gaps of its runbook, that live on by themselves. */
   live?: readonly ActionItem[];
   hotWash?: RecordedHotWash | null;
+  /** The other runs of its outage, and the systems of that for which none began. */
+  outage?: { runs: readonly RunView[]; unstarted: readonly string[] };
   version: string;
   now: Date;
 }
@@ -65,6 +68,15 @@ export function buildReport(sources: ReportSources): Report {
     blackstart_report: 1,
     generated_at: sources.now.toISOString(),
     generated_with: sources.version,
+    ...(view.mode === 'live'
+      ? {
+          outage: summariseOutage(
+            [view, ...(sources.outage?.runs ?? [])],
+            view.closing ?? null,
+            sources.outage?.unstarted,
+          ),
+        }
+      : {}),
     identity: identity(sources, facts, history),
     scope: scope(view, runbook, execution, facts, history),
     objectives: objectives(runbook, history),
@@ -115,7 +127,8 @@ function atTheTable({ exercise, present }: RunView): RunView['present'] {
 /** What lasts in a run that no process owns ended with its last entry: it did not go on until somebody made a report. */
 function closedSpans({ spans, state }: RunView, events: readonly JournalEvent[]): Report['timeline']['spans'] {
   const last = events.findLast(
-    ({ type, run }) => run !== null && !type.startsWith('report.') && type !== 'run.outage-corrected',
+    ({ type, run }) =>
+      run !== null && !type.startsWith('report.') && type !== 'run.outage-corrected' && type !== 'run.concluded',
   )?.wall;
   return state === 'running' || last === undefined ? spans : spans.map((span) => ({ ...span, to: span.to ?? last }));
 }
@@ -275,9 +288,14 @@ function dataGroup(
   history: ReportHistory,
 ): Report['data'] {
   const found = foundBackups(checks, execution, readText);
+  const backups = backupRows(found, view);
   return {
-    backups: backupRows(found),
-    reconciliation: buildReconciliation(found, execution, history.facts.reconciliation),
+    backups,
+    reconciliation: buildReconciliation(
+      found.filter((one) => isAmong(one, backups)),
+      execution,
+      history.facts.reconciliation,
+    ),
     newest_row: view.rpo.newest_at,
     keys: facts.keys,
   };

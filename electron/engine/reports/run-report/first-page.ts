@@ -16,6 +16,7 @@ import { timelinePicture } from './timeline.ts';
 import { roleTitle } from './trust-parts.ts';
 import { renderPairs, renderStatus, renderTable } from '../../base/document/render-part.ts';
 import { sheetHeader, verdictLine } from '../../base/document/sheet.ts';
+import { headlineOf } from './headline.ts';
 
 /** So that everything fits on one sheet; the rest is counted and stands in its part. */
 const FEW = 3;
@@ -43,10 +44,10 @@ export function firstPage(report: Report): Element[] {
     h('div', { class: 'sheet' }, [
       ...(identity.type === 'live' ? [] : [h('p', { class: 'exercise' }, BANNERS[identity.type])]),
       sheetHeader(
-        identity.title,
+        report.outage === undefined ? identity.title : `Annex: ${identity.title}`,
         `${REPORT_TYPE_TITLES[identity.type]} of ${day}, severity ${identity.severity}. ${identity.scenario}`,
       ),
-      verdictLine({ met: results.met, sentence: results.verdict }),
+      verdictLine(headlineOf(report)),
       resultBoxes(report),
       ...picture,
       h('div', { class: 'two' }, [activationBlock(report), peopleBlock(report)]),
@@ -191,8 +192,7 @@ function peopleBlock({ people }: Report): Element {
         ] as const,
     );
   const operator = people.some(({ part }) => part === 'operator') ? [] : [['Operator', null] as const];
-  const witness = people.some(({ part }) => part === 'witness') ? [] : [['Witness', null] as const];
-  return h('section', [heading('People'), renderPairs([...operator, ...rows, ...witness])]);
+  return h('section', [heading('People'), renderPairs([...operator, ...rows])]);
 }
 
 /** What happened again and again in the same way is one row, with how often. */
@@ -235,8 +235,19 @@ function shortTable(
 }
 
 /** At the foot: who signed, and the checkpoint that this sheet can be held against. */
-function seal({ approval, integrity: { checkpoint }, identity, generated_at, generated_with }: Report): Element {
-  const wanted = ['operator', 'witness', 'compliance-officer'];
+function seal({
+  approval,
+  people,
+  integrity: { checkpoint },
+  identity,
+  generated_at,
+  generated_with,
+}: Report): Element {
+  // A small team has no witness and no compliance officer, and their empty lines would read as a lack.
+  const others = ['witness', 'compliance-officer'].filter((role) =>
+    people.some(({ part }) => part === role.replace('-', ' ')),
+  );
+  const wanted = ['operator', ...others];
   const roles = [...wanted, ...approval.signatures.map(({ role }) => role).filter((role) => !wanted.includes(role))];
   const line = (role: string): Element => {
     const signature = approval.signatures.find((one) => one.role === role);

@@ -10,6 +10,7 @@ import { reportParts } from './parts.ts';
 import { renderPart } from '../../base/document/render-part.ts';
 import { REPORT_CSS } from '../../base/document/style.ts';
 import { htmlPage, VIEWPORT } from '../../base/document/html-page.ts';
+import { outagePage } from './outage-page.ts';
 
 /** Where the report's own data lies in the file. */
 export const EMBEDDED_REPORT_ID = 'blackstart-report';
@@ -20,6 +21,10 @@ export function reportHtml(report: Report): string {
     name: EMBEDDED_REPORT_ID,
     content: Buffer.from(toCanonicalJson(report)).toString('base64'),
   });
-  const main = h('main', [...firstPage(report), ...reportParts(report).flatMap(renderPart)]);
+  const main = h('main', [
+    ...(report.outage === undefined ? [] : [outagePage(report, report.outage)]),
+    ...firstPage(report),
+    ...reportParts(report).flatMap(renderPart),
+  ]);
   return htmlPage({ title: `${identity.title}, run ${identity.run}`, css: REPORT_CSS, meta: [VIEWPORT, data] }, [main]);
 }

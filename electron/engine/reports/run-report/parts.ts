@@ -22,6 +22,7 @@ import { approvalPart, integrityPart } from './trust-parts.ts';
 import { people } from './people-part.ts';
 import { results } from './results-part.ts';
 import { outageCorrectionRows } from '../../../contract/outage-correction.ts';
+import { outageParts } from './outage-parts.ts';
 
 export const REPORT_TYPE_TITLES: Readonly<Record<Report['identity']['type'], string>> = {
   live: 'Live recovery',
@@ -34,6 +35,7 @@ export const REPORT_TYPE_TITLES: Readonly<Record<Report['identity']['type'], str
 export function reportParts(report: Report): ReportPart[] {
   return [
     ...summaryParts(report),
+    ...outageParts(report),
     part(1, 'Identity', identity(report)),
     part(2, 'Scope', scope(report)),
     part(3, 'Objectives', objectives(report)),
@@ -116,7 +118,7 @@ function scope({ scope: s, identity: { system }, said }: Report): ReportBlock[] 
       rows: s.exclusions.map(({ what, reason }) => [what, reason]),
       none: 'Nothing was excluded.',
     },
-    { kind: 'title', text: 'Parameters at the start' },
+    { kind: 'title', text: 'Parameters' },
     { kind: 'table', head: ['Name', 'Value'], rows: Object.entries(s.params), none: 'None.' },
   ];
 }
@@ -201,19 +203,29 @@ function readiness({ readiness: { state, at, checks } }: Report): ReportBlock[] 
   ];
 }
 
-function data({ data: d, said }: Report): ReportBlock[] {
+function data({ data: d, said, outage }: Report): ReportBlock[] {
   const size = (value: number | null): string | null => (value === null ? null : formatBytes(value));
   return [
     ...(d.backups.length === 0 ? [{ kind: 'text' as const, text: 'No backup was checked.' }] : []),
     ...d.backups.flatMap((b): ReportBlock[] => [
       { kind: 'title', text: `Backup ${b.id}` },
       pairs([
+        ...(b.restored_by === undefined
+          ? outage === undefined
+            ? []
+            : [['Restored', 'the record does not say that this copy was restored; it was only checked'] as const]
+          : [['Restored', `by step ${b.restored_by}`] as const]),
         ['Taken at', formatReportDateTime(b.taken_at)],
         ['Location', b.location],
         ['Size', size(b.size)],
         ['Checksum', b.sha256 === null ? null : `SHA-256 ${b.sha256}`],
         ['Proof level', b.level],
-        ['Checked', `${formatReportDateTime(b.checked_at) ?? 'at a time that is not recorded'}, by ${b.check}`],
+        [
+          'Checked',
+          b.checked_at === null && b.restored_by !== undefined
+            ? 'nobody had proven this copy before'
+            : `${formatReportDateTime(b.checked_at) ?? 'at a time that is not recorded'}, by ${b.check}`,
+        ],
       ]),
     ]),
     pairs([['Newest recovered record', formatReportDateTime(d.newest_row)]]),

@@ -29,12 +29,14 @@ import { VERSION } from '../../base/platform/version.ts';
 import type { PlannedTimes } from './build-execution.ts';
 import type { RecordFacts } from './build-integrity.ts';
 import type { StepBlocks } from './build-not-proven.ts';
-import { buildReport } from './build-report.ts';
+import { buildReport, type ReportSources } from './build-report.ts';
 import { readReportHistory, type ReportHistory } from './report-history.ts';
 import { readActionItems } from '../../record/action-items/action-items.ts';
 import { readBlobText } from '../../record/journal/blob-text.ts';
 import { ReadinessReport } from '../../../contract/readiness.ts';
 import { planChecks } from '../../proof/readiness/plan-checks.ts';
+import { readIncidents } from '../../recovery/incident/read-incidents.ts';
+import { readIncidentRunViews } from '../../recovery/run/manager/read-runs.ts';
 
 export interface ReportRecord {
   reader: JournalReader;
@@ -118,6 +120,7 @@ export function draftReport(record: ReportRecord, { view, runbook, events }: Rep
     view,
     runbook,
     live: listRunActionItems(findings, runbook, view.id, clock.now()),
+    ...outageOf(record, view),
     hotWash: findings.washes.get(view.id) ?? null,
     signature: { state: signature.data ?? 'unsigned', signers: [] },
     readiness: readinessAtStart(reader, runbook, created),
@@ -133,6 +136,19 @@ export function draftReport(record: ReportRecord, { view, runbook, events }: Rep
     version: VERSION,
     now: new Date(clock.now()),
   });
+}
+
+/** A bundle holds one run, and so knows no other. */
+function outageOf(
+  { reader, clock, dataDir, checkpoint }: ReportRecord,
+  { id, incident, mode }: RunView,
+): Pick<ReportSources, 'outage'> {
+  if (incident === undefined || mode !== 'live' || checkpoint !== undefined) return {};
+  const runs = readIncidentRunViews(reader, clock, dataDir).filter(
+    (run) => run.incident?.id === incident.id && run.id !== id,
+  );
+  const members = readIncidents(reader).find((one) => one.id === incident.id)?.members ?? [];
+  return { outage: { runs, unstarted: members.map(({ system }) => system) } };
 }
 
 /** What was recorded of it on the laptop from which it was taken over, and on those before; who signed a report there signed that one. */

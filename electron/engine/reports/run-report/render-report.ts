@@ -4,6 +4,9 @@ import { reportCsv } from './csv.ts';
 import { reportHtml } from './html.ts';
 import { escapeMarkdown, partMarkdown } from '../../base/document/markdown.ts';
 import { reportParts, REPORT_TYPE_TITLES } from './parts.ts';
+import { verdictText } from '../../base/document/sheet.ts';
+import { headlineOf } from './headline.ts';
+import { outageMarkdown } from './outage-page.ts';
 
 export type ReportFormat = 'html' | 'json' | 'csv' | 'md';
 
@@ -22,12 +25,13 @@ export function renderReport(report: Report, format: ReportFormat): string {
 
 /** The report as Markdown, for a ticket or a wiki. */
 function reportMarkdown(report: Report): string {
-  const { identity, results } = report;
-  const answer = results.met === null ? 'Not judged' : results.met ? 'Met' : 'Not met';
+  const { identity, outage } = report;
+  const headline = headlineOf(report);
   const lines = [
-    `# ${escapeMarkdown(identity.title)}`,
+    ...(outage === undefined ? [] : outageMarkdown(report, outage)),
+    `# ${outage === undefined ? '' : 'Annex: '}${escapeMarkdown(identity.title)}`,
     '',
-    `**${answer}. ${escapeMarkdown(results.verdict)}**`,
+    `**${verdictText(headline)}. ${escapeMarkdown(headline.sentence)}**`,
     '',
     `${REPORT_TYPE_TITLES[identity.type]}, run ${escapeMarkdown(identity.run)}`,
     '',

@@ -140,6 +140,16 @@ function gather(facts: RunFacts, event: RunEvent, readText: (sha256: string) => 
         ...passedOver(event.data.passed_over),
       });
       return;
+    case 'status.told':
+      facts.messages.push({
+        audience: 'Status update',
+        channel: null,
+        due_at: null,
+        sent_at: event.wall,
+        text: event.data.text,
+        reached: event.data.whom,
+      });
+      return;
     case 'comms.tried':
       facts.tried.push({
         audience: event.data.audience,
@@ -293,6 +303,12 @@ function deviationWords(event: RunEvent): string | null {
         ? 'Failed'
         : 'Check after the step failed';
   if (event.type === 'step.skipped') return event.data.rule === 'person' ? 'Skipped' : null;
+  if (event.type === 'value.changed')
+    return `Changed ${event.data.name} from “${event.data.was}” to “${event.data.now}”`;
+  if (event.type === 'command.started')
+    return `Unplanned command ${event.data.number} on ${event.data.target.title}${event.data.open_approvals.length === 0 ? '' : ', while an approval was open'}`;
+  if (event.type === 'step.done' && event.data.by_itself === true)
+    return 'It had come to its end by itself, and its checks passed';
   if (event.type === 'step.goto') return `Continued at step ${event.data.to}`;
   if (event.type === 'step.unknown') return 'Interrupted, outcome unknown';
   if (event.type === 'run.aborted') return 'Aborted';

@@ -1,5 +1,5 @@
 /** Adds to a system file or a runbook, and leaves every line as its author wrote it. */
-import { isMap, isNode, isScalar, parseDocument } from 'yaml';
+import { isMap, isNode, isScalar, parseDocument, stringify } from 'yaml';
 import { parseOutline } from '../format/outline.ts';
 import { formatYaml } from './runbook-text.ts';
 
@@ -23,8 +23,30 @@ export function withEntries(given: string, field: string, entries: object): stri
   return `${text.slice(0, pair.key.range[0])}${formatYaml({ [field]: all })}\n${after}`;
 }
 
+/** One field, at any depth. The lines around it stay as they are, unless a whole group is missing. */
+export function withField(text: string, path: readonly string[], value: string | number): string {
+  const document = parseDocument(text);
+  const [node, parent] = [document.getIn(path, true), document.getIn(path.slice(0, -1), true)];
+  const written =
+    typeof value === 'string' && !/^[a-z/][\w./@-]*$|^\d+[a-z]\w*$/u.test(value)
+      ? JSON.stringify(value)
+      : stringify(value).trim();
+  if (isScalar(node) && node.range != null)
+    return `${text.slice(0, node.range[0])}${written}${text.slice(node.range[1])}`;
+  const last = isMap(parent) && parent.flow === true ? parent.items.at(-1)?.value : undefined;
+  if (isNode(last) && last.range != null)
+    return `${text.slice(0, last.range[1])}, ${path.at(-1) ?? ''}: ${written}${text.slice(last.range[1])}`;
+  if (path.length === 2) return withEntries(text, path[0] ?? '', { [path[1] ?? '']: value });
+  document.setIn(path, value);
+  return document.toString({ lineWidth: 0 });
+}
+
+export function withFrontMatter(runbook: string, change: (front: string) => string): string {
+  return runbook.replace(/(?<=^\uFEFF?---\r?\n).*?\n(?=---)/su, change);
+}
+
 export function withFrontEntries(runbook: string, field: string, entries: object): string {
-  return runbook.replace(/(?<=^\uFEFF?---\r?\n).*?\n(?=---)/su, (front) => withEntries(front, field, entries));
+  return withFrontMatter(runbook, (front) => withEntries(front, field, entries));
 }
 
 /** @param more whole sections @returns null if the step is not in this text, but in one that it includes */

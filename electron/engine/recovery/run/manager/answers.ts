@@ -2,7 +2,8 @@
 import { z } from 'zod';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { RunPlan } from '../../../../contract/run/plan.ts';
-import { PastedResult, StepPath } from '../../../../contract/run.ts';
+import { PastedResult } from '../../../../contract/run.ts';
+import { StepPath } from '../../../../contract/run/step-path.ts';
 import { Id, Name } from '../../../../contract/scalars.ts';
 import { parseYamlOrThrow } from '../../../base/files/read-yaml.ts';
 import { ExerciseAnswers } from '../../tabletop/exercise-answers.ts';

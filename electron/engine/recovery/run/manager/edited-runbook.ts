@@ -7,6 +7,7 @@ import type { RunState, StepState } from '../../../../contract/run/state.ts';
 import type { Phase, Runbook, Step } from '../../../../contract/runbook.ts';
 import { type FoundRunbook, type StartContext, refuseCircularCall, freezeRunbook } from './start.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
+import { withOpenValues } from '../../../runbooks/format/system/open-values.ts';
 
 export interface RunbookEdit {
   view: EditedRunbook;
@@ -79,7 +80,8 @@ function freezeNewText(sources: StartContext, runState: RunState): NewText {
   const { snapshot } = runState.plan;
   const written = new Map<string, Step>();
   const calls: Record<string, RunbookSnapshot> = {};
-  const freeze = (scope: string, text: Runbook, chain: readonly string[]): RunbookSnapshot => {
+  const freeze = (scope: string, read: Runbook, chain: readonly string[]): RunbookSnapshot => {
+    const text = runState.mode === 'live' ? withOpenValues(read) : read;
     for (const step of text.steps) written.set(pathInScope(scope, step.id), step);
     const before = scope === '' ? snapshot.root : snapshot.calls[scope];
     const runbook = before === undefined ? text : withPast(runState, scope, before.runbook, text);

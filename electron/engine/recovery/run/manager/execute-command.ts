@@ -21,11 +21,13 @@ import { storeGivenSecret, obtainFromShares, TYPED_BY_PERSON } from '../steps/ob
 import { handleSurvivors, findStepSurvivors } from './resume.ts';
 import { resolveAct } from '../../tabletop/resolve-act.ts';
 import { type Actor, decideCommand } from '../rules/decide-command.ts';
-import type { ApprovalProof, ResolvedCommand } from '../rules/resolved-command.ts';
+import type { ApprovalProof, ResolvedCommand, UnplannedVerb } from '../rules/resolved-command.ts';
 import { findTypedSecrets } from './run-view.ts';
 import { toSentence } from '../../../../contract/wording.ts';
 import { firstOutageTime } from '../../../../contract/outage-correction.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
+import type { CommandDecision } from '../../../../contract/run/command-decision.ts';
+import { decideChange } from './change-in-run.ts';
 
 export interface CommandOptions {
   /** Who acts; by default the run's operator. */
@@ -35,6 +37,8 @@ export interface CommandOptions {
   /** Where a secret that is handed over came from; default a person's typing. */
   source?: string;
 }
+
+type RuledCommand = Exclude<RunCommand, { do: 'input' | 'survivors' | UnplannedVerb }>;
 
 /** @throws EngineError `refused` with the reason when the run does not allow it */
 export async function executeCommand(
@@ -46,16 +50,30 @@ export async function executeCommand(
   const actor = options.actor ?? actorOf(live, command);
   if (command.do === 'input') return sendInput(live, command.step, command.text);
   if (command.do === 'survivors') return handleSurvivors(live, stepFor(live, command.step), command.then);
+  if (command.do === 'command') return live.commands.start(command, actor);
+  if (command.do === 'stop-command') return live.commands.stop();
+  if (command.do === 'keep-output') return live.commands.keep(command.number, actor);
   if (command.do === 'attest' || command.do === 'confirm') requireAllowedAttester(live, people, command.step, actor);
   if (command.do === 'retry' || command.do === 'undo') await lookForSurvivors(live, command.step);
-  const resolved = await resolveCommand(live, people, command, options);
-  const decision = decideCommand(live.runState, resolved, actor);
+  const decision = await decide(live, people, command, actor, options);
   if (!decision.ok)
     throw new EngineError('refused', decision.reason, {
       hint: decision.hint ?? 'Look at the present state of the run, then try again.',
     });
   if (command.do === 'retry' && command.ask_again === true) forgetTyped(live, stepFor(live, command.step));
   live.append(decision.events, actor.id === 'engine' || actor.id === 'unattended' ? actor.id : `person/${actor.id}`);
+}
+
+async function decide(
+  live: LiveRun,
+  people: People,
+  command: RuledCommand,
+  actor: Actor,
+  options: CommandOptions,
+): Promise<CommandDecision> {
+  if (command.do === 'change') return decideChange(live, command, actor);
+  const resolved = await resolveCommand(live, people, command, options);
+  return decideCommand(live.runState, resolved, actor);
 }
 
 /** Processes that a crash left behind may have ended since: then nothing stands in the way. */
@@ -114,7 +132,7 @@ function stepFor(live: LiveRun, path: string): StepState {
 async function resolveCommand(
   live: LiveRun,
   people: People,
-  command: Exclude<RunCommand, { do: 'input' | 'survivors' }>,
+  command: Exclude<RuledCommand, { do: 'change' }>,
   { unattended = false, source = TYPED_BY_PERSON }: CommandOptions,
 ): Promise<ResolvedCommand> {
   switch (command.do) {
@@ -166,6 +184,8 @@ async function resolveCommand(
       return { do: 'exercise', act: { act: 'fire', inject: command.inject }, now: live.now() };
     case 'exercise':
       return { do: 'exercise', act: resolveAct(command.act, live.exerciseSources), now: live.now() };
+    case 'status':
+      return { ...command, whom: shortened(live, command.whom).slice(0, 300), text: shortened(live, command.text) };
     case 'note':
       return { ...command, text: shortened(live, command.text) };
     default:
@@ -204,7 +224,7 @@ async function proveApprover(
     );
   }
   const step = stepFor(live, command.step);
-  const role = (approvalRequirement(step.plan)?.by ?? []).find((name) => person.roles.includes(name)) ?? '-';
+  const role = (approvalRequirement(step)?.by ?? []).find((name) => person.roles.includes(name)) ?? '-';
   const seen = live.view().steps[step.plan.index];
   const shown = seen?.rows?.flatMap(({ commands }) => commands) ?? seen?.commands ?? [];
   const statement = live.journal.blobs.put(Buffer.from(JSON.stringify(shown)));

@@ -41,6 +41,10 @@ import { runInjectScheduler } from '../../tabletop/inject-scheduler.ts';
 import { handleSurvivors } from './resume.ts';
 import { stopServices } from '../steps/background-services.ts';
 import { createRunView } from './run-view.ts';
+import { UnplannedCommands } from '../unplanned/unplanned-commands.ts';
+import { recordCopiesUsed } from '../steps/record-copies-used.ts';
+import type { CopyOffer } from '../../copies/offer-copies.ts';
+import type { OfferCopies } from './run-manager-deps.ts';
 
 export interface LiveRunDeps {
   clock: Clock;
@@ -57,6 +61,9 @@ export interface LiveRunDeps {
   scratch: ScratchResources;
   exerciseSources: ExerciseSources;
   watch: RunWatcher;
+  offerCopies: OfferCopies;
+  /** Called once its end is recorded. */
+  ended(): void;
 }
 
 export interface RunWatcher {
@@ -82,6 +89,7 @@ export class LiveRun implements StepExecutorContext {
   readonly escrow: EscrowAccess | null;
   readonly exerciseSources: ExerciseSources;
   readonly scratchResources: ScratchResources;
+  readonly commands = new UnplannedCommands(this);
   readonly #deps: LiveRunDeps;
   readonly #executor: StepExecutor;
   readonly #services = new Map<string, BackgroundService>();
@@ -263,6 +271,7 @@ export class LiveRun implements StepExecutorContext {
   /** On abort: what runs, and what a crash left behind. A daemon that a step started on purpose is not among them. */
   #endEverything(): void {
     this.#executor.stopAll();
+    this.commands.stop();
     const left = this.runState.order.filter(({ survivors }) => survivors.length > 0);
     this.#killing = Promise.all(
       left.map((step) => handleSurvivors(this, step, 'kill').catch((thrown: unknown) => this.fault(thrown))),
@@ -309,7 +318,9 @@ export class LiveRun implements StepExecutorContext {
   #finish(events: readonly RunEventBody[]): void {
     this.#ending ??= this.#cleanUp('end')
       .then(async () => {
+        await recordCopiesUsed(this);
         await this.record(() => events);
+        await this.retryOnDiskError(() => this.#deps.ended());
         await this.retryOnDiskError(() => this.journal.endRunKey(this.id));
         this.release();
       })
@@ -325,6 +336,7 @@ export class LiveRun implements StepExecutorContext {
 
   async #cleanUp(why: 'end' | 'left'): Promise<void> {
     await this.#killing;
+    await this.commands.ended();
     await stopServices(this, this.#services);
     this.#services.clear();
     if (this.runState.mode === 'rehearsal') await this.#deps.scratch.stop(this, why);
@@ -392,7 +404,8 @@ export class LiveRun implements StepExecutorContext {
   async stopSteps(): Promise<void> {
     this.#isStopping = true;
     this.#executor.stopAll();
-    await Promise.all(this.#executor.completions());
+    this.commands.stop();
+    await Promise.all([...this.#executor.completions(), this.commands.ended()]);
   }
 
   /** Forgets every secret; nothing can be appended from here on. */
@@ -408,6 +421,16 @@ export class LiveRun implements StepExecutorContext {
   publishOutput(step: string, offset: number, bytes: Uint8Array): void {
     this.#lastOutput.set(step, this.clock.now());
     this.#deps.watch.output(this.id, step, offset, bytes);
+  }
+
+  /** @param others values in place of the present ones */
+  offerCopies(others: Readonly<Record<string, string>> = {}): Promise<CopyOffer[]> {
+    const { runbook } = findFrozenRunbook(this.runState, '');
+    return this.#deps.offerCopies(runbook, { ...this.templateVariables('').values, ...others }, this.secrets);
+  }
+
+  commandOutput(number: number): string | null {
+    return this.commands.shownOutput(number);
   }
 
   lastOutputAt(step: string): string | null {

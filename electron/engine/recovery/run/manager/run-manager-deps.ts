@@ -9,8 +9,13 @@ import type { FindRunbook } from './start.ts';
 import type { Clock } from '../../../base/platform/clock.ts';
 import type { RunTool } from '../../../base/tool/tool.ts';
 import type { ReadinessReport } from '../../../../contract/readiness.ts';
+import type { SecretStore } from '../../../base/secrets/secret.ts';
+import type { CopyOffer } from '../../copies/offer-copies.ts';
 
 type Params = Readonly<Record<string, string>>;
+
+/** @param secrets those that a run holds; the sources of the runbook give the rest */
+export type OfferCopies = (runbook: Runbook, values: Params, secrets?: SecretStore) => Promise<CopyOffer[]>;
 
 export interface RunManagerDeps {
   clock: Clock;
@@ -22,6 +27,8 @@ export interface RunManagerDeps {
   readiness(runbook: Runbook, params: Params): ReadinessState;
   /** All that readiness knows; a run keeps it for its report. @param down default what is marked as down */
   checked?(runbook: Runbook, params: Params, down?: readonly string[]): ReadinessReport;
+  /** Default: no copy is known. */
+  offerCopies?: OfferCopies;
   /** What readiness last found wrong with backups of a runbook; default nothing. */
   faults?(runbook: Runbook, params: Params): (ObservedFault & { check: string })[];
   /** Environment that tools inherit the allowed names from. */

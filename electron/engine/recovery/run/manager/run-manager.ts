@@ -9,7 +9,7 @@ import type { RunPace, RunEventBody } from '../../../../contract/run/events.ts';
 import type { RunState, StepState } from '../../../../contract/run/state.ts';
 import type { RunSummary } from '../../../../contract/run/summary.ts';
 import type { Mode } from '../../../../contract/vocabulary.ts';
-import type { JournalEvent } from '../../../record/journal/journal.ts';
+import type { JournalEvent, NewEvent } from '../../../record/journal/journal.ts';
 import { createSystemKeychain } from '../../../base/secrets/keychain.ts';
 import { type Answers, checkAnswers } from './answers.ts';
 import { type CommandOptions, executeCommand } from './execute-command.ts';
@@ -29,7 +29,7 @@ import { summariseRun } from '../../../../contract/run/view.ts';
 import { planRun } from '../../../../contract/run/plan.ts';
 import type { ExerciseState } from '../../../../contract/tabletop/state.ts';
 import { packageDigest } from '../../../base/tool/installation.ts';
-import { admitRun, type AdmittedRun } from '../../incident/admit-run.ts';
+import type { AdmittedRun } from '../../incident/admit-run.ts';
 import { forecastLongestWay } from '../rules/longest-way.ts';
 import { estimateRecoveryMs } from '../rules/estimate-recovery.ts';
 import { findDownAtStart, readOutageStatus } from '../../../record/outage/outage.ts';
@@ -65,6 +65,12 @@ import type { RunManagerDeps } from './run-manager-deps.ts';
 import { pinAtStart } from '../steps/pin-places.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import { leaveOutUnstartable } from './leave-out-application.ts';
+import type { ReadinessReport } from '../../../../contract/readiness.ts';
+import type { StartOutlook } from '../../../../contract/run-methods.ts';
+import { asChosen, toSlot } from '../../copies/chosen-copies.ts';
+import { findOutageToJoin } from '../../incident/join-outage.ts';
+import { judgeStart } from './judge-start.ts';
+import { closeOwnOutage, type Entering, enterOutage } from './outage-of-run.ts';
 
 export type RunUpdate =
   | { kind: 'event'; run: string; event: JournalEvent }
@@ -100,22 +106,48 @@ export class RunManager {
     });
   }
 
-  prepare(request: StartRequest): StartPreparation {
-    return prepareStart(this.#sources(), request);
+  async prepare(request: StartRequest): Promise<StartPreparation & StartOutlook> {
+    const { runbook } = this.#deps.findRunbook(request.id);
+    const { state, report, offers } = await judgeStart(this.#deps, this.#sources(), runbook, request);
+    const outage =
+      request.mode === 'live'
+        ? findOutageToJoin(this.#deps.journal, { runbook, outage_at: undefined }, this.#incidentStates())
+        : undefined;
+    const expected = attempt(() => this.expectedRecoveryMs(request.id, request.mode));
+    const doubt = report?.checks.find(
+      ({ severity, outcome, expired }) =>
+        severity === 'blocker' && (outcome === 'fail' || outcome === 'unknown' || expired),
+    );
+    return {
+      ...prepareStart(this.#sources(), request, state),
+      copies: offers.map(toSlot),
+      expected_s: expected === null ? null : expected / 1000,
+      doubt:
+        doubt === undefined
+          ? null
+          : `${doubt.title}: ${doubt.expired ? 'the last result has expired.' : doubt.summary}`,
+      outage:
+        outage === undefined
+          ? null
+          : {
+              id: outage.id,
+              outage_at: outage.outage_at,
+              is_own: outage.members.some(({ system }) => system === runbook.front.system),
+            },
+    };
   }
 
   /** @param answers are checked against the runbook before the run is made */
   async start(request: StartRequest, pace: RunPace, answers?: Answers): Promise<LiveRun> {
-    const { clock, journal, dataDir, people, readiness } = this.#deps;
+    const { clock, journal, dataDir, people } = this.#deps;
     const found = this.#deps.findRunbook(request.id);
-    const state = readiness(found.runbook, request.params);
+    const { state, report, offers, params } = await judgeStart(this.#deps, this.#sources(), found.runbook, request);
     const faults = this.#deps.faults?.(found.runbook, request.params) ?? [];
     const now = clock.now();
-    const short_of = validateStart(request, found, { readiness: state, people, now });
+    const short_of = validateStart(request, found, { readiness: state, people, now, offers });
     const operator = await authenticateOperator(people, request.mode, request.operator, request.passphrase);
-    const admitted = this.#admit(request, found.runbook.front.id, operator?.name ?? request.by ?? null);
     const run = createRunId(clock.now());
-    const options = { given: request.params, mode: request.mode, runDir: runDirPath(dataDir, run), complete: true };
+    const options = { given: params, mode: request.mode, runDir: runDirPath(dataDir, run), complete: true };
     const frozen = createRunSnapshot(this.#sources(), found.runbook, options, this.#index.measuredDurations());
     const snapshot = request.mode === 'rehearsal' ? await leaveOutUnstartable(frozen, this.#deps) : frozen;
     if (answers !== undefined) checkAnswers(answers, planRun(snapshot));
@@ -125,14 +157,17 @@ export class RunManager {
       runbooksIn(snapshot),
       () => readOutageStatus(journal).dead,
     );
+    const what = request.what?.trim().slice(0, 300) || undefined;
+    const admitted = this.#admit({ ...request, what }, run, found.runbook, operator?.name ?? request.by ?? null);
     const run_dir = createRunDir(dataDir, run);
     const { declared_at, outage_at } = admitted ?? parseIncidentTimes(request, clock.now());
     const { front, sha256 } = found.runbook;
     journal.startRunKey(run);
-    journal.append({
+    const actor = operator === null ? 'engine' : `person/${operator.id}`;
+    const created: NewEvent = {
       type: 'run.created',
       run,
-      actor: operator === null ? 'engine' : `person/${operator.id}`,
+      actor,
       data: {
         mode: request.mode,
         runbook: { id: front.id, sha256 },
@@ -151,17 +186,20 @@ export class RunManager {
         proceeded_not_ready: request.proceed_not_ready ?? null,
         readiness: state,
         ...this.#keepReadiness(
-          found.runbook,
-          request.params,
-          request.mode === 'live' || down.length > 0 ? down : undefined,
+          request.mode !== 'live' && down.length > 0
+            ? this.#deps.checked?.(found.runbook, request.params, down)
+            : report,
         ),
         run_dir,
+        ...(what === undefined ? {} : { what }),
         ...(admitted === null ? {} : { incident: { ...admitted.incident } }),
         ...(faults.length === 0 ? {} : { faults }),
         ...(request.mode === 'live' || down.length > 0 ? { dead: down } : {}),
         ...(short_of.length === 0 ? {} : { short_of: short_of.map((row) => ({ ...row })) }),
       },
-    });
+    };
+    const chosen = offers.flatMap((offer) => asChosen(offer) ?? []);
+    journal.appendAll([created, ...chosen.map((data): NewEvent => ({ type: 'copy.chosen', run, actor, data }))]);
     return this.#startCreatedRun(run);
   }
 
@@ -175,14 +213,18 @@ export class RunManager {
   }
 
   #admit(
-    request: Pick<StartRequest, 'incident' | 'mode' | 'outage_at' | 'despite_dependencies'>,
-    runbook: string,
+    request: Omit<Entering, 'run' | 'runbook' | 'by' | 'expected_ms'>,
+    run: string,
+    runbook: Runbook,
     by: string | null,
   ): AdmittedRun | null {
-    const { incident, mode, outage_at, despite_dependencies: despite } = request;
-    if (incident === undefined) return null;
-    const runs = this.#index.incidentIds().map((run) => this.#index.runState(run));
-    return admitRun(this.#deps.journal, { incident, runbook, mode, outage_at, by, despite }, runs);
+    if (request.incident === undefined && request.mode !== 'live') return null;
+    const expected_ms = () => attempt(() => this.expectedRecoveryMs(runbook.path, request.mode));
+    return enterOutage(this.#deps, { ...request, run, runbook, by, expected_ms }, this.#incidentStates());
+  }
+
+  #incidentStates(): RunState[] {
+    return this.#index.incidentIds().map((run) => this.#index.runState(run));
   }
 
   /** Milliseconds from the start of a run to the service restored; null when the runbook does not say. */
@@ -211,7 +253,8 @@ export class RunManager {
     const operator = await authenticateOperator(people, prepared.there.mode, request.operator, request.passphrase);
     const admitted = this.#admit(
       { ...request, mode: prepared.there.mode, outage_at: prepared.there.created.outage_at ?? undefined },
-      prepared.runbook.front.id,
+      run,
+      prepared.runbook,
       operator?.name ?? null,
     );
     const run_dir = createRunDir(dataDir, run);
@@ -225,7 +268,9 @@ export class RunManager {
       operator,
       engine: this.#engine(),
       bundle: packageDigest(),
-      checked: this.#keepReadiness(prepared.runbook, request.params ?? {}, prepared.there.created.dead),
+      checked: this.#keepReadiness(
+        this.#deps.checked?.(prepared.runbook, request.params ?? {}, prepared.there.created.dead),
+      ),
       incident: admitted?.incident ?? null,
     });
     return this.#startCreatedRun(run);
@@ -325,13 +370,15 @@ export class RunManager {
   }
 
   #createLiveRun(run: string): LiveRun {
-    const live = new LiveRun(this.#index.runState(run), {
+    const live: LiveRun = new LiveRun(this.#index.runState(run), {
       ...this.#deps,
       nodePath: this.#deps.nodePath ?? process.execPath,
       secrets: createSecretStore(),
       keychain: this.#deps.keychain ?? createSystemKeychain(),
       escrow: this.#deps.escrow ?? null,
       scratch: createScratchResources(),
+      offerCopies: this.#deps.offerCopies ?? (() => Promise.resolve([])),
+      ended: () => this.takeRecorded(closeOwnOutage(this.#deps, live.runState, () => this.incidentViews())),
       exerciseSources: { stock: this.#deps.stock ?? (() => []), earlier: (name) => this.#exercise(name) },
       watch: {
         event: (id, event) => this.#event(id, event),
@@ -506,7 +553,12 @@ export class RunManager {
     const correction = judgeOutageCorrection(named, { ...request, reason }, people, clock.now());
     const incident = named.created.incident?.id;
     const runs = incident === undefined ? [named] : this.summaries().filter((run) => run.incident?.id === incident);
-    const events = journal.appendAll(listCorrectionEvents(correction, runs, incident));
+    this.takeRecorded(journal.appendAll(listCorrectionEvents(correction, runs, incident)));
+    return this.view(named.id);
+  }
+
+  /** Entries that were made for several runs at once reach those that are active here, and those who watch. */
+  takeRecorded(events: readonly JournalEvent[]): void {
     for (const event of events) {
       if (event.run === null) continue;
       this.#finishedViews.delete(event.run);
@@ -514,7 +566,6 @@ export class RunManager {
       if (live === null) this.#event(event.run, event);
       else live.applyRecorded([event]);
     }
-    return this.view(named.id);
   }
 
   /** While a tool runs, its last megabyte; afterwards the stored output. */
@@ -546,8 +597,7 @@ export class RunManager {
     this.#index.save();
   }
 
-  #keepReadiness(runbook: Runbook, params: StartRequest['params'], down: readonly string[] | undefined) {
-    const report = this.#deps.checked?.(runbook, params, down);
+  #keepReadiness(report: ReadinessReport | undefined) {
     if (report === undefined) return {};
     const { sha256, size } = this.#deps.journal.blobs.put(Buffer.from(JSON.stringify(report)));
     return { checked: { sha256, size } };

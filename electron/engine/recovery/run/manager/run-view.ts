@@ -22,6 +22,8 @@ import { TYPED_BY_PERSON } from '../steps/obtain-secrets.ts';
 import { findStepSecrets, secretFilePlaceholders, secretPlaceholder, selectPrograms } from '../steps/programs.ts';
 import { readBlobText } from '../../../record/journal/blob-text.ts';
 import { withoutEmptyOptions } from '../../../runbooks/format/template.ts';
+import { viewRunValues } from '../rules/run-values.ts';
+import { listCommandTargets } from '../unplanned/command-targets.ts';
 
 export interface RunViewSource {
   runState: RunState;
@@ -34,6 +36,7 @@ export interface RunViewSource {
   /** What keeps the run from being recorded now. */
   diskProblem: string | null;
   lastOutputAt(step: string): string | null;
+  commandOutput?(number: number): string | null;
   /** What the clock of this laptop did meanwhile. */
   clockChanges(): readonly string[];
 }
@@ -52,9 +55,35 @@ export function createRunView(run: RunViewSource, isOwned: boolean): RunView {
   });
   return {
     ...view,
+    values: viewRunValues(run.runState),
+    targets: viewTargets(run),
     ...(run.diskProblem === null ? {} : { disk_problem: run.diskProblem }),
     lookout: [...(run.diskProblem === null ? [] : [run.diskProblem]), ...run.clockChanges(), ...view.lookout],
   };
+}
+
+function viewTargets(run: RunViewSource): RunView['targets'] {
+  const { mode, finished, plan } = run.runState;
+  if (mode !== 'live' || finished !== null) return [];
+  const names = run.templateVariables('');
+  return listCommandTargets(runbookOf(plan, '')).map(({ id, title, language }) => ({
+    id,
+    title: fillForDisplay(title, names),
+    language,
+  }));
+}
+
+/** An address that is as the system file has it is no parameter of the run. */
+function paramsShown({ plan }: RunState, { values }: TemplateVariables): Record<string, string> {
+  const {
+    params,
+    runbook: { front, system },
+  } = plan.snapshot.root;
+  return Object.fromEntries(
+    Object.entries(params)
+      .map(([name, text]) => [name, values[name] ?? text] as const)
+      .filter(([name, text]) => system?.opened?.[name] === undefined || text !== front.params?.[name]?.default),
+  );
 }
 
 /** One step of a run that this process owns; null when the run has no such step. */
@@ -101,13 +130,8 @@ function createViewSources(run: RunViewSource, isOwned: boolean): RunViewSources
     destroys: (step) => destructiveEffectOfStep(run.runState, step),
     words: (step, assertion) =>
       describeAssertion(Assertion.parse(fillNestedTemplates(assertion, (text) => shown(text, step.plan.scope)))),
-    params: () =>
-      Object.fromEntries(
-        Object.entries(run.runState.plan.snapshot.root.params).map(([name, text]) => [
-          name,
-          shownNames('').values[name] ?? text,
-        ]),
-      ),
+    params: () => paramsShown(run.runState, shownNames('')),
+    commandOutput: (number) => run.commandOutput?.(number) ?? null,
     lastOutput: (step) => run.lastOutputAt(step.plan.path),
     checkpointWords: run.checkpointWords,
   };

@@ -9,12 +9,13 @@ import type { Mode, ReadinessState } from '../../../../contract/vocabulary.ts';
 import { type People, personId } from '../../../record/people/people.ts';
 import { readTemplateFile } from '../steps/programs.ts';
 import { resolveParams } from '../../../runbooks/format/params.ts';
-import { variablesIn } from '../../../runbooks/format/template.ts';
+import { valuesFilledInto, variablesIn } from '../../../runbooks/format/template.ts';
 import { pathInScope } from '../../../../contract/run/plan.ts';
 import { refuseUnreviewed } from '../../../runbooks/format/unreviewed.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { runbookForMode } from '../../../runbooks/format/system/for-mode.ts';
 import { withRenamedValues, withValuesOfCalled } from '../../../runbooks/format/system/shared-values.ts';
+import { withOpenValues } from '../../../runbooks/format/system/open-values.ts';
 
 export interface FoundRunbook {
   runbook: Runbook;
@@ -40,6 +41,8 @@ export interface StartRequest {
   /** The incident that it is a part of, and why it begins before what it depends on is back. */
   incident?: string | undefined;
   despite_dependencies?: string | undefined;
+  /** What has happened, in a few words. */
+  what?: string | undefined;
   /** Who says that, where no operator is named. */
   by?: string | undefined;
 }
@@ -48,6 +51,8 @@ export interface StartPreparation {
   questions: ParamQuestion[];
   confirm: string[];
   fixed: string[];
+  /** The values that say where the run acts. */
+  of_places: string[];
   signature: SignatureState;
   readiness: ReadinessState;
   operators: Person[];
@@ -88,16 +93,23 @@ export interface StartContext {
   now?: () => number;
 }
 
-export function prepareStart(sources: StartContext, request: StartRequest): StartPreparation {
+export function prepareStart(
+  sources: StartContext,
+  request: StartRequest,
+  readiness: ReadinessState,
+): StartPreparation {
   const { runbook, signature } = sources.findRunbook(request.id);
   refuseUnreviewed(runbook);
-  const asking = withCalled(sources, runbook);
+  const asking = withCalled(sources, request.mode === 'live' ? withOpenValues(runbook) : runbook);
   const { questions: all, confirm } = resolveParams(asking, request.params, request.mode, {
     builtIns: { ...sources.builtIns, runbook_dir: runbookFolder(runbook) },
     ...(sources.now === undefined ? {} : { now: sources.now() }),
   });
-  const questions = all.filter(({ name, problem }) => problem !== null || asking.system?.unasked[name] === undefined);
-  const readiness = sources.readiness(runbook, request.params);
+  const used = valuesFilledInto(asking.steps);
+  const opened = asking.system?.opened ?? {};
+  const isAsked = (name: string): boolean =>
+    asking.system?.unasked[name] === undefined && (!(name in opened) || used.includes(name));
+  const questions = all.filter(({ name, problem }) => problem !== null || isAsked(name));
   const live = request.mode === 'live';
   const needs: StartPreparation['needs'] = [];
   if (questions.some(({ problem }) => problem !== null)) needs.push('params');
@@ -111,7 +123,27 @@ export function prepareStart(sources: StartContext, request: StartRequest): Star
   const fixed = Object.entries(asking.front.params ?? {}).flatMap(([name, param]) =>
     request.mode !== 'live' && param[request.mode] !== undefined ? [name] : [],
   );
-  return { questions, confirm, fixed, signature, readiness, short_of, operators: here, needs };
+  return {
+    questions,
+    confirm,
+    fixed,
+    of_places: valuesOfPlaces(asking),
+    signature,
+    readiness,
+    short_of,
+    operators: here,
+    needs,
+  };
+}
+
+/** A runbook without a system file names its server in the variables of its steps. */
+export function valuesOfPlaces({ system, steps, front }: Runbook): string[] {
+  const variables = steps.flatMap(({ block }) => Object.entries(('env' in block ? block.env : undefined) ?? {}));
+  const named = valuesFilledInto([
+    system?.definition.places,
+    variables.filter(([name]) => /^(?:PG|MYSQL_)/u.test(name)),
+  ]);
+  return Object.keys(front.params ?? {}).filter((name) => named.includes(name));
 }
 
 function withCalled(sources: StartContext, runbook: Runbook): Runbook {

@@ -89,7 +89,11 @@ export class StepExecutor {
     const event = (): RunEventBody => {
       const step = requireStep(host.runState, path);
       if (step.effect === null) return { type: 'step.halted', data: { step: path, reason } };
-      const result = emptyResult(step, step.effect.attempt, purpose === 'call' ? 'work' : purpose);
+      const result = emptyResult(
+        step,
+        step.effect.attempt,
+        purpose === 'verify' || purpose === 'undo' ? purpose : 'work',
+      );
       return { type: 'step.result', data: { ...result, ok: false, how: 'refused', reason } };
     };
     await host

@@ -25,6 +25,7 @@ import { type StartContext, freezeRunbook } from './start.ts';
 import { readTakenOverEvents, serializeEvents } from './taken-over-events.ts';
 import { asEventData } from './live-run.ts';
 import { replayRun } from './run-index.ts';
+import { withOpenValues } from '../../../runbooks/format/system/open-values.ts';
 
 /** A run of another laptop whose bundle holds, judged a moment ago. */
 export interface TakeOverSource {
@@ -151,12 +152,12 @@ function freezeHere(
   const freeze = (one: typeof main, given: Readonly<Record<string, string>>, complete: boolean): RunbookSnapshot =>
     freezeRunbook(
       sources,
-      { ...one.runbook, steps: one.frozen.runbook.steps },
+      { ...(there.mode === 'live' ? withOpenValues(one.runbook) : one.runbook), steps: one.frozen.runbook.steps },
       { given, mode: there.mode, runDir, complete },
     );
   const snapshot: RunSnapshot = {
     format: 1,
-    root: freeze(main, { ...ownValues(root), ...request.params }, true),
+    root: freeze(main, { ...ownValues(root), ...changedAtTop(there), ...request.params }, true),
     measured,
     calls: Object.fromEntries(
       Object.keys(calls).flatMap((path, index): [string, RunbookSnapshot][] => {
@@ -182,6 +183,9 @@ function ownValues({ runbook: { front }, params, open }: RunbookSnapshot): Recor
     ),
   );
 }
+
+const changedAtTop = ({ ownValues: changed }: RunState): Record<string, string> =>
+  Object.fromEntries([...changed].filter(([path]) => !path.includes('/')));
 
 export interface TakeOverRecord {
   checked: { checked?: BlobReference };
@@ -289,6 +293,7 @@ function createdEvent(
         signature.state === 'signed' ? null : (created.acknowledged_unsigned ?? text(request.use_bundle_runbook)),
       proceeded_not_ready: created.proceeded_not_ready,
       ...(created.dead === undefined ? {} : { dead: created.dead }),
+      ...(created.what === undefined ? {} : { what: created.what }),
       ...(incident === null ? {} : { incident }),
       taken_over: {
         run: source.run,

@@ -15,6 +15,7 @@ import {
   type StartRequest,
   type UnderstaffedRole,
 } from './start.ts';
+import { type CopySlot, recommendCopy } from '../../../../contract/copies.ts';
 
 export const WHY_NOT_READY: Readonly<Record<ReadinessState, string>> = {
   READY: '',
@@ -31,7 +32,12 @@ export const WHY_NOT_READY: Readonly<Record<ReadinessState, string>> = {
 export function validateStart(
   request: StartRequest,
   { runbook, signature }: FoundRunbook,
-  { readiness, people, now }: { readiness: ReadinessState; people: People; now: number },
+  {
+    readiness,
+    people,
+    now,
+    offers,
+  }: { readiness: ReadinessState; people: People; now: number; offers: readonly CopySlot[] },
 ): UnderstaffedRole[] {
   refuseUnreviewed(runbook);
   parseIncidentTime('--outage-at', request.outage_at, now);
@@ -43,7 +49,9 @@ export function validateStart(
   const obstacles = [
     named === undefined ? noOperator(people.list()) : null,
     isGiven(request.acknowledge_unsigned) ? null : unsigned(signature),
-    isGiven(request.proceed_not_ready) ? null : (notReady(readiness, request.id) ?? understaffed(tooFew[0])),
+    isGiven(request.proceed_not_ready)
+      ? null
+      : (unprovenCopy(readiness, offers) ?? notReady(readiness, request.id) ?? understaffed(tooFew[0])),
     named === undefined || person?.revoked_at === null ? null : notEnrolled(named, person),
   ].filter((obstacle) => obstacle !== null);
   const [first] = obstacles;
@@ -71,6 +79,21 @@ function unsigned({ state, reason }: SignatureState): EngineError | null {
     `No trusted person has signed this runbook (${state}${reason === undefined ? '' : `: ${reason}`}).`,
     { hint: 'To start without a signature, add --acknowledge-unsigned REASON; the record keeps the reason.' },
   );
+}
+
+function unprovenCopy(readiness: ReadinessState, offers: readonly CopySlot[]): EngineError | null {
+  for (const slot of isReadyToRun(readiness) ? [] : offers) {
+    const better = recommendCopy(slot);
+    if (slot.chosen === null || slot.chosen.standing === 'proven' || better?.standing !== 'proven') continue;
+    return new EngineError(
+      'waiting',
+      `The copy ${slot.chosen.name} is not proven. The newest proven one is ${better.name}.`,
+      {
+        hint: `To take that one, add --param ${slot.name}=${better.value}. To keep this one, add --proceed-not-ready REASON.`,
+      },
+    );
+  }
+  return null;
 }
 
 function notReady(readiness: ReadinessState, id: string): EngineError | null {

@@ -67,6 +67,10 @@ export function decideCommand(runState: RunState, command: ResolvedCommand, acto
       return recordNotification(runState, command, actor.name);
     case 'not-reached':
       return recordFailedContact(runState, command, actor.name);
+    case 'status': {
+      const { do: _, ...update } = command;
+      return accept({ type: 'status.told', data: { ...update, by: actor.name } });
+    }
     case 'handover':
       return handOver(runState, command);
     case 'exercise':
@@ -98,6 +102,7 @@ type StepCommand = Exclude<
       | 'exercise'
       | 'tell'
       | 'not-reached'
+      | 'status'
       | 'handover';
   }
 >;
@@ -248,7 +253,7 @@ function chooseOption(runState: RunState, step: StepState, option: string, by: s
 }
 
 function approve(runState: RunState, step: StepState, proof: ApprovalProof): CommandDecision {
-  const wanted = approvalRequirement(step.plan);
+  const wanted = approvalRequirement(step);
   const { path } = step.plan;
   if (wanted === null || step.waitingFor !== 'approval') return notAsked(step, 'an approval');
   const role = wanted.by.find((name) => proof.roles.includes(name));
@@ -282,7 +287,7 @@ function approve(runState: RunState, step: StepState, proof: ApprovalProof): Com
 }
 
 function refuse(step: StepState, proof: ApprovalProof, reason: string): CommandDecision {
-  const wanted = approvalRequirement(step.plan);
+  const wanted = approvalRequirement(step);
   if (wanted === null || step.waitingFor !== 'approval') return notAsked(step, 'an approval');
   const role = wanted.by.find((name) => proof.roles.includes(name));
   if (role === undefined)
@@ -350,7 +355,7 @@ function markByHand(
       `Step ${path} has several rows, and one output cannot prove them all.`,
       'Mark it as done without pasting output.',
     );
-  const wanted = approvalRequirement(step.plan);
+  const wanted = approvalRequirement(step);
   if (how === 'done' && wanted !== null && approvers(step).length < wanted.quorum)
     return reject(`Step ${path} needs an approval before it can be marked as done.`);
   if (how === 'defer' && (step.state === 'deferred' || step.reoffered))
@@ -375,6 +380,8 @@ function doneByHand(
   pasted: PastedOutput | undefined,
 ): CommandDecision {
   const { block, path } = step.plan;
+  if (pasted === undefined && step.state === 'unknown' && step.looked?.holds === true)
+    return accept({ type: 'step.done', data: { ...data, by_itself: true } });
   if (pasted === undefined)
     return accept({
       type: 'step.done',

@@ -36,7 +36,7 @@ export interface StepEvaluator {
 
 export interface StepLaunch {
   step: string;
-  purpose: ExecutionPurpose | 'call';
+  purpose: ExecutionPurpose | 'call' | 'look';
   delayMs: number;
 }
 export interface NextActions {
@@ -106,11 +106,25 @@ function nextActionsOfStep(runState: RunState, step: StepState, rules: StepEvalu
   if (step.undoing !== null) return launch(step, 'undo');
   if (step.retrying !== null) return launch(step, 'work', step.retrying.delayMs);
   if (step.state === 'failed') return retry(step);
+  if (needsLook(runState, step)) return launch(step, 'look');
   if (step.state === 'running' && step.plan.block.kind === 'call') return closeCall(runState, step);
   if (step.state !== 'pending') return NOTHING;
   const unmade = unmadeCall(runState, step);
   if (unmade !== null) return emit({ type: 'step.unreached', data: { step: step.plan.path, reason: unmade } });
   return isReady(runState, step) ? startOrSkip(runState, step, rules) : NOTHING;
+}
+
+/** Before a person is asked how an interrupted step ended. What ran on another laptop cannot be seen from here. */
+export function needsLook({ pace, mode, aborted }: RunState, step: StepState): boolean {
+  const isOpen = step.state === 'unknown' && !step.abandonedByGoto && step.looked === null;
+  return (
+    isOpen &&
+    step.survivors.length === 0 &&
+    step.there === null &&
+    pace === 'step' &&
+    mode === 'live' &&
+    aborted === null
+  );
 }
 
 /** Why the call that a step belongs to is over without having been made; null when it may still be made, or was. */
@@ -231,7 +245,7 @@ function simulate(runState: RunState, step: StepState): NextActions {
 
 /** Where people sit at the table, one of them has to approve; an inject that decides the step goes before. */
 function needsApprovalAtTable(runState: RunState, step: StepState): boolean {
-  const wanted = approvalRequirement(step.plan);
+  const wanted = approvalRequirement(step);
   return (
     runState.exercise !== null &&
     runState.exercise.people.size > 0 &&
@@ -243,7 +257,7 @@ function needsApprovalAtTable(runState: RunState, step: StepState): boolean {
 
 /** Approval and point of no return; null when the way is free. */
 function gate(runState: RunState, step: StepState): NextActions | null {
-  const wanted = approvalRequirement(step.plan);
+  const wanted = approvalRequirement(step);
   if (wanted !== null && approvers(step).length < wanted.quorum) return waitFor(step, 'approval');
   if (step.plan.block.point_of_no_return === true && wanted === null && !step.typed)
     return waitFor(step, 'point-of-no-return');

@@ -19,7 +19,13 @@ export interface ApprovalProof {
 
 /** Commands as the rules see them: files are blobs, approvers are proven, secrets are a length. */
 export type ResolvedCommand =
-  ChangedCommand | Exclude<RunCommand, { do: ChangedCommand['do'] | 'quorum' | 'input' | 'survivors' | 'inject' }>;
+  | ChangedCommand
+  | Exclude<
+      RunCommand,
+      { do: ChangedCommand['do'] | 'quorum' | 'input' | 'survivors' | 'inject' | 'change' | UnplannedVerb }
+    >;
+
+export type UnplannedVerb = 'command' | 'stop-command' | 'keep-output';
 
 type ChangedCommand =
   | { do: 'exercise'; act: ResolvedAct; now: ClockReading }

@@ -1,14 +1,13 @@
 /** Executes one effect of a step from its intent to its result. What throws here fails the step with the reason. */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { AssertionResult, WaitUntil } from '../../../../contract/assertion.ts';
-import type { ExecutionPurpose } from '../../../../contract/run/events.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import { type StepExecution, type RunContext, processMarker } from './run-context.ts';
 import { verifyWithoutOutput } from './verify-without-output.ts';
 import { verifyPastedOutput } from './verify-pasted-output.ts';
 import { separateAssertions, pollUntil, type PollResult } from './evaluate-assertions.ts';
-import { fillWithVariables, fillForDisplay, findFrozenRunbook } from '../rules/template-variables.ts';
+import { findFrozenRunbook } from '../rules/template-variables.ts';
 import { writeSecretFiles } from './secret-files.ts';
 import { fillArgv, findStepSecrets, findAssertionSecrets, showStages } from './programs.ts';
 import { isSecretMissing } from './obtain-secrets.ts';
@@ -20,18 +19,18 @@ import { executeServiceStep } from './service-step.ts';
 import { findRunningCopy, executeProgramStep, recordIntent } from './program-step.ts';
 import { describeFailures, createResult, createJudgedResult } from './step-result.ts';
 import { holdPlaces } from './pin-places.ts';
-import type { Runbook } from '../../../../contract/runbook.ts';
-import { type RunState, valuesInScope } from '../../../../contract/run/state.ts';
-import { takesValue } from '../../../../contract/shown-params.ts';
-import { withRenamedValues } from '../../../runbooks/format/system/shared-values.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 import { exclusiveName, requireKeysOfChecks, throwSshProblem } from './ssh-problems.ts';
+import { valuesForCall } from '../rules/passed-values.ts';
+import type { StepLaunch } from '../rules/next-actions.ts';
+import { lookAtInterrupted } from './look-at-interrupted.ts';
 
 export async function executeStep(
   context: RunContext,
   execution: StepExecution,
-  purpose: ExecutionPurpose | 'call',
+  purpose: StepLaunch['purpose'],
 ): Promise<void> {
+  if (purpose === 'look') return lookAtInterrupted(context, execution);
   await holdPlaces(context, execution);
   switch (purpose) {
     case 'call':
@@ -77,16 +76,8 @@ async function executeByKind(context: RunContext, execution: StepExecution): Pro
 async function executeCallStep(context: RunContext, { step }: StepExecution): Promise<void> {
   const { block, path, scope } = step.plan;
   if (block.kind !== 'call') throw new Error(`${path} calls nothing`);
-  const names = context.templateVariables(scope);
-  // at the table nothing was captured, and nothing uses the value but people who read it
-  const written = Object.fromEntries(
-    Object.entries(block.params ?? {}).map(([name, text]) => [
-      name,
-      context.runState.mode === 'tabletop' ? fillForDisplay(text, names) : fillWithVariables(text, names, 'text'),
-    ]),
-  );
   const called = runbookOf(context.runState.plan, path);
-  const given = { ...valuesForCalled(context.runState, scope, called), ...withRenamedValues(called, written) };
+  const given = valuesForCall(context.runState, step, context.templateVariables(scope));
   const defaults = findFrozenRunbook(context.runState, path).params;
   const missing = Object.entries(called.front.params ?? {}).filter(
     ([name, param]) => param.required === true && given[name] === undefined && defaults[name] === undefined,
@@ -96,22 +87,6 @@ async function executeCallStep(context: RunContext, { step }: StepExecution): Pr
       hint: `Give it under params of step ${path}.`,
     });
   await context.record(() => [{ type: 'step.called', data: { step: path, params: { ...defaults, ...given } } }]);
-}
-
-/** The values of a system reach every runbook that is called, except where that has its own for this mode. */
-function valuesForCalled(runState: RunState, scope: string, called: Runbook): Record<string, string> {
-  const { mode } = runState;
-  const shared = runbookOf(runState.plan, scope).system?.values ?? [];
-  const { open } = findFrozenRunbook(runState, scope);
-  return Object.fromEntries(
-    Object.entries(valuesInScope(runState, scope)).filter(
-      ([name]) =>
-        shared.includes(name) &&
-        !open.includes(name) &&
-        takesValue(called, name) &&
-        (mode === 'live' || called.front.params?.[name]?.[mode] === undefined),
-    ),
-  );
 }
 
 /** `wait`: time passes, or a condition comes true. */

@@ -34,28 +34,40 @@ export async function isSecretMissing(
 ): Promise<boolean> {
   for (const name of new Set(names)) {
     if (context.secrets.get(name) !== null) continue;
-    const obtained = await obtainSecret(name, filledSpec(context, step, findSecretSpec(context, step, name)), {
-      store: context.secrets,
-      dead: context.runState.dead,
-      keychain: context.keychain,
-      processEnv: context.processEnv,
-      folder: findFrozenRunbook(context.runState, step.plan.scope).folder,
-      ...(context.escrow === null ? {} : { escrow: { access: context.escrow, wish: escrowRequestOf(context, step) } }),
-    });
-    context.secretsChanged();
-    if (obtained.kind === 'missing') {
+    const secret = await fetchFromSources(context, step, name);
+    if (secret === null) {
       await context.record(() => [
         { type: 'step.waiting', data: { step: step.plan.path, for: 'secret', detail: name } },
       ]);
       return true;
     }
-    const { source, length } = obtained.secret;
+    const { source, length } = secret;
     if (options.recordSource)
       await context.record(() => [
         { type: 'step.secret', data: { step: step.plan.path, name, source, length, fingerprint: null } },
       ]);
   }
   return false;
+}
+
+/** Null when only a person can give it. */
+export async function fetchFromSources(
+  context: RunContext,
+  step: StepState,
+  name: string,
+): Promise<SecretHandle | null> {
+  const held = context.secrets.get(name);
+  if (held !== null) return held;
+  const obtained = await obtainSecret(name, filledSpec(context, step, findSecretSpec(context, step, name)), {
+    store: context.secrets,
+    dead: context.runState.dead,
+    keychain: context.keychain,
+    processEnv: context.processEnv,
+    folder: findFrozenRunbook(context.runState, step.plan.scope).folder,
+    ...(context.escrow === null ? {} : { escrow: { access: context.escrow, wish: escrowRequestOf(context, step) } }),
+  });
+  context.secretsChanged();
+  return obtained.kind === 'missing' ? null : obtained.secret;
 }
 
 /** A drill stops at a bad share, so that it is found out; a recovery goes on with the good ones. */

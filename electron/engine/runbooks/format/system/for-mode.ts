@@ -3,14 +3,16 @@ import type { Runbook } from '../../../../contract/runbook.ts';
 import type { Mode } from '../../../../contract/vocabulary.ts';
 import { withoutOpenCondition } from './rehearsed-steps.ts';
 import { namesUsedIn } from './shared-values.ts';
+import { withOpenValues } from './open-values.ts';
 
 /**
  * In a rehearsal no command of a live place is left to run. Values that nothing uses are left out, so that no record lists them.
  * @param given names of the values that a person gave
  */
-export function runbookForMode(runbook: Runbook, mode: Mode, given: readonly string[]): Runbook {
+export function runbookForMode(read: Runbook, mode: Mode, given: readonly string[]): Runbook {
+  const runbook = mode === 'live' ? withOpenValues(read) : read;
   const isRehearsal = mode === 'rehearsal';
-  const chosen = runbook.steps.map(({ rehearsed, ...step }) =>
+  const chosen = runbook.steps.map(({ rehearsed, written: _, ...step }) =>
     isRehearsal && rehearsed !== undefined ? { ...step, block: { ...rehearsed, ...ofPart(step) } } : step,
   );
   const { system, front } = runbook;

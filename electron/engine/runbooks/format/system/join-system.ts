@@ -9,7 +9,7 @@ import type { FieldLocator } from '../draft.ts';
 import { deriveChecks } from './derived-checks.ts';
 import { PlaceMistake } from './places/place-kind.ts';
 import type { System } from './system.ts';
-import { rehearseStep } from './rehearsed-steps.ts';
+import { namesPlace, rehearseStep } from './rehearsed-steps.ts';
 import { Scene } from './scene.ts';
 import { spellOutCheck, spellOutStep } from './spell-out.ts';
 import { listPlaceFiles } from './place-files.ts';
@@ -59,17 +59,25 @@ export class SystemJoiner {
         this.#trying(read.locate, () =>
           rehearseStep(step, read.written, { scene, checks: this.#checks, before, system: this.#system }),
         );
+      if (read !== undefined && this.#system !== null && (step.block.at !== undefined || namesPlace(read.written)))
+        step.written = read.written;
       before.push(step);
     }
     if (this.#system === null) return { checks: runbook.checks };
     const { file, definition, values } = this.#system;
     const formerly = Object.values(this.#system.former.runbooks?.[runbook.front.id]?.checks ?? {});
     const scratch = { ...scene.scratch };
+    const own = runbook.checks.map((check) => {
+      const written = this.#checks.find((one) => one.id === check.id && namesPlace(one));
+      return written === undefined ? check : { ...check, written };
+    });
+    const { blackstart, system, title, targets, secrets, backups, places, works } = definition;
     return {
-      checks: [...runbook.checks, ...deriveChecks(runbook, definition, [...named, ...formerly])],
+      checks: [...own, ...deriveChecks(runbook, definition, [...named, ...formerly])],
       system: {
         file,
-        title: definition.title,
+        title,
+        definition: { blackstart, system, title, targets, secrets, backups, places, works },
         values: Object.keys(values),
         own: [],
         unasked: {},

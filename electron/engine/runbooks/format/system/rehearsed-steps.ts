@@ -36,7 +36,7 @@ function inSandbox(live: StepBlock, written: WrittenStep, { scene, checks, befor
       return askApplication(written, { scene, system, before });
     const block = spellOutStep(written, scene);
     const check = block.kind === 'check' ? checks.find(({ id }) => id === block.check) : undefined;
-    if (block.kind !== 'check' || check === undefined || !hasPlace(check)) return block;
+    if (block.kind !== 'check' || check === undefined || !namesPlace(check)) return block;
     const fields = Object.entries(spellOutCheck(check, scene)).filter(([field]) => !OF_CHECK_ALONE.test(field));
     return { ...block, check: Probe.parse(Object.fromEntries(fields)) };
   } catch (thrown) {
@@ -48,7 +48,8 @@ function inSandbox(live: StepBlock, written: WrittenStep, { scene, checks, befor
   }
 }
 
-const hasPlace = (check: WrittenCheck): boolean => 'on' in check || JSON.stringify(check).includes('{{place.');
+export const namesPlace = (block: WrittenCheck | WrittenStep): boolean =>
+  /"on":|\{\{place\./u.test(JSON.stringify(block));
 
 function notProven(live: StepBlock, provenBy: string): StepBlock {
   const rehearsal = live.kind === 'decide' ? 'skip' : 'simulate';

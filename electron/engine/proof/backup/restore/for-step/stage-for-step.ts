@@ -1,4 +1,5 @@
 /** The first action of a `restore` step: it chooses a copy and stages it, as the command `restore` does. The place is not touched. */
+import { isAbsolute } from 'node:path';
 import { EngineError } from '../../../../../contract/errors.ts';
 import type { DatedCopy, RecognisedBackup } from '../../../../../contract/prove.ts';
 import type { ProbeResult } from '../../../../../contract/readiness.ts';
@@ -18,11 +19,12 @@ import { stageCopy } from './stage-copy.ts';
  * @returns a result that says why, where nothing can be restored
  */
 export async function stageForStep(
-  order: StageOrder,
+  asked: StageOrder,
   isFirstDown: boolean,
   given: ProbeContext,
 ): Promise<PreparedInput | ProbeResult> {
-  const context = { ...given, hidesData: true, passwordSecret: order.backup.cipher?.secret };
+  const context = { ...given, hidesData: true, passwordSecret: asked.backup.cipher?.secret };
+  const order = isFirstDown ? asked : await withNameForPath(asked, context);
   const before = order.before === '' ? { text: null } : parseCapturedValue(order.before, 'datetime');
   if ('problem' in before) return unknown('refused', `The field before is invalid: ${before.problem}`);
   const stageAt = (source: NamedBackup): Promise<PreparedInput | ProbeResult> =>
@@ -43,7 +45,17 @@ export async function stageForStep(
   return { ...second, notes: [`${first.summary} So the copy comes from ${other.at}.`, ...second.notes] };
 }
 
-const isPath = (copy = ''): boolean => /[/\\]/u.test(copy);
+/** The name of a copy in a dated folder has a slash too. */
+const isPath = (copy = ''): boolean => isAbsolute(copy) || /^\.\.?[/\\]|:\/\//u.test(copy);
+
+/** One of the backup's own copies is known by its name, so that the step sees whether it is the newest. */
+async function withNameForPath(order: StageOrder, context: ProbeContext): Promise<StageOrder> {
+  const [source] = sourcesOf(order.backup);
+  if (source === undefined || !isPath(order.copy)) return order;
+  const backup = await recogniseNamed(source, context);
+  const found = 'outcome' in backup ? undefined : backup.copies.find(({ at }) => at === order.copy);
+  return found === undefined ? order : { ...order, copy: found.name };
+}
 
 /** restic's snapshots go by the first characters of their ids. */
 function isMeant({ name }: DatedCopy, { copy = '' }: StageOrder): boolean {

@@ -53,6 +53,12 @@ export function postgres(place: PlaceOf<'postgres'>, { parent }: PlaceSetting): 
     // The database itself may be what is lost.
     test: { run: [...ask(['SELECT 1']), '--dbname=postgres'], verify: ANSWERS },
     ask,
+    session: (where) => [
+      'psql',
+      '--no-psqlrc',
+      '--set=ON_ERROR_STOP=1',
+      ...(where === 'server' ? ['--dbname=postgres'] : []),
+    ],
     temporary: (scratch) => ({
       spec: { kind: 'postgres', database: 'postgres', offline: true },
       place: {
@@ -92,6 +98,7 @@ export function mysql(place: PlaceOf<'mysql'>): PlaceBehaviour {
     },
     test: { run: [...run(['SELECT 1']), '--database=information_schema'], verify: ANSWERS },
     ask: run,
+    session: (where) => [client, '--table', ...(where === 'server' ? ['--database=information_schema'] : [])],
     temporary: (scratch) => ({
       spec: { kind: 'mariadb' },
       place: { mysql: database, options: `{{${scratch}.options}}`, owner },

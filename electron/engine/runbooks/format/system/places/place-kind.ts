@@ -43,6 +43,8 @@ export interface PlaceBehaviour {
   test: { run: string[]; verify: Assertion[] };
   /** Of a database: the command that prints the rows of these statements. */
   ask?(statements: readonly string[]): string[];
+  /** Of a database server: the client that reads statements from its input, in the database or beside it. */
+  session?(where: 'database' | 'server'): string[];
   /** What stands in for it in a rehearsal. @param scratch the start of the names of that resource, such as `scratch.place_db` */
   temporary?(scratch: string): { place: Place; spec: ScratchSpec };
 }

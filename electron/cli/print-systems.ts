@@ -1,0 +1,34 @@
+/** `status` without a run: the answers of the start page. */
+import type { HomeView, Recoverable } from '../contract/home.ts';
+import { roundedDuration } from '../contract/outage-words.ts';
+import { formatDuration, systemName } from '../contract/wording.ts';
+import type { Session } from './session.ts';
+import type { Colour } from './terminal.ts';
+
+const COLOURS: Readonly<Record<Recoverable, Colour>> = {
+  down: 'red',
+  no: 'red',
+  unknown: 'amber',
+  probably: 'amber',
+  yes: 'green',
+};
+
+const figure = (seconds: number | null, limit: number | null, word: string): string =>
+  `${seconds === null ? 'not known' : roundedDuration(seconds)}${limit === null ? '' : ` (${word} ${formatDuration(limit)})`}`;
+
+export function printSystems({ terminal, command }: Pick<Session, 'terminal' | 'command'>, home: HomeView): void {
+  const { headline, detail, systems, incidents = [], open_runs: open } = home;
+  terminal.document({ headline, systems, incidents, open_runs: open });
+  terminal.line(terminal.paint('bold', headline));
+  if (systems.length === 0 || incidents.length > 0) terminal.line(detail);
+  for (const { system, recoverable, answer, because, takes_s, rto_s, lost_s, rpo_s } of systems) {
+    terminal.line(`\n${systemName(system)}: ${terminal.paint(COLOURS[recoverable], answer)}. ${because}`);
+    terminal.line(`  It would take:  ${figure(takes_s, rto_s, 'target')}`);
+    terminal.line(`  You would lose: ${figure(lost_s, rpo_s, 'allowed')}`);
+  }
+  for (const { id, title } of open)
+    terminal.line(`\n“${title}” is not finished. To continue:\n  ${command(['resume', id])}`);
+  if (open.length === 0 && incidents.length > 0)
+    terminal.line(`\nTo close the outage:\n  ${command(['incident', 'close', '--by', 'NAME'])}`);
+  if (systems.length === 0) terminal.line(`\nTo begin:\n  ${command(['prove', 'PATH'])}`);
+}

@@ -1,0 +1,49 @@
+/** The copies of a backup as a list, and the choice of one. */
+import {
+  type CopySlot,
+  type OfferedCopy,
+  recommendCopy,
+  secondsLostWith,
+  STANDING_WORDS,
+} from '../../contract/copies.ts';
+import { roundedDuration } from '../../contract/outage-words.ts';
+import { formatBytes, formatUtcDateTime } from '../../contract/wording.ts';
+import type { Questions } from './questions.ts';
+
+const SHOWN = 6;
+
+/** Enter takes the newest proven one. @param prove where it is given, a person may ask for a proof first; null is returned then */
+export async function chooseCopy(
+  questions: Questions,
+  slot: CopySlot,
+  outage: number,
+  prove?: (copy: OfferedCopy) => Promise<void>,
+): Promise<OfferedCopy | null> {
+  const best = recommendCopy(slot);
+  if (best === undefined) return null;
+  questions.say(`\nFrom which copy of ${slot.title}?`);
+  for (const [index, copy] of slot.copies.entries()) {
+    if (index >= SHOWN && copy !== best) continue;
+    const doubt = copy.standing === 'proven' || copy.note === '' ? '' : `. ${copy.note}`;
+    const facts = [
+      formatUtcDateTime(copy.made_at),
+      formatBytes(copy.size),
+      `${roundedDuration(secondsLostWith(copy, outage))} lost`,
+    ];
+    questions.say(
+      `  ${String(index + 1).padStart(3)}  ${copy.name}: ${facts.join(', ')}. ${STANDING_WORDS[copy.standing]}${doubt}`,
+    );
+  }
+  const proving = prove === undefined ? '' : '; p and a number to prove one first';
+  for (;;) {
+    const said = (
+      await questions.line(`Number or name (Enter for ${slot.copies.indexOf(best) + 1}${proving}): `)
+    ).trim();
+    const [, isProof, number] = /^(p)? *(\d+)$/iu.exec(said) ?? [];
+    const copy =
+      said === '' ? best : (slot.copies.find(({ name }) => name === said) ?? slot.copies[Number(number) - 1]);
+    if (copy === undefined) questions.say(`  There are ${slot.copies.length} copies, and "${said}" is none of them.`);
+    else if (isProof === undefined || prove === undefined) return copy;
+    else return prove(copy).then(() => null);
+  }
+}

@@ -1,0 +1,91 @@
+/** Closing an outage at the terminal: does it work, what is open, what should the runbook keep, and the signature. */
+import { type ClosingAnswers, NOTHING_SAID, type WorksAnswer } from '../../contract/closing.ts';
+import { EngineError } from '../../contract/errors.ts';
+import { listKeepOffers } from '../../contract/keep-offers.ts';
+import { summariseOutage } from '../../contract/outage-summary.ts';
+import { describeOutage } from '../../contract/outage-words.ts';
+import { systemName } from '../../contract/wording.ts';
+import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import { closeOutage } from '../../engine/console/tasks/close-outage.ts';
+import type { Session } from '../session.ts';
+import { QuestionCancelled, Questions } from './questions.ts';
+import { askPassphrase } from './terminal-prompt.ts';
+
+const ANSWERS: Readonly<Record<string, WorksAnswer>> = {
+  y: 'yes',
+  yes: 'yes',
+  p: 'partly',
+  partly: 'partly',
+  n: 'no',
+  no: 'no',
+};
+
+/** @returns false when the person leaves it open */
+export async function askToClose(session: Session, folder: DataFolder, id: string, by: string): Promise<boolean> {
+  const questions = new Questions(session.io);
+  try {
+    if (await ask(questions, folder, id, by)) {
+      printFirstPage(session, folder, id);
+      return true;
+    }
+  } catch (thrown) {
+    if (thrown instanceof EngineError) questions.say(`${thrown.message} ${thrown.hint ?? ''}`);
+    else if (!(thrown instanceof QuestionCancelled)) throw thrown;
+  }
+  questions.say('The outage stays open. To close it later:');
+  questions.print(`  ${session.command(['incident', 'close', id, '--by', by])}`);
+  return false;
+}
+
+async function ask(questions: Questions, folder: DataFolder, id: string, by: string): Promise<boolean> {
+  const runs = folder.incidents.runs(id);
+  const answers: ClosingAnswers = { ...NOTHING_SAID, works: {}, open: [] };
+  await questions.discardTypedLines();
+  for (const system of new Set(folder.incidents.show(id).members.map((member) => member.system))) {
+    const said =
+      ANSWERS[
+        (
+          await questions.line(
+            `\nDoes ${systemName(system)} work again? yes, partly or no (Enter to leave the outage open): `,
+          )
+        )
+          .trim()
+          .toLowerCase()
+      ];
+    if (said === undefined) return false;
+    answers.works[system] = said;
+  }
+  answers.note = (await questions.line('How did you see that? (Enter to leave it out): ')).trim().slice(0, 300);
+  while (answers.open.length < 12) {
+    const title = (await questions.line('What is still open? One thing a line (Enter when that is all): '))
+      .trim()
+      .slice(0, 300);
+    if (title === '') break;
+    answers.open.push({ title, owner: by.slice(0, 80), due: null });
+  }
+  const keep: string[] = [];
+  for (const offer of listKeepOffers(runs))
+    if (
+      /^y/iu.test(
+        (await questions.line(`${offer.words}\nShould the runbook keep this? y or n (Enter for no): `)).trim(),
+      )
+    )
+      keep.push(offer.id);
+  const person = folder.people.findNamed(by);
+  if (person !== null) questions.say('Your passphrase signs the report. Enter closes the outage without a signature.');
+  const passphrase = person === null ? null : await askPassphrase({ folder, questions }, person);
+  await closeOutage(folder, { id, by, answers, keep, passphrase: passphrase ?? undefined });
+  return true;
+}
+
+function printFirstPage({ terminal, command }: Session, folder: DataFolder, id: string): void {
+  const runs = folder.incidents.runs(id);
+  const last = runs.at(-1);
+  if (last === undefined) return terminal.line('The outage is closed.');
+  const { headline, figures, sections } = describeOutage(summariseOutage(runs, last.closing ?? null));
+  terminal.line(`\n${terminal.paint('bold', headline)}`);
+  for (const { label, value, judgement } of figures) terminal.line(`${label}: ${value}, ${judgement}`);
+  for (const { title, paragraphs } of sections)
+    terminal.line([`\n${terminal.paint('bold', title)}`, ...paragraphs].join('\n'));
+  terminal.line(`\nThe whole report:\n  ${command(['incident', 'report', id, '-o', 'outage.html'])}`);
+}

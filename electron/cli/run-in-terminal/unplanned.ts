@@ -1,0 +1,149 @@
+/** Beyond the runbook, at the terminal: change a value, take another copy, run a command, say how it stands. */
+import type { RunView, StepView } from '../../contract/run.ts';
+import { draftStatus } from '../../contract/run/status-text.ts';
+import type { CommandTarget, ValueView } from '../../contract/run/unplanned.ts';
+import { parseTypedDuration } from '../../contract/typed-duration.ts';
+import { durationSeconds } from '../../contract/scalars.ts';
+import { iso, toSentence } from '../../contract/wording.ts';
+import { testPlaces } from '../../engine/console/tasks/before-recovery.ts';
+import { chooseCopy } from './choose-copy.ts';
+import { chooseFrom } from './choose-from.ts';
+import { askReason, indent, type PromptResult, showCommands, type TerminalPrompt } from './terminal-prompt.ts';
+
+export async function askToChange(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
+  const isUsed = ({ used_by }: ValueView): boolean => used_by.includes(step.id);
+  const listed = view.values
+    .filter(({ is_copy }) => !is_copy || view.mode !== 'live')
+    .toSorted((a, b) => Number(isUsed(b)) - Number(isUsed(a)))
+    .map((value) => ({ id: value.name, name: `${value.name} = ${value.value || '(not set)'}: ${value.label}`, value }));
+  const { value } =
+    (await chooseFrom({ ...at, empty: null }, listed, 'Which value? Number or name (Enter to go back): ')) ?? {};
+  if (value === undefined) return 'again';
+  if (value.refusal !== null) return say(at, value.refusal);
+  const now = (
+    await at.questions.line(
+      `New value of ${value.name}${value.choices === null ? '' : ` (${value.choices.join(', ')})`}: `,
+      at.signal,
+    )
+  ).trim();
+  if (now === '') return 'again';
+  if (view.mode === 'live' && !value.name.includes('/'))
+    for (const { title, words } of await testPlaces(at.folder, view.runbook.id, { [value.name]: now }, view.id).catch(
+      () => [],
+    ))
+      at.questions.say(`  ${title}: ${words}`);
+  return finishChange(at, view, step, value, now);
+}
+
+export async function askOtherCopy(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
+  const slots = (await at.folder.runs.live(view.id)?.offerCopies()) ?? [];
+  const ofStep = slots.filter(({ name }) =>
+    view.values.some((value) => value.name === name && value.used_by.includes(step.id)),
+  );
+  const offered = (ofStep.length > 0 ? ofStep : slots).map((slot) => ({ id: slot.name, name: slot.title, slot }));
+  const { slot } =
+    (offered.length > 1 ? await chooseFrom({ ...at, empty: null }, offered, 'Of which backup? ') : offered[0]) ?? {};
+  const value = view.values.find(({ name }) => name === slot?.name);
+  if (slot === undefined || value === undefined) return 'again';
+  const copy = await chooseCopy(at.questions, slot, Date.parse(view.outage_at ?? ''));
+  return copy === null ? say(at, slot.problem ?? '') : finishChange(at, view, step, value, copy.value);
+}
+
+async function finishChange(
+  at: TerminalPrompt,
+  view: RunView,
+  step: StepView,
+  { name, used_by }: ValueView,
+  value: string,
+): Promise<PromptResult> {
+  const repeat: string[] = [];
+  for (const done of view.steps.filter(
+    ({ id, state, kind }) => used_by.includes(id) && state === 'succeeded' && kind !== 'call',
+  )) {
+    const said = await at.questions.line(
+      `Step ${done.number}, ${done.title}, has used the old value. Do it again? y or n (Enter for no): `,
+      at.signal,
+    );
+    if (/^y/iu.test(said.trim())) repeat.push(done.id);
+  }
+  const isStopped = step.state === 'failed' || step.state === 'unknown';
+  return askReason(at, (reason) => ({ do: 'change', name, value, reason, repeat, step: isStopped ? step.id : null }));
+}
+
+function say({ questions }: TerminalPrompt, text: string): PromptResult {
+  questions.say(`  ${text}`);
+  return 'again';
+}
+
+export async function askCommands(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
+  const listed = view.targets.map((target) => ({
+    id: target.id,
+    name: `${target.title} (${target.language === 'sql' ? 'SQL' : 'shell'})`,
+    target,
+  }));
+  const { target } =
+    (listed.length > 1
+      ? await chooseFrom({ ...at, empty: null }, listed, 'Where? Number (Enter to go back): ')
+      : listed[0]) ?? {};
+  if (target === undefined) return 'again';
+  at.questions.say(
+    '  This acts for real. Each command goes into the record. For a password, write $PASSWORD: you type it hidden.',
+  );
+  while (await runOne(at, view, step, target));
+  return 'again';
+}
+
+async function runOne(
+  { questions, folder, signal }: TerminalPrompt,
+  { id }: RunView,
+  step: StepView,
+  target: CommandTarget,
+): Promise<boolean> {
+  const text = (await questions.line(`On ${target.title} (Enter to go back): `, signal)).trim();
+  if (text === '') return false;
+  const password = text.includes('$PASSWORD') ? await questions.hidden('Password: ', signal) : undefined;
+  await folder.runs.executeCommand(id, { do: 'command', target: target.id, text, step: step.id, password });
+  const stop = (): void => folder.runs.live(id)?.commands.stop();
+  signal.addEventListener('abort', stop);
+  await folder.runs.live(id)?.commands.ended();
+  signal.removeEventListener('abort', stop);
+  const { number, output, end } = folder.runs.view(id).commands.at(-1) ?? {};
+  const printed = output?.trimEnd() ?? '';
+  if (printed !== '') questions.print(indent(printed, '    '));
+  questions.say(`  ${toSentence(end?.problem ?? 'It ended without error')}`);
+  if (
+    printed !== '' &&
+    number !== undefined &&
+    /^y/iu.test((await questions.line('Keep this output in the record? y or n (Enter for no): ', signal)).trim())
+  )
+    await folder.runs.executeCommand(id, { do: 'keep-output', number });
+  return true;
+}
+
+export async function askStatus(at: TerminalPrompt, view: RunView): Promise<PromptResult> {
+  const askTime = async (question: string): Promise<string | null> => {
+    for (;;) {
+      const typed = (await at.questions.line(`${question} Such as 30 min (Enter to leave it out): `, at.signal)).trim();
+      const duration = parseTypedDuration(/^\d+$/u.test(typed) ? `${typed}m` : typed);
+      if (typed === '' || duration !== null)
+        return duration === null ? null : iso(Date.now() + durationSeconds(duration) * 1000);
+    }
+  };
+  const times = {
+    expected_at: await askTime('How long until it is back?'),
+    next_at: await askTime('How long until the next update?'),
+  };
+  const text = draftStatus(view, times);
+  at.questions.say(`\n${text}\n`);
+  const whom = (await at.questions.line('Whom have you told? (Enter to record nothing): ', at.signal)).trim();
+  return whom === '' ? 'again' : { command: { do: 'status', whom, text, ...times } };
+}
+
+export function printRunbook(at: TerminalPrompt, view: RunView): PromptResult {
+  for (const step of view.steps.filter(({ off_path }) => off_path !== true)) {
+    at.questions.say(at.terminal.paint('bold', `\n${step.number}. ${step.title} (${step.state.replace('_', ' ')})`));
+    if (step.prose.trim() !== '') at.questions.say(indent(step.prose.trim()));
+    if (step.rows === undefined) showCommands(at, step);
+  }
+  return 'again';
+}

@@ -1,0 +1,81 @@
+/** The copies from which a recovery can restore, and what is known of each. */
+import { z } from 'zod';
+import { StepPath } from './run/step-path.ts';
+import { Id } from './scalars.ts';
+
+/** `outdated`: it was proven, but longer ago than its check allows. `none`: nobody has restored this very copy. */
+export const CopyStanding = z.enum(['proven', 'outdated', 'failed', 'none']);
+export type CopyStanding = z.infer<typeof CopyStanding>;
+
+export const OfferedCopy = z.object({
+  name: z.string(),
+  /** What the value of the run must be to take it. */
+  value: z.string(),
+  /** Its path or address; of a snapshot, that of its repository. */
+  source: z.string(),
+  size: z.int(),
+  made_at: z.string(),
+  standing: CopyStanding,
+  /** What its proof found, or why it is doubtful. */
+  note: z.string(),
+  proven_at: z.string().nullable(),
+  /** Of its newest row, where a proof has read that. */
+  newest_at: z.string().nullable(),
+});
+export type OfferedCopy = z.infer<typeof OfferedCopy>;
+
+/** One backup that a runbook restores, with the value that chooses its copy. */
+export const CopySlot = z.object({
+  name: z.string(),
+  title: z.string(),
+  /** The id of the check that speaks of this backup. */
+  check: z.string().nullable(),
+  /** Newest first. */
+  copies: z.array(OfferedCopy),
+  /** The one that the run takes with its present values. Null where that is not known. */
+  chosen: OfferedCopy.nullable(),
+  /** Why no copies can be listed. */
+  problem: z.string().nullable(),
+});
+export type CopySlot = z.infer<typeof CopySlot>;
+
+/** As the record has it. `newer`: how many copies are newer than this one. */
+export const ChosenCopy = OfferedCopy.omit({ value: true }).extend({
+  slot: z.string(),
+  title: z.string(),
+  newer: z.int(),
+});
+export type ChosenCopy = z.infer<typeof ChosenCopy>;
+
+/** The copy that a step has put in place. `kept`: the name of what was there before. */
+export const RestoredCopy = z.object({
+  step: StepPath,
+  backup: Id,
+  copy: z.string(),
+  source: z.string(),
+  made_at: z.string(),
+  size: z.int(),
+  sha256: z.string().nullable(),
+  amount: z.string(),
+  kept: z.string().nullable(),
+});
+
+/** The newest proven copy. Without any, the newest that has not failed. */
+export function recommendCopy({ copies }: Pick<CopySlot, 'copies'>): OfferedCopy | undefined {
+  const first = (...standings: CopyStanding[]) => copies.find(({ standing }) => standings.includes(standing));
+  return first('proven') ?? first('outdated', 'none') ?? copies[0];
+}
+
+export function secondsLostWith(
+  { made_at, newest_at }: Pick<OfferedCopy, 'made_at' | 'newest_at'>,
+  outage: number,
+): number {
+  return Math.max(0, Math.round((outage - Date.parse(newest_at ?? made_at)) / 1000));
+}
+
+export const STANDING_WORDS: Readonly<Record<CopyStanding, string>> = {
+  proven: 'Proven',
+  outdated: 'Proven long ago',
+  failed: 'Failed its proof',
+  none: 'Not proven',
+};

@@ -1,0 +1,162 @@
+/** One outage in the few facts that its first page tells: how long, what is lost, what is open. Pure. */
+import { z } from 'zod';
+import { Closing, WorksAnswer } from './closing.ts';
+import { compareCodeUnits } from './compare-code-units.ts';
+import { ChosenCopy } from './copies.ts';
+import type { RunView } from './run.ts';
+import { ChangedValue, UnplannedCommand } from './run/unplanned.ts';
+import { RunStatus } from './vocabulary.ts';
+
+const Seconds = z.number().nullable();
+
+const OutageSystem = z.object({
+  system: z.string(),
+  /** `restored`: its run has succeeded, and neither a step nor a person has said that it works. */
+  state: z.enum(['back', 'partly', 'restored', 'down']),
+  said: WorksAnswer.nullable(),
+  back_at: z.string().nullable(),
+  /** The title of the step that stopped the clock. */
+  back_by: z.string().nullable(),
+  down_s: Seconds,
+  rto_s: Seconds,
+  lost_s: Seconds,
+  rpo_s: Seconds,
+  newest_at: z.string().nullable(),
+  /** The loss is counted from the time of a copy, because its newest row is not known. */
+  is_by_copy: z.boolean(),
+  copies: z.array(ChosenCopy),
+});
+export type OutageSystem = z.infer<typeof OutageSystem>;
+
+const Attempt = z.object({
+  run: z.string(),
+  system: z.string(),
+  title: z.string(),
+  state: RunStatus,
+  begun_at: z.string(),
+  finished_at: z.string().nullable(),
+  operators: z.array(z.string()),
+  aborted: z.string().nullable(),
+  /** Steps that did not succeed at once. */
+  troubles: z.array(z.object({ number: z.int(), title: z.string(), end: z.enum(['mended', 'left', 'failed']) })),
+  interruptions: z.int(),
+  changed_values: z.array(ChangedValue),
+  commands: z.array(UnplannedCommand),
+});
+export type Attempt = z.infer<typeof Attempt>;
+
+export const OutageSummary = z.object({
+  since: z.string(),
+  what: z.string(),
+  systems: z.array(OutageSystem),
+  /** Oldest first. */
+  attempts: z.array(Attempt),
+  closing: Closing.nullable(),
+});
+export type OutageSummary = z.infer<typeof OutageSummary>;
+
+/** @param runs all of one outage @param unstarted its systems for which no run began */
+export function summariseOutage(
+  runs: readonly RunView[],
+  closing: Closing | null,
+  unstarted: readonly string[] = [],
+): OutageSummary {
+  const ordered = runs.toSorted(
+    (a, b) => compareCodeUnits(a.begun_at ?? '', b.begun_at ?? '') || compareCodeUnits(a.id, b.id),
+  );
+  const since = ordered[0]?.outage_at ?? ordered[0]?.begun_at ?? '';
+  const systems = [...new Set([...ordered.map(({ system }) => system), ...unstarted])];
+  return {
+    since,
+    what: [closing?.what, ...ordered.map(({ what }) => what)].find((text) => (text ?? '') !== '') ?? '',
+    systems: systems.map((system) =>
+      summariseSystem(
+        system,
+        ordered.filter((run) => run.system === system),
+        since,
+        closing,
+      ),
+    ),
+    attempts: ordered.map(toAttempt),
+    closing,
+  };
+}
+
+/** A system may need several runbooks. It is back when the last attempt of each says so, unless another runbook took over. */
+function summariseSystem(
+  system: string,
+  runs: readonly RunView[],
+  since: string,
+  closing: Closing | null,
+): OutageSystem {
+  const counted = runs.filter(
+    (run, index) => run.state !== 'aborted' || run.restored_at !== null || index === runs.length - 1,
+  );
+  const last = counted.at(-1);
+  const isDone =
+    last !== undefined && counted.every(({ state, restored_at }) => state === 'succeeded' || restored_at !== null);
+  const byStep = isDone ? last.restored_at : null;
+  const said = closing?.works[system] ?? null;
+  const worksAt = said === null ? byStep : (closing?.works_at ?? byStep ?? closing?.at ?? null);
+  const state =
+    said === 'no' ? 'down' : said === 'partly' ? said : worksAt !== null ? 'back' : isDone ? 'restored' : 'down';
+  const back_at = state === 'back' || state === 'partly' ? worksAt : null;
+  const worst = counted.toSorted((a, b) => (b.rpo.achieved_s ?? -1) - (a.rpo.achieved_s ?? -1))[0];
+  const byClock = back_at === null ? null : Math.max(0, (Date.parse(back_at) - Date.parse(since)) / 1000);
+  return {
+    system,
+    state,
+    said,
+    back_at,
+    back_by:
+      back_at !== null && back_at === byStep
+        ? (last?.steps.find(({ restores_service, state: step }) => restores_service === true && step === 'succeeded')
+            ?.title ?? null)
+        : null,
+    // The run's own figure is the longer one where the clock was set back meanwhile.
+    down_s:
+      byClock === null ? null : Math.round(Math.max(byClock, back_at === byStep ? (last?.rto.achieved_s ?? 0) : 0)),
+    rto_s: last?.rto.target_s ?? null,
+    lost_s: worst?.rpo.achieved_s ?? null,
+    rpo_s: last?.rpo.target_s ?? null,
+    newest_at: worst?.rpo.newest_at ?? null,
+    is_by_copy:
+      worst?.restored.some(({ made_at }) => Date.parse(made_at) === Date.parse(worst.rpo.newest_at ?? '')) ?? false,
+    copies: counted.flatMap(({ copies, restored }) =>
+      copies.filter(({ name }) => restored.some(({ copy }) => copy === name)),
+    ),
+  };
+}
+
+function toAttempt(run: RunView): Attempt {
+  const halted = new Set(run.spans.filter(({ what }) => what === 'halted').map(({ step }) => step));
+  return {
+    run: run.id,
+    system: run.system,
+    title: run.title,
+    state: run.state,
+    begun_at: run.begun_at ?? '',
+    finished_at: run.finished_at,
+    operators: [
+      ...new Set([...run.handovers.map(({ from }) => from), ...(run.operator === null ? [] : [run.operator.name])]),
+    ],
+    aborted: run.aborted ?? null,
+    troubles: run.steps
+      .filter(({ id, state, by_person }) => halted.has(id) || state === 'overridden' || by_person === true)
+      .map(({ number, title, state }) => ({
+        number,
+        title,
+        end: state === 'succeeded' ? 'mended' : state === 'failed' || state === 'unknown' ? 'failed' : 'left',
+      })),
+    interruptions: run.interruptions,
+    changed_values: run.changed_values,
+    commands: run.commands.map(({ output: _, ...command }) => command),
+  };
+}
+
+const isWithin = (value: number | null, target: number | null): boolean | null =>
+  value === null || target === null ? null : value <= target;
+
+export const metRto = ({ down_s, rto_s, state }: OutageSystem): boolean | null =>
+  state === 'partly' && isWithin(down_s, rto_s) === true ? null : isWithin(down_s, rto_s);
+export const metRpo = ({ lost_s, rpo_s }: OutageSystem): boolean | null => isWithin(lost_s, rpo_s);

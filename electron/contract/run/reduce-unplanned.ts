@@ -1,0 +1,46 @@
+/** What changed values, chosen copies, unplanned commands and status updates make of a run. */
+import type { RunEvent } from './events.ts';
+import { requireStep, type RunState } from './state.ts';
+
+export type UnplannedEvent = Extract<RunEvent, { type: `${'value' | 'copy' | 'command' | 'status'}.${string}` }>;
+
+export const isUnplannedEvent = (event: RunEvent): event is UnplannedEvent =>
+  /^(?:value|copy|command|status)\./u.test(event.type);
+
+export function applyUnplannedEvent(run: RunState, event: UnplannedEvent): void {
+  const at = event.wall;
+  switch (event.type) {
+    case 'value.changed':
+      run.changedValues.push({ ...event.data, at });
+      run.ownValues.set(event.data.name, event.data.now);
+      return;
+    case 'value.passed': {
+      const call = requireStep(run, event.data.call);
+      call.called = { ...call.called, ...event.data.params };
+      return;
+    }
+    case 'copy.chosen':
+      run.chosenCopies.set(event.data.slot, event.data);
+      return;
+    case 'command.started':
+      run.commands.push({ ...event.data, at, state: 'running', end: null, kept: null });
+      return;
+    case 'command.ended': {
+      const { number, ...end } = event.data;
+      return changeCommand(run, number, { end, state: end.problem === null ? 'succeeded' : 'failed' });
+    }
+    case 'command.kept':
+      return changeCommand(run, event.data.number, { kept: event.data.output });
+    case 'status.told':
+      run.statusUpdates.push({ ...event.data, at });
+  }
+}
+
+function changeCommand(run: RunState, number: number, change: Partial<RunState['commands'][number]>): void {
+  run.commands = run.commands.map((one) => (one.number === number ? { ...one, ...change } : one));
+}
+
+/** Another process takes the run up, and nobody knows how a command ended that was running. */
+export function forgetRunningCommands(run: RunState): void {
+  run.commands = run.commands.map((one) => (one.state === 'running' ? { ...one, state: 'unknown' } : one));
+}

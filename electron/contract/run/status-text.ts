@@ -1,0 +1,50 @@
+/** What the operator tells others during a run: what is down, since when, what is lost, and when they hear more. Pure. */
+import { secondsLostWith } from '../copies.ts';
+import { roundedDuration, timeInOutage } from '../outage-words.ts';
+import type { RunView } from '../run.ts';
+import { markExerciseMessage } from '../tabletop/mask-contacts.ts';
+import { systemName, toSentence } from '../wording.ts';
+
+/** Measured once the data is back; before that, from the copies that were chosen. */
+export function findDataLoss({
+  rpo,
+  copies,
+  outage_at,
+  restored,
+}: RunView): { seconds: number; isExpected: boolean } | null {
+  const open = copies.filter(({ name }) => !restored.some(({ copy }) => copy === name));
+  const expected = open.map((copy) => secondsLostWith(copy, Date.parse(outage_at ?? '')));
+  if (expected.length === 0) return rpo.achieved_s === null ? null : { seconds: rpo.achieved_s, isExpected: false };
+  return { seconds: Math.max(rpo.achieved_s ?? 0, ...expected), isExpected: true };
+}
+
+export function draftStatus(
+  view: RunView,
+  { expected_at, next_at }: { expected_at: string | null; next_at: string | null },
+): string {
+  const since = view.outage_at ?? view.begun_at ?? '';
+  const time = (instant: string): string => `${timeInOutage(instant, since)} UTC`;
+  const name = systemName(view.system);
+  const current = view.steps.find(({ id }) => id === view.current);
+  const loss = findDataLoss(view);
+  const isStuck = current?.state === 'failed' || current?.state === 'unknown';
+  const text = [
+    view.restored_at === null
+      ? `${name} is down since ${time(since)}.`
+      : `${name} was down from ${time(since)} to ${time(view.restored_at)}.`,
+    (view.what ?? '') !== '' && toSentence(view.what ?? ''),
+    current !== undefined &&
+      `We are at step ${current.number} of ${view.steps.length}, “${current.title}”${isStuck ? ', which did not work. We are looking into it' : ''}.`,
+    view.restored_at === null &&
+      (expected_at === null
+        ? 'We cannot say yet when it will be back.'
+        : `I expect it back at about ${time(expected_at)}.`),
+    loss === null
+      ? 'How much data is lost is not known yet.'
+      : `${loss.isExpected ? 'We expect to lose' : 'We have lost'} about ${roundedDuration(loss.seconds)} of data.`,
+    next_at !== null && `The next update comes at ${time(next_at)}.`,
+  ]
+    .filter((sentence) => sentence !== false)
+    .join(' ');
+  return view.mode === 'live' ? text : markExerciseMessage(text);
+}

@@ -1,0 +1,111 @@
+/** Changes the files of a person's own system, and takes them in again. What was signed is signed again. */
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
+import { kitRoot } from '../../base/files/kit-place.ts';
+import { readTextFile } from '../../base/files/read-text-file.ts';
+import { isExample } from '../../runbooks/format/examples.ts';
+import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
+import type { LibraryEntry } from '../../runbooks/format/library.ts';
+import { parseRunbook } from '../../runbooks/format/parse.ts';
+import { toRunbookError } from '../../runbooks/format/read-runbook.ts';
+import type { DataFolder } from './open-data-folder.ts';
+
+export type OwnEntry = LibraryEntry & { runbook: Runbook };
+
+export function entriesOfSystem({ library }: DataFolder, system: string): OwnEntry[] {
+  return library
+    .list()
+    .flatMap(({ runbook, ...entry }) => (runbook?.front.system === system ? [{ ...entry, runbook }] : []));
+}
+
+/** Null when its files can be changed from here. */
+export function whyFixed({ dataDir, added }: DataFolder, entry: OwnEntry): string | null {
+  if (isExample(entry)) return 'This is an example. Copy it to make it your own.';
+  if (entry.path.startsWith(kitRoot(dataDir))) return 'Its files came with the kit. Change them where the kit is made.';
+  const addition = added.list().find(({ runbooks }) => runbooks.some(({ path }) => path === entry.path));
+  const isGone = addition?.linked === false && added.originalOf(entry.path) === entry.path;
+  return isGone ? `Its original, ${addition.from}, is not there.` : null;
+}
+
+/** The files in the folder of one runbook. Nothing is written before `save`. */
+export class OwnFiles {
+  readonly #folder: DataFolder;
+  readonly #entry: OwnEntry;
+  readonly #original: string;
+  readonly #texts = new Map<string, string>();
+
+  /** @throws EngineError `refused` */
+  constructor(folder: DataFolder, entry: OwnEntry) {
+    const why = whyFixed(folder, entry);
+    if (why !== null)
+      throw new EngineError('refused', `The runbook ${entry.runbook.front.id} cannot be changed here.`, { hint: why });
+    this.#folder = folder;
+    this.#entry = entry;
+    this.#original = folder.added.originalOf(entry.path);
+  }
+
+  get runbookFile(): string {
+    return basename(this.#original);
+  }
+
+  /** @param change gets an empty text for a file that is not there */
+  edit(file: string, change: (text: string) => string): void {
+    const path = join(dirname(this.#original), file);
+    this.#texts.set(
+      file,
+      change(
+        this.#texts.get(file) ?? (existsSync(path) ? readTextFile(path, { largest: SIZE_LIMITS.runbook }).text : ''),
+      ),
+    );
+  }
+
+  /** @returns whether it is signed now @throws EngineError `refused` when the change would break the runbook; nothing is changed then */
+  async save(by: string): Promise<boolean> {
+    const { added } = this.#folder;
+    this.edit(this.runbookFile, (text) => text);
+    const onDisk = readBesideOnDisk(this.#original);
+    const bytesOf = (file: string): Uint8Array | null =>
+      this.#texts.has(file) ? Buffer.from(this.#texts.get(file) ?? '') : onDisk(file);
+    const { runbook, findings } = parseRunbook(bytesOf(this.runbookFile) ?? Buffer.alloc(0), this.#original, bytesOf);
+    if (runbook === null) throw toRunbookError(findings, this.#original);
+    const addition = added.list().find(({ runbooks }) => runbooks.some(({ path }) => path === this.#entry.path));
+    // A signature must not come to cover what somebody else has changed in the folder meanwhile.
+    const changes = addition === undefined ? undefined : added.plan(addition.from).before?.changes;
+    const sign =
+      this.#entry.signature.state === 'signed' && changes !== undefined && Object.values(changes).flat().length === 0;
+    const undo = this.#write();
+    if (addition === undefined) return false;
+    try {
+      await added.add({
+        path: addition.from,
+        link: addition.linked,
+        sign,
+        by,
+        digest: added.plan(addition.from).digest,
+      });
+      return sign;
+    } catch (thrown) {
+      undo();
+      throw thrown;
+    }
+  }
+
+  #write(): () => void {
+    const put = (path: string, bytes: Uint8Array | string): void =>
+      existsSync(path)
+        ? writeFileDurably(realpathSync(path), bytes, statSync(path).mode & 0o777)
+        : writeFileDurably(path, bytes, 0o644);
+    const before = [...this.#texts].flatMap(([file, text]) => {
+      const path = join(dirname(this.#original), file);
+      const old = existsSync(path) ? readTextFile(path, { largest: SIZE_LIMITS.runbook }) : null;
+      if (old?.text === text) return [];
+      withDiskErrors('saving the change', () => put(path, text));
+      return old === null ? [] : [{ path, bytes: old.bytes }];
+    });
+    return () => before.forEach(({ path, bytes }) => put(path, bytes));
+  }
+}

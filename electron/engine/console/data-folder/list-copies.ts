@@ -1,0 +1,52 @@
+/** Lists the copies of a runbook's backups with this laptop's keys and programs. */
+import { isAbsolute, resolve } from 'node:path';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { SecretStore } from '../../base/secrets/secret.ts';
+import { type NamedBackup, recogniseNamed } from '../../proof/backup/recognise/recognise-named.ts';
+import { unknown } from '../../proof/examine/probe.ts';
+import { readOutageStatus } from '../../record/outage/outage.ts';
+import { type CopyOffer, offerCopies } from '../../recovery/copies/offer-copies.ts';
+import { readProofMarks } from '../../recovery/copies/proof-marks.ts';
+import { runbookFolder } from '../../recovery/run/manager/start.ts';
+import type { DataFolder } from './open-data-folder.ts';
+import { builtInsOf, withRunbookSecrets } from './run-readiness-checks.ts';
+
+/** A store that does not answer must not hold a recovery up. */
+const PATIENCE_MS = 20_000;
+
+export function listCopies(
+  folder: DataFolder,
+  runbook: Runbook,
+  values: Readonly<Record<string, string>>,
+  held?: SecretStore,
+): Promise<CopyOffer[]> {
+  const builtIns = builtInsOf(folder, runbook);
+  const recognise = (backup: NamedBackup) =>
+    withRunbookSecrets(
+      folder,
+      (backup.cipher ?? backup.credentials) === undefined ? undefined : runbook,
+      async (secrets) => {
+        for (const one of held?.all() ?? []) secrets.put(one.name, Buffer.from(one.bytes()), one.source);
+        const signal = AbortSignal.timeout(PATIENCE_MS);
+        const found = await folder.proofs.withContext({ at: backup.at }, { secrets, signal }, (context) =>
+          recogniseNamed(backup, {
+            ...context,
+            passwordSecret: backup.cipher?.secret,
+            resolve: (path) => (isAbsolute(path) ? path : resolve(runbookFolder(runbook), path)),
+          }),
+        );
+        return signal.aborted ? unknown('unreachable', `${backup.at} did not answer in time.`) : found;
+      },
+    );
+  return offerCopies(
+    runbook,
+    { ...builtIns, ...values },
+    {
+      recognise,
+      builtIns,
+      marks: () => readProofMarks(folder.journal),
+      dead: readOutageStatus(folder.journal).dead,
+      now: folder.options.clock.now(),
+    },
+  );
+}

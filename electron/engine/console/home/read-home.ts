@@ -1,0 +1,29 @@
+/** What the start page says, for a command that only reads the data folder. */
+import type { HomeView } from '../../../contract/home.ts';
+import { hasProvenBackup } from '../../proof/prove/read-proofs.ts';
+import { readProofMarks } from '../../recovery/copies/proof-marks.ts';
+import { isExample } from '../../runbooks/format/examples.ts';
+import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
+import { listDueDrills } from '../drill/due-drills.ts';
+import { createHomeView } from './home-view.ts';
+
+/** Without the examples. */
+export function readHome(folder: DataFolderReader, now: number): HomeView {
+  const runbooks = folder.library.list().flatMap((entry) => (isExample(entry) ? [] : (entry.runbook ?? [])));
+  const runs = folder.runs.summaries();
+  return createHomeView({
+    runbooks,
+    runs,
+    now,
+    examples: { hidden: true, runbooks: [] },
+    readiness: new Map(runbooks.map((runbook) => [runbook.front.id, folder.readiness(runbook)])),
+    drills: listDueDrills(runbooks, runs, now),
+    kit: [],
+    people: folder.people().flatMap(({ name, revoked_at }) => (revoked_at === null ? [name] : [])),
+    hasProvenBackup: hasProvenBackup(folder.journal),
+    dead: folder.outage().dead,
+    incidents: folder.incidents.list().filter(({ state }) => state === 'open'),
+    findings: folder.improvementPlan().findings,
+    marks: readProofMarks(folder.journal),
+  });
+}

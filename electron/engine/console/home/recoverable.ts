@@ -1,0 +1,95 @@
+/** Could this system be recovered now, how long would it take, and how much would be lost? Pure. */
+import type { SystemRow } from '../../../contract/home.ts';
+import type { IncidentView } from '../../../contract/incident-view.ts';
+import { timeInOutage } from '../../../contract/outage-words.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { optionalSeconds } from '../../../contract/scalars.ts';
+import { formatAgo, iso } from '../../../contract/wording.ts';
+import { newestProvenCopy, type SystemBackup } from './backup-history.ts';
+
+type Answers = Pick<SystemRow, 'recoverable' | 'answer' | 'because' | 'takes_s' | 'rto_s' | 'lost_s' | 'rpo_s'>;
+type Known = Pick<SystemRow, 'system' | 'state' | 'why' | 'last_drill'>;
+
+interface Facts {
+  runbooks: readonly Runbook[];
+  backups: readonly SystemBackup[];
+  incidents: readonly IncidentView[];
+  now: number;
+}
+
+export function answerForSystem(row: Known, { runbooks, backups, incidents, now }: Facts): Answers {
+  const target = (which: 'rto' | 'rpo'): number | null =>
+    optionalSeconds(runbooks.find(({ front }) => front.targets?.[which] !== undefined)?.front.targets?.[which]);
+  const outage = incidents.find(
+    ({ mode, members }) =>
+      mode === 'live' && members.some(({ system, state }) => system === row.system && state !== 'recovered'),
+  );
+  const copies = backups.filter(({ isNeeded }) => isNeeded).map(newestProvenCopy);
+  const oldest = copies.length === 0 || copies.includes(null) ? null : Math.min(...copies.map((made) => made ?? 0));
+  const drill = row.last_drill?.run == null ? null : row.last_drill;
+  const figures = {
+    takes_s: drill?.rto_s ?? null,
+    rto_s: drill?.rto_target_s ?? target('rto'),
+    lost_s:
+      oldest === null
+        ? null
+        : Math.max(0, Math.round(((outage === undefined ? now : Date.parse(outage.outage_at)) - oldest) / 1000)),
+    rpo_s: target('rpo'),
+  };
+  return { ...figures, ...(outage === undefined ? judge(row, figures, oldest, now) : whileDown(row, outage, now)) };
+}
+
+function whileDown(
+  { system }: Known,
+  { members, outage_at }: IncidentView,
+  now: number,
+): Pick<Answers, 'recoverable' | 'answer' | 'because'> {
+  const { run, state } = members.find((one) => one.system === system && one.state !== 'recovered') ?? {};
+  const step = run?.current;
+  const doing =
+    step?.state === 'failed' || step?.state === 'unknown'
+      ? 'did not work and needs you'
+      : step?.state === 'running'
+        ? 'is running'
+        : 'waits for you';
+  const because =
+    step == null
+      ? state === 'ended'
+        ? 'The last attempt was stopped.'
+        : 'Its recovery has not started.'
+      : `Step ${step.number} of ${run?.steps ?? 0} ${doing}.`;
+  return { recoverable: 'down', answer: `Down since ${timeInOutage(outage_at, iso(now))} UTC`, because };
+}
+
+function judge(
+  { state, why, last_drill: drill }: Known,
+  { lost_s, rpo_s, takes_s, rto_s }: Pick<Answers, 'lost_s' | 'rpo_s' | 'takes_s' | 'rto_s'>,
+  copy: number | null,
+  now: number,
+): Pick<Answers, 'recoverable' | 'answer' | 'because'> {
+  const proven = copy === null ? '' : `The newest proven copy was made ${formatAgo(iso(copy), now)}.`;
+  const isTooOld = lost_s !== null && rpo_s !== null && lost_s > rpo_s;
+  if (state === 'NOT_READY')
+    return {
+      recoverable: 'no',
+      answer: isTooOld ? 'No, too much would be lost' : copy === null ? 'No' : 'Not as planned',
+      because: `${why} ${proven}`.trim(),
+    };
+  if (state === 'NEEDS_VERIFICATION')
+    return { recoverable: 'unknown', answer: 'Not known', because: `${why} ${proven}`.trim() };
+  if (isTooOld)
+    return {
+      recoverable: 'unknown',
+      answer: 'Not known',
+      because: `${proven} A newer one may exist, and nobody has proven it.`,
+    };
+  const checked = state === 'READY' ? proven || 'Its checks have passed.' : why;
+  if (drill?.run == null)
+    return { recoverable: 'probably', answer: 'Probably', because: `${checked} Its runbook was never rehearsed.` };
+  const tried = `${drill.kind === 'live' ? 'Recovered' : 'Rehearsed'} ${formatAgo(drill.at, now)}.`;
+  if (takes_s !== null && rto_s !== null && takes_s > rto_s)
+    return { recoverable: 'probably', answer: 'Yes, but too slowly', because: `${checked} ${tried}` };
+  return state === 'READY'
+    ? { recoverable: 'yes', answer: 'Yes', because: `${checked} ${tried}` }
+    : { recoverable: 'probably', answer: 'Probably', because: `${checked} ${tried}` };
+}

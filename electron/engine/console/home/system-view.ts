@@ -1,0 +1,91 @@
+/** One system with all that belongs to it. */
+import { EngineError } from '../../../contract/errors.ts';
+import type { SecretSource } from '../../../contract/front-matter.ts';
+import type { SystemRow } from '../../../contract/home.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { SystemPlace, SystemView } from '../../../contract/system-view.ts';
+import { createContactBooks } from '../../recovery/comms/contact-cards.ts';
+import { readProofMarks } from '../../recovery/copies/proof-marks.ts';
+import { runbookFolder, valuesOfPlaces } from '../../recovery/run/manager/start.ts';
+import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
+import { withOpenValues } from '../../runbooks/format/system/open-values.ts';
+import { describePlace, Scene } from '../../runbooks/format/system/scene.ts';
+import { valuesFilledInto } from '../../runbooks/format/template.ts';
+import { entriesOfSystem, whyFixed } from '../data-folder/edit-own-files.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { valuesFor } from '../data-folder/run-readiness-checks.ts';
+import { listSystemBackups, toHistory } from './backup-history.ts';
+
+export function viewSystem(folder: DataFolder, row: SystemRow | undefined): SystemView {
+  const entries = entriesOfSystem(folder, row?.system ?? '');
+  const [first] = entries;
+  if (row === undefined || first === undefined)
+    throw new EngineError('not-found', 'This system is not on this laptop.', {
+      hint: 'Go back to the list of systems.',
+    });
+  const runbooks = entries.map(({ runbook }) => runbook);
+  const now = folder.options.clock.now();
+  const secrets = [...new Map(runbooks.flatMap(({ front }) => Object.entries(front.secrets ?? {})))];
+  return {
+    row,
+    backups: listSystemBackups(runbooks, readProofMarks(folder.journal)).map((backup) => toHistory(backup, now)),
+    places: listPlaces(folder, runbooks),
+    contacts: createContactBooks(
+      runbooks.map((runbook) => ({ runbook, folder: runbookFolder(runbook) })),
+      now,
+    ),
+    keys: secrets.map(([name, { prompt = name, sources }]) => ({
+      title: prompt,
+      sources: sources.map(describeSource),
+      escrow:
+        sources.flatMap((source) => (typeof source === 'object' && 'escrow' in source ? [source.escrow] : []))[0] ??
+        null,
+    })),
+    runbooks: entries.map(({ runbook: { front, steps }, path, signature }) => ({
+      id: front.id,
+      title: front.title,
+      steps: steps.length,
+      path,
+      signature,
+    })),
+    fixed: whyFixed(folder, first),
+  };
+}
+
+function describeSource(source: SecretSource): string {
+  if (source === 'prompt') return 'a person types it';
+  if ('escrow' in source) return 'the custodians of its shares';
+  if ('file' in source) return `the file ${source.file}`;
+  return 'env' in source ? `the variable ${source.env}` : 'the keyring of this laptop';
+}
+
+function listPlaces(folder: DataFolder, runbooks: readonly Runbook[]): SystemPlace[] {
+  const read = runbooks.find(({ system }) => system !== undefined) ?? runbooks[0];
+  if (read === undefined) return [];
+  const runbook = withOpenValues(read);
+  const { known } = valuesFor(folder, runbook);
+  const fields = (names: readonly string[]): SystemPlace['fields'] =>
+    [...new Set(names)].flatMap((name) => {
+      const param = runbook.front.params?.[name];
+      return param?.default === undefined ? [] : [{ name, label: param.prompt ?? name, value: String(param.default) }];
+    });
+  const checks = runbooks.flatMap((one) => folder.readiness.view(one).checks);
+  const scene = new Scene(runbook.system?.definition ?? null, 'check');
+  const places = Object.entries(runbook.system?.definition.places ?? {}).map(([name, place]): SystemPlace => {
+    const {
+      outcome,
+      checked_at: at = null,
+      summary = '',
+    } = checks.find(({ id, checked_at }) => id === `place-${name}` && checked_at !== null) ?? {};
+    return {
+      name,
+      title: fillForDisplay(describePlace(scene.place(name)), { values: known, captures: new Set() }),
+      fields: fields(valuesFilledInto(place)),
+      tested: outcome === undefined || at === null ? null : { outcome, at, summary },
+    };
+  });
+  const loose = fields(valuesOfPlaces(runbook));
+  return places.length > 0 || loose.length === 0
+    ? places
+    : [{ name: 'server', title: loose.map(({ value }) => value).join(', '), fields: loose, tested: null }];
+}

@@ -1,0 +1,139 @@
+/** The end of a night: the runbook keeps what was learned, what is open becomes action items, and the report is signed. */
+import type { ClosingAnswers } from '../../../contract/closing.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import type { IncidentView } from '../../../contract/incident-view.ts';
+import { type KeepOffer, listKeepOffers } from '../../../contract/keep-offers.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { UnplannedCommand } from '../../../contract/run/unplanned.ts';
+import { parseIncidentTime } from '../../recovery/incident/incident-times.ts';
+import { requireOpenIncident } from '../../recovery/incident/incidents.ts';
+import { ON_SERVER } from '../../recovery/run/unplanned/command-targets.ts';
+import { withStepsAt } from '../../runbooks/authoring/extend-text.ts';
+import { escapeMarkdown, escapeTemplate, formatBlock, shorten } from '../../runbooks/authoring/runbook-text.ts';
+import { THIS_LAPTOP } from '../../runbooks/format/system/scene.ts';
+import { OwnFiles } from '../data-folder/edit-own-files.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { setUsualValue } from './edit-system.ts';
+
+export interface OutageClosing {
+  id: string;
+  by: string;
+  /** With it, that person signs the report, if they were an operator of its last run. */
+  passphrase?: string | undefined;
+  reason?: string | undefined;
+  answers?: Omit<ClosingAnswers, 'kept'> | undefined;
+  /** Ids of `listKeepOffers`. */
+  keep?: readonly string[] | undefined;
+}
+
+export async function closeOutage(
+  folder: DataFolder,
+  { id, by, passphrase, reason, answers, keep = [] }: OutageClosing,
+): Promise<IncidentView> {
+  const { incidents, people, reports, actionItems, journal, options } = folder;
+  if (answers === undefined) return incidents.close(id, { by, reason });
+  const { outage_at } = requireOpenIncident(journal, id);
+  const runs = incidents.runs(id);
+  const open = runs.find(({ finished_at }) => finished_at === null);
+  if (open !== undefined && reason === undefined)
+    throw new EngineError('waiting', `The recovery “${open.title}” has not ended.`, {
+      hint: 'Finish it or stop it first.',
+    });
+  const person = people.findNamed(by);
+  const name = person?.name ?? by;
+  if (passphrase !== undefined) await people.unlock(person?.id ?? by, passphrase);
+  const works_at = parseIncidentTime(
+    'The time since when it works',
+    answers.works_at ?? undefined,
+    options.clock.now(),
+  );
+  if (works_at !== null && Date.parse(works_at) < Date.parse(outage_at))
+    throw new EngineError('usage', 'The system cannot work again before the outage began.', {
+      hint: 'Give a later time.',
+    });
+  const offers = listKeepOffers(runs).filter((offer) => keep.includes(offer.id));
+  for (const [runbook, own] of Map.groupBy(offers, (offer) => offer.runbook))
+    await keepInRunbook(folder, runbook, own, name);
+  const closed = incidents.close(id, {
+    by: name,
+    reason,
+    answers: { ...answers, works_at, kept: offers.slice(0, 12).map(({ words }) => words) },
+  });
+  const last = runs.at(-1);
+  if (last === undefined) return closed;
+  for (const { title, owner, due } of answers.open)
+    actionItems.raise({
+      title,
+      severity: 'high',
+      run: last.id,
+      by: name,
+      ...(owner === '' ? {} : { owner }),
+      ...(due === null ? {} : { due }),
+    });
+  const view = folder.runs.view(last.id);
+  const maySign = reports
+    .status(view)
+    .roles.some(({ role, may }) => role === 'operator' && may.some((one) => one.id === person?.id));
+  if (passphrase !== undefined && person !== null && maySign)
+    await reports.sign(view, { person: person.id, role: 'operator', passphrase });
+  return closed;
+}
+
+async function keepInRunbook(folder: DataFolder, id: string, offers: readonly KeepOffer[], by: string): Promise<void> {
+  const entry = folder.library.find(id);
+  const files = new OwnFiles(folder, entry);
+  const { runbook } = entry;
+  const taken = new Set(runbook.steps.map((step) => step.id));
+  for (const offer of offers) {
+    if ('value' in offer) {
+      setUsualValue(files, runbook, offer.value.name, offer.value.now);
+      continue;
+    }
+    let number = 1;
+    while (taken.has(`added-${number}`)) number += 1;
+    taken.add(`added-${number}`);
+    // It was needed for the step that was at hand.
+    const [before = runbook.steps.at(-1)?.id ?? ''] = offer.command.step?.split('/') ?? [];
+    const section = formatKeptStep(`added-${number}`, offer.command, runbook, before);
+    files.edit(files.runbookFile, (text) => withStepsAt(text, 'before', before, section) ?? refuseIncluded(before));
+  }
+  await files.save(by);
+}
+
+function refuseIncluded(step: string): never {
+  throw new EngineError('refused', `The step ${step} stands in an included file, so no step is added before it.`, {
+    hint: 'Leave that command out, and add it in your editor.',
+  });
+}
+
+function formatKeptStep(
+  id: string,
+  { text: typed, target, by, at }: UnplannedCommand,
+  { system, steps }: Runbook,
+  before: string,
+): string {
+  const text = escapeTemplate(typed);
+  const on = target.id.replace(ON_SERVER, '');
+  const place = system?.definition.places?.[on];
+  const { block } = steps.find((step) => step.id === before) ?? {};
+  const onServer =
+    typeof place === 'object' && 'postgres' in place
+      ? ['psql', '--no-psqlrc', '--set=ON_ERROR_STOP=1', '--dbname=postgres', `--command=${text}`]
+      : [
+          typeof place === 'object' && 'mysql' in place ? (place.client ?? 'mariadb') : '',
+          '--database=information_schema',
+          `--execute=${text}`,
+        ];
+  const here = {
+    env: block?.at === undefined && block !== undefined && 'env' in block ? block.env : undefined,
+    modes: { rehearsal: 'simulate' },
+  };
+  const work =
+    target.language === 'shell'
+      ? { kind: 'run', run: ['sh', '-ec', text], ...(on === THIS_LAPTOP ? here : { on }) }
+      : target.id === on
+        ? { kind: 'sql', on, query: text }
+        : { kind: 'run', on, run: onServer };
+  const title = escapeTemplate(escapeMarkdown(shorten(typed.split('\n')[0] ?? '', 60)));
+  return `### Run: ${title}\n\n${escapeTemplate(escapeMarkdown(by))} needed this in the outage of ${at.slice(0, 10)}.\n\n${formatBlock('step', { id, ...work, budget: '1m' })}`;
+}

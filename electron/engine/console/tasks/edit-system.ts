@@ -1,0 +1,130 @@
+/** The usual edits of a system: its targets, the addresses of its places, whom to tell. */
+import { isMap, parseDocument } from 'yaml';
+import { EngineError } from '../../../contract/errors.ts';
+import { Contacts, type Runbook } from '../../../contract/runbook.ts';
+import type { SystemEdit } from '../../../contract/system-view.ts';
+import { parseTypedDuration } from '../../../contract/typed-duration.ts';
+import { findContactProblem } from '../../record/people/read-contacts.ts';
+import { withField, withFrontMatter } from '../../runbooks/authoring/extend-text.ts';
+import { escapeTemplate, formatBlock } from '../../runbooks/authoring/runbook-text.ts';
+import { paramValueProblem } from '../../runbooks/format/params.ts';
+import { withOpenValues } from '../../runbooks/format/system/open-values.ts';
+import { entriesOfSystem, OwnFiles } from '../data-folder/edit-own-files.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+
+const invalid = (message: string, hint = 'Correct it.'): EngineError => new EngineError('usage', message, { hint });
+
+/** @returns whether the system is signed afterwards */
+export async function editSystem(
+  folder: DataFolder,
+  system: string,
+  { targets = {}, values = {}, contact }: SystemEdit,
+  by: string,
+): Promise<boolean> {
+  const entries = entriesOfSystem(folder, system);
+  const entry = entries.find(({ runbook }) => runbook.system !== undefined) ?? entries[0];
+  if (entry === undefined)
+    throw new EngineError('not-found', `There is no system ${system}.`, { hint: 'Add its runbook first.' });
+  const files = new OwnFiles(folder, entry);
+  for (const [which, typed = ''] of Object.entries(targets))
+    if (typed !== '') setTarget(files, entry.runbook, which, typed);
+  for (const [name, value] of Object.entries(values)) setUsualValue(files, entry.runbook, name, value);
+  if (contact !== undefined) setContact(files, entry.runbook, contact, new Date(folder.options.clock.now()));
+  return files.save(by);
+}
+
+/** Where the runbook does not say it itself, the system file does. */
+function setTarget(files: OwnFiles, { system }: Runbook, which: string, typed: string): void {
+  const duration = parseTypedDuration(typed);
+  if (duration === null) throw invalid(`"${typed}" is no length of time.`, 'Write it as 90 min, 4 h or 2 days.');
+  let isOwn = system === undefined;
+  files.edit(files.runbookFile, (text) =>
+    withFrontMatter(text, (front) => {
+      isOwn ||= parseDocument(front).has('targets');
+      return isOwn ? withField(front, ['targets', which], duration) : front;
+    }),
+  );
+  if (system !== undefined && !isOwn) files.edit(system.file, (text) => withField(text, ['targets', which], duration));
+}
+
+/** What a run takes when nobody gives another value. @param name as a live run has it */
+export function setUsualValue(files: OwnFiles, read: Runbook, name: string, value: string): void {
+  const { front, system } = withOpenValues(read);
+  const param = front.params?.[name];
+  if (param === undefined) throw invalid(`The runbook ${front.id} has no value ${name}.`);
+  const problem = paramValueProblem(param, value);
+  if (problem !== null) throw invalid(`The value ${name} is invalid: ${problem}.`);
+  if (value === String(param.default)) return;
+  const opened = system?.opened?.[name];
+  const isNumber =
+    /^[1-9]\d{0,8}$/u.test(value) &&
+    (param.type === 'int' || (opened !== undefined && 'field' in opened && opened.field === 'port'));
+  const written = isNumber ? Number(value) : escapeTemplate(value);
+  if (system !== undefined && opened !== undefined && 'place' in opened) {
+    const place = read.system?.definition.places?.[opened.place];
+    const login =
+      opened.field === 'ssh' && typeof place === 'object' && 'ssh' in place
+        ? place.ssh.slice(0, place.ssh.lastIndexOf('@') + 1)
+        : '';
+    files.edit(system.file, (text) =>
+      withField(text, ['places', opened.place, opened.field], login === '' ? written : `${login}${written}`),
+    );
+  } else if (system?.values.includes(name) === true && !system.own.includes(name))
+    files.edit(system.file, (text) =>
+      withField(
+        text,
+        ['values', name, ...(isMap(parseDocument(text).getIn(['values', name])) ? ['default'] : [])],
+        written,
+      ),
+    );
+  else
+    files.edit(files.runbookFile, (text) =>
+      withFrontMatter(text, (head) => withField(head, ['params', name, 'default'], written)),
+    );
+}
+
+/** Into the first group of contacts that the runbook names. A runbook that names none gets one. */
+function setContact(
+  files: OwnFiles,
+  { audiences }: Runbook,
+  { name, phone, email }: NonNullable<SystemEdit['contact']>,
+  now: Date,
+): void {
+  const named = audiences.find(({ people }) => people !== undefined)?.people;
+  const [file = '', group = 'team'] = (named ?? 'contacts.yaml#team').split('#');
+  const person = {
+    name,
+    ...(phone === '' ? {} : { phone }),
+    ...(email === '' ? {} : { email }),
+    verified: now.toISOString().slice(0, 10),
+  };
+  const isRemoved = phone === '' && email === '';
+  const problem = isRemoved ? null : findContactProblem(person);
+  if (problem !== null) throw invalid(`${problem}.`);
+  files.edit(file, (text) => {
+    const document = parseDocument(text);
+    const known = Object.entries(Contacts.safeParse(document.toJS()).data ?? {});
+    const same = known.flatMap(([id, people]) =>
+      people.flatMap((one, index) => (one.name === name ? [[id, index] as const] : [])),
+    );
+    for (const path of same.toReversed()) {
+      if (isRemoved) document.deleteIn(path);
+      for (const [field, way] of isRemoved ? [] : Object.entries({ phone, email, verified: person.verified }))
+        if (way === '') document.deleteIn([...path, field]);
+        else document.setIn([...path, field], way);
+    }
+    if (same.length === 0 && !isRemoved) {
+      if (document.has(group)) document.addIn([group], document.createNode(person, { flow: true }));
+      else document.set(group, document.createNode([person]));
+    }
+    return document.toString({ lineWidth: 0 });
+  });
+  if (named !== undefined || isRemoved) return;
+  const audience = formatBlock('audience', {
+    id: 'contacts',
+    title: 'Whom to tell',
+    channels: ['phone', 'email'],
+    people: `${file}#${group}`,
+  });
+  files.edit(files.runbookFile, (text) => `${text.trimEnd()}\n\n## Whom to tell\n\n${audience}\n`);
+}

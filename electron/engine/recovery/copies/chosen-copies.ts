@@ -1,0 +1,67 @@
+/** What follows from the copies that a run takes: its readiness, and what the record says of them. Pure. */
+import type { ChosenCopy, CopySlot } from '../../../contract/copies.ts';
+import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
+import { readinessStateOf } from '../../proof/readiness/build-readiness-report.ts';
+import { blocksRecovery } from '../../record/outage/dependencies.ts';
+import type { CopyOffer } from './offer-copies.ts';
+import { toMark } from './proof-marks.ts';
+
+export function toSlot({ name, title, check, copies, chosen, problem }: CopyOffer): CopySlot {
+  return { name, title, check, copies, chosen, problem };
+}
+
+export function asChosen({ name: slot, title, copies, chosen }: CopySlot): ChosenCopy | null {
+  if (chosen === null) return null;
+  const { value: _, ...copy } = chosen;
+  return {
+    ...copy,
+    slot,
+    title,
+    newer: copies.filter(({ made_at }) => Date.parse(made_at) > Date.parse(copy.made_at)).length,
+  };
+}
+
+/** So that a copy that arrives meanwhile is not the one that is restored. */
+export function pinnedValues(offers: readonly CopyOffer[]): Record<string, string> {
+  return Object.fromEntries(
+    offers.flatMap(({ name, chosen, mayPin }) => (chosen === null || !mayPin ? [] : [[name, chosen.value]])),
+  );
+}
+
+/** A check that has looked at another copy says nothing about this one. */
+export function judgeByCopies(report: ReadinessReport, offers: readonly CopyOffer[]): ReadinessReport {
+  if (offers.length === 0) return report;
+  const checks = report.checks.map((check) => {
+    const offer = offers.find((one) => one.check === check.id);
+    return offer === undefined || check.override !== null || 'dead' in check.evidence
+      ? check
+      : ofChosenCopy(check, offer);
+  });
+  const isBlocked = report.missing_runbooks !== undefined || report.dependencies.some(blocksRecovery);
+  return { ...report, checks, state: isBlocked ? 'NOT_READY' : readinessStateOf(checks) };
+}
+
+function ofChosenCopy(check: CheckResult, { chosen, mark, isChosen }: CopyOffer): CheckResult {
+  const { checked_at: at, evidence, summary, id } = check;
+  if (chosen === null || at === null) return check;
+  const own = toMark(evidence, { at, outcome: 'pass', summary, check: id });
+  if (isChosen(own) && (mark === null || Date.parse(mark.at) <= Date.parse(at))) return check;
+  if (mark === null || chosen.standing === 'none') {
+    const unproven = `The copy ${chosen.name} is not proven. ${chosen.note}`.trim();
+    return { ...check, outcome: 'unknown', summary: unproven, evidence: {}, expired: false, remedy: null };
+  }
+  const outcome =
+    chosen.standing === 'failed' || (mark.fault === 'too-old' && isChosen(own))
+      ? 'fail'
+      : mark.outcome === 'pass'
+        ? 'pass'
+        : 'warn';
+  return {
+    ...check,
+    outcome,
+    summary: mark.summary,
+    evidence: mark.evidence,
+    checked_at: mark.at,
+    expired: chosen.standing === 'outdated',
+  };
+}

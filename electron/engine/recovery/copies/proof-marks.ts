@@ -1,0 +1,104 @@
+/** What proofs and checks have found, each of the one copy that it looked at. */
+import { statSync } from 'node:fs';
+import { isAbsolute } from 'node:path';
+import { z } from 'zod';
+import { needsAccepting } from '../../../contract/comparison.ts';
+import { type BackupProof, type DatedCopy, findNewestEntry } from '../../../contract/prove.ts';
+import type { Evidence } from '../../../contract/readiness.ts';
+import { PROOF_ENDED, readProofs } from '../../proof/prove/read-proofs.ts';
+import { CheckRecorded } from '../../proof/readiness/recorded-checks.ts';
+import type { JournalEvent, JournalReader } from '../../record/journal/journal.ts';
+import { isRecord } from '../../base/files/plain-data.ts';
+import { isRestoredLevel } from '../../proof/backup/levels/ladder.ts';
+
+const Looked = z.object({
+  path: z.string().nullish(),
+  size: z.number().nullish(),
+  snapshot: z.string().nullish(),
+  label: z.string().nullish(),
+  level: z.string().nullish(),
+  fault: z.string().nullish(),
+  made_at: z.string().nullish(),
+  age_s: z.number().nullish(),
+  /** The id of a proof; of a check, the one that counted as its result. */
+  proof: z.string().nullish(),
+});
+
+export interface ProofMark extends z.infer<typeof Looked> {
+  at: string;
+  outcome: 'pass' | 'warn' | 'fail';
+  summary: string;
+  evidence: Evidence;
+  check: string | null;
+  runbook: string | null;
+  newest_at: string | null;
+  /** It has lost so much since the copy before that a person has to accept that. */
+  isDoubted: boolean;
+}
+
+export function toMark(evidence: Evidence, about: Pick<ProofMark, 'at' | 'outcome' | 'summary' | 'check'>): ProofMark {
+  return { ...Looked.safeParse(evidence).data, ...about, evidence, runbook: null, newest_at: null, isDoubted: false };
+}
+
+/** What the start page asks for again and again. A journal only grows. */
+const READ = new WeakMap<object, { to: number; marks: Map<string, ProofMark> }>();
+
+/** Oldest first. What stayed unknown says nothing of a copy. */
+export function readProofMarks(journal: Pick<JournalReader, 'events' | 'blobs'>): ProofMark[] {
+  const read = READ.get(journal) ?? { to: 0, marks: new Map<string, ProofMark>() };
+  READ.set(journal, read);
+  for (const event of journal.events({ after: read.to, types: ['check.result', PROOF_ENDED] })) {
+    read.to = event.seq;
+    const mark =
+      event.type === PROOF_ENDED
+        ? ofProof(readProofs({ blobs: journal.blobs, events: () => [event].values() })[0])
+        : ofCheck(event);
+    if (mark !== null) read.marks.set(mark.check === null ? (mark.proof ?? '') : String(event.seq), mark);
+  }
+  return [...read.marks.values()];
+}
+
+function ofCheck({ data, wall: at }: JournalEvent): ProofMark | null {
+  if (!isRecord(data['evidence']) || !('level' in data['evidence'] || 'fault' in data['evidence'])) return null;
+  const { outcome, summary, evidence, check, runbook } = CheckRecorded.parse(data);
+  return outcome === 'unknown' ? null : { ...toMark(evidence, { at, outcome, summary, check }), runbook };
+}
+
+function ofProof(proof: BackupProof | undefined): ProofMark | null {
+  if (proof === undefined || proof.outcome === 'unknown') return null;
+  const { id, outcome, summary, evidence, copy, backup, comparison, runbook, ended_at: at } = proof;
+  const newest = findNewestEntry(proof);
+  return {
+    ...toMark(evidence, { at, outcome, summary, check: null }),
+    ...{
+      path: copy.at ?? backup.source.at,
+      snapshot: copy.name,
+      size: copy.size,
+      made_at: copy.made_at,
+      proof: id,
+      runbook,
+    },
+    newest_at: newest?.isFile === false ? newest.at : null,
+    isDoubted: comparison !== undefined && needsAccepting(comparison),
+  };
+}
+
+/** Being older than the system allows is no fault of the copy. */
+export const isFaulty = ({ outcome, fault }: ProofMark): boolean => outcome === 'fail' && fault !== 'too-old';
+export const isProof = (mark: ProofMark): boolean => !isFaulty(mark) && isRestoredLevel(mark.level) && !mark.isDoubted;
+
+const withoutSlash = (path: string | null | undefined): string => (path ?? '').replace(/\/+$/u, '');
+
+/** A file that was written again under the same name is another copy. @param place where the backup lies, and the id of its check */
+export function isOfCopy(mark: ProofMark, copy: DatedCopy, place: { at: string; check: string | null }): boolean {
+  if (copy.at === undefined) {
+    const name = mark.snapshot ?? mark.label ?? '';
+    const isSamePlace =
+      withoutSlash(mark.path) === withoutSlash(place.at) || (mark.check !== null && mark.check === place.check);
+    return isSamePlace && (name === copy.name || (/^[\da-f]{64}$/u.test(name) && name.startsWith(copy.name)));
+  }
+  if (withoutSlash(mark.path) !== withoutSlash(copy.at)) return false;
+  const file = isAbsolute(copy.at) ? statSync(copy.at, { throwIfNoEntry: false }) : undefined;
+  if (file === undefined) return mark.size === copy.size && Date.parse(copy.made_at) <= Date.parse(mark.at);
+  return Math.floor(file.ctimeMs) <= Date.parse(mark.at);
+}

@@ -1,0 +1,72 @@
+/** A live run belongs to an outage: to the one that goes on, or else to one that its start opens. */
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { RunState } from '../../../contract/run/state.ts';
+import { systemName } from '../../../contract/wording.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import type { Journal, JournalReader } from '../../record/journal/journal.ts';
+import { isBack } from './admit-run.ts';
+import { parseIncidentTimes } from './incident-times.ts';
+import { addToIncident, openIncident } from './incidents.ts';
+import { type IncidentRecord, readIncidents } from './read-incidents.ts';
+
+export interface JoiningRun {
+  runbook: Runbook;
+  /** RFC 3339. */
+  outage_at: string | undefined;
+}
+
+const runsOf = ({ id }: IncidentRecord, runs: readonly RunState[]): RunState[] =>
+  runs.filter(({ created }) => created.incident?.id === id);
+
+/**
+ * Another attempt at a system that is still down keeps the time of its outage, whatever is given. Another system joins unless it
+ * went down at another time.
+ */
+export function findOutageToJoin(
+  journal: Pick<JournalReader, 'events'>,
+  { runbook: { front }, outage_at }: JoiningRun,
+  runs: readonly RunState[],
+): IncidentRecord | undefined {
+  const open = readIncidents(journal).filter(({ mode, closed }) => mode === 'live' && closed === null);
+  return open.findLast((incident) => {
+    const own = runsOf(incident, runs);
+    const isMemberBack = (id: string): boolean => own.some((run) => run.created.runbook.id === id && isBack(run));
+    const down = incident.members.filter(({ runbook }) => !isMemberBack(runbook.id));
+    const member = incident.members.find(({ runbook }) => runbook.id === front.id);
+    if (own.some((run) => run.created.runbook.id === front.id && run.finished === null)) return false;
+    if (member !== undefined) return down.includes(member) && member.after.every(isMemberBack);
+    if (down.some(({ system }) => system === front.system)) return true;
+    const isSameTime = outage_at === undefined || Date.parse(outage_at) === Date.parse(incident.outage_at);
+    return isSameTime && (down.length > 0 || incident.members.length === 0);
+  });
+}
+
+interface Joining extends JoiningRun {
+  run: string;
+  declared_at: string | undefined;
+  what: string | undefined;
+  by: string;
+  expected_ms: number | null;
+}
+
+/** @returns the id of the outage, of which the runbook is a member now */
+export function joinOutage(
+  { journal, clock }: { journal: Journal; clock: Clock },
+  joining: Joining,
+  runs: readonly RunState[],
+): string {
+  const { runbook, by, run, what, expected_ms } = joining;
+  const { id, system } = runbook.front;
+  const found = findOutageToJoin(journal, joining, runs);
+  if (found?.members.some((member) => member.runbook.id === id) === true) return found.id;
+  const title = what ?? `${systemName(system)} is down`;
+  const incident =
+    found?.id ??
+    openIncident(journal, clock, { title, mode: 'live', ...parseIncidentTimes(joining, clock.now()), by, run });
+  const givenUp = found?.members.find((member) => {
+    const tried = runsOf(found, runs).filter(({ created }) => created.runbook.id === member.runbook.id);
+    return member.system === system && tried.length > 0 && tried.every((one) => one.finished !== null && !isBack(one));
+  });
+  addToIncident(journal, incident, [{ runbook, expected_ms, after: [], replaces: givenUp?.runbook.id }], by);
+  return incident;
+}

@@ -1,0 +1,74 @@
+/** A person changes a value of a run that goes on, and with it perhaps the copy that is restored. */
+import type { ChosenCopy } from '../../../../contract/copies.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+import type { RunCommand } from '../../../../contract/run.ts';
+import { accept, type CommandDecision } from '../../../../contract/run/command-decision.ts';
+import type { RunEventBody } from '../../../../contract/run/events.ts';
+import { closestWord } from '../../../base/files/lint-finding.ts';
+import { resolveParams } from '../../../runbooks/format/params.ts';
+import { asChosen } from '../../copies/chosen-copies.ts';
+import { changeValue } from '../rules/change-value.ts';
+import { type Actor, decideCommand } from '../rules/decide-command.ts';
+import { listRunValues, type RunValue } from '../rules/run-values.ts';
+import { findFrozenRunbook } from '../rules/template-variables.ts';
+import type { LiveRun } from './live-run.ts';
+
+type Change = Extract<RunCommand, { do: 'change' }>;
+
+/** @throws EngineError `usage` for a name or a value that cannot be */
+export async function decideChange(live: LiveRun, command: Change, actor: Actor): Promise<CommandDecision> {
+  const { runState } = live;
+  const { name, step, repeat } = command;
+  const value = findValue(live, name);
+  const now = checkValue(live, value, command.value);
+  const copy = value.isCopy && value.scope === '' && runState.mode === 'live' ? await findCopy(live, value, now) : null;
+  const reason = live.redactor().text(command.reason).slice(0, 1000);
+  const changed = changeValue(runState, { value, now, reason, step, repeat, by: actor.name }, (scope) =>
+    live.templateVariables(scope),
+  );
+  const retried = step === null ? accept() : decideCommand(runState, { do: 'retry', step, reason }, actor);
+  if (!changed.ok || !retried.ok) return changed.ok ? retried : changed;
+  const chosen: RunEventBody[] = copy === null ? [] : [{ type: 'copy.chosen', data: copy }];
+  return accept(...changed.events, ...chosen, ...retried.events);
+}
+
+function findValue({ runState }: LiveRun, name: string): RunValue {
+  if (runState.mode === 'tabletop' || runState.aborted !== null)
+    throw new EngineError('refused', 'The values of this run cannot be changed.', { hint: 'Start a new run.' });
+  const all = listRunValues(runState);
+  const found = all.find(({ path }) => path === name);
+  if (found !== undefined) return found;
+  const names = all.map(({ path }) => path);
+  const meant = closestWord(name, names);
+  throw new EngineError('usage', `No step of this run uses a value ${name}.`, {
+    hint: meant === null ? `Its values are: ${names.join(', ') || 'none'}.` : `Did you mean ${meant}?`,
+  });
+}
+
+function checkValue(live: LiveRun, { scope, name, param }: RunValue, text: string): string {
+  if (live.redactor().text(text) !== text)
+    throw new EngineError('usage', 'This value contains a secret, and the record would show it.', {
+      hint: 'Leave the secret out.',
+    });
+  const { runbook, folder } = findFrozenRunbook(live.runState, scope);
+  const alone = { path: runbook.path, front: { ...runbook.front, params: { [name]: param } } };
+  const [question] = resolveParams(alone, { [name]: text.trim() }, 'live', {
+    builtIns: {},
+    base: folder,
+    now: live.clock.now(),
+  }).questions;
+  if (question?.problem == null) return question?.value ?? '';
+  throw new EngineError('usage', `The value of ${name} is invalid: ${question.problem}.`, {
+    hint: 'Give another one.',
+  });
+}
+
+async function findCopy(live: LiveRun, { name }: RunValue, now: string): Promise<ChosenCopy | null> {
+  const slot = (await live.offerCopies({ [name]: now })).find((one) => one.name === name);
+  const chosen = slot === undefined ? null : asChosen(slot);
+  if (chosen !== null || !live.runState.chosenCopies.has(name)) return chosen;
+  // The record would go on speaking of the copy before.
+  throw new EngineError('usage', slot?.problem ?? `There is no copy ${now}.`, {
+    hint: 'Choose one of the copies in the list.',
+  });
+}

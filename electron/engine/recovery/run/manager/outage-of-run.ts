@@ -1,0 +1,56 @@
+/** How runs enter and leave outages. */
+import type { RunView } from '../../../../contract/run.ts';
+import type { RunState } from '../../../../contract/run/state.ts';
+import type { Runbook } from '../../../../contract/runbook.ts';
+import type { JournalEvent } from '../../../record/journal/journal.ts';
+import { admitRun, type AdmittedRun } from '../../incident/admit-run.ts';
+import { parseIncidentTime } from '../../incident/incident-times.ts';
+import { closeIncident, findIncident } from '../../incident/incidents.ts';
+import { joinOutage } from '../../incident/join-outage.ts';
+import type { RunManagerDeps } from './run-manager-deps.ts';
+import type { StartRequest } from './start.ts';
+
+type Deps = Pick<RunManagerDeps, 'journal' | 'clock'>;
+
+export interface Entering extends Pick<
+  StartRequest,
+  'incident' | 'mode' | 'outage_at' | 'declared_at' | 'despite_dependencies' | 'what'
+> {
+  run: string;
+  runbook: Runbook;
+  by: string | null;
+  expected_ms(): number | null;
+}
+
+/** @param runs those that belong to any incident @returns null for a drill that names none */
+export function enterOutage(deps: Deps, entering: Entering, runs: readonly RunState[]): AdmittedRun | null {
+  const { incident, mode, runbook, by, run, declared_at, what, despite_dependencies: despite } = entering;
+  const asked = { runbook: runbook.front.id, mode, by, despite };
+  if (incident !== undefined)
+    return admitRun(deps.journal, { ...asked, incident, outage_at: entering.outage_at }, runs);
+  if (mode !== 'live') return null;
+  const outage_at = parseIncidentTime('--outage-at', entering.outage_at, deps.clock.now()) ?? undefined;
+  const joining = {
+    runbook,
+    run,
+    outage_at,
+    declared_at,
+    what,
+    by: by ?? 'Blackstart',
+    expected_ms: entering.expected_ms(),
+  };
+  return admitRun(deps.journal, { ...asked, incident: joinOutage(deps, joining, runs) }, runs);
+}
+
+/** A run that nobody attends closes the outage that it opened, unless other runs have joined. */
+export function closeOwnOutage(
+  { journal }: Deps,
+  { id, created, pace, finished }: Readonly<RunState>,
+  runs: () => RunView[],
+): JournalEvent[] {
+  if (created.incident === undefined || created.pace !== 'auto' || pace !== 'auto') return [];
+  const incident = findIncident(journal, created.incident.id);
+  if (incident.run !== id || incident.closed !== null || incident.members.length > 1) return [];
+  const reason = finished?.state === 'succeeded' ? undefined : 'Its run was aborted.';
+  return closeIncident(journal, incident.id, { by: 'Blackstart', reason, unattended: true }, runs());
+}

@@ -1,0 +1,86 @@
+/** What follows when a person changes a value of a run. Pure. */
+import { accept, type CommandDecision, reject } from '../../../../contract/run/command-decision.ts';
+import type { RunEventBody } from '../../../../contract/run/events.ts';
+import { isSettled } from '../../../../contract/run/final-status.ts';
+import { hasLines } from '../../../../contract/run/line-pace.ts';
+import { approvalRequirement, approvers, type RunState, type StepState } from '../../../../contract/run/state.ts';
+import { valuesForCall } from './passed-values.ts';
+import { labelOf, presentValue, type RunValue, whyUnchangeable } from './run-values.ts';
+import type { TemplateVariables } from './template-variables.ts';
+
+export interface ValueChangeOrder {
+  value: RunValue;
+  /** As its type has it. */
+  now: string;
+  reason: string;
+  step: string | null;
+  repeat: readonly string[];
+  by: string;
+}
+
+export function changeValue(
+  runState: RunState,
+  { value, now, reason, step, repeat, by }: ValueChangeOrder,
+  namesIn: (scope: string) => TemplateVariables,
+): CommandDecision {
+  const refusal = whyUnchangeable(runState, value);
+  if (refusal !== null) return reject(`${value.path} cannot be changed. ${refusal}`);
+  if (reason.trim() === '') return reject('A change of a value needs a reason. The record keeps it.');
+  const was = presentValue(runState, value.scope, value.name);
+  if (was === now)
+    return reject(`${value.path} has this value already.`, 'Give another one, or try the step again as it is.');
+  const users = runState.order.filter(({ plan }) => value.users.includes(plan.path));
+  const repeated = users.filter(({ plan, state }) => repeat.includes(plan.path) && state === 'succeeded');
+  const stranger = repeat.find((path) => !repeated.some(({ plan }) => plan.path === path));
+  if (stranger !== undefined)
+    return reject(`Step ${stranger} cannot be repeated: it has not succeeded with this value.`);
+  const again = `Done again, because ${value.path} was changed`;
+  return accept(
+    {
+      type: 'value.changed',
+      data: { name: value.path, label: labelOf(value).slice(0, 200), was, now, step, by, reason },
+    },
+    ...passOn(runState, value, now, namesIn),
+    ...repeated.map(({ plan }): RunEventBody => ({ type: 'step.repeated', data: { step: plan.path, reason: again } })),
+    ...users
+      .filter((one) => repeated.includes(one) || (!isSettled(one) && one.state !== 'running'))
+      .map((one): RunEventBody => ({
+        type: 'step.reconsidered',
+        data: { step: one.plan.path, approval_of: findCoveringApproval(runState, one)?.plan.path ?? null },
+      })),
+  );
+}
+
+/** Calls that have begun, from the outermost in. */
+function passOn(
+  runState: RunState,
+  { scope, name, reach }: RunValue,
+  now: string,
+  namesIn: (scope: string) => TemplateVariables,
+): RunEventBody[] {
+  const changed = new Map([[scope, { [name]: now }]]);
+  return runState.order.flatMap((call): RunEventBody[] => {
+    const { path, scope: outer } = call.plan;
+    const reached = reach.get(path);
+    if (call.called === null || reached === undefined || reached.size === 0 || path === scope) return [];
+    const names = namesIn(outer);
+    const all = valuesForCall(runState, call, { ...names, values: { ...names.values, ...changed.get(outer) } });
+    const params = Object.fromEntries(Object.entries(all).filter(([inner]) => reached.has(inner)));
+    changed.set(path, params);
+    return [{ type: 'value.passed', data: { call: path, params } }];
+  });
+}
+
+/** The nearest approval that was given for this step too: a step of its own, that of its call, or the one that started its line. */
+function findCoveringApproval(runState: RunState, step: StepState): StepState | undefined {
+  const { block, index, path, phase } = step.plan;
+  if (block.kind === 'approve' || block.approve !== undefined || block.kind === 'notify') return undefined;
+  return runState.order.slice(0, index).findLast((earlier) => {
+    const rule = earlier.askedAgain === null ? approvalRequirement(earlier) : null;
+    if (rule === null || approvers(earlier).length < rule.quorum) return false;
+    const { plan } = earlier;
+    return (
+      plan.block.kind === 'approve' || path.startsWith(`${plan.path}/`) || (hasLines(runState) && plan.phase === phase)
+    );
+  });
+}

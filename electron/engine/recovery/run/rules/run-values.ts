@@ -1,0 +1,124 @@
+/** The values of a run, with the steps that use them and what speaks against changing them. Pure. */
+import type { Param } from '../../../../contract/front-matter.ts';
+import { pathInScope, runbookOf, type RunPlan } from '../../../../contract/run/plan.ts';
+import {
+  approvalRequirement,
+  type RunState,
+  type StepState,
+  stepAndCallers,
+  valuesInScope,
+} from '../../../../contract/run/state.ts';
+import type { ValueView } from '../../../../contract/run/unplanned.ts';
+import { findCopyValues } from '../../copies/copy-values.ts';
+import { valuesFilledInto } from '../../../runbooks/format/template.ts';
+import { templatesForCall } from './passed-values.ts';
+import { findFrozenRunbook } from './template-variables.ts';
+
+export interface RunValue {
+  scope: string;
+  name: string;
+  path: string;
+  param: Param;
+  isCopy: boolean;
+  /** By scope: its own name, and those of called runbooks that follow from it. */
+  reach: ReadonlyMap<string, ReadonlySet<string>>;
+  users: readonly string[];
+}
+
+const wordsIn = (condition = ''): string[] => condition.replace(/"[^"]*"|'[^']*'/gu, '').match(/\w+/gu) ?? [];
+
+function namesUsedBy(runState: RunState, { plan: { block, scope } }: StepState): string[] {
+  const { checks, system } = runbookOf(runState.plan, scope);
+  const check = block.kind === 'check' ? checks.find(({ id }) => id === block.check)?.block : undefined;
+  const text = JSON.stringify(block);
+  const pins = (system?.pins ?? []).filter(({ name }) => text.includes(`{{place.${name}.`));
+  return [...valuesFilledInto([block, check, pins]), ...wordsIn(block.when)];
+}
+
+function followCalls(runState: RunState, scope: string, name: string): RunValue['reach'] {
+  const reach = new Map([[scope, new Set([name])]]);
+  for (const call of runState.order) {
+    const outer = reach.get(call.plan.scope);
+    if (call.plan.block.kind !== 'call' || outer === undefined) continue;
+    const passed = Object.entries(templatesForCall(runState, call));
+    reach.set(
+      call.plan.path,
+      new Set(passed.flatMap(([inner, text]) => (valuesFilledInto(text).some((one) => outer.has(one)) ? [inner] : []))),
+    );
+  }
+  return reach;
+}
+
+/** They follow from the plan alone, and a view is made for every event. */
+const BY_PLAN = new WeakMap<RunPlan, RunValue[]>();
+
+/** A value that a called runbook gets from its caller is listed once, at the caller. */
+export function listRunValues(runState: RunState): RunValue[] {
+  const known = BY_PLAN.get(runState.plan) ?? findRunValues(runState);
+  BY_PLAN.set(runState.plan, known);
+  return known;
+}
+
+function findRunValues(runState: RunState): RunValue[] {
+  const uses = runState.order.map((step) => ({ ...step.plan, names: namesUsedBy(runState, step) }));
+  const calls = runState.order.filter(
+    ({ plan }) => plan.block.kind === 'call' && plan.path in runState.plan.snapshot.calls,
+  );
+  return [null, ...calls].flatMap((call) => {
+    const scope = call?.plan.path ?? '';
+    const { runbook, open } = findFrozenRunbook(runState, scope);
+    const passed = call === null ? {} : templatesForCall(runState, call);
+    const copies = findCopyValues(runbook).map(({ name }) => name);
+    return Object.entries(runbook.front.params ?? {})
+      .filter(([name]) => !open.includes(name) && !Object.hasOwn(passed, name))
+      .map(([name, param]) => {
+        const reach = followCalls(runState, scope, name);
+        const users = uses
+          .filter((step) => step.names.some((one) => reach.get(step.scope)?.has(one)))
+          .map(({ path }) => path);
+        return { scope, name, path: pathInScope(scope, name), param, isCopy: copies.includes(name), reach, users };
+      })
+      .filter(({ users }) => users.length > 0);
+  });
+}
+
+/** Null when it can be changed now. */
+export function whyUnchangeable(runState: RunState, { param, reach, users }: RunValue): string | null {
+  const { mode } = runState;
+  if (mode !== 'live' && param[mode] !== undefined) return `The runbook sets this value for a ${mode}.`;
+  const decidesOn = ({ plan }: StepState): boolean =>
+    wordsIn(plan.block.when).some((word) => reach.get(plan.scope)?.has(word));
+  const gate = runState.order.find(
+    (step) =>
+      approvalRequirement(step) !== null && step.askedAgain === null && stepAndCallers(runState, step).some(decidesOn),
+  );
+  if (gate !== undefined)
+    return `It decides whether step ${gate.plan.number} asks for an approval, so it holds for the whole run.`;
+  const busy = runState.order.find(
+    ({ plan, effect, retrying }) => (effect ?? retrying) !== null && users.includes(plan.path),
+  );
+  return busy === undefined ? null : `Step ${busy.plan.number} is running with it. Wait for that step, or stop it.`;
+}
+
+export const labelOf = ({ name, param }: Pick<RunValue, 'name' | 'param'>): string => param.prompt ?? name;
+
+export function viewRunValues(runState: RunState): ValueView[] {
+  if (runState.finished !== null || runState.mode === 'tabletop') return [];
+  return listRunValues(runState).map((value) => {
+    const { scope, name, path, param, isCopy, users } = value;
+    return {
+      name: path,
+      label: labelOf(value),
+      value: presentValue(runState, scope, name),
+      choices: param.type === 'enum' ? [...param.values] : param.type === 'bool' ? ['true', 'false'] : null,
+      is_copy: isCopy,
+      used_by: [...users],
+      refusal: whyUnchangeable(runState, value),
+    };
+  });
+}
+
+/** Before its call begins, a called runbook has its defaults. */
+export function presentValue(runState: RunState, scope: string, name: string): string {
+  return valuesInScope(runState, scope)[name] ?? findFrozenRunbook(runState, scope).params[name] ?? '';
+}

@@ -1,0 +1,60 @@
+/** After a crash Blackstart looks first: whether the program has ended, how far it came, and whether what must hold holds. */
+import { describeError } from '../../../../contract/errors.ts';
+import type { StepState } from '../../../../contract/run/state.ts';
+import { actionsOf, stageOrderOf } from '../../../../contract/step.ts';
+import { toSentence } from '../../../../contract/wording.ts';
+import { goesToSshPlace } from '../../../base/tool/ssh/ssh-stage.ts';
+import { commandLinesOf } from '../../../runbooks/format/commands.ts';
+import { separateAssertions } from './evaluate-assertions.ts';
+import { fetchFromSources } from './obtain-secrets.ts';
+import { findAssertionSecrets } from './programs.ts';
+import type { RunContext, StepExecution } from './run-context.ts';
+import { describeFailures } from './step-result.ts';
+import { isLeftOut, rowStepsOf } from './table-step.ts';
+import { verifyWithoutOutput } from './verify-without-output.ts';
+
+interface Look {
+  holds: boolean | null;
+  words: string;
+}
+
+export async function lookAtInterrupted(context: RunContext, execution: StepExecution): Promise<void> {
+  const { step, signal } = execution;
+  const found = await look(context, execution).catch((thrown: unknown) => ({
+    holds: null,
+    words: `Its checks could not run: ${describeError(thrown)}`,
+  }));
+  // A person may have decided meanwhile.
+  if (step.state !== 'unknown' || signal.aborted) return;
+  const isRemote = commandLinesOf(step.plan.block).some(({ argv }) => goesToSshPlace(argv));
+  const ended = isRemote ? 'Nothing of it runs on this laptop any more.' : 'The program has ended.';
+  const words = context.redactor().text(`${ended} ${found.words}`).slice(0, 1500);
+  await context.record(() => [{ type: 'step.looked', data: { step: step.plan.path, holds: found.holds, words } }]);
+}
+
+async function look(context: RunContext, { step, signal }: StepExecution): Promise<Look> {
+  const { block } = step.plan;
+  if (actionsOf(block).length > 0 || 'for_each' in block) return howFar(context, step);
+  const { judgeable, open } = separateAssertions(context, { ...step, byHand: '' });
+  if (judgeable.length === 0) return { holds: null, words: 'The step has no check that could tell whether it worked.' };
+  for (const name of findAssertionSecrets(block))
+    if ((await fetchFromSources(context, step, name)) === null)
+      return { holds: null, words: `Its checks need the secret ${name}, which only a person can give.` };
+  const results = await verifyWithoutOutput(context, step, judgeable, { attempt: step.attempts, signal });
+  const failed = describeFailures(results);
+  if (failed !== null) return { holds: false, words: `Its check fails. ${toSentence(failed)}` };
+  const passed = results.map(({ title, expected, actual }) => `${title ?? expected} (${actual})`).join('; ');
+  const rest = open.length === 0 ? '' : ' What it printed is lost, and was not checked.';
+  return { holds: true, words: `${results.length === 1 ? 'Its check passes' : 'Its checks pass'}: ${passed}.${rest}` };
+}
+
+/** The last action of a restore swaps the copy in, so until then nothing that is in use has changed. */
+function howFar(context: RunContext, step: StepState): Look {
+  const names = context.templateVariables(step.plan.scope);
+  const [next, ...later] = rowStepsOf(step, names).filter((row) => !row.isDone && !isLeftOut(row, names));
+  if (next === undefined) return { holds: null, words: 'All its parts were done, but its end was not recorded.' };
+  const isUntouched =
+    stageOrderOf(step.plan.block)?.into !== 'mysql' && stageOrderOf(step.plan.block) !== undefined && later.length > 0;
+  const advice = isUntouched ? ' What is in use was not touched, so it is safe to try again.' : '';
+  return { holds: later.length > 0 ? false : null, words: `It had come as far as “${next.name}”.${advice}` };
+}

@@ -1,0 +1,41 @@
+/** A runbook that spells its restore out does not say which copy came back. At the end of a live run, this does. */
+import { statSync } from 'node:fs';
+import type { RunEventBody } from '../../../../contract/run/events.ts';
+import { stageOrderOf } from '../../../../contract/step.ts';
+import { hashFile } from '../../../base/files/hash-file.ts';
+import { listRunValues } from '../rules/run-values.ts';
+import type { RunContext } from './run-context.ts';
+import { measureLoss } from './step-result.ts';
+
+export async function recordCopiesUsed(context: RunContext): Promise<void> {
+  const { runState } = context;
+  for (const { slot, name, source, made_at, size, newest_at } of runState.chosenCopies.values()) {
+    const users = listRunValues(runState).find(({ path }) => path === slot)?.users ?? [];
+    const steps = runState.order.filter(({ plan }) => users.includes(plan.path) && plan.block.kind === 'run');
+    const last = steps.findLast(({ offPath }) => !offPath);
+    if (
+      last?.state !== 'succeeded' ||
+      stageOrderOf(last.plan.block) !== undefined ||
+      runState.restoredCopies.has(last.plan.path)
+    )
+      continue;
+    const step = last.plan.path;
+    const isUnchanged =
+      statSync(source, { throwIfNoEntry: false })?.isFile() === true &&
+      statSync(source).ctimeMs <= (last.finishedAt?.wall ?? 0);
+    const sha256 = isUnchanged ? ((await hashFile(source).catch(() => null))?.sha256 ?? null) : null;
+    const backup = slot.replaceAll('_', '-');
+    const loss = measureLoss(runState, Date.parse(newest_at ?? made_at));
+    const measured: RunEventBody[] =
+      runState.plan.snapshot.root.runbook.front.targets?.rpo_from === undefined
+        ? [{ type: 'rpo.measured', data: { step, ...loss, newest_of: newest_at === null ? 'copy' : 'row' } }]
+        : [];
+    await context.record(() => [
+      {
+        type: 'backup.restored',
+        data: { step, backup, copy: name, source, made_at, size, sha256, amount: '', kept: null },
+      },
+      ...measured,
+    ]);
+  }
+}

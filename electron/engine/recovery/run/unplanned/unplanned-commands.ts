@@ -1,0 +1,198 @@
+/** Commands that the operator of a live run types. Each is in the record before it starts; of its output, only the digest is. */
+import { createHash } from 'node:crypto';
+import { describeError, EngineError } from '../../../../contract/errors.ts';
+import type { RunCommand } from '../../../../contract/run.ts';
+import type { RunEventOf } from '../../../../contract/run/events.ts';
+import { runbookOf } from '../../../../contract/run/plan.ts';
+import type { StepState } from '../../../../contract/run/state.ts';
+import { plainText } from '../../../base/tool/terminal-text.ts';
+import type { OutputSink } from '../../../base/tool/tool.ts';
+import { storeSecret } from '../../../record/credentials/obtain-secret.ts';
+import { secretFilesIn } from '../../../runbooks/format/template.ts';
+import { THIS_LAPTOP } from '../../../runbooks/format/system/scene.ts';
+import type { Actor } from '../rules/decide-command.ts';
+import { fillForDisplay } from '../rules/template-variables.ts';
+import { fetchFromSources } from '../steps/obtain-secrets.ts';
+import { fillArgv, fillEnv, findAssertionSecrets } from '../steps/programs.ts';
+import type { RunContext } from '../steps/run-context.ts';
+import { writeSecretFiles } from '../steps/secret-files.ts';
+import { exitCodes } from '../steps/step-result.ts';
+import { inputFor, listCommandTargets, type ReachableTarget } from './command-targets.ts';
+
+type Order = Extract<RunCommand, { do: 'command' }>;
+
+/** So much of an output is held in memory, where it can still be kept. */
+const HELD_BYTES = 1024 * 1024;
+const SHOWN_BYTES = 16 * 1024;
+
+class HeldOutput implements OutputSink {
+  bytes = Buffer.alloc(0);
+  size = 0;
+  readonly #hash = createHash('sha256');
+
+  write(more: Uint8Array): void {
+    this.#hash.update(more);
+    this.size += more.length;
+    this.bytes = Buffer.concat([this.bytes, more]).subarray(this.size > HELD_BYTES ? -SHOWN_BYTES : 0);
+  }
+
+  ready(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  finish(): Promise<{ sha256: string; size: number }> {
+    return Promise.resolve({ sha256: this.#hash.copy().digest('hex'), size: this.size });
+  }
+}
+
+const refused = (message: string, hint: string): EngineError => new EngineError('refused', message, { hint });
+
+/** One at a time. */
+export class UnplannedCommands {
+  readonly #context: RunContext;
+  readonly #outputs = new Map<number, HeldOutput>();
+  #running: { stop: AbortController; done: Promise<void> } | null = null;
+
+  constructor(context: RunContext) {
+    this.#context = context;
+  }
+
+  /** Resolves when none runs. */
+  async ended(): Promise<void> {
+    await this.#running?.done;
+  }
+
+  stop(): void {
+    this.#running?.stop.abort();
+  }
+
+  shownOutput(number: number): string | null {
+    const held = this.#outputs.get(number);
+    return held === undefined ? null : plainText(held.bytes.subarray(-SHOWN_BYTES).toString('utf8'));
+  }
+
+  /** Resolves once it has started. @throws EngineError `refused` */
+  async start(order: Order, actor: Actor): Promise<void> {
+    const context = this.#context;
+    const { runState } = context;
+    const target = this.#findTarget(order, actor);
+    const step = runState.steps.get(order.step ?? '') ?? runState.order[0];
+    if (step === undefined) throw new Error('a run has a step');
+    const secrets = await this.#fetchSecrets(target, step);
+    if (this.#running !== null) throw refused('Another command is still running.', 'Wait for it, or stop it.');
+    const number = runState.commands.length + 1;
+    if (order.password !== undefined) this.#maskFromNowOn(number, order.password);
+    const title = fillForDisplay(target.title, context.templateVariables(''));
+    const started: RunEventOf<'command.started'>['data'] = {
+      number,
+      text: context.redactor().text(order.text.trim()),
+      target: { id: target.id, title, language: target.language },
+      step: order.step,
+      by: actor.name,
+      with_password: order.password !== undefined,
+      open_approvals: runState.order.filter(({ waitingFor }) => waitingFor === 'approval').map(({ plan }) => plan.path),
+    };
+    context.append([{ type: 'command.started', data: started }], `person/${actor.id}`);
+    const stop = new AbortController();
+    const done = this.#run({ order, target, step, secrets, number }, stop.signal)
+      .catch((thrown: unknown) => context.fault(thrown))
+      .finally(() => (this.#running = null));
+    this.#running = { stop, done };
+  }
+
+  keep(number: number, actor: Actor): void {
+    const { runState, journal } = this.#context;
+    const [command, held] = [runState.commands[number - 1], this.#outputs.get(number)];
+    if (command?.end == null || held?.size !== held?.bytes.length || held === undefined)
+      throw refused(
+        `The whole output of command ${number} is not at hand.`,
+        'Run it again, let it write into a file, and attach that.',
+      );
+    const { sha256, size } = journal.blobs.put(held.bytes);
+    this.#context.append(
+      [{ type: 'command.kept', data: { number, output: { sha256, size }, by: actor.name } }],
+      `person/${actor.id}`,
+    );
+  }
+
+  #findTarget({ target: id, text, password, step }: Order, actor: Actor): ReachableTarget {
+    const { mode, operator, plan, aborted, steps } = this.#context.runState;
+    if (mode !== 'live')
+      throw refused('Only a live run takes unplanned commands.', 'Add a step to the runbook instead.');
+    if (actor.id !== operator?.id || aborted !== null)
+      throw refused('Only the operator of a run that goes on can run a command.', 'Resume the run in your own name.');
+    if (text.trim() === '') throw refused('The command is empty.', 'Type it first.');
+    if (step !== null && !steps.has(step)) throw refused(`This run has no step "${step}".`, 'Name one of its steps.');
+    const targets = listCommandTargets(runbookOf(plan, ''));
+    const target = targets.find((one) => one.id === id);
+    if (target === undefined)
+      throw refused(`There is no place ${id}.`, `Choose one of: ${targets.map((one) => one.id).join(', ')}.`);
+    if (target.language === 'sql' && password !== undefined && !text.includes('$PASSWORD'))
+      throw refused('The statement does not use the password.', 'Write $PASSWORD where it belongs.');
+    return target;
+  }
+
+  /** On this laptop a command has the variables of the step at hand, which may say where its server is. */
+  async #fetchSecrets({ id, argv }: ReachableTarget, step: StepState): Promise<string[]> {
+    const names = [
+      ...argv.flatMap(secretFilesIn),
+      ...(id === THIS_LAPTOP ? findAssertionSecrets(step.plan.block) : []),
+    ];
+    for (const name of names)
+      if ((await fetchFromSources(this.#context, step, name)) === null)
+        throw refused(
+          `This place needs the secret ${name}, and the run does not have it.`,
+          'Start a step that asks for it first.',
+        );
+    return names;
+  }
+
+  #maskFromNowOn(number: number, password: string): void {
+    const context = this.#context;
+    storeSecret(`password_${number}`, { sources: ['prompt'] }, Buffer.from(password), 'command', context.secrets);
+    context.secretsChanged();
+  }
+
+  async #run(
+    given: { order: Order; target: ReachableTarget; step: StepState; secrets: string[]; number: number },
+    signal: AbortSignal,
+  ): Promise<void> {
+    const context = this.#context;
+    const { order, target, step, secrets, number } = given;
+    const { block, scope } = step.plan;
+    const output = new HeldOutput();
+    this.#outputs.set(number, output);
+    let end: { exit_code: number | null; problem: string | null };
+    const files = writeSecretFiles(context, secrets);
+    try {
+      const hasOwn =
+        target.id === THIS_LAPTOP && order.step !== null && (block.kind === 'run' || block.kind === 'secret');
+      const own = hasOwn ? fillEnv(block, context.templateVariables(scope), files.paths, context.secrets) : {};
+      const outcome = await context.runTool({
+        stages: [fillArgv(target.argv, context.templateVariables(''), files.paths)],
+        names: ['The command'],
+        stdin: { bytes: Buffer.from(inputFor(target, order.text, order.password)) },
+        cwd: context.runDir,
+        env: { ...context.toolEnvironment(''), ...own },
+        marker: `${context.id}/_command/${number}`,
+        okExitCodes: [0],
+        redactor: context.redactor(),
+        output,
+        signal,
+      });
+      end = {
+        exit_code: exitCodes(outcome).at(-1) ?? null,
+        problem: outcome.ok ? null : (outcome.reason ?? 'It failed.'),
+      };
+    } catch (thrown) {
+      end = { exit_code: null, problem: describeError(thrown) };
+    } finally {
+      files.remove();
+    }
+    const { sha256, size } = await output.finish();
+    const problem = end.problem === null ? null : context.redactor().text(end.problem).slice(0, 1000);
+    await context.record(() => [
+      { type: 'command.ended', data: { ...end, problem, number, output_sha256: sha256, output_bytes: size } },
+    ]);
+  }
+}

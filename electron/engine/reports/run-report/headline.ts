@@ -1,0 +1,24 @@
+/** The word at the top of a report. It is "met" only if both targets were judged, and nobody says that the system does not work. */
+import { metRpo, metRto } from '../../../contract/outage-summary.ts';
+import type { Report } from '../../../contract/report.ts';
+import type { ReportSheet } from '../../base/document/sheet.ts';
+
+export function headlineOf({ results, identity, outage }: Report): ReportSheet['verdict'] {
+  const { met, rto, rpo, verdict: sentence } = results;
+  if (met !== true || identity.type === 'tabletop' || identity.type === 'escrow verification') return { met, sentence };
+  const system = outage?.systems.find((one) => one.system === identity.system);
+  if (system?.said === 'no')
+    return { met: false, sentence: 'The runbook came to its end, but the system does not work.' };
+  if (system?.state === 'restored')
+    return { met: null, sentence: 'The runbook came to its end. Nobody has said whether the system works.' };
+  const judged = system === undefined ? [rto.met, rpo.met] : [metRto(system), metRpo(system)];
+  if (judged.includes(false)) return { met: false, sentence: 'The system worked again later than the target.' };
+  if (!judged.includes(null)) return { met, sentence };
+  const open =
+    rpo.met !== null
+      ? ''
+      : rpo.target_s === null
+        ? ' The data loss has no target.'
+        : ' The data loss was not measured.';
+  return { met: null, answer: 'Partly judged', sentence: `${sentence}${open}` };
+}

@@ -1,0 +1,86 @@
+/** The parts of the annex that tell of the whole outage: every attempt, and what people did beyond the runbook. */
+import type { Attempt } from '../../../contract/outage-summary.ts';
+import type { Report } from '../../../contract/report.ts';
+import { formatBytes, toSentence } from '../../../contract/wording.ts';
+import {
+  formatReportDateTime,
+  formatReportTime,
+  pairs,
+  type ReportBlock,
+  type ReportPart,
+  statusMark,
+} from '../../base/document/block.ts';
+
+export function outageParts({ outage, identity }: Report): ReportPart[] {
+  if (outage === undefined) return [];
+  const { attempts } = outage;
+  const rows = attempts.map(({ run, title, state, begun_at, finished_at, operators, aborted }, index) => [
+    index + 1,
+    title,
+    formatReportDateTime(begun_at),
+    formatReportTime(finished_at),
+    aborted === null ? state : `stopped: ${aborted}`,
+    operators.join(', '),
+    run === identity.run ? `${run}, told in parts 1 to 14` : run,
+  ]);
+  const table: ReportBlock = {
+    kind: 'table',
+    head: ['', 'Runbook', 'Started', 'Ended', 'Result', 'Operator', 'Run'],
+    rows,
+    none: '',
+  };
+  const unplanned = attempts.flatMap((attempt, index) =>
+    unplannedBlocks(attempt, attempts.length > 1 ? `, attempt ${index + 1}` : ''),
+  );
+  return [
+    { id: 'attempts', title: 'All attempts of this outage', blocks: [table] },
+    ...(unplanned.length === 0 ? [] : [{ id: 'unplanned', title: 'Beyond the runbook', blocks: unplanned }]),
+  ];
+}
+
+function unplannedBlocks({ changed_values: changes, commands }: Attempt, where: string): ReportBlock[] {
+  const changed: ReportBlock = {
+    kind: 'table',
+    head: ['Time', 'Value', 'Was', 'Became', 'Who, why'],
+    rows: changes.map(({ at, name, was, now, by, reason }) => [
+      formatReportTime(at),
+      name,
+      was || '–',
+      now || '–',
+      `${by}: “${reason}”`,
+    ]),
+    none: '',
+  };
+  return [
+    ...(changes.length === 0 ? [] : [{ kind: 'title', text: `Changed values${where}` } as const, changed]),
+    ...commands.flatMap((command) => commandBlocks(command, where)),
+  ];
+}
+
+function commandBlocks(command: Attempt['commands'][number], where: string): ReportBlock[] {
+  const { number, text, target, by, at, end, kept, open_approvals: open } = command;
+  const result =
+    end === null
+      ? statusMark('care', 'not known: Blackstart was stopped', '?')
+      : end.problem === null
+        ? statusMark('good', 'ended without error')
+        : toSentence(end.problem);
+  return [
+    { kind: 'title', text: `Unplanned command ${number}${where}` },
+    { kind: 'code', text, label: 'The command' },
+    pairs([
+      ['Run by', `${by}, at ${formatReportTime(at)} UTC`],
+      ['On', target.title],
+      ...(open.length === 0
+        ? []
+        : [['Approval', statusMark('bad', `it ran while the approval of ${open.join(', ')} was open`)] as const]),
+      ['Result', result],
+      [
+        'Output',
+        end === null
+          ? null
+          : `${formatBytes(end.output_bytes)}, SHA-256 ${end.output_sha256}; ${kept === null ? 'not kept' : 'kept in the record'}`,
+      ],
+    ]),
+  ];
+}

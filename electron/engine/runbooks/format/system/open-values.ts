@@ -1,0 +1,153 @@
+/**
+ * At night the server may be another one, and the newest copy may be bad. So in a live run the addresses of places and the copies of
+ * backups are values, which can be given at the start and changed later. What the system file says is their default.
+ */
+import type { Param } from '../../../../contract/front-matter.ts';
+import type { Check, OpenedValue, Runbook, Step } from '../../../../contract/runbook.ts';
+import { stageOrderOf, type StepBlock } from '../../../../contract/step.ts';
+import type { Place, SystemFile } from '../../../../contract/system.ts';
+import type { WrittenStep } from '../../../../contract/written-step.ts';
+import { valuesFilledInto } from '../template.ts';
+import { deriveChecks } from './derived-checks.ts';
+import { Scene } from './scene.ts';
+import { spellOutCheck, spellOutStep } from './spell-out.ts';
+
+interface OpenField {
+  /** Of the place, and the word for it in the name of the value. */
+  field: string;
+  word: string;
+  value: string;
+  /** The field with a template in place of the value. */
+  around?(template: string): string;
+}
+
+const PATTERNS: Readonly<Record<string, string>> = {
+  host: String.raw`^[\w.:/\[\]-]+$`,
+  port: String.raw`^\d{0,5}$`,
+  path: '^/',
+};
+
+function openFieldsOf(place: Place): OpenField[] {
+  if (place === 'laptop') return [];
+  const field = (name: string, word: string, value: string | number | undefined): OpenField[] =>
+    value === undefined ? [] : [{ field: name, word, value: String(value) }];
+  if ('ssh' in place) {
+    const login = place.ssh.slice(0, place.ssh.lastIndexOf('@') + 1);
+    const host = {
+      field: 'ssh',
+      word: 'host',
+      value: place.ssh.slice(login.length),
+      around: (text: string) => login + text,
+    };
+    return [host, ...field('port', 'port', place.port)];
+  }
+  if ('postgres' in place || 'mysql' in place) {
+    const [kind, database] = 'postgres' in place ? ['postgres', place.postgres] : ['mysql', place.mysql];
+    // A restore connects to the database `postgres` while it replaces another one.
+    const named = database === 'postgres' ? [] : field(kind, 'name', database);
+    return [
+      ...field('host', 'host', place.host),
+      ...field('port', 'port', place.port ?? ''),
+      ...field('user', 'user', place.user),
+      ...named,
+    ];
+  }
+  const paths: Readonly<Record<string, unknown>> = place;
+  return ['folder', 'sqlite', 'compose'].flatMap((name) => {
+    const path = paths[name];
+    return typeof path === 'string' && path.startsWith('/') ? field(name, 'path', path) : [];
+  });
+}
+
+const asName = (...words: string[]): string => words.join('_').replaceAll('-', '_');
+
+const copyValueOf = (backup: string): string => asName('copy_of', backup);
+
+class Opener {
+  readonly params: Record<string, Param> = {};
+  readonly opened: Record<string, OpenedValue> = {};
+  readonly #isWanted: (name: string) => boolean;
+
+  constructor(isWanted: (name: string) => boolean) {
+    this.#isWanted = isWanted;
+  }
+
+  place(name: string, place: Place): Place {
+    if (place === 'laptop') return place;
+    const fields = openFieldsOf(place).flatMap(({ field, word, value, around = (text: string) => text }) => {
+      const own = asName(name, word);
+      if (value.includes('{{') || !this.#isWanted(own)) return [];
+      const pattern = PATTERNS[word] ?? '.';
+      if (!new RegExp(pattern, 'u').test(value)) return [];
+      this.params[own] = { type: 'string', default: value, pattern, prompt: `The ${word} of ${name}` };
+      this.opened[own] = { place: name, field };
+      return [[field, around(`{{${own}}}`)] as const];
+    });
+    return { ...place, ...Object.fromEntries(fields) };
+  }
+
+  step(written: WrittenStep): WrittenStep {
+    if (written.kind !== 'restore' || written.copy !== undefined) return written;
+    const own = copyValueOf(written.backup);
+    if (!this.#isWanted(own)) return written;
+    this.params[own] = { type: 'string', default: '', prompt: `The copy of ${written.backup}` };
+    this.opened[own] = { backup: written.backup };
+    return { ...written, copy: `{{${own}}}` };
+  }
+}
+
+/** It changes nothing a second time. @param only the names to open; default all */
+export function withOpenValues(runbook: Runbook, only?: readonly string[]): Runbook {
+  const { system, front } = runbook;
+  if (system === undefined || system.opened !== undefined) return runbook;
+  const taken = new Set([...Object.keys(front.params ?? {}), ...valuesFilledInto([runbook.steps, runbook.checks])]);
+  const opener = new Opener((name) => !taken.has(name) && name.length <= 64 && (only?.includes(name) ?? true));
+  const places = Object.entries(system.definition.places ?? {}).map(
+    ([name, place]) => [name, opener.place(name, place)] as const,
+  );
+  const definition: SystemFile = { ...system.definition, places: Object.fromEntries(places) };
+  const scene = new Scene(definition, 'live');
+  const steps = runbook.steps.map(({ written, ...step }): Step =>
+    written === undefined ? step : { ...step, block: asBefore(spellOutStep(opener.step(written), scene), step.block) },
+  );
+  return {
+    ...runbook,
+    steps,
+    checks: respellChecks({ ...runbook, steps }, definition),
+    front: { ...front, params: { ...front.params, ...opener.params } },
+    system: { ...system, definition, opened: opener.opened, pins: scene.pins() },
+  };
+}
+
+/** What a part has changed in a step stays, and so does the name by which a database or folder is found in a copy. */
+function asBefore(spelled: StepBlock, before: StepBlock): StepBlock {
+  const { needs, when, restores_service } = before;
+  const order = stageOrderOf(spelled);
+  if (order !== undefined) order.known_as = stageOrderOf(before)?.known_as ?? order.known_as;
+  return { ...spelled, needs, when, restores_service };
+}
+
+function respellChecks(runbook: Runbook, definition: SystemFile): Check[] {
+  const scene = new Scene(definition, 'check');
+  const derived = deriveChecks({ ...runbook, checks: [] }, definition, []).filter(({ id }) => id.startsWith('place-'));
+  return runbook.checks.map(({ written, ...check }) => {
+    if (written !== undefined) return { ...check, block: spellOutCheck(written, scene) };
+    return (check.follows === undefined ? undefined : derived.find(({ id }) => id === check.id)) ?? check;
+  });
+}
+
+/** The runbook and the values as readiness judges them. A check that no other address touches keeps its results. */
+export function forReadiness(
+  runbook: Runbook,
+  given: Readonly<Record<string, string>>,
+): { runbook: Runbook; params: Record<string, string> } {
+  const foreign = Object.keys(given).filter((name) => runbook.front.params?.[name] === undefined);
+  if (foreign.length === 0) return { runbook, params: { ...given } };
+  const { front, system } = withOpenValues(runbook, foreign);
+  const isLeftOut = ([name, value]: [string, string]): boolean => {
+    const opened = system?.opened?.[name];
+    return opened !== undefined && ('backup' in opened || front.params?.[name]?.default === value);
+  };
+  const params = Object.fromEntries(Object.entries(given).filter((entry) => !isLeftOut(entry)));
+  return { runbook: withOpenValues(runbook, Object.keys(params)), params };
+}
