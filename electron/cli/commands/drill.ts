@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { describeEmulation, FIRST_DRILL_ID } from '../../contract/drill.ts';
+import { describeEmulation, FIRST_DRILL_ID, FIRST_DRILL_MISTAKE } from '../../contract/drill.ts';
 import { drillEnvironment, openFirstDrill } from '../../engine/console/drill/open-first-drill.ts';
 import { DRILL_TOOLS, runDrillTool } from '../../engine/console/drill/drill-tool.ts';
 import { createDrillCalendar, listDrillDates } from '../../engine/console/drill/calendar.ts';
@@ -8,7 +8,7 @@ import { listDueDrills } from '../../engine/console/drill/due-drills.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import { exportReport } from '../../engine/console/tasks/export-report.ts';
 import { runReadinessChecks } from '../../engine/console/data-folder/run-readiness-checks.ts';
-import { runInTerminal } from '../run-in-terminal.ts';
+import { isInteractiveSession, runInTerminal } from '../run-in-terminal.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
 import { drillScoreCommand } from './drill-score.ts';
@@ -31,12 +31,16 @@ function firstCommand(): CliCommand {
   return new CliCommand('first')
     .description('run the First drill: recover a small sample service and get a report')
     .option('--fresh', 'create the sample service again')
+    .option('--by-hand', 'do it yourself, in this terminal; one step goes wrong, and you mend it')
     .option('--json-lines', 'print each event as one line of JSON, and the run at the end')
     .example('blackstart drill first')
     .handle(firstDrill);
 }
 
-async function firstDrill(session: Session, options: { fresh?: boolean; jsonLines?: boolean }): Promise<ExitStatus> {
+async function firstDrill(
+  session: Session,
+  options: { fresh?: boolean; jsonLines?: boolean; byHand?: boolean },
+): Promise<ExitStatus> {
   const io = { ...session.io, env: { ...session.io.env, ...drillEnvironment() } };
   const { folder, made } = await openFirstDrill(session.folderOptions, options.fresh);
   try {
@@ -50,12 +54,20 @@ async function firstDrill(session: Session, options: { fresh?: boolean; jsonLine
       session.terminal.progress(`  ${outcome === 'pass' ? '✓' : '✕'} ${title}: ${summary}`);
     session.terminal.progress(`Readiness: ${state.toLowerCase().replaceAll('_', ' ')}`);
     const answers = join(session.installation.runbooks, FIRST_DRILL_ID, 'answers.yaml');
+    const isByHand = options.byHand === true && isInteractiveSession(session);
+    const params = isByHand ? FIRST_DRILL_MISTAKE : {};
     const status = await runInTerminal(
       { ...session, io },
       folder,
-      { answers, ...(options.jsonLines === undefined ? {} : { jsonLines: options.jsonLines }) },
+      {
+        ...(isByHand ? {} : { answers }),
+        ...(options.jsonLines === undefined ? {} : { jsonLines: options.jsonLines }),
+      },
       async () =>
-        folder.runs.start({ id: FIRST_DRILL_ID, mode: 'rehearsal', params: {}, operator: 'Robin Vale' }, 'auto'),
+        folder.runs.start(
+          { id: FIRST_DRILL_ID, mode: 'rehearsal', params, operator: 'Robin Vale' },
+          isByHand ? 'step' : 'auto',
+        ),
     );
     const report = join(folder.dataDir, 'first-drill-report.html');
     await exportReport(folder, { run: 'last', format: 'html', path: report });

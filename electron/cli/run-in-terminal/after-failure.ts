@@ -74,7 +74,7 @@ async function take(at: TerminalPrompt, view: RunView, step: StepView, { way }: 
     case 'status':
       return askStatus(at, view);
     case 'read':
-      return printRunbook(at, view);
+      return printRunbook(at, view, step);
     case 'unblock':
       return unblock(at, view, step);
     case 'refuse':

@@ -2,7 +2,14 @@
 import type { RunView, StepView } from '../../contract/run.ts';
 import { destructiveEffectOfLine } from '../../engine/runbooks/format/commands.ts';
 import { chooseFrom } from './choose-from.ts';
-import { askPassphrase, indent, showCommands, type TerminalPrompt, type PromptResult } from './terminal-prompt.ts';
+import {
+  askPassphrase,
+  indent,
+  showCommands,
+  showInShort,
+  type TerminalPrompt,
+  type PromptResult,
+} from './terminal-prompt.ts';
 import { askApproval } from './approval.ts';
 import { askToStart, stepHeading } from './start-line.ts';
 import { toSentence } from '../../contract/wording.ts';
@@ -52,7 +59,7 @@ async function start(at: TerminalPrompt, view: RunView, step: StepView): Promise
     return view.pace === undefined ? { command: { do: 'start', step: step.id } } : askToStart(at, view, step);
   at.questions.say('');
   at.questions.say(at.terminal.paint('bold', stepHeading(view, step)));
-  showCommands(at, step);
+  showInShort(at, step);
   at.questions.say(`  ${at.terminal.paint('amber', toSentence(`Warning: ${why}`))}`);
   return yes(await at.questions.line(`Type yes to start this step (${OTHERS}): `, at.signal), {
     command: { do: 'start', step: step.id },

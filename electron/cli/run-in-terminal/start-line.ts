@@ -2,7 +2,7 @@
 import type { RunView, StepView } from '../../contract/run.ts';
 import { linesOfRun, needsPerson, openSteps } from '../../contract/run/lines.ts';
 import { formatLine } from '../run-text.ts';
-import { showCommands, type PromptResult, type TerminalPrompt } from './terminal-prompt.ts';
+import { showInShort, type PromptResult, type TerminalPrompt } from './terminal-prompt.ts';
 
 export async function askToStart(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
   const { questions, terminal } = at;
@@ -14,7 +14,7 @@ export async function askToStart(at: TerminalPrompt, view: RunView, step: StepVi
     for (const one of openSteps(line))
       questions.say(`    ${one.title}${needsPerson(one) ? terminal.paint('amber', ' (stops for you)') : ''}`);
   else if (step.simulated) questions.say('  Simulated: nothing runs.');
-  else showCommands(at, step);
+  else showInShort(at, step);
   const what = isWhole ? `${line.status === 'ready' ? 'start' : 'continue'} stage ${line.number}` : 'run this step';
   const other = view.pace === 'lines' ? 'step by step' : 'stage by stage';
   await questions.discardTypedLines();

@@ -44,6 +44,20 @@ export function showCommands(
   }
 }
 
+/** Before a start: of several actions their names, and the first command, which says where they act. */
+export function showInShort(
+  at: Pick<TerminalPrompt, 'questions'>,
+  step: Pick<StepView, 'rows' | 'commands' | 'place'>,
+): void {
+  const first = actionsShown(step).find(({ commands }) => commands.length > 0);
+  if (first === undefined || (step.rows?.length ?? 0) <= 3) return showCommands(at, step);
+  showCommands(at, {
+    ...step,
+    rows: step.rows?.map((row) => (row.name === first.name ? row : { ...row, commands: [] })),
+  });
+  at.questions.say('    To read all its commands, type ? and then i.');
+}
+
 /** A command with a reason for the record; the person who chose it by mistake goes back. */
 export async function askReason(
   { questions, signal }: TerminalPrompt,

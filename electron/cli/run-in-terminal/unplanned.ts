@@ -139,11 +139,11 @@ export async function askStatus(at: TerminalPrompt, view: RunView): Promise<Prom
   return whom === '' ? 'again' : { command: { do: 'status', whom, text, ...times } };
 }
 
-export function printRunbook(at: TerminalPrompt, view: RunView): PromptResult {
+export function printRunbook(at: TerminalPrompt, view: RunView, current: StepView): PromptResult {
   for (const step of view.steps.filter(({ off_path }) => off_path !== true)) {
     at.questions.say(at.terminal.paint('bold', `\n${step.number}. ${step.title} (${step.state.replace('_', ' ')})`));
     if (step.prose.trim() !== '') at.questions.say(indent(step.prose.trim()));
-    if (step.rows === undefined) showCommands(at, step);
+    if (step.rows === undefined || step.id === current.id) showCommands(at, step);
   }
   return 'again';
 }

@@ -1,0 +1,111 @@
+/** A live recovery in a terminal that does not follow its runbook. */
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { sitAt } from '../support/at-terminal.ts';
+import { errorOf } from '../support/command-folder.ts';
+import { NINA, prepareNight, ROLE_PASSWORD } from '../support/night.ts';
+import { filesWith } from '../support/secret-traces.ts';
+
+it(
+  'ends without an abort although the newest copy is cut off, the port is wrong, a role is missing and Blackstart is killed',
+  { timeout: 240_000 },
+  async () => {
+    const night = await prepareNight();
+    const { cli, copies } = night;
+    const sit = (...argv: string[]) =>
+      sitAt([...argv, '--data-dir', cli.data], {
+        env: { PATH: process.env['PATH'] ?? '' },
+        cwd: cli.folder,
+        patienceMs: 60_000,
+      });
+
+    const unattended = await cli.run('run', 'shop-restore', '--mode', 'live', '--operator', NINA.name, '--json');
+    expect(errorOf(unattended)).toMatchObject({
+      code: 'waiting',
+      hint: expect.stringContaining(`--param copy_of_database=${copies.proven}`),
+    });
+
+    const first = sit('run', 'shop-restore', '--mode', 'live', '--what', 'The disk died');
+    await first.at('Who is the operator?', '1');
+    await first.at('Passphrase of', NINA.passphrase);
+    await first.at('Since when', '10 min ago');
+    await first.at('Not proven. It has 33 % of the usual size');
+    await first.at('Enter for 2', 'p 1');
+    await first.at('Failed its proof');
+    await first.at('Enter for 2', '');
+    await first.at('Change a value?', ''); // the test of the place has failed, and the operator goes on all the same
+    await first.at('to start this step', 'yes');
+    await first.at('What now?', 'v');
+    await first.at('Which value?', 'db_port');
+    await first.at('New value of db_port', night.port);
+    await first.at('It answers and lets you in');
+    await first.at('Reason', 'The spare server has another port');
+    await night.slowStepBegun();
+    first.kill();
+    await first.end();
+    expect((await cli.run('status')).stdout).toMatch(/^Shop is down since .* UTC/u);
+    await night.finishSlowStep();
+
+    const second = sit('resume', 'last');
+    await second.at('Passphrase of', NINA.passphrase);
+    await second.at('The program has ended. Its check passes: The cache is there');
+    await second.at('What now?', 'h');
+    await second.at('What now?', 'm');
+    await second.at('How long until it is back?', '20');
+    await second.at('How long until the next update?', '');
+    await second.at('The disk died. We are at step 3 of 3');
+    await second.at('Whom have you told?', 'Aylin, by phone');
+    await second.at('What now?', 'c');
+    await second.at('Where?', '1');
+    await second.at('Enter to go back', "CREATE ROLE shop_web LOGIN PASSWORD '$PASSWORD'");
+    await second.at('Password:', ROLE_PASSWORD);
+    await second.at('Keep this output', 'y');
+    await second.at('Enter to go back', "GRANT SELECT ON orders TO shop_web; SELECT upper('a private row')");
+    await second.at('A PRIVATE ROW');
+    await second.at('Keep this output', '');
+    await second.at('Enter to go back', '');
+    await second.at('What now?', 'r');
+    await second.at('Does Shop work again?', 'yes');
+    await second.at('How did you see that?', 'I placed an order');
+    await second.at('What is still open?', 'Point the backups at the new server');
+    await second.at('What is still open?', '');
+    await second.at('Should the runbook keep this?', 'y');
+    await second.at('GRANT SELECT');
+    await second.at('Should the runbook keep this?', 'y');
+    await second.at('Passphrase of', NINA.passphrase);
+    const { status, shown } = await second.end();
+    expect(status, shown).toBe(0);
+    expect(shown).toMatch(/Shop was down for 1\d min\. It works again\./u);
+    expect(shown).toMatch(/Data lost: 6 h 5\d min, within the 1 d allowed/u);
+    expect(shown).toContain('Point the backups at the new server (Nina Vogt)');
+
+    expect(await night.ask("SELECT rolpassword IS NOT NULL FROM pg_authid WHERE rolname = 'shop_web'")).toBe('t');
+    expect([...filesWith(cli.data, ROLE_PASSWORD), ...filesWith(cli.data, 'A PRIVATE ROW')]).toEqual([]);
+    const { data, deviations, approval, outage, communications, findings } = await night.report();
+    const sha256 = createHash('sha256')
+      .update(readFileSync(join(cli.folder, 'backups', copies.proven)))
+      .digest('hex');
+    expect(data.backups).toMatchObject([{ id: copies.proven, sha256, restored_by: 1, level: 'restored' }]);
+    expect(deviations.map(({ what }) => what).join('\n')).toMatch(
+      /Changed db_port[^]*by itself[^]*Unplanned command 2/u,
+    );
+    expect(outage).toMatchObject({
+      systems: [{ state: 'back', copies: [{ standing: 'proven', newer: 1 }] }],
+      attempts: [{ interruptions: 1 }],
+    });
+    expect([approval.signatures.length, communications.messages[0]?.reached, findings.length]).toEqual([
+      1,
+      'Aylin, by phone',
+      1,
+    ]);
+    expect((await cli.run('record', 'verify')).status).toBe(0);
+
+    expect(night.read('shop/system.yaml')).toMatch(
+      new RegExp(`port: ${night.port}, user: \\S+ \\} # the spare server`, 'u'),
+    );
+    expect(night.read('shop/shop-restore.runbook.md')).toMatch(/query: "?GRANT SELECT[^]*### Does the shop work/u);
+    expect((await cli.run('runbook', 'list')).stdout).toMatch(/shop-restore +signed/u);
+  },
+);
