@@ -67,13 +67,14 @@ export class SystemJoiner {
     const { file, definition, values } = this.#system;
     const formerly = Object.values(this.#system.former.runbooks?.[runbook.front.id]?.checks ?? {});
     const scratch = { ...scene.scratch };
-    const own = runbook.checks.map((check) => {
+    // In place: the linter finds the line of a check by the object.
+    for (const check of runbook.checks) {
       const written = this.#checks.find((one) => one.id === check.id && namesPlace(one));
-      return written === undefined ? check : { ...check, written };
-    });
+      if (written !== undefined) check.written = written;
+    }
     const { blackstart, system, title, targets, secrets, backups, places, works } = definition;
     return {
-      checks: [...own, ...deriveChecks(runbook, definition, [...named, ...formerly])],
+      checks: [...runbook.checks, ...deriveChecks(runbook, definition, [...named, ...formerly])],
       system: {
         file,
         title,
