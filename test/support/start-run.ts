@@ -3,7 +3,7 @@ import type { Locator, Page } from 'playwright';
 import { expect } from 'vitest';
 import type { Mode } from '../../electron/contract/vocabulary.ts';
 import { EXAMPLES, FIRST_STEPS } from '../../renderer/src/screens/home/texts.ts';
-import { MODES, OUTAGE, PICKER, START, VALUES } from '../../renderer/src/screens/start/texts.ts';
+import { MODES, OUTAGE, PICKER, VALUES } from '../../renderer/src/screens/start/texts.ts';
 import { enterUntil, goAnywhere, tabTo } from './drive-console.ts';
 import { choose, press, write } from './fill-in.ts';
 
@@ -30,16 +30,8 @@ export async function answerStart(
   await enterUntil(page, async () => !(await search.isVisible()));
   if (mode !== 'live') await press(page, screen.getByRole('button', { name: MODES[mode].instead }));
   const start = screen.getByRole('button', { name: MODES[mode].start });
-  if (outage !== undefined) {
-    if (mode !== 'live') {
-      await start.waitFor();
-      await press(page, screen.getByRole('button', { name: START.changeAnswer(START.when) }));
-    }
-    const time = screen.getByLabel(OUTAGE.label(null));
-    await write(page, time, outage);
-    await enterUntil(page, async () => !(await time.isVisible()));
-  }
   await start.waitFor();
+  if (outage !== undefined) await write(page, screen.getByLabel(OUTAGE.label(null)), outage);
   if (operator !== undefined) await choose(page, screen.locator('.operator-picker'), operator);
   for (const [name, value] of Object.entries(values)) {
     const field = screen.locator('.field', { has: page.getByText(`“${name}”`) }).locator('input');

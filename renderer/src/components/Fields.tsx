@@ -85,9 +85,21 @@ export function TextField({
   );
 }
 
-type TextAreaProps = Omit<TextFieldProps, 'suggestions' | 'placeholder' | 'onBlur'> & { rows?: number };
+type TextAreaProps = Omit<TextFieldProps, 'suggestions' | 'placeholder' | 'onBlur'> & {
+  rows?: number;
+  /** Enter sends the form, and Shift Enter breaks the line. */
+  submits?: boolean;
+};
 
-export function TextArea({ value, onChange, autoFocus = false, rows = 3, mono = false, ...frame }: TextAreaProps) {
+export function TextArea({
+  value,
+  onChange,
+  autoFocus = false,
+  rows = 3,
+  mono = false,
+  submits = false,
+  ...frame
+}: TextAreaProps) {
   const id = useId();
   return (
     <FieldFrame {...frame} id={id}>
@@ -95,6 +107,7 @@ export function TextArea({ value, onChange, autoFocus = false, rows = 3, mono = 
         id={id}
         className={`input area${mono ? ' mono' : ''}`}
         spellCheck={!mono}
+        data-enter={submits ? 'submits' : undefined}
         rows={rows}
         value={value}
         autoFocus={autoFocus}

@@ -6,11 +6,11 @@ import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { MoreMenu } from '../../components/MoreMenu.tsx';
 import { useEngine, useEngineState } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
-import { type AllowedActions, allowedActions, NO_ACTIONS } from './allowed-actions.ts';
+import { type AllowedActions, allowedActions, NO_ACTIONS, takesNoCommands } from './allowed-actions.ts';
 import type { RunDialog } from './dialogs/RunDialogs.tsx';
 import type { ReasonedCommand } from './dialogs/texts.ts';
 import { lineStartedBy, type NextAction } from './next-action.ts';
-import { ACTIONS, SHORTCUTS } from './texts.ts';
+import { ACTIONS, NEXT_ACTION, SHORTCUTS } from './texts.ts';
 import type { RunSession } from './use-run.ts';
 import { CORRECT_OUTAGE } from '../start/texts.ts';
 
@@ -28,7 +28,7 @@ type PrimaryActionProps = Pick<ActionBarProps, 'run' | 'action' | 'answer' | 'on
 
 export function PrimaryAction({ run, action, answer, onPress }: PrimaryActionProps) {
   const { busy } = run;
-  const connected = useEngineState() === 'connected' || action.kind === 'look' || action.kind === 'report';
+  const connected = useEngineState() === 'connected' || ['look', 'report', 'close', 'again'].includes(action.kind);
   if (action.kind === 'none') return <span className="s13 t2">{action.why}</span>;
   const form = action.kind === 'answer' ? answer : null;
   const missing = connected ? (form?.missing ?? undefined) : ACTIONS.waitingForEngine;
@@ -41,7 +41,7 @@ export function PrimaryAction({ run, action, answer, onPress }: PrimaryActionPro
 function moreItems({ view, step, onDialog }: ActionBarProps, can: AllowedActions, attach: () => unknown) {
   const open = (dialog: RunDialog) => (): void => onDialog(dialog);
   const ask = (verb: ReasonedCommand) => open({ kind: 'reason', verb });
-  const [running, audience, led] = [step?.state === 'running', firstDue(view), view.operator !== null];
+  const [running, audience] = [step?.state === 'running', firstDue(view)];
   const needsDecision = step?.state === 'failed' || step?.state === 'unknown';
   return [
     !running && { id: 'note', label: ACTIONS.note, letter: 'N', run: open({ kind: 'note' }) },
@@ -56,7 +56,6 @@ function moreItems({ view, step, onDialog }: ActionBarProps, can: AllowedActions
       letter: 'U',
       run: open({ kind: 'tell', audience }),
     },
-    led && { id: 'handover', label: ACTIONS.handRunOver, letter: 'W', run: open({ kind: 'handover' }) },
     { id: 'outage-time', label: CORRECT_OUTAGE.open, run: open({ kind: 'outage-time' }) },
     { id: 'dead', label: ACTIONS.servicesDown, run: open({ kind: 'dead' }) },
     (!needsDecision || view.pace !== undefined) && {
@@ -67,9 +66,6 @@ function moreItems({ view, step, onDialog }: ActionBarProps, can: AllowedActions
     },
   ];
 }
-
-const takesNoCommands = (view: RunView): boolean =>
-  view.finished_at !== null || view.state === 'interrupted' || view.in_terminal === true;
 
 export function ActionBar(props: ActionBarProps) {
   const { run, view, step, action, answer, onPress, onDialog } = props;
@@ -83,7 +79,6 @@ export function ActionBar(props: ActionBarProps) {
   const attach = useAttach(run, step);
   const open = (dialog: RunDialog) => (): void => onDialog(dialog);
   const audience = firstDue(view);
-  const led = view.operator !== null;
   const again = needsDecision && step?.state === 'failed' && action.kind !== 'dialog' ? step.id : null;
   const retype =
     again === null || step?.typed_secrets === undefined
@@ -103,13 +98,15 @@ export function ActionBar(props: ActionBarProps) {
     },
     !over &&
       audience !== null && { key: 'u', label: SHORTCUTS.sendNextNotification, run: open({ kind: 'tell', audience }) },
-    !over && led && { key: 'w', label: SHORTCUTS.handRunOver, run: open({ kind: 'handover' }) },
     retype !== null && { key: 'r', label: SHORTCUTS.retypeSecret, run: retype },
     again !== null && { key: 't', label: SHORTCUTS.tryAgain, run: () => run.send({ do: 'retry', step: again }) },
   ]);
   return (
     <div className="actions">
       <PrimaryAction action={action} answer={answer} run={run} onPress={onPress} />
+      {ended && action.kind !== 'report' && (
+        <Button to={{ screen: 'report', run: view.id }}>{NEXT_ACTION.openReport}</Button>
+      )}
       {ended && (
         <Button letter="W" to={{ screen: 'report', run: view.id, ask: 'hot-wash' }}>
           {ACTIONS.recordDebrief}

@@ -30,6 +30,7 @@ import { ApprovalQuestion } from './questions/ApprovalQuestion.tsx';
 import { NoReturnQuestion } from './questions/NoReturnQuestion.tsx';
 import { stepSeconds } from './step-list.ts';
 import { STEP, describeStepResult, reasonLine, stateLine } from './texts.ts';
+import { RunTools } from './unplanned/RunTools.tsx';
 import type { RunSession } from './use-run.ts';
 
 /** A step that is late, or has no expected time, is forecast to end now; the page's clock may be a little behind that. */
@@ -88,12 +89,17 @@ function Body({
   return (
     <>
       {head}
-      {failed ? <StepFailure run={run} view={view} step={step} /> : !isProseLast && <Prose text={step.prose} />}
+      {failed ? (
+        <StepFailure run={run} view={view} step={step} onDialog={onDialog} />
+      ) : (
+        !isProseLast && <Prose text={step.prose} />
+      )}
       {!failed && step.waiting_for !== 'host-key' && step.reason !== undefined && step.reason !== '' && (
         <Notice tone={step.state === 'unknown' ? 'amber' : 'grey'} shape={stepStatusLabel(step).shape}>
           {escapeInvisible(reasonLine(step, step.reason))}
         </Notice>
       )}
+      {step.looked !== undefined && <p>{escapeInvisible(step.looked.words)}</p>}
       {step.point_of_no_return && (step.state === 'pending' || step.state === 'waiting') && (
         <span className="ponr">
           <Glyph shape="ponr" tone="amber" />
@@ -182,6 +188,7 @@ export function CurrentStep({ run, view, step, covered, children, onDialog, onSe
   ]);
   return (
     <main className="now-step" ref={place} tabIndex={-1} data-asked={asked}>
+      <RunTools view={view} onDialog={onDialog} />
       <div className="scroll" tabIndex={0} role="region" aria-label={STEP.currentStep}>
         {pace === undefined && refusal}
         {view.resumable === true && (

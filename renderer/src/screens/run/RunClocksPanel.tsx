@@ -2,6 +2,8 @@
 import type { CSSProperties } from 'react';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { formatRoughDuration, formatClock, formatDuration } from '../../../../electron/contract/wording.ts';
+import { roundedDuration } from '../../../../electron/contract/outage-words.ts';
+import { findDataLoss } from '../../../../electron/contract/run/status-text.ts';
 import { Clock } from '../../components/Clock.tsx';
 import { LegendKey } from '../../components/Measures.tsx';
 import { useNow } from '../../use-now.ts';
@@ -58,6 +60,15 @@ function Forecast({ view }: { view: RunView }) {
   const isOver = view.finished_at !== null;
   const finish = parseMillis(view.finished_at ?? view.forecast_finish);
   const late = !isOver && view.slack_s !== null && view.slack_s < 0;
+  const stuck = isOver ? undefined : view.steps.find(({ state }) => state === 'failed' || state === 'unknown');
+  if (stuck !== undefined && finish === null)
+    return (
+      <Clock
+        label={CLOCKS.forecastFinish}
+        value={CLOCKS.notKnown}
+        note={CLOCKS.stuck(stuck.number, view.work_left_s)}
+      />
+    );
   return (
     <Clock
       alert={late && 'red'}
@@ -69,13 +80,14 @@ function Forecast({ view }: { view: RunView }) {
   );
 }
 
-function DataLost({
-  rpo: { target_s: target, achieved_s: lost, met },
-  isOver,
-}: {
-  rpo: RunView['rpo'];
-  isOver: boolean;
-}) {
+function DataLost({ view }: { view: RunView }) {
+  const { target_s: target, achieved_s: lost, met } = view.rpo;
+  const isOver = view.finished_at !== null;
+  const loss = findDataLoss(view);
+  if (loss?.isExpected === true && !isOver) {
+    const note = target === null ? CLOCKS.noTarget : CLOCKS.allowed(formatDuration(target));
+    return <Clock label={CLOCKS.dataLostExpected} value={roundedDuration(loss.seconds)} note={note} />;
+  }
   if (lost === null) {
     if (target === null) return null;
     const value = <span className="t3">{CLOCKS.notMeasured(isOver)}</span>;
@@ -107,11 +119,27 @@ function ElapsedBar({ view, clocks }: { view: RunView; clocks: RunClocks }) {
   );
 }
 
+function NextStatus({ view, now }: { view: RunView; now: number }) {
+  const last = view.status_updates.at(-1);
+  if (last?.next_at == null) return null;
+  const left = (Date.parse(last.next_at) - now) / 1000;
+  return (
+    <Clock
+      className="told-next"
+      alert={left < DUE_SOON_S && 'amber'}
+      label={CLOCKS.nextStatus}
+      value={CLOCKS.dueIn(left, formatRoughDuration(Math.abs(left)))}
+      note={CLOCKS.promisedTo(formatHourMinute(last.next_at), last.whom)}
+    />
+  );
+}
+
 /** The alarm is quiet: words, a shape and a colour in a place that is always there while anybody is due. */
 function NextMessage({ view, received, now }: { view: RunView; received: number; now: number }) {
   const due = dueNotifications(view, received, now);
   const [next] = due;
-  if (next === undefined || view.finished_at !== null) return null;
+  if (view.finished_at !== null) return null;
+  if (next === undefined) return <NextStatus view={view} now={now} />;
   const late = due.filter(({ in_s }) => in_s < 0).length;
   return (
     <Clock
@@ -131,7 +159,7 @@ export function RunClocksPanel({ view, received }: { view: RunView; received: nu
     <section className="clocks" aria-label={CLOCKS.clocks}>
       <TimeLeft view={view} clocks={clocks} />
       <Forecast view={view} />
-      <DataLost rpo={view.rpo} isOver={view.finished_at !== null} />
+      <DataLost view={view} />
       <div className="clock grow">
         <span className="label">
           {view.restored_at === null ? CLOCKS.elapsed(clocks.since, view.outage_at === null) : CLOCKS.untilServiceBack}

@@ -23,6 +23,7 @@ import { StepFormContext, useStepFormSlot } from './step-form.ts';
 import { RUN } from './texts.ts';
 import { type RunSession, useRun } from './use-run.ts';
 import { LineList } from './lines/LineList.tsx';
+import { recallValues } from '../start/param-values.ts';
 import './run.css';
 import { BarLink, TopBar } from '../../app/TopBar.tsx';
 import { MODE_LABELS } from '../../wording.ts';
@@ -86,7 +87,7 @@ export function RunScreen({ route: { run: id } }: ScreenProps<'run'>) {
 
 function OpenRun({ run, view }: { run: RunSession; view: RunView }) {
   useWindowLayout('run', view.mode);
-  const { go } = useNavigation();
+  const { go, start } = useNavigation();
   const [step, look] = useSelectedStep(view);
   const selected = step?.id ?? null;
   const hasLines = view.pace !== undefined;
@@ -105,6 +106,13 @@ function OpenRun({ run, view }: { run: RunSession; view: RunView }) {
       run: () => go({ screen: 'incident', id: incident.id }),
     },
   ]);
+  const startAgain = (): void => {
+    const isOwn = (name: string): boolean =>
+      view.values.some((one) => one.name === name && !one.is_copy && !name.includes('/'));
+    const changed = view.changed_values.filter(({ name }) => isOwn(name)).map(({ name, now }) => [name, now] as const);
+    recallValues(view.runbook.id, view.mode, Object.fromEntries(changed));
+    start({ runbook: view.runbook.id, mode: view.mode });
+  };
   const press = (): unknown => {
     switch (action.kind) {
       case 'command':
@@ -119,6 +127,10 @@ function OpenRun({ run, view }: { run: RunSession; view: RunView }) {
         return look(action.step);
       case 'report':
         return go({ screen: 'report', run: view.id });
+      case 'close':
+        return go({ screen: 'closing', id: action.outage });
+      case 'again':
+        return startAgain();
       case 'none':
         return undefined;
     }

@@ -99,9 +99,27 @@ function Notes({ view }: { view: RunView }) {
         .map((note, index) => (
           <li key={index} title={escapeInvisible(note.by)}>
             <span className="t3 tn">{formatHourMinute(note.at)}</span>
-            <span>{escapeInvisible(note.text)}</span>
+            <span className="note-text">{escapeInvisible(note.text)}</span>
           </li>
         ))}
+    </SideList>
+  );
+}
+
+function Unplanned({ view }: { view: RunView }) {
+  const all = [
+    ...view.changed_values.map(({ at, label, now }) => ({ at, words: SIDE_PANEL.changed(label, now) })),
+    ...view.commands.map(({ at, text }) => ({ at, words: escapeInvisible(text) })),
+    ...view.status_updates.map(({ at, whom }) => ({ at, words: SIDE_PANEL.told(whom) })),
+  ].sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
+  return (
+    <SideList title={SIDE_PANEL.unplanned} end={all.length}>
+      {all.slice(0, 6).map(({ at, words }, index) => (
+        <li key={index}>
+          <span className="t3 tn">{formatHourMinute(at)}</span>
+          <span className="note-text few-lines">{words}</span>
+        </li>
+      ))}
     </SideList>
   );
 }
@@ -187,6 +205,7 @@ export function SidePanel({
         onTell={view.finished_at === null && view.state !== 'interrupted' ? onTell : null}
       />
       <LastHandover view={view} />
+      <Unplanned view={view} />
       <Notes view={view} />
       <SideList title={SIDE_PANEL.attachments} end={view.attachments.length}>
         {view.attachments.map((file) => (

@@ -8,7 +8,9 @@ import { FAILURE, STANCE, describeMissingPrograms, describeStepResult, FALLBACK 
 import type { RunSession } from './use-run.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
+import type { RunDialog } from './dialogs/RunDialogs.tsx';
 import { JumpedSteps } from './JumpedSteps.tsx';
+import { WaysOn } from './unplanned/WaysOn.tsx';
 
 function SuspectRow({ suspect, rank }: { suspect: RankedSuspect; rank: number }) {
   return (
@@ -56,7 +58,17 @@ function MissingPrograms({ step }: { step: StepView }) {
   );
 }
 
-export function StepFailure({ run, view, step }: { run: RunSession; view: RunView; step: StepView }) {
+export function StepFailure({
+  run,
+  view,
+  step,
+  onDialog,
+}: {
+  run: RunSession;
+  view: RunView;
+  step: StepView;
+  onDialog(dialog: RunDialog): void;
+}) {
   const looked = step.searched === undefined ? null : FAILURE.lookedIn(step.searched);
   const verdict = looked === null ? describeStepResult(step).verdict : `${describeMissingPrograms(step.missing)}.`;
   const words = programErrorText(step);
@@ -96,9 +108,10 @@ export function StepFailure({ run, view, step }: { run: RunSession; view: RunVie
       )}
       {suspects.length === 0 && step.missing.length === 0 && step.waiting_for !== null && step.kind === 'run' && (
         <p>
-          <b className="semi">{FAILURE.whatToDo}:</b> {FAILURE.usualWay}
+          <b className="semi">{FAILURE.whatToDo}:</b> {FAILURE.usualWay(view.targets.length > 0)}
         </p>
       )}
+      {step.missing.length === 0 && <WaysOn view={view} step={step} onDialog={onDialog} />}
       {fallback !== undefined && <StepFallback run={run} view={view} step={step} target={fallback} />}
       {suspects.length > 0 && (
         <section>

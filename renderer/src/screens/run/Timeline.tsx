@@ -68,7 +68,7 @@ export function Timeline({ view }: { view: RunView }) {
   const kinds = new Set(layout.lanes.flatMap((lane) => lane.bars.map((bar) => bar.kind)));
   return (
     <section className="tl-panel" aria-label={TIMELINE.timeline}>
-      {(view.pace === undefined || view.finished_at !== null) && (
+      {view.finished_at !== null && (
         <div className="tl-head legend">
           <b className="s12 semi t1">{TIMELINE.timelineUtc}</b>
           <span className="grow" />
@@ -77,7 +77,6 @@ export function Timeline({ view }: { view: RunView }) {
           {kinds.has('blocked') && <LegendKey look="p-blocked">{KIND_WORD.blocked}</LegendKey>}
           {kinds.has('waiting') && <LegendKey look="p-waiting">{KIND_WORD.waiting}</LegendKey>}
           {kinds.has('failed') && <LegendKey look="p-failed">{KIND_WORD.failed}</LegendKey>}
-          {view.finished_at === null && <LegendKey look="p-plan">{KIND_WORD.plan}</LegendKey>}
         </div>
       )}
       <div className="tl" role="img" aria-label={describeTimeline(view, now)}>
@@ -92,7 +91,7 @@ export function Timeline({ view }: { view: RunView }) {
         {layout.lanes.map((lane) => (
           <Lane key={lane.name} lane={lane} />
         ))}
-        {view.pace === undefined && (
+        {view.pace === undefined && layout.notifications.length > 0 && (
           <>
             <span className="name">{TIMELINE.notified}</span>
             <div className="lane">

@@ -1,5 +1,5 @@
 /** What a person may do with a step just now, beside its one primary action: what the engine would take, no more. Pure. */
-import type { StepView } from '../../../../electron/contract/run.ts';
+import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { canBeDoneByHand } from '../../../../electron/contract/run/by-hand.ts';
 import { isDeferredStepDue } from './waiting-label.ts';
 
@@ -24,6 +24,9 @@ export const NO_ACTIONS: AllowedActions = {
   stop: false,
   block: false,
 };
+
+export const takesNoCommands = (view: RunView): boolean =>
+  view.finished_at !== null || view.state === 'interrupted' || view.in_terminal === true;
 
 type Judged = Pick<StepView, 'kind' | 'state' | 'waiting_for' | 'gotos' | 'undoable'>;
 

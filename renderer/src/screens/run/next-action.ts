@@ -12,7 +12,8 @@ export type NextAction =
   | { kind: 'resume'; id: string; label: string }
   | { kind: 'answer'; id: string; label: string } // the form in the step is sent
   | { kind: 'look'; id: string; label: string; step: string }
-  | { kind: 'report'; id: string; label: string }
+  | { kind: 'report' | 'again'; id: string; label: string }
+  | { kind: 'close'; id: string; label: string; outage: string }
   | { kind: 'none'; why: string };
 
 /** A new id whenever a press would mean something else, so that a held Enter stops there. */
@@ -22,13 +23,22 @@ function identity(step: StepView): string {
 }
 
 export function nextAction(view: RunView, step: StepView | null): NextAction {
-  if (isFinalRunStatus(view.state)) return { kind: 'report', id: `report ${view.id}`, label: NEXT_ACTION.openReport };
+  if (isFinalRunStatus(view.state)) return actionAtEnd(view);
   if (view.in_terminal === true) return { kind: 'none', why: NEXT_ACTION.inTerminal };
   if (view.state === 'interrupted') return resumeAction(view);
   const action = step === null ? null : (stepAction(view, step) ?? actionOnOtherStep(view, step));
   if (action !== null && action.kind !== 'none') return action;
   if (view.resumable === true) return resumeAction(view); // no step asks for anybody, and nothing happens by itself
   return action ?? { kind: 'none', why: NEXT_ACTION.aboutToEnd };
+}
+
+/** While its outage is open, a live run leads on to closing that, or to another attempt. */
+function actionAtEnd({ id, mode, state, incident, closing }: RunView): NextAction {
+  if (mode !== 'live' || incident === undefined || closing !== undefined)
+    return { kind: 'report', id: `report ${id}`, label: NEXT_ACTION.openReport };
+  return state === 'aborted'
+    ? { kind: 'again', id: `again ${id}`, label: NEXT_ACTION.startAgain }
+    : { kind: 'close', id: `close ${id}`, label: NEXT_ACTION.closeOutage, outage: incident.id };
 }
 
 /** Of a live run it is asked who operates it; any other goes on at once. */

@@ -12,11 +12,11 @@ import { isDeferredStepDue, waitingLabel } from './waiting-label.ts';
 export const RUN = {
   title: 'Run',
   loading: 'Loading the run.',
-  goToIncident: 'Go to the incident (the run continues)',
+  goToIncident: 'Go to the whole outage (the run continues)',
   id: (id: ReactNode) => rich`run ${id}`,
   down: (services: string) => `Down: ${services}`,
-  incident: 'Incident',
-  home: 'Home',
+  incident: 'Outage',
+  home: 'Systems',
 };
 
 /** The clocks. */
@@ -35,6 +35,12 @@ export const CLOCKS = {
   forecastFinish: 'Expected end of the run',
   forecast: (back: number | null, slack: number | null, isLate: boolean) =>
     `${back === null ? '' : `service back ${formatHourMinute(back)}, `}${slack === null ? 'from planned times and earlier runs' : isLate ? `${formatMinutes(-slack)} past the target` : `${formatMinutes(slack)} before the target`}`,
+  notKnown: 'Not known',
+  stuck: (step: number, left: number | null) =>
+    left === null ? `step ${step} has stopped the run` : `${formatMinutes(left)} of work once step ${step} runs`,
+  dataLostExpected: 'Data loss, expected',
+  nextStatus: 'Next status update',
+  promisedTo: (time: string, whom: string) => `${time}, to ${escapeInvisible(whom)}`,
   allowed: (target: string) => `target: at most ${target}`,
   dataLost: 'Data loss',
   notMeasured: (isOver: boolean) => (isOver ? 'not measured' : 'not measured yet'),
@@ -146,7 +152,8 @@ export const EXPECTATIONS = {
 export const FAILURE = {
   symptom: 'symptom',
   whatToDo: 'What to do',
-  usualWay: 'Remove the cause, then try again. Or do the step by hand.',
+  usualWay: (hasCommands: boolean) =>
+    `Remove the cause${hasCommands ? ', with a command of your own (X) if need be' : ''}, then try again. Or do the step by hand.`,
   install: (count: number) => `Install ${count === 1 ? 'it' : 'them'} on this laptop and try again.`,
   otherWays: 'Or choose another way:',
   alternative: (words: string, services: string) =>
@@ -191,6 +198,8 @@ export const LEFT_RUNNING = {
 /** The main button, or why there is none. */
 export const NEXT_ACTION = {
   openReport: 'Open the report',
+  closeOutage: 'Close the outage…',
+  startAgain: 'Start again…',
   inTerminal: 'This run is under way in a terminal. Answer its questions there; the window follows it.',
   aboutToEnd: 'Nothing is left to do. The run is about to end.',
   resume: (isLive: boolean) => (isLive ? 'Resume the run…' : 'Resume the run'),
@@ -228,7 +237,6 @@ export const ACTIONS = {
   undo: 'Undo…',
   waitForThirdParty: 'Wait for a third party…',
   notifySomebody: 'Notify somebody…',
-  handRunOver: 'Hand the run over…',
   servicesDown: 'Services down…',
   abortRun: 'Abort run…',
   recordDebrief: 'Record debrief…',
@@ -252,7 +260,6 @@ export const SHORTCUTS = {
   writeNote: 'Write a note',
   attachFile: 'Attach a file',
   sendNextNotification: 'Send the next notification',
-  handRunOver: 'Hand the run over',
   retypeSecret: 'Type the secret again, then try again',
   tryAgain: 'Try again',
 };
@@ -270,6 +277,9 @@ export const SIDE_PANEL = {
   runningThen: 'Running at handover',
   doneThen: 'Done before handover',
   notes: 'Notes',
+  unplanned: 'Beyond the runbook',
+  changed: (label: string, now: string) => escapeInvisible(`${label} is now ${now}`),
+  told: (whom: string) => `Status update to ${escapeInvisible(whom)}`,
   values: 'Values of this run',
   checksum: 'Checksum of the record',
   aboutChecksum: 'These words change as the run goes on. They are not secret, and the run does not need them.',

@@ -14,6 +14,9 @@ export interface IncidentMembership {
   member: IncidentMember;
 }
 
+/** A system that was back and is down again has a new outage. */
+const isOver = ({ mode }: IncidentView, { state }: IncidentMember): boolean => mode === 'live' && state === 'recovered';
+
 /** Null when no open incident of that mode has the runbook. */
 export function findIncidentMembership(
   incidents: readonly IncidentView[],
@@ -22,7 +25,8 @@ export function findIncidentMembership(
 ): IncidentMembership | null {
   for (const incident of incidents) {
     const member = incident.members.find((one) => one.runbook === runbook);
-    if (member !== undefined && incident.state === 'open' && incident.mode === mode) return { incident, member };
+    if (member !== undefined && incident.state === 'open' && incident.mode === mode && !isOver(incident, member))
+      return { incident, member };
   }
   return null;
 }
@@ -44,7 +48,7 @@ export function missingToJoin(
 
 /** What was filled in, as the engine takes it: only what was said. */
 export function toStartParams(
-  { outage, despite, by, unsigned, notReady }: StartDraft,
+  { outage, what, despite, by, unsigned, notReady }: StartDraft,
   part: IncidentMembership | null,
 ): Partial<MethodParams<'run.start'>> {
   return {
@@ -53,6 +57,7 @@ export function toStartParams(
     ...(part === null || part.member.lacking.length === 0
       ? {}
       : { despite_dependencies: despite, ...(by.trim() === '' ? {} : { by: by.trim() }) }),
+    ...(what.trim() === '' ? {} : { what: what.trim().slice(0, 200) }),
     ...(unsigned === '' ? {} : { acknowledge_unsigned: unsigned }),
     ...(notReady === '' ? {} : { proceed_not_ready: notReady }),
   };
@@ -73,14 +78,16 @@ export function IncidentFields({
   const { incident, member } = part;
   return (
     <div className="acks">
-      <CheckField
-        value={draft.joins}
-        onChange={(joins) => onChange({ joins })}
-        label={JOIN.label(
-          <b className="med">{escapeInvisible(incident.title)}</b>,
-          formatDayTime(incident.outage_at, now),
-        )}
-      />
+      {incident.mode !== 'live' && (
+        <CheckField
+          value={draft.joins}
+          onChange={(joins) => onChange({ joins })}
+          label={JOIN.label(
+            <b className="med">{escapeInvisible(incident.title)}</b>,
+            formatDayTime(incident.outage_at, now),
+          )}
+        />
+      )}
       {draft.joins && member.lacking.length > 0 && (
         <>
           <Notice tone="amber">

@@ -9,6 +9,8 @@ import { VALUES } from './texts.ts';
 
 export interface ParamFieldsProps {
   legend?: string;
+  /** Side by side, without hints and legend. */
+  isCompact?: boolean;
   questions: readonly ParamQuestion[];
   /** What the person has set; the engine's own values stand until then. */
   values: ParamValues;
@@ -102,12 +104,19 @@ function useAnswerOrder(questions: readonly ParamQuestion[]): ParamQuestion[] {
 }
 
 /** To be keyed by runbook and mode: another question list is another form. */
-export function ParamFields({ legend = VALUES.all, questions, values, onChange, onType }: ParamFieldsProps) {
+export function ParamFields({
+  legend = VALUES.all,
+  isCompact = false,
+  questions,
+  values,
+  onChange,
+  onType,
+}: ParamFieldsProps) {
   const ordered = useAnswerOrder(questions);
   if (questions.length === 0) return null;
   return (
-    <fieldset className="params">
-      <legend className="label">{legend}</legend>
+    <fieldset className={isCompact ? 'params compact' : 'params'}>
+      <legend className={isCompact ? 'sr' : 'label'}>{legend}</legend>
       {ordered.map((question) => (
         <Question
           key={question.name}

@@ -18,7 +18,12 @@ export function RunbookPicker({ rows, onChoose }: { rows: readonly RunbookRow[];
   const [showsExamples, setShowsExamples] = useState(false);
   const [place, setPlace] = useState(0);
   const isSearching = search.trim() !== '';
-  const found = findRunbooks(rows, search).filter(({ example }) => example !== true || showsExamples || isSearching);
+  const matches = findRunbooks(rows, search);
+  // Words that no runbook has never empty the list.
+  const found =
+    isSearching && matches.length > 0
+      ? matches
+      : findRunbooks(rows, '').filter(({ example }) => example !== true || showsExamples);
   const examples = new Set(rows.filter(({ example }) => example === true).map(({ system }) => system)).size;
   const broken = rows.filter(({ error }) => error !== null).length;
   const marked = found[place]?.id;
@@ -83,9 +88,9 @@ export function RunbookPicker({ rows, onChoose }: { rows: readonly RunbookRow[];
           </Fragment>
         ))}
       </div>
-      {found.length === 0 && (
+      {(found.length === 0 || matches.length === 0) && (
         <p className="t2" role="status">
-          {isSearching ? PICKER.noMatch : PICKER.noOwn}
+          {found.length === 0 ? PICKER.noOwn : PICKER.noMatch}
         </p>
       )}
       <div className="row wrap other-ways">

@@ -1,115 +1,181 @@
-/** The last question: who answers for the run, the values that are missing, and what speaks against starting. */
-import { type ReactNode, useState } from 'react';
+/** The start on one screen: what, since when, from which copy, to where, and who. */
+import type { ReactNode } from 'react';
+import type { MethodResult, RunbookRow } from '../../../../electron/contract/methods.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
 import { useNavigation } from '../../app/navigation.ts';
-import { PrimaryButton } from '../../components/Buttons.tsx';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { CheckField, takeText } from '../../components/Fields.tsx';
+import { takeText, TextField } from '../../components/Fields.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
+import { useNow } from '../../use-now.ts';
+import { parseMillis } from '../../wording.ts';
 import { IncidentFields, type IncidentMembership, missingToJoin, toStartParams } from './IncidentFields.tsx';
-import { missingToStart, needsConfirmation, type StartDraft } from './start-draft.ts';
-import { useOperatorChoice } from './OperatorFields.tsx';
+import { type OperatorChoice, useOperatorChoice } from './OperatorFields.tsx';
 import { OperatorPicker } from './OperatorPicker.tsx';
-import { useParamValues } from './param-values.ts';
-import { AnswerFields } from './StartQuestion.tsx';
-import { StartValues } from './StartValues.tsx';
+import { OutageField } from './OutageField.tsx';
+import { missingToStart, type StartDraft } from './start-draft.ts';
+import { StartCopies } from './StartCopies.tsx';
+import { focusNextAnswer, StartQuestion, useAnswerFocus } from './StartQuestion.tsx';
+import { StartTarget } from './StartTarget.tsx';
 import { StartWarnings } from './StartWarnings.tsx';
-import { MODES, VALUES } from './texts.ts';
-import { usePreparedStart } from './use-prepared-start.ts';
+import { MISSING, MODES, OUTAGE, START } from './texts.ts';
+import { type StartValuesState, useStartValues } from './use-start-values.ts';
 
 interface StartFormProps {
-  runbook: string;
+  row: Pick<RunbookRow, 'id' | 'title' | 'system' | 'example'>;
   mode: Mode;
   offered: IncidentMembership | null;
   draft: StartDraft;
+  head(title: string): ReactNode;
   onChange(part: Partial<StartDraft>): void;
+  onOtherRunbook(): void;
   /** Beside the button that starts. */
   children: ReactNode;
 }
 
-/** To be keyed by mode. */
-export function StartForm({ runbook, mode, offered, draft, onChange, children }: StartFormProps) {
+type PreparedProps = StartFormProps & { values: StartValuesState; prepared: MethodResult<'run.prepare'> };
+
+/** To be keyed by runbook and mode. */
+export function StartForm(props: StartFormProps) {
+  const { row, mode, head } = props;
+  const values = useStartValues(row.id, mode);
+  if (values.prepared !== null) return <PreparedForm {...props} values={values} prepared={values.prepared} />;
+  return (
+    <>
+      {head(START.title(mode, row))}
+      <ErrorMessage error={values.error} />
+    </>
+  );
+}
+
+function PreparedForm(props: PreparedProps) {
+  const { row, mode, offered, draft, values, prepared, onChange } = props;
+  const place = useAnswerFocus();
+  const now = useNow();
+  const operator = useOperatorChoice(prepared.operators);
+  const part = draft.joins ? offered : null;
+  const kept = part?.incident.outage_at ?? (prepared.outage?.is_own === true ? prepared.outage.outage_at : null);
+  const outage = kept ?? (draft.outage === '' ? (prepared.outage?.outage_at ?? '') : draft.outage);
+  const since = parseMillis(outage);
+  const begin = useBegin(props, { ...draft, outage }, part, operator);
+  const missing =
+    outage === null || (outage === '' && mode === 'live')
+      ? MISSING.outage
+      : (missingToStart(prepared, draft, operator, mode) ?? missingToJoin(part, draft, operator.person !== ''));
+  const slots = prepared.copies.filter(({ copies, problem }) => copies.length > 0 || problem !== null);
+  return (
+    <>
+      {props.head(START.outlook(mode, row, prepared, since ?? now))}
+      <div ref={place} className="card start-questions">
+        <WhatIsDown {...props} />
+        <StartQuestion title={START.when}>
+          {kept === null ? (
+            <OutageField
+              optional={mode !== 'live'}
+              value={outage}
+              onChange={(time) => onChange({ outage: time })}
+              onEstimate={() => setTimeout(() => focusNextAnswer(place.current))}
+            />
+          ) : (
+            <p className="answer">{OUTAGE.kept(Date.parse(kept), now)}</p>
+          )}
+          {offered !== null && (
+            <IncidentFields part={offered} draft={draft} needsName={operator.person === ''} onChange={onChange} />
+          )}
+        </StartQuestion>
+        {slots.length > 0 && (
+          <StartQuestion title={START.copy}>
+            {slots.map((slot) => (
+              <StartCopies
+                key={slot.name}
+                runbook={row.id}
+                slot={slot}
+                question={prepared.questions.find(({ name }) => name === slot.name)}
+                value={values.params[slot.name] ?? ''}
+                since={since}
+                by={prepared.operators.find(({ id }) => id === operator.person)?.name ?? ''}
+                onChoose={(value) => values.chooseCopy(slot.name, value)}
+                onProven={values.reload}
+              />
+            ))}
+          </StartQuestion>
+        )}
+        <StartTarget
+          {...{ mode, prepared, values }}
+          runbook={row.id}
+          isConfirmed={draft.confirmed}
+          onConfirm={(confirmed) => onChange({ confirmed })}
+        />
+        <StartQuestion title={START.who}>
+          <OperatorPicker
+            operator={operator}
+            people={prepared.operators}
+            required={prepared.needs.includes('operator')}
+            onEnrolled={values.reload}
+          />
+          {mode !== 'tabletop' && <StartWarnings prepared={prepared} draft={draft} onChange={onChange} />}
+        </StartQuestion>
+        <div className="start-actions">
+          <ErrorMessage error={begin.error ?? values.error} />
+          <div className="row wrap">
+            <PrimaryButton
+              id={`start ${row.id} ${mode}`}
+              label={MODES[mode].start}
+              missing={missing ?? undefined}
+              busy={begin.busy}
+              onPress={begin.run}
+            />
+            {props.children}
+          </div>
+        </div>
+      </div>
+    </>
+  );
+}
+
+function WhatIsDown({ row, mode, draft, onChange, onOtherRunbook }: StartFormProps) {
+  return (
+    <StartQuestion title={MODES[mode].what}>
+      <div className="row wrap what-is-down">
+        <b className="med">{START.runbook(row)}</b>
+        <Button look="quiet" label={START.changeAnswer(MODES[mode].what)} onPress={onOtherRunbook}>
+          {START.change}
+        </Button>
+        {mode === 'live' && (
+          <TextField {...START.happened} value={draft.what} onChange={(what) => onChange({ what })} />
+        )}
+      </div>
+    </StartQuestion>
+  );
+}
+
+function useBegin(
+  { row: { id }, mode, values }: PreparedProps,
+  draft: StartDraft,
+  part: IncidentMembership | null,
+  operator: OperatorChoice,
+) {
   const { client } = useEngine();
   const { go } = useNavigation();
-  const [params, setParams, forgetParams] = useParamValues(runbook, mode);
-  // The engine judges a value when its field is left or Enter is pressed, not at every letter.
-  const [judged, setJudged] = useState(params);
-  const { shown, current, error, reload } = usePreparedStart(runbook, mode, judged);
-  const operator = useOperatorChoice(shown?.operators ?? []);
-  const part = draft.joins ? offered : null;
-  const begin = useAction(async () => {
-    const { needs } = await client.call('run.prepare', { id: runbook, mode, params });
-    if (needs.includes('params')) {
-      setJudged(params);
-      return reload();
+  const { params } = values;
+  return useAction(async () => {
+    const { needs } = await client.call('run.prepare', { id, mode, params });
+    if (needs.includes('params') || (needs.includes('not-ready') && draft.notReady === '')) {
+      values.setJudged(values.typed);
+      return values.reload();
     }
     const passphrase = takeText(operator.passphrase);
     operator.setPresent(false);
     operator.passphrase.current?.focus(); // a refused one is typed again
     const { run } = await client.call('run.start', {
-      id: runbook,
+      id,
       mode,
       params,
       ...toStartParams(draft, part),
       ...(operator.person === '' ? {} : { operator: operator.person }),
       ...(passphrase === '' ? {} : { passphrase }),
     });
-    forgetParams();
+    values.forget();
     go({ screen: 'run', run });
   });
-  if (shown === null) return <ErrorMessage error={error} />;
-  const questions = shown.questions.map((question) => {
-    const typed = params[question.name];
-    const isJudged = typed === undefined || (current !== null && typed === judged[question.name]);
-    return isJudged ? question : { ...question, value: typed, problem: null };
-  });
-  const prepared = { ...shown, questions };
-  const missing = missingToStart(prepared, draft, operator, mode) ?? missingToJoin(part, draft, operator.person !== '');
-  return (
-    <AnswerFields>
-      <OperatorPicker
-        operator={operator}
-        people={shown.operators}
-        required={shown.needs.includes('operator')}
-        onEnrolled={reload}
-      />
-      <StartValues
-        prepared={prepared}
-        mode={mode}
-        values={params}
-        onChange={setJudged}
-        onType={(values) => {
-          setParams(values);
-          onChange({ confirmed: false });
-        }}
-      >
-        {needsConfirmation(prepared, mode) && (
-          <CheckField
-            label={VALUES.confirm}
-            value={draft.confirmed}
-            onChange={(confirmed) => onChange({ confirmed })}
-          />
-        )}
-      </StartValues>
-      {mode !== 'tabletop' && (
-        <StartWarnings runbook={runbook} params={params} prepared={shown} draft={draft} onChange={onChange} />
-      )}
-      {offered !== null && (
-        <IncidentFields part={offered} draft={draft} needsName={operator.person === ''} onChange={onChange} />
-      )}
-      <div className="start-actions">
-        <ErrorMessage error={begin.error ?? error} />
-        <div className="row wrap">
-          <PrimaryButton
-            id={`start ${runbook} ${mode}`}
-            label={MODES[mode].start}
-            missing={missing ?? undefined}
-            busy={begin.busy}
-            onPress={begin.run}
-          />
-          {children}
-        </div>
-      </div>
-    </AnswerFields>
-  );
 }

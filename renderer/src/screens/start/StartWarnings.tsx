@@ -5,31 +5,24 @@ import { READINESS_LABELS, SIGNATURE_LABELS } from '../../components/texts.ts';
 import type { StartDraft } from './start-draft.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { WARNINGS } from './texts.ts';
-import { useQuery } from '../../engine-context.ts';
-import type { ParamValues } from './param-values.ts';
 
 /** What speaks against starting, each with a reason of the person's own, for the record. */
 export function StartWarnings({
-  runbook,
-  params,
   prepared,
   draft,
   onChange,
 }: {
-  runbook: string;
-  params: ParamValues;
   prepared: MethodResult<'run.prepare'>;
   draft: StartDraft;
   onChange(part: Partial<StartDraft>): void;
 }) {
-  const { signature, readiness, needs, short_of = [] } = prepared;
-  const report = useQuery('readiness.view', { id: runbook, params }).result;
+  const { signature, readiness, needs, doubt, short_of = [] } = prepared;
   return (
     <div className="acks">
       <div className="row wrap">
         <span className="t2">{WARNINGS.runbook}</span>
         <StatusWord state={READINESS_LABELS[readiness]} />
-        {report !== null && <span>{escapeInvisible(WARNINGS.checks(report.checks))}</span>}
+        {doubt !== null && <span>{escapeInvisible(doubt)}</span>}
         <StatusWord state={SIGNATURE_LABELS[signature.state]}>
           {signature.state === 'signed' ? escapeInvisible(WARNINGS.signedBy(signature.signers)) : undefined}
         </StatusWord>

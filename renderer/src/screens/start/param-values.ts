@@ -9,6 +9,8 @@ export type ParamValues = Readonly<Record<string, string>>;
 
 const NONE: ParamValues = {};
 const typed = new Map<string, ParamValues>();
+/** Those of the last start. */
+const started = new Map<string, ParamValues>();
 
 /** @returns the values, what replaces them, and what forgets them */
 export function useParamValues(
@@ -25,9 +27,16 @@ export function useParamValues(
     typed.get(key) ?? NONE,
     replace,
     () => {
+      started.set(key, typed.get(key) ?? NONE);
       typed.delete(key);
     },
   ];
+}
+
+/** For another attempt: the values of the last start, and what was changed since. */
+export function recallValues(runbook: string, mode: Mode, changed: ParamValues): void {
+  const key = `${mode} ${runbook}`;
+  typed.set(key, { ...started.get(key), ...changed });
 }
 
 export function withValue(values: ParamValues, name: string, value: string | undefined): ParamValues {

@@ -6,6 +6,8 @@ import { MISSING } from './texts.ts';
 
 export interface StartDraft {
   outage: OutageInput;
+  /** What happened, in the operator's words. */
+  what: string;
   /** Why an unsigned runbook will do; empty while nobody has said. */
   unsigned: string;
   /** Why it begins although it is not ready. */
@@ -21,6 +23,7 @@ export interface StartDraft {
 
 export const EMPTY_START_DRAFT: StartDraft = {
   outage: '',
+  what: '',
   unsigned: '',
   notReady: '',
   confirmed: false,

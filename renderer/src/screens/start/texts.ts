@@ -1,7 +1,8 @@
 /** The texts of the screen that starts a run. */
 import type { ReactNode } from 'react';
-import type { RunbookRow } from '../../../../electron/contract/methods.ts';
-import type { CheckResult } from '../../../../electron/contract/readiness.ts';
+import { type OfferedCopy, secondsLostWith, STANDING_WORDS } from '../../../../electron/contract/copies.ts';
+import { roundedDuration } from '../../../../electron/contract/outage-words.ts';
+import type { MethodResult, RunbookRow } from '../../../../electron/contract/methods.ts';
 import type { ParamQuestion } from '../../../../electron/contract/run-methods.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
@@ -41,21 +42,48 @@ export const MODES = {
   },
 };
 
-/** The frame around the three questions. */
+/** The frame around the questions. */
 export const START = {
-  title: (mode: Mode, row: NamedRunbook | undefined, outage: number | null, now: number) => {
-    if (row === undefined) return MODES[mode].title;
-    const down = outage === null || mode !== 'live' ? '' : `, down for ${formatMinutes((now - outage) / 1000)}`;
-    return `${MODES[mode].verb} ${escapeInvisible(systemName(row.system))}${down}`;
+  title: (mode: Mode, row: NamedRunbook) => `${MODES[mode].verb} ${escapeInvisible(systemName(row.system))}`,
+  /** A time is promised only for a recovery that is ready. */
+  outlook: (
+    mode: Mode,
+    row: NamedRunbook,
+    { expected_s, copies, readiness }: MethodResult<'run.prepare'>,
+    since: number,
+  ): string => {
+    if (mode !== 'live' || expected_s === null || !readiness.startsWith('READY')) return START.title(mode, row);
+    const losses = copies.map(({ chosen }) => (chosen === null ? Number.NaN : secondsLostWith(chosen, since)));
+    const lost = Math.max(...losses);
+    const back = `${escapeInvisible(systemName(row.system))} can be back in about ${roundedDuration(Math.max(60, expected_s))}`;
+    return Number.isFinite(lost) ? `${back}, with ${roundedDuration(lost)} of data lost` : back;
   },
   runbook: (row: NamedRunbook) => `${PICKER.system(row)}: ${escapeInvisible(row.title)}`,
+  happened: { label: 'What happened? (optional)', placeholder: 'For example: the disk of the server died' },
   when: 'Since when?',
-  who: 'Who are you?',
-  next: 'Continue',
+  copy: 'From which copy?',
+  where: 'To where?',
+  values: 'With which values?',
+  who: 'Who is in charge?',
   change: 'Change',
   changeAnswer: (question: string) => `Change: ${question}`,
   cancel: 'Cancel',
 };
+
+export const COPIES = {
+  legend: (title: string) => `Copies of ${escapeInvisible(title)}, in UTC`,
+  made: ({ made_at }: OfferedCopy, now: number) => formatDayTime(made_at, now),
+  lost: (copy: OfferedCopy, since: number) => `loses ${roundedDuration(secondsLostWith(copy, since))}`,
+  standing: ({ standing }: OfferedCopy) => STANDING_WORDS[standing],
+  older: (count: number) => `Show ${pluralize(count, 'more copy', 'more copies')}`,
+  prove: 'Prove it first',
+  proveNamed: (name: string) => `Prove it first: ${escapeInvisible(name)}`,
+  proving: 'Proving…',
+  otherFile: 'Take a copy from somewhere else',
+  unlisted: (value: string) => (value === '' ? 'No copy is chosen.' : `The run takes ${value}.`),
+};
+
+export const PLACES = { testing: 'Testing the connection…', again: 'Test again' };
 
 /** What is down? */
 export const PICKER = {
@@ -69,7 +97,7 @@ export const PICKER = {
     run?.rto.achieved_s == null
       ? 'not rehearsed'
       : `${run.mode === 'live' ? 'recovered' : 'rehearsed'} in ${formatMinutes(run.rto.achieved_s)}`,
-  noMatch: 'No runbook matches. Try fewer words.',
+  noMatch: 'No runbook has these words, so all of yours are listed.',
   noOwn: 'None of your systems has a runbook here yet.',
   add: 'Add a runbook…',
   broken: (count: number) => `See ${pluralize(count, 'runbook', 'runbooks')} with errors…`,
@@ -88,12 +116,13 @@ export const OUTAGE = {
   placeholder: 'hh:mm',
   ago: (seconds: number) => `${formatMinutes(seconds)} ago`,
   time: onBothClocks,
-  answer: (at: number | null, now: number) => (at === null ? 'From the start of the run' : onBothClocks(at, now)),
-  understood: (seconds: number) => `That is ${formatMinutes(seconds)} ago.`,
-  format: 'Write 01:12, or 2026-09-15 01:12 for another day.',
+  kept: (at: number, now: number) =>
+    `${onBothClocks(at, now)}. This attempt is part of the open outage, so its time stays.`,
+  understood: (seconds: number) =>
+    `That is ${formatMinutes(seconds)} ago. A good guess is enough: you can correct it later.`,
+  format: 'Write 01:12, or 2026-09-15 01:12 for another day. A good guess is enough.',
   future: 'This time is in the future. Enter an earlier one.',
   optional: 'Leave it empty to count from the start of the run.',
-  guess: 'The recovery time counts from here. A good guess is enough: you can correct it later.',
 };
 
 export const CORRECT_OUTAGE = {
@@ -149,7 +178,7 @@ export const VALUES = {
   choose: 'Choose',
   chooseFile: 'Choose…',
   chooseNamed: (prompt: string) => `Choose ${prompt}`,
-  confirm: 'I have checked these values. They cannot be changed later.',
+  confirm: 'I have checked these values.',
 };
 
 export const FIRST_DRILL = {
@@ -174,14 +203,7 @@ export const JOIN = {
 
 /** Reasons not to start. */
 export const WARNINGS = {
-  runbook: 'This runbook:',
-  checks: (checks: readonly CheckResult[]) => {
-    if (checks.length === 0) return 'It has no readiness checks.';
-    if (checks.every(({ checked_at }) => checked_at === null)) return 'No check has run yet.';
-    const failed = checks.find(({ outcome }) => outcome === 'fail');
-    const passed = checks.filter(({ outcome, expired }) => outcome === 'pass' && !expired).length;
-    return `${failed === undefined ? '' : `“${failed.title}” failed. `}${passed} of ${pluralize(checks.length, 'check', 'checks')} passed.`;
-  },
+  runbook: 'This recovery:',
   signedBy: (signers: readonly string[]) => `Signed by ${signers.join(', ')}`,
   whyUnsigned: 'No trusted person has signed this runbook. Why start anyway?',
   whyNotReady: 'This recovery is not proven to work. Why start anyway?',

@@ -45,6 +45,11 @@ describe('reading a time of the laptop’s own clock', () => {
 describe('what a start still lacks', () => {
   const prepared = (part: Partial<MethodResult<'run.prepare'>> = {}): MethodResult<'run.prepare'> => ({
     questions: [],
+    of_places: [],
+    copies: [],
+    expected_s: null,
+    doubt: null,
+    outage: null,
     signature: { state: 'signed', signers: [] },
     readiness: 'READY',
     operators: [],

@@ -1,6 +1,7 @@
 /** The run goes to another operator: what is done, what runs, what worries; both sign at this laptop. */
 import { useState } from 'react';
 import type { RunView } from '../../../../../electron/contract/run.ts';
+import { Button } from '../../../components/Buttons.tsx';
 import { PassphraseField, SelectField, TextArea, usePassphrase } from '../../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
 import { personOption } from '../../../components/NameField.tsx';
@@ -8,6 +9,7 @@ import { FORM } from '../../../components/texts.ts';
 import { useDraft } from '../../../drafts.ts';
 import { useQuery } from '../../../engine-context.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
+import { EnrolDialog } from '../../people/PeopleScreen.tsx';
 import { describeDoneSteps, describeRunningSteps } from '../comms/texts.ts';
 import type { RunSession } from '../use-run.ts';
 import { HANDOVER } from './texts.ts';
@@ -19,6 +21,7 @@ export function HandoverDialog({ run, view, onClose }: { run: RunSession; view: 
   const [running, setRunning] = useState(() => describeRunningSteps(view));
   const [worries, setWorries, forget] = useDraft(`handover ${view.id}`);
   const [to, setTo] = useState('');
+  const [isEnrolling, setEnrolling] = useState(false);
   const outgoing = usePassphrase();
   const incoming = usePassphrase();
   const others = (people.result?.people ?? []).filter(
@@ -83,8 +86,11 @@ export function HandoverDialog({ run, view, onClose }: { run: RunSession; view: 
             onChange={setTo}
             options={[FORM.choose, ...others.map(personOption)]}
           />
-          {others.length === 0 && people.result !== null && <p className="t2">{HANDOVER.nobodyElse}</p>}
           <PassphraseField key={to} label={HANDOVER.newPassphrase} {...incoming.field} />
+          <Button look="quiet" onPress={() => setEnrolling(true)}>
+            {HANDOVER.someoneElse}
+          </Button>
+          {isEnrolling && <EnrolDialog people={people} onClose={() => setEnrolling(false)} />}
         </div>
       </div>
     </FormDialog>

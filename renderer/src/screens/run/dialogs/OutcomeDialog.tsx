@@ -18,8 +18,12 @@ const LOOK_EVERY_MS = 2000;
 type Choice = (typeof OUTCOMES)[number]['value'];
 
 export function OutcomeDialog({ run, view, step, onClose }: StepDialogProps) {
-  const [choice, setChoice] = useState<Choice | ''>('');
-  const [reason, setReason, forget] = useDraft(`outcome ${step.id}`);
+  const [chosen, setChoice] = useState<Choice | ''>('');
+  const [typed, setReason, forget] = useDraft(`outcome ${step.id}`);
+  const { looked } = step;
+  const choice = chosen === '' && looked?.holds === true ? 'done' : chosen;
+  const isProven = choice === 'done' && looked?.holds === true;
+  const reason = isProven && typed.trim() === '' ? OUTCOME.checksPass : typed;
   const surviving = view.survivors.filter((survivor) => survivor.step === step.id);
   const missing = firstMissing(
     [surviving.length <= 0, OUTCOME.needEnded],
@@ -55,7 +59,11 @@ export function OutcomeDialog({ run, view, step, onClose }: StepDialogProps) {
       missing={missing}
       submit={{ run: send, busy: run.busy, error: run.error }}
     >
-      <p>{OUTCOME.introduction(step.reason)}</p>
+      {looked === undefined ? (
+        <p>{OUTCOME.introduction(step.reason)}</p>
+      ) : (
+        <Notice tone={looked.holds === true ? 'green' : 'amber'}>{escapeInvisible(looked.words)}</Notice>
+      )}
       {programsShown(step).length > 0 && <h2 className="label">{OUTCOME.interruptedCommand}</h2>}
       <StepCommands step={step} />
       {surviving.length > 0 && (
@@ -75,7 +83,7 @@ export function OutcomeDialog({ run, view, step, onClose }: StepDialogProps) {
         </Notice>
       )}
       <RadioField legend={OUTCOME.question} value={choice} onChange={setChoice} options={OUTCOMES} />
-      <TextArea {...OUTCOME.reason} value={reason} onChange={setReason} />
+      {!isProven && <TextArea {...OUTCOME.reason} value={typed} onChange={setReason} />}
     </FormDialog>
   );
 }

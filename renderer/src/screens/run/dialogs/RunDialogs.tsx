@@ -17,11 +17,16 @@ import { useDraft } from '../../../drafts.ts';
 import { FORM } from '../../../components/texts.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
 import { JumpedSteps } from '../JumpedSteps.tsx';
+import { ChangeDialog } from '../unplanned/ChangeDialog.tsx';
+import { CommandDialog } from '../unplanned/CommandDialog.tsx';
+import { RunbookDialog } from '../unplanned/RunbookDialog.tsx';
+import { StatusDialog } from '../unplanned/StatusDialog.tsx';
 
 export type RunDialog =
   | { kind: 'reason'; verb: ReasonedCommand }
   | { kind: 'output'; of?: string }
-  | { kind: 'outage-time' }
+  | { kind: 'outage-time' | 'command' | 'status' | 'runbook' }
+  | { kind: 'change'; name?: string }
   | { kind: 'tell'; audience: string }
   | { kind: 'dead' | 'goto' | 'note' | 'abort' | 'no-return' | 'approve' | 'outcome' | 'hand' | 'handover' };
 
@@ -41,6 +46,9 @@ function isDialogObsolete(dialog: OpenDialog, view: RunView): boolean {
     case 'no-return':
       return waits !== 'approval' && waits !== 'point-of-no-return' && waits !== 'start';
     case 'tell':
+    case 'change':
+    case 'command':
+    case 'status':
     case 'handover':
       return view.finished_at !== null;
     default:
@@ -68,6 +76,14 @@ function RunDialogs({ run, view, dialog, onClose, onSwitch }: RunDialogsProps) {
     }
     case 'outage-time':
       return <OutageTimeDialog run={view} operator={view.operator?.name} onClose={onClose} />;
+    case 'change':
+      return <ChangeDialog {...given} step={step} name={dialog.name} />;
+    case 'command':
+      return <CommandDialog {...given} step={step} />;
+    case 'status':
+      return <StatusDialog {...given} />;
+    case 'runbook':
+      return <RunbookDialog view={view} step={step} onClose={onClose} />;
     case 'abort':
       return <AbortDialog {...given} />;
     case 'dead':

@@ -97,6 +97,7 @@ export const OUTCOME = {
   processes: (names: string) =>
     `${names}. The step cannot run again until all its processes have ended. Blackstart notices when they end.`,
   endProcess: 'Kill these processes',
+  checksPass: 'Its checks pass',
   question: 'What did you find?',
   reason: { label: 'What did you check?', hint: FORM.reasonHint },
   needEnded: 'Wait until the processes end, or kill them.',
@@ -108,7 +109,7 @@ export const OUTCOMES = [
   {
     value: 'done',
     label: 'The step worked',
-    detail: 'It counts as done by hand. Without its output, Blackstart cannot check every expected result.',
+    detail: 'The run goes on. Its output is gone, so Blackstart checks only what it can still see.',
   },
   {
     value: 'retry',
@@ -247,7 +248,7 @@ export const HANDOVER = {
   whoTakesOver: 'Who takes over',
   takesOver: 'takes over',
   person: 'Person',
-  nobodyElse: 'Nobody else is enrolled on this laptop. Enrol somebody on the People screen.',
+  someoneElse: 'Someone else…',
   newPassphrase: 'Passphrase of the new operator',
   needStatus: 'Enter what is done and what is running.',
   needConcerns: 'Enter your concerns. If you have none, write "nothing".',

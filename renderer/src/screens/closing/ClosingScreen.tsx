@@ -1,0 +1,156 @@
+/** The end of an outage: does it work, what is open, what the runbook keeps, and the signature. */
+import type { WorksAnswer } from '../../../../electron/contract/closing.ts';
+import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
+import { listKeepOffers } from '../../../../electron/contract/keep-offers.ts';
+import { summariseOutage } from '../../../../electron/contract/outage-summary.ts';
+import { describeOutage } from '../../../../electron/contract/outage-words.ts';
+import type { RunView } from '../../../../electron/contract/run.ts';
+import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
+import type { Route, ScreenProps } from '../../app/route.ts';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import {
+  CheckField,
+  memberOf,
+  PassphraseField,
+  RadioField,
+  TextField,
+  usePassphrase,
+} from '../../components/Fields.tsx';
+import { firstMissing, useForm } from '../../components/FormDialog.tsx';
+import { NameField, usePeopleNames } from '../../components/NameField.tsx';
+import { FORM } from '../../components/texts.ts';
+import { useAction, useEngine, useQuery } from '../../engine-context.ts';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { useNow } from '../../use-now.ts';
+import { BossPage } from './BossPage.tsx';
+import { type ClosingDraft, emptyClosingDraft, toClosingAnswers } from './closing-draft.ts';
+import { OpenWorkFields } from './OpenWorkFields.tsx';
+import { CLOSING } from './texts.ts';
+import '../start/start.css';
+import './closing.css';
+
+interface Outage {
+  incident: IncidentView;
+  runs: readonly RunView[];
+}
+
+const systemsOf = ({ members }: IncidentView): string[] => [...new Set(members.map(({ system }) => system))];
+
+export function ClosingScreen({ route: { id } }: ScreenProps<'closing'>) {
+  const view = useQuery('incident.view', { id });
+  const all = useQuery('incident.runs', { id });
+  if (view.result === null || all.result === null)
+    return <LoadingPage texts={CLOSING} error={view.error ?? all.error} />;
+  const outage = { incident: view.result, runs: all.result.runs };
+  const reload = (): void => {
+    all.reload();
+    view.reload();
+  };
+  return outage.incident.state === 'open' ? <ClosingForm {...outage} onClosed={reload} /> : <Closed {...outage} />;
+}
+
+function Closed({ incident, runs }: Outage) {
+  const last = runs.at(-1);
+  const isOne = last !== undefined && incident.members.length === 1;
+  const report: Route = isOne ? { screen: 'report', run: last.id } : { screen: 'incident-report', id: incident.id };
+  return (
+    <Page className="closing">
+      <PageHead title={CLOSING.closed}>
+        <PrimaryButton id={`closed ${incident.id}`} label={CLOSING.report} to={report} />
+      </PageHead>
+      {last !== undefined && (
+        <BossPage page={describeOutage(summariseOutage(runs, last.closing ?? null, systemsOf(incident)))} />
+      )}
+    </Page>
+  );
+}
+
+function ClosingForm({ incident, runs, onClosed }: Outage & { onClosed(): void }) {
+  const { client } = useEngine();
+  const now = useNow();
+  const { form, field, put } = useForm<ClosingDraft>(() => emptyClosingDraft(runs));
+  const passphrase = usePassphrase();
+  const maySign = usePeopleNames().includes(form.by.trim());
+  const systems = systemsOf(incident);
+  const offers = listKeepOffers(runs);
+  const answers = toClosingAnswers(form, now);
+  const isUnfinished = runs.some(({ finished_at }) => finished_at === null);
+  const close = useAction(async () => {
+    const typed = passphrase.take();
+    await client.call('incident.close', {
+      id: incident.id,
+      by: form.by.trim(),
+      answers,
+      keep: form.keep,
+      ...(isUnfinished ? { reason: form.reason } : {}),
+      ...(typed === '' ? {} : { passphrase: typed }),
+    });
+    onClosed();
+  });
+  const missing = firstMissing(
+    ...systems.map((system) => [system in form.works, CLOSING.needAnswer(system)] as const),
+    [form.since.trim() === '' || answers.works_at !== null, CLOSING.needTime],
+    [!isUnfinished || form.reason, FORM.needReason],
+    [form.by, FORM.needName],
+  );
+  const kept = offers.filter((offer) => form.keep.includes(offer.id)).map(({ words }) => words);
+  const closing = { ...answers, kept, by: form.by, at: new Date(now).toISOString(), unattended: false };
+  const answer = (system: string) => (said: WorksAnswer) => put({ works: { ...form.works, [system]: said } });
+  return (
+    <Page className="closing" mode={incident.mode}>
+      <PageHead title={CLOSING.title} detail={CLOSING.detail} />
+      <div className="two">
+        <div className="stack">
+          {systems.map((system) => (
+            <RadioField
+              key={system}
+              inline
+              legend={CLOSING.works(system)}
+              options={CLOSING.answers}
+              value={form.works[system] ?? ''}
+              onChange={answer(system)}
+            />
+          ))}
+          <div className="seen">
+            <TextField label={CLOSING.note} {...field('note')} />
+            <TextField {...CLOSING.since} {...field('since')} />
+          </div>
+          <TextField label={CLOSING.what} {...field('what')} />
+          <OpenWorkFields owner={form.by} {...field('open')} />
+          {offers.length > 0 && (
+            <fieldset className="stack tight">
+              <legend className="label">{CLOSING.keep}</legend>
+              {offers.map((offer) => (
+                <CheckField
+                  key={offer.id}
+                  label={escapeInvisible(offer.words)}
+                  {...memberOf(form.keep, offer.id, field('keep').onChange)}
+                />
+              ))}
+            </fieldset>
+          )}
+          {isUnfinished && <TextField label={CLOSING.unfinished} {...field('reason')} />}
+          <div className="pair2">
+            <NameField {...field('by')} />
+            {maySign && <PassphraseField label={CLOSING.passphrase} {...passphrase.field} />}
+          </div>
+          <ErrorMessage error={close.error} />
+          <div className="row wrap">
+            <PrimaryButton
+              id={`close ${incident.id}`}
+              label={CLOSING.submit(maySign && passphrase.isTyped)}
+              missing={missing}
+              busy={close.busy}
+              onPress={close.run}
+            />
+            <Button look="quiet" to={{ screen: 'incident', id: incident.id }}>
+              {CLOSING.later}
+            </Button>
+          </div>
+        </div>
+        {runs.length > 0 && <BossPage page={describeOutage(summariseOutage(runs, closing, systems))} />}
+      </div>
+    </Page>
+  );
+}

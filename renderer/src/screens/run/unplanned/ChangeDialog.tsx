@@ -1,0 +1,118 @@
+/** Changes a value of the run or takes another copy, with a reason. A step that has failed is tried again. */
+import { useState } from 'react';
+import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
+import type { ValueView } from '../../../../../electron/contract/run/unplanned.ts';
+import { CheckField, memberOf, SelectField, TextField } from '../../../components/Fields.tsx';
+import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
+import { Notice } from '../../../components/StatusLabels.tsx';
+import { FORM } from '../../../components/texts.ts';
+import { useQuery } from '../../../engine-context.ts';
+import { escapeInvisible } from '../../../escape-invisible.ts';
+import { parseMillis } from '../../../wording.ts';
+import { CopyChoice } from '../../start/CopyChoice.tsx';
+import { PlaceTests } from '../../start/PlaceTests.tsx';
+import { type RunSession, submission } from '../use-run.ts';
+import { CHANGE } from './texts.ts';
+
+interface ChangeDialogProps {
+  run: RunSession;
+  view: RunView;
+  step: StepView | null;
+  name: string | undefined;
+  onClose(): void;
+}
+
+export function ChangeDialog({ run, view, step, name, onClose }: ChangeDialogProps) {
+  const isUsed = ({ used_by }: ValueView): boolean => used_by.includes(step?.id ?? '');
+  const listed = view.values.toSorted((a, b) => Number(isUsed(b)) - Number(isUsed(a)));
+  const [chosen, choose] = useState(name ?? listed[0]?.name ?? '');
+  const [typed, setTyped] = useState<string | null>(null);
+  const [reason, setReason] = useState('');
+  const [repeat, setRepeat] = useState<string[]>([]);
+  const value = listed.find((one) => one.name === chosen);
+  if (value === undefined) return null;
+  const now = (typed ?? value.value).trim();
+  const failed = step?.state === 'failed' ? step : null;
+  const done = view.steps.filter(
+    ({ id, state, kind }) => value.used_by.includes(id) && state === 'succeeded' && kind !== 'call',
+  );
+  const chooseOther = (other: string): void => {
+    choose(other);
+    setTyped(null);
+    setRepeat([]);
+  };
+  return (
+    <FormDialog
+      title={CHANGE.title}
+      wide
+      onClose={onClose}
+      id={`change ${chosen}`}
+      label={CHANGE.submit(failed)}
+      missing={firstMissing(
+        [value.refusal === null && now !== value.value, value.is_copy ? CHANGE.needCopy : CHANGE.needValue],
+        [reason, FORM.needReason],
+      )}
+      submit={submission(
+        run,
+        { do: 'change', name: chosen, value: now, reason, repeat, step: failed?.id ?? null },
+        onClose,
+      )}
+    >
+      <SelectField
+        label={CHANGE.which}
+        value={chosen}
+        onChange={chooseOther}
+        options={listed.map((one) => ({ value: one.name, label: CHANGE.option(one) }))}
+      />
+      {value.refusal === null ? (
+        <NewValue key={chosen} view={view} value={value} now={typed ?? value.value} onChange={setTyped} />
+      ) : (
+        <Notice tone="amber">{escapeInvisible(value.refusal)}</Notice>
+      )}
+      {done.map((one) => (
+        <CheckField key={one.id} label={CHANGE.repeat(one)} {...memberOf(repeat, one.id, setRepeat)} />
+      ))}
+      <TextField {...CHANGE.reason} value={reason} onChange={setReason} />
+    </FormDialog>
+  );
+}
+
+function NewValue({
+  view,
+  value,
+  now,
+  onChange,
+}: {
+  view: RunView;
+  value: ValueView;
+  now: string;
+  onChange(now: string): void;
+}) {
+  const isOwn = view.mode === 'live' && !value.name.includes('/');
+  const offered = useQuery('run.copies', isOwn && value.is_copy ? { run: view.id } : null).result?.copies;
+  // When the field is left: half of a host's name is another host.
+  const [tested, setTested] = useState<string | null>(null);
+  const tests = useQuery(
+    'run.test-places',
+    tested === null ? null : { id: view.runbook.id, run: view.id, params: { [value.name]: tested } },
+  );
+  const slot = offered?.find(({ name, copies }) => name === value.name && copies.length > 0);
+  if (slot !== undefined)
+    return <CopyChoice slot={slot} value={now} since={parseMillis(view.outage_at)} onChoose={onChange} />;
+  if (value.choices !== null)
+    return (
+      <SelectField
+        label={CHANGE.now}
+        value={now}
+        onChange={onChange}
+        options={value.choices.map((one) => ({ value: one, label: escapeInvisible(one) }))}
+      />
+    );
+  const test = (): void => setTested(isOwn && !value.is_copy && now !== value.value ? now.trim() : null);
+  return (
+    <>
+      <TextField label={CHANGE.now} mono autoFocus value={now} onChange={onChange} onBlur={test} />
+      {tested === now.trim() && <PlaceTests query={tests} />}
+    </>
+  );
+}

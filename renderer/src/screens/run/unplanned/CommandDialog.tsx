@@ -1,0 +1,109 @@
+/** Commands that the runbook does not have. The dialog stays open, with what each has printed. */
+import { useEffect, useRef, useState } from 'react';
+import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
+import type { CommandView } from '../../../../../electron/contract/run/unplanned.ts';
+import { Button } from '../../../components/Buttons.tsx';
+import { PassphraseField, SelectField, TextArea, usePassphrase } from '../../../components/Fields.tsx';
+import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
+import { Flag } from '../../../components/StatusLabels.tsx';
+import { escapeInvisible } from '../../../escape-invisible.ts';
+import type { RunSession } from '../use-run.ts';
+import { COMMAND } from './texts.ts';
+
+const TONES = { running: 'blue', succeeded: 'green', failed: 'red', unknown: 'amber' } as const;
+
+export function CommandDialog({
+  run,
+  view,
+  step,
+  onClose,
+}: {
+  run: RunSession;
+  view: RunView;
+  step: StepView | null;
+  onClose(): void;
+}) {
+  const { targets, commands } = view;
+  const [target, setTarget] = useState(commands.at(-1)?.target.id ?? targets[0]?.id ?? '');
+  const [text, setText] = useState(''); // it may hold anything, so it is no draft
+  const password = usePassphrase();
+  const needsPassword = text.includes('$PASSWORD');
+  const isRunning = commands.some(({ state }) => state === 'running');
+  const send = async (): Promise<void> => {
+    const hidden = needsPassword ? { password: password.take() } : {};
+    if (await run.send({ do: 'command', target, text: text.trim(), step: step?.id ?? null, ...hidden })) setText('');
+  };
+  return (
+    <FormDialog
+      title={COMMAND.title}
+      wide
+      escape={COMMAND.escape}
+      onClose={onClose}
+      id={`command ${commands.length}`}
+      label={COMMAND.submit}
+      missing={firstMissing(
+        [!isRunning, COMMAND.needEnd],
+        [text, COMMAND.needText],
+        [!needsPassword || password.isTyped, COMMAND.needPassword],
+      )}
+      submit={{ run: send, busy: run.busy, error: run.error }}
+      more={
+        isRunning && (
+          <Button look="danger" onPress={() => run.send({ do: 'stop-command' })}>
+            {COMMAND.stop}
+          </Button>
+        )
+      }
+    >
+      {commands.length > 0 && <Transcript run={run} commands={commands} />}
+      <SelectField
+        label={COMMAND.where}
+        value={target}
+        onChange={setTarget}
+        options={targets.map((one) => ({ value: one.id, label: COMMAND.target(one) }))}
+      />
+      <TextArea
+        key={commands.length}
+        {...COMMAND.text(targets.find(({ id }) => id === target))}
+        mono
+        submits
+        autoFocus
+        rows={2}
+        value={text}
+        onChange={setText}
+      />
+      {needsPassword && <PassphraseField label={COMMAND.password} {...password.field} />}
+    </FormDialog>
+  );
+}
+
+function Transcript({ run, commands }: { run: RunSession; commands: readonly CommandView[] }) {
+  const list = useRef<HTMLOListElement>(null);
+  useEffect(() => list.current?.scrollTo({ top: list.current.scrollHeight }), [commands]);
+  return (
+    <ol ref={list} className="transcript" tabIndex={0} aria-label={COMMAND.earlier}>
+      {commands.map((command) => {
+        const { number, state, text, kept } = command;
+        const output = command.output?.trimEnd() ?? '';
+        return (
+          <li key={number}>
+            <div className="row wrap s12">
+              <span className="t2 grow">{COMMAND.head(command)}</span>
+              <Flag tone={TONES[state]}>{COMMAND.state(command)}</Flag>
+            </div>
+            <pre translate="no">
+              <b className="semi">{escapeInvisible(text)}</b>
+              {output !== '' && `\n${escapeInvisible(output)}`}
+            </pre>
+            {kept !== null && <span className="s12 t2">{COMMAND.kept}</span>}
+            {kept === null && output !== '' && state !== 'running' && (
+              <Button look="quiet" onPress={() => run.send({ do: 'keep-output', number })}>
+                {COMMAND.keep}
+              </Button>
+            )}
+          </li>
+        );
+      })}
+    </ol>
+  );
+}

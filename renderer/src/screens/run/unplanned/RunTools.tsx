@@ -1,0 +1,39 @@
+/** The row of tools for what the runbook did not foresee. It is the same at every step. */
+import type { RunView } from '../../../../../electron/contract/run.ts';
+import { Button } from '../../../components/Buttons.tsx';
+import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
+import { takesNoCommands } from '../allowed-actions.ts';
+import type { RunDialog } from '../dialogs/RunDialogs.tsx';
+import { TOOLS } from './texts.ts';
+import './unplanned.css';
+
+export function RunTools({ view, onDialog }: { view: RunView; onDialog(dialog: RunDialog): void }) {
+  const isOn = !takesNoCommands(view);
+  const tool = (letter: string | null, label: string, dialog: RunDialog) => ({
+    letter,
+    label,
+    run: () => onDialog(dialog),
+  });
+  const tools = [
+    isOn && view.values.length > 0 && tool('C', TOOLS.change, { kind: 'change' }),
+    isOn && view.targets.length > 0 && tool('X', TOOLS.command, { kind: 'command' }),
+    // Where the runbook names people to notify, U opens the next of them.
+    isOn && tool(view.audiences.some(({ wanted }) => wanted !== false) ? null : 'U', TOOLS.status, { kind: 'status' }),
+    tool('B', TOOLS.runbook, { kind: 'runbook' }),
+    isOn && view.operator !== null && tool('W', TOOLS.handOver, { kind: 'handover' }),
+  ].filter((one) => one !== false);
+  useShortcuts(
+    tools.map(
+      ({ letter, label, run }) => letter !== null && { key: letter.toLowerCase(), label: label.replace('…', ''), run },
+    ),
+  );
+  return (
+    <div className="run-tools" role="group" aria-label={TOOLS.label}>
+      {tools.map(({ letter, label, run }) => (
+        <Button key={label} look="quiet" {...(letter === null ? {} : { letter })} onPress={run}>
+          {label}
+        </Button>
+      ))}
+    </div>
+  );
+}

@@ -1,0 +1,31 @@
+/** The values that a failed step has used, each with the way to change it. */
+import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
+import { Button } from '../../../components/Buttons.tsx';
+import { escapeInvisible } from '../../../escape-invisible.ts';
+import { takesNoCommands } from '../allowed-actions.ts';
+import type { RunDialog } from '../dialogs/RunDialogs.tsx';
+import { WAYS } from './texts.ts';
+
+export function WaysOn({ view, step, onDialog }: { view: RunView; step: StepView; onDialog(dialog: RunDialog): void }) {
+  const used = view.values.filter(({ used_by, refusal }) => used_by.includes(step.id) && refusal === null);
+  if (used.length === 0 || takesNoCommands(view)) return null;
+  return (
+    <section className="ways-on">
+      <h2 className="suspects">{WAYS.title}</h2>
+      {used.map((value) => (
+        <div key={value.name} className="row">
+          <span className="t2">{escapeInvisible(value.label)}</span>
+          <span className="mono s12 grow anywhere">
+            {value.value === '' ? WAYS.notSet : escapeInvisible(value.value)}
+          </span>
+          <Button
+            {...(value.is_copy ? {} : { label: WAYS.changeNamed(value) })}
+            onPress={() => onDialog({ kind: 'change', name: value.name })}
+          >
+            {value.is_copy ? WAYS.otherCopy : WAYS.change}
+          </Button>
+        </div>
+      ))}
+    </section>
+  );
+}

@@ -1,0 +1,80 @@
+/** The texts of what an operator does beyond the runbook. */
+import type { StepView } from '../../../../../electron/contract/run.ts';
+import type { CommandTarget, CommandView, ValueView } from '../../../../../electron/contract/run/unplanned.ts';
+import { toSentence } from '../../../../../electron/contract/wording.ts';
+import { escapeInvisible } from '../../../escape-invisible.ts';
+import { formatHourMinute } from '../../../wording.ts';
+
+export const TOOLS = {
+  label: 'Tools',
+  change: 'Change a value…',
+  command: 'Run a command…',
+  status: 'Status update…',
+  runbook: 'Runbook',
+  handOver: 'Hand over…',
+};
+
+export const WAYS = {
+  title: 'Is one of the values of this step wrong?',
+  change: 'Change…',
+  changeNamed: ({ label }: ValueView) => `Change: ${escapeInvisible(label)}`,
+  otherCopy: 'Take another copy…',
+  notSet: 'not set',
+};
+
+export const CHANGE = {
+  title: 'Change a value',
+  which: 'Value',
+  option: ({ label, value }: ValueView) => escapeInvisible(`${label}: ${value === '' ? 'not set' : value}`),
+  now: 'New value',
+  reason: { label: 'Why?', hint: 'The record keeps both values, with your name.' },
+  repeat: ({ number, title }: StepView) =>
+    `Step ${number}, ${escapeInvisible(title)}, has used the old value. Do it again.`,
+  submit: (step: StepView | null) => (step === null ? 'Change the value' : `Change it and repeat step ${step.number}`),
+  needValue: 'Enter another value.',
+  needCopy: 'Choose another copy.',
+};
+
+export const COMMAND = {
+  title: 'Run a command',
+  escape: 'back to the run',
+  where: 'Where',
+  target: ({ title, language }: CommandTarget) => `${escapeInvisible(title)} (${language === 'sql' ? 'SQL' : 'shell'})`,
+  text: (target: CommandTarget | undefined) => ({
+    label: `${target?.language === 'sql' ? 'SQL' : 'Command'} on ${escapeInvisible(target?.title ?? '')}`,
+    hint: 'This acts for real, and its text stays in the record. For a password, write $PASSWORD: you then type it hidden.',
+  }),
+  password: 'Password',
+  submit: 'Run it',
+  stop: 'Stop it',
+  earlier: 'Commands of this run',
+  head: ({ at, by, target }: CommandView) => escapeInvisible(`${formatHourMinute(at)} ${by}, on ${target.title}`),
+  state: ({ state, end }: CommandView) =>
+    ({
+      running: 'Running',
+      succeeded: 'Ended without error',
+      failed: escapeInvisible(toSentence(end?.problem ?? 'Failed')),
+      unknown: 'Blackstart stopped while it ran',
+    })[state],
+  keep: 'Keep this output in the record',
+  kept: 'The record keeps this output.',
+  needText: 'Enter a command.',
+  needPassword: 'Enter the password.',
+  needEnd: 'Wait until the command ends, or stop it.',
+};
+
+export const STATUS = {
+  title: 'Status update',
+  back: { label: 'Back in how many minutes? (your own estimate)', placeholder: 'Empty: not known yet' },
+  next: { label: 'Next update in how many minutes?' },
+  text: { label: 'What to say', hint: 'Copy it or read it out. Blackstart sends nothing.' },
+  whom: { label: 'Whom have you told, and how?' },
+  submit: 'Record the update',
+  needMinutes: 'Enter the minutes as a whole number.',
+  needWhom: 'Enter whom you have told.',
+};
+
+export const READING = {
+  title: (title: string) => escapeInvisible(title),
+  region: 'All steps, with the values of this run',
+};

@@ -1,0 +1,57 @@
+/** The copies of one backup: when each was made, what it would lose, and whether it is proven. */
+import { type ReactNode, useId, useState } from 'react';
+import { type CopySlot, type OfferedCopy, recommendCopy } from '../../../../electron/contract/copies.ts';
+import { formatBytes } from '../../../../electron/contract/wording.ts';
+import { Button } from '../../components/Buttons.tsx';
+import { Flag, Notice } from '../../components/StatusLabels.tsx';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { useNow } from '../../use-now.ts';
+import { COPIES } from './texts.ts';
+import './start.css';
+
+const FEW = 3;
+const TONES = { proven: 'green', outdated: 'amber', none: 'amber', failed: 'red' } as const;
+
+interface CopyChoiceProps {
+  slot: CopySlot;
+  value: string;
+  /** When the outage began. */
+  since: number | null;
+  onChoose(value: string): void;
+  /** At the end of a copy's line. */
+  action?(copy: OfferedCopy): ReactNode;
+}
+
+export function CopyChoice({ slot, value, since, onChoose, action }: CopyChoiceProps) {
+  const name = useId();
+  const now = useNow();
+  const [showsAll, setShowsAll] = useState(false);
+  const best = recommendCopy(slot);
+  const shown = slot.copies.filter((copy, index) => showsAll || index < FEW || copy === best || copy.value === value);
+  return (
+    <fieldset className="copies">
+      <legend className="label">{COPIES.legend(slot.title)}</legend>
+      {slot.problem !== null && <Notice tone="amber">{escapeInvisible(slot.problem)}</Notice>}
+      {shown.map((copy) => (
+        <div key={copy.value} className="row">
+          <label className={`radio grow${copy.value === value ? ' on' : ''}`} title={escapeInvisible(copy.source)}>
+            <input type="radio" name={name} checked={copy.value === value} onChange={() => onChoose(copy.value)} />
+            <b className="med tn">{COPIES.made(copy, now)}</b>
+            <span className="tn t2">{formatBytes(copy.size)}</span>
+            <span className="tn">{COPIES.lost(copy, since ?? now)}</span>
+            <span>
+              <Flag tone={TONES[copy.standing]}>{COPIES.standing(copy)}</Flag>{' '}
+              <span className="s13 t2">{escapeInvisible(copy.note)}</span>
+            </span>
+          </label>
+          {action?.(copy)}
+        </div>
+      ))}
+      {shown.length < slot.copies.length && (
+        <Button look="quiet" onPress={() => setShowsAll(true)}>
+          {COPIES.older(slot.copies.length - shown.length)}
+        </Button>
+      )}
+    </fieldset>
+  );
+}

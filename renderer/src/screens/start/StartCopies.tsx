@@ -1,0 +1,63 @@
+/** "From which copy?" One that nobody has proven can be proven here. */
+import { useState } from 'react';
+import type { CopySlot, OfferedCopy } from '../../../../electron/contract/copies.ts';
+import type { ParamQuestion } from '../../../../electron/contract/run-methods.ts';
+import { Button } from '../../components/Buttons.tsx';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { Notice } from '../../components/StatusLabels.tsx';
+import { useAction, useEngine } from '../../engine-context.ts';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { CopyChoice } from './CopyChoice.tsx';
+import { COPIES } from './texts.ts';
+
+interface StartCopiesProps {
+  runbook: string;
+  slot: CopySlot;
+  question: ParamQuestion | undefined;
+  value: string;
+  since: number | null;
+  by: string;
+  onChoose(value: string): void;
+  onProven(): void;
+}
+
+export function StartCopies({ runbook, question, by, onProven, ...choice }: StartCopiesProps) {
+  const { client, dialogs } = useEngine();
+  const { slot, value, onChoose } = choice;
+  const [proving, setProving] = useState('');
+  const prove = useAction(async ({ name }: OfferedCopy) => {
+    setProving(name);
+    await client.call('run.prove-copy', { id: runbook, check: slot.check, copy: name, by }).finally(onProven);
+  });
+  const chooseFile = async (): Promise<void> => {
+    const path = await dialogs.chooseOpen({
+      title: COPIES.otherFile,
+      kinds: [],
+      folder: question?.type === 'directory',
+    });
+    if (path !== null) onChoose(path);
+  };
+  const action = (copy: OfferedCopy) =>
+    slot.check !== null &&
+    (copy.standing === 'none' || copy.standing === 'outdated') && (
+      <Button disabled={prove.busy} label={COPIES.proveNamed(copy.name)} onPress={() => prove.run(copy)}>
+        {prove.busy && proving === copy.name ? COPIES.proving : COPIES.prove}
+      </Button>
+    );
+  return (
+    <div className="stack tight">
+      <CopyChoice {...choice} action={action} />
+      {!slot.copies.some((copy) => copy.value === value) && (
+        <Notice tone="amber">{escapeInvisible(COPIES.unlisted(value))}</Notice>
+      )}
+      {(question?.type === 'file' || question?.type === 'directory') && (
+        <div className="row">
+          <Button look="quiet" onPress={chooseFile}>
+            {COPIES.otherFile}…
+          </Button>
+        </div>
+      )}
+      <ErrorMessage error={prove.error} />
+    </div>
+  );
+}

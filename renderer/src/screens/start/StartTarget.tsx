@@ -1,0 +1,51 @@
+/** "To where?", tested, and the runbook's other values. */
+import type { MethodResult } from '../../../../electron/contract/methods.ts';
+import type { Mode } from '../../../../electron/contract/vocabulary.ts';
+import { CheckField } from '../../components/Fields.tsx';
+import { useQuery } from '../../engine-context.ts';
+import { ParamFields } from './ParamFields.tsx';
+import { PlaceTests } from './PlaceTests.tsx';
+import { needsConfirmation } from './start-draft.ts';
+import { StartQuestion } from './StartQuestion.tsx';
+import { StartValues } from './StartValues.tsx';
+import { START, VALUES } from './texts.ts';
+import type { StartValuesState } from './use-start-values.ts';
+
+interface StartTargetProps {
+  runbook: string;
+  mode: Mode;
+  prepared: MethodResult<'run.prepare'>;
+  values: StartValuesState;
+  isConfirmed: boolean;
+  onConfirm(isConfirmed: boolean): void;
+}
+
+export function StartTarget({ runbook, mode, prepared, values, isConfirmed, onConfirm }: StartTargetProps) {
+  const isLive = mode === 'live';
+  const ofPlaces = prepared.questions.filter(({ name }) => isLive && prepared.of_places.includes(name));
+  const isCopy = (name: string): boolean => prepared.copies.some((one) => one.name === name && one.copies.length > 0);
+  const others = prepared.questions.filter((one) => !ofPlaces.includes(one) && !isCopy(one.name));
+  const canTest = isLive && prepared.questions.every(({ problem }) => problem === null);
+  const tests = useQuery('run.test-places', canTest ? { id: runbook, params: values.judged } : null);
+  const fields = {
+    values: values.typed,
+    onChange: values.setJudged,
+    onType: (typed: StartValuesState['typed']): void => {
+      values.setTyped(typed);
+      onConfirm(false);
+    },
+  };
+  const hasPlaces = ofPlaces.length > 0 || (tests.result?.tests.length ?? 0) > 0;
+  if (!hasPlaces && others.length === 0) return null;
+  return (
+    <StartQuestion title={hasPlaces ? START.where : START.values}>
+      <ParamFields legend={START.where} isCompact questions={ofPlaces} {...fields} />
+      {canTest && hasPlaces && <PlaceTests query={tests} />}
+      <StartValues prepared={{ ...prepared, questions: others }} mode={mode} {...fields}>
+        {needsConfirmation(prepared, mode) && (
+          <CheckField label={VALUES.confirm} value={isConfirmed} onChange={onConfirm} />
+        )}
+      </StartValues>
+    </StartQuestion>
+  );
+}
