@@ -6,7 +6,14 @@ import { AxeBuilder } from '@axe-core/playwright';
 import type { Page } from 'playwright';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
-import { driveRun, enterUntil, primaryLabel, stepHeading, typeHere } from '../support/drive-console.ts';
+import {
+  driveRun,
+  enterUntil,
+  FIRST_DRILL_MANNERS,
+  primaryLabel,
+  stepHeading,
+  typeHere,
+} from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { enginePids } from '../support/engine-processes.ts';
 import { TEXTS } from '../support/texts.ts';
@@ -65,13 +72,13 @@ describe('a backup that was damaged', () => {
       await page.keyboard.press('Control+Enter');
       return !(await dialog.isVisible());
     });
-    await page.locator('.steps .step .sr', { hasText: 'Skipped' }).first().waitFor({ state: 'attached' });
+    await page.locator('.line-list .sr', { hasText: 'Skipped' }).first().waitFor({ state: 'attached' });
   });
 });
 
 describe('an engine that is killed', () => {
   it('is missed on the screen, comes back, and the run waits to be resumed', async () => {
-    await driveRun(page, { passphrase: '', decide: /Yesterday/u, stopAt: /Approve step/u }, 60_000);
+    await driveRun(page, { ...FIRST_DRILL_MANNERS, decide: /Yesterday/u, stopAt: /Approve step/u }, 60_000);
     const heading = await stepHeading(page);
     const [pid] = enginePids(dataDir);
     expect(pid).toBeDefined();

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { driveRun, enterUntil, primaryLabel, tabTo } from '../support/drive-console.ts';
+import { driveRun, enterUntil, FIRST_DRILL_MANNERS, primaryLabel, tabTo } from '../support/drive-console.ts';
 import { launchConsole, until, type LaunchedConsole } from '../support/electron.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { TEXTS } from '../support/texts.ts';
@@ -42,20 +42,18 @@ describe('the First drill in the window', () => {
     expect(await page.locator('body').getAttribute('data-mode')).toBe('rehearsal');
   });
 
-  it('goes from step to step to its end, by keyboard', async () => {
+  it('goes to its end by keyboard, with one step that is mended by changing a value', async () => {
     const { page } = opened;
     const seen = await driveRun(
       page,
       {
-        passphrase: 'light the north quay',
-        decide: /Tonight/u,
-        onStep: (heading) => picture(`step-${heading.trim().split(/\s/u)[0] ?? ''}`),
+        ...FIRST_DRILL_MANNERS,
+        onStep: (heading) => picture(`step-${heading.trim().replace(/\W+/gu, '-').slice(0, 24)}`),
       },
       150_000,
     );
     await picture('end');
-    // The driver presses Enter on "Try again" too.
-    expect(await page.locator('.tl-panel .p-failed').count(), 'steps that failed on the way').toBe(0);
+    expect(await page.locator('.tl-panel .p-failed').count(), 'steps that failed on the way').toBe(1);
     expect(seen.join('\n')).toContain('Let the harbour master agree');
     expect(await page.locator('.clock.big').textContent()).toContain(CLOCKS.recoveredIn(600));
     expect(await page.locator('.clock.big').textContent()).toContain(CLOCKS.verdict(true, ''));

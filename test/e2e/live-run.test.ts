@@ -19,7 +19,7 @@ import { filesWith, sealedSample, wholePage } from '../support/secret-traces.ts'
 import { TEXTS } from '../support/texts.ts';
 import { PYTHON } from '../support/python.ts';
 import { APPROVAL, BY_HAND, NO_RETURN, OUTCOME } from '../../renderer/src/screens/run/dialogs/texts.ts';
-import { ACTIONS, CLOCKS, SIDE_PANEL } from '../../renderer/src/screens/run/texts.ts';
+import { ACTIONS, CLOCKS, NEXT_ACTION, SIDE_PANEL } from '../../renderer/src/screens/run/texts.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
 import { WARNINGS } from '../../renderer/src/screens/start/texts.ts';
 
@@ -392,7 +392,7 @@ describe('the run', () => {
 
   it('asks again at its end for what was deferred, and is over', async () => {
     await enterUntil(page, async () => (await primaryLabel(page)) === 'Confirm as done');
-    await enterUntil(page, async () => /^Open the report/u.test((await primaryLabel(page)) ?? ''));
+    await enterUntil(page, async () => /^Close the outage/u.test((await primaryLabel(page)) ?? ''));
     expect(await page.locator('.clock.big').textContent()).toContain(CLOCKS.recoveredIn(3600));
     await look('end');
   });
@@ -414,7 +414,8 @@ describe('the papers', () => {
 
   it('saves the report as PDF, HTML and JSON', async () => {
     await answerSaveDialogs(opened.app, papers);
-    await enterUntil(page, () => page.locator('iframe.sheet').isVisible());
+    await press(page, page.getByRole('button', { name: NEXT_ACTION.openReport }));
+    await page.locator('iframe.sheet').waitFor();
     await press(page, page.getByRole('button', { name: 'PDF…' }));
     const pdf = readFileSync(await written('.pdf'));
     expect(pdf.subarray(0, 4).toString()).toBe('%PDF');

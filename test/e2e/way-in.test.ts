@@ -77,7 +77,7 @@ describe('the way into a recovery', { retry: 0, timeout: 120_000 }, () => {
     await typeHere(page, '2026-01-02 03:12');
     expect(await utc.inputValue()).toBe('2026-01-01 18:12');
     await button(OUTAGE.ago(1800));
-    await page.getByRole('heading', { name: 'Recover Wiki, down for 30 min' }).waitFor();
+    await page.getByText(OUTAGE.understood(1800)).waitFor();
   });
 
   it('asks only for the missing value, which a rehearsal does not inherit', async () => {
@@ -117,7 +117,7 @@ describe('the way into a recovery', { retry: 0, timeout: 120_000 }, () => {
     await look('correct');
     await enterUntil(page, async () => !(await dialog.isVisible()));
     await driveRun(page, { passphrase: '' }, 60_000);
-    await enterUntil(page, () => page.locator('iframe.sheet').isVisible());
+    await button('Open the report');
     const report = page.frameLocator('iframe.sheet');
     await report
       .getByText(/by Nina Vogt .*The first alert/u)

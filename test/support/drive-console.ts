@@ -1,6 +1,7 @@
 /** Drives the console's window by keyboard alone, as an operator would whose mouse stayed at home. */
 import type { Locator, Page } from 'playwright';
 import { vi } from 'vitest';
+import { CHANGE } from '../../renderer/src/screens/run/unplanned/texts.ts';
 
 const WAIT = { timeout: 30_000, interval: 100 };
 
@@ -111,6 +112,8 @@ export interface Manners {
   decide?: RegExp;
   /** Passphrase of the one person who may approve. */
   passphrase: string;
+  /** The value that is given to a step that has failed, in place of the first that it used. */
+  mend?: string;
   /** Stops before this primary action is taken. */
   stopAt?: RegExp;
   /** Called once for each new step heading. */
@@ -123,7 +126,11 @@ export async function driveRun(page: Page, manners: Manners, timeout: number): P
   const deadline = Date.now() + timeout;
   while (Date.now() < deadline) {
     const label = await primaryLabel(page);
-    if (label !== null && (label.startsWith('Open the report') || manners.stopAt?.test(label) === true)) return seen;
+    if (
+      label !== null &&
+      (/^(?:Open the report|Close the outage)/u.test(label) || manners.stopAt?.test(label) === true)
+    )
+      return seen;
     const heading = await stepHeading(page);
     if (heading !== '' && seen.at(-1) !== heading) {
       seen.push(heading);
@@ -142,12 +149,26 @@ async function act(page: Page, label: string | null, manners: Manners): Promise<
     return;
   }
   if (label.startsWith('Approve step')) return approve(page, manners.passphrase);
+  if (label.startsWith('Try again') && manners.mend !== undefined) return changeValue(page, manners.mend);
   if (label.startsWith('Confirm')) await tickAll(page);
   if (label.startsWith('Decide')) await choose(page, manners.decide);
   if (label.startsWith('Mark as notified'))
     await type(page, page.locator('.ask .reached').getByRole('textbox'), 'Harbour office, Mira');
   await enterUntil(page, await movedOn(page));
 }
+
+async function changeValue(page: Page, value: string): Promise<void> {
+  const dialog = page.getByRole('dialog');
+  await pressUntil(page, 'c', dialog);
+  await tabTo(page, dialog.getByLabel(CHANGE.now));
+  await page.keyboard.press('Control+a');
+  await page.keyboard.type(value);
+  await type(page, dialog.getByLabel(CHANGE.reason.label), 'The other one was wrong');
+  await enterUntil(page, async () => !(await dialog.isVisible()));
+}
+
+/** As a person does the First drill. */
+export const FIRST_DRILL_MANNERS = { passphrase: 'light the north quay', decide: /Tonight/u, mend: 'backup' };
 
 async function tickAll(page: Page): Promise<void> {
   const boxes = page.locator('.ask input[type=checkbox]');
@@ -180,6 +201,11 @@ async function type(page: Page, field: Locator, text: string): Promise<void> {
 }
 
 async function approve(page: Page, passphrase: string): Promise<void> {
+  const inPlace = page.locator('.now-step input[type=password]');
+  if (await page.locator('.line-list').isVisible()) {
+    await type(page, inPlace, passphrase);
+    return enterUntil(page, async () => !(await inPlace.isVisible()));
+  }
   const dialog = page.getByRole('alertdialog');
   await enterUntil(page, () => dialog.isVisible());
   const field = dialog.locator('input[type=password]');

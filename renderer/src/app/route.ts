@@ -27,6 +27,7 @@ export interface ScreenParams {
   kit: object;
   start: StartRequest & { from: Route }; // Esc leads back there
   run: { run: string };
+  closing: { id: string }; // of an outage
 }
 
 export type ScreenName = keyof ScreenParams;

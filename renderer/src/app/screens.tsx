@@ -167,6 +167,11 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
     component: lazyScreen(async () => (await import('../screens/run/RunScreen.tsx')).RunScreen),
     sideBar: null,
   },
+  closing: {
+    title: SCREEN_TITLES.closing,
+    component: lazyScreen(async () => (await import('../screens/closing/ClosingScreen.tsx')).ClosingScreen),
+    sideBar: 'incident',
+  },
 };
 
 /** The screens that have an entry of their own, in its order. */

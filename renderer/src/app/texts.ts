@@ -34,6 +34,7 @@ export const SCREEN_TITLES = {
   people: 'People',
   kit: 'Kit',
   run: 'Run',
+  closing: 'Close the outage',
 };
 
 /** The side bar, and what the numbers in it mean. */

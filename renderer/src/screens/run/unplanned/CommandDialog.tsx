@@ -6,7 +6,7 @@ import { Button } from '../../../components/Buttons.tsx';
 import { PassphraseField, SelectField, TextArea, usePassphrase } from '../../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
 import { Flag } from '../../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../../escape-invisible.ts';
+import { escapeInvisible, toPlainLines } from '../../../escape-invisible.ts';
 import type { RunSession } from '../use-run.ts';
 import { COMMAND } from './texts.ts';
 
@@ -93,7 +93,7 @@ function Transcript({ run, commands }: { run: RunSession; commands: readonly Com
             </div>
             <pre translate="no">
               <b className="semi">{escapeInvisible(text)}</b>
-              {output !== '' && `\n${escapeInvisible(output)}`}
+              {output !== '' && `\n${toPlainLines(output)}`}
             </pre>
             {kept !== null && <span className="s12 t2">{COMMAND.kept}</span>}
             {kept === null && output !== '' && state !== 'running' && (

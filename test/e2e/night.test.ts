@@ -1,0 +1,167 @@
+/** A live recovery in the window that does not follow its runbook, by keyboard. */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { CLOSING, OPEN_WORK } from '../../renderer/src/screens/closing/texts.ts';
+import { CLOCKS, NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
+import { CHANGE, COMMAND, READING, STATUS } from '../../renderer/src/screens/run/unplanned/texts.ts';
+import { COPIES, OUTAGE, PICKER, START } from '../../renderer/src/screens/start/texts.ts';
+import { ROOT } from '../../scripts/places.mjs';
+import { enterUntil, goAnywhere, pressUntil, primaryLabel, tabTo } from '../support/drive-console.ts';
+import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
+import { enginePids } from '../support/engine-processes.ts';
+import { choose, press, write } from '../support/fill-in.ts';
+import { expectAccessible, takePictures } from '../support/look.ts';
+import { type Night, NINA, prepareNight, ROLE_PASSWORD } from '../support/night.ts';
+import { filesWith, wholePage } from '../support/secret-traces.ts';
+import { submitStart } from '../support/start-run.ts';
+import { TEXTS } from '../support/texts.ts';
+
+const pictures = join(ROOT, 'screenshots', 'night');
+
+async function look(opened: LaunchedConsole, name: string): Promise<void> {
+  await takePictures(opened, pictures, name);
+  await expectAccessible(opened.page, name, { iframes: false });
+}
+
+const enterUntilLabel = ({ page }: LaunchedConsole, label: string): Promise<void> =>
+  enterUntil(page, async () => (await primaryLabel(page)) === label);
+
+async function sendDialog({ page }: LaunchedConsole): Promise<void> {
+  await enterUntil(page, async () => !(await page.getByRole('dialog').isVisible()));
+}
+
+async function startFromProvenCopy(opened: LaunchedConsole): Promise<void> {
+  const { page } = opened;
+  await page.getByRole('navigation', { name: 'Main' }).waitFor();
+  await goAnywhere(page, 'Start recovery');
+  await page.getByLabel(PICKER.search).waitFor();
+  await enterUntil(page, () => page.getByLabel(START.happened.label).isVisible());
+  await press(page, page.getByRole('button', { name: OUTAGE.ago(600) }));
+  await write(page, page.getByLabel(START.happened.label), 'The disk died');
+  await page.locator('.copies .radio.on', { hasText: /loses 6 h 5\d min\s*Proven/u }).waitFor();
+  await page.locator('.place-tests .c-red').waitFor(); // the operator goes on all the same
+  await look(opened, 'start');
+  await press(page, page.getByRole('button', { name: COPIES.prove }));
+  await page.locator('.copies .radio:not(.on)', { hasText: 'Failed its proof' }).waitFor({ timeout: 60_000 });
+  await write(page, page.getByLabel(TEXTS.passphrase), NINA.passphrase);
+  await submitStart(page);
+}
+
+async function mendPort(opened: LaunchedConsole, night: Night): Promise<void> {
+  const { page } = opened;
+  const dialog = page.getByRole('dialog');
+  await enterUntilLabel(opened, NEXT_ACTION.tryAgain);
+  await page.locator('.clocks').getByText(CLOCKS.notKnown).waitFor();
+  await look(opened, 'failed');
+  await press(page, page.locator('.ways-on').getByRole('button', { name: /port/iu }));
+  await write(page, dialog.getByLabel(CHANGE.now), night.port);
+  await write(page, dialog.getByLabel(CHANGE.reason.label), 'The spare server has another port');
+  await dialog.getByText('It answers and lets you in').waitFor();
+  await look(opened, 'change');
+  await sendDialog(opened);
+  await enterUntil(page, () => page.locator('.step-head', { hasText: /Fill the cache\s*Running/u }).isVisible());
+}
+
+async function resume(opened: LaunchedConsole): Promise<void> {
+  const { page } = opened;
+  const dialog = page.getByRole('dialog');
+  await enterUntil(page, () => dialog.getByLabel(TEXTS.passphrase).isVisible());
+  await write(page, dialog.getByLabel(TEXTS.passphrase), NINA.passphrase);
+  await sendDialog(opened);
+  await page.getByText('Its check passes: The cache is there').waitFor();
+  await enterUntil(page, () => dialog.isVisible());
+  await look(opened, 'looked');
+  await sendDialog(opened);
+  await enterUntilLabel(opened, NEXT_ACTION.tryAgain);
+}
+
+async function tellBossAndAddRole(opened: LaunchedConsole): Promise<void> {
+  const { page } = opened;
+  const dialog = page.getByRole('dialog');
+  await pressUntil(page, 'u', dialog);
+  await write(page, dialog.getByLabel(STATUS.back.label), '20');
+  await write(page, dialog.getByLabel(STATUS.whom.label), 'Aylin, by phone');
+  expect(await dialog.getByLabel(STATUS.text.label).inputValue()).toMatch(
+    /The disk died.*I expect it back.*6 h 5\d min/u,
+  );
+  await look(opened, 'status');
+  await sendDialog(opened);
+  await pressUntil(page, 'b', page.getByLabel(READING.region));
+  await look(opened, 'runbook');
+  await page.keyboard.press('Escape');
+  await dialog.waitFor({ state: 'detached' });
+  await pressUntil(page, 'x', dialog);
+  await write(page, dialog.locator('textarea'), "CREATE ROLE shop_web LOGIN PASSWORD '$PASSWORD'");
+  await write(page, dialog.getByLabel(COMMAND.password, { exact: true }), ROLE_PASSWORD);
+  await enterUntil(page, () => dialog.getByText('Ended without error').isVisible());
+  await write(page, dialog.locator('textarea'), 'GRANT SELECT ON orders TO shop_web');
+  await enterUntil(page, async () => (await dialog.getByText('Ended without error').count()) === 2);
+  await look(opened, 'command');
+  expect(await wholePage(page)).not.toContain(ROLE_PASSWORD);
+  await page.keyboard.press('Escape');
+  await dialog.waitFor({ state: 'detached' });
+  await enterUntilLabel(opened, NEXT_ACTION.closeOutage);
+  await look(opened, 'end');
+}
+
+async function closeOutage(opened: LaunchedConsole): Promise<void> {
+  const { page } = opened;
+  await enterUntil(page, () => page.getByRole('heading', { name: CLOSING.title }).isVisible());
+  await choose(page, page.getByRole('group', { name: CLOSING.works('shop') }), 'Yes');
+  await write(page, page.getByLabel(CLOSING.note), 'I placed an order');
+  await press(page, page.getByRole('button', { name: OPEN_WORK.add }));
+  await write(page, page.getByLabel(OPEN_WORK.what(1)), 'Point the backups at the new server');
+  for (const offer of await page.getByRole('checkbox').all()) {
+    await tabTo(page, offer);
+    await page.keyboard.press('Space');
+  }
+  await write(page, page.getByLabel(CLOSING.passphrase), NINA.passphrase);
+  await look(opened, 'closing');
+  await enterUntil(page, () => page.getByRole('heading', { name: CLOSING.closed }).isVisible());
+  await enterUntil(page, () => page.locator('iframe.sheet').isVisible());
+  const report = page.frameLocator('iframe.sheet');
+  for (const answer of [
+    /Shop was down for 1\d min\. It works again/u,
+    /^6 h 5\d min/u,
+    /Point the backups at the new server \(Nina/u,
+  ])
+    await report.getByText(answer).first().waitFor();
+  await look(opened, 'report');
+}
+
+it(
+  'ends without an abort although the newest copy is cut off, the port is wrong, a role is missing and the window is killed',
+  { timeout: 400_000 },
+  async () => {
+    mkdirSync(pictures, { recursive: true });
+    const night = await prepareNight();
+    const dataDir = night.cli.data;
+    let opened = await launchConsole({ dataDir });
+    onTestFinished(() => opened.close());
+    try {
+      await startFromProvenCopy(opened);
+      await mendPort(opened, night);
+      await night.slowStepBegun();
+      for (const pid of [opened.app.process().pid, ...enginePids(dataDir)])
+        if (pid !== undefined) process.kill(pid, 'SIGKILL');
+      await night.finishSlowStep();
+
+      opened = await launchConsole({ dataDir });
+      await resume(opened);
+      await tellBossAndAddRole(opened);
+      await closeOutage(opened);
+    } catch (thrown) {
+      await opened.page.screenshot({ path: join(pictures, 'failure.png') });
+      throw thrown;
+    }
+
+    expect(filesWith(dataDir, ROLE_PASSWORD)).toEqual([]);
+    const { data, approval, outage } = await night.report();
+    expect(data.backups).toMatchObject([{ id: night.copies.proven }]);
+    expect(outage).toMatchObject({ systems: [{ state: 'back' }], attempts: [{ interruptions: 1, aborted: null }] });
+    expect(approval.signatures).toHaveLength(1);
+    expect(night.read('shop/system.yaml')).toContain(`port: ${night.port},`);
+    expect(opened.complaints).toEqual([]);
+  },
+);
