@@ -1,12 +1,13 @@
 /** What follows when a person changes a value of a run. Pure. */
+import { isDeepStrictEqual } from 'node:util';
 import { accept, type CommandDecision, reject } from '../../../../contract/run/command-decision.ts';
-import type { RunEventBody } from '../../../../contract/run/events.ts';
+import type { RunEventBody, RunEventOf } from '../../../../contract/run/events.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
 import { hasLines } from '../../../../contract/run/line-pace.ts';
 import { approvalRequirement, approvers, type RunState, type StepState } from '../../../../contract/run/state.ts';
 import { valuesForCall } from './passed-values.ts';
 import { labelOf, presentValue, type RunValue, whyUnchangeable } from './run-values.ts';
-import type { TemplateVariables } from './template-variables.ts';
+import { evaluateCondition, type TemplateVariables } from './template-variables.ts';
 
 export interface ValueChangeOrder {
   value: RunValue;
@@ -34,13 +35,24 @@ export function changeValue(
   const stranger = repeat.find((path) => !repeated.some(({ plan }) => plan.path === path));
   if (stranger !== undefined)
     return reject(`Step ${stranger} cannot be repeated: it has not succeeded with this value.`);
+  const passed = passOn(runState, value, now, namesIn);
+  const changed = new Map([
+    [value.scope, { [value.name]: now }],
+    ...passed.map(({ call, params }) => [call, params] as const),
+  ]);
+  const decided = users.find((one) => isSettled(one) && wouldGoOtherWay(runState, one, changed.get(one.plan.scope)));
+  if (decided !== undefined)
+    return reject(
+      `${value.path} cannot be changed so. It has decided whether step ${decided.plan.number} runs, and that step is over.`,
+      'Abort this run and start another one with that value. It belongs to the same outage.',
+    );
   const again = `Done again, because ${value.path} was changed`;
   return accept(
     {
       type: 'value.changed',
       data: { name: value.path, label: labelOf(value).slice(0, 200), was, now, step, by, reason },
     },
-    ...passOn(runState, value, now, namesIn),
+    ...passed.map((data): RunEventBody => ({ type: 'value.passed', data })),
     ...repeated.map(({ plan }): RunEventBody => ({ type: 'step.repeated', data: { step: plan.path, reason: again } })),
     ...users
       .filter((one) => repeated.includes(one) || (!isSettled(one) && one.state !== 'running'))
@@ -51,15 +63,20 @@ export function changeValue(
   );
 }
 
+/** Of two ways that exclude each other, a run must not take both, or none. */
+function wouldGoOtherWay(runState: RunState, step: StepState, changed: Readonly<Record<string, string>> = {}): boolean {
+  return !isDeepStrictEqual(evaluateCondition(runState, step), evaluateCondition(runState, step, changed));
+}
+
 /** Calls that have begun, from the outermost in. */
 function passOn(
   runState: RunState,
   { scope, name, reach }: RunValue,
   now: string,
   namesIn: (scope: string) => TemplateVariables,
-): RunEventBody[] {
+): RunEventOf<'value.passed'>['data'][] {
   const changed = new Map([[scope, { [name]: now }]]);
-  return runState.order.flatMap((call): RunEventBody[] => {
+  return runState.order.flatMap((call) => {
     const { path, scope: outer } = call.plan;
     const reached = reach.get(path);
     if (call.called === null || reached === undefined || reached.size === 0 || path === scope) return [];
@@ -67,7 +84,7 @@ function passOn(
     const all = valuesForCall(runState, call, { ...names, values: { ...names.values, ...changed.get(outer) } });
     const params = Object.fromEntries(Object.entries(all).filter(([inner]) => reached.has(inner)));
     changed.set(path, params);
-    return [{ type: 'value.passed', data: { call: path, params } }];
+    return [{ call: path, params }];
   });
 }
 
