@@ -2,10 +2,10 @@
 import { z } from 'zod';
 import { DrillKind, Mode } from './vocabulary.ts';
 
-/** The runbook to learn on, and the data folder of its own. */
 /** A person who does the First drill starts it with this wrong value, and learns to change one. */
 export const FIRST_DRILL_MISTAKE = { backup_folder: 'old-disk' } as const;
 
+/** The runbook to learn on, and the data folder of its own. */
 export const FIRST_DRILL_ID = 'first-drill';
 
 /** What the calendar says, in the window, the terminal and the calendar file, of a drill that no rehearsal can count as. */

@@ -77,7 +77,7 @@ export function summariseOutage(
         closing,
       ),
     ),
-    attempts: ordered.map(toAttempt),
+    attempts: ordered.map((run) => toAttempt(run, since)),
     closing,
   };
 }
@@ -128,14 +128,14 @@ function summariseSystem(
   };
 }
 
-function toAttempt(run: RunView): Attempt {
+function toAttempt(run: RunView, since: string): Attempt {
   const halted = new Set(run.spans.filter(({ what }) => what === 'halted').map(({ step }) => step));
   return {
     run: run.id,
     system: run.system,
     title: run.title,
     state: run.state,
-    begun_at: run.begun_at ?? '',
+    begun_at: run.begun_at ?? since,
     finished_at: run.finished_at,
     operators: [
       ...new Set([...run.handovers.map(({ from }) => from), ...(run.operator === null ? [] : [run.operator.name])]),

@@ -1,9 +1,11 @@
 /** Proofs, a saved runbook, a timer, signed pages and the index of a release still work. `record-proofs.ts` wrote them. */
 import { execFileSync, spawnSync } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
+import { Report } from '../../electron/contract/report.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { callCommand } from '../support/call-command.ts';
 import { backUpTill, INSTALLED, PROOF_VIEWS, PROOFS_ENV, PROOFS_HOME } from './proofs-home.ts';
@@ -60,6 +62,26 @@ describe.each(RELEASES)('proofs of release %s', (release) => {
   it('its saved runbook is rehearsed, and the record verifies afterwards', async () => {
     expect((await call('run', 'till-restore', '--mode', 'rehearsal', '--by', 'Mara Lind')).status).toBe(0);
     expect((await call('record', 'verify')).status).toBe(0);
+  });
+
+  it('the report of a live run of its saved runbook describes the copy that was restored, and the data lost', async () => {
+    const older = inHome('backups/till-2026-12-25T0933Z.sqlite');
+    const enrolled = await callCommand(
+      { env: { ...PROOFS_ENV, KIM: 'kim opens the till' }, cwd: PROOFS_HOME },
+      ...['people', 'enroll', 'Kim Lee', '--role', 'operator', '--passphrase-env', 'KIM'],
+    );
+    expect(enrolled.status, enrolled.stderr).toBe(0);
+    const run = await call(
+      ...['run', 'till-restore', '--mode', 'live', '--operator', 'Kim Lee', '--outage-at', '2026-12-26T09:33:00Z'],
+      ...['--param', `backup=${older}`, '--param', `folder=${inHome('till-restored')}`],
+      ...['--proceed-not-ready', 'The newest copy is of no use', '--acknowledge-unsigned', 'A draft'],
+    );
+    expect(run.status, run.stderr).toBe(0);
+    await call('report', 'last', '--format', 'json', '-o', 'night.json');
+    const { data, outage } = Report.parse(JSON.parse(readFileSync(inHome('night.json'), 'utf8')));
+    const sha256 = hash('sha256', readFileSync(older));
+    expect(data.backups).toMatchObject([{ location: older, sha256, restored_by: 2 }]);
+    expect(outage?.systems).toMatchObject([{ lost_s: 86_400, is_by_copy: true }]);
   });
 
   it('its timer can be removed', async () => {

@@ -14,7 +14,8 @@ export const NINA = { name: 'Nina Vogt', passphrase: 'nina opens the shop' };
 export const ROLE_PASSWORD = "the web's own password";
 const HOUR_MS = 3_600_000;
 
-const RUNBOOK = `---
+/** Its files are not named from the folder of the runbook: the signature would cover the cache. */
+const runbookIn = (folder: string): string => `---
 blackstart: 1
 id: shop-restore
 title: Restore the shop
@@ -38,8 +39,8 @@ id: cache
 kind: run
 budget: 1m
 modes: { rehearsal: skip }
-run: ['{{runbook_dir}}/../fill-cache']
-verify: [{ title: The cache is there, file: '{{runbook_dir}}/../cache', exists: true }]
+run: ['${folder}/fill-cache']
+verify: [{ title: The cache is there, file: '${folder}/cache', exists: true }]
 \`\`\`
 
 ### Does the shop work?
@@ -99,7 +100,7 @@ places:
 works: { run: [psql, -XAt, --username=shop_web, -c, SELECT count(*) FROM orders], on: db, expect: { min: 2000 }, within: 1s }
 `,
   );
-  cli.write('shop/shop-restore.runbook.md', RUNBOOK);
+  cli.write('shop/shop-restore.runbook.md', runbookIn(cli.folder));
   const slow = `#!/bin/sh\ncd ${cli.folder}; touch begun; until [ -e go-on ]; do sleep 0.1; done; touch cache\n`;
   writeFileSync(at('fill-cache'), slow, { mode: 0o755 });
   onTestFinished(() => void (existsSync(cli.folder) && writeFileSync(at('go-on'), '')));

@@ -117,7 +117,11 @@ describe('what participants are shown', () => {
     );
     expect(sent).toEqual([{ events: [view] }]);
     for (const listener of heard)
-      listener({ id: 1, method: 'run.command', params: { run: 'r', command: { do: 'abort', reason: 'x' } } });
+      for (const command of [
+        { do: 'abort', reason: 'x' },
+        { do: 'command', target: 'laptop', text: 'true', step: null },
+      ])
+        listener({ id: 1, method: 'run.command', params: { run: 'r', command } });
     expect(sent).toHaveLength(1);
     const next = new Promise<void>((resolve) => waiters.push(resolve));
     tell({ event: 'run.changed', run: 'other' });

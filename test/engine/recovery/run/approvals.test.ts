@@ -349,7 +349,7 @@ describe('a live run of a runbook that wants so many people in a role', () => {
       hint: expect.stringContaining('--proceed-not-ready'),
     });
     expect(lab.runs.ids()).toEqual([]);
-    expect(lab.runs.prepare({ ...live, id })).toMatchObject({
+    expect(await lab.runs.prepare({ ...live, id })).toMatchObject({
       short_of: [{ role: 'dba', wanted: 3, enrolled: 2 }],
       needs: ['operator', 'outage', 'not-ready'],
     });

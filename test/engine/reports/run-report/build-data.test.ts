@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { backupRows, foundBackups } from '../../../../electron/engine/reports/run-report/build-data.ts';
 import { check } from '../../../support/full-report.ts';
+import { runView } from '../../../support/run-view.ts';
 
 const PGBACKREST = {
   path: '/kit/repo',
@@ -16,6 +17,7 @@ const PGBACKREST = {
 const rows = (evidence: Parameters<typeof check>[2]): ReturnType<typeof backupRows> =>
   backupRows(
     foundBackups([check('repo', 'backup', evidence, { checked_at: '2026-11-21T21:00:00.000Z' })], [], () => null),
+    runView(),
   );
 
 describe('the backups of a report', () => {

@@ -45,6 +45,8 @@ describe('the latest runs', () => {
         hasProvenBackup: false,
         dead: [],
         findings: [],
+        marks: [],
+        now: NOW,
       });
     };
     fc.assert(

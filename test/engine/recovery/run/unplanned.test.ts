@@ -1,0 +1,241 @@
+/** A live run that leaves its runbook: changed values, commands of the operator's own, and a second attempt. */
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { NOTHING_SAID } from '../../../../electron/contract/closing.ts';
+import type { RunCommand, RunView } from '../../../../electron/contract/run.ts';
+import type { Mode } from '../../../../electron/contract/vocabulary.ts';
+import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
+import { type DataFolder, openDataFolder } from '../../../../electron/engine/console/data-folder/open-data-folder.ts';
+import { closeOutage } from '../../../../electron/engine/console/tasks/close-outage.ts';
+import { incidentReportText } from '../../../../electron/engine/console/tasks/export-report.ts';
+import type { NewEvent } from '../../../../electron/engine/record/journal/journal.ts';
+import { verifyRecordInChild } from '../../../../electron/engine/record/verify/verify-in-child.ts';
+import { parseAnswers } from '../../../../electron/engine/recovery/run/manager/answers.ts';
+import { renderReport } from '../../../../electron/engine/reports/run-report/render-report.ts';
+import { step, writeBook } from '../../../support/run-lab.ts';
+import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+
+useCheapScryptStandIn();
+
+const OLGA = { person: 'olga-operator', passphrase: 'olga olga olga' };
+const VERA = { person: 'vera-vice', passphrase: 'vera vera vera' };
+const FRONT = `targets: { rto: 1h }
+roles: { vp: { approves: true } }
+params: { colour: { type: string, default: red }, careful: { type: bool, default: true } }`;
+const PAINT = "kind: run\nrun: [test, '{{colour}}', '=', green]\nrestores_service: true";
+const GATE = step('gate', 'kind: approve\nby: [vp]');
+const ASK = step('ask', 'kind: manual\nconfirm: Is it so?');
+const GREEN: RunCommand = {
+  do: 'change',
+  name: 'colour',
+  value: 'green',
+  reason: 'Red is out',
+  step: null,
+  repeat: [],
+};
+const TOUCH: RunCommand = { do: 'command', target: 'laptop', text: 'touch made; echo done', step: null };
+
+let folder = '';
+const opened: DataFolder[] = [];
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'bs-unplanned-'));
+});
+afterEach(async () => {
+  for (const data of opened.splice(0)) await data.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+async function laptop(body: string, name = 'first'): Promise<DataFolder> {
+  const at = join(folder, name);
+  mkdirSync(join(at, 'books'), { recursive: true });
+  writeBook(at, 'book', body, FRONT);
+  const data = openDataFolder({
+    dataDir: join(at, 'data'),
+    runbookDirs: [join(at, 'books')],
+    clock: systemClock(),
+    nodePath: process.execPath,
+    launcher: 'blackstart',
+    env: process.env,
+  });
+  opened.push(data);
+  await data.people.enroll({ name: 'Olga Operator', roles: ['operator'], passphrase: OLGA.passphrase });
+  await data.people.enroll({ name: 'Vera Vice', roles: ['operator', 'vp'], passphrase: VERA.passphrase });
+  return data;
+}
+
+interface Going {
+  id: string;
+  view(): RunView;
+  /** Resolves when the run needs somebody again. */
+  send(command: RunCommand): Promise<RunView>;
+  approve(step: string): Promise<RunView>;
+}
+
+async function follow({ runs }: DataFolder, id: string): Promise<Going> {
+  const send = async (command: RunCommand): Promise<RunView> => {
+    await runs.executeCommand(id, command);
+    await runs.live(id)?.commands.ended();
+    await runs.live(id)?.whenIdle();
+    return runs.view(id);
+  };
+  await runs.live(id)?.whenIdle();
+  return { id, view: () => runs.view(id), send, approve: (step) => send({ do: 'approve', step, ...VERA }) };
+}
+
+async function begin(data: DataFolder, mode: Mode = 'live'): Promise<Going> {
+  const reasons = { acknowledge_unsigned: 'A test', proceed_not_ready: 'A test' };
+  const request = { id: 'book', mode, params: {}, operator: OLGA.person, ...reasons };
+  return follow(data, (await data.runs.start(request, 'auto')).id);
+}
+
+const problemsOf = async ({ dataDir }: DataFolder): Promise<string[]> =>
+  (await verifyRecordInChild(dataDir, { anchors: [] }, process.execPath)).problems.map(({ kind }) => kind);
+
+describe('a changed value', () => {
+  it.each([
+    ['of its step', step('paint', `${PAINT}\napprove: { by: [vp] }`), 'paint'],
+    ['of a step before', GATE + step('paint', PAINT), 'gate'],
+  ])('needs the approval %s again', async (_, body, approved) => {
+    const data = await laptop(body);
+    const run = await begin(data);
+    expect((await run.approve(approved)).steps.at(-1)?.state).toBe('failed');
+    const asked = await run.send({ ...GREEN, step: 'paint' });
+    expect(asked.steps.at(-1)).toMatchObject({ waiting_for: 'approval', commands: [['test', 'green', '=', 'green']] });
+    await expect(run.send({ do: 'done', step: 'paint', reason: 'By hand' })).rejects.toThrow('needs an approval');
+    expect((await run.approve('paint')).state).toBe('succeeded');
+    expect(await problemsOf(data)).toEqual([]);
+  });
+
+  it('is refused where it decides whether an approval is asked for', async () => {
+    const run = await begin(
+      await laptop(step('gate', 'kind: approve\nby: [vp]\nwhen: careful') + step('paint', PAINT)),
+    );
+    await expect(run.send({ ...GREEN, name: 'careful', value: 'false' })).rejects.toThrow(
+      'It decides whether step 1 asks for an approval',
+    );
+    await expect(run.send({ ...GREEN, name: 'color' })).rejects.toMatchObject({ hint: 'Did you mean colour?' });
+    expect(run.view()).toMatchObject({ changed_values: [], steps: [{ waiting_for: 'approval' }, {}] });
+  });
+
+  it('is refused where it would have sent the run another way', async () => {
+    const way = (id: string, when: string): string => step(id, `kind: run\nrun: ["true"]\nwhen: ${when}`);
+    const run = await begin(await laptop(way('blue', 'colour == "blue"') + ASK + way('other', 'colour != "blue"')));
+    await expect(run.send({ ...GREEN, value: 'blue' })).rejects.toThrow('It has decided whether step 1 runs');
+    expect((await run.send(GREEN)).changed_values).toHaveLength(1);
+  });
+
+  it('holds after a handover and after a takeover, like the commands that were run', async () => {
+    const body = ASK + step('paint', PAINT);
+    const first = await laptop(body);
+    const run = await begin(first);
+    await run.send(GREEN);
+    await run.send(TOUCH);
+    await run.send({
+      do: 'handover',
+      outgoing: OLGA,
+      incoming: VERA,
+      done: 'Little',
+      running: 'Nothing',
+      worries: 'None',
+    });
+    await run.send(TOUCH);
+    const bundle = join(folder, 'run.zip');
+    await first.record.exportRun(run.id, bundle);
+
+    const second = await laptop(body, 'second');
+    await second.imported.add(bundle);
+    const taking = { operator: OLGA.person, reason: 'It smokes', accept_unknown_laptop: 'I know it' };
+    const there = await follow(second, (await second.imported.takeOver(run.id, { ...taking, pace: 'auto' })).id);
+    for (const one of [run, there])
+      expect(await one.send({ do: 'confirm', step: 'ask', checklist: [], evidence: [] })).toMatchObject({
+        state: 'succeeded',
+        changed_values: [{ name: 'colour', was: 'red', now: 'green', by: 'Olga Operator' }],
+        commands: [{ by: 'Olga Operator' }, { by: 'Vera Vice' }],
+      });
+    expect(await Promise.all([first, second].map(problemsOf))).toEqual([[], []]);
+  });
+});
+
+describe('an unplanned command', () => {
+  it('is refused in a rehearsal, from an answers file, and for everybody but the operator', async () => {
+    const data = await laptop(ASK);
+    await expect((await begin(data, 'rehearsal')).send(TOUCH)).rejects.toThrow('Only a live run');
+    const { id } = await begin(data);
+    for (const actor of ['unattended', VERA.person])
+      await expect(data.runs.executeCommand(id, TOUCH, { actor: { id: actor, name: actor } })).rejects.toThrow(
+        'Only the operator',
+      );
+    const answers = (verb: string) => () => parseAnswers(`failures: { ask: [{ do: ${verb}, reason: x, by: y }] }`, 'a');
+    expect(answers('retry')).not.toThrow();
+    expect(answers('command')).toThrow();
+    expect([...data.journal.events({ types: ['command.started'] })]).toEqual([]);
+    expect(readdirSync(folder, { recursive: true }).join()).not.toContain('/made');
+  });
+
+  it('is marked in the report if an approval was open', async () => {
+    const data = await laptop(GATE + ASK);
+    const run = await begin(data);
+    await run.send(TOUCH);
+    await run.approve('gate');
+    const { commands } = await run.send(TOUCH);
+    expect(commands).toMatchObject([
+      { state: 'succeeded', output: 'done\n', open_approvals: ['gate'] },
+      { open_approvals: [] },
+    ]);
+    const text = renderReport(data.reports.ofRun(run.id), 'md');
+    expect(text).toContain('1 of these ran while an approval was open.');
+    expect(text.match(/it ran while the approval of gate was open/gu)).toHaveLength(1);
+  });
+});
+
+it('the verifier names entries that break the rules for commands and approvals', async () => {
+  const data = await laptop(step('paint', `${PAINT}\napprove: { by: [vp] }`));
+  const run = await begin(data);
+  await run.approve('paint');
+  await run.send(TOUCH);
+  await run.send({ do: 'keep-output', number: 1 });
+  await run.send({ ...GREEN, step: 'paint' });
+  expect(await problemsOf(data)).toEqual([]);
+  const again = (type: string): NewEvent => {
+    const [{ actor, data: said } = expect.fail(`no ${type}`)] = data.journal.events({ run: run.id, types: [type] });
+    return { type, actor, run: run.id, data: said };
+  };
+  const kept = again('command.kept');
+  const { sha256, size } = data.journal.blobs.put(Buffer.from('something else'));
+  data.journal.appendAll([
+    again('command.ended'),
+    { ...kept, data: { ...kept.data, output: { sha256, size } } },
+    { ...again('command.started'), actor: `person/${VERA.person}` },
+    again('step.intent'),
+  ]);
+  expect(await problemsOf(data)).toEqual([
+    ...Array.from({ length: 3 }, () => 'command.unfounded'),
+    'approval.outdated',
+  ]);
+});
+
+it('a second attempt joins the outage, keeps its time, and stands in its one report', async () => {
+  const data = await laptop(step('paint', PAINT));
+  const request = { id: 'book', mode: 'live', operator: OLGA.person, acknowledge_unsigned: 'A test' } as const;
+  const attempt = async (colour: string, outage_at: string): Promise<Going> => {
+    const live = await data.runs.start(
+      { ...request, proceed_not_ready: 'A test', params: { colour }, outage_at },
+      'step',
+    );
+    const run = await follow(data, live.id);
+    await run.send({ do: 'start', step: 'paint' });
+    return run;
+  };
+  const first = await attempt('red', '90 min ago');
+  await first.send({ do: 'abort', reason: 'The wrong colour' });
+  const second = await attempt('green', '1 min ago');
+  const { id } = first.view().incident ?? expect.fail('no outage');
+  expect(second.view()).toMatchObject({ incident: { id }, outage_at: first.view().outage_at, rto: { met: false } });
+  await closeOutage(data, { id, by: OLGA.person, answers: { ...NOTHING_SAID, works: { test: 'yes' } } });
+  const page = incidentReportText(data, id, 'html');
+  expect(page).toContain('Test was down for 1 h 30 min. It works again.');
+  expect(page).toMatch(/This attempt was stopped at [\d :-]+: The wrong colour\.[^]*Olga Operator started again/u);
+  expect(data.incidents.list()).toMatchObject([{ id, state: 'closed' }]);
+});
