@@ -24,6 +24,7 @@ import { TEXTS } from '../support/texts.ts';
 import { press, write } from '../support/fill-in.ts';
 import { CLOCKS } from '../../renderer/src/screens/run/texts.ts';
 import { answerStart, showExamples, submitStart } from '../support/start-run.ts';
+import { goTo, goToChecks } from '../support/go-to.ts';
 
 const missing = missingForLab();
 if (missing.length > 0)
@@ -84,11 +85,6 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     await expect.poll(() => field.locator('option:checked').textContent()).toContain(words);
   }
 
-  async function goThrough(name: string): Promise<void> {
-    await tabTo(page, page.getByRole('navigation', { name: 'Main' }).getByRole('button', { name }));
-    await page.keyboard.press('Enter');
-  }
-
   /** Writes the lab's values into the form that asks for them. */
   async function fillValues(form: Locator): Promise<void> {
     for (const [name, value] of Object.entries(values)) {
@@ -102,7 +98,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
   }
 
   it('leads from a runbook to one of its parts, which has fewer steps', async () => {
-    await goThrough('Runbooks');
+    await goTo(page, 'Runbooks');
     await press(page, page.getByRole('main').getByRole('button', { name: /Kravn/u }).first());
     const parts = page.getByRole('navigation', { name: RUNBOOK.parts });
     const steps = page.getByRole('navigation', { name: RUNBOOK.steps }).getByRole('button');
@@ -115,7 +111,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
   });
 
   it('is read first, with everything that the kit must hold', async () => {
-    await goThrough('Runbooks');
+    await goTo(page, 'Runbooks');
     await tabTo(page, page.getByRole('button', { name: 'Rebuild Ampora after total loss', exact: true }));
     await page.keyboard.press('Enter');
     await page.getByRole('heading', { level: 3, name: 'Tear the sandbox down' }).waitFor();
@@ -123,8 +119,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
   });
 
   it('finds readiness with the values of this laptop and a key that is typed', async () => {
-    await goThrough('Readiness');
-    await choose(page.getByLabel('Runbook', { exact: true }), 'Rebuild Ampora');
+    await goToChecks(page, 'Rebuild Ampora after total loss');
     await page.getByRole('heading', { level: 1, name: 'Ampora' }).waitFor();
     await tabTo(page, page.getByRole('button', { name: READINESS.changeValues }));
     await page.keyboard.press('Enter');

@@ -14,6 +14,7 @@ import { CONTACT, NOTIFY } from '../../renderer/src/screens/run/comms/texts.ts';
 import { ABORT, HANDOVER } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { startRun } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
+import { goTo } from '../support/go-to.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-comms-'));
 const pictures = join(ROOT, 'screenshots', 'comms');
@@ -44,9 +45,6 @@ async function look(name: string, accessible = true): Promise<void> {
   await takePictures(opened, pictures, name);
   if (accessible) await expectAccessible(page, name);
 }
-async function go(name: string): Promise<void> {
-  await press(page, page.getByRole('navigation', { name: 'Main' }).getByRole('button', { name, exact: true }));
-}
 const runbook = 'Bring the harbour back and tell everybody';
 const side = (): Locator => page.getByRole('region', { name: 'Notifications' });
 const row = (title: string): Locator => side().locator('li', { hasText: title });
@@ -68,7 +66,7 @@ async function status(words: RegExp): Promise<void> {
 
 describe('before the day', () => {
   it('shows whom the runbooks would tell, and who has to be verified again; prints the call tree', async () => {
-    await go('People');
+    await goTo(page, 'People');
     for (const person of [JONAS, RUTH]) await enrol(page, person);
     const contacts = page.getByRole('region', { name: 'Contacts' });
     await contacts.getByText('vp@harbour.example').waitFor();
@@ -225,7 +223,7 @@ describe('a run', () => {
 
 describe('a tabletop', () => {
   it('tells nobody outside the room: its clock sets the cadence, the words are marked, no number is shown', async () => {
-    await goAnywhere(page, 'Home');
+    await goAnywhere(page, 'Systems');
     await startRun(page, { runbook, mode: 'tabletop' });
     expect(await row('Partners and clients').innerText()).toContain('nothing due');
     await expect.poll(() => primaryLabel(page)).toMatch(/^Start the exercise/u);

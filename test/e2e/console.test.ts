@@ -10,7 +10,10 @@ import { DRILLS } from '../../renderer/src/screens/drills/texts.ts';
 import { ACTION_ITEMS } from '../../renderer/src/screens/findings/texts.ts';
 import { BOARD } from '../../renderer/src/screens/kit/texts.ts';
 import { PEOPLE } from '../../renderer/src/screens/people/texts.ts';
-import { READINESS } from '../../renderer/src/screens/readiness/texts.ts';
+import { ESCROW_HEAD } from '../../renderer/src/screens/escrow/texts.ts';
+import { KEYS } from '../../renderer/src/screens/record/texts.ts';
+import { REPORTS } from '../../renderer/src/screens/reports/texts.ts';
+import { goTo } from '../support/go-to.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-console-'));
 let opened: LaunchedConsole;
@@ -30,14 +33,16 @@ it('opens on an empty data folder and offers the First drill', async () => {
 });
 
 it.each([
-  ['Readiness', READINESS.noRunbook],
-  ['Drills', DRILLS.nonePlanned.title],
+  ['Exercises', DRILLS.nonePlanned.title],
+  ['Keys', ESCROW_HEAD.noKey],
+  ['Reports', REPORTS.count(0, 0)],
+  ['This laptop', KEYS.signingKey],
   ['Action items', ACTION_ITEMS.noneOpen.title],
   ['People', PEOPLE.enrolled(0)],
   ['Kit', BOARD.subtitle],
 ])('keeps the examples out of %s', async (name, onceLoaded) => {
   const { page } = opened;
-  await page.getByRole('navigation', { name: 'Main' }).getByRole('button', { name, exact: true }).click();
+  await goTo(page, name);
   await page.locator('main', { hasText: onceLoaded }).waitFor();
   await expectAccessible(page, name);
   await takePictures(opened, join(ROOT, 'screenshots'), `first-start-${name.toLowerCase().replace(' ', '-')}`);

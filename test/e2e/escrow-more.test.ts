@@ -165,7 +165,7 @@ beforeAll(async () => {
   opened = await launchConsole({ dataDir: data });
   page = opened.page;
   await page.locator('.bar').waitFor();
-  await tabTo(page, page.getByRole('navigation', { name: 'Main' }).getByRole('button', { name: /^Escrow/u }));
+  await tabTo(page, page.getByRole('navigation', { name: 'Main' }).getByRole('button', { name: /^Keys/u }));
   await page.keyboard.press('Enter');
 });
 afterEach(async ({ task }) => {

@@ -197,7 +197,7 @@ async function sealAgain(number: number): Promise<void> {
 
 describe('escrow in the window', () => {
   it('shows which backups the escrowed keys open, and the rotation that nobody announced', async () => {
-    await tabTo(page, page.getByRole('navigation', { name: 'Main' }).getByRole('button', { name: /^Escrow/u }));
+    await tabTo(page, page.getByRole('navigation', { name: 'Main' }).getByRole('button', { name: /^Keys/u }));
     await page.keyboard.press('Enter');
     const matrix = page.getByRole('region', { name: COVERAGE.title });
     await matrix

@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
 import { blackstart, RunAnswer } from '../integration/command-line.ts';
 import { wikiRunbook, wikiStep } from '../support/command-folder.ts';
-import { enterUntil, goAnywhere, tabTo } from '../support/drive-console.ts';
+import { enterUntil, tabTo } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { pick, press, write } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
@@ -15,6 +15,8 @@ import { startS3StandIn, type S3StandIn } from '../support/s3-stand-in.ts';
 import { TEXTS } from '../support/texts.ts';
 import { ITEM_FORM, LONG_TEXTS } from '../../renderer/src/screens/findings/texts.ts';
 import { COPIES, COPY } from '../../renderer/src/screens/record/texts.ts';
+import { NAVIGATION } from '../../renderer/src/app/texts.ts';
+import { goTo, goToChecks } from '../support/go-to.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-findings-'));
 const pictures = join(ROOT, 'screenshots', 'findings');
@@ -74,13 +76,12 @@ async function look(name: string, iframes = true): Promise<void> {
   await takePictures(opened, pictures, name);
   await expectAccessible(page, name, { iframes });
 }
-const go = (place: string): Promise<void> => goAnywhere(page, place);
 const sends = (): Promise<void> => enterUntil(page, async () => !(await dialog.isVisible()));
 const day = (from: number): string => new Date(Date.now() + from * DAY).toISOString().slice(0, 10);
 
 describe('the end of a run', () => {
   it('asks for the hot wash while it is fresh', async () => {
-    await go('Record');
+    await goTo(page, 'Reports');
     await press(page, page.getByRole('button', { name: 'Bring the wiki back', exact: true }).last()); // the older of the two
     await page.getByRole('button', { name: /^Record debrief/u }).waitFor();
     await look('run-end');
@@ -126,12 +127,11 @@ describe('the end of a run', () => {
 });
 
 describe('a finding', () => {
-  it('stands on Home and at the readiness of its runbook, where it warns and does not block', async () => {
-    await go('Home');
-    await page.getByText('12 days overdue').waitFor();
+  it('is counted in the side bar and stands with the checks of its runbook, where it warns and does not block', async () => {
+    await goTo(page, 'Systems');
+    await page.locator('.rail').getByTitle(NAVIGATION.overdueItems(1)).waitFor();
     await look('home');
-    await go('Readiness');
-    await page.getByLabel('Runbook', { exact: true }).selectOption('wiki-restore');
+    await goToChecks(page, 'Bring the wiki back');
     await page
       .getByText('Action item “The key came late” (high) is open, 12 days overdue; owner Jonas Weidmann.')
       .waitFor();
@@ -139,7 +139,7 @@ describe('a finding', () => {
   });
 
   it('stands first in the improvement plan, and is not closed untested without a reason', async () => {
-    await go('Action items');
+    await goTo(page, 'Action items');
     const plan = page.getByRole('region', { name: 'Improvement plan' });
     await plan.waitFor();
     expect(await plan.getByRole('row').nth(1).innerText()).toContain('The key came late');
@@ -180,7 +180,7 @@ describe('a copy of the record', () => {
   }
 
   it('says plainly that the store is not there', async () => {
-    await go('Record');
+    await goTo(page, 'This laptop');
     await ask('http://127.0.0.1:9');
     await tabTo(page, dialog.locator('[data-primary]'));
     await enterUntil(page, () => dialog.getByText('cannot be reached').isVisible());

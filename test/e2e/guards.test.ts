@@ -14,6 +14,7 @@ import { openedByAge } from '../support/open-by-age.ts';
 import { TEXTS } from '../support/texts.ts';
 import { ADD_CREDENTIAL, KEYS, UNLOCK } from '../../renderer/src/screens/record/texts.ts';
 import { FIELDS } from '../../renderer/src/components/texts.ts';
+import { goTo } from '../support/go-to.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'blackstart-guards-'));
 const dataDir = join(folder, 'data');
@@ -38,12 +39,7 @@ afterAll(async () => {
 });
 
 async function goToRecord(): Promise<void> {
-  const entry = opened.page
-    .getByRole('navigation', { name: 'Main' })
-    .getByRole('button', { name: 'Record', exact: true });
-  await entry.waitFor();
-  await tabTo(opened.page, entry);
-  await opened.page.keyboard.press('Enter');
+  await goTo(opened.page, 'This laptop');
   await opened.page.getByRole('heading', { name: KEYS.signingKey }).waitFor();
 }
 
@@ -54,7 +50,7 @@ async function look(name: string): Promise<void> {
 
 /** Pictures, axe in both themes and a restart: on a machine that is busy with something else, minutes. */
 describe('what is guarded on this laptop', { timeout: 240_000 }, () => {
-  it('is said on the Record screen, and the key is protected there', async () => {
+  it('is said under This laptop, and the key is protected there', async () => {
     await goToRecord();
     const { page } = opened;
     await page.getByText('Not protected: anybody who').waitFor();

@@ -9,10 +9,11 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
 import { enterUntil } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
-import { pick, press, selectCheck, write } from '../support/fill-in.ts';
+import { press, selectCheck, write } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { filesWith, sealedSample, wholePage } from '../support/secret-traces.ts';
 import { TEXTS } from '../support/texts.ts';
+import { goTo, goToChecks } from '../support/go-to.ts';
 
 const KEY = 'seven grey herons at the weir';
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-held-'));
@@ -39,14 +40,9 @@ async function open(): Promise<void> {
   await look();
 }
 
-async function go(name: string): Promise<void> {
-  await press(page, page.getByRole('navigation', { name: 'Main' }).getByRole('button', { name }));
-}
-
 /** At the check that needs the key. */
 async function look(): Promise<void> {
-  await go('Readiness');
-  await pick(page, page.getByLabel('Runbook', { exact: true }), 'Bring the lock gates back');
+  await goToChecks(page, 'Bring the lock gates back');
   await page.getByRole('heading', { level: 1, name: 'Locks' }).waitFor();
   await selectCheck(page, 'The key opens the vault');
 }
@@ -97,7 +93,7 @@ it('serves again and again, says that it is in memory, and is forgotten at a key
 
 it('is there on another screen and back, and not after the window was closed', async () => {
   await give();
-  await go('Home');
+  await goTo(page, 'Systems');
   await look();
   await forget().waitFor();
   expect((await wholePage(page)).includes(KEY)).toBe(false);

@@ -7,13 +7,16 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
 import { ROOT } from '../../scripts/places.mjs';
-import { enterUntil, goAnywhere, pressUntil, primaryLabel, stepHeading } from '../support/drive-console.ts';
+import { enterUntil, pressUntil, primaryLabel, stepHeading } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { choose, press, write } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
-import { CLOCKS, CLOSE_INCIDENT, MEMBER } from '../../renderer/src/screens/incident/texts.ts';
+import { CLOCKS, INCIDENT, MEMBER } from '../../renderer/src/screens/incident/texts.ts';
 import { JOIN } from '../../renderer/src/screens/start/texts.ts';
 import { submitStart } from '../support/start-run.ts';
+import { CLOSING } from '../../renderer/src/screens/closing/texts.ts';
+import { OUTAGES } from '../../renderer/src/screens/reports/texts.ts';
+import { goTo } from '../support/go-to.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'blackstart-incident-'));
 const dataDir = join(folder, 'data');
@@ -45,7 +48,6 @@ async function look(name: string, options: { iframes?: boolean } = {}): Promise<
 }
 const card = (name: string): Locator => page.getByRole('region', { name, exact: true });
 const text = async (where: Locator): Promise<string> => (await where.innerText()).replace(/\s+/gu, ' ');
-const goTo = (place: string): Promise<void> => goAnywhere(page, place);
 async function sendDialog(): Promise<void> {
   await enterUntil(page, async () => !(await dialog.isVisible()));
 }
@@ -76,8 +78,8 @@ async function backToIncident(): Promise<void> {
 
 describe('an incident', () => {
   it('is opened with what is lost, under one outage time', async () => {
-    await goTo('Incident');
-    await page.getByRole('heading', { name: 'No incident is open' }).waitFor();
+    await goTo(page, 'Several systems');
+    await page.getByRole('heading', { name: INCIDENT.title }).waitFor();
     await look('none');
     await enterUntil(page, () => dialog.isVisible());
     await write(page, dialog.getByLabel('What happened'), 'The machine hall burns');
@@ -152,10 +154,10 @@ describe('an incident', () => {
     await backToIncident();
   }, 180_000);
 
-  it('comes first on Home', async () => {
-    await goTo('Home');
-    await page.getByRole('heading', { name: 'An incident is being rehearsed: The machine hall burns' }).waitFor();
-    expect(await primaryLabel(page)).toMatch(/^Back to the incident/u);
+  it('comes first on the start page', async () => {
+    await goTo(page, 'Systems');
+    await page.getByRole('heading', { name: 'An outage is being rehearsed: The machine hall burns' }).waitFor();
+    expect(await primaryLabel(page)).toMatch(/^Open the outage/u);
     await look('home');
     await enterUntil(page, () => page.locator('.members').isVisible());
   });
@@ -182,12 +184,21 @@ describe('an incident', () => {
   }, 180_000);
 
   it('is closed with a reason while a run goes on, and stays to be read', async () => {
-    await more('Close the incident…');
-    await dialog.getByText(CLOSE_INCIDENT.openRuns).waitFor();
-    await write(page, dialog.getByLabel(CLOSE_INCIDENT.reason.label), 'The label can wait');
-    await write(page, dialog.getByLabel('Your name'), 'Ruth Adeyemi');
-    await look('close-dialog');
-    await sendDialog();
+    await more(INCIDENT.closeIncident);
+    await page.getByRole('heading', { name: CLOSING.title }).waitFor();
+    for (const system of ['name-service', 'ledger', 'booking-portal'])
+      await page
+        .getByRole('group', { name: CLOSING.works(system) })
+        .getByRole('radio')
+        .first()
+        .check();
+    await write(page, page.getByLabel(CLOSING.unfinished), 'The label can wait');
+    await write(page, page.getByLabel('Your name'), 'Ruth Adeyemi');
+    await enterUntil(page, () => page.getByRole('heading', { name: CLOSING.closed }).isVisible());
+    await goTo(page, 'Reports');
+    await page.getByRole('region', { name: OUTAGES.label }).getByText(OUTAGES.attempts(3)).waitFor();
+    await look('reports');
+    await press(page, page.getByRole('button', { name: 'The machine hall burns', exact: true }));
     await page.getByText('Closed by Ruth Adeyemi').waitFor();
     expect(await page.evaluate('document.body.dataset.mode ?? null')).toBeNull();
     await look('closed');
@@ -234,9 +245,8 @@ describe('the run of a laptop that died', () => {
     await opened.app.evaluate(({ dialog: native }, path) => {
       native.showOpenDialog = () => Promise.resolve({ canceled: false, filePaths: [path] });
     }, bundle);
-    await goTo('Record');
-    await page.getByRole('button', { name: 'More' }).click();
-    await page.getByRole('menuitem', { name: /Import an evidence bundle/u }).click();
+    await goTo(page, 'Reports');
+    await page.getByRole('button', { name: /Import an evidence bundle/u }).click();
     const take = page.getByRole('button', { name: new RegExp(`^Take over .*${run}`, 'u') });
     await take.waitFor({ timeout: 30_000 });
     await look('imported');
@@ -258,7 +268,7 @@ describe('the run of a laptop that died', () => {
   }, 180_000);
 
   it('is not taken over twice', async () => {
-    await goTo('Record');
+    await goTo(page, 'Reports');
     await page.getByRole('button', { name: /Open the run that took over/u }).waitFor();
     expect(await page.getByRole('button', { name: /^Take over/u }).count()).toBe(0);
     expect(opened.complaints).toEqual([]);

@@ -22,6 +22,7 @@ import { APPROVAL, BY_HAND, NO_RETURN, OUTCOME } from '../../renderer/src/screen
 import { ACTIONS, CLOCKS, NEXT_ACTION, SIDE_PANEL } from '../../renderer/src/screens/run/texts.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
 import { WARNINGS } from '../../renderer/src/screens/start/texts.ts';
+import { goTo, goToChecks } from '../support/go-to.ts';
 
 const FIXTURE = fileURLToPath(new URL('../fixtures/live-lab', import.meta.url));
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-live-'));
@@ -64,10 +65,6 @@ async function look(name: string): Promise<void> {
   await expectAccessible(page, name, { iframes: false });
 }
 
-async function go(name: string): Promise<void> {
-  await press(page, page.getByRole('navigation', { name: 'Main' }).getByRole('button', { name }));
-}
-
 /** Presses Enter until a dialog is there. */
 async function openDialog(box: Locator): Promise<void> {
   await enterUntil(page, () => box.isVisible());
@@ -91,7 +88,7 @@ async function isNowhere(secret: string): Promise<void> {
 
 describe('before the day', () => {
   it('enrols three people, and takes no passphrase that was mistyped or is too short', async () => {
-    await go('People');
+    await goTo(page, 'People');
     await openDialog(dialog);
     await write(page, dialog.getByLabel('Name', { exact: true }), OPERATOR.name);
     const [first, second] = [dialog.getByLabel(TEXTS.newPassphrase), dialog.getByLabel(TEXTS.repeatPassphrase)];
@@ -109,8 +106,7 @@ describe('before the day', () => {
   });
 
   it('supplies a secret to a check in the window; it is never shown and never kept', async () => {
-    await go('Readiness');
-    await pick(page, page.getByLabel('Runbook', { exact: true }), 'Bring the lock gates back');
+    await goToChecks(page, 'Bring the lock gates back');
     await page.getByRole('heading', { level: 1, name: 'Locks' }).waitFor();
     await press(page, page.getByRole('button', { name: 'Provide secret…' }));
     await dialog.waitFor();
@@ -478,7 +474,7 @@ describe('the papers', () => {
 
   it('prints a checkpoint', async () => {
     await page.evaluate(`window.print = () => { document.documentElement.dataset.printed = 'yes'; }`);
-    await go('Record');
+    await goTo(page, 'This laptop');
     await enterUntil(page, () => page.getByText(TEXTS.recordIntact).isVisible());
     await look('record');
     await press(page, page.getByRole('button', { name: 'Create checkpoint…', exact: true }));

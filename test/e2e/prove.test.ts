@@ -29,6 +29,7 @@ import { enterUntil } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { ADD } from '../../renderer/src/screens/runbooks/texts.ts';
+import { goToProve } from '../support/go-to.ts';
 
 const PASSPHRASE = 'four words of a kind';
 const folder = mkdtempSync(join(tmpdir(), 'blackstart-prove-'));
@@ -70,7 +71,6 @@ afterAll(async () => {
 
 const button = (name: string) => page.getByRole('button', { name });
 const heading = (name: string) => page.getByRole('heading', { name });
-const sideBar = () => page.locator('.rail').getByRole('button', { name: CHOOSE.title });
 
 async function look(name: string): Promise<void> {
   await takePictures(opened, join(ROOT, 'screenshots', 'prove'), name);
@@ -78,7 +78,7 @@ async function look(name: string): Promise<void> {
 }
 
 async function open(path: string): Promise<void> {
-  await sideBar().click();
+  await goToProve(page);
   await page.getByPlaceholder(CHOOSE.example).fill(path);
   await button(CHOOSE.open).click();
 }
@@ -270,7 +270,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await page.getByRole('dialog').getByRole('button', { name: STOP.submit }).click();
     await heading(STOP.stopped.title).waitFor();
     expect(readdirSync(at('data', 'scratch'))).toEqual([]);
-    await sideBar().click();
+    await goToProve(page);
     const stopped = page.getByRole('row', { name: /slow\.sql/u });
     expect(await stopped.innerText()).toMatch(/slow\.sql\s+Not proven/u);
     await look('earlier');

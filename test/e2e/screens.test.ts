@@ -20,12 +20,13 @@ import { expectAccessible, resize, takePictures } from '../support/look.ts';
 import { makeStick } from '../support/kit-stick.ts';
 import { TEXTS } from '../support/texts.ts';
 import { IMPORT } from '../../renderer/src/screens/kit/texts.ts';
-import { SERVICES } from '../../renderer/src/screens/outage/texts.ts';
+import { SERVICES } from '../../renderer/src/screens/services/texts.ts';
 import { PEOPLE, ENDORSE } from '../../renderer/src/screens/people/texts.ts';
 import { READINESS } from '../../renderer/src/screens/readiness/texts.ts';
 import { FORM } from '../../renderer/src/components/texts.ts';
 import { FAILED_SCREEN } from '../../renderer/src/app/texts.ts';
 import { showExamples } from '../support/start-run.ts';
+import { goTo, goToChecks } from '../support/go-to.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-screens-'));
 const pictures = join(ROOT, 'screenshots', 'screens');
@@ -59,21 +60,15 @@ async function readQr(code: Locator): Promise<string> {
   return decodeQR({ width: picture.width, height: picture.height, data: Buffer.from(picture.pixels, 'base64') });
 }
 
-async function go(name: string): Promise<void> {
-  const entry = page.getByRole('navigation', { name: 'Main' }).getByRole('button', { name, exact: false });
-  await tabTo(page, entry);
-  await page.keyboard.press('Enter');
-}
-
 describe('the quiet screens', () => {
-  it('shows Home, and the examples when asked', async () => {
+  it('shows the systems, and the examples when asked', async () => {
     await look('home');
     await showExamples(page);
     await look('home-examples');
   });
 
   it('shows the runbooks, and one to read', async () => {
-    await go('Runbooks');
+    await goTo(page, 'Runbooks');
     await page.getByRole('button', { name: 'First drill, light the harbour again', exact: true }).waitFor();
     await look('runbooks');
     await tabTo(page, page.getByRole('button', { name: 'First drill, light the harbour again', exact: true }));
@@ -109,7 +104,7 @@ describe('the quiet screens', () => {
   });
 
   it('marks what is dead, and shows what turns red with it', async () => {
-    await go('Outage');
+    await goTo(page, 'Services that are down');
     await page.getByRole('heading', { level: 1, name: TEXTS.nothingDown }).waitFor();
     // By name: which service is first depends on the runbooks.
     await page.getByRole('button', { name: SERVICES.markNamed(false, 'cluster'), exact: true }).click();
@@ -121,8 +116,7 @@ describe('the quiet screens', () => {
     await enterUntil(page, async () => !(await page.getByRole('dialog').isVisible()));
     await page.getByRole('heading', { level: 1, name: '1 service is down' }).waitFor();
     await look('outage');
-    await go('Readiness');
-    await page.getByLabel('Runbook', { exact: true }).selectOption('akko-verification');
+    await goToChecks(page, 'AKKO verification commands and quarterly checklist');
     await page.getByRole('region', { name: READINESS.servicesDown }).getByText('cluster', { exact: true }).click();
     await look('readiness-outage');
     await page.getByRole('button', { name: READINESS.openServiceStatus }).click();
@@ -135,7 +129,7 @@ describe('the quiet screens', () => {
   });
 
   it('shows which drills are owed and what was achieved, and begins one at a press', async () => {
-    await go('Drills');
+    await goTo(page, 'Exercises');
     await page.getByRole('region', { name: 'Planned drills' }).waitFor();
     expect(
       await page
@@ -151,7 +145,7 @@ describe('the quiet screens', () => {
   });
 
   it('enrols a person, and says when the passphrases differ', async () => {
-    await go('People');
+    await goTo(page, 'People');
     await enterUntil(page, () => page.getByRole('dialog').isVisible());
     const dialog = page.getByRole('dialog');
     await typeHere(page, 'Jonas Weidmann');
@@ -173,10 +167,10 @@ describe('the quiet screens', () => {
   });
 
   it('shows the kit board, ready to print', async () => {
-    await go('Kit');
+    await goTo(page, 'Kit');
     await page.getByRole('region', { name: 'Kit board' }).waitFor();
     await look('kit');
-    await go('People');
+    await goTo(page, 'People');
     await page.getByRole('cell', { name: 'Jonas Weidmann', exact: true }).waitFor();
   });
 
@@ -187,7 +181,7 @@ describe('the quiet screens', () => {
     await opened.app.evaluate(({ dialog }, path) => {
       dialog.showOpenDialog = () => Promise.resolve({ canceled: false, filePaths: [path] });
     }, stick.folder);
-    await go('Kit');
+    await goTo(page, 'Kit');
     await page.getByRole('region', { name: 'Kit board' }).waitFor();
     const dialog = page.getByRole('dialog');
     await enterUntil(page, () => dialog.isVisible());
@@ -203,9 +197,9 @@ describe('the quiet screens', () => {
     await enterUntil(page, async () => !(await dialog.isVisible()));
     await page.getByRole('cell', { name: /^kit 7, made on .* signed by kit-maker, 5 files/u }).waitFor();
     await look('kit-refreshed');
-    await go('Runbooks');
+    await goTo(page, 'Runbooks');
     await page.getByRole('button', { name: 'Bring the wiki back', exact: true }).waitFor();
-    await go('Kit');
+    await goTo(page, 'Kit');
     stick.take('MANIFEST');
     stick.take('toolbox');
     await stick.sign(6);
@@ -219,7 +213,7 @@ describe('the quiet screens', () => {
     await dialog.getByText('A reason for the older kit is missing.').waitFor();
     await page.keyboard.press('Escape');
     await page.getByRole('cell', { name: /^kit 7, made on / }).waitFor();
-    await go('People');
+    await goTo(page, 'People');
     await page.getByRole('cell', { name: 'Jonas Weidmann', exact: true }).waitFor();
   }, 240_000);
 
@@ -247,7 +241,7 @@ describe('the quiet screens', () => {
   });
 
   it('verifies the record and gives a checkpoint in words and as a code that a camera reads', async () => {
-    await go('Record');
+    await goTo(page, 'This laptop');
     await page.getByRole('heading', { level: 1 }).waitFor();
     await enterUntil(page, () => page.getByText(TEXTS.recordIntact).isVisible());
     await look('record');
@@ -279,11 +273,11 @@ describe('the quiet screens', () => {
     await page.keyboard.press('Control+k');
     await page.getByPlaceholder('Search screens').waitFor();
     await look('palette');
-    await page.keyboard.type('home');
+    await page.keyboard.type('systems');
     await page.keyboard.press('ArrowDown');
     await page.keyboard.press('Enter');
     await page.getByRole('heading', { level: 1 }).waitFor();
-    expect(await page.locator('.rail [aria-current=page]').textContent()).toContain('Home');
+    expect(await page.locator('.rail [aria-current=page]').textContent()).toContain('Systems');
   });
 });
 

@@ -1,11 +1,11 @@
-/** From Home into a live recovery of one's own system, on a laptop whose clock is not UTC. */
+/** From the start page into a live recovery of one's own system, on a laptop whose clock is not UTC. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
-import { FIRST_STEPS, HOME } from '../../renderer/src/screens/home/texts.ts';
+import { HOME } from '../../renderer/src/screens/home/texts.ts';
 import {
   CORRECT_OUTAGE,
   MISSING,
@@ -109,7 +109,7 @@ describe('the way into a recovery', { retry: 0, timeout: 120_000 }, () => {
     await submitStart(page);
   });
 
-  it('corrects the outage time, and the report and Home count from it', async () => {
+  it('corrects the outage time, and the report and the start page count from it', async () => {
     await more(page, CORRECT_OUTAGE.open);
     const dialog = page.getByRole('dialog');
     await button(OUTAGE.ago(3600));
@@ -130,8 +130,10 @@ describe('the way into a recovery', { retry: 0, timeout: 120_000 }, () => {
     await page.getByRole('button', { name: CORRECT_OUTAGE.open }).waitFor();
     await look('report');
     await page.keyboard.press('Control+h');
-    await page.getByText(/^Live recovery .*target missed/u).waitFor();
-    await page.getByText(FIRST_STEPS.people.detail(['Nina Vogt'])).waitFor();
+    await page
+      .locator('.sys')
+      .getByText(/^over the target of/u)
+      .waitFor();
     await look('home');
     expect(opened.complaints).toEqual([]);
   });

@@ -59,12 +59,12 @@ export async function typeHere(page: Page, words: string): Promise<void> {
 }
 
 /** The palette, by words of which the first match is meant. It comes as soon as it is loaded, and only then takes what is typed. */
-export async function goAnywhere(page: Page, words: string): Promise<void> {
+export async function goAnywhere(page: Page, words: string, label = words): Promise<void> {
   const field = page.getByRole('searchbox', { name: 'Search' });
   await pressUntil(page, 'Control+k', field);
   await typeHere(page, words);
   await vi.waitUntil(
-    async () => ((await page.getByRole('menuitem').first().textContent()) ?? '').startsWith(words),
+    async () => ((await page.getByRole('menuitem').first().textContent()) ?? '').startsWith(label),
     WAIT,
   );
   await page.keyboard.press('ArrowDown');

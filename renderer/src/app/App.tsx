@@ -1,7 +1,6 @@
 /** The window: one screen at a time, dialogs over it, and one place where the engine's state is said. */
 import { Suspense, useEffect, useMemo, useState, type ComponentType } from 'react';
 import type { EngineEvent, RunbookRow } from '../../../electron/contract/methods.ts';
-import { mostUrgentWork, type HomeView } from '../../../electron/contract/home.ts';
 import { GlyphSprite } from '../components/Glyph.tsx';
 import { useEngineEvents, useEngineState, useQuery, useReloadOnNews } from '../engine-context.ts';
 import { ShortcutProvider, useShortcuts } from '../shortcuts/use-shortcuts.tsx';
@@ -13,7 +12,10 @@ import { type NoticeLine, Notices } from './Notices.tsx';
 import { Sidebar } from './Sidebar.tsx';
 import { lazyScreen, preloadScreens, useIsFirstScreenSettled } from './lazy-screen.ts';
 import { routeKey, type Route, type ScreenName, type ScreenProps, type StartRequest } from './route.ts';
-import { SCREENS, SIDE_BAR } from './screens.tsx';
+import { listEntries, partAt } from './entries.ts';
+import { TabsContext } from './EntryTabs.tsx';
+import { openingRoute } from './route-to-work.ts';
+import { entryOf, SCREENS } from './screens.tsx';
 import { SHORTCUTS } from './texts.ts';
 
 const KeysOverlay = lazyScreen(async () => (await import('./ShortcutsOverlay.tsx')).ShortcutsOverlay);
@@ -24,16 +26,6 @@ type Overlay = { kind: 'keys' } | { kind: 'palette' };
 function Screen<S extends ScreenName>({ name, ...props }: { name: S } & ScreenProps<S>) {
   const Drawn: ComponentType<ScreenProps<S>> = SCREENS[name].component;
   return <Drawn {...props} />;
-}
-
-/** A window that opens during an incident or a live recovery belongs there; in a drill too, if it is the only one that is open. */
-function openingRoute(home: HomeView): Route {
-  const urgent = mostUrgentWork(home.incidents?.[0], home.open_runs[0]);
-  if (urgent !== null && 'incident' in urgent) return { screen: 'incident', id: urgent.incident.id };
-  if (urgent?.run.mode === 'live') return { screen: 'run', run: urgent.run.id };
-  const busy = home.open_runs.filter((run) => run.state !== 'interrupted');
-  const only = busy.length === 1 ? busy[0] : home.open_runs.length === 1 ? home.open_runs[0] : undefined;
-  return only === undefined ? { screen: 'home' } : { screen: 'run', run: only.id };
 }
 
 function useNotices(): { lines: NoticeLine[]; dismiss(id: number): void } {
@@ -64,7 +56,10 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
   useEffect(() => (settled ? preloadScreens() : undefined), [settled]);
   const runbooks = useQuery('runbook.list', settled || overlay?.kind === 'palette' ? {} : null);
   useEngineEvents(({ event }) => event === 'runbooks.changed' && runbooks.reload());
-  const at = route ?? { screen: 'home' };
+  const at: Route = route ?? { screen: 'home' };
+  const entries = listEntries(home.result);
+  const entry = entries.find(({ name }) => name === entryOf(at));
+  const part = entry === undefined ? undefined : partAt(entry, at);
   const navigation = useMemo(
     () => ({
       go: (to: Route) => {
@@ -83,7 +78,7 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
     [],
   );
   useShortcuts([
-    ...SIDE_BAR.flatMap(({ title, shortcut, route: to }) =>
+    ...entries.flatMap(({ title, shortcut, parts }) =>
       shortcut === undefined
         ? []
         : [
@@ -91,7 +86,7 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
               key: shortcut,
               ctrl: true,
               label: SHORTCUTS.goTo(title),
-              run: () => navigation.go(to),
+              run: () => navigation.go(parts[0].route),
             },
           ],
     ),
@@ -110,7 +105,7 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
   const close = (): void => setOverlay(null);
   return (
     <NavigationContext value={navigation}>
-      {SCREENS[at.screen].sideBar !== null && (
+      {entry !== undefined && (
         <>
           <TopBar>
             <Brand onPress={() => navigation.go({ screen: 'home' })} />
@@ -120,7 +115,8 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
             <NetworkBadge />
           </TopBar>
           <Sidebar
-            screen={at.screen}
+            entries={entries}
+            current={entry}
             home={home.result}
             settled={settled}
             onPalette={() => setOverlay({ kind: 'palette' })}
@@ -130,7 +126,9 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
       )}
       <Boundary key={routeKey(at)}>
         <Suspense>
-          <Screen name={at.screen} route={at} home={home.result} />
+          <TabsContext value={entry === undefined || part === undefined ? null : { parts: entry.parts, current: part }}>
+            <Screen name={at.screen} route={at} home={home.result} />
+          </TabsContext>
         </Suspense>
       </Boundary>
       <Notices state={state} lines={notices.lines} error={home.error} onDismiss={notices.dismiss} />

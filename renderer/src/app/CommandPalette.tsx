@@ -17,7 +17,8 @@ import { switchTheme } from '../theme/theme.ts';
 import { escapeInvisible } from '../escape-invisible.ts';
 import { useNavigation } from './navigation.ts';
 import type { Route } from './route.ts';
-import { SIDE_BAR } from './screens.tsx';
+import { listEntries } from './entries.ts';
+import { systemName } from '../wording.ts';
 import { SEARCH } from './texts.ts';
 
 interface Place {
@@ -35,17 +36,25 @@ function usePlaces(home: HomeView | null, runbooks: readonly RunbookRow[]): Plac
     group,
     go: () => go(route),
   });
+  const entries = listEntries(home);
   const startRecovery = (): void => start({ runbook: null, mode: 'live' });
   return [
     ...(home?.open_runs ?? []).map((run) =>
       to(`run ${run.id}`, run.title, SEARCH.openRun, { screen: 'run', run: run.id }),
     ),
     { id: 'start', label: SEARCH.startRecovery, group: SEARCH.action, go: startRecovery },
-    ...SIDE_BAR.map(({ name, title, route }) => to(name, title, SEARCH.screen, route)),
+    ...entries.map(({ name, title, parts }) => to(name, title, SEARCH.screen, parts[0].route)),
+    ...entries.flatMap(({ title, parts }) =>
+      parts.length < 2 ? [] : parts.map((part) => to(`part ${part.title}`, part.title, title, part.route)),
+    ),
+    to('prove', SEARCH.prove, SEARCH.action, { screen: 'prove' }),
     { id: 'theme', label: SEARCH.switchTheme, group: SEARCH.action, go: switchTheme },
+    ...(home?.systems ?? []).map(({ system, runbooks: [runbook = ''] }) =>
+      to(`system ${system}`, systemName(system), SEARCH.system, { screen: 'system', runbook }),
+    ),
     ...runbooks.flatMap(({ id, title }) => [
       to(`read ${id}`, title, SEARCH.runbook, { screen: 'runbook', id }),
-      to(`ready ${id}`, title, SEARCH.readiness, { screen: 'readiness', id }),
+      to(`ready ${id}`, title, SEARCH.checks, { screen: 'system', runbook: id }),
     ]),
   ];
 }

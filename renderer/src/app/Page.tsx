@@ -4,6 +4,7 @@ import { useWindowLayout } from './use-window-layout.ts';
 import type { Mode } from '../../../electron/contract/vocabulary.ts';
 import type { ErrorEnvelope } from '../../../electron/contract/errors.ts';
 import { ErrorMessage } from '../components/ErrorMessage.tsx';
+import { EntryTabs } from './EntryTabs.tsx';
 
 /** The body carries the grid, so that the drawings' style sheets hold as they are. */
 /** @param mode of what the page is about: its frame is around the window */
@@ -20,6 +21,7 @@ export function Page({
   const main = useFocusOnArrival<HTMLElement>();
   return (
     <main ref={main} tabIndex={-1} className={`page ${className}`}>
+      <EntryTabs />
       {children}
     </main>
   );

@@ -26,22 +26,29 @@ function Badge({ count, shape, words }: { count: number; shape: GlyphShape; word
 const overdue = (items: readonly { overdue_days: number }[]): number =>
   items.filter(({ overdue_days }) => overdue_days > 0).length;
 
-/** How many systems would not recover just now, in the shape of the worst. */
-export function ReadinessBadge({ home }: BadgeProps) {
-  const systems = [...home.systems, ...home.examples.systems];
-  const bad = systems.filter(({ state }) => state === 'NOT_READY').length;
-  const open = systems.filter(({ state }) => state !== 'READY').length;
-  return <Badge count={open} shape={bad > 0 ? 'failed' : 'needs'} words={NAVIGATION.readiness(bad, open)} />;
+/** How many systems are down or could not be recovered; if none, of how many nobody knows it. */
+export function SystemsBadge({ home }: BadgeProps) {
+  const answers = [...home.systems, ...home.examples.systems].map(({ recoverable }) => recoverable);
+  const bad = answers.filter((answer) => answer === 'down' || answer === 'no').length;
+  const unknown = answers.filter((answer) => answer === 'unknown').length;
+  return bad > 0 ? (
+    <Badge count={bad} shape="failed" words={NAVIGATION.badSystems(bad)} />
+  ) : (
+    <Badge count={unknown} shape="needs" words={NAVIGATION.unknownSystems(unknown)} />
+  );
 }
 
-export function ServicesDownBadge({ home: { dead = [] } }: BadgeProps) {
-  return (
+export function RecoverBadge({ home: { incidents = [], dead } }: BadgeProps) {
+  return incidents.length > 0 ? (
+    <Badge count={incidents.length} shape="needs" words={NAVIGATION.openOutages(incidents.length)} />
+  ) : (
     <Badge count={dead.length} shape="dead" words={NAVIGATION.servicesDown(dead.map(escapeInvisible).join(', '))} />
   );
 }
 
-export function IncidentsBadge({ home: { incidents = [] } }: BadgeProps) {
-  return <Badge count={incidents.length} shape="needs" words={NAVIGATION.openIncidents(incidents.length)} />;
+export function LaptopBadge({ home: { kit } }: BadgeProps) {
+  const bad = kit.filter(({ state }) => state === 'bad').map(({ title }) => escapeInvisible(title));
+  return <Badge count={bad.length} shape="failed" words={NAVIGATION.laptop(bad.join(', '))} />;
 }
 
 export function DrillsBadge({ home: { drills } }: BadgeProps) {

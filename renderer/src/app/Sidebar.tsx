@@ -1,45 +1,44 @@
-/** The side bar: the screens that have an entry there, and the runs that are open. */
-import { Fragment } from 'react';
+/** The side bar: its entries, and the runs that are open. */
 import type { HomeView } from '../../../electron/contract/home.ts';
 import { StatusIcon } from '../components/StatusLabels.tsx';
 import { RUN_LABELS } from '../components/texts.ts';
 import { escapeInvisible } from '../escape-invisible.ts';
 import { useNavigation } from './navigation.ts';
-import type { ScreenName } from './route.ts';
-import { SCREENS, SIDE_BAR } from './screens.tsx';
+import type { Entry } from './entries.ts';
 import { NAVIGATION } from './texts.ts';
 
 /** @param settled whether what Home does not need may be asked for */
 export function Sidebar({
-  screen,
+  entries,
+  current,
   home,
   settled,
   onPalette,
   onKeys,
 }: {
-  screen: ScreenName;
+  entries: readonly Entry[];
+  current: Entry;
   home: HomeView | null;
   settled: boolean;
   onPalette(): void;
   onKeys(): void;
 }) {
   const { go } = useNavigation();
+  const button = ({ name, title, icon: Icon, parts, badge: Badge }: Entry) => (
+    <button
+      key={name}
+      type="button"
+      aria-current={name === current.name ? 'page' : undefined}
+      onClick={() => go(parts[0].route)}
+    >
+      <Icon size={16} strokeWidth={1.75} aria-hidden="true" />
+      {title}
+      {home !== null && <Badge home={home} settled={settled} />}
+    </button>
+  );
   return (
     <nav className="rail" aria-label={NAVIGATION.label}>
-      {SIDE_BAR.map(({ name, title, icon: Icon, route, badge: Badge, startsGroup }) => (
-        <Fragment key={name}>
-          {startsGroup === true && <hr />}
-          <button
-            type="button"
-            aria-current={name === screen || name === SCREENS[screen].sideBar ? 'page' : undefined}
-            onClick={() => go(route)}
-          >
-            <Icon size={16} strokeWidth={1.75} aria-hidden="true" />
-            {title}
-            {Badge !== undefined && home !== null && <Badge home={home} settled={settled} />}
-          </button>
-        </Fragment>
-      ))}
+      {entries.filter(({ name }) => name !== 'laptop').map(button)}
       {home !== null && home.open_runs.length > 0 && (
         <>
           <hr />
@@ -68,6 +67,8 @@ export function Sidebar({
           <kbd>?</kbd>
         </button>
       </div>
+      <hr />
+      {entries.filter(({ name }) => name === 'laptop').map(button)}
     </nav>
   );
 }

@@ -9,19 +9,20 @@ export interface ScreenParams {
   runbook: { id: string };
   'new-runbook': object;
   editor: { path: string }; // a runbook, or a page or script to import
-  readiness: { id: string | null };
+  system: { runbook: string }; // the system of this runbook, with its checks
   prove: { at?: string[]; source?: BackupSource }; // the first of these backups, opened as that one was
   proving: object;
   proof: { id: string };
   'proof-page': { id: string };
-  outage: object;
-  incident: { id: string | null };
+  services: object;
+  incident: { id: string | null }; // null: the way to open an outage of several systems
   'incident-report': { id: string };
   drills: object;
   findings: object;
   escrow: { id: string | null };
   ceremony: object;
-  record: object;
+  reports: object;
+  laptop: object;
   report: { run: string; ask?: 'hot-wash' }; // opens with that dialog
   people: object;
   kit: object;

@@ -9,32 +9,29 @@ export const TOP_BAR = {
   brand: 'Blackstart',
 };
 
-/** The name of each screen, in the side bar and in the search. */
-export const SCREEN_TITLES = {
-  home: 'Home',
-  start: 'Start a run',
-  runbooks: 'Runbooks',
-  runbook: 'Runbook',
-  newRunbook: 'New runbook',
-  editor: 'Editor',
-  readiness: 'Readiness',
-  prove: 'Prove a backup',
-  proving: 'Restore in progress',
-  proof: 'Proof of a backup',
-  proofPage: 'Signed page of a proof',
-  outage: 'Outage',
-  incident: 'Incident',
-  incidentReport: 'Report of an incident',
-  drills: 'Drills',
+/** The entries of the side bar. */
+export const ENTRY_TITLES = {
+  systems: 'Systems',
+  recover: 'Recover',
+  exercises: 'Exercises',
+  keys: 'Keys',
+  reports: 'Reports',
+  laptop: 'This laptop',
+};
+
+/** The parts of an entry, on its tabs and in the search. */
+export const PART_TITLES = {
+  oneSystem: 'One system',
+  outage: (mode: string) => (mode === 'live' ? 'The open outage' : 'The rehearsed outage'),
+  anotherSystem: 'Another system',
+  severalSystems: 'Several systems',
+  services: 'Services that are down',
+  runs: 'Outages and runs',
   actionItems: 'Action items',
-  escrow: 'Escrow',
-  ceremony: 'Ceremony',
-  record: 'Record',
-  report: 'Report',
+  record: 'Record and credentials',
   people: 'People',
+  runbooks: 'Runbooks',
   kit: 'Kit',
-  run: 'Run',
-  closing: 'Close the outage',
 };
 
 /** The side bar, and what the numbers in it mean. */
@@ -43,12 +40,14 @@ export const NAVIGATION = {
   openRuns: 'Open runs',
   search: 'Search',
   shortcuts: 'Shortcuts',
-  readiness: (notReady: number, total: number) =>
-    notReady > 0 ? `${notReady} not ready, ${total} in total need attention` : `${total} need attention`,
+  parts: 'Parts of this entry',
+  badSystems: (count: number) => `${count} down or not recoverable as planned`,
+  unknownSystems: (count: number) => `${count} not known to be recoverable`,
+  laptop: (what: string) => `Not good: ${what}`,
   servicesDown: (services: string) => `${services} marked as down`,
-  openIncidents: (count: number) => `${count} open`,
+  openOutages: (count: number) => `${count} open`,
   lateDrills: (count: number) => `${count} late`,
-  overdueItems: (count: number) => `${count} overdue`,
+  overdueItems: (count: number) => `${count} overdue action ${count === 1 ? 'item' : 'items'}`,
   keys: (count: number) => `${count} ${count === 1 ? 'key needs' : 'keys need'} attention`,
 };
 
@@ -72,9 +71,11 @@ export const SEARCH = {
   screen: 'Screen',
   switchTheme: 'Switch between the dark and light theme',
   runbook: 'Runbook',
-  readiness: 'Readiness',
+  system: 'System',
+  checks: 'Checks',
+  prove: 'Prove a backup…',
   search: 'Search',
-  placeholder: 'Search screens, runbooks and open runs',
+  placeholder: 'Search screens, systems, runbooks and open runs',
   searchResults: 'Search results',
   results: 'Results',
   nothingFound: 'Nothing found. Try another word.',

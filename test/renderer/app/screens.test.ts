@@ -1,8 +1,15 @@
 import { expect, it } from 'vitest';
-import { SIDE_BAR } from '../../../renderer/src/app/screens.tsx';
+import { listEntries, partAt } from '../../../renderer/src/app/entries.ts';
+import { entryOf } from '../../../renderer/src/app/screens.tsx';
 
-it('the side bar leads to the screen of each entry, by a title and a shortcut of its own', () => {
-  expect(SIDE_BAR.filter(({ name, route }) => name !== route.screen)).toEqual([]);
-  for (const all of [SIDE_BAR.map(({ title }) => title), SIDE_BAR.flatMap(({ shortcut }) => shortcut ?? [])])
-    expect(new Set(all).size).toBe(all.length);
+it('each part of an entry leads to a screen that highlights this entry and this part', () => {
+  for (const entry of listEntries(null))
+    for (const part of entry.parts) {
+      expect(entryOf(part.route)).toBe(entry.name);
+      expect(partAt(entry, part.route)).toBe(part);
+    }
+});
+
+it('the start of a rehearsal is no recovery', () => {
+  expect(entryOf({ screen: 'start', runbook: 'wiki', mode: 'rehearsal', from: { screen: 'home' } })).toBe('exercises');
 });

@@ -17,7 +17,7 @@ const SCENES =
         'run-failed',
         'run-approval',
         'run-manual',
-        'readiness',
+        'system',
         'start',
         'approve',
         'keys',
@@ -31,17 +31,18 @@ const SCENES =
         'runbooks',
       ];
 const BY_KEYS = {
-  readiness: async (page) => {
-    await page.getByRole('button', { name: 'Readiness' }).first().click();
+  system: async (page) => {
+    await page.getByRole('button', { name: 'Akko', exact: true }).click();
   },
   people: async (page) => {
+    await page.getByRole('button', { name: 'This laptop' }).click();
     await page.getByRole('button', { name: 'People' }).click();
   },
   record: async (page) => {
-    await page.getByRole('button', { name: 'Record' }).click();
+    await page.getByRole('button', { name: 'Reports' }).click();
   },
   report: async (page) => {
-    await page.getByRole('button', { name: 'Record' }).click();
+    await page.getByRole('button', { name: 'Reports' }).click();
     await page
       .getByRole('button', { name: 'Report of Rebuild Ampora after total loss, 26-09-15-a', exact: true })
       .click();
@@ -55,7 +56,7 @@ const BY_KEYS = {
     await page.getByRole('button', { name: 'Complete the report…' }).click();
   },
   match: async (page) => {
-    await page.getByRole('button', { name: 'Record' }).click();
+    await page.getByRole('button', { name: 'This laptop' }).click();
     await page.getByRole('button', { name: 'Compare with a checkpoint…' }).click();
     await page
       .getByLabel('Number of entries and the twelve words')
@@ -63,10 +64,11 @@ const BY_KEYS = {
     await page.getByRole('button', { name: /Compare the words/ }).click();
   },
   runbooks: async (page) => {
+    await page.getByRole('button', { name: 'This laptop' }).click();
     await page.getByRole('button', { name: 'Runbooks' }).click();
   },
   start: async (page) => {
-    await page.getByRole('button', { name: 'Start recovery' }).click();
+    await page.getByRole('button', { name: 'Something is down' }).click();
   },
   approve: async (page) => {
     await page.getByRole('button', { name: /Approve step/ }).click();

@@ -1,4 +1,4 @@
-/** Drills: which are owed and what each would prove, and what the earlier ones achieved. */
+/** Exercises: which drills are due and what each would prove, what can be practised, and what the earlier ones achieved. */
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import { Card } from '../../components/Card.tsx';
 import { Table } from '../../components/Table.tsx';
@@ -13,6 +13,7 @@ import { formatShortDay, formatEvery } from '../../wording.ts';
 import { Results } from './Results.tsx';
 import './drills.css';
 import { CALENDAR, DRILLS, DRILL_KINDS, dueState, inDays } from './texts.ts';
+import { Practise } from './Practise.tsx';
 
 function headline(drills: readonly ScheduledDrill[], now: number): { title: string; detail: string } {
   const late = drills.filter(({ overdue_days }) => overdue_days > 0).length;
@@ -160,7 +161,9 @@ export function DrillsScreen() {
       <Head calendar={result} now={now} />
       {result.drills.length > 0 && <Calendar drills={result.drills} now={now} />}
       <AfterEvents drills={result.after_events} now={now} />
-      <Results results={result.results} now={now} />
+      <Practise />
+      <Results results={result.results.filter(({ mode }) => mode !== 'live')} now={now} />
+      {result.drills.length === 0 && <p className="s13 t3">{DRILLS.howToPlan}</p>}
     </Page>
   );
 }

@@ -1,4 +1,4 @@
-/** What drills and recoveries achieved: a row each, and the trend of a runbook's times against its target. */
+/** What drills achieved: a row each, and the trend of a runbook's times against its target. */
 import type { DrillResult } from '../../../../electron/contract/drill.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';

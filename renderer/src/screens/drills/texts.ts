@@ -1,4 +1,4 @@
-/** The texts of the Drills screen. */
+/** The texts of Exercises. */
 import {
   describeEmulation,
   type DrillResult,
@@ -13,19 +13,34 @@ import { MODE_LABELS, formatShortDay } from '../../wording.ts';
 
 /** The head of the screen. */
 export const DRILLS = {
-  title: 'Drills',
+  title: 'Exercises',
   loading: 'Loading the drills.',
   nonePlanned: {
     title: 'No drills are planned',
-    detail:
-      'To plan one, add this between the two “---” lines at the top of your runbook file: drills: [{ kind: rehearsal, title: Restore test, every: 90d }]',
+    detail: 'You can rehearse a recovery on temporary copies, or talk it through with your team, at any time.',
   },
+  howToPlan:
+    'To be reminded of a drill, add this to the head of its runbook: drills: [{ kind: rehearsal, title: Restore test, every: 90d }]',
   late: (count: number) => `${pluralize(count, 'drill is', 'drills are')} late`,
   mostOverdue: (title: string) => `The most overdue is “${title}”.`,
   noneLate: 'No drill is late',
   next: (title: string, when: string) => `Next: “${title}”, ${when}.`,
   start: ({ overdue_days, rehearsal_emulates }: ScheduledDrill) =>
     `${rehearsal_emulates === undefined ? 'Start' : 'Rehearse anyway'} the ${overdue_days > 0 ? 'most overdue' : 'next'} drill`,
+};
+
+export const PRACTISE = {
+  title: 'Practise now',
+  rehearse: 'Rehearse…',
+  rehearseNamed: (title: string) => `Rehearse: ${title}`,
+  talk: 'Talk it through…',
+  talkNamed: (title: string) => `Talk it through: ${title}`,
+  firstDrill: 'First drill',
+  aboutFirstDrill: 'Bring an invented service back. Nothing real is touched.',
+  startFirstDrill: 'Run the First drill',
+  examples: 'Examples',
+  aboutExamples: 'Talk through a runbook that comes with Blackstart.',
+  chooseExample: 'Choose a runbook…',
 };
 
 const NO_BREAK = '\u00a0';
@@ -79,8 +94,7 @@ export const RESULTS = {
     `${mode === null ? 'from the runbook’s history' : MODE_LABELS[mode]}${note === null ? '' : `: ${escapeInvisible(note)}`}`,
   reportOf: (drill: string) => `Report: ${drill}`,
   report: 'Report',
-  empty:
-    'No results yet. Finished rehearsals, recoveries and tabletops appear here, and earlier results from the runbooks.',
+  empty: 'No results yet. Finished rehearsals and tabletops appear here, and earlier results from the runbooks.',
   resultsOf: (runbook: string) => `Results: ${runbook}`,
   rto: 'Recovery time (RTO)',
   rpo: 'Data loss (RPO)',

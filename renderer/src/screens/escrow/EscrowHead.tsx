@@ -111,7 +111,8 @@ function changes(key: EscrowKeyView | null, version: KeyVersionView | null, onOp
     ...more,
   });
   const enrol = item('new', ESCROW_HEAD.enrolAnotherKey, { kind: 'enrol', as: 'new' }, { letter: 'E' });
-  if (key === null || version === null) return [enrol];
+  if (key === null) return [];
+  if (version === null) return [enrol];
   const old = version.generations.find(({ outstanding }) => outstanding.length > 0);
   return [
     enrol,

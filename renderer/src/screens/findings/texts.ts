@@ -47,7 +47,7 @@ export const ITEM_FORM = {
   addDialog: { title: 'Add an action item', label: 'Add action item' },
   changeDialog: { title: 'Change the action item', label: 'Save changes' },
   introduction:
-    'The action item appears on Home and in the readiness of its runbook until somebody closes it. Only the title and your name are required.',
+    'The action item appears under Reports and with the checks of its runbook until somebody closes it. Only the title and your name are required.',
   dateFormat: 'Write the date like this: 2026-12-01.',
   tooLong: 'At most 500 characters.',
   accepted: 'Risk accepted: nothing will be done',

@@ -1,6 +1,5 @@
-/** Home: would each of one's own systems recover today, and what is owed. */
+/** The start page: could each of one's own systems be recovered now, and what is down. */
 import type { ScreenProps } from '../../app/route.ts';
-import { Zap } from 'lucide-react';
 import { useDeferredValue } from 'react';
 import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
@@ -9,8 +8,7 @@ import { useAction, useEngine } from '../../engine-context.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { ActivityLine } from '../prove/ActivityLine.tsx';
 import { useBroughtBackups, DropZone } from '../prove/DropZone.tsx';
-import { OpenIncidents } from './OpenIncidents.tsx';
-import { HomeSummaries } from './Summaries.tsx';
+import { OutageBanner } from './OutageBanner.tsx';
 import { Systems } from './Systems.tsx';
 import './home.css';
 import { mostUrgentWork, type HomeView } from '../../../../electron/contract/home.ts';
@@ -26,42 +24,26 @@ import { RUN_LABELS } from '../../components/texts.ts';
 import { MODE_LABELS, parseMillis } from '../../wording.ts';
 import { useNow } from '../../use-now.ts';
 
-function Head({ view, next }: { view: HomeView; next: FirstStep | undefined }) {
+function Head({ view, next, offersProof }: { view: HomeView; next: FirstStep | undefined; offersProof: boolean }) {
   const navigation = useNavigation();
-  const urgent = mostUrgentWork(view.incidents?.[0], view.open_runs[0]);
+  const [run] = view.open_runs;
   const recover = (): void => navigation.start({ runbook: null, mode: 'live' });
   return (
     <PageHead title={escapeInvisible(view.headline)} detail={escapeInvisible(view.detail)}>
-      {urgent === null && next === undefined ? (
-        <PrimaryButton
-          id="start"
-          label={HOME.start}
-          icon={<Zap size={16} strokeWidth={1.75} aria-hidden="true" />}
-          onPress={recover}
-        />
+      {offersProof && <Button to={{ screen: 'prove' }}>{FIRST_STEPS.prove.action}</Button>}
+      {run === undefined && next === undefined ? (
+        <PrimaryButton id="start" label={HOME.start} onPress={recover} />
       ) : (
         <Button onPress={recover}>{HOME.start}</Button>
       )}
       {next?.action != null && (
         <PrimaryButton id={`first ${next.id}`} label={next.action.label} onPress={() => next.action?.run(navigation)} />
       )}
-      {urgent !== null && 'incident' in urgent && (
-        <PrimaryButton
-          id={`incident ${urgent.incident.id}`}
-          label={HOME.backToIncident}
-          to={{ screen: 'incident', id: urgent.incident.id }}
-        />
-      )}
-      {urgent !== null && 'run' in urgent && (
-        <PrimaryButton id={`open ${urgent.run.id}`} label={HOME.backToRun} to={{ screen: 'run', run: urgent.run.id }} />
+      {run !== undefined && (
+        <PrimaryButton id={`open ${run.id}`} label={HOME.backToRun} to={{ screen: 'run', run: run.id }} />
       )}
     </PageHead>
   );
-}
-
-/** Open runs that no open incident on this page tells of. */
-function runsOutsideIncidents({ open_runs, incidents = [] }: HomeView): HomeView['open_runs'] {
-  return open_runs.filter(({ incident }) => !incidents.some(({ id }) => id === incident?.id));
 }
 
 export function HomeScreen({ home: view }: ScreenProps<'home'>) {
@@ -83,17 +65,25 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
   const steps = listFirstSteps(view);
   const next = incidents.length + view.open_runs.length > 0 ? undefined : nextFirstStep(steps, systems.length > 0);
   const isFirstStart = next !== undefined && view.setup.people.length === 0 && !steps.some(({ isDone }) => isDone);
+  const urgent = mostUrgentWork(incidents[0], view.open_runs[0]);
+  const outage = urgent !== null && 'incident' in urgent ? urgent.incident : null;
+  const otherRuns = view.open_runs.filter(({ incident }) => outage === null || incident?.id !== outage.id);
+  const hasStepsLeft = !isFirstStart && outage === null && steps.some(({ isDone }) => !isDone);
   return (
-    <Page>
-      <Head view={view} next={next} />
-      <OpenIncidents incidents={incidents} />
-      {runsOutsideIncidents(view).length > 0 && <OpenRuns runs={runsOutsideIncidents(view)} />}
+    <Page className="homepage" mode={outage?.mode ?? null}>
+      {outage === null ? (
+        <Head view={view} next={next} offersProof={steps.some(({ id, isDone }) => id === 'prove' && isDone)} />
+      ) : (
+        <OutageBanner view={view} outage={outage} />
+      )}
+      <ErrorMessage error={openDropped.error} />
+      {otherRuns.length > 0 && <OpenRuns runs={otherRuns} />}
       {below && <ActivityLine />}
       {isFirstStart && <FirstStart steps={steps} />}
-      {!isFirstStart && steps.some(({ isDone }) => !isDone) && <FirstSteps steps={steps} next={next} />}
-      {below && systems.length > 0 && <Systems label={SYSTEMS.label} systems={systems} />}
+      {systems.length > 0 && <Systems label={SYSTEMS.label} systems={systems} />}
+      {!isFirstStart && <DropZone />}
+      {hasStepsLeft && <FirstSteps steps={steps} next={next} />}
       {below && examples.names.length > 0 && <Examples examples={examples} />}
-      {below && systems.length + view.drills.length + view.findings.length > 0 && <HomeSummaries view={view} />}
     </Page>
   );
 }

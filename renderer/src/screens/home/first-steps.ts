@@ -59,7 +59,7 @@ export function listFirstSteps({ setup, systems }: Pick<HomeView, 'setup' | 'sys
           ? null
           : {
               label: check.action(unchecked.system),
-              run: ({ go }) => go({ screen: 'readiness', id: unchecked.runbooks[0] ?? null }),
+              run: ({ go }) => go({ screen: 'system', runbook: unchecked.runbooks[0] ?? '' }),
             },
     },
     {
@@ -77,7 +77,7 @@ export function listFirstSteps({ setup, systems }: Pick<HomeView, 'setup' | 'sys
   ];
 }
 
-/** What Enter does. Once there is a system, only work on it stands before "Start recovery". */
+/** What Enter does. Once there is a system, only work on it stands before "Something is down". */
 export function nextFirstStep(steps: readonly FirstStep[], hasSystems: boolean): FirstStep | undefined {
   return steps.find(({ id, isDone }) => !isDone && (!hasSystems || id === 'check' || id === 'rehearse'));
 }

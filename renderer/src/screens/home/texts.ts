@@ -1,14 +1,13 @@
-/** The texts of Home. Its headline comes from the engine. */
-import type { HomeView, SystemRow } from '../../../../electron/contract/home.ts';
-import { formatAgo, formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
+/** The texts of the start page. Its headline comes from the engine. */
+import type { Recoverable, SystemRow } from '../../../../electron/contract/home.ts';
+import { formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
-import { formatAgainstTarget, formatMinutes, formatShortDay, systemName } from '../../wording.ts';
+import { formatMinutes, systemName } from '../../wording.ts';
 
 export const HOME = {
-  loading: { title: 'Home', detail: 'Loading your systems.' },
-  start: 'Start recovery…',
-  backToIncident: 'Back to the incident',
+  loading: { title: 'Systems', detail: 'Loading your systems.' },
+  start: 'Something is down…',
   backToRun: 'Back to the open run',
 };
 
@@ -66,69 +65,51 @@ export const EXAMPLES = {
   introduction: (systems: readonly string[]) => `These come with Blackstart: ${systems.map(named).join(', ')}.`,
   read: 'Read their runbooks',
   drill: 'Try the First drill',
-  hide: 'Keep the examples out of Home, readiness, outages, incidents, action items, drills, the call tree and the kit',
+  hide: 'Keep the examples out of the systems, outages, action items, drills, the call tree and the kit',
   systems: 'Example systems',
 };
 
-const RECOVERY_KINDS: Readonly<Record<string, string>> = { live: 'Live recovery', rehearsal: 'Rehearsal' };
-
 export const SYSTEMS = {
   label: 'Systems',
-  columns: ['System', 'Would it recover?', 'Test of the backup', 'Last recovery and its target', 'Next due'],
-  runbooks: (count: number) => pluralize(count, 'runbook', 'runbooks'),
-  notProven: 'not proven',
-  checked: (at: string, now: number) => `checked ${formatAgo(at, now)}`,
-  key: (at: string | null, now: number) => `key proven${at === null ? '' : ` ${formatShortDay(at, now)}`}`,
-  noRecovery: 'none yet',
-  rto: 'Back in',
-  rpo: 'Data lost',
-  recovery: ({ kind, title, at }: NonNullable<SystemRow['last_drill']>, missed: boolean, now: number) =>
-    `${RECOVERY_KINDS[kind] ?? escapeInvisible(title)} · ${formatShortDay(at, now)}${missed ? ', target missed' : ''}`,
-  nothingDue: 'nothing planned',
-  late: (days: number) => pluralize(days, 'day late', 'days late'),
-  dueIn: (title: string, days: number) => `${escapeInvisible(title)}, in ${pluralize(days, 'day', 'days')}`,
+  columns: [
+    'System',
+    'Could we recover it now?',
+    'How long would it take?',
+    'How much would be lost?',
+    { hidden: 'Action' },
+  ],
+  about: ({ system, title, runbooks }: SystemRow) => {
+    if (runbooks.length > 1) return `${runbooks.length} runbooks`;
+    return title.toLowerCase() === systemName(system).toLowerCase() ? '' : escapeInvisible(title);
+  },
+  notKnown: 'Not known',
+  noTarget: 'no target',
+  target: (target: number, isOver: boolean) => `${isOver ? 'over the target of' : 'target'} ${formatDuration(target)}`,
+  allowed: (target: number, isOver: boolean) =>
+    isOver ? `over the ${formatDuration(target)} you allow` : `${formatDuration(target)} allowed`,
+  recover: 'Recover…',
+  recoverNamed: (system: string) => `Recover ${named(system)}…`,
 };
 
-/** Runs and incidents that nobody has ended. */
+export const ANSWER_LOOKS: Readonly<Record<Recoverable, Omit<StatusLabel, 'word'>>> = {
+  down: { shape: 'failed', tone: 'red' },
+  no: { shape: 'failed', tone: 'red' },
+  unknown: { shape: 'unknown', tone: 'amber' },
+  probably: { shape: 'unknown', tone: 'amber' },
+  yes: { shape: 'sensed', tone: 'green' },
+};
+
+/** Runs and outages that nobody has ended. */
 export const OPEN_WORK = {
   runs: 'Open runs',
   open: 'Open',
   resume: 'Resume…',
   runClock: (since: number, target: number | null) =>
     `${formatMinutes(since)} since the outage${target === null ? '' : `, target ${formatDuration(target)}`}`,
-  incident: (title: string) => `Open incident: ${title}`,
-  liveIncident: 'incident',
-  openIncident: (title: string) => `Open the incident ${title}`,
-  incidentClock: (since: number, forecast: number | null) =>
-    `${formatMinutes(since)} since the outage${forecast === null ? '' : `, expected downtime ${formatDuration(forecast)}`}`,
-  memberClock: (achieved: number | null, target: number | null) => {
-    if (achieved !== null) return formatAgainstTarget(achieved, target);
-    return target === null ? 'no target' : `target ${formatDuration(target)}`;
-  },
-  noSystems: 'No system is in it yet.',
-};
-
-export const KIT: Readonly<Record<HomeView['kit'][number]['state'], StatusLabel>> = {
-  good: { shape: 'sensed', tone: 'green', word: 'Good' },
-  due: { shape: 'stale', tone: 'amber', word: 'Needs attention' },
-  bad: { shape: 'failed', tone: 'red', word: 'Not good' },
-  unknown: { shape: 'unknown', tone: 'amber', word: 'Unknown' },
-};
-
-/** The three cards below the systems. */
-export const SUMMARIES = {
-  laptop: { title: 'This laptop', empty: 'Nothing measured yet' },
-  drills: { title: 'Drills due', empty: 'None' },
-  items: { title: 'Open action items', empty: 'None' },
-  more: (count: number) => `and ${count} more`,
-  late: (count: number) => `${count} late`,
-  drillDue: ({ overdue_days, at }: HomeView['drills'][number], now: number) =>
-    `${overdue_days > 0 ? 'late, ' : ''}${formatShortDay(at, now)}`,
-  itemCount: (open: number, overdue: number) => `${open} open${overdue > 0 ? `, ${overdue} overdue` : ''}`,
-  itemDue: ({ due, severity, overdue_days }: HomeView['findings'][number], now: number) => {
-    if (due === null) return severity;
-    return overdue_days > 0
-      ? pluralize(overdue_days, 'day overdue', 'days overdue')
-      : `due ${formatShortDay(due, now)}`;
+  outage: (title: string) => `Open outage: ${title}`,
+  back: (toRun: boolean): string => (toRun ? 'Back to the recovery' : 'Open the outage'),
+  clock: (since: number, target: number | null) => {
+    if (target === null) return 'Down for';
+    return `${since > target ? 'Over the target' : 'Time left'} of ${formatDuration(target)}`;
   },
 };

@@ -10,7 +10,7 @@ import { useQuery, useCall } from '../../engine-context.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { systemName } from '../../wording.ts';
 import { type OutageInput, OutageField } from '../start/OutageField.tsx';
-import { CLOSE_INCIDENT, MEMBERS, MODES, OPEN_INCIDENT, REMOVE_MEMBER } from './texts.ts';
+import { MEMBERS, MODES, OPEN_INCIDENT, REMOVE_MEMBER } from './texts.ts';
 
 /** Runbooks that can be read and are not in yet; the First drill keeps a record of its own. */
 function useRunbooks(without: readonly string[]): { id: string; title: string; system: string }[] {
@@ -179,36 +179,6 @@ export function RemoveMemberDialog({ view, member, onChanged, onClose }: Given &
       <p className="t2">{REMOVE_MEMBER.consequence}</p>
       <TextArea label={REMOVE_MEMBER.reason} value={reason} onChange={setReason} autoFocus />
       <NameField value={by} onChange={setBy} />
-    </FormDialog>
-  );
-}
-
-export function CloseIncidentDialog({ view, onChanged, onClose }: Given) {
-  const [reason, setReason] = useState('');
-  const [by, setBy] = useState('');
-  const open = view.members.filter(({ run }) => run !== null && run.state !== 'succeeded' && run.state !== 'aborted');
-  const lost = view.members.filter(({ state }) => state !== 'recovered');
-  const params = { id: view.id, by, ...(reason.trim() === '' ? {} : { reason }) };
-  const close = useCall('incident.close', params, onChanged);
-  const needsReason = open.length > 0 || lost.length > 0;
-  const missing = firstMissing([!needsReason || reason.trim() !== '', FORM.needReason], [by, FORM.needName]);
-  const list = (members: readonly IncidentMember[]): string =>
-    members.map(({ system }) => escapeInvisible(systemName(system))).join(', ');
-  return (
-    <FormDialog {...CLOSE_INCIDENT.dialog} onClose={onClose} id="close incident" missing={missing} submit={close}>
-      {lost.length > 0 && (
-        <p>
-          <b className="med">{CLOSE_INCIDENT.notBack}</b> {list(lost)}.
-        </p>
-      )}
-      {open.length > 0 && (
-        <p>
-          <b className="med">{CLOSE_INCIDENT.openRuns}</b> {CLOSE_INCIDENT.runsContinue(list(open))}
-        </p>
-      )}
-      {!needsReason && <p className="t2">{CLOSE_INCIDENT.allBack}</p>}
-      {needsReason && <TextArea {...CLOSE_INCIDENT.reason} value={reason} onChange={setReason} autoFocus />}
-      <NameField value={by} onChange={setBy} autoFocus={!needsReason} />
     </FormDialog>
   );
 }

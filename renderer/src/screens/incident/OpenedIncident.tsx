@@ -1,4 +1,4 @@
-/** One incident: its clocks, a card for each system, and what decides when the last is back. */
+/** One outage: its clocks, a card for each system, and what decides when the last is back. */
 import { OtherIncidents } from './OtherIncidents.tsx';
 import { listShortcuts, neighbour, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { useState } from 'react';
@@ -11,23 +11,23 @@ import { MODE_LABELS, systemName } from '../../wording.ts';
 import { useNow } from '../../use-now.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { CriticalPath } from './CriticalPath.tsx';
-import { CloseIncidentDialog, MembersDialog, RemoveMemberDialog } from './IncidentDialogs.tsx';
+import { MembersDialog, RemoveMemberDialog } from './IncidentDialogs.tsx';
 import { IncidentClocks } from './IncidentClocks.tsx';
 import { MemberCard } from './MemberCard.tsx';
 import { type NextIncidentAction, mostUrgentMember, nextIncidentAction } from './next-action.ts';
 import { INCIDENT, headline } from './texts.ts';
+import { Attempts } from './Attempts.tsx';
+import { routeToReport } from '../../app/route-to-work.ts';
 
-type Asking = { kind: 'add' | 'close' } | { kind: 'order' | 'remove'; runbook: string };
+type Asking = { kind: 'add' } | { kind: 'order' | 'remove'; runbook: string };
 
 export function OpenedIncident({
   view,
   others,
-  onOpen,
   onChanged,
 }: {
   view: IncidentView;
   others: readonly IncidentView[];
-  onOpen(): void;
   onChanged(): void;
 }) {
   const { go, start } = useNavigation();
@@ -68,10 +68,12 @@ export function OpenedIncident({
         start({ runbook: next.runbook, mode });
         return;
       case 'report':
-        go({ screen: 'incident-report', id: view.id });
+        go(routeToReport(view));
+        return;
+      case 'close':
+        go({ screen: 'closing', id: view.id });
         return;
       case 'add':
-      case 'close':
         setAsking({ kind: next.kind });
     }
   };
@@ -82,7 +84,7 @@ export function OpenedIncident({
   };
   return (
     <Page mode={isOpen ? mode : null} className="incident">
-      <IncidentHead view={view} next={next} onPress={press} onAsk={setAsking} onOpen={onOpen} />
+      <IncidentHead view={view} next={next} onPress={press} onAsk={setAsking} />
       <div className="stack loose">
         <IncidentClocks view={view} now={now} />
         {members.length === 0 && <p className="t2">{INCIDENT.empty}</p>}
@@ -103,7 +105,8 @@ export function OpenedIncident({
             />
           ))}
         </div>
-        {members.length > 0 && <CriticalPath view={view} now={now} />}
+        {members.length > 1 && <CriticalPath view={view} now={now} />}
+        <Attempts outage={view.id} />
         {others.length > 0 && <OtherIncidents incidents={others} />}
       </div>
       {asking !== null && <AskedDialog asking={asking} view={view} onChanged={changed} onClose={close} />}
@@ -112,8 +115,7 @@ export function OpenedIncident({
 }
 
 function AskedDialog({ asking, ...given }: { asking: Asking; view: IncidentView; onChanged(): void; onClose(): void }) {
-  if (!('runbook' in asking))
-    return asking.kind === 'add' ? <MembersDialog {...given} member={null} /> : <CloseIncidentDialog {...given} />;
+  if (!('runbook' in asking)) return <MembersDialog {...given} member={null} />;
   const member = given.view.members.find(({ runbook }) => runbook === asking.runbook);
   if (member === undefined) return null;
   return asking.kind === 'order' ? (
@@ -128,13 +130,11 @@ function IncidentHead({
   next,
   onPress,
   onAsk,
-  onOpen,
 }: {
   view: IncidentView;
   next: NextIncidentAction;
   onPress(): void;
   onAsk(asking: Asking): void;
-  onOpen(): void;
 }) {
   const { go } = useNavigation();
   const now = useNow();
@@ -152,12 +152,12 @@ function IncidentHead({
             {
               id: 'report',
               label: INCIDENT.report,
-              run: () => go({ screen: 'incident-report', id: view.id }),
+              run: () => go(routeToReport(view)),
             },
             next.kind !== 'close' && {
               id: 'close',
               label: INCIDENT.closeIncident,
-              run: () => onAsk({ kind: 'close' }),
+              run: () => go({ screen: 'closing', id: view.id }),
             },
           ]}
         />
@@ -167,7 +167,6 @@ function IncidentHead({
           {INCIDENT.addSystems}
         </Button>
       )}
-      {!isOpen && <Button onPress={onOpen}>{INCIDENT.openIncident}</Button>}
       <PrimaryButton
         id={`${next.kind} ${next.label}`}
         label={next.label}

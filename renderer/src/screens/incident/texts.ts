@@ -1,29 +1,36 @@
-/** The texts of the Incident screen. */
+/** The texts of an outage. */
 import type { CriticalPathPart, IncidentMember, IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
 import { type StatusLabel, RUN_LABELS } from '../../components/texts.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatDayTime, formatHourMinute, formatMinutes, systemName } from '../../wording.ts';
 
-/** The screen, its report, and the list of other incidents. */
+/** The screen, its report, and the list of other outages. */
 export const INCIDENT = {
-  title: (isLoading: boolean) => (isLoading ? 'Incident' : 'No incident is open'),
-  introduction:
-    'Use an incident when several systems are down at once. It shows their order and when the last one is back.',
-  openIncident: 'Open an incident…',
+  title: 'Is more than one system down?',
+  introduction: 'Put them into one outage. Blackstart then shows their order, and when the last one is back.',
+  openIncident: 'Choose the systems…',
   goTo: (system: string) => `Go to ${system}`,
   addShortcut: 'Add systems',
-  empty: 'This incident has no systems yet. Add the systems that are down, in the order to recover them.',
+  empty: 'This outage has no systems yet. Add the systems that are down, in the order to recover them.',
   report: 'Report',
-  closeIncident: 'Close the incident…',
+  closeIncident: 'Close the outage…',
   addSystems: 'Add systems…',
-  otherIncidents: 'Other incidents',
-  columns: ['Incident', 'Outage', 'State', 'Total'],
+  otherIncidents: 'Other open outages',
+  columns: ['Outage', 'Down since, UTC', 'State', 'Total'],
   state: (state: string, recovered: number, total: number) => `${state}, ${recovered} of ${total} back`,
   total: (duration: string, met: boolean | null) =>
     `${duration}${met === null ? '' : met ? ', every target met' : ', missed'}`,
   reportFormats: { html: 'HTML document', json: 'JSON' },
-  backToIncident: 'Back to the incident',
+  backToIncident: 'Back to the outage',
+};
+
+export const LOADING = { title: 'Outage', loading: 'Loading the outage.' };
+
+export const ATTEMPTS = {
+  label: 'Attempts',
+  columns: ['Attempt', 'State', 'Ended, UTC'],
+  attempt: (number: number, title: string) => `${number}. ${title}`,
 };
 
 export function headline({ opened, closed, total, state }: IncidentView, now: number): string {
@@ -40,7 +47,7 @@ export function headline({ opened, closed, total, state }: IncidentView, now: nu
 export const NEXT_ACTION = {
   report: 'Report',
   addSystems: 'Add systems…',
-  closeIncident: 'Close the incident…',
+  closeIncident: 'Close the outage…',
   start: (name: string) => `Start ${name}…`,
   startAgain: (name: string) => `Start ${name} again…`,
   goTo: (name: string) => `Go to ${name}`,
@@ -70,7 +77,7 @@ export function memberStatusLabel({ state, run }: IncidentMember): StatusLabel {
 
 /** The clocks. */
 export const CLOCKS = {
-  label: 'Clocks of the incident',
+  label: 'Clocks of the outage',
   totalRecoveryTime: 'Total recovery time',
   elapsed: (isClosed: boolean) => (isClosed ? 'Closed before all systems were back' : 'Since the outage'),
   outage: (time: string, target: number | null) =>
@@ -130,7 +137,7 @@ export function describeMember(view: IncidentView, member: IncidentMember): stri
   return `${step}${forecast}`;
 }
 
-/** Follows the time since the outage; `spent` is null where the incident was closed before the system was back. */
+/** Follows the time since the outage; `spent` is null where the outage was closed before the system was back. */
 export function describeTarget(
   { achieved_s, target_s, met }: IncidentMember,
   late: boolean,
@@ -175,11 +182,11 @@ export function describePathPart(
   return `${role} Its recovery started ${delay} after ${before === undefined ? 'the outage' : `${before} was back`}.`;
 }
 
-/** Open an incident. */
+/** Open an outage. */
 export const OPEN_INCIDENT = {
-  dialog: { title: 'Open an incident', label: 'Open the incident' },
+  dialog: { title: 'Open an outage of several systems', label: 'Open the outage' },
   none: 'None.',
-  noRunbook: 'No system to choose. Add its runbook on the Runbooks screen.',
+  noRunbook: 'No system to choose. Add its runbook under This laptop, Runbooks.',
   whatHappened: { label: 'What happened', placeholder: 'Data centre lost' },
   mode: 'Mode',
   systems: 'Tick the systems that are down, in the order to recover them',
@@ -208,20 +215,10 @@ export const MEMBERS = {
 
 /** Remove a system. */
 export const REMOVE_MEMBER = {
-  title: (system: string) => `Remove ${system} from the incident`,
+  title: (system: string) => `Remove ${system} from the outage`,
   consequence: 'Other systems no longer wait for it. You can add it again.',
-  reason: 'Why is it not a part of this incident?',
+  reason: 'Why is it not a part of this outage?',
   submit: 'Remove the system',
-};
-
-/** Close the incident. */
-export const CLOSE_INCIDENT = {
-  dialog: { title: 'Close the incident', label: 'Close the incident' },
-  notBack: 'Not back:',
-  openRuns: 'Runs that are still open:',
-  runsContinue: (runs: string) => `${runs}. They continue.`,
-  allBack: 'Every system is back and every run has ended.',
-  reason: { label: 'Why close it anyway?', hint: 'For the record.' },
 };
 
 export function missingDependencyNames(

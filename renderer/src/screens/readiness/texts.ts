@@ -1,4 +1,4 @@
-/** The texts of the Readiness screen. */
+/** The texts of the checks on a system’s page. */
 import type { ReactNode } from 'react';
 import type { CheckProgress, CheckResult, Evidence, ReadinessReport } from '../../../../electron/contract/readiness.ts';
 import type { ProofLevel } from '../../../../electron/contract/vocabulary.ts';
@@ -16,19 +16,15 @@ import { rich } from '../../rich.ts';
 import { formatDayTime } from '../../wording.ts';
 import { FORM } from '../../components/texts.ts';
 
-/** The head of the screen, and the notices under it. */
+/** The head of the checks, and the notices under it. */
 export const READINESS = {
-  title: 'Readiness',
+  title: 'Checks',
   expiredShortcut: 'Check only what expired or never ran',
   stopChecking: 'Stop checking',
   changeValues: 'Runbook values…',
   checkWhatExpired: 'Check what expired',
   checkAll: (seconds: number | null) =>
     seconds === null ? 'Check everything' : `Check everything (about ${formatDuration(seconds)})`,
-  summary: (runbook: string | undefined, report: ReadinessReport) =>
-    `${runbook === undefined ? '' : `${escapeInvisible(runbook)}. `}${summariseChecks(report)}`,
-  noRunbook: 'There is nothing to check yet. Add a runbook on the Runbooks screen.',
-  chooseRunbook: 'Choose a runbook.',
   runbook: 'Runbook',
   forgetShortcut: 'Forget the secrets that are in memory',
   cachedSecrets: (names: ReactNode, isOne: boolean) =>

@@ -63,7 +63,7 @@ export function ReportScreen({ route: { run, ask } }: ScreenProps<'report'>) {
         runs.result === null ? null : own?.finished_at === null ? (
           <PrimaryButton id={`back ${run}`} label={REPORT.backToRun} to={{ screen: 'run', run }} />
         ) : own === null ? (
-          <PrimaryButton id={`record ${run}`} label={REPORT.backToRecord} to={{ screen: 'record' }} />
+          <PrimaryButton id={`record ${run}`} label={REPORT.backToRecord} to={{ screen: 'reports' }} />
         ) : (
           <PrimaryButton
             id={`bundle ${run}`}

@@ -1,4 +1,4 @@
-/** The texts of the Record and Report screens. */
+/** The texts of the record and of the Report screen. */
 import type { ReactNode } from 'react';
 import type { CredentialStore, CredentialsView, DeviceKeyView } from '../../../../electron/contract/credentials.ts';
 import type { Replication } from '../../../../electron/contract/replication.ts';
@@ -7,21 +7,12 @@ import { formatUtcDateTime, pluralize } from '../../../../electron/contract/word
 import type { StatusLabel } from '../../components/texts.ts';
 import { rich } from '../../rich.ts';
 
-/** The head of the screen. */
+/** The record, on the page of this laptop. */
 export const RECORD = {
-  title: 'Record',
+  title: 'The record of this laptop',
   introduction:
     'The signed history of every decision, output and result. Anybody can verify it without Blackstart. A checkpoint is a signed hash of it.',
-  chooseBundle: 'Evidence bundle from another laptop',
-  reportToVerify: 'Report to verify',
   checkpointKeptElsewhere: 'A checkpoint kept elsewhere',
-  importedReadOnly: 'Imported, read-only:',
-  imported: (run: string, device: ReactNode, isKnown: boolean) =>
-    rich`run ${run} from ${device}${isKnown ? '.' : '. This laptop does not know that laptop. To trust it, get its file keys/device.vkey from the sender, and put it into the folder trust/ of the data folder here.'}`,
-  runs: (count: number) =>
-    count === 0 ? 'No run is recorded yet' : `${pluralize(count, 'run is', 'runs are')} recorded`,
-  importEvidenceBundle: 'Import an evidence bundle…',
-  verifySavedReport: 'Verify a saved report…',
   verifyWithFile: 'Verify with a checkpoint file…',
   createCheckpoint: 'Create checkpoint…',
   compareWithCheckpoint: 'Compare with a checkpoint…',
@@ -325,7 +316,7 @@ export const REPORT = {
   importedFrom: (device: string) => `From ${device}, read-only`,
   verified: (entries: number) => `Record verified, ${pluralize(entries, 'entry', 'entries')}`,
   backToRun: 'Back to the run',
-  backToRecord: 'Back to the record',
+  backToRecord: 'Back to the reports',
   saveEvidenceBundle: 'Save evidence bundle',
   signed: 'Signatures',
   notSigned: 'Not signed',

@@ -129,7 +129,7 @@ function Reading({
     {
       key: 'r',
       label: RUNBOOKS.readiness,
-      run: () => go({ screen: 'readiness', id }),
+      run: () => go({ screen: 'system', runbook: id }),
     },
   ]);
   return (
@@ -145,7 +145,7 @@ function Reading({
         <Button letter="L" onPress={() => setLinting(true)}>
           {RUNBOOK.lint}
         </Button>
-        <Button letter="R" to={{ screen: 'readiness', id }}>
+        <Button letter="R" to={{ screen: 'system', runbook: id }}>
           {RUNBOOKS.readiness}
         </Button>
         <PrimaryButton id="rehearse" label={RUNBOOKS.run} onPress={() => start({ runbook: id, mode: 'rehearsal' })} />

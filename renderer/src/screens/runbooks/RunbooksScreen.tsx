@@ -56,7 +56,7 @@ function Row({ row }: { row: RunbookRow }) {
         {row.error !== null && <Button to={{ screen: 'editor', path: row.path }}>{RUNBOOKS.edit}</Button>}
         {row.error === null && (
           <span className="row end">
-            <Button to={{ screen: 'readiness', id: row.id }} label={RUNBOOKS.readinessOf(row.title)}>
+            <Button to={{ screen: 'system', runbook: row.id }} label={RUNBOOKS.readinessOf(row.title)}>
               {RUNBOOKS.readiness}
             </Button>
             <Button onPress={() => start({ runbook: row.id, mode: 'rehearsal' })} label={RUNBOOKS.runNamed(row.title)}>

@@ -17,7 +17,7 @@ export const EXERCISE_BAR = {
     ended === null ? 'Exercise, nothing runs' : ended.why === 'over' ? 'Exercise ended' : 'Exercise stopped',
   participantsSee: (isOpen: boolean, shown: string) =>
     isOpen ? `Participants see ${shown}` : 'Participants’ window is closed',
-  home: 'Home',
+  home: 'Systems',
 };
 
 /** The clocks and the score. */

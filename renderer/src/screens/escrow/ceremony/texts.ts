@@ -41,10 +41,9 @@ export const IN_RUN = {
   loading: 'Loading the escrow register.',
   escrow: 'Escrow',
   otherCeremony: 'Another ceremony is in progress',
-  finishOther: (title: string) =>
-    `${title} is being verified. First finish or cancel that ceremony on the Escrow screen.`,
+  finishOther: (title: string) => `${title} is being verified. First finish or cancel that ceremony under Keys.`,
   unknownKey: (keyId: string) => `The key “${keyId}” is not in escrow on this laptop`,
-  unknownKeyAdvice: 'Provide the secret in another way, or enrol the key on the Escrow screen.',
+  unknownKeyAdvice: 'Provide the secret in another way, or enrol the key under Keys.',
   backToStep: 'Back to the step',
   deliver: 'Give the key to the run',
 };

@@ -1,4 +1,4 @@
-/** The texts of the Outage screen. */
+/** The texts of the screen of the services that are down. */
 import type { OutageView, ServiceDependency } from '../../../../electron/contract/outage.ts';
 import { pluralize } from '../../../../electron/contract/wording.ts';
 
@@ -11,7 +11,7 @@ export const OUTAGE = {
     `Marked by ${by}, ${time} UTC. Steps and checks that need a service that is down show their alternative.`,
   undoChanges: 'Undo changes',
   saveStatus: 'Save status…',
-  empty: 'None of your runbooks names a service that it needs.',
+  empty: 'None of your runbooks names a service that it needs, so there is nothing to mark.',
   nothingHasChanged: 'Nothing has changed.',
 };
 
@@ -41,7 +41,7 @@ export const DOWN = { word: 'Down', shape: 'dead', tone: 'red' } as const;
 export const UP = { word: 'Up', shape: 'alive', tone: 'green' } as const;
 
 export function outageTitle(view: OutageView | null): string {
-  if (view === null) return 'Outage';
+  if (view === null) return 'Services';
   const down = view.lifelines.filter((line) => line.dead).length;
   return down === 0 ? 'Nothing is marked as down' : `${pluralize(down, 'service is', 'services are')} down`;
 }

@@ -15,7 +15,7 @@ import { useNow } from '../../use-now.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatDayTime } from '../../wording.ts';
 import { Dependents } from './Dependents.tsx';
-import './outage.css';
+import './services.css';
 import { DOWN, OUTAGE, SAVE_STATUS, SERVICES, UP, dependentsText, outageTitle } from './texts.ts';
 
 function DependencyTable({
@@ -109,7 +109,7 @@ function Detail({ line }: { line: ServiceDependency }) {
   );
 }
 
-export function OutageScreen() {
+export function ServicesScreen() {
   const outage = useQuery('outage.view', {});
   const now = useNow();
   const view = outage.result;

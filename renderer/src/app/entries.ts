@@ -1,0 +1,79 @@
+/** The entries of the side bar, each with its parts. The side bar, the tabs, the search and the shortcuts are made from them. */
+import { KeyRound, Laptop, Presentation, RotateCcw, ScrollText, Server, type LucideIcon } from 'lucide-react';
+import type { ComponentType } from 'react';
+import type { HomeView } from '../../../electron/contract/home.ts';
+import type { Route } from './route.ts';
+import {
+  ActionItemsBadge,
+  DrillsBadge,
+  EscrowBadge,
+  LaptopBadge,
+  RecoverBadge,
+  SystemsBadge,
+  type BadgeProps,
+} from './SideBarBadges.tsx';
+import { ENTRY_TITLES, PART_TITLES } from './texts.ts';
+
+export type EntryName = keyof typeof ENTRY_TITLES;
+
+export interface Part {
+  title: string;
+  route: Route;
+}
+
+export interface Entry {
+  name: EntryName;
+  title: string;
+  icon: LucideIcon;
+  /** How much of it needs somebody. */
+  badge: ComponentType<BadgeProps>;
+  /** The entry leads to the first. Two or more are shown as tabs. */
+  parts: readonly [Part, ...Part[]];
+  /** With Ctrl, from everywhere. */
+  shortcut?: string;
+}
+
+/** With an open outage, "Recover" shows it. Without one, it is the way into a recovery. */
+function partsOfRecover(home: HomeView | null): Entry['parts'] {
+  const incidents = home?.incidents ?? [];
+  const [open] = incidents;
+  const start: Route = { screen: 'start', runbook: null, mode: 'live', from: { screen: 'home' } };
+  const others: Part[] = [
+    { title: PART_TITLES.severalSystems, route: { screen: 'incident', id: null } },
+    { title: PART_TITLES.services, route: { screen: 'services' } },
+  ];
+  if (open === undefined) return [{ title: PART_TITLES.oneSystem, route: start }, ...others];
+  const outage: Part = { title: PART_TITLES.outage(open.mode), route: { screen: 'incident', id: open.id } };
+  return [outage, { title: PART_TITLES.anotherSystem, route: start }, ...others];
+}
+
+function entry(name: EntryName, icon: LucideIcon, badge: Entry['badge'], parts: Entry['parts'] | Route): Entry {
+  const title = ENTRY_TITLES[name];
+  return { name, title, icon, badge, parts: 'screen' in parts ? [{ title, route: parts }] : parts };
+}
+
+export function listEntries(home: HomeView | null): Entry[] {
+  return [
+    { ...entry('systems', Server, SystemsBadge, { screen: 'home' }), shortcut: 'h' },
+    entry('recover', RotateCcw, RecoverBadge, partsOfRecover(home)),
+    entry('exercises', Presentation, DrillsBadge, { screen: 'drills' }),
+    entry('keys', KeyRound, EscrowBadge, { screen: 'escrow', id: null }),
+    entry('reports', ScrollText, ActionItemsBadge, [
+      { title: PART_TITLES.runs, route: { screen: 'reports' } },
+      { title: PART_TITLES.actionItems, route: { screen: 'findings' } },
+    ]),
+    entry('laptop', Laptop, LaptopBadge, [
+      { title: PART_TITLES.record, route: { screen: 'laptop' } },
+      { title: PART_TITLES.people, route: { screen: 'people' } },
+      { title: PART_TITLES.runbooks, route: { screen: 'runbooks' } },
+      { title: PART_TITLES.kit, route: { screen: 'kit' } },
+    ]),
+  ];
+}
+
+/** Undefined on a screen that lies deeper than the parts, such as a report. */
+export function partAt({ parts }: Entry, at: Route): Part | undefined {
+  if (at.screen === 'start' && at.runbook !== null) return undefined;
+  const isOutage = (route: Route): boolean => route.screen === 'incident' && route.id !== null;
+  return parts.find(({ route }) => route.screen === at.screen && isOutage(route) === isOutage(at));
+}

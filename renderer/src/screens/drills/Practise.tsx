@@ -1,0 +1,57 @@
+/** What can be practised at any time: each of one's own runbooks, and the First drill. */
+import { FIRST_DRILL_ID } from '../../../../electron/contract/drill.ts';
+import { useNavigation } from '../../app/navigation.ts';
+import { Button } from '../../components/Buttons.tsx';
+import { Card } from '../../components/Card.tsx';
+import { useQuery } from '../../engine-context.ts';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { systemName } from '../../wording.ts';
+import { startFirstDrill } from '../home/first-steps.ts';
+import { PRACTISE } from './texts.ts';
+
+export function Practise() {
+  const navigation = useNavigation();
+  const own = (useQuery('runbook.list', {}).result?.runbooks ?? []).filter(
+    ({ id, error, example }) => error === null && example !== true && id !== FIRST_DRILL_ID,
+  );
+  return (
+    <Card title={PRACTISE.title}>
+      <ul className="body practise">
+        {own.map(({ id, title, system }) => (
+          <li key={id}>
+            <span className="grow">
+              <b className="med">{escapeInvisible(systemName(system))}</b>{' '}
+              <span className="t2">{escapeInvisible(title)}</span>
+            </span>
+            <Button
+              label={PRACTISE.rehearseNamed(title)}
+              onPress={() => navigation.start({ runbook: id, mode: 'rehearsal' })}
+            >
+              {PRACTISE.rehearse}
+            </Button>
+            <Button
+              label={PRACTISE.talkNamed(title)}
+              onPress={() => navigation.start({ runbook: id, mode: 'tabletop' })}
+            >
+              {PRACTISE.talk}
+            </Button>
+          </li>
+        ))}
+        <li>
+          <span className="grow">
+            <b className="med">{PRACTISE.firstDrill}</b> <span className="t2">{PRACTISE.aboutFirstDrill}</span>
+          </span>
+          <Button onPress={() => startFirstDrill(navigation)}>{PRACTISE.startFirstDrill}</Button>
+        </li>
+        <li>
+          <span className="grow">
+            <b className="med">{PRACTISE.examples}</b> <span className="t2">{PRACTISE.aboutExamples}</span>
+          </span>
+          <Button onPress={() => navigation.start({ runbook: null, mode: 'tabletop' })}>
+            {PRACTISE.chooseExample}
+          </Button>
+        </li>
+      </ul>
+    </Card>
+  );
+}

@@ -1,0 +1,37 @@
+/** Before everything else while an outage is open: what is down, how much time is left, and the way back to the work. */
+import type { HomeView } from '../../../../electron/contract/home.ts';
+import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
+import { formatClock } from '../../../../electron/contract/wording.ts';
+import { routeToOutage } from '../../app/route-to-work.ts';
+import { PrimaryButton } from '../../components/Buttons.tsx';
+import { Glyph } from '../../components/Glyph.tsx';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { useNow } from '../../use-now.ts';
+import { OPEN_WORK } from './texts.ts';
+
+export function OutageBanner({ view, outage }: { view: HomeView; outage: IncidentView }) {
+  const now = useNow();
+  const down = outage.members.filter(({ state }) => state !== 'recovered');
+  const isEnded = down.length === 0 && outage.members.length > 0;
+  const tone = outage.mode === 'live' && !isEnded ? 'red' : 'amber';
+  const since = Math.max(0, (now - Date.parse(outage.outage_at)) / 1000);
+  const targets = down.flatMap(({ target_s }) => target_s ?? []);
+  const target = targets.length === 0 ? null : Math.min(...targets);
+  const to = routeToOutage(outage);
+  return (
+    <section className={`notice c-${tone} outage-banner`} aria-label={OPEN_WORK.outage(outage.title)}>
+      <Glyph shape={tone === 'red' ? 'failed' : 'needs'} tone={tone} size={24} />
+      <div className="grow">
+        <h1>{escapeInvisible(view.headline)}</h1>
+        <p>{escapeInvisible(view.detail)}</p>
+      </div>
+      {!isEnded && (
+        <div>
+          <div className="s12 t2">{OPEN_WORK.clock(since, target)}</div>
+          <div className="time tn">{formatClock(target === null ? since : Math.abs(target - since))}</div>
+        </div>
+      )}
+      <PrimaryButton id={`outage ${outage.id}`} label={OPEN_WORK.back(to.screen === 'run')} to={to} />
+    </section>
+  );
+}

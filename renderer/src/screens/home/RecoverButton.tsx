@@ -1,0 +1,25 @@
+import type { SystemRow } from '../../../../electron/contract/home.ts';
+import { useNavigation } from '../../app/navigation.ts';
+import { Button } from '../../components/Buttons.tsx';
+import { MoreMenu } from '../../components/MoreMenu.tsx';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { SYSTEMS } from './texts.ts';
+
+/** Leads to the start form of the system's runbook. Of several runbooks, the person chooses one. */
+export function RecoverButton({ row, titles }: { row: SystemRow; titles: readonly { id: string; title: string }[] }) {
+  const { start } = useNavigation();
+  const recover = (runbook: string | null): void => start({ runbook, mode: 'live' });
+  if (row.recoverable === 'down') return null;
+  if (row.runbooks.length < 2)
+    return (
+      <Button label={SYSTEMS.recoverNamed(row.system)} onPress={() => recover(row.runbooks[0] ?? null)}>
+        {SYSTEMS.recover}
+      </Button>
+    );
+  const items = row.runbooks.map((id) => ({
+    id,
+    label: escapeInvisible(titles.find((one) => one.id === id)?.title ?? id),
+    run: () => recover(id),
+  }));
+  return <MoreMenu below label={SYSTEMS.recover} items={items} />;
+}

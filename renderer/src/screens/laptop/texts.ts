@@ -1,0 +1,12 @@
+/** The texts about the laptop itself. Those about its record are with the record. */
+import type { HomeView } from '../../../../electron/contract/home.ts';
+import type { StatusLabel } from '../../components/texts.ts';
+
+export const LAPTOP = { condition: 'Condition of this laptop' };
+
+export const CONDITION_LABELS: Readonly<Record<HomeView['kit'][number]['state'], StatusLabel>> = {
+  good: { shape: 'sensed', tone: 'green', word: 'Good' },
+  due: { shape: 'stale', tone: 'amber', word: 'Needs attention' },
+  bad: { shape: 'failed', tone: 'red', word: 'Not good' },
+  unknown: { shape: 'unknown', tone: 'amber', word: 'Unknown' },
+};

@@ -1,0 +1,166 @@
+/** The checks of a runbook: what is proven, what is not, and for how long it stays so. */
+import { useState } from 'react';
+import type { UnavailableDependency } from '../../../../electron/contract/outage.ts';
+import type { ReadinessReport } from '../../../../electron/contract/readiness.ts';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
+import { Notice, StatusWord, StatusIcon } from '../../components/StatusLabels.tsx';
+import { READINESS_LABELS } from '../../components/texts.ts';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { listShortcuts, neighbour, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
+import { Dependents } from '../services/Dependents.tsx';
+import type { ParamValues } from '../start/param-values.ts';
+import { BackupLadder } from './BackupLadder.tsx';
+import { CachedSecretsLine, useCachedSecrets } from './CachedSecretsLine.tsx';
+import { CheckDetail } from './CheckDetail.tsx';
+import { groupChecks, expectedCheckSeconds, CheckTable } from './CheckTable.tsx';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { ReadinessDialogs, type ReadinessDialog } from './ReadinessDialogs.tsx';
+import { READINESS, isStale, DOWN, WHY_DOWN, summariseChecks } from './texts.ts';
+import type { ReadinessQuery } from './use-readiness.ts';
+import './readiness.css';
+
+export function CheckAllButton({ readiness, report }: { readiness: ReadinessQuery; report: ReadinessReport }) {
+  if (readiness.running.size > 0)
+    return (
+      <Button look="danger" onPress={readiness.cancel.run}>
+        {READINESS.stopChecking}
+      </Button>
+    );
+  return (
+    <PrimaryButton
+      id={`check ${report.runbook.id}`}
+      label={READINESS.checkAll(expectedCheckSeconds(report.checks))}
+      missing={report.checks.length === 0 ? READINESS.noChecks : undefined}
+      busy={readiness.start.busy}
+      onPress={() => readiness.start.run(null)}
+    />
+  );
+}
+
+/** The check that is looked at: the one chosen by hand, else the first that failed, else the first. */
+function useSelection(report: ReadinessReport | null) {
+  const [selected, setSelected] = useState<string | null>(null);
+  const ordered = report === null ? [] : groupChecks(report.checks).flatMap((group) => group.checks);
+  const check =
+    ordered.find((candidate) => candidate.id === selected) ??
+    ordered.find((candidate) => candidate.outcome === 'fail') ??
+    ordered[0] ??
+    null;
+  const move = (by: 1 | -1): void => setSelected(neighbour(ordered, ({ id }) => id === check?.id, by)?.id ?? null);
+  useShortcuts([...listShortcuts('check', move)]);
+  return { check, selected, setSelected };
+}
+
+interface ChecksProps {
+  readiness: ReadinessQuery;
+  report: ReadinessReport;
+  /** Those of the same system, to choose from. */
+  runbooks: readonly { id: string; title: string; rto: string | null }[];
+  params: ParamValues;
+  onParams(params: ParamValues): void;
+  onRunbook(id: string): void;
+}
+
+function ChecksHead({ readiness, report, runbooks, onRunbook, onValues }: ChecksProps & { onValues(): void }) {
+  const stale = report.checks.filter(isStale);
+  const isBusy = readiness.running.size > 0;
+  const onlyStale = (): void => {
+    if (stale.length > 0) void readiness.start.run(stale.map((check) => check.id));
+  };
+  useShortcuts([{ key: 'e', label: READINESS.expiredShortcut, run: onlyStale }]);
+  return (
+    <div className="row wrap checks-head">
+      <h2 className="s16">{READINESS.title}</h2>
+      <StatusWord state={READINESS_LABELS[report.state]} badge />
+      <p className="t2 grow">{summariseChecks(report)}</p>
+      {runbooks.length > 1 && (
+        <select
+          className="input slim"
+          aria-label={READINESS.runbook}
+          value={report.runbook.id}
+          onChange={(event) => onRunbook(event.target.value)}
+        >
+          {runbooks.map(({ id, title }) => (
+            <option key={id} value={id}>
+              {escapeInvisible(title)}
+            </option>
+          ))}
+        </select>
+      )}
+      {!isBusy && <Button onPress={onValues}>{READINESS.changeValues}</Button>}
+      {!isBusy && stale.length > 0 && stale.length < report.checks.length && (
+        <Button letter="E" onPress={onlyStale}>
+          {READINESS.checkWhatExpired}
+        </Button>
+      )}
+    </div>
+  );
+}
+
+export function Checks(props: ChecksProps) {
+  const { readiness, report, runbooks, params, onParams } = props;
+  const runbook = report.runbook.id;
+  const [dialog, setDialog] = useState<ReadinessDialog | null>(null);
+  const held = useCachedSecrets(runbook);
+  const { check, selected, setSelected } = useSelection(report);
+  const rto = runbooks.find(({ id }) => id === runbook)?.rto ?? null;
+  return (
+    <div>
+      <ChecksHead {...props} onValues={() => setDialog({ kind: 'values' })} />
+      <ErrorMessage error={held.forget.error} />
+      <CachedSecretsLine held={held} />
+      <BackupLadder report={report} selected={selected === null ? null : check} rto={rto} />
+      {report.warnings.map((warning) => (
+        <div className="gap-top" key={warning}>
+          <Notice tone="amber">{escapeInvisible(warning)}</Notice>
+        </div>
+      ))}
+      <UnavailableDependencies dependencies={report.dependencies} />
+      {check !== null && (
+        <div className="split2">
+          <CheckTable report={report} selected={check.id} running={readiness.running} onSelect={setSelected} />
+          <CheckDetail
+            check={check}
+            busy={readiness.running.has(check.id)}
+            onCheck={() => readiness.start.run([check.id])}
+            onProve={() => readiness.start.run([check.id], true)}
+            onDialog={setDialog}
+          />
+        </div>
+      )}
+      {dialog !== null && (
+        <ReadinessDialogs
+          dialog={dialog}
+          runbook={runbook}
+          params={params}
+          onParams={onParams}
+          onReport={readiness.show}
+          onHeld={held.show}
+          onClose={() => setDialog(null)}
+        />
+      )}
+    </div>
+  );
+}
+
+/** Dependencies of the runbook that are down, above its checks: without an alternative the recovery would fail. */
+function UnavailableDependencies({ dependencies }: { dependencies: readonly UnavailableDependency[] }) {
+  if (dependencies.length === 0) return null;
+  return (
+    <section className="card dead-dependencies" aria-label={READINESS.servicesDown}>
+      {dependencies.map(({ on, because, dependents }) => (
+        <details key={on}>
+          <summary className="row">
+            <StatusIcon state={DOWN} />
+            <b className="semi">{escapeInvisible(on)}</b>
+            <span className="t2">{READINESS.serviceNeeded(WHY_DOWN[because], dependents.length)}</span>
+          </summary>
+          <Dependents dependents={dependents} />
+        </details>
+      ))}
+      <Button look="quiet" to={{ screen: 'services' }}>
+        {READINESS.openServiceStatus}
+      </Button>
+    </section>
+  );
+}

@@ -1,0 +1,38 @@
+import type { ReportVerification } from '../../../../electron/contract/report-signature.ts';
+import { formatUtcDateTime } from '../../../../electron/contract/wording.ts';
+import { Glyph } from '../../components/Glyph.tsx';
+import { Notice } from '../../components/StatusLabels.tsx';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { VERIFICATION } from '../record/texts.ts';
+
+/** What a check of a saved report found. */
+export function ReportVerificationResult({ ok, run, revision, signatures, problems, sha256 }: ReportVerification) {
+  return (
+    <Notice tone={ok ? 'green' : 'red'}>
+      <b className="med">
+        {ok ? VERIFICATION.reportValid(escapeInvisible(run), revision, signatures.length) : VERIFICATION.reportInvalid}
+      </b>
+      <ul className="problems">
+        {problems.map((problem, index) => (
+          <li key={`p${index}`}>
+            <Glyph tone="red" size={12} />
+            <span>{escapeInvisible(problem.message)}</span>
+          </li>
+        ))}
+        {signatures.map(({ name, role, at, holds, known }, index) => (
+          <li key={`s${index}`}>
+            <Glyph
+              shape={holds ? (known ? 'sensed' : 'unknown') : 'failed'}
+              tone={holds ? (known ? 'green' : 'amber') : 'red'}
+              size={12}
+            />
+            <span>
+              {VERIFICATION.signer(escapeInvisible(name), escapeInvisible(role), formatUtcDateTime(at), known)}
+            </span>
+          </li>
+        ))}
+      </ul>
+      {sha256 !== '' && <div className="mono s12 t2 gap-top">{VERIFICATION.digest(sha256)}</div>}
+    </Notice>
+  );
+}

@@ -1,0 +1,102 @@
+/** Reports: a row for each outage and for each other run, of this laptop and of others. */
+import { useState } from 'react';
+import type { ImportedRun } from '../../../../electron/contract/record.ts';
+import type { ReportVerification } from '../../../../electron/contract/report-signature.ts';
+import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
+import { Button } from '../../components/Buttons.tsx';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { Notice } from '../../components/StatusLabels.tsx';
+import { useAction, useEngine, useQuery, useReloadOnNews } from '../../engine-context.ts';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { ImportedTable } from '../record/ImportedTable.tsx';
+import { RUNS } from '../record/texts.ts';
+import { useBundleExport } from '../record/use-bundle-export.ts';
+import { OutagesTable } from './OutagesTable.tsx';
+import { ReportVerificationResult } from './ReportVerificationResult.tsx';
+import { RunsTable } from './RunsTable.tsx';
+import { REPORTS } from './texts.ts';
+import '../record/record.css';
+
+/** What can be done with a file, and the newest result of each. */
+function useFiles(onImported: () => void) {
+  const { client, dialogs } = useEngine();
+  const [imported, setImported] = useState<ImportedRun | null>(null);
+  const [report, setReport] = useState<ReportVerification | null>(null);
+  const choose = (title: string, ...extensions: string[]): Promise<string | null> =>
+    dialogs.chooseOpen({ title, kinds: [{ name: title, extensions }] });
+  const importBundle = useAction(async () => {
+    const path = await choose(REPORTS.chooseBundle, 'zip');
+    if (path === null) return;
+    setImported(await client.call('record.import', { path }));
+    onImported();
+  });
+  const verifyReport = useAction(async () => {
+    const path = await choose(REPORTS.reportToVerify, 'html', 'json', 'md', 'csv');
+    if (path !== null) setReport(await client.call('report.verify', { path }));
+  });
+  return { imported, report, importBundle, verifyReport, bundle: useBundleExport() };
+}
+
+function FileResults({ imported, report, importBundle, verifyReport, bundle }: ReturnType<typeof useFiles>) {
+  return (
+    <>
+      <ErrorMessage error={importBundle.error} />
+      <ErrorMessage error={verifyReport.error} />
+      <ErrorMessage error={bundle.error} />
+      {bundle.done !== null && (
+        <Notice tone="green" shape="confirmed">
+          <b className="med">{RUNS.evidenceBundleSaved}</b>{' '}
+          <span className="mono s12">{escapeInvisible(bundle.done.path)}</span>
+          <div className="mono s12 t2 gap-top">{RUNS.digest(bundle.done.sha256)}</div>
+        </Notice>
+      )}
+      {imported !== null && (
+        <Notice tone={imported.known ? 'green' : 'amber'} shape={imported.known ? 'confirmed' : 'needs'}>
+          <b className="med">{REPORTS.importedReadOnly}</b>{' '}
+          {REPORTS.imported(
+            imported.run,
+            <span className="mono s12">{escapeInvisible(imported.device)}</span>,
+            imported.known,
+          )}
+        </Notice>
+      )}
+      {report !== null && (
+        <div role="status">
+          <ReportVerificationResult {...report} />
+        </div>
+      )}
+    </>
+  );
+}
+
+export function ReportsScreen() {
+  const list = useQuery('run.list', {});
+  const incidents = useQuery('incident.list', {});
+  const imported = useQuery('record.imported', {});
+  useReloadOnNews(list);
+  useReloadOnNews(incidents);
+  const files = useFiles(imported.reload);
+  if (list.result === null || (incidents.result ?? incidents.error) === null)
+    return <LoadingPage texts={REPORTS} error={list.error} />;
+  const [{ runs }, outages] = [list.result, incidents.result?.incidents ?? []];
+  // A rehearsal keeps its own report, also as a part of a rehearsed outage.
+  const others = runs.filter(({ mode, incident }) => mode !== 'live' || !outages.some(({ id }) => id === incident?.id));
+  const onExport = (run: string): void => void files.bundle.write(run);
+  return (
+    <Page>
+      <PageHead title={REPORTS.count(outages.length, others.length)} detail={REPORTS.introduction}>
+        <Button onPress={files.verifyReport.run}>{REPORTS.verifySavedReport}</Button>
+        <Button onPress={files.importBundle.run}>{REPORTS.importEvidenceBundle}</Button>
+      </PageHead>
+      <div className="stack loose">
+        <ErrorMessage error={list.error ?? incidents.error ?? imported.error} />
+        <FileResults {...files} />
+        {outages.length > 0 && <OutagesTable outages={outages} runs={runs} onExport={onExport} />}
+        {others.length > 0 && <RunsTable runs={others} onExport={onExport} />}
+        {imported.result !== null && imported.result.runs.length > 0 && (
+          <ImportedTable runs={imported.result.runs} own={runs} />
+        )}
+      </div>
+    </Page>
+  );
+}

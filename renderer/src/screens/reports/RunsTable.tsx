@@ -1,0 +1,67 @@
+import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
+import { Button, ScreenLink } from '../../components/Buttons.tsx';
+import { StatusWord } from '../../components/StatusLabels.tsx';
+import { Table } from '../../components/Table.tsx';
+import { RUN_LABELS } from '../../components/texts.ts';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { MODE_LABELS, formatAgainstTarget, formatDayTime } from '../../wording.ts';
+import { useNow } from '../../use-now.ts';
+import { RUNS } from '../record/texts.ts';
+
+export function Figure({
+  figure,
+}: {
+  figure: { target_s: number | null; achieved_s: number | null; met: boolean | null };
+}) {
+  const text = formatAgainstTarget(figure.achieved_s, figure.target_s);
+  return figure.met === false ? (
+    <span className="tx c-red">{RUNS.missed(text)}</span>
+  ) : (
+    <span className={figure.achieved_s === null ? 't3' : undefined}>{text}</span>
+  );
+}
+
+export function RunsTable({ runs, onExport }: { runs: readonly RunSummary[]; onExport(run: string): void }) {
+  const now = useNow();
+  return (
+    <section className="card scroll-x">
+      <Table className="runs" columns={RUNS.columns}>
+        {runs.map((run) => {
+          const since = run.outage_at ?? run.declared_at ?? run.finished_at;
+          return (
+            <tr key={run.id}>
+              <td>
+                <ScreenLink className="semi" to={{ screen: 'run', run: run.id }}>
+                  {escapeInvisible(run.title)}
+                </ScreenLink>
+                <div className="t3 s12">
+                  {MODE_LABELS[run.mode]}, <span className="mono">{run.id}</span>
+                </div>
+              </td>
+              <td>
+                <StatusWord state={RUN_LABELS[run.state]} />
+              </td>
+              <td className="nw tn">{since === null ? '–' : formatDayTime(since, now)}</td>
+              <td>
+                <Figure figure={run.rto} />
+              </td>
+              <td>
+                <Figure figure={run.rpo} />
+              </td>
+              <td className="num nw">
+                <span className="row end">
+                  <Button label={RUNS.reportOf(run.title, run.id)} to={{ screen: 'report', run: run.id }}>
+                    {RUNS.report}
+                  </Button>
+                  <Button label={RUNS.exportOf(run.title, run.id)} onPress={() => onExport(run.id)}>
+                    {RUNS.export}
+                  </Button>
+                </span>
+              </td>
+            </tr>
+          );
+        })}
+      </Table>
+    </section>
+  );
+}

@@ -1,0 +1,43 @@
+/** The texts of the list of reports. */
+import type { ReactNode } from 'react';
+import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
+import { pluralize } from '../../../../electron/contract/wording.ts';
+import type { StatusLabel } from '../../components/texts.ts';
+import { rich } from '../../rich.ts';
+
+export const REPORTS = {
+  title: 'Reports',
+  loading: 'Loading the reports.',
+  count: (outages: number, runs: number) => {
+    if (outages + runs === 0) return 'No report yet';
+    const others = outages === 0 ? pluralize(runs, 'run', 'runs') : pluralize(runs, 'other run', 'other runs');
+    const parts = [
+      ...(outages === 0 ? [] : [pluralize(outages, 'outage', 'outages')]),
+      ...(runs === 0 ? [] : [others]),
+    ];
+    return `${parts.join(' and ')} ${outages + runs === 1 ? 'is' : 'are'} recorded`;
+  },
+  introduction: 'An outage has one report, with all its attempts. Each rehearsal and tabletop has its own.',
+  chooseBundle: 'Evidence bundle from another laptop',
+  reportToVerify: 'Report to verify',
+  importedReadOnly: 'Imported, read-only:',
+  imported: (run: string, device: ReactNode, isKnown: boolean) =>
+    rich`run ${run} from ${device}${isKnown ? '.' : '. This laptop does not know that laptop. To trust it, get its file keys/device.vkey from the sender, and put it into the folder trust/ of the data folder here.'}`,
+  importEvidenceBundle: 'Import an evidence bundle…',
+  verifySavedReport: 'Verify a saved report…',
+};
+
+export const OUTAGES = {
+  label: 'Outages',
+  columns: ['Outage', 'State', 'Down since, UTC', 'Recovery time (RTO)', 'Data loss (RPO)', { hidden: 'Actions' }],
+  rehearsed: 'Rehearsal',
+  attempts: (count: number) => (count === 0 ? 'No attempt' : pluralize(count, 'attempt', 'attempts')),
+  attempt: (number: number, title: string, state: string) => `${number}. ${title}: ${state}`,
+  reportOf: (title: string, time: string) => `Report of ${title}, ${time}`,
+  exportOf: (title: string, time: string) => `Export evidence bundle of ${title}, ${time}`,
+};
+
+export const OUTAGE_LABELS: Readonly<Record<IncidentView['state'], StatusLabel>> = {
+  open: { word: 'Open', shape: 'needs', tone: 'amber' },
+  closed: { word: 'Closed', shape: 'confirmed', tone: 'grey' },
+};

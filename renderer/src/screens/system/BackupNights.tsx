@@ -1,0 +1,111 @@
+/** The backups of a system, each with its last 30 nights, and the size of the largest on the same axis. */
+import { NightState, type BackupHistory } from '../../../../electron/contract/system-view.ts';
+import { useNavigation } from '../../app/navigation.ts';
+import { Button, ScreenLink } from '../../components/Buttons.tsx';
+import { StatusWord } from '../../components/StatusLabels.tsx';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { useNow } from '../../use-now.ts';
+import { formatShortDay } from '../../wording.ts';
+import { NIGHTS, provenCopyLabel } from './texts.ts';
+
+/** The proof of a backup whose last test failed. */
+export function lastFailedProof(backups: readonly BackupHistory[]): string | null {
+  const lastTests = backups.map(({ nights }) => nights.findLast(({ state }) => state !== 'untried'));
+  return lastTests.find((night) => night?.state === 'failed' && night.proof !== null)?.proof ?? null;
+}
+
+function Backup({ backup, allowed_s }: { backup: BackupHistory; allowed_s: number | null }) {
+  const { go } = useNavigation();
+  const now = useNow();
+  const { title, at, nights, proven_copy_at } = backup;
+  const newest = nights.findLast(({ state }) => state === 'proven')?.proof ?? null;
+  const word = <StatusWord state={provenCopyLabel(proven_copy_at, allowed_s, now)} />;
+  return (
+    <div className="backup-row">
+      <b className="cut" title={escapeInvisible(`${title}: ${at}`)}>
+        {escapeInvisible(title)}
+      </b>
+      {newest === null ? word : <ScreenLink to={{ screen: 'proof', id: newest }}>{word}</ScreenLink>}
+      <div className="nights" role="img" aria-label={NIGHTS.count(nights)}>
+        {nights.map(({ day, state, summary, proof }) => (
+          <i
+            key={day}
+            className={`night ${state}${proof === null ? '' : ' opens'}`}
+            title={NIGHTS.night(formatShortDay(day, now), state, summary)}
+            onClick={() => proof !== null && go({ screen: 'proof', id: proof })}
+          />
+        ))}
+      </div>
+    </div>
+  );
+}
+
+const largestSize = ({ nights }: BackupHistory): number => Math.max(0, ...nights.map(({ size }) => size ?? 0));
+
+function Size({ backup }: { backup: BackupHistory }) {
+  const top = largestSize(backup);
+  const sizes = backup.nights.flatMap(({ size }, night) => (size === null ? [] : [{ size, night }]));
+  const [before, last] = sizes.slice(-2);
+  if (before === undefined || last === undefined || top === 0) return null;
+  const points = sizes.map(({ size, night }) => `${night + 0.5},${(10 - (size / top) * 9).toFixed(2)}`).join(' ');
+  return (
+    <div className="backup-row chart">
+      <div className="cut">
+        <b>{NIGHTS.size}</b>
+        <div className="s12 t3 cut">{NIGHTS.sizeOf(escapeInvisible(backup.title))}</div>
+      </div>
+      <div>
+        <div className="med">{NIGHTS.change(before.size, last.size)}</div>
+        <div className="s12 t3">{NIGHTS.fromTo(before.size, last.size)}</div>
+      </div>
+      <svg viewBox={`0 0 ${backup.nights.length} 10`} preserveAspectRatio="none" aria-hidden="true">
+        <polygon points={`${(sizes[0]?.night ?? 0) + 0.5},10 ${points} ${last.night + 0.5},10`} />
+        <polyline points={points} />
+      </svg>
+    </div>
+  );
+}
+
+/** @param allowed_s how much may be lost */
+export function BackupNights({ backups, allowed_s }: { backups: readonly BackupHistory[]; allowed_s: number | null }) {
+  const now = useNow();
+  const [largest] = backups.toSorted((a, b) => largestSize(b) - largestSize(a));
+  if (largest === undefined)
+    return (
+      <section className="card row no-backups" aria-label={NIGHTS.label}>
+        <p className="t2 grow">{NIGHTS.none}</p>
+        <Button to={{ screen: 'prove' }}>{NIGHTS.prove}</Button>
+      </section>
+    );
+  return (
+    <section className="card" aria-label={NIGHTS.label}>
+      <div className="backup-row head">
+        <span className="label">{NIGHTS.backup}</span>
+        <span className="label">{NIGHTS.newest}</span>
+        <div className="row wrap">
+          <span className="label grow">{NIGHTS.lastNights(largest.nights.length)}</span>
+          <span className="legend">
+            {NightState.options.map((state) => (
+              <span key={state}>
+                <i className={`night ${state}`} />
+                {NIGHTS.states[state]}
+              </span>
+            ))}
+          </span>
+        </div>
+      </div>
+      {backups.map((backup) => (
+        <Backup key={`${backup.runbook} ${backup.check}`} backup={backup} allowed_s={allowed_s} />
+      ))}
+      <Size backup={largest} />
+      <div className="backup-row days s12 t3" aria-hidden="true">
+        <div className="nights">
+          {largest.nights.map(({ day }, night) => (
+            <span key={day}>{night % 7 === 0 && night < 28 && formatShortDay(day, now)}</span>
+          ))}
+          <span className="today">{NIGHTS.today}</span>
+        </div>
+      </div>
+    </section>
+  );
+}

@@ -1,0 +1,112 @@
+/** The forms for the usual edits of a system. Each is a list of text fields and the name of who changes them. */
+import { useState } from 'react';
+import type { ContactCard } from '../../../../electron/contract/comms.ts';
+import type { SystemRow } from '../../../../electron/contract/home.ts';
+import type { SystemEdit, SystemPlace } from '../../../../electron/contract/system-view.ts';
+import { formatDuration } from '../../../../electron/contract/wording.ts';
+import { TextField } from '../../components/Fields.tsx';
+import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
+import { NameField, usePeopleNames } from '../../components/NameField.tsx';
+import { FORM } from '../../components/texts.ts';
+import { useCall } from '../../engine-context.ts';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { EDIT } from './texts.ts';
+
+export type Editing =
+  { kind: 'targets' } | { kind: 'place'; place: SystemPlace } | { kind: 'contact'; card: ContactCard | null };
+
+type Values = Record<string, string>;
+
+interface Form {
+  title: string;
+  fields: { name: string; label: string; value: string; hint?: string }[];
+  /** @param changed only the fields that differ from what they held */
+  toEdit(all: Values, changed: Values): SystemEdit;
+  missing?(all: Values): string | undefined;
+}
+
+function contactForm(card: ContactCard | null): Form {
+  return {
+    title: card === null ? EDIT.newContact : EDIT.contact(escapeInvisible(card.name)),
+    fields: [
+      ...(card === null ? [{ name: 'name', label: EDIT.name, value: '' }] : []),
+      { name: 'phone', label: EDIT.phone, value: card?.phone ?? '' },
+      {
+        name: 'email',
+        label: EDIT.email,
+        value: card?.email ?? '',
+        ...(card === null ? {} : { hint: EDIT.removeHint }),
+      },
+    ],
+    toEdit: ({ name = card?.name ?? '', phone = '', email = '' }) => ({ contact: { name, phone, email } }),
+    missing: ({ name = '', phone = '', email = '' }) =>
+      card === null ? firstMissing([name, EDIT.needName], [phone + email, EDIT.needWay]) : undefined,
+  };
+}
+
+function formOf(editing: Editing, { rto_s, rpo_s }: SystemRow): Form {
+  if (editing.kind === 'contact') return contactForm(editing.card);
+  if (editing.kind === 'place')
+    return {
+      title: EDIT.place(escapeInvisible(editing.place.name)),
+      fields: editing.place.fields,
+      toEdit: (_, values) => ({ values }),
+    };
+  const typed = (seconds: number | null): string => (seconds === null ? '' : formatDuration(seconds));
+  return {
+    title: EDIT.targets,
+    fields: [
+      { name: 'rto', ...EDIT.rto, value: typed(rto_s) },
+      { name: 'rpo', ...EDIT.rpo, value: typed(rpo_s) },
+    ],
+    toEdit: (_, targets) => ({ targets }),
+    missing: ({ rto = '', rpo = '' }) =>
+      firstMissing(
+        [rto_s === null || rto.trim() !== '', EDIT.needTarget],
+        [rpo_s === null || rpo.trim() !== '', EDIT.needTarget],
+      ),
+  };
+}
+
+interface EditDialogProps {
+  editing: Editing;
+  row: SystemRow;
+  onSaved(result: { signed: boolean }): void;
+  onClose(): void;
+}
+
+export function EditDialog({ editing, row, onSaved, onClose }: EditDialogProps) {
+  const form = formOf(editing, row);
+  const [typed, setTyped] = useState<Values>({});
+  const [typedName, setName] = useState<string | null>(null);
+  const people = usePeopleNames();
+  const by = typedName ?? (people.length === 1 ? people.join('') : '');
+  const before = Object.fromEntries(form.fields.map(({ name, value }) => [name, value]));
+  const all = { ...before, ...typed };
+  const changed = Object.fromEntries(Object.entries(typed).filter(([name, value]) => value !== before[name]));
+  const save = useCall('system.edit', { system: row.system, by, edit: form.toEdit(all, changed) }, onSaved);
+  const missing =
+    form.missing?.(all) ?? firstMissing([Object.keys(changed).length > 0, EDIT.unchanged], [by, FORM.needName]);
+  return (
+    <FormDialog
+      title={form.title}
+      id={`edit ${editing.kind}`}
+      label={EDIT.save}
+      missing={missing}
+      submit={save}
+      onClose={onClose}
+    >
+      {form.fields.map(({ name, label, ...field }, index) => (
+        <TextField
+          key={name}
+          {...field}
+          label={escapeInvisible(label)}
+          value={all[name] ?? ''}
+          onChange={(value) => setTyped({ ...typed, [name]: value })}
+          autoFocus={index === 0}
+        />
+      ))}
+      <NameField value={by} onChange={setName} hint={EDIT.signing} />
+    </FormDialog>
+  );
+}

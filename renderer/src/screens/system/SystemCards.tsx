@@ -1,0 +1,195 @@
+/** Under the backups: targets and contacts, places, keys and runbooks. The usual edits open as forms. */
+import { useState, type ReactNode } from 'react';
+import type { ContactCard } from '../../../../electron/contract/comms.ts';
+import type { SystemView } from '../../../../electron/contract/system-view.ts';
+import { useNavigation } from '../../app/navigation.ts';
+import { Button, ScreenLink } from '../../components/Buttons.tsx';
+import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
+import { SIGNATURE_LABELS } from '../../components/texts.ts';
+import { useQuery } from '../../engine-context.ts';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { useNow } from '../../use-now.ts';
+import { AddRunbookDialog } from '../runbooks/AddRunbookDialog.tsx';
+import { EditDialog, type Editing } from './EditDialog.tsx';
+import { CARDS, EDIT, testedLabel } from './texts.ts';
+
+interface CardProps {
+  view: SystemView;
+  /** Null where its files cannot be changed from here. */
+  edit: ((editing: Editing) => void) | null;
+}
+
+function SmallCard({ title, children }: { title: string; children: ReactNode }) {
+  return (
+    <section className="card" aria-label={title}>
+      <h2 className="label">{title}</h2>
+      {children}
+    </section>
+  );
+}
+
+function contactsOf({ contacts }: SystemView): ContactCard[] {
+  const all = contacts.flatMap(({ groups }) => groups.flatMap(({ people }) => people));
+  return [...new Map(all.map((card) => [card.name, card])).values()];
+}
+
+function Targets({ view, edit }: CardProps) {
+  const people = contactsOf(view);
+  return (
+    <SmallCard title={CARDS.targets}>
+      <dl className="targets">
+        <dt>{EDIT.rto.label}</dt>
+        <dd>{CARDS.target(view.row.rto_s)}</dd>
+        <dt>{EDIT.rpo.label}</dt>
+        <dd>{CARDS.target(view.row.rpo_s)}</dd>
+      </dl>
+      <h2 className="label">{CARDS.contacts}</h2>
+      {people.length === 0 && <p>{CARDS.noContact}</p>}
+      <ul className="short-list">
+        {people.map((card) => (
+          <li key={card.name}>
+            {edit === null ? (
+              <b className="med">{escapeInvisible(card.name)}</b>
+            ) : (
+              <button
+                type="button"
+                className="plain med"
+                aria-label={CARDS.changeNamed(card.name)}
+                onClick={() => edit({ kind: 'contact', card })}
+              >
+                {escapeInvisible(card.name)}
+              </button>
+            )}{' '}
+            <span className="t2">{escapeInvisible(card.phone ?? card.email ?? '')}</span>
+          </li>
+        ))}
+      </ul>
+      {edit !== null && (
+        <div className="row wrap">
+          <Button onPress={() => edit({ kind: 'targets' })}>{CARDS.changeTargets}</Button>
+          <Button onPress={() => edit({ kind: 'contact', card: null })}>{CARDS.addContact}</Button>
+        </div>
+      )}
+    </SmallCard>
+  );
+}
+
+function Places({ view: { places }, edit }: CardProps) {
+  const now = useNow();
+  return (
+    <SmallCard title={CARDS.places}>
+      {places.length === 0 && <p>{CARDS.noPlace}</p>}
+      {places.map(({ name, title, tested }) => (
+        <div key={name}>
+          <h3>{escapeInvisible(name)}</h3>
+          <p>{escapeInvisible(title)}</p>
+          <span title={escapeInvisible(tested?.summary ?? '')}>
+            <StatusWord state={testedLabel(tested, now)} />
+          </span>
+        </div>
+      ))}
+      <div className="row wrap">
+        {edit !== null &&
+          places
+            .filter(({ fields }) => fields.length > 0)
+            .map((place) => (
+              <Button key={place.name} onPress={() => edit({ kind: 'place', place })}>
+                {CARDS.changePlace(escapeInvisible(place.name))}
+              </Button>
+            ))}
+      </div>
+    </SmallCard>
+  );
+}
+
+function Keys({ view: { keys, row } }: Pick<CardProps, 'view'>) {
+  const now = useNow();
+  const escrow = keys.find((key) => key.escrow !== null)?.escrow ?? null;
+  return (
+    <SmallCard title={CARDS.keys}>
+      {keys.length === 0 && <p>{CARDS.noKey}</p>}
+      <ul className="short-list" tabIndex={keys.length > 2 ? 0 : undefined}>
+        {keys.map(({ title, sources }, index) => (
+          <li key={index}>
+            <b className="med">{escapeInvisible(title)}</b>
+            <p>{CARDS.sources(sources.map(escapeInvisible))}</p>
+          </li>
+        ))}
+      </ul>
+      {row.key !== null && <p>{CARDS.keyProven(row.key.at, now)}</p>}
+      {escrow !== null && (
+        <div className="row">
+          <Button to={{ screen: 'escrow', id: escrow }}>{CARDS.openKeys}</Button>
+        </div>
+      )}
+    </SmallCard>
+  );
+}
+
+function Runbooks({ view: { runbooks, row }, onSign }: Pick<CardProps, 'view'> & { onSign(from: string): void }) {
+  const { start } = useNavigation();
+  const now = useNow();
+  const added = useQuery('runbook.added', {}).result?.added ?? [];
+  const unsigned = runbooks.find(({ signature }) => signature.state !== 'signed');
+  const from = added.find((one) => one.runbooks.some(({ id }) => id === unsigned?.id))?.from;
+  const only = runbooks.length === 1 ? runbooks[0] : undefined;
+  return (
+    <SmallCard title={CARDS.runbooks(runbooks.length)}>
+      <ul className="short-list">
+        {runbooks.map(({ id, title, steps, signature }) => (
+          <li key={id}>
+            <ScreenLink className="med" to={{ screen: 'runbook', id }}>
+              {escapeInvisible(title)}
+            </ScreenLink>
+            <p>{CARDS.runbook(steps, SIGNATURE_LABELS[signature.state].word)}</p>
+          </li>
+        ))}
+      </ul>
+      <p>{CARDS.lastTried(row, now)}</p>
+      <div className="row wrap">
+        {only !== undefined && <Button to={{ screen: 'runbook', id: only.id }}>{CARDS.read}</Button>}
+        {only === undefined ? (
+          <Button to={{ screen: 'drills' }}>{CARDS.rehearse}</Button>
+        ) : (
+          <Button onPress={() => start({ runbook: only.id, mode: 'rehearsal' })}>{CARDS.rehearse}</Button>
+        )}
+        {from !== undefined && <Button onPress={() => onSign(from)}>{CARDS.sign}</Button>}
+      </div>
+    </SmallCard>
+  );
+}
+
+export function SystemCards({ view, onChanged }: { view: SystemView; onChanged(): void }) {
+  const [editing, setEditing] = useState<Editing | null>(null);
+  const [signing, setSigning] = useState<string | null>(null);
+  const [saved, setSaved] = useState<{ signed: boolean } | null>(null);
+  const edit = view.fixed === null ? setEditing : null;
+  const done = (result: { signed: boolean } | null): void => {
+    setSaved(result);
+    setEditing(null);
+    setSigning(null);
+    onChanged();
+  };
+  return (
+    <>
+      {saved !== null && (
+        <div role="status">
+          <Notice tone={saved.signed ? 'green' : 'amber'} shape="confirmed">
+            {EDIT.saved(saved.signed)}
+          </Notice>
+        </div>
+      )}
+      <div className="system-cards">
+        <Targets view={view} edit={edit} />
+        <Places view={view} edit={edit} />
+        <Keys view={view} />
+        <Runbooks view={view} onSign={setSigning} />
+      </div>
+      {view.fixed !== null && <p className="s13 t2">{escapeInvisible(view.fixed)}</p>}
+      {editing !== null && (
+        <EditDialog editing={editing} row={view.row} onSaved={done} onClose={() => setEditing(null)} />
+      )}
+      {signing !== null && <AddRunbookDialog path={signing} onClose={() => done(null)} />}
+    </>
+  );
+}

@@ -1,0 +1,101 @@
+/** One system: its backups night by night, its targets, places, keys, contacts and runbooks, and its checks. */
+import { useState } from 'react';
+import type { SystemRow } from '../../../../electron/contract/home.ts';
+import type { RunbookRow } from '../../../../electron/contract/methods.ts';
+import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
+import type { ScreenProps } from '../../app/route.ts';
+import { Button, ScreenLink } from '../../components/Buttons.tsx';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { useQuery, useReloadOnNews } from '../../engine-context.ts';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { systemName } from '../../wording.ts';
+import { RecoverButton } from '../home/RecoverButton.tsx';
+import { CheckProgressLine } from '../readiness/CheckProgressLine.tsx';
+import { CheckAllButton, Checks } from '../readiness/Checks.tsx';
+import { useReadiness } from '../readiness/use-readiness.ts';
+import { useParamValues } from '../start/param-values.ts';
+import { BackupNights, lastFailedProof } from './BackupNights.tsx';
+import { SystemCards } from './SystemCards.tsx';
+import { SYSTEM } from './texts.ts';
+import './system.css';
+
+export function SystemScreen({ route: { runbook }, home }: ScreenProps<'system'>) {
+  const books = useQuery('runbook.list', {});
+  // The route can name a part of a runbook, which lists do not show.
+  const all = (books.result?.runbooks ?? [])
+    .flatMap((row) => [
+      row,
+      ...(row.parts ?? []).filter(({ id }) => id === runbook).map((part) => ({ ...row, ...part })),
+    ])
+    .filter(({ error }) => error === null);
+  const system = all.find(({ id }) => id === runbook)?.system;
+  if (books.result === null || home === null) return <LoadingPage texts={SYSTEM} error={books.error} />;
+  if (system === undefined)
+    return (
+      <Page>
+        <PageHead {...SYSTEM.notFound}>
+          <Button to={{ screen: 'runbooks' }}>{SYSTEM.allRunbooks}</Button>
+        </PageHead>
+      </Page>
+    );
+  return (
+    <System
+      system={system}
+      first={runbook}
+      runbooks={all.filter((row) => row.system === system)}
+      row={[...home.systems, ...home.examples.systems].find((row) => row.system === system)}
+    />
+  );
+}
+
+interface SystemProps {
+  system: string;
+  /** The runbook whose checks are shown at first. */
+  first: string;
+  runbooks: readonly RunbookRow[];
+  /** An example that is hidden has none. Its page has only the checks. */
+  row: SystemRow | undefined;
+}
+
+function System({ system, first, runbooks, row }: SystemProps) {
+  const [runbook, setRunbook] = useState(first);
+  const [params, setParams] = useParamValues(runbook, 'live');
+  const readiness = useReadiness(runbook, params);
+  const query = useQuery('system.view', row === undefined ? null : { system });
+  useReloadOnNews(query);
+  const [view, report] = [query.result, readiness.report];
+  const failed = view === null ? null : lastFailedProof(view.backups);
+  const name = escapeInvisible(systemName(system));
+  const reload = (): void => {
+    query.reload();
+    readiness.query.reload();
+  };
+  return (
+    <Page className="systempage">
+      <p className="crumbs s13 t3">
+        <ScreenLink to={{ screen: 'home' }}>{SYSTEM.systems}</ScreenLink> › {name}
+      </p>
+      <PageHead title={row === undefined ? name : SYSTEM.headline(name, row)} detail={SYSTEM.detail(row)}>
+        {failed !== null && <Button to={{ screen: 'proof', id: failed }}>{SYSTEM.seeFailure}</Button>}
+        {row !== undefined && <RecoverButton row={row} titles={runbooks} />}
+        {report !== null && <CheckAllButton readiness={readiness} report={report} />}
+      </PageHead>
+      <ErrorMessage error={query.error ?? readiness.query.error ?? readiness.start.error ?? readiness.cancel.error} />
+      {readiness.running.size > 0 && report !== null && (
+        <CheckProgressLine running={readiness.running} report={report} />
+      )}
+      {view !== null && <BackupNights backups={view.backups} allowed_s={view.row.rpo_s} />}
+      {view !== null && <SystemCards view={view} onChanged={reload} />}
+      {report !== null && (
+        <Checks
+          readiness={readiness}
+          report={report}
+          runbooks={runbooks}
+          params={params}
+          onParams={setParams}
+          onRunbook={setRunbook}
+        />
+      )}
+    </Page>
+  );
+}

@@ -1,0 +1,136 @@
+/** The texts of a system's page. */
+import type { SystemRow } from '../../../../electron/contract/home.ts';
+import { NightState, type BackupHistory, type SystemPlace } from '../../../../electron/contract/system-view.ts';
+import { formatAgo, formatBytes, formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
+import type { StatusLabel } from '../../components/texts.ts';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { formatDayTime, formatMinutes, formatShortDay } from '../../wording.ts';
+
+export const SYSTEM = {
+  title: 'System',
+  loading: 'Loading the system.',
+  systems: 'Systems',
+  notFound: { title: 'This system cannot be shown', detail: 'Its runbook was removed, or it has an error.' },
+  allRunbooks: 'Show all runbooks',
+  seeFailure: 'See what failed',
+  headline: (name: string, { recoverable, answer, lost_s }: SystemRow): string => {
+    if (recoverable === 'down') return `${name} is ${answer.replace('Down', 'down')}`;
+    if (recoverable === 'no') return `${name} could not be recovered as planned`;
+    if (recoverable === 'unknown') return `Nobody knows whether ${name} could be recovered now`;
+    return lost_s === null
+      ? `${name} could ${recoverable === 'yes' ? '' : 'probably '}be recovered now`
+      : `Recovering ${name} now would lose ${formatMinutes(lost_s)} of work`;
+  },
+  detail: (row: SystemRow | undefined): string => {
+    if (row === undefined) return 'This is an example, and it is kept out of your systems.';
+    const takes = row.takes_s === null ? '' : ` The last recovery took ${formatDuration(row.takes_s)}.`;
+    return `${escapeInvisible(row.because)}${takes}`;
+  },
+};
+
+const STATES: Readonly<Record<NightState, string>> = {
+  proven: 'proven',
+  failed: 'failed',
+  'no-copy': 'no copy',
+  untried: 'not tried',
+};
+
+/** The backups and their nights. */
+export const NIGHTS = {
+  label: 'Backups',
+  backup: 'Backup',
+  newest: 'Newest proven copy, UTC',
+  lastNights: (count: number) => `The last ${count} nights`,
+  states: STATES,
+  today: 'today',
+  none: 'No check of this system tests a backup.',
+  prove: 'Prove a backup…',
+  night: (day: string, state: NightState, summary: string) =>
+    `${day}: ${STATES[state]}${summary === '' ? '' : `. ${escapeInvisible(summary)}`}`,
+  count: (nights: BackupHistory['nights']) =>
+    NightState.options
+      .map((state) => `${nights.filter((night) => night.state === state).length} ${STATES[state]}`)
+      .join(', '),
+  size: 'Size',
+  sizeOf: (backup: string) => `of ${backup}`,
+  change: (before: number, last: number) => {
+    const percent = before === 0 ? 100 : Math.round((Math.abs(last - before) / before) * 100);
+    return percent === 0 || last === before ? 'About the same' : `${last < before ? 'Down' : 'Up'} ${percent} %`;
+  },
+  fromTo: (before: number, last: number) => `from ${formatBytes(before)} to ${formatBytes(last)}`,
+};
+
+export function provenCopyLabel(made: string | null, allowed_s: number | null, now: number): StatusLabel {
+  if (made === null) return { word: 'None yet', shape: 'unknown', tone: 'amber' };
+  const day = formatShortDay(made, now) === formatShortDay(now, now) ? 'Today ' : '';
+  const time = `${day}${formatDayTime(made, now)}`;
+  return allowed_s !== null && now - Date.parse(made) > allowed_s * 1000
+    ? { word: `${time}, too old`, shape: 'stale', tone: 'amber' }
+    : { word: time, shape: 'sensed', tone: 'green' };
+}
+
+export function testedLabel(tested: SystemPlace['tested'], now: number): StatusLabel {
+  if (tested === null) return { word: 'Not tested yet', shape: 'unknown', tone: 'grey' };
+  const when = formatAgo(tested.at, now);
+  if (tested.outcome === 'pass') return { word: `Answered ${when}`, shape: 'sensed', tone: 'green' };
+  return tested.outcome === 'fail'
+    ? { word: `Its test failed ${when}`, shape: 'failed', tone: 'red' }
+    : { word: `Its test did not pass ${when}`, shape: 'unknown', tone: 'amber' };
+}
+
+/** The four cards. */
+export const CARDS = {
+  targets: 'Targets',
+  target: (seconds: number | null) => (seconds === null ? 'not set' : formatDuration(seconds)),
+  changeTargets: 'Change targets…',
+  contacts: 'Whom to notify',
+  noContact: 'Nobody yet.',
+  addContact: 'Add a contact…',
+  changeNamed: (name: string) => `Change the contact ${name}`,
+  places: 'Restored to',
+  noPlace: 'Its runbook names no server to restore to.',
+  changePlace: (name: string) => `Change ${name}…`,
+  keys: 'Keys and passwords',
+  noKey: 'Its runbook asks for no key and no password.',
+  sources: (sources: readonly string[]) => `Source: ${sources.join(', or ')}.`,
+  keyProven: (at: string | null, now: number) =>
+    `The key was proven${at === null ? '' : ` on ${formatShortDay(at, now)}`}.`,
+  openKeys: 'Open in Keys',
+  runbooks: (count: number): string => (count === 1 ? 'Runbook' : 'Runbooks'),
+  runbook: (steps: number, signature: string) => `${pluralize(steps, 'step', 'steps')}. ${signature}.`,
+  lastTried: ({ last_drill: last, next_due: next }: SystemRow, now: number) => {
+    const tried =
+      last?.run == null
+        ? 'Never rehearsed on this laptop.'
+        : `${last.kind === 'live' ? 'Recovered' : 'Rehearsed'} on ${formatShortDay(last.at, now)}.`;
+    if (next === null) return tried;
+    return `${tried} The next drill ${next.overdue_days > 0 ? 'was' : 'is'} due on ${formatShortDay(next.at, now)}.`;
+  },
+  read: 'Read it',
+  rehearse: 'Rehearse…',
+  sign: 'Sign…',
+};
+
+/** The forms. */
+export const EDIT = {
+  targets: 'Change the targets',
+  rto: { label: 'Back within', hint: 'How long the system may be down, such as 90 min or 4 h.' },
+  rpo: { label: 'Lose at most', hint: 'How much work may be lost, such as 24 h.' },
+  needTarget: 'Enter a length of time.',
+  place: (name: string) => `Change the place ${name}`,
+  newContact: 'Add a contact',
+  contact: (name: string) => `Change the contact ${name}`,
+  name: 'Name of the contact',
+  phone: 'Phone',
+  email: 'Email',
+  removeHint: 'To remove this contact, empty both fields.',
+  needName: 'Enter the name of the contact.',
+  needWay: 'Enter a phone number or an email address.',
+  unchanged: 'Nothing has changed.',
+  signing: 'The change is written into the files of the system. If they are signed, they are signed again.',
+  save: 'Save the change',
+  saved: (isSigned: boolean) =>
+    isSigned
+      ? 'The change is saved and signed.'
+      : 'The change is saved. The runbook is not signed, so a live recovery will ask for a reason.',
+};

@@ -1,0 +1,36 @@
+/** Moves between the screens of the window, by keyboard, as the side bar and its tabs allow. */
+import type { Page } from 'playwright';
+import { ENTRY_TITLES, NAVIGATION, PART_TITLES, SEARCH } from '../../renderer/src/app/texts.ts';
+import { READINESS } from '../../renderer/src/screens/readiness/texts.ts';
+import { goAnywhere } from './drive-console.ts';
+
+const ENTRY_OF_PART: Readonly<Record<string, string>> = {
+  [PART_TITLES.severalSystems]: ENTRY_TITLES.recover,
+  [PART_TITLES.services]: ENTRY_TITLES.recover,
+  [PART_TITLES.actionItems]: ENTRY_TITLES.reports,
+  [PART_TITLES.people]: ENTRY_TITLES.laptop,
+  [PART_TITLES.runbooks]: ENTRY_TITLES.laptop,
+  [PART_TITLES.kit]: ENTRY_TITLES.laptop,
+};
+
+async function pressIn(page: Page, bar: string, name: string): Promise<void> {
+  const button = page.getByRole('navigation', { name: bar }).getByRole('button', { name: new RegExp(`^${name}`, 'u') });
+  await button.first().press('Enter');
+}
+
+/** @param place an entry, such as "Systems" or "This laptop", or a tab of one, such as "People", "Runbooks" or "Kit" */
+export async function goTo(page: Page, place: string): Promise<void> {
+  const entry = ENTRY_OF_PART[place];
+  await pressIn(page, NAVIGATION.label, entry ?? place);
+  if (entry !== undefined) await pressIn(page, NAVIGATION.parts, place);
+}
+
+/** To the page of a runbook's system, with the checks of that runbook. @param title the whole title of the runbook */
+export async function goToChecks(page: Page, title: string): Promise<void> {
+  await goAnywhere(page, `${title} ${SEARCH.checks}`, title);
+  await page.getByRole('heading', { name: READINESS.title, exact: true }).waitFor();
+}
+
+export async function goToProve(page: Page): Promise<void> {
+  await goAnywhere(page, SEARCH.prove);
+}
