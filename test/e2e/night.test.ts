@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { CLOSING, OPEN_WORK } from '../../renderer/src/screens/closing/texts.ts';
 import { CLOCKS, NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
 import { CHANGE, COMMAND, READING, STATUS } from '../../renderer/src/screens/run/unplanned/texts.ts';
-import { COPIES, OUTAGE, PICKER, START } from '../../renderer/src/screens/start/texts.ts';
+import { COPIES, OUTAGE, PICKER, START, WARNINGS } from '../../renderer/src/screens/start/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { enterUntil, goAnywhere, pressUntil, primaryLabel, tabTo } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
@@ -39,8 +39,9 @@ async function startFromProvenCopy(opened: LaunchedConsole): Promise<void> {
   await enterUntil(page, () => page.getByLabel(START.happened.label).isVisible());
   await press(page, page.getByRole('button', { name: OUTAGE.ago(600) }));
   await write(page, page.getByLabel(START.happened.label), 'The disk died');
-  await page.locator('.copies .radio.on', { hasText: /loses 6 h 5\d min\s*Proven/u }).waitFor();
+  await page.locator('.copies .radio.on', { hasText: /loses at least 5 h 5\d min\s*Proven/u }).waitFor();
   await page.locator('.place-tests .c-red').waitFor(); // the operator goes on all the same
+  await page.getByText(WARNINGS.noAnswer).waitFor();
   await look(opened, 'start');
   await press(page, page.getByRole('button', { name: COPIES.prove }));
   await page.locator('.copies .radio:not(.on)', { hasText: 'Failed its proof' }).waitFor({ timeout: 60_000 });

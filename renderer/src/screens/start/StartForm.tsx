@@ -62,10 +62,11 @@ function PreparedForm(props: PreparedProps) {
     outage === null || (outage === '' && mode === 'live')
       ? MISSING.outage
       : (missingToStart(prepared, draft, operator, mode) ?? missingToJoin(part, draft, operator.person !== ''));
+  const isCutOff = values.tests?.result?.tests.some(({ ok }) => ok === false) === true;
   const slots = prepared.copies.filter(({ copies, problem }) => copies.length > 0 || problem !== null);
   return (
     <>
-      {props.head(START.outlook(mode, row, prepared, since ?? now))}
+      {props.head(isCutOff ? START.title(mode, row) : START.outlook(mode, row, prepared, since ?? now))}
       <div ref={place} className="card start-questions">
         <WhatIsDown {...props} />
         <StartQuestion title={START.when}>
@@ -113,7 +114,9 @@ function PreparedForm(props: PreparedProps) {
             required={prepared.needs.includes('operator')}
             onEnrolled={values.reload}
           />
-          {mode !== 'tabletop' && <StartWarnings prepared={prepared} draft={draft} onChange={onChange} />}
+          {mode !== 'tabletop' && (
+            <StartWarnings isCutOff={isCutOff} prepared={prepared} draft={draft} onChange={onChange} />
+          )}
         </StartQuestion>
         <div className="start-actions">
           <ErrorMessage error={begin.error ?? values.error} />

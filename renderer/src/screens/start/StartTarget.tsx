@@ -2,7 +2,6 @@
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
 import { CheckField } from '../../components/Fields.tsx';
-import { useQuery } from '../../engine-context.ts';
 import { ParamFields } from './ParamFields.tsx';
 import { PlaceTests } from './PlaceTests.tsx';
 import { needsConfirmation } from './start-draft.ts';
@@ -22,11 +21,10 @@ interface StartTargetProps {
 
 export function StartTarget({ runbook, mode, prepared, values, isConfirmed, onConfirm }: StartTargetProps) {
   const isLive = mode === 'live';
+  const { tests } = values;
   const ofPlaces = prepared.questions.filter(({ name }) => isLive && prepared.of_places.includes(name));
   const isCopy = (name: string): boolean => prepared.copies.some((one) => one.name === name && one.copies.length > 0);
   const others = prepared.questions.filter((one) => !ofPlaces.includes(one) && !isCopy(one.name));
-  const canTest = isLive && prepared.questions.every(({ problem }) => problem === null);
-  const tests = useQuery('run.test-places', canTest ? { id: runbook, params: values.judged } : null);
   const fields = {
     values: values.typed,
     onChange: values.setJudged,
@@ -35,12 +33,12 @@ export function StartTarget({ runbook, mode, prepared, values, isConfirmed, onCo
       onConfirm(false);
     },
   };
-  const hasPlaces = ofPlaces.length > 0 || (tests.result?.tests.length ?? 0) > 0;
+  const hasPlaces = ofPlaces.length > 0 || (tests?.result?.tests.length ?? 0) > 0;
   if (!hasPlaces && others.length === 0) return null;
   return (
     <StartQuestion title={hasPlaces ? START.where : START.values}>
       <ParamFields legend={START.where} isCompact questions={ofPlaces} {...fields} />
-      {canTest && hasPlaces && <PlaceTests query={tests} />}
+      {tests !== null && hasPlaces && <PlaceTests query={tests} />}
       <StartValues prepared={{ ...prepared, questions: others }} mode={mode} {...fields}>
         {needsConfirmation(prepared, mode) && (
           <CheckField label={VALUES.confirm} value={isConfirmed} onChange={onConfirm} />

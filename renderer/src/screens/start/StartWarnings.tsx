@@ -1,6 +1,6 @@
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
 import { TextField } from '../../components/Fields.tsx';
-import { StatusWord } from '../../components/StatusLabels.tsx';
+import { Flag, StatusWord } from '../../components/StatusLabels.tsx';
 import { READINESS_LABELS, SIGNATURE_LABELS } from '../../components/texts.ts';
 import type { StartDraft } from './start-draft.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
@@ -8,10 +8,13 @@ import { WARNINGS } from './texts.ts';
 
 /** What speaks against starting, each with a reason of the person's own, for the record. */
 export function StartWarnings({
+  isCutOff,
   prepared,
   draft,
   onChange,
 }: {
+  /** A place has failed its test. */
+  isCutOff: boolean;
   prepared: MethodResult<'run.prepare'>;
   draft: StartDraft;
   onChange(part: Partial<StartDraft>): void;
@@ -21,7 +24,11 @@ export function StartWarnings({
     <div className="acks">
       <div className="row wrap">
         <span className="t2">{WARNINGS.runbook}</span>
-        <StatusWord state={READINESS_LABELS[readiness]} />
+        {isCutOff && readiness.startsWith('READY') ? (
+          <Flag tone="red">{WARNINGS.noAnswer}</Flag>
+        ) : (
+          <StatusWord state={READINESS_LABELS[readiness]} />
+        )}
         {doubt !== null && <span>{escapeInvisible(doubt)}</span>}
         <StatusWord state={SIGNATURE_LABELS[signature.state]}>
           {signature.state === 'signed' ? escapeInvisible(WARNINGS.signedBy(signature.signers)) : undefined}

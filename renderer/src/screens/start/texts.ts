@@ -42,6 +42,10 @@ export const MODES = {
   },
 };
 
+/** Where no proof has read the newest row, only the time of the copy is known. */
+const atLeast = (copies: readonly (OfferedCopy | null)[]): string =>
+  copies.some((copy) => copy?.newest_at == null) ? 'at least ' : '';
+
 /** The frame around the questions. */
 export const START = {
   title: (mode: Mode, row: NamedRunbook) => `${MODES[mode].verb} ${escapeInvisible(systemName(row.system))}`,
@@ -56,7 +60,9 @@ export const START = {
     const losses = copies.map(({ chosen }) => (chosen === null ? Number.NaN : secondsLostWith(chosen, since)));
     const lost = Math.max(...losses);
     const back = `${escapeInvisible(systemName(row.system))} can be back in about ${roundedDuration(Math.max(60, expected_s))}`;
-    return Number.isFinite(lost) ? `${back}, with ${roundedDuration(lost)} of data lost` : back;
+    return Number.isFinite(lost)
+      ? `${back}, with ${atLeast(copies.map(({ chosen }) => chosen))}${roundedDuration(lost)} of data lost`
+      : back;
   },
   runbook: (row: NamedRunbook) => `${PICKER.system(row)}: ${escapeInvisible(row.title)}`,
   happened: { label: 'What happened? (optional)', placeholder: 'For example: the disk of the server died' },
@@ -73,7 +79,8 @@ export const START = {
 export const COPIES = {
   legend: (title: string) => `Copies of ${escapeInvisible(title)}, in UTC`,
   made: ({ made_at }: OfferedCopy, now: number) => formatDayTime(made_at, now),
-  lost: (copy: OfferedCopy, since: number) => `loses ${roundedDuration(secondsLostWith(copy, since))}`,
+  lost: (copy: OfferedCopy, since: number) =>
+    `loses ${atLeast([copy])}${roundedDuration(secondsLostWith(copy, since))}`,
   standing: ({ standing }: OfferedCopy) => STANDING_WORDS[standing],
   older: (count: number) => `Show ${pluralize(count, 'more copy', 'more copies')}`,
   prove: 'Prove it first',
@@ -204,6 +211,7 @@ export const JOIN = {
 /** Reasons not to start. */
 export const WARNINGS = {
   runbook: 'This recovery:',
+  noAnswer: 'A place does not answer',
   signedBy: (signers: readonly string[]) => `Signed by ${signers.join(', ')}`,
   whyUnsigned: 'No trusted person has signed this runbook. Why start anyway?',
   whyNotReady: 'This recovery is not proven to work. Why start anyway?',

@@ -2,6 +2,7 @@
 import { useState } from 'react';
 import { recommendCopy } from '../../../../electron/contract/copies.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
+import { useQuery } from '../../engine-context.ts';
 import { type ParamValues, useParamValues, withValue } from './param-values.ts';
 import { usePreparedStart } from './use-prepared-start.ts';
 
@@ -28,8 +29,11 @@ export function useStartValues(runbook: string, mode: Mode) {
     setTyped(withValue(typed, name, undefined));
     setJudged(withValue(judged, name, undefined));
   };
+  const canTest = mode === 'live' && shown?.questions.every(({ problem }) => problem === null) === true;
+  const asked = useQuery('run.test-places', canTest ? { id: runbook, params: judged } : null);
+  const tests = canTest ? asked : null;
   const prepared = shown === null ? null : { ...shown, questions };
-  return { prepared, error, reload, params, typed, judged, setTyped, setJudged, chooseCopy, forget };
+  return { prepared, tests, error, reload, params, typed, judged, setTyped, setJudged, chooseCopy, forget };
 }
 
 export type StartValuesState = ReturnType<typeof useStartValues>;

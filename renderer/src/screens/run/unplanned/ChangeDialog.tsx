@@ -12,6 +12,7 @@ import { parseMillis } from '../../../wording.ts';
 import { CopyChoice } from '../../start/CopyChoice.tsx';
 import { PlaceTests } from '../../start/PlaceTests.tsx';
 import { type RunSession, submission } from '../use-run.ts';
+import { sortValues } from './sort-values.ts';
 import { CHANGE } from './texts.ts';
 
 interface ChangeDialogProps {
@@ -23,8 +24,7 @@ interface ChangeDialogProps {
 }
 
 export function ChangeDialog({ run, view, step, name, onClose }: ChangeDialogProps) {
-  const isUsed = ({ used_by }: ValueView): boolean => used_by.includes(step?.id ?? '');
-  const listed = view.values.toSorted((a, b) => Number(isUsed(b)) - Number(isUsed(a)));
+  const listed = sortValues(view, step?.id);
   const [chosen, choose] = useState(name ?? listed[0]?.name ?? '');
   const [typed, setTyped] = useState<string | null>(null);
   const [reason, setReason] = useState('');

@@ -4,10 +4,13 @@ import { Button } from '../../../components/Buttons.tsx';
 import { escapeInvisible } from '../../../escape-invisible.ts';
 import { takesNoCommands } from '../allowed-actions.ts';
 import type { RunDialog } from '../dialogs/RunDialogs.tsx';
+import { sortValues } from './sort-values.ts';
 import { WAYS } from './texts.ts';
 
 export function WaysOn({ view, step, onDialog }: { view: RunView; step: StepView; onDialog(dialog: RunDialog): void }) {
-  const used = view.values.filter(({ used_by, refusal }) => used_by.includes(step.id) && refusal === null);
+  const used = sortValues(view, step.id).filter(
+    ({ used_by, refusal }) => used_by.includes(step.id) && refusal === null,
+  );
   if (used.length === 0 || takesNoCommands(view)) return null;
   return (
     <section className="ways-on">
