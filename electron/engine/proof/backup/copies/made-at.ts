@@ -40,7 +40,7 @@ export function dateBackup(about: { name: string; fileMs: number; stated?: State
 type Decision = Omit<BackupTime, 'isOtherThanFile'>;
 
 function decide({ name, fileMs, stated }: Parameters<typeof dateBackup>[0]): Decision {
-  if (stated !== undefined) return { ...possibleTimes(stated, fileMs), by: stated.by, source: 'content' };
+  if (stated !== undefined) return byContent(stated, fileMs);
   return byName(name, fileMs) ?? { at: fileMs, atLatest: fileMs, by: BY_FILE_TIME, source: 'file' };
 }
 
@@ -48,10 +48,17 @@ function decide({ name, fileMs, stated }: Parameters<typeof dateBackup>[0]): Dec
  * Without a time zone, the same words mean up to half a day earlier or later than here. The file was last written when the backup
  * ended, or when it was copied: an end before the stated time shows another zone, a later one may be either.
  */
-function possibleTimes({ at, local }: StatedBackupTime, fileMs: number): Pick<BackupTime, 'at' | 'atLatest'> {
+function byContent({ at, by, local }: StatedBackupTime, fileMs: number): Decision {
+  const said = { at, by, source: 'content' } as const;
   const { earliest, latest } = inAnyZone(at);
-  if (local !== true || Math.abs(fileMs - at) <= SLACK_MS || fileMs < earliest) return { at, atLatest: at };
-  return fileMs < at ? { at: fileMs, atLatest: fileMs } : { at, atLatest: Math.max(at, Math.min(fileMs, latest)) };
+  if (local !== true || Math.abs(fileMs - at) <= SLACK_MS || fileMs < earliest) return { ...said, atLatest: at };
+  if (fileMs >= at) return { ...said, atLatest: Math.max(at, Math.min(fileMs, latest)) };
+  return {
+    at: fileMs,
+    atLatest: fileMs,
+    by: `${BY_FILE_TIME} (it states a later time, without a time zone)`,
+    source: 'file',
+  };
 }
 
 /** @param at what the words mean in this laptop's time zone */
@@ -66,7 +73,8 @@ function byName(name: string, fileMs: number): Decision | null {
   if (named === null || named.from > fileMs + SLACK_MS) return null;
   const said = { by: 'its name', source: 'name' } as const;
   const isDay = named.until > named.from;
-  if (isDay && fileMs <= named.until + NIGHT_MS) return { at: fileMs, atLatest: fileMs, ...said };
+  if (isDay && fileMs <= named.until + NIGHT_MS)
+    return { ...said, at: fileMs, atLatest: fileMs, by: `${said.by} and ${BY_FILE_TIME}` };
   const latest = named.local ? Math.min(fileMs, inAnyZone(named.until).latest) : named.until;
   return { at: named.from, atLatest: Math.max(named.from, latest), ...said };
 }

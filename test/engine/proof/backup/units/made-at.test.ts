@@ -42,6 +42,16 @@ describe('a backup was made', () => {
     ).toMatchObject({ at, by: 'its last line', source: 'content', isOtherThanFile: true });
   });
 
+  it("by its file's time, and says so, where that time was taken", () => {
+    expect(dateBackup({ name: '', fileMs, stated: stated(6) })).toMatchObject({
+      at: fileMs,
+      by: expect.stringMatching(/^its file's time/u),
+    });
+    expect(dateBackup({ name: 'wiki-2026-12-17.sql', fileMs: fileMs + 9 * HOUR }).by).toBe(
+      "its name and its file's time",
+    );
+  });
+
   it("at a time without a zone that its file's time may explain", () => {
     expect(dateBackup({ name: '', fileMs, stated: stated(0, -20) })).toMatchObject({
       at: fileMs - 20_000,

@@ -241,10 +241,7 @@ function inspectArchive({ format, head, entries }: Archive, wrapped: Compression
 
 function intactByBlocks(compression: Archive['head']['compression'], format: Archive['format']): LevelResult {
   if (compression === 'zlib' && format !== 'tar')
-    return levelProven(
-      'zlib checksums',
-      'the checksum of every compressed block is correct; the table of contents has none',
-    );
+    return levelProven('zlib checksums', 'the checksum of every compressed block is correct');
   const why =
     compression === 'none' || format === 'tar'
       ? 'the dump is not compressed'
