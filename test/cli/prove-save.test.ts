@@ -52,6 +52,9 @@ it('saves a rehearsed draft that lints clean, is never overwritten, and judges t
   expect((await cli.run('runbook', 'list')).stdout).toContain('Restore shop (draft)');
   expect((await cli.run('ready', kept.id)).status).toBe(0);
   const text = cli.text();
+  expect(text.split('\n').filter((line) => /draft|whom to notify/u.test(line))).toEqual([
+    expect.stringMatching(/^draft: true # /u),
+  ]);
   expect((await cli.save()).stderr).toContain('already exists');
   expect(cli.text()).toBe(text);
 

@@ -40,6 +40,10 @@ const FORMER_STEPS = 'find download decrypt import-key create empty roles accoun
 );
 const FORMER_VALUES = ['work', 'keyring'];
 
+/** Stands in the line that marks a draft, so that it goes with it. */
+const TO_FINISH =
+  'Add `targets: { rto: 1h, rpo: 24h }`, the steps that start your application, and whom to notify. Then delete this line.';
+
 function formatSteps(steps: readonly PlannedStep[], untried: Untried | null): string[] {
   const first = steps.find(({ id }) => untried?.steps.includes(id));
   return steps.flatMap((step) => {
@@ -61,11 +65,12 @@ function newRunbook(content: SystemContent, untried: Untried | null): string {
       ? plan.steps.map((step) => (step === plan.steps.at(-1) ? { ...step, restores_service: true } : step))
       : [...asked.service.before, ...plan.steps, ...asked.service.after];
   const parts = [
-    formatFrontMatter({ id, title: `Restore ${name}`, system, scenario, draft, components }, content),
+    formatFrontMatter({ id, title: `Restore ${name}`, system, scenario, draft, components }, content).replace(
+      /^draft: true$/mu,
+      `$& # ${TO_FINISH}`,
+    ),
     `The backups, their checks and the places stand in \`${basename(systemPath)}\`.`,
-    asked === null
-      ? 'To finish this draft, add `targets: { rto: 1h, rpo: 24h }`, the steps that start your application, and whom to notify.'
-      : 'A server that was lost needs its programs and accounts first: this runbook brings back the data.',
+    'A server that was lost needs its programs and accounts first: this runbook brings back the data.',
     '## Restore',
     ...formatSteps(steps, untried),
     ...(asked === null ? [] : ['## Who must know', formatBlock('audience', asked.service.audience)]),
