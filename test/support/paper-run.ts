@@ -47,13 +47,14 @@ export interface PaperOptions {
   measured?: Record<string, number>;
   phaseBudget?: string;
   audiences?: readonly unknown[];
+  params?: Record<string, string>;
 }
 
 export function paperRun(blocks: readonly unknown[], options: PaperOptions = {}): PaperRun {
   const parsed = blocks.map((block): StepBlock => StepSchema.parse(block));
   const snapshot = RunSnapshot.parse({
     format: 1,
-    root: { runbook: runbookOf(parsed, options), folder: '/books', params: {}, open: [] },
+    root: { runbook: runbookOf(parsed, options), folder: '/books', params: options.params ?? {}, open: [] },
     calls: {},
     measured: options.measured ?? {},
   });

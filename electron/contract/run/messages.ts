@@ -137,13 +137,20 @@ function fillMoment(text: string, moment: MessageContext): MessageDraft {
   const words: Readonly<Record<string, (moment: MessageContext) => string>> = WORDS;
   const unknown = new Set<string>();
   const draft = text.replace(/\{\{\{\{|\{\{([a-z][a-z0-9_.]*)\}\}/gu, (whole, name: string | undefined) => {
-    if (name === undefined || Object.hasOwn(own, name) || FILLED_LATER.test(name)) return whole;
+    if (name === undefined || FILLED_LATER.test(name)) return whole;
+    if (Object.hasOwn(own, name)) return plainTime(own[name] ?? '') ?? whole;
     const word = Object.hasOwn(words, name) ? words[name] : undefined;
     if (word !== undefined) return word(moment).trim().replaceAll('{{', '{{{{');
     unknown.add(name);
     return unknownValueMark(name);
   });
   return { draft, unknown: [...unknown] };
+}
+
+/** A value that is a time as programs write it, for a reader; null for any other value. */
+function plainTime(value: string): string | null {
+  const isTime = /^\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)$/u.test(value) && !Number.isNaN(Date.parse(value));
+  return isTime ? formatUtcDateTime(value) : null;
 }
 
 function frontOf(run: RunState): FrontMatter {

@@ -113,6 +113,13 @@ describe('when an audience is due', () => {
 });
 
 describe('the draft', () => {
+  it('writes a value that is a time as people do', () => {
+    const run = paper([{ ...EXECUTIVES, template: 'Up to {{newest}}, in {{place}}.' }], {
+      params: { newest: '2026-11-21T08:10:08.231Z', place: 'Kiel' },
+    });
+    expect(seen(run, 0)[0]?.draft).toBe('Up to 2026-11-21 08:10:08 UTC, in {{place}}.');
+  });
+
   it('says what is not known, in the words and beside them, and makes nothing up', () => {
     expect(seen(paper([EXECUTIVES]), 0)[0]).toMatchObject({
       draft: 'Paper: 0 of 3 steps are done. Olga, ‹crane: not known›',
