@@ -52,7 +52,7 @@ type Checked = { ok: true; value: string } | { ok: false; problem: string };
  * @throws EngineError `usage` for an unknown name
  */
 export function resolveParams(
-  runbook: Pick<Runbook, 'front' | 'path' | 'system'>,
+  runbook: Pick<Runbook, 'front' | 'path' | 'system'> & Partial<Pick<Runbook, 'steps'>>,
   named: Readonly<Record<string, string>>,
   mode: Mode,
   context: ParamContext,
@@ -61,8 +61,11 @@ export function resolveParams(
   const given = withRenamedValues(runbook, named);
   for (const name of Object.keys(given)) if (!Object.hasOwn(params, name)) throw unknownParam(name, runbook);
   const base = context.base ?? dirname(runbook.path);
+  // A tabletop runs nothing, so it needs only the values that choose its way.
+  const asked = (name: string, param: Param): Param =>
+    mode === 'tabletop' && !choosesWay(runbook.steps ?? [], name) ? { ...param, required: false } : param;
   const resolved = Object.entries(params).map(([name, param]) =>
-    resolveOne(name, param, Object.hasOwn(given, name) ? given[name] : undefined, mode, {
+    resolveOne(name, asked(name, param), Object.hasOwn(given, name) ? given[name] : undefined, mode, {
       builtIns: context.builtIns,
       base,
       kitRoot: context.kitRoot ?? kitRoot(context.builtIns['data_dir'] ?? base),
@@ -82,6 +85,14 @@ export function resolveParams(
     questions: resolved.map(({ question }) => question),
     confirm: resolved.flatMap(({ question, confirm }) => (confirm && question.value !== null ? [question.name] : [])),
   };
+}
+
+/** A called runbook may choose by any value that it is given. */
+function choosesWay(steps: Runbook['steps'], name: string): boolean {
+  return steps.some(({ block }) => {
+    const texts = [block.when ?? '', ...(block.kind === 'call' ? Object.values(block.params ?? {}) : [])];
+    return texts.some((text) => String(text).split(/\W+/u).includes(name));
+  });
 }
 
 function unknownParam(name: string, runbook: Pick<Runbook, 'front' | 'system'>): EngineError {

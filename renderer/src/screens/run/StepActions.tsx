@@ -11,15 +11,14 @@ function byHandDialog(step: StepView | null): RunDialog {
   return step?.kind === 'run' && !step.simulated ? { kind: 'hand' } : { kind: 'reason', verb: 'done' };
 }
 
-export function StepActions({
-  can,
-  step,
-  onDialog,
-}: {
+interface StepActionsProps {
   can: AllowedActions;
   step: StepView | null;
   onDialog(dialog: RunDialog): void;
-}) {
+}
+
+/** Binds their keys too. */
+export function useStepActions({ can, step, onDialog }: StepActionsProps) {
   const action = (letter: string, word: string, label: string, dialog: RunDialog) => ({
     letter,
     word,
@@ -32,7 +31,11 @@ export function StepActions({
     can.skip && action('S', ACTIONS.skip, ACTIONS.skipStep, { kind: 'reason', verb: 'skip' }),
   ].filter((one) => one !== false);
   useShortcuts(actions.map(({ letter, label, run }) => ({ key: letter.toLowerCase(), label, run })));
-  return actions.map(({ letter, word, run }) => (
+  return actions;
+}
+
+export function StepActions(props: StepActionsProps) {
+  return useStepActions(props).map(({ letter, word, run }) => (
     <Button key={letter} letter={letter} onPress={run}>
       {word}
     </Button>

@@ -1,4 +1,5 @@
 /** What a facilitator does next; over an inject the one primary action is to write down what the table says. */
+import type { ReactNode } from 'react';
 import type { InjectView } from '../../../../electron/contract/tabletop/view.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { type MoreItem, MoreMenu } from '../../components/MoreMenu.tsx';
@@ -6,17 +7,28 @@ import type { TabletopDialog } from './dialogs/TabletopDialogs.tsx';
 import { ACTIONS } from './texts.ts';
 import { nextInject, type TabletopSession } from './use-exercise.ts';
 
-interface FacilitatorBarProps {
+export interface FacilitatorBarProps {
   table: TabletopSession;
   inject: InjectView | null;
   onDialog(dialog: TabletopDialog): void;
   onWall(): void;
   onReport(): void;
+  /** Of a step: its primary action, and what else can be done with it. */
+  children?: ReactNode;
+  stepItems?: readonly MoreItem[];
 }
 
-function moreItems({ table, inject, onDialog, onWall }: FacilitatorBarProps): (MoreItem | false)[] {
+function moreItems({ table, inject, onDialog, onWall, stepItems = [] }: FacilitatorBarProps): (MoreItem | false)[] {
   const open = (dialog: TabletopDialog) => (): void => onDialog(dialog);
+  const { state } = table.exercise.clock;
   return [
+    ...stepItems,
+    state !== 'planned' && {
+      id: 'pause',
+      label: ACTIONS.toggleClock(state === 'held'),
+      letter: 'P',
+      run: () => table.act({ act: state === 'held' ? 'go' : 'hold' }),
+    },
     { id: 'plan', label: ACTIONS.plan, letter: 'G', run: open({ kind: 'plan' }) },
     { id: 'people', label: ACTIONS.people, letter: 'R', run: open({ kind: 'people' }) },
     { id: 'wall', label: ACTIONS.participantsWindow, letter: 'W', run: onWall },
@@ -47,13 +59,14 @@ function moreItems({ table, inject, onDialog, onWall }: FacilitatorBarProps): (M
       letter: 'L',
       run: open({ kind: 'note', note: 'lesson', inject: null, step: null }),
     },
-    table.exercise.clock.state !== 'planned' && {
+    state !== 'planned' && {
       id: 'clock',
       label: ACTIONS.clock,
       letter: 'C',
       run: open({ kind: 'clock' }),
     },
     { id: 'rate', label: ACTIONS.rateObjectives, letter: 'B', run: open({ kind: 'rate' }) },
+    state !== 'planned' && { id: 'end', label: ACTIONS.endExercise, run: open({ kind: 'end' }) },
     {
       id: 'stop',
       label: ACTIONS.stopRealEmergency,
@@ -83,6 +96,7 @@ export function FacilitatorBar(props: FacilitatorBarProps) {
     });
   return (
     <div className="actions">
+      {props.children}
       {clock.state === 'planned' ? (
         <PrimaryButton
           id="begin"
@@ -110,23 +124,16 @@ export function FacilitatorBar(props: FacilitatorBarProps) {
           </Button>
         </>
       )}
+      {clock.state !== 'planned' && next === undefined && table.view.current === null && (
+        <Button onPress={() => onDialog({ kind: 'end' })}>{ACTIONS.endExercise}</Button>
+      )}
       {clock.state !== 'planned' && next !== undefined && (
         <Button letter="F" onPress={() => table.act({ act: 'fire', inject: next.id })}>
           {ACTIONS.fireNextInject}
         </Button>
       )}
-      {clock.state !== 'planned' && (
-        <Button letter="P" onPress={() => table.act({ act: clock.state === 'held' ? 'go' : 'hold' })}>
-          {ACTIONS.toggleClock(clock.state === 'held')}
-        </Button>
-      )}
       <span className="end">
         <MoreMenu items={moreItems(props)} />
-        {clock.state !== 'planned' && (
-          <Button look="quiet" onPress={() => onDialog({ kind: 'end' })}>
-            {ACTIONS.endExercise}
-          </Button>
-        )}
       </span>
     </div>
   );

@@ -1,4 +1,4 @@
-/** Injects by time and by hand, and the steps under them: what was, what is, what is to come. */
+/** The stages with their steps, and the injects by time and by hand: what was, what is, what is to come. */
 import { useEffect, useRef, type ReactNode } from 'react';
 import { formatExerciseTime } from '../../../../electron/contract/tabletop/plan.ts';
 import type { ExerciseView, InjectView } from '../../../../electron/contract/tabletop/view.ts';
@@ -6,6 +6,7 @@ import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { StatusIcon } from '../../components/StatusLabels.tsx';
 import { stepStatusLabel, type StatusLabel } from '../../components/texts.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
+import { type Stage, stagesOf } from './stages.ts';
 import { INJECT_LIST, describeInjectEffect } from './texts.ts';
 import { manualInjects, injectsByNumberKey, timedInjects } from './use-exercise.ts';
 
@@ -14,8 +15,8 @@ export type ListSelection = { kind: 'inject' | 'step'; id: string };
 /** Everything that can be selected, from top to bottom. */
 export function selectableRows(view: RunView, exercise: ExerciseView): ListSelection[] {
   return [
+    ...stagesOf(view).flatMap(({ taken }) => taken.map(({ id }): ListSelection => ({ kind: 'step', id }))),
     ...[...timedInjects(exercise), ...manualInjects(exercise)].map(({ id }): ListSelection => ({ kind: 'inject', id })),
-    ...view.steps.map(({ id }): ListSelection => ({ kind: 'step', id })),
   ];
 }
 
@@ -81,11 +82,54 @@ function StepRow({ step, current, ...list }: Selecting & { step: StepView; curre
   );
 }
 
+/** One line, unless the table or the facilitator is at one of its steps. */
+function StageRows({ stage, current, ...list }: Selecting & { stage: Stage; current: string | null }) {
+  const { number, title, taken, notTaken } = stage;
+  const all = [...taken, ...notTaken];
+  const looked = list.selected?.kind === 'step' ? list.selected.id : current;
+  const isOpen = all.some(({ id }) => id === looked);
+  const entry = all.find(({ id }) => id === current) ?? all[0];
+  const rows = (steps: readonly StepView[]) => (
+    <ul>
+      {steps.map((step) => (
+        <StepRow key={step.id} step={step} current={step.id === current} {...list} />
+      ))}
+    </ul>
+  );
+  return (
+    <li className="stage">
+      <button
+        type="button"
+        className={`row-of${entry?.id === current ? '' : ' past'}`}
+        aria-expanded={isOpen}
+        onClick={() => entry !== undefined && list.onSelect({ kind: 'step', id: entry.id })}
+      >
+        <b className="semi">{number}</b>
+        <b className="semi">{escapeInvisible(title)}</b>
+        <span className="end">{INJECT_LIST.stageState(stage)}</span>
+      </button>
+      {isOpen && rows(taken)}
+      {isOpen && notTaken.length > 0 && (
+        <details className="folded">
+          <summary>{INJECT_LIST.notTaken(notTaken.length)}</summary>
+          {rows(notTaken)}
+        </details>
+      )}
+    </li>
+  );
+}
+
 export function InjectList({ view, exercise, ...list }: Selecting & { view: RunView; exercise: ExerciseView }) {
   const [timed, hand, keys] = [timedInjects(exercise), manualInjects(exercise), injectsByNumberKey(exercise)];
   const fired = timed.filter(({ state }) => state === 'fired').length;
   return (
     <nav className="inj" aria-label={INJECT_LIST.injectsAndSteps}>
+      <h2>{INJECT_LIST.stages}</h2>
+      <ul>
+        {stagesOf(view).map((stage) => (
+          <StageRows key={stage.id} stage={stage} current={exercise.ended === null ? view.current : null} {...list} />
+        ))}
+      </ul>
       <h2>
         {INJECT_LIST.timed}
         <span className="end">{INJECT_LIST.firedCount(fired, timed.length)}</span>
@@ -110,21 +154,6 @@ export function InjectList({ view, exercise, ...list }: Selecting & { view: RunV
         {hand.length === 0 && (
           <li className="none">{exercise.ended === null ? INJECT_LIST.empty : INJECT_LIST.none}</li>
         )}
-      </ul>
-      <h2>
-        {INJECT_LIST.steps}
-        <span className="end">{INJECT_LIST.stepCount(view.steps)}</span>
-      </h2>
-      <ul>
-        {view.steps.map((step) => (
-          <StepRow
-            key={step.id}
-            step={step}
-
-            current={exercise.ended === null && view.current === step.id}
-            {...list}
-          />
-        ))}
       </ul>
     </nav>
   );

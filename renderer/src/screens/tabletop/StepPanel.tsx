@@ -1,8 +1,7 @@
 /** The step that the table is at: its prose, what would run, and the way on. */
 import { PrimaryAction } from '../run/ActionBar.tsx';
 import { StepHead } from '../run/StepHead.tsx';
-import { StepActions } from '../run/StepActions.tsx';
-import type { ReactNode } from 'react';
+import { useStepActions } from '../run/StepActions.tsx';
 import type { StepView } from '../../../../electron/contract/run.ts';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { StepCommands } from '../run/StepCommands.tsx';
@@ -15,24 +14,38 @@ import { Assertions } from '../run/Assertions.tsx';
 import { allowedActions, NO_ACTIONS } from '../run/allowed-actions.ts';
 import { useRunDialog } from '../run/dialogs/RunDialogs.tsx';
 import { nextAction } from '../run/next-action.ts';
-import type { TabletopDialog } from './dialogs/TabletopDialogs.tsx';
-import { PANEL, stateLine } from './texts.ts';
-import type { TabletopSession } from './use-exercise.ts';
+import { FacilitatorBar, type FacilitatorBarProps } from './FacilitatorBar.tsx';
+import { describeSimulatedStep, PANEL, stateLine } from './texts.ts';
 
 interface StepPanelProps {
-  table: TabletopSession;
+  bar: FacilitatorBarProps;
   step: StepView | null;
   covered: boolean;
-  children: ReactNode;
-  onDialog(dialog: TabletopDialog): void;
 }
 
-export function StepPanel({ table, step, covered, children, onDialog }: StepPanelProps) {
+/** While a step asks one of these, its form says what it is about. */
+const ASKED_IN_FORM = new Set<StepView['waiting_for']>([
+  'decision',
+  'confirmation',
+  'attestation',
+  'secret',
+  'message',
+]);
+
+function StepSentence({ step }: { step: StepView }) {
+  const isPreviewed = step.kind === 'decide' && step.state === 'pending';
+  const sentence = ASKED_IN_FORM.has(step.waiting_for) || isPreviewed ? null : describeSimulatedStep(step);
+  return sentence === null ? null : <p className="step-sentence t2">{escapeInvisible(sentence)}</p>;
+}
+
+export function StepPanel({ bar, step, covered }: StepPanelProps) {
+  const { table, onDialog } = bar;
   const { run, view } = table;
   const answers = useStepFormSlot();
   const dialog = useRunDialog(run, view, step?.id ?? null);
   const action = nextAction(view, step);
-  const can = step === null || table.exercise.ended !== null ? NO_ACTIONS : allowedActions(step);
+  const isUnderWay = step !== null && table.exercise.clock.state !== 'planned' && table.exercise.ended === null;
+  const others = useStepActions({ can: isUnderWay ? allowedActions(step) : NO_ACTIONS, step, onDialog: dialog.show });
   const press = (): void => {
     if (action.kind === 'command') void run.send(action.command);
     else if (action.kind === 'answer') answers.submit();
@@ -58,6 +71,7 @@ export function StepPanel({ table, step, covered, children, onDialog }: StepPane
                 </Notice>
               )}
               <Prose text={step.prose} />
+              <StepSentence step={step} />
               {table.exercise.ended === null && (
                 <StepQuestion key={`${step.id} ${step.attempts}`} run={run} view={view} step={step} />
               )}
@@ -66,17 +80,17 @@ export function StepPanel({ table, step, covered, children, onDialog }: StepPane
             </>
           )}
         </div>
-        {step !== null && table.exercise.clock.state !== 'planned' && table.exercise.ended === null && (
-          <div className="actions way">
-            {action.kind === 'look' || action.kind === 'report' ? (
+        <FacilitatorBar
+          {...bar}
+          stepItems={others.map(({ letter, word, run: act }) => ({ id: letter, label: word, letter, run: act }))}
+        >
+          {isUnderWay &&
+            (action.kind === 'look' || action.kind === 'report' ? (
               <span className="s13 t2">{PANEL.atOtherStep}</span>
             ) : (
               <PrimaryAction run={run} action={action} answer={answers.current} onPress={press} />
-            )}
-            <StepActions can={can} step={step} onDialog={dialog.show} />
-          </div>
-        )}
-        {children}
+            ))}
+        </FacilitatorBar>
       </main>
       {dialog.drawn}
     </StepFormContext>

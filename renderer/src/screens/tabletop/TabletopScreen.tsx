@@ -92,9 +92,7 @@ export function TabletopScreen({ run, view, exercise }: { run: RunSession; view:
   });
   const inject = selected?.kind === 'inject' ? exercise.injects.find(({ id }) => id === selected.id) : undefined;
   const step = selected?.kind === 'step' ? (view.steps.find(({ id }) => id === selected.id) ?? null) : null;
-  const bar = (
-    <FacilitatorBar table={table} inject={inject ?? null} onDialog={open} onWall={showWall} onReport={showReport} />
-  );
+  const bar = { table, inject: inject ?? null, onDialog: open, onWall: showWall, onReport: showReport };
   return (
     <>
       <ExerciseBar table={table} wall={wall} />
@@ -104,12 +102,10 @@ export function TabletopScreen({ run, view, exercise }: { run: RunSession; view:
         <RealEmergencyNotice table={table} ended={exercise.ended} onReport={showReport} />
       ) : inject !== undefined ? (
         <InjectPanel table={table} inject={inject} covered={dialog !== null}>
-          {bar}
+          <FacilitatorBar {...bar} />
         </InjectPanel>
       ) : (
-        <StepPanel table={table} step={step} covered={dialog !== null} onDialog={open}>
-          {bar}
-        </StepPanel>
+        <StepPanel bar={bar} step={step} covered={dialog !== null} />
       )}
       <TabletopSidePanel table={table} onTell={(audience) => open({ kind: 'tell', audience })} />
       <ExerciseTimeline table={table} />

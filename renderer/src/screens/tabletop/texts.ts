@@ -7,6 +7,7 @@ import { stepStatusLabel } from '../../components/texts.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatHourMinute } from '../../wording.ts';
 import { waitingLabel } from '../run/waiting-label.ts';
+import type { Stage } from './stages.ts';
 import type { TabletopSession } from './use-exercise.ts';
 
 /** The bar at the top. */
@@ -68,7 +69,7 @@ export const INJECT_LIST = {
   scored: { word: 'Scored', shape: 'confirmed', tone: 'green' },
   fired: { word: 'Announced', shape: 'sim', tone: 'violet' },
   planned: { word: 'Planned', shape: 'pending', tone: 'grey' },
-  currentStep: 'current step',
+  currentStep: 'now',
   injectsAndSteps: 'Injects and steps',
   explanation: 'An inject is a surprise for the participants.',
   timed: 'Timed injects',
@@ -76,9 +77,12 @@ export const INJECT_LIST = {
   none: 'None',
   byHand: 'Injects that you announce by hand',
   empty: 'None. Press I to add one.',
-  steps: 'Steps',
-  stepCount: (steps: readonly StepView[]) =>
-    `${steps.filter(({ state }) => state === 'succeeded').length} of ${steps.length} done`,
+  stages: 'Stages',
+  stageState: ({ taken, done, target_s }: Stage) => {
+    if (taken.length === 0) return 'not needed';
+    return done === 0 && target_s !== null ? formatDuration(target_s) : `${done} of ${taken.length}`;
+  },
+  notTaken: (count: number) => `${pluralize(count, 'step', 'steps')} of ways not taken`,
 } as const;
 
 /** What an inject did or would do, in one line. */
@@ -168,6 +172,31 @@ export function dueWords({ score, due_ms, within_s, verdict, seen_ms, late, poin
   return `${score} points${due_ms !== null ? `, by ${formatExerciseTime(due_ms)}` : within_s === null ? '' : `, within ${formatDuration(within_s)}`}`;
 }
 
+/** What a step would do in a recovery, where no command shows it. Null when there is nothing to add. */
+export function describeSimulatedStep({
+  kind,
+  asks,
+  commands,
+  approvals_needed: approvals,
+}: Pick<StepView, 'kind' | 'asks' | 'commands' | 'approvals_needed'>): string | null {
+  if (asks?.kind === 'manual')
+    return `In a recovery, a person does this and confirms: “${asks.confirm}”${asks.checklist.length === 0 ? '' : ` The checklist: ${asks.checklist.join('; ')}.`}`;
+  if (asks?.kind === 'attest') return `In a recovery, a person signs off: “${asks.statement}”`;
+  if (asks?.kind === 'secret')
+    return `In a recovery, Blackstart obtains the secret “${asks.prompt}” here. Ask the participants where it is kept, and who can get it.`;
+  if (commands.length > 0) return null;
+  const sentences: Partial<Record<StepView['kind'], string | null>> = {
+    check: 'In a recovery, Blackstart runs this check. Ask the participants what they do if it fails.',
+    wait: 'In a recovery, the run waits here. Ask the participants how long they would wait.',
+    call: 'In a recovery, another runbook runs here. Its steps follow.',
+    approve: `In a recovery, the run waits here for an approval by ${approvals?.by.join(' or ') ?? 'somebody'}.`,
+    notify: 'In a recovery, a person sends a notification here.',
+    run: 'In a recovery, Blackstart does this step itself. Ask the participants what they do if it fails.',
+    decide: asks?.kind === 'decide' ? `The question: ${asks.question}` : null,
+  };
+  return sentences[kind] ?? null;
+}
+
 export function stateLine(step: StepView): string {
   const waits = waitingLabel(step);
   return [
@@ -220,7 +249,7 @@ export const SIDE_PANEL = {
   rules: 'Rules',
   ends: (at: string | undefined, when: string) =>
     at === undefined
-      ? `Ends ${when}`
+      ? `When it ends: ${when}`
       : `Planned end ${escapeInvisible(at)}${when === '' ? '' : `. It can end earlier: ${when}`}`,
 };
 

@@ -15,6 +15,20 @@ const THREE =
 const TARGET = 'targets: { rto: 2h }';
 
 describe('an unattended tabletop', () => {
+  it('needs only the values that choose its way, and shows the others by their names', async () => {
+    const front = 'params: { least: { type: int, required: true }, site: { type: string, required: true } }';
+    const body = step(
+      'count',
+      `kind: run\nrun: [echo, '{{least}}']\nexpect: { min: '{{least}}' }\nwhen: site == "north"\nbudget: 1m`,
+    );
+    const lab = openLab({ clock: setClock() });
+    await expect(lab.drive(body, { mode: 'tabletop', front })).rejects.toMatchObject({ code: 'usage' });
+    const done = await lab.drive(body, { mode: 'tabletop', front, params: { site: 'north' } });
+    expect(done.state, done.why).toBe('succeeded');
+    expect(done.live.view().steps[0]?.commands).toEqual([['echo', '‹least›']]);
+    expect(done.live.view().steps[0]?.expected).toEqual([expect.stringContaining('at least ‹least›')]);
+  });
+
   it('spends the budget of each step on its clock, and no time at all on the real one', async () => {
     const clock = setClock();
     const done = await openLab({ clock }).drive(THREE, { mode: 'tabletop', front: TARGET });

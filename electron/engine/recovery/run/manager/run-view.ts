@@ -102,7 +102,8 @@ function createViewSources(run: RunViewSource, isOwned: boolean): RunViewSources
   const gatherNames = (scope: string): TemplateVariables => {
     const known = run.templateVariables(scope);
     // for the eye: what a resource that is gone was called stays known
-    return { ...known, values: { ...known.values, ...pastScratchVariables(run.runState, scope) } };
+    const values = { ...known.values, ...pastScratchVariables(run.runState, scope) };
+    return { ...known, values, isFinal: run.runState.mode === 'tabletop' };
   };
   const shownNames = (scope: string): TemplateVariables => {
     const names = namesByScope.get(scope) ?? gatherNames(scope);
@@ -128,8 +129,11 @@ function createViewSources(run: RunViewSource, isOwned: boolean): RunViewSources
     wanted: (audience) => isWanted(run.runState, audience),
     simulates: (step) => modeRule(run.runState, step).do === 'simulate',
     destroys: (step) => destructiveEffectOfStep(run.runState, step),
-    words: (step, assertion) =>
-      describeAssertion(Assertion.parse(fillNestedTemplates(assertion, (text) => shown(text, step.plan.scope)))),
+    words: ({ plan: { scope } }, assertion) => {
+      const words = describeAssertion(Assertion.parse(fillNestedTemplates(assertion, (text) => shown(text, scope))));
+      // A numeric bound without a value is still as it was written.
+      return run.runState.mode === 'tabletop' ? shown(words, scope) : words;
+    },
     params: () => paramsShown(run.runState, shownNames('')),
     commandOutput: (number) => run.commandOutput?.(number) ?? null,
     lastOutput: (step) => run.lastOutputAt(step.plan.path),

@@ -21,6 +21,8 @@ export interface BuiltInVariables {
 export interface TemplateVariables {
   values: Record<string, string>;
   captures: ReadonlySet<string>;
+  /** No further value will come, as in a tabletop: people read `‹name›` for a name without one. */
+  isFinal?: boolean;
 }
 
 export function findFrozenRunbook(runState: RunState, scope: string): RunbookSnapshot {
@@ -117,7 +119,8 @@ export function fillForDisplay(text: string, names: TemplateVariables): string {
     /\{\{\{\{|\{\{([a-z][a-z0-9_.-]*)([|a-z]*)\}\}/gu,
     (_whole, name: string | undefined, marks: string) => {
       const value = name === undefined ? '{{' : names.values[name];
-      return value === undefined ? `{{${name ?? ''}}}` : quoteValue(value, name === undefined ? '' : marks);
+      if (value !== undefined) return quoteValue(value, name === undefined ? '' : marks);
+      return names.isFinal === true ? `‹${name ?? ''}›` : `{{${name ?? ''}}}`;
     },
   );
 }

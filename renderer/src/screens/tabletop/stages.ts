@@ -1,0 +1,34 @@
+/** The stages of the runbook as a tabletop lists them. Pure. */
+import type { RunView, StepView } from '../../../../electron/contract/run.ts';
+import { isFinalStepStatus } from '../../../../electron/contract/run/final-status.ts';
+import { linesOfRun } from '../../../../electron/contract/run/lines.ts';
+
+export interface Stage {
+  id: string;
+  /** As on the runbook's page; null for a phase that has only notifications or cleanup. */
+  number: number | null;
+  title: string;
+  target_s: number | null;
+  taken: StepView[];
+  notTaken: StepView[];
+  done: number;
+}
+
+export function stagesOf(view: Pick<RunView, 'phases' | 'steps' | 'spans'>): Stage[] {
+  const lines = linesOfRun(view, 0);
+  return view.phases.flatMap(({ id, title, budget_s }) => {
+    const steps = view.steps.filter(({ phase }) => phase === id);
+    const taken = steps.filter(({ off_path }) => off_path !== true);
+    const number = lines.find((line) => line.id === id)?.number ?? null;
+    const stage = {
+      id,
+      number,
+      title: title.startsWith(`${number}. `) ? title.slice(`${number}. `.length) : title,
+      target_s: budget_s,
+      taken,
+      notTaken: steps.filter(({ off_path }) => off_path === true),
+      done: taken.filter(({ state }) => isFinalStepStatus(state)).length,
+    };
+    return steps.length === 0 ? [] : [stage];
+  });
+}
