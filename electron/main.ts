@@ -15,7 +15,7 @@ import {
   type IpcMainInvokeEvent,
   type Session,
 } from 'electron';
-import { Theme } from './contract/preferences.ts';
+import { RememberedName, Theme } from './contract/preferences.ts';
 import { configureChromium } from './configure-chromium.ts';
 import { dataDirFromCommandLine, EngineSupervisor, type EngineStatus } from './engine-process.ts';
 import { FAILURE_PAGE_URL, failurePage, RETRY_URL } from './failure-page.ts';
@@ -93,6 +93,13 @@ class Console {
       const theme = Theme.safeParse(given);
       if (theme.success && this.#isOurs(event)) savePreferences(app.getPath('userData'), { theme: theme.data });
     });
+    ipcMain.on('keep-name', (event, given: unknown) => {
+      const name = RememberedName.safeParse(given);
+      if (name.success && this.#isOurs(event)) savePreferences(app.getPath('userData'), { name: name.data });
+    });
+    ipcMain.handle('kept-name', (event) =>
+      this.#isOurs(event) ? (readPreferences(app.getPath('userData')).name ?? '') : '',
+    );
     this.#engine.onStatus((status) => this.#follow(status));
     this.#engine.onKeepAwake = (keep) => this.#keepAwake(keep);
     this.#engine.start();

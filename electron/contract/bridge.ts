@@ -56,6 +56,10 @@ export interface ShellBridge {
   pathOfFile(file: object): string;
   /** Remembers what the person chose; the next page comes in it. */
   keepTheme(theme: Theme): void;
+  /** Remembers what the person typed as their name, for the next form that asks. */
+  keepName(name: string): void;
+  /** Empty while there is none. */
+  keptName(): Promise<string>;
   /** Asks where to, prints the document there as A4 and answers with the path. Rejects with a plain message when it could not be written. */
   printPdf(document: PrintPdfRequest): Promise<ChosenPath>;
   /** Opens the participants' window on a second screen where there is one, or brings it to the front. */

@@ -123,7 +123,9 @@ describe('the window', () => {
     expect(await opened.page.evaluate('Object.keys(blackstart).sort()')).toEqual([
       'chooseOpen',
       'chooseSave',
+      'keepName',
       'keepTheme',
+      'keptName',
       'onEngine',
       'onFrame',
       'onParticipants',

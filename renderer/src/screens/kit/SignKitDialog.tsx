@@ -4,7 +4,7 @@ import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { DialogBox } from '../../components/DialogBox.tsx';
 import { CheckField } from '../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../components/FormDialog.tsx';
-import { NameField } from '../../components/NameField.tsx';
+import { NameField, useYourName } from '../../components/NameField.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useCall } from '../../engine-context.ts';
@@ -20,7 +20,7 @@ interface SignKitProps {
 }
 
 export function SignKitDialog({ folder, wasRefused, onSigned, onClose }: SignKitProps) {
-  const [by, setBy] = useState('');
+  const [by, setBy] = useYourName();
   const [isTrusted, setTrusted] = useState(false);
   const sign = useCall('kit.sign', { folder, by }, () => onSigned(by));
   return (
