@@ -29,7 +29,7 @@ export const ReportStatus = z.object({
   /** The newest issued revision; `current` when nothing was recorded since. */
   issued: RevisionSignatures.extend({ current: z.boolean() }).nullable(),
   earlier: z.array(RevisionSignatures),
-  /** Roles that this runbook's report is signed in, each with who may: enrolled, not revoked, not signed yet. */
+  /** Roles that this runbook's report is signed in, each with who may: enrolled, not revoked, not signed yet; the last operator first. */
   roles: z.array(
     z.object({
       role: z.string(),

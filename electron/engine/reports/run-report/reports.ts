@@ -251,6 +251,7 @@ export function readReportStatus(
         signed: signatures.find((signature) => signature.role === role)?.name ?? null,
         may: [...people.values()]
           .filter((person) => signRefusal(run, person, role) === null)
+          .toSorted((a, b) => Number(b.id === view.operator?.id) - Number(a.id === view.operator?.id))
           .map(({ id, name }) => ({ id, name })),
       })),
     open: openFields(run),

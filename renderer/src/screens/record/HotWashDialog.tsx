@@ -9,7 +9,7 @@ import {
 import { formatUtcDateTime } from '../../../../electron/contract/wording.ts';
 import { TextArea } from '../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../components/FormDialog.tsx';
-import { NameField } from '../../components/NameField.tsx';
+import { NameField, useYourName } from '../../components/NameField.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useCall } from '../../engine-context.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
@@ -25,7 +25,7 @@ export function HotWashDialog({
   onClose(said: boolean): void;
 }) {
   const [said, setSaid] = useState<HotWash>(before?.said ?? {});
-  const [by, setBy] = useState('');
+  const [by, setBy] = useYourName();
   const words: HotWash = Object.fromEntries(
     HOT_WASH_PARTS.flatMap((part) => ((said[part] ?? '').trim() === '' ? [] : [[part, said[part]]])),
   );

@@ -16,10 +16,12 @@ function partsOf(html: string): Part[] {
 export function ReportParts({
   html,
   sheet,
+  saveBundle,
   children,
 }: {
   html: string;
   sheet: RefObject<HTMLIFrameElement | null>;
+  saveBundle: ReactNode;
   children?: ReactNode;
 }) {
   const parts = useMemo(() => partsOf(html), [html]);
@@ -27,6 +29,7 @@ export function ReportParts({
   const goTo = (id: string): void => sheet.current?.contentWindow?.location.replace(`about:srcdoc#${id}`);
   return (
     <aside className="parts no-print">
+      {children}
       <h2 className="label">{REPORT.inThisReport}</h2>
       <ul>
         {parts.map(({ id, title }) => (
@@ -37,9 +40,9 @@ export function ReportParts({
           </li>
         ))}
       </ul>
-      {children}
       <h2 className="label">{REPORT.verifyItYourself}</h2>
       <p className="s13 t2">{REPORT.howToVerify}</p>
+      <div className="stack tight">{saveBundle}</div>
     </aside>
   );
 }

@@ -1,15 +1,18 @@
 /** The report of a run, as it is printed; nothing in it runs. A signed one is saved as the file that was signed. */
 import { ReportPage } from '../../app/ReportPage.tsx';
 import type { ScreenProps } from '../../app/route.ts';
-import { useRef } from 'react';
-import { PrimaryButton } from '../../components/Buttons.tsx';
+import { useRef, useState } from 'react';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { RUN_LABELS } from '../../components/texts.ts';
 import { useEngine, useQuery } from '../../engine-context.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { AfterAction } from './AfterAction.tsx';
 import { ReportParts } from './ReportParts.tsx';
-import { Signatures } from './Signatures.tsx';
+import { CompleteReportDialog } from './CompleteReportDialog.tsx';
+import { type ReportDialog, Signatures } from './Signatures.tsx';
+import { signingNeed } from './signing.ts';
+import { SignReportDialog } from './SignReportDialog.tsx';
 import { ALTERED, FROM_OTHER_LAPTOP, INTACT, REPORT } from './texts.ts';
 import { useBundleExport } from './use-bundle-export.ts';
 import { OutageTimeButton } from '../start/OutageTimeDialog.tsx';
@@ -34,6 +37,12 @@ export function ReportScreen({ route: { run, ask } }: ScreenProps<'report'>) {
   };
   const sheet = useRef<HTMLIFrameElement>(null);
   const bundle = useBundleExport();
+  const [dialog, setDialog] = useState<ReportDialog | null>(null);
+  const close = (isChanged: boolean): void => {
+    setDialog(null);
+    if (isChanged) changed();
+  };
+  const isUnsigned = status.result !== null && signingNeed(status.result) === 'first';
   return (
     <ReportPage
       title={summary?.title ?? null}
@@ -64,6 +73,8 @@ export function ReportScreen({ route: { run, ask } }: ScreenProps<'report'>) {
           <PrimaryButton id={`back ${run}`} label={REPORT.backToRun} to={{ screen: 'run', run }} />
         ) : own === null ? (
           <PrimaryButton id={`record ${run}`} label={REPORT.backToRecord} to={{ screen: 'reports' }} />
+        ) : status.result === null && status.error === null ? null : isUnsigned ? (
+          <PrimaryButton id={`sign ${run}`} label={REPORT.sign} onPress={() => setDialog('sign')} />
         ) : (
           <PrimaryButton
             id={`bundle ${run}`}
@@ -75,13 +86,27 @@ export function ReportScreen({ route: { run, ask } }: ScreenProps<'report'>) {
       }
     >
       {report.result !== null && (
-        <ReportParts html={report.result.html} sheet={sheet}>
-          {status.result !== null && <Signatures status={status.result} onChanged={changed} />}
+        <ReportParts
+          html={report.result.html}
+          sheet={sheet}
+          saveBundle={
+            isUnsigned && (
+              <Button disabled={bundle.busy} onPress={() => bundle.write(run)}>
+                {REPORT.saveEvidenceBundle}
+              </Button>
+            )
+          }
+        >
+          {status.result !== null && <Signatures status={status.result} onDialog={setDialog} />}
           {own !== null && own.finished_at !== null && (
             <AfterAction run={run} asked={ask === 'hot-wash'} onChanged={changed} />
           )}
           {own !== null && own.mode !== 'tabletop' && <OutageTimeButton run={own} onChanged={changed} />}
         </ReportParts>
+      )}
+      {status.result !== null && dialog === 'sign' && <SignReportDialog status={status.result} onClose={close} />}
+      {status.result !== null && dialog === 'complete' && (
+        <CompleteReportDialog status={status.result} onClose={close} />
       )}
     </ReportPage>
   );

@@ -6,12 +6,8 @@ import { FormDialog } from '../../components/FormDialog.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
+import { unsignedRoles } from './signing.ts';
 import { SIGN_REPORT } from './texts.ts';
-
-/** Roles that nobody has signed in yet and somebody here may. */
-export function unsignedRoles({ roles }: ReportStatus): ReportStatus['roles'] {
-  return roles.filter(({ signed, may }) => signed === null && may.length > 0);
-}
 
 export function SignReportDialog({ status, onClose }: { status: ReportStatus; onClose(signed: boolean): void }) {
   const { client } = useEngine();
@@ -48,7 +44,12 @@ export function SignReportDialog({ status, onClose }: { status: ReportStatus; on
         onChange={setPerson}
         options={may.map(({ id, name }) => ({ value: id, label: escapeInvisible(name) }))}
       />
-      <PassphraseField key={`${role} ${person}`} label={FORM.passphrase} {...passphrase.field} />
+      <PassphraseField
+        key={`${role} ${person}`}
+        label={FORM.passphrase}
+        autoFocus={chosen === '' && role === roles[0]?.role}
+        {...passphrase.field}
+      />
     </FormDialog>
   );
 }

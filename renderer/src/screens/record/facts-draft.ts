@@ -1,11 +1,15 @@
 /** What the form holds while somebody types, and the facts that it comes to. */
-import type { ReportFacts } from '../../../../electron/contract/report-facts.ts';
+import {
+  REPORT_FACT_FIELDS,
+  REPORT_FACT_NAMES,
+  type ReportFactName,
+  type ReportFacts,
+} from '../../../../electron/contract/report-facts.ts';
 import { parseUtc } from '../start/OutageField.tsx';
 import { COMPLETE } from './texts.ts';
 
 /** Text as it is typed; empty where nothing is said. */
 export const EMPTY_FACTS_DRAFT = {
-  by: '',
   reason: '',
   trigger: '',
   severity: '',
@@ -26,6 +30,12 @@ export const EMPTY_FACTS_DRAFT = {
   next_due: '',
 };
 export type FactsDraft = typeof EMPTY_FACTS_DRAFT;
+
+/** @param open the places in the report that are empty */
+export function splitFacts(open: readonly string[]): { lacking: ReportFactName[]; others: ReportFactName[] } {
+  const isLacking = (name: ReportFactName): boolean => open.includes(REPORT_FACT_FIELDS[name]);
+  return { lacking: REPORT_FACT_NAMES.filter(isLacking), others: REPORT_FACT_NAMES.filter((name) => !isLacking(name)) };
+}
 
 const TRIGGERS = ['incident', 'scheduled', 'change'] as const;
 const SEVERITIES = ['critical', 'high', 'medium', 'low'] as const;

@@ -320,10 +320,8 @@ export const REPORT = {
   saveEvidenceBundle: 'Save evidence bundle',
   signed: 'Signatures',
   notSigned: 'Not signed',
-  emptyFields: (count: number) =>
-    `The report lacks ${pluralize(count, 'fact', 'facts')} that only a person can add, under “Complete the report”.`,
-  noSigner:
-    'Nobody on this laptop may give the missing signatures. Enrol people with these roles on the People screen.',
+  emptyFields: (count: number) => `The report lacks ${pluralize(count, 'fact', 'facts')} that only a person can add.`,
+  noSigner: 'Nobody on this laptop may sign this report. Enrol its operator first.',
   sign: 'Sign…',
   completeReport: 'Complete the report…',
   afterwards: 'Afterwards',
@@ -351,7 +349,8 @@ export const COMPLETE = {
   dialog: { title: 'Complete the report', label: 'Add to the report' },
   introduction: (isUnsigned: boolean) =>
     `Only the fields that you fill in are added, under your name. Earlier answers stay in the record${isUnsigned ? '' : '. The signed report gets a new revision'}.`,
-  yourName: 'Your name',
+  lacking: (count: number) => `The report lacks ${count === 1 ? 'this fact' : `these ${count} facts`}`,
+  others: 'Other facts, and corrections',
   reasonForCorrection: 'Reason for a correction',
   correctionHint: { hint: 'Only if you change an earlier answer.' },
   trigger: 'Trigger',

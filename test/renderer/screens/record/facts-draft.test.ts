@@ -3,6 +3,7 @@ import { ReportFacts } from '../../../../electron/contract/report-facts.ts';
 import {
   factsDraftProblems,
   EMPTY_FACTS_DRAFT,
+  splitFacts,
   toReportFacts,
 } from '../../../../renderer/src/screens/record/facts-draft.ts';
 
@@ -12,6 +13,13 @@ describe('what is typed into "Complete the report"', () => {
   it('says nothing while nothing is typed', () => {
     expect(toReportFacts(EMPTY_FACTS_DRAFT, NOW)).toEqual({});
     expect(factsDraftProblems(EMPTY_FACTS_DRAFT, NOW)).toEqual({});
+  });
+
+  it('begins with the facts that the report lacks', () => {
+    const { lacking, others } = splitFacts(['approval.reviewer', 'identity.trigger']);
+    expect(lacking).toEqual(['trigger', 'reviewer']);
+    expect(others).toContain('severity');
+    expect(others).not.toContain('trigger');
   });
 
   it('becomes facts that the contract takes', () => {

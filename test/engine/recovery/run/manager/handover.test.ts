@@ -7,6 +7,8 @@ import { HandoverNotes } from '../../../../../electron/contract/run/events.ts';
 import type { RunCommand } from '../../../../../electron/contract/run.ts';
 import { openLab, step, type RunLab } from '../../../../support/run-lab.ts';
 import { useCheapScryptStandIn } from '../../../../support/scrypt.ts';
+import { systemClock } from '../../../../../electron/engine/base/platform/clock.ts';
+import { readReportStatus } from '../../../../../electron/engine/reports/run-report/reports.ts';
 
 useCheapScryptStandIn();
 
@@ -53,6 +55,15 @@ async function begin(
 }
 
 describe('a handover', () => {
+  it('makes the last operator the first who is offered to sign the report', async () => {
+    const { lab, run, send, end } = await begin();
+    await send(TURN);
+    await end();
+    const record = { reader: lab.journal, dataDir: lab.dataDir, clock: systemClock(), device: lab.journal.device.vkey };
+    const [operator] = readReportStatus(record, lab.runs.view(run), lab.people.all()).roles;
+    expect(operator?.may.map(({ id }) => id)).toEqual([RUTH.person, JONAS.person]);
+  });
+
   it('makes the other the operator, while a step runs, signed by both over the same words', async () => {
     const { lab, run, send, end } = await begin();
     await expect.poll(() => lab.runs.view(run).steps[0]?.pid).not.toBeNull();

@@ -1,0 +1,29 @@
+import { expect, it } from 'vitest';
+import { shownRoles, signingNeed } from '../../../../renderer/src/screens/record/signing.ts';
+
+const KIM = [{ id: 'kim', name: 'Kim' }];
+const role = (name: string, may: typeof KIM, signed: string | null = null) => ({
+  role: name,
+  title: name,
+  may,
+  signed,
+});
+
+it('a role that nobody holds is not shown as lacking, but the operator always is', () => {
+  const roles = [role('operator', []), role('witness', []), role('dba', KIM), role('compliance-officer', [], 'Ada')];
+  expect(shownRoles({ over: true, roles }).map(({ title }) => title)).toEqual([
+    'operator',
+    'dba',
+    'compliance-officer',
+  ]);
+});
+
+it.each([
+  ['first', true, [role('operator', KIM), role('witness', [])]],
+  ['further', true, [role('operator', [], 'Ada'), role('witness', KIM)]],
+  ['signer', true, [role('operator', [])]],
+  [null, true, [role('operator', [], 'Ada'), role('witness', [])]],
+  [null, false, [role('operator', KIM)]],
+])('a report waits for: %s', (need, over, roles) => {
+  expect(signingNeed({ over, roles })).toBe(need);
+});
