@@ -163,6 +163,11 @@ export function describePassedOver({ passed_over: all = [] }: Pick<RecognisedBac
   return groups.length === 0 ? null : `Passed over: ${groups.join('; ')}.`;
 }
 
+/** Files in the place that the proof says nothing about; checksums, logs and notes are no data. */
+export function countUncovered({ passed_over: all = [] }: Pick<RecognisedBackup, 'passed_over'>): number {
+  return all.reduce((sum, { reason, count }) => sum + (reason === 'note' ? 0 : count), 0);
+}
+
 export function unitsOf({ units, engine }: Pick<RecognisedBackup, 'units' | 'engine'>): Units {
   if (units !== undefined) return units;
   // Older versions recorded only the kind.

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { SIGNATURE_LABELS } from '../../renderer/src/components/texts.ts';
+import { FIELDS, SIGNATURE_LABELS } from '../../renderer/src/components/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { BOARD, IMPORT, SIGN } from '../../renderer/src/screens/kit/texts.ts';
 import { ENROL } from '../../renderer/src/screens/people/texts.ts';
-import { ADD, ADDED, SUMMARY } from '../../renderer/src/screens/runbooks/texts.ts';
+import { ADD, ADDED, RUNBOOKS, SUMMARY } from '../../renderer/src/screens/runbooks/texts.ts';
 import { enterUntil, goAnywhere, pressUntil, tabTo, typeHere } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
@@ -18,7 +18,7 @@ const file = join(folder, 'kit', 'runbooks', 'wiki.runbook.md');
 let opened: LaunchedConsole;
 let page: Page;
 const dialog = () => page.locator('.dialog');
-const added = () => page.getByRole('region', { name: ADDED.title });
+const added = () => page.getByRole('region', { name: RUNBOOKS.own });
 const submit = () => enterUntil(page, async () => !(await dialog().isVisible()));
 const comeBack = () => page.evaluate(() => window.dispatchEvent(new Event('focus')));
 
@@ -75,14 +75,19 @@ it('a file that is dropped on Home shows its error, and is added and signed once
 it('never signs a text that changed after the person gave their word', async () => {
   await willChoose(file);
   await pressUntil(page, 'a', dialog());
-  await typeHere(page, 'Kim Lee');
+  await expect.poll(() => dialog().getByLabel(FIELDS.yourName).inputValue()).toBe('Kim Lee');
   await tick(ADD.sign);
   appendFileSync(file, '\nOne more sentence.\n');
   await enterUntil(page, () => dialog().getByText('The files have changed').isVisible());
   await comeBack();
   await dialog().getByText('Changed: wiki.runbook.md.').waitFor();
-  await submit();
+  await dialog().getByText(ADD.needTrust).waitFor();
+  await dialog().getByRole('button', { name: ADD.words.update.unsigned }).press('Enter');
   await added().getByText(SIGNATURE_LABELS.unsigned.word).waitFor();
+  expect(await page.getByText(SIGNATURE_LABELS.unsigned.word, { exact: true }).filter({ visible: true }).count()).toBe(
+    1,
+  );
+  await look('unsigned');
 });
 
 it('on paper it begins with at most half a page', async () => {
@@ -124,9 +129,8 @@ it('offers the roles of the runbooks for a new person, and warns of another one'
 
 it('is removed again', async () => {
   await goAnywhere(page, 'Runbooks');
-  await added()
-    .getByRole('button', { name: /^Remove/u })
-    .press('Enter');
+  await page.getByText(ADDED.unfold).press('Enter');
+  await page.getByRole('button', { name: /^Remove/u }).press('Enter');
   await typeHere(page, 'Kim Lee');
   await submit();
   await page.getByRole('button', { name: 'Bring the wiki back', exact: true }).waitFor({ state: 'detached' });
@@ -137,7 +141,6 @@ it('an unsigned folder is signed and imported as a kit, without the problems of 
   rmSync(join(folder, 'kit', 'runbooks', 'backup'), { recursive: true });
   await goAnywhere(page, 'Kit');
   await enterUntil(page, () => dialog().getByText(SIGN.notAKit).isVisible());
-  await typeHere(page, 'Kim Lee');
   await tick(SIGN.confirm);
   await look('kit-sign');
   await enterUntil(page, async () => !(await page.getByLabel(SIGN.confirm).isVisible()));

@@ -56,7 +56,8 @@ it('writes a runbook from five answers, and edits its original with the errors i
   await look('new');
   await enterUntil(page, () => page.getByLabel(ADD.sign).isVisible());
   await typeHere(page, 'Kim Lee');
-  await enterUntil(page, () => page.locator('.dialog').isHidden());
+  await button(ADD.words.add.unsigned).click();
+  await page.locator('.dialog').waitFor({ state: 'detached' });
   await button('Bring back the wiki').click();
   await pressUntil(page, 'e', source());
   await source().fill(readFileSync(file, 'utf8').replace('kind: notify', 'kind: otify'));
@@ -91,7 +92,7 @@ it('imports a page, whose steps are accepted one by one', async () => {
   await page.keyboard.press('Space');
   await page.getByText(EDITOR.toReview(1)).waitFor();
   const file = await willChoose('shop.runbook.md');
-  await button(EDITOR.saveAndAdd).click();
+  await button(EDITOR.saveAndSign).click();
   await page.getByLabel(ADD.sign).waitFor();
   expect(readFileSync(file, 'utf8').match(/unreviewed|hunter22/gu)).toEqual(['unreviewed']);
 });

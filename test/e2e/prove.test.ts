@@ -56,6 +56,7 @@ function writeCopy(age: number, orders = 1342): void {
 beforeAll(async () => {
   for (const name of ['nas', 'bin']) mkdirSync(at(name));
   for (const age of [2, 1, 0]) writeCopy(age);
+  writeFileSync(at('nas', 'logo.png'), 'an upload');
   // The timers of the machine that runs the test are left alone.
   writeFileSync(at('bin', 'systemctl'), '#!/bin/sh\n', { mode: 0o755 });
   opened = await launchConsole({
@@ -113,6 +114,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     expect(await page.getByRole('region', { name: TABLES.label }).innerText()).toMatch(
       /orders\s+1,342.*sessions\s+empty/su,
     );
+    await page.getByText(CHOSEN.uncovered(1)).waitFor();
     await look('came-back');
   });
 
@@ -134,7 +136,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     const system = readFileSync(at('own', 'shop.system.yaml'), 'utf8');
     expect(system).toContain('orders: 1111');
     expect(system).not.toContain(PASSPHRASE);
-    await button(KEPT.sign).click();
+    await enterUntil(page, () => heading(ADD.words.sign.title).isVisible());
     await page.getByLabel(/name/iu).fill('Kim Lee');
     await page.getByLabel(ADD.sign).check();
     await enterUntil(page, () => page.getByText(KEPT.signed.word, { exact: true }).isVisible());
@@ -172,6 +174,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
   it('puts the auditor’s words on the signed page', async () => {
     await button(RESULT.again).click();
     await page.getByLabel('The auditor picks').check();
+    await expect.poll(() => page.getByLabel(CHOSEN.name).inputValue()).toBe('Kim Lee');
     await page.getByLabel(PICK.words).fill('blue heron 42');
     await button(CHOSEN.start).click();
     await button(RESULT.page).click();

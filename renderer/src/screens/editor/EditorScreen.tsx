@@ -100,7 +100,7 @@ function Editor({ source, read, onDiscard }: { source: string; read: OpenedText;
         <Button onPress={() => saving.run('here')}>{EDITOR.save}</Button>
         <PrimaryButton
           id="save and use"
-          label={EDITOR.saveAndAdd}
+          label={EDITOR.saveAndSign}
           missing={checked.result?.runbook === null ? EDITOR.correct : undefined}
           busy={saving.busy}
           onPress={() => saving.run('and-use')}

@@ -43,7 +43,7 @@ export function NewRunbookScreen() {
           <div className="row">
             <PrimaryButton
               id="save new"
-              label={EDITOR.saveAndAdd}
+              label={EDITOR.saveAndSign}
               missing={isComplete ? undefined : NEW.missing}
               busy={finish.busy}
               onPress={finish.run}

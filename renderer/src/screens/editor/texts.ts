@@ -24,7 +24,7 @@ export const EDITOR = {
   save: 'Save',
   discard: 'Discard changes',
   saveAs: 'Save as…',
-  saveAndAdd: 'Save and add to Runbooks…',
+  saveAndSign: 'Save and sign…',
   correct: 'Correct the errors first',
   chooseFile: (id: string | null) => ({ title: 'Save the runbook', name: `${id ?? 'new'}.runbook.md`, kinds: [] }),
   toReview: (steps: number) =>

@@ -52,7 +52,7 @@ export const CONTACTS = {
 export const ENROL = {
   title: 'Enrol a person',
   name: 'Name',
-  roles: 'Roles decide who may approve steps and sign reports. In brackets: the system that uses the role',
+  roles: 'Roles decide who may approve steps and sign reports',
   role: (role: string, systems: readonly string[]) =>
     systems.length === 0 ? role : `${role} (${systems.length > 2 ? `${systems.length} systems` : systems.join(', ')})`,
   otherRoles: 'Other roles, for runbooks that you add later',

@@ -1,64 +1,36 @@
 /** What was recognised, what is still missing, and what a restore will do. */
 import { useState } from 'react';
-import { type BackupSource, describePassedOver, type RecognisedBackup } from '../../../../electron/contract/prove.ts';
+import type { BackupSource } from '../../../../electron/contract/prove.ts';
 import { Size } from '../../../../electron/contract/scalars.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
-import { Button, PrimaryButton, ScreenLink } from '../../components/Buttons.tsx';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { TextField } from '../../components/Fields.tsx';
 import { firstMissing } from '../../components/FormDialog.tsx';
-import { NameField } from '../../components/NameField.tsx';
+import { NameField, useYourName } from '../../components/NameField.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useCall } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { AccessCard, isInStore } from './AccessCard.tsx';
 import { ActivityLine } from './ActivityLine.tsx';
 import { CopiesCard } from './CopiesCard.tsx';
 import { CopyPicker, type CopyPick } from './CopyPicker.tsx';
 import { Levels, pendingLevels } from './Levels.tsx';
+import { OtherBackups } from './OtherBackups.tsx';
 import { ACCESS, CHOOSE, CHOSEN, COPIES, PICK } from './texts.ts';
 import { useBackup } from './use-backup.ts';
 import { useBroughtBackups } from './DropZone.tsx';
-
-function OtherBackups({ dropped, backup }: { dropped: readonly string[]; backup: RecognisedBackup | null }) {
-  const { endpoint, region, credentials } = backup?.source ?? {};
-  const sources: BackupSource[] = [
-    ...[...new Set([...dropped, ...(backup?.others ?? [])])].map((at) => ({ at, endpoint, region, credentials })),
-    ...(backup?.other_stanzas?.map((stanza) => ({ ...backup.source, stanza })) ?? []),
-  ];
-  const passedOver = backup && describePassedOver(backup);
-  if (sources.length === 0 && passedOver === null) return null;
-  return (
-    <Card title={CHOSEN.others}>
-      <div className="body stack s13 anywhere">
-        {sources.map((source) => (
-          <ScreenLink
-            key={source.stanza ?? source.at}
-            className="link"
-            title={source.at}
-            to={{ screen: 'prove', at: [source.at], source }}
-          >
-            {escapeInvisible(source.stanza ?? source.at.replace(/^.*[/\\](?=.)/u, ''))}
-          </ScreenLink>
-        ))}
-        {passedOver !== null && <p className="t2">{escapeInvisible(passedOver)}</p>}
-      </div>
-    </Card>
-  );
-}
 
 export function ChosenBackup({ first, others }: { first: BackupSource; others: readonly string[] }) {
   const { go } = useNavigation();
   // An s3:// address does not say whose store it is: nothing is sent before the person has.
   const access = useBackup(first, !isInStore(first.at) || first.endpoint !== undefined);
   const { backup, source, error, open } = access;
-  const [typedName, setTypedName] = useState<string | null>(null);
+  const [by, setBy] = useYourName(access.by);
   const [pick, setPick] = useState<CopyPick>({});
   const [typedSize, setTypedSize] = useState('');
   const fullSize = Size.optional().safeParse(typedSize.replaceAll(' ', '') || undefined);
-  const by = typedName ?? access.by;
   const start = useCall(
     'prove.start',
     {
@@ -125,7 +97,7 @@ export function ChosenBackup({ first, others }: { first: BackupSource; others: r
               <div className="body stack loose">
                 <CopyPicker copies={backup.copies} value={pick} onChange={setPick} />
                 <div className="field-columns">
-                  <NameField label={CHOSEN.name} value={by} onChange={setTypedName} />
+                  <NameField label={CHOSEN.name} value={by} onChange={setBy} />
                   <TextField label={CHOSEN.fullSize} value={typedSize} onChange={setTypedSize} />
                   {backup.may_hold_databases === true && (
                     <TextField mono label={ACCESS.database} {...access.field('database')} />

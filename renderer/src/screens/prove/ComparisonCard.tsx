@@ -8,8 +8,8 @@ import {
 import type { ProofView } from '../../../../electron/contract/prove-methods.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
-import { TextField } from '../../components/Fields.tsx';
-import { FormDialog, useForm } from '../../components/FormDialog.tsx';
+import { FormDialog } from '../../components/FormDialog.tsx';
+import { NameField, useYourName } from '../../components/NameField.tsx';
 import { StatusIcon } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { useCall } from '../../engine-context.ts';
@@ -23,12 +23,12 @@ interface Props {
 }
 
 function AcceptDialog({ view, comparison, onClose }: Omit<Props, 'onAccepted'> & { onClose(): void }) {
-  const { form, field } = useForm({ by: view.proof.by });
-  const accept = useCall('prove.accept', { id: comparison.id ?? '', by: form.by }, onClose);
+  const [by, setBy] = useYourName(view.proof.by);
+  const accept = useCall('prove.accept', { id: comparison.id ?? '', by }, onClose);
   return (
     <FormDialog id="accept changes" title={COMPARED.question} label={COMPARED.accept} submit={accept} onClose={onClose}>
       <p className="t2">{COMPARED.meaning}</p>
-      <TextField autoFocus required label={COMPARED.by} {...field('by')} />
+      <NameField autoFocus required label={COMPARED.by} value={by} onChange={setBy} />
     </FormDialog>
   );
 }

@@ -1,22 +1,12 @@
 /** The system that was saved: which steps have worked, and both files, to read and to sign. */
-import { useState } from 'react';
 import { describeTried, type KeptRunbook } from '../../../../electron/contract/proposed-check.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
-import { useQuery } from '../../engine-context.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
-import { AddRunbookDialog } from '../runbooks/AddRunbookDialog.tsx';
 import { KEPT } from './texts.ts';
 
-export function KeptCard({ kept }: { kept: KeptRunbook }) {
-  const { id, title, steps, untried, files, sign_path } = kept;
-  const [isSigning, setIsSigning] = useState(false);
-  const { result, reload } = useQuery('runbook.added', {});
-  const isSigned = result?.added.find(({ from }) => from === sign_path)?.signature.state === 'signed';
-  const close = (): void => {
-    setIsSigning(false);
-    reload();
-  };
+export function KeptCard({ kept, isSigned }: { kept: KeptRunbook; isSigned: boolean }) {
+  const { id, title, steps, untried, files } = kept;
   return (
     <section className="card" aria-label={KEPT.title(title)}>
       <header>
@@ -37,6 +27,7 @@ export function KeptCard({ kept }: { kept: KeptRunbook }) {
         ))}
       </ol>
       <div className="body stack s13">
+        {!isSigned && <p>{KEPT.whySign}</p>}
         {untried === null && <p className="t2">{describeTried(kept)}</p>}
         {files.map(({ path, text }) => (
           <details key={path} className="folded" open>
@@ -46,13 +37,7 @@ export function KeptCard({ kept }: { kept: KeptRunbook }) {
             </div>
           </details>
         ))}
-        {!isSigned && (
-          <div className="row">
-            <Button onPress={() => setIsSigning(true)}>{KEPT.sign}</Button>
-          </div>
-        )}
       </div>
-      {isSigning && <AddRunbookDialog path={sign_path} onClose={close} />}
     </section>
   );
 }

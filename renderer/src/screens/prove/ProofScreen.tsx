@@ -14,12 +14,14 @@ import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
 import { ladderLevels } from '../readiness/ladder.ts';
 import { restoreRate } from '../readiness/restore-rate.ts';
+import { AddRunbookDialog } from '../runbooks/AddRunbookDialog.tsx';
 import { draftCheck, parseLimit, type CheckDraft, ProposedChecks } from './ProposedChecks.tsx';
 import { KeepDialog } from './KeepDialog.tsx';
 import { KeptCard } from './KeptCard.tsx';
 import { Levels } from './Levels.tsx';
 import { NightlyDialog } from './NightlyDialog.tsx';
 import { OlderCopies } from './OlderCopies.tsx';
+import { OtherBackups } from './OtherBackups.tsx';
 import { ReturnedTables } from './ReturnedTables.tsx';
 import { StarterCard } from './StarterCard.tsx';
 import { KEEP, KEPT, NIGHTLY, proofStatus, RESULT } from './texts.ts';
@@ -100,14 +102,39 @@ function ResultNotices({ view: { proof, kept } }: { view: ProofView }) {
   );
 }
 
+interface NextStepsProps {
+  id: string;
+  runbook: string;
+  needsSignature: boolean;
+  onDialog(dialog: 'sign' | 'nightly'): void;
+}
+
+/** Signing is a part of saving, so it comes before anything else. */
+function NextSteps({ id, runbook, needsSignature, onDialog }: NextStepsProps) {
+  const { start } = useNavigation();
+  const nightly = (): void => onDialog('nightly');
+  return needsSignature ? (
+    <>
+      <Button onPress={nightly}>{KEPT.nightly}</Button>
+      <PrimaryButton id={`sign ${id}`} label={KEPT.sign} onPress={() => onDialog('sign')} />
+    </>
+  ) : (
+    <>
+      <Button onPress={() => start({ runbook, mode: 'rehearsal' })}>{KEPT.rehearse}</Button>
+      <PrimaryButton id={`nightly ${id}`} label={KEPT.nightly} onPress={nightly} />
+    </>
+  );
+}
+
 function Proof({ view, reload }: { view: ProofView; reload(): void }) {
   const { proof, proposed, kept, runbook, starter } = view;
   const { id, backup } = proof;
-  const { start } = useNavigation();
   const now = useNow();
-  const [dialog, setDialog] = useState<'keep' | 'nightly' | null>(null);
+  const [dialog, setDialog] = useState<'keep' | 'sign' | 'nightly' | null>(null);
   const [checks, setChecks] = useState(() => editedChecks.get(id) ?? proposed.map(draftCheck));
   const timer = useQuery('timer.view', runbook === null ? null : {});
+  const own = useQuery('runbook.added', kept === null ? null : {});
+  const isSigned = own.result?.added.find(({ from }) => from === kept?.sign_path)?.signature.state === 'signed';
   const ticked = checks.filter((check) => check.ticked);
   const isGood = isRestored(proof);
   const canKeep = isGood && runbook === null && view.parts.length > 0;
@@ -121,6 +148,7 @@ function Proof({ view, reload }: { view: ProofView; reload(): void }) {
   const close = (): void => {
     setDialog(null);
     timer.reload();
+    own.reload();
   };
   return (
     <Page className="prove">
@@ -139,10 +167,7 @@ function Proof({ view, reload }: { view: ProofView; reload(): void }) {
           />
         )}
         {isGood && runbook !== null && (
-          <>
-            <Button onPress={() => start({ runbook, mode: 'rehearsal' })}>{KEPT.rehearse}</Button>
-            <PrimaryButton id={`nightly ${id}`} label={KEPT.nightly} onPress={() => setDialog('nightly')} />
-          </>
+          <NextSteps id={id} runbook={runbook} needsSignature={kept !== null && !isSigned} onDialog={setDialog} />
         )}
       </PageHead>
       <ResultNotices view={view} />
@@ -153,7 +178,7 @@ function Proof({ view, reload }: { view: ProofView; reload(): void }) {
           {proof.comparison !== undefined && (
             <ComparisonCard view={view} comparison={proof.comparison} onAccepted={reload} />
           )}
-          {kept !== null && <KeptCard kept={kept} />}
+          {kept !== null && <KeptCard kept={kept} isSigned={isSigned} />}
           {groupTables(proof).map((group) => (
             <ReturnedTables key={group.part} group={group} />
           ))}
@@ -161,6 +186,7 @@ function Proof({ view, reload }: { view: ProofView; reload(): void }) {
         </div>
         <div className="prove-column">
           {view.search !== null && <OlderCopies view={view} />}
+          <OtherBackups backup={backup} />
           {canKeep && (
             <Card title={KEEP.checks}>
               <ProposedChecks value={checks} onChange={edit} />
@@ -173,6 +199,7 @@ function Proof({ view, reload }: { view: ProofView; reload(): void }) {
       </div>
       {tree !== undefined && levels}
       {dialog === 'keep' && <KeepDialog view={view} checks={checks} onClose={close} />}
+      {dialog === 'sign' && kept !== null && <AddRunbookDialog path={kept.sign_path} onClose={close} />}
       {dialog === 'nightly' && (
         <NightlyDialog timer={timer.result} needsPassphrase={needsTypedPassphrase(backup)} onClose={close} />
       )}

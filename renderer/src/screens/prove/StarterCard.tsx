@@ -15,7 +15,8 @@ export function StarterCard({ id, name, title }: { id: string; name: string; tit
   return (
     <Card title={STARTER.title}>
       <div className="body stack s13">
-        <p>{title}</p>
+        <p className="med">{title}</p>
+        <p className="t2">{STARTER.difference}</p>
         <ErrorMessage error={save.error} />
         <div>
           <Button onPress={save.run}>{STARTER.save}</Button>

@@ -106,6 +106,9 @@ export const CHOSEN = {
   fullSize: 'Is the real backup larger? Its size, to estimate the restore time (such as 300 GB)',
   needSize: 'Write the size as 300 GB.',
   others: 'Also in this place',
+  proveOthers: 'These backups need a proof of their own. Afterwards you can add each to the same system.',
+  uncovered: (count: number) =>
+    `${pluralize(count, 'file here is', 'files here are')} not covered by this proof. To cover plain files, back them up as an archive, prove it, and add it to the same system.`,
 };
 
 export const COPIES = {
@@ -286,6 +289,7 @@ export const KEPT = {
   unsigned: { shape: 'needs', tone: 'amber', word: 'Not signed' } as const,
   signed: { shape: 'sensed', tone: 'green', word: 'Signed' } as const,
   sign: 'Sign both files…',
+  whySign: 'Read both files and sign them now. Without a signature, a live recovery asks for a reason.',
   open: 'Open runbook',
   took: ({ tried, took_ms }: KeptStep) => (!tried ? 'not tried' : took_ms === null ? 'worked' : formatElapsed(took_ms)),
   rehearse: 'Rehearse it…',
@@ -304,7 +308,9 @@ export const OLDER = {
 };
 
 export const STARTER = {
-  title: 'Blackstart has a runbook for this application',
+  title: 'Or start from a ready runbook',
+  difference:
+    'It is written for this application, and you fill in your values. “Make a system” writes a runbook from this proof instead, with your checks.',
   save: 'Save it to a folder…',
 };
 

@@ -7,7 +7,7 @@ import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { CheckField, RadioField } from '../../components/Fields.tsx';
 import { firstMissing } from '../../components/FormDialog.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
-import { NameField } from '../../components/NameField.tsx';
+import { NameField, useYourName } from '../../components/NameField.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { CONTROLS, FORM } from '../../components/texts.ts';
 import { useCall, useQuery } from '../../engine-context.ts';
@@ -70,11 +70,16 @@ function waysToKeep(plan: AddPlan) {
   ];
 }
 
+function purposeOf(plan: AddPlan | null): keyof typeof ADD.words {
+  if (plan?.before == null) return 'add';
+  return Object.values(plan.before.changes).some((paths) => paths.length > 0) ? 'update' : 'sign';
+}
+
 function AddDialog({ path, onClose }: { path: string; onClose(): void }) {
   const look = useQuery('runbook.look', { path });
   useReloadOnReturn(look);
   const plan = look.error === null ? look.result : null;
-  const [by, setBy] = useState('');
+  const [by, setBy] = useYourName();
   const [chosen, setChosen] = useState<string | null>(null);
   // The person's word is for the text that they saw: a change takes the tick away.
   const [trusted, setTrusted] = useState<string | null>(null);
@@ -83,20 +88,29 @@ function AddDialog({ path, onClose }: { path: string; onClose(): void }) {
   const ways = plan === null ? [] : waysToKeep(plan);
   const wanted = chosen ?? (plan?.before?.linked === true ? 'link' : 'copy');
   const way = (ways.find(({ value }) => value === wanted) ?? ways[0])?.value ?? '';
-  const add = useCall('runbook.add', { path, by, sign, digest, link: way === 'link' }, onClose);
-  const [isUpdate, isSound] = [plan?.before != null, plan?.errors === 0];
+  const request = { path, by, digest, link: way === 'link' };
+  const add = useCall('runbook.add', { ...request, sign: true }, onClose);
+  const addUnsigned = useCall('runbook.add', { ...request, sign: false }, onClose);
+  const busy = add.busy || addUnsigned.busy;
+  const [words, isSound] = [ADD.words[purposeOf(plan)], plan?.errors === 0];
   const checkAgain = (): void => {
     add.clear();
+    addUnsigned.clear();
     look.reload();
   };
   const actions = isSound ? (
     <>
-      <Button onPress={checkAgain}>{ADD.checkAgain}</Button>
+      <Button look="quiet" onPress={checkAgain}>
+        {ADD.checkAgain}
+      </Button>
+      <Button disabled={busy || by.trim() === ''} onPress={addUnsigned.run}>
+        {words.unsigned}
+      </Button>
       <PrimaryButton
         id={`add ${digest}`}
-        label={ADD.submit(isUpdate, sign)}
-        missing={firstMissing([by, FORM.needName])}
-        busy={add.busy}
+        label={words.signed}
+        missing={firstMissing([by, FORM.needName], [sign, ADD.needTrust])}
+        busy={busy}
         onPress={add.run}
       />
     </>
@@ -109,9 +123,9 @@ function AddDialog({ path, onClose }: { path: string; onClose(): void }) {
   return (
     <DialogBox
       wide
-      title={ADD.title(isUpdate)}
+      title={words.title}
       escape={CONTROLS.escapeCancels}
-      error={add.error}
+      error={add.error ?? addUnsigned.error}
       actions={actions}
       onClose={onClose}
     >
@@ -147,7 +161,7 @@ export function AddRunbookDialog({ path, onClose }: { path: string; onClose(): v
   if (result?.needs_import !== true) return <AddDialog path={path} onClose={onClose} />;
   const actions = <PrimaryButton id="import" label={ADD.importFile} to={{ screen: 'editor', path }} />;
   return (
-    <DialogBox title={ADD.title(false)} escape={CONTROLS.escapeCancels} actions={actions} onClose={onClose}>
+    <DialogBox title={ADD.words.add.title} escape={CONTROLS.escapeCancels} actions={actions} onClose={onClose}>
       <div className="stack loose">
         <p className="mono s12 t2 anywhere">{escapeInvisible(path)}</p>
         <p>{ADD.notRunbook}</p>

@@ -1,4 +1,4 @@
-/** The files and folders that people added, each to update, sign or remove. */
+/** The files and folders that people added, each to update or remove. */
 import { useState } from 'react';
 import type { AddedRunbooks } from '../../../../electron/contract/added-runbooks.ts';
 import { Button } from '../../components/Buttons.tsx';
@@ -40,7 +40,7 @@ export function AddedTable({ added, onUpdate }: { added: readonly AddedRunbooks[
     <section className="card scroll-x runbook-table" aria-label={ADDED.title}>
       <Table columns={ADDED.columns}>
         {added.map((one) => {
-          const [name, update] = [fileNameOf(one.from), ADDED.update(one.signature.state === 'signed')];
+          const name = fileNameOf(one.from);
           return (
             <tr key={one.from}>
               <td className="mono s12 anywhere">{escapeInvisible(one.from)}</td>
@@ -50,8 +50,8 @@ export function AddedTable({ added, onUpdate }: { added: readonly AddedRunbooks[
               </td>
               <td className="num nw">
                 <span className="row end">
-                  <Button label={ADDED.named(update, name)} onPress={() => onUpdate(one.from)}>
-                    {update}
+                  <Button label={ADDED.named(ADDED.update, name)} onPress={() => onUpdate(one.from)}>
+                    {ADDED.update}
                   </Button>
                   <Button look="danger" label={ADDED.named(ADDED.remove, name)} onPress={() => setRemoving(one)}>
                     {ADDED.remove}

@@ -1,5 +1,6 @@
 /** All runbooks that this laptop carries, broken ones with their reason. */
 import { useState } from 'react';
+import type { AddedRunbooks } from '../../../../electron/contract/added-runbooks.ts';
 import type { OpenFileRequest } from '../../../../electron/contract/bridge.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
@@ -16,12 +17,33 @@ import { escapeInvisible } from '../../escape-invisible.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { AddedTable } from './AddedTable.tsx';
 import { AddRunbookDialog } from './AddRunbookDialog.tsx';
-import { RUNBOOKS } from './texts.ts';
+import { ADDED, RUNBOOKS } from './texts.ts';
 import { useReloadOnReturn } from './use-reload-on-return.ts';
 import './runbooks.css';
 
-function Row({ row }: { row: RunbookRow }) {
+interface Signing {
+  added: readonly AddedRunbooks[];
+  onSign(from: string): void;
+}
+
+/** Nobody has to sign an example, so that is no warning. */
+function Signature({ row: { signature, example } }: { row: RunbookRow }) {
+  if (example === true && signature.state === 'unsigned')
+    return <span className="t3">{RUNBOOKS.cameWithBlackstart}</span>;
+  return (
+    <>
+      <StatusWord state={SIGNATURE_LABELS[signature.state]} />
+      {signature.signers.length > 0 && (
+        <div className="s12 t3">{signature.signers.map(escapeInvisible).join(', ')}</div>
+      )}
+      {signature.reason !== undefined && <div className="s12 t3">{escapeInvisible(signature.reason)}</div>}
+    </>
+  );
+}
+
+function Row({ row, added, onSign }: Signing & { row: RunbookRow }) {
   const { start } = useNavigation();
+  const source = added.find(({ runbooks }) => runbooks.some(({ path }) => path === row.path));
   return (
     <tr>
       <td>
@@ -46,16 +68,17 @@ function Row({ row }: { row: RunbookRow }) {
       <td>{row.severity}</td>
       <td className="num">{row.steps}</td>
       <td>
-        <StatusWord state={SIGNATURE_LABELS[row.signature.state]} />
-        {row.signature.signers.length > 0 && (
-          <div className="s12 t3">{row.signature.signers.map(escapeInvisible).join(', ')}</div>
-        )}
-        {row.signature.reason !== undefined && <div className="s12 t3">{escapeInvisible(row.signature.reason)}</div>}
+        <Signature row={row} />
       </td>
       <td className="num nw">
         {row.error !== null && <Button to={{ screen: 'editor', path: row.path }}>{RUNBOOKS.edit}</Button>}
         {row.error === null && (
           <span className="row end">
+            {source !== undefined && row.signature.state !== 'signed' && (
+              <Button label={ADDED.named(ADDED.sign, row.title)} onPress={() => onSign(source.from)}>
+                {ADDED.sign}
+              </Button>
+            )}
             <Button to={{ screen: 'system', runbook: row.id }} label={RUNBOOKS.readinessOf(row.title)}>
               {RUNBOOKS.readiness}
             </Button>
@@ -69,12 +92,12 @@ function Row({ row }: { row: RunbookRow }) {
   );
 }
 
-function Rows({ title, rows }: { title: string; rows: readonly RunbookRow[] }) {
+function Rows({ title, rows, ...signing }: Signing & { title: string; rows: readonly RunbookRow[] }) {
   return rows.length === 0 ? null : (
     <section className="card scroll-x runbook-table" aria-label={title}>
       <Table columns={[title, ...RUNBOOKS.columns]}>
         {rows.map((row) => (
-          <Row key={`${row.id} ${row.path}`} row={row} />
+          <Row key={`${row.id} ${row.path}`} row={row} {...signing} />
         ))}
       </Table>
     </section>
@@ -105,13 +128,18 @@ export function RunbooksScreen({ route }: ScreenProps<'runbooks'>) {
   ]);
   const added = own.result?.added ?? [];
   const rows = list.result?.runbooks ?? [];
+  const [mine, examples] = [
+    rows.filter(({ example }) => example !== true),
+    rows.filter(({ example }) => example === true),
+  ];
+  const signing = { added, onSign: (from: string) => setAdding([from]) };
   return (
     <Page>
       <PageHead
-        title={list.result === null ? RUNBOOKS.title : RUNBOOKS.count(rows.length)}
+        title={list.result === null ? RUNBOOKS.title : RUNBOOKS.count(mine.length, examples.length)}
         detail={RUNBOOKS.detail(
           rows.filter((row) => row.error !== null).length,
-          rows.some(({ signature }) => signature.state === 'unsigned'),
+          mine.some(({ signature }) => signature.state === 'unsigned'),
         )}
       >
         <Button letter="N" to={{ screen: 'new-runbook' }}>
@@ -126,9 +154,14 @@ export function RunbooksScreen({ route }: ScreenProps<'runbooks'>) {
         <PrimaryButton id="run" label={RUNBOOKS.runAny} onPress={() => start({ runbook: null, mode: 'rehearsal' })} />
       </PageHead>
       <ErrorMessage error={list.error ?? own.error ?? choose.error} />
-      {added.length > 0 && <AddedTable added={added} onUpdate={(from) => setAdding([from])} />}
-      <Rows title={RUNBOOKS.own} rows={rows.filter(({ example }) => example !== true)} />
-      <Rows title={RUNBOOKS.examples} rows={rows.filter(({ example }) => example === true)} />
+      <Rows title={RUNBOOKS.own} rows={mine} {...signing} />
+      {added.length > 0 && (
+        <details className="folded added-sources">
+          <summary>{ADDED.unfold}</summary>
+          <AddedTable added={added} onUpdate={signing.onSign} />
+        </details>
+      )}
+      <Rows title={RUNBOOKS.examples} rows={examples} {...signing} />
       {adding !== undefined && <AddRunbookDialog key={adding} path={adding} onClose={() => setAdding(waiting)} />}
     </Page>
   );

@@ -11,7 +11,9 @@ export const durationText = (written: string): string => formatDuration(duration
 export const RUNBOOKS = {
   draft: 'Draft',
   title: 'Runbooks',
-  count: (count: number) => pluralize(count, 'runbook', 'runbooks'),
+  count: (own: number, examples: number) =>
+    `${own === 0 ? 'No runbook of your own' : pluralize(own, 'runbook', 'runbooks')}${examples === 0 ? '' : `, ${pluralize(examples, 'example', 'examples')}`}`,
+  cameWithBlackstart: 'Came with Blackstart',
   detail: (broken: number, hasUnsigned: boolean) =>
     `${broken === 0 ? '' : `${broken} cannot be read. `}Drop a runbook, a wiki page or a script here to add it.${hasUnsigned ? ' One that is not signed can run, but a live recovery asks for a reason.' : ''}`,
   own: 'Your runbooks',
@@ -35,14 +37,20 @@ export const ADDED = {
   title: 'Files and folders that you added',
   columns: ['Added by you', 'How', 'Signature', { hidden: 'Actions' }],
   how: ({ linked, by }: AddedRunbooks, day: string) => `${linked ? 'Linked' : 'Copied'} by ${by}, ${day}`,
-  update: (isSigned: boolean) => (isSigned ? 'Update…' : 'Check and sign…'),
+  unfold: 'Update or remove what you added',
+  update: 'Update…',
+  sign: 'Check and sign…',
   remove: 'Remove…',
   named: (action: string, name: string) => `${action.replace('…', '')} ${name}`,
 };
 
 /** Add a runbook. */
 export const ADD = {
-  title: (isUpdate: boolean) => (isUpdate ? 'Update a runbook' : 'Add a runbook'),
+  words: {
+    add: { title: 'Add a runbook', signed: 'Add and sign', unsigned: 'Add without signing' },
+    update: { title: 'Update and sign a runbook', signed: 'Update and sign', unsigned: 'Update without signing' },
+    sign: { title: 'Check and sign a runbook', signed: 'Sign the runbook', unsigned: 'Save without signing' },
+  },
   checking: 'Checking…',
   notRunbook:
     'This file is not a runbook yet. A page, a notebook, a shell script or a Rundeck job can be imported as a draft. Nothing runs, and the file stays as it is.',
@@ -67,8 +75,7 @@ export const ADD = {
   link: { label: 'Link to the original', detail: 'Changes show at once. The original must be there in an outage.' },
   sign: 'I have read it and trust its commands. Sign it with this laptop’s key.',
   unsigned: 'Without a trusted signature, a live run asks for a reason.',
-  submit: (isUpdate: boolean, signs: boolean) =>
-    `${isUpdate ? 'Update' : 'Add'} ${signs ? 'and sign' : 'without signing'}`,
+  needTrust: 'Tick the box to sign.',
 };
 
 /** Remove what was added. */

@@ -1,0 +1,45 @@
+/** What lies beside a backup and is no part of its proof: other backups, each to prove, and files that are none. */
+import {
+  type BackupSource,
+  countUncovered,
+  describePassedOver,
+  type RecognisedBackup,
+} from '../../../../electron/contract/prove.ts';
+import { ScreenLink } from '../../components/Buttons.tsx';
+import { Card } from '../../components/Card.tsx';
+import { escapeInvisible } from '../../escape-invisible.ts';
+import { CHOSEN } from './texts.ts';
+
+/** A proof keeps only the files that were passed over. */
+type BackupPlace = Pick<RecognisedBackup, 'source'> &
+  Partial<Pick<RecognisedBackup, 'others' | 'other_stanzas' | 'passed_over'>>;
+
+export function OtherBackups({ dropped = [], backup }: { dropped?: readonly string[]; backup: BackupPlace | null }) {
+  const { endpoint, region, credentials } = backup?.source ?? {};
+  const sources: BackupSource[] = [
+    ...[...new Set([...dropped, ...(backup?.others ?? [])])].map((at) => ({ at, endpoint, region, credentials })),
+    ...(backup?.other_stanzas?.map((stanza) => ({ ...backup.source, stanza })) ?? []),
+  ];
+  const passedOver = backup && describePassedOver(backup);
+  const uncovered = backup === null ? 0 : countUncovered(backup);
+  if (sources.length === 0 && passedOver === null) return null;
+  return (
+    <Card title={CHOSEN.others}>
+      <div className="body stack s13 anywhere">
+        {sources.length > 0 && <p className="t2">{CHOSEN.proveOthers}</p>}
+        {sources.map((source) => (
+          <ScreenLink
+            key={source.stanza ?? source.at}
+            className="link"
+            title={source.at}
+            to={{ screen: 'prove', at: [source.at], source }}
+          >
+            {escapeInvisible(source.stanza ?? source.at.replace(/^.*[/\\](?=.)/u, ''))}
+          </ScreenLink>
+        ))}
+        {uncovered > 0 && <p className="tx c-amber">{CHOSEN.uncovered(uncovered)}</p>}
+        {passedOver !== null && <p className="t2">{escapeInvisible(passedOver)}</p>}
+      </div>
+    </Card>
+  );
+}
