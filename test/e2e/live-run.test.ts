@@ -455,7 +455,7 @@ describe('the papers', () => {
 
   it('saves an evidence bundle that holds without Blackstart', async () => {
     // The focus has gone back to the menu, where Enter would open it again.
-    await tabTo(page, page.locator('[data-primary]'));
+    await tabTo(page, page.getByRole('button', { name: 'Save evidence bundle' }));
     await enterUntil(page, () => page.getByText(/blackstart-.*\.zip/u).isVisible());
     const bundle = await written('.zip');
     const unpacked = join(papers, 'unpacked');
