@@ -50,7 +50,7 @@ const SHOWN: readonly (readonly [string, RegExp])[] = [
   ['what a person confirms', /An agent is connected again/su],
   ['a symptom', /reads as gibberish.*Wrong master key.*KeyProtection.MasterKey rotation/su],
   ['an inject', /valid but corrupt for the application.*disk ran full in the middle of archiving/su],
-  ['a known gap', /builds nothing on demand, repair that first/su],
+  ['a known gap', /this is the first thing to repair after a drill/su],
   ['the source', /Written from.*Certificate rotation.*ADR-051/su],
 ];
 
