@@ -44,6 +44,8 @@ export const ChosenCopy = OfferedCopy.omit({ value: true }).extend({
   slot: z.string(),
   title: z.string(),
   newer: z.int(),
+  /** How many of those had failed their proof. */
+  newer_failed: z.int().optional(),
 });
 export type ChosenCopy = z.infer<typeof ChosenCopy>;
 

@@ -142,6 +142,7 @@ function toAttempt(run: RunView, since: string): Attempt {
     ],
     aborted: run.aborted ?? null,
     troubles: run.steps
+      .filter(({ by_itself }) => by_itself !== true)
       .filter(({ id, state, by_person }) => halted.has(id) || state === 'overridden' || by_person === true)
       .map(({ number, title, state }) => ({
         number,

@@ -150,7 +150,11 @@ function whatIsLost(
   return [`${start}${loss}`, ...copies.map((copy) => describeCopy(copy, since, copies.length > 1))].join(' ');
 }
 
-function describeCopy({ title, made_at, standing, newer }: ChosenCopy, since: string, isNamed: boolean): string {
+function describeCopy(
+  { title, made_at, standing, newer, newer_failed = 0 }: ChosenCopy,
+  since: string,
+  isNamed: boolean,
+): string {
   const proof = {
     proven: 'had been proven',
     outdated: 'had been proven long before',
@@ -161,7 +165,8 @@ function describeCopy({ title, made_at, standing, newer }: ChosenCopy, since: st
     newer === 0
       ? ''
       : ` ${newer === 1 ? 'A newer copy' : `${newer} newer copies`} existed, and ${newer === 1 ? 'was' : 'were'} not used.`;
-  return `${isNamed ? `Of ${title}, the` : 'The'} copy of ${timeInOutage(made_at, since)} was restored, which ${proof[standing]}.${others}`;
+  const why = newer_failed === 0 ? '' : ` ${newer === 1 ? 'It' : `${newer_failed} of them`} had failed a proof.`;
+  return `${isNamed ? `Of ${title}, the` : 'The'} copy of ${timeInOutage(made_at, since)} was restored, which ${proof[standing]}.${others}${why}`;
 }
 
 function whatIsOpen({ systems, attempts, closing }: OutageSummary): OutagePage['sections'][number] {

@@ -79,6 +79,7 @@ it(
     expect(status, shown).toBe(0);
     expect(shown).toMatch(/Shop was down for 1\d min\. It works again\./u);
     expect(shown).toMatch(/Data lost: 6 h 5\d min, within the 1 d allowed/u);
+    expect(shown).toContain('A newer copy existed, and was not used. It had failed a proof.');
     expect(shown).toContain('Point the backups at the new server (Nina Vogt)');
 
     expect(await night.ask("SELECT rolpassword IS NOT NULL FROM pg_authid WHERE rolname = 'shop_web'")).toBe('t');
@@ -93,7 +94,7 @@ it(
     );
     expect(outage).toMatchObject({
       systems: [{ state: 'back', copies: [{ standing: 'proven', newer: 1 }] }],
-      attempts: [{ interruptions: 1 }],
+      attempts: [{ interruptions: 1, troubles: [{ number: 1 }, { number: 3 }] }],
     });
     expect([approval.signatures.length, communications.messages[0]?.reached, findings.length]).toEqual([
       1,

@@ -13,12 +13,9 @@ export function toSlot({ name, title, check, copies, chosen, problem }: CopyOffe
 export function asChosen({ name: slot, title, copies, chosen }: CopySlot): ChosenCopy | null {
   if (chosen === null) return null;
   const { value: _, ...copy } = chosen;
-  return {
-    ...copy,
-    slot,
-    title,
-    newer: copies.filter(({ made_at }) => Date.parse(made_at) > Date.parse(copy.made_at)).length,
-  };
+  const newer = copies.filter(({ made_at }) => Date.parse(made_at) > Date.parse(copy.made_at));
+  const failed = newer.filter(({ standing }) => standing === 'failed');
+  return { ...copy, slot, title, newer: newer.length, newer_failed: failed.length };
 }
 
 /** So that a copy that arrives meanwhile is not the one that is restored. */
