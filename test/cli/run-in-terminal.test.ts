@@ -35,13 +35,13 @@ describe('a live recovery in a terminal', () => {
     await first.at('Who is the operator?', 'Priya Raman');
     await first.at('Passphrase of Priya Raman:', 'something else');
     await first.at('Passphrase of Priya Raman:', ENV.PRIYA);
-    await first.at('Reason for starting anyway', 'a drill');
-    await first.at('Reason for starting anyway', 'no checks yet');
     await first.at('Since when', '');
     await first.at('Since when', 'lunch');
     await first.at('Since when', '2999-01-01 10:00');
     await first.at('is in the future');
     await first.at('Since when', '2020-04-25 14:30');
+    await first.at('Reason for starting anyway', 'a drill');
+    await first.at('Reason for starting anyway', 'no checks yet');
     await first.at('No such file or directory');
     write('wiki.dump', 'pages');
     write('known', 'right-secret');

@@ -8,7 +8,7 @@ import { buildProgram } from '../../electron/cli/program.ts';
 const program = buildProgram(() => Promise.resolve());
 
 it.each([
-  ['ru', 'runbook run runs'],
+  ['ru', 'run runbook runs'],
   ['kit ro', 'rollback'],
   ['--data-dir here kit update --a', '--allow-older'],
   ['kit sign --j', '--json'],

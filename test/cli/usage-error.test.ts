@@ -4,7 +4,7 @@ import { commandFolder } from '../support/command-folder.ts';
 
 it.each([
   ['abort last', /--reason is missing \(the reason, for the record\)\. The option --by is missing/u],
-  ['status', '<run> is missing (id of the run'],
+  ['resume', '<run> is missing (id of the run'],
   ['people revoke Kim Lee', 'takes only 1 argument, but you gave: Kim, Lee.'],
   ['report last -o', 'The option --output needs a value.'],
   ['report last --format doc', '--format cannot be "doc". Use one of: html'],

@@ -2,7 +2,7 @@ import { areExamplesHidden, setExamplesHidden } from '../../engine/runbooks/form
 import { CliCommand } from '../cli-command.ts';
 import type { Session } from '../session.ts';
 
-const PLACES = 'Home, readiness, outages, incidents, action items, drills, the call tree and the kit';
+const PLACES = 'the start page, readiness, outages, incidents, action items, drills, the call tree and the kit';
 
 export function examplesCommand(): CliCommand {
   return new CliCommand('examples')

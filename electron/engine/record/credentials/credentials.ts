@@ -276,7 +276,7 @@ function refusal(place: CredentialStore, kind: KeychainChangeResult['kind'], why
     return new EngineError('waiting', said, {
       hint:
         place === 'vault'
-          ? 'Give its passphrase with --vault-passphrase-env or --vault-passphrase-file; for a new file, choose one. In the window, enter it on the Record screen.'
+          ? 'Give its passphrase with --vault-passphrase-env or --vault-passphrase-file; for a new file, choose one. In the window, enter it under This laptop.'
           : 'Unlock it, or store the credential in the credential file with --in vault.',
     });
   return new EngineError('not-found', said, {

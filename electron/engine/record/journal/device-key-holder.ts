@@ -31,7 +31,7 @@ export class DeviceKeyHolder {
   requireSigner(): Signer {
     if (this.#key.signer !== null) return this.#key.signer;
     throw new EngineError('waiting', `The key of this laptop is locked, so nothing can be signed: ${this.#why}.`, {
-      hint: 'Unlock it on the Record screen, or give its passphrase with --device-passphrase-env. Entries are still recorded.',
+      hint: 'Unlock it in the window under This laptop, or give its passphrase with --device-passphrase-env. Entries are still recorded.',
     });
   }
 

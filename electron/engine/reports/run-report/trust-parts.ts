@@ -169,7 +169,7 @@ function checkpointBlocks({ size, hash, words, note }: NonNullable<Report['integ
     {
       kind: 'text',
       quiet: true,
-      text: 'Keep this page outside of this laptop. Later, it shows whether the record is still unchanged: type the number and the words, or use a picture of the code, on the Record screen or with "blackstart record match".',
+      text: 'Keep this page outside of this laptop. Later, it shows whether the record is still unchanged: type the number and the words, or use a picture of the code, in the window under This laptop or with "blackstart record match".',
     },
   ];
 }
