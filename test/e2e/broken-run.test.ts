@@ -78,7 +78,7 @@ describe('a backup that was damaged', () => {
 
 describe('an engine that is killed', () => {
   it('is missed on the screen, comes back, and the run waits to be resumed', async () => {
-    await driveRun(page, { ...FIRST_DRILL_MANNERS, decide: /Yesterday/u, stopAt: /Approve step/u }, 60_000);
+    await driveRun(page, { ...FIRST_DRILL_MANNERS, decide: /Yesterday/u, stopAt: /^Approve/u }, 60_000);
     const heading = await stepHeading(page);
     const [pid] = enginePids(dataDir);
     expect(pid).toBeDefined();
@@ -94,7 +94,7 @@ describe('an engine that is killed', () => {
       .waitFor({ state: 'detached', timeout: 30_000 });
     await expect.poll(() => primaryLabel(page)).toContain(TEXTS.resumeRun);
     await page.screenshot({ path: join(pictures, 'interrupted.png') });
-    await enterUntil(page, async () => (await primaryLabel(page))?.includes('Approve step') === true);
+    await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Approve') === true);
     await expect.poll(() => stepHeading(page)).toBe(heading);
   });
 

@@ -148,7 +148,7 @@ async function act(page: Page, label: string | null, manners: Manners): Promise<
     await vi.waitUntil(async () => (await primaryLabel(page)) !== null, WAIT);
     return;
   }
-  if (label.startsWith('Approve step')) return approve(page, manners.passphrase);
+  if (label.startsWith('Approve')) return approve(page, manners.passphrase);
   if (label.startsWith('Try again') && manners.mend !== undefined) return changeValue(page, manners.mend);
   if (label.startsWith('Confirm')) await tickAll(page);
   if (label.startsWith('Decide')) await choose(page, manners.decide);
