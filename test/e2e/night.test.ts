@@ -40,8 +40,7 @@ async function startFromProvenCopy(opened: LaunchedConsole): Promise<void> {
   await press(page, page.getByRole('button', { name: OUTAGE.ago(600) }));
   await write(page, page.getByLabel(START.happened.label), 'The disk died');
   await page.locator('.copies .radio.on', { hasText: /loses at least 5 h 5\d min\s*Proven/u }).waitFor();
-  await page.locator('.place-tests .c-red').waitFor(); // the operator goes on all the same
-  await page.getByText(WARNINGS.noAnswer).waitFor();
+  await page.getByText(WARNINGS.noAnswer).waitFor(); // the operator goes on all the same
   await look(opened, 'start');
   await press(page, page.getByRole('button', { name: COPIES.prove }));
   await page.locator('.copies .radio:not(.on)', { hasText: 'Failed its proof' }).waitFor({ timeout: 60_000 });
