@@ -2,6 +2,7 @@
 import type { CheckResult, ReadinessReport } from '../../../electron/contract/readiness.ts';
 import type { RunView, StepView } from '../../../electron/contract/run.ts';
 import type { HomeView } from '../../../electron/contract/home.ts';
+import { systemView } from './system-scene.ts';
 
 const NOW = Date.now();
 const at = (minutes: number): string => new Date(NOW + minutes * 60_000).toISOString();
@@ -808,6 +809,8 @@ export function answersOf(scene: string): ReadonlyMap<string, unknown> {
     ],
     ['runbook.list', { runbooks: RUNBOOKS }],
     ['readiness.view', READINESS],
+    ['system.view', HOME.systems.map(systemView)[0]],
+    ['incident.list', { incidents: [] }],
     ['people.list', { people: PEOPLE }],
     ['run.list', { runs: scene === 'record' ? [OWN] : open }],
     [

@@ -155,7 +155,7 @@ export const FACTS = {
   version: 'Version',
   digest: (sha256: string) => `sha256:${sha256.replace(/^sha256:/u, '').slice(0, 12)}`,
   signature: 'Signature',
-  aboutUnsigned: 'It can run; a live recovery asks for a reason. Sign your own runbooks on the Runbooks screen.',
+  aboutUnsigned: 'It can run; a live recovery asks for a reason. Sign your own runbooks under This laptop, Runbooks.',
   otherTargets: (name: string) => `Other targets (${name})`,
   steps: 'Steps',
   stepCount: (count: number, seconds: number) => `${count}, planned time ${formatDuration(seconds)}`,

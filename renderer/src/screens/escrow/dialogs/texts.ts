@@ -127,7 +127,7 @@ export const START_CEREMONY = {
   checkAgain: 'Check again',
   witnesses: (needed: number) => `Witnesses, who also sign${needed > 0 ? ` (at least ${needed})` : ''}`,
   tooFewWitnesses: (what: string) =>
-    `There are not enough witnesses. A witness must not run the ceremony or hold ${what}. Enrol more people on the People screen.`,
+    `There are not enough witnesses. A witness must not run the ceremony or hold ${what}. Enrol more people under This laptop, People.`,
   onlineDeviation: (why: string) => `${ONLINE_BECAUSE}${why}`,
   whatItProves: 'In a ceremony, custodians open their sealed bags and enter what is in them. What must it prove?',
   occasion: 'Occasion',

@@ -16,7 +16,7 @@ export const APPROVAL = {
   whoApproves: 'Who approves',
   person: 'Person',
   noApprover: (notSelf: boolean) =>
-    `Nobody enrolled here may approve this step${notSelf ? ', except its operator' : ''}. Enrol somebody on the People screen.`,
+    `Nobody enrolled here may approve this step${notSelf ? ', except its operator' : ''}. Enrol somebody under This laptop, People.`,
   reason: 'Why is it refused?',
   passphrase: 'Your Blackstart passphrase',
   cannotBeUndone: 'Cannot be undone',
@@ -46,7 +46,7 @@ export function enrolledTooLate(
   if (mode !== 'live' || !isLate(person)) return null;
   if (people.every(isLate))
     return 'Everybody on this laptop was enrolled after the outage began. The approval counts, and the report mentions it.';
-  return `${escapeInvisible(person.name)} was enrolled after the outage began. Somebody who was enrolled earlier must confirm this person’s identity first, on the People screen.`;
+  return `${escapeInvisible(person.name)} was enrolled after the outage began. Somebody who was enrolled earlier must confirm this person’s identity first, under This laptop, People.`;
 }
 
 /** A step that cannot be undone. */
