@@ -87,7 +87,7 @@ it('proves the backup, changes a target, a place and a contact, and leads to the
   await write(page, dialog.getByLabel(EDIT.rto.label), '4 hours');
   await save();
   await page.getByText(EDIT.saved(true)).waitFor();
-  await fillIn(CARDS.changePlace('site'), { older: join(cli.folder, 'spare') });
+  await fillIn(CARDS.changePlace('site'), { 'The path of site': join(cli.folder, 'spare') });
   await save();
   expect(file('system.yaml')).toMatch(/rto: 4h, rpo: 24h.*folder: \S+spare/su);
   await fillIn(CARDS.addContact, { [EDIT.name]: 'Aylin Kaya', [EDIT.phone]: '+49 30 5550100' });

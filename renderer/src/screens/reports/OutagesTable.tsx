@@ -1,7 +1,6 @@
 /** A row for each outage, with its attempts under its title. */
-import { compareCodeUnits } from '../../../../electron/contract/compare-code-units.ts';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
-import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
+import { metRpo, metRto, summariseOutage } from '../../../../electron/contract/outage-summary.ts';
 import { routeToReport } from '../../app/route-to-work.ts';
 import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
@@ -13,21 +12,38 @@ import { formatDayTime } from '../../wording.ts';
 import { RUNS } from '../record/texts.ts';
 import { Figure } from './RunsTable.tsx';
 import { OUTAGE_LABELS, OUTAGES } from './texts.ts';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { useQuery } from '../../engine-context.ts';
 
-interface OutagesProps {
-  outages: readonly IncidentView[];
-  runs: readonly RunSummary[];
-  onExport(run: string): void;
+type Measured = { achieved_s: number | null; target_s: number | null; met: boolean | null };
+
+/** Of several systems, the one to speak of: one that missed its target, else one that is not measured, else the highest. */
+function worstOf(figures: readonly Measured[]): Measured | undefined {
+  return (
+    figures.find(({ met }) => met === false) ??
+    figures.find(({ achieved_s }) => achieved_s === null) ??
+    figures.toSorted((a, b) => (b.achieved_s ?? 0) - (a.achieved_s ?? 0))[0]
+  );
 }
 
-function Row({ outage, runs, onExport }: Omit<OutagesProps, 'outages'> & { outage: IncidentView }) {
+/** Its figures are those of its report, in which the word of the person who closed it counts. */
+function Row({ outage, onExport }: { outage: IncidentView; onExport(run: string): void }) {
   const now = useNow();
-  const { id, mode, state, total, members } = outage;
+  const { id, mode, state, members } = outage;
   const [title, since] = [escapeInvisible(outage.title), formatDayTime(outage.outage_at, now)];
-  const attempts = runs.filter(({ incident }) => incident?.id === id).toSorted((a, b) => compareCodeUnits(a.id, b.id));
-  const counted = attempts.filter((run) => members.some((member) => member.run?.id === run.id));
-  const [worst] = counted.toSorted((a, b) => (b.rpo.achieved_s ?? -1) - (a.rpo.achieved_s ?? -1));
+  const query = useQuery('incident.runs', { id });
+  const attempts = query.result?.runs ?? [];
   const last = attempts.at(-1);
+  const systems =
+    last === undefined
+      ? []
+      : summariseOutage(
+          attempts,
+          last.closing ?? null,
+          members.map(({ system }) => system),
+        ).systems;
+  const rto = worstOf(systems.map((one) => ({ achieved_s: one.down_s, target_s: one.rto_s, met: metRto(one) })));
+  const rpo = worstOf(systems.map((one) => ({ achieved_s: one.lost_s, target_s: one.rpo_s, met: metRpo(one) })));
   return (
     <tr>
       <td>
@@ -36,8 +52,9 @@ function Row({ outage, runs, onExport }: Omit<OutagesProps, 'outages'> & { outag
         </ScreenLink>
         <div className="t3 s12">
           {mode === 'live' ? '' : `${OUTAGES.rehearsed}, `}
-          {OUTAGES.attempts(attempts.length)}
+          {query.result !== null && OUTAGES.attempts(attempts.length)}
         </div>
+        <ErrorMessage error={query.error} />
         <ol className="s12 t2">
           {attempts.map((run, index) => (
             <li key={run.id}>
@@ -52,10 +69,8 @@ function Row({ outage, runs, onExport }: Omit<OutagesProps, 'outages'> & { outag
         <StatusWord state={OUTAGE_LABELS[state]} />
       </td>
       <td className="nw tn">{since}</td>
-      <td>
-        <Figure figure={total} />
-      </td>
-      <td>{worst === undefined ? '–' : <Figure figure={worst.rpo} />}</td>
+      <td>{rto === undefined ? '–' : <Figure figure={rto} />}</td>
+      <td>{rpo === undefined ? '–' : <Figure figure={rpo} />}</td>
       <td className="num nw">
         <span className="row end">
           <Button label={OUTAGES.reportOf(title, since)} to={routeToReport(outage)}>
@@ -72,12 +87,12 @@ function Row({ outage, runs, onExport }: Omit<OutagesProps, 'outages'> & { outag
   );
 }
 
-export function OutagesTable({ outages, ...given }: OutagesProps) {
+export function OutagesTable({ outages, onExport }: { outages: readonly IncidentView[]; onExport(run: string): void }) {
   return (
     <section className="card scroll-x" aria-label={OUTAGES.label}>
       <Table className="runs" columns={OUTAGES.columns}>
         {outages.map((outage) => (
-          <Row key={outage.id} outage={outage} {...given} />
+          <Row key={outage.id} outage={outage} onExport={onExport} />
         ))}
       </Table>
     </section>

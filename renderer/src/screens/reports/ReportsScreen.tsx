@@ -91,7 +91,7 @@ export function ReportsScreen() {
       <div className="stack loose">
         <ErrorMessage error={list.error ?? incidents.error ?? imported.error} />
         <FileResults {...files} />
-        {outages.length > 0 && <OutagesTable outages={outages} runs={runs} onExport={onExport} />}
+        {outages.length > 0 && <OutagesTable outages={outages} onExport={onExport} />}
         {others.length > 0 && <RunsTable runs={others} onExport={onExport} />}
         {imported.result !== null && imported.result.runs.length > 0 && (
           <ImportedTable runs={imported.result.runs} own={runs} />
