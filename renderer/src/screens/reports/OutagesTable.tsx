@@ -76,7 +76,7 @@ function Row({ outage, onExport }: { outage: IncidentView; onExport(run: string)
           <Button label={OUTAGES.reportOf(title, since)} to={routeToReport(outage)}>
             {RUNS.report}
           </Button>
-          {last !== undefined && (
+          {last !== undefined && members.length === 1 && (
             <Button label={OUTAGES.exportOf(title, since)} onPress={() => onExport(last.id)}>
               {RUNS.export}
             </Button>

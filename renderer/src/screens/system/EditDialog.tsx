@@ -6,7 +6,7 @@ import type { SystemEdit, SystemPlace } from '../../../../electron/contract/syst
 import { formatDuration } from '../../../../electron/contract/wording.ts';
 import { TextField } from '../../components/Fields.tsx';
 import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
-import { NameField, usePeopleNames } from '../../components/NameField.tsx';
+import { NameField, usePeopleNames, useYourName } from '../../components/NameField.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useCall } from '../../engine-context.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
@@ -78,9 +78,8 @@ interface EditDialogProps {
 export function EditDialog({ editing, row, onSaved, onClose }: EditDialogProps) {
   const form = formOf(editing, row);
   const [typed, setTyped] = useState<Values>({});
-  const [typedName, setName] = useState<string | null>(null);
   const people = usePeopleNames();
-  const by = typedName ?? (people.length === 1 ? people.join('') : '');
+  const [by, setName] = useYourName(people.length === 1 ? people.join('') : '');
   const before = Object.fromEntries(form.fields.map(({ name, value }) => [name, value]));
   const all = { ...before, ...typed };
   const changed = Object.fromEntries(Object.entries(typed).filter(([name, value]) => value !== before[name]));
