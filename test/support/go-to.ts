@@ -2,7 +2,7 @@
 import type { Page } from 'playwright';
 import { ENTRY_TITLES, NAVIGATION, PART_TITLES, SEARCH } from '../../renderer/src/app/texts.ts';
 import { READINESS } from '../../renderer/src/screens/readiness/texts.ts';
-import { goAnywhere } from './drive-console.ts';
+import { goAnywhere, pressUntil } from './drive-console.ts';
 
 const ENTRY_OF_PART: Readonly<Record<string, string>> = {
   [PART_TITLES.severalSystems]: ENTRY_TITLES.recover,
@@ -20,6 +20,8 @@ async function pressIn(page: Page, bar: string, name: string): Promise<void> {
 
 /** @param place an entry, such as "Systems" or "This laptop", or a tab of one, such as "People", "Runbooks" or "Kit" */
 export async function goTo(page: Page, place: string): Promise<void> {
+  // A run fills the window, and has no side bar.
+  await pressUntil(page, 'Control+h', page.getByRole('navigation', { name: NAVIGATION.label }));
   const entry = ENTRY_OF_PART[place];
   await pressIn(page, NAVIGATION.label, entry ?? place);
   if (entry !== undefined) await pressIn(page, NAVIGATION.parts, place);
