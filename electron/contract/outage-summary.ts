@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { Closing, WorksAnswer } from './closing.ts';
 import { compareCodeUnits } from './compare-code-units.ts';
 import { ChosenCopy } from './copies.ts';
-import type { RunView } from './run.ts';
+import type { RunView, StepView } from './run.ts';
 import { ChangedValue, UnplannedCommand } from './run/unplanned.ts';
 import { RunStatus } from './vocabulary.ts';
 
@@ -38,7 +38,9 @@ const Attempt = z.object({
   operators: z.array(z.string()),
   aborted: z.string().nullable(),
   /** Steps that did not succeed at once. */
-  troubles: z.array(z.object({ number: z.int(), title: z.string(), end: z.enum(['mended', 'left', 'failed']) })),
+  troubles: z.array(
+    z.object({ number: z.int(), title: z.string(), end: z.enum(['mended', 'by-hand', 'left', 'failed']) }),
+  ),
   interruptions: z.int(),
   changed_values: z.array(ChangedValue),
   commands: z.array(UnplannedCommand),
@@ -128,6 +130,13 @@ function summariseSystem(
   };
 }
 
+/** Null for a step that only Blackstart's own interruption held up. */
+function endOfTrouble({ state, attempts, by_hand }: StepView): Attempt['troubles'][number]['end'] | null {
+  if (state !== 'succeeded') return state === 'failed' || state === 'unknown' ? 'failed' : 'left';
+  if (by_hand === true) return 'by-hand';
+  return attempts > 1 ? 'mended' : null;
+}
+
 function toAttempt(run: RunView, since: string): Attempt {
   const halted = new Set(run.spans.filter(({ what }) => what === 'halted').map(({ step }) => step));
   return {
@@ -144,11 +153,10 @@ function toAttempt(run: RunView, since: string): Attempt {
     troubles: run.steps
       .filter(({ by_itself }) => by_itself !== true)
       .filter(({ id, state, by_person }) => halted.has(id) || state === 'overridden' || by_person === true)
-      .map(({ number, title, state }) => ({
-        number,
-        title,
-        end: state === 'succeeded' ? 'mended' : state === 'failed' || state === 'unknown' ? 'failed' : 'left',
-      })),
+      .flatMap((step) => {
+        const end = endOfTrouble(step);
+        return end === null ? [] : [{ number: step.number, title: step.title, end }];
+      }),
     interruptions: run.interruptions,
     changed_values: run.changed_values,
     commands: run.commands.map(({ output: _, ...command }) => command),

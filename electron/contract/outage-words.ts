@@ -110,7 +110,12 @@ function whatHappened({ since, what, attempts, systems, closing }: OutageSummary
   ].filter((text) => text !== '');
 }
 
-const TROUBLE_WORDS = { mended: 'did not work at first, and then did', left: 'was left undone', failed: 'failed' };
+const TROUBLE_WORDS = {
+  mended: 'did not work at first, and then did',
+  'by-hand': 'was finished by hand',
+  left: 'was left undone',
+  failed: 'failed',
+};
 const FEW = 3;
 
 function describeAttempt(attempt: Attempt, since: string, isAgain: boolean): string {
@@ -180,7 +185,7 @@ function whatIsOpen({ systems, attempts, closing }: OutageSummary): OutagePage['
       ),
     ...lastOfEach.flatMap(({ troubles }) =>
       troubles
-        .filter(({ end }) => end !== 'mended')
+        .filter(({ end }) => end === 'left' || end === 'failed')
         .map((step) => `Step ${step.number}, “${step.title}”, was not done.`),
     ),
     ...(closing?.open ?? []).map(({ title: what, owner, due }) => {

@@ -42,7 +42,6 @@ function moreItems({ view, step, onDialog }: ActionBarProps, can: AllowedActions
   const open = (dialog: RunDialog) => (): void => onDialog(dialog);
   const ask = (verb: ReasonedCommand) => open({ kind: 'reason', verb });
   const [running, audience] = [step?.state === 'running', firstDue(view)];
-  const needsDecision = step?.state === 'failed' || step?.state === 'unknown';
   return [
     !running && { id: 'note', label: ACTIONS.note, letter: 'N', run: open({ kind: 'note' }) },
     !running && { id: 'attach', label: ACTIONS.attach, letter: 'A', run: attach },
@@ -58,7 +57,7 @@ function moreItems({ view, step, onDialog }: ActionBarProps, can: AllowedActions
     },
     { id: 'outage-time', label: CORRECT_OUTAGE.open, run: open({ kind: 'outage-time' }) },
     { id: 'dead', label: ACTIONS.servicesDown, run: open({ kind: 'dead' }) },
-    (!needsDecision || view.pace !== undefined) && {
+    {
       id: 'abort',
       label: ACTIONS.abortRun,
       danger: true,
@@ -135,11 +134,6 @@ export function ActionBar(props: ActionBarProps) {
           </Button>
         )}
         <MoreMenu items={over ? [] : moreItems(props, can, attach)} />
-        {needsDecision && view.pace === undefined && (
-          <Button look="danger" onPress={open({ kind: 'abort' })}>
-            {ACTIONS.abortRun}
-          </Button>
-        )}
       </span>
     </div>
   );

@@ -74,6 +74,7 @@ export function StepFailure({
   const words = programErrorText(step);
   const suspects = sortSuspects(step.suspects);
   const fallback = view.finished_at === null ? view.steps.find(({ id }) => id === step.fallback) : undefined;
+  const isMeasured = step.assertions.length > 0;
   const surviving = view.survivors.filter((survivor) => survivor.step === step.id);
   return (
     <>
@@ -92,7 +93,7 @@ export function StepFailure({
             <p className="s13 t2 mono anywhere">{escapeInvisible(looked)}</p>
           </details>
         )}
-        <Assertions step={step} />
+        {isMeasured && <Assertions step={step} />}
       </div>
       {step.missing.length > 0 && <MissingPrograms step={step} />}
       {surviving.length > 0 && (
@@ -121,6 +122,7 @@ export function StepFailure({
           ))}
         </section>
       )}
+      {!isMeasured && <Assertions step={step} />}
       {step.prose.trim() !== '' && (
         <section>
           <h2 className="suspects">{FAILURE.aboutStep}</h2>

@@ -115,7 +115,7 @@ const MOST_LANES = 4;
 
 function lanesOf(view: RunView, now: number, frame: Frame): TimelineLayout['lanes'] {
   const steps = new Map(view.steps.map((step) => [step.id, step]));
-  const count = Math.min(MOST_LANES, Math.max(2, ...view.steps.map((step) => step.lane + 1)));
+  const count = Math.min(MOST_LANES, Math.max(1, ...view.steps.map((step) => step.lane + 1)));
   const lanes = Array.from({ length: count }, (_, lane): { name: string; bars: TimelineBar[] } => ({
     name: lane === 0 ? TIMELINE.main : TIMELINE.parallel(count, lane),
     bars: [],

@@ -24,7 +24,7 @@ interface ChangeDialogProps {
 }
 
 export function ChangeDialog({ run, view, step, name, onClose }: ChangeDialogProps) {
-  const listed = sortValues(view, step?.id);
+  const listed = sortValues(view, step);
   const [chosen, choose] = useState(name ?? listed[0]?.name ?? '');
   const [typed, setTyped] = useState<string | null>(null);
   const [reason, setReason] = useState('');

@@ -8,9 +8,7 @@ import { sortValues } from './sort-values.ts';
 import { WAYS } from './texts.ts';
 
 export function WaysOn({ view, step, onDialog }: { view: RunView; step: StepView; onDialog(dialog: RunDialog): void }) {
-  const used = sortValues(view, step.id).filter(
-    ({ used_by, refusal }) => used_by.includes(step.id) && refusal === null,
-  );
+  const used = sortValues(view, step).filter(({ used_by, refusal }) => used_by.includes(step.id) && refusal === null);
   if (used.length === 0 || takesNoCommands(view)) return null;
   return (
     <section className="ways-on">

@@ -1,14 +1,13 @@
-import type { RunView } from '../../../../../electron/contract/run.ts';
+import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import type { ValueView } from '../../../../../electron/contract/run/unplanned.ts';
 
-/** Those of the step come first. Of them, one that has already worked in other steps is less likely to be wrong. */
-export function sortValues(
-  { values, steps }: Pick<RunView, 'values' | 'steps'>,
-  step: string | undefined,
-): ValueView[] {
-  const rank = ({ used_by }: ValueView): number =>
-    used_by.includes(step ?? '')
-      ? Number(steps.some(({ id, state }) => state === 'succeeded' && used_by.includes(id)))
-      : 2;
-  return values.toSorted((a, b) => rank(a) - rank(b) || a.used_by.length - b.used_by.length);
+/** The likeliest to be wrong first: one that the step uses, that has not worked in another step, and that its error names. */
+export function sortValues({ values, steps }: Pick<RunView, 'values' | 'steps'>, step: StepView | null): ValueView[] {
+  const said = `${step?.said ?? ''} ${step?.reason ?? ''}`;
+  const rank = ({ used_by, value }: ValueView): number => {
+    if (!used_by.includes(step?.id ?? '')) return 4;
+    const hasWorked = steps.some(({ id, state }) => state === 'succeeded' && used_by.includes(id));
+    return (hasWorked ? 2 : 0) + (value !== '' && said.includes(value) ? 0 : 1);
+  };
+  return values.toSorted((a, b) => rank(a) - rank(b));
 }
