@@ -53,7 +53,7 @@ describe('the First drill in the window', () => {
       150_000,
     );
     await picture('end');
-    expect(await page.locator('.tl-panel .p-failed').count(), 'steps that failed on the way').toBe(1);
+    expect(await page.locator('.tl .p-failed').count(), 'steps that failed on the way').toBe(1);
     expect(seen.join('\n')).toContain('Let the harbour master agree');
     expect(await page.locator('.clock.big').textContent()).toContain(CLOCKS.recoveredIn(600));
     expect(await page.locator('.clock.big').textContent()).toContain(CLOCKS.verdict(true, ''));

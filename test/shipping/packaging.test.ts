@@ -189,7 +189,7 @@ describe('the packaged app', () => {
     );
     expect(isLinux ? enginePids(dataDir).length : 1, 'engines in a utility process').toBe(1);
     await driveRun(page, FIRST_DRILL_MANNERS, 240_000);
-    expect(await page.locator('.tl-panel .p-failed').count(), 'steps that failed on the way').toBeLessThan(2);
+    expect(await page.locator('.tl .p-failed').count(), 'steps that failed on the way').toBe(1);
     expect(await page.locator('.clock.big').textContent()).toContain(CLOCKS.verdict(true, ''));
   }, 300_000);
 });
