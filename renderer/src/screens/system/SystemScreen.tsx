@@ -21,6 +21,7 @@ import './system.css';
 
 export function SystemScreen({ route: { runbook }, home }: ScreenProps<'system'>) {
   const books = useQuery('runbook.list', {});
+  useReloadOnNews(books);
   // The route can name a part of a runbook, which lists do not show.
   const all = (books.result?.runbooks ?? [])
     .flatMap((row) => [

@@ -57,7 +57,7 @@ export const tar: FileFormat = {
         query: (question) => queryFolder(files, question),
         stop,
         files,
-        detail: `${reading.files.size} files with ${formatBytes(bytesOf(reading))} into a folder`,
+        detail: `${countOf(reading.files.size, 'file', 'files')} with ${formatBytes(bytesOf(reading))} into a folder`,
       };
     } catch (thrown) {
       await stop();
@@ -76,7 +76,7 @@ async function inspect(path: string, context: ProbeContext, visit?: EntryVisitor
     listed: {
       ...levelProven(
         'reading to the end',
-        `${reading.files.size} files with ${formatBytes(size)}, and the empty blocks with which tar ends an archive`,
+        `${countOf(reading.files.size, 'file', 'files')} with ${formatBytes(size)}, and the empty blocks with which tar ends an archive`,
       ),
       warning: describeIncrement(reading),
     },
