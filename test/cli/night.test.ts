@@ -58,7 +58,7 @@ it(
     await second.at('The disk died. We are at step 3 of 3');
     await second.at('Whom have you told?', 'Aylin, by phone');
     await second.at('What now?', 'c');
-    await second.at('Where?', '1');
+    await second.at('Where? Number (Enter to go back)', '1');
     await second.at('Enter to go back', "CREATE ROLE shop_web LOGIN PASSWORD '$PASSWORD'");
     await second.at('Password:', ROLE_PASSWORD);
     await second.at('Keep this output', 'y');

@@ -66,6 +66,7 @@ describe('a live recovery in a terminal', () => {
     await second.at('What now?', 't');
     await second.at('Password of the wiki', 'right-secret');
     await second.at('The team knows.', 'yes');
+    await second.at('Does Wiki work again?', '');
     const done = await second.end();
     expect(done.status, done.shown).toBe(0);
     expect(`${left.shown}${done.shown}`).not.toMatch(/(?:right|wrong)-secret|opens the/u); // what is secret is never shown
