@@ -151,7 +151,6 @@ function toAttempt(run: RunView, since: string): Attempt {
     ],
     aborted: run.aborted ?? null,
     troubles: run.steps
-      .filter(({ by_itself }) => by_itself !== true)
       .filter(({ id, state, by_person }) => halted.has(id) || state === 'overridden' || by_person === true)
       .flatMap((step) => {
         const end = endOfTrouble(step);

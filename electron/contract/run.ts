@@ -212,7 +212,6 @@ export const StepView = RunStepDocument.extend({
   destructive: z.string().optional(), // with lines: what the linter says of a command that is still to run
   starts_line: z.boolean().optional(), // its start, or the answer to it, lets the rest of its line run
   restores_service: z.boolean().optional(), // the clock stops with it
-  by_itself: z.boolean().optional(), // its first attempt came to its end while Blackstart was stopped
   by_person: z.boolean().optional(), // a person skipped it
   by_hand: z.boolean().optional(), // succeeded on a person's word, proven as far as `assertions` says
   tty: z.boolean().optional(), // the tool has a terminal of its own and takes keystrokes

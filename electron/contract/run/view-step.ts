@@ -167,7 +167,6 @@ export function viewStep(run: RunState, step: StepState, given: StepSources): St
     approvals: step.approvals.map((approval) => ({ ...approval })),
     approvals_needed: approvalsNeeded(step),
     ...(step.state === 'unknown' && step.looked !== null ? { looked: step.looked } : {}),
-    ...(step.state === 'succeeded' && step.looked?.holds === true && step.attempts === 1 ? { by_itself: true } : {}),
     captures: { ...step.captures },
     forecast: window === undefined ? null : { start: iso(window.start), end: iso(window.end) },
     ...placeInRun(run, step, sources),
