@@ -118,6 +118,15 @@ const TROUBLE_WORDS = {
 };
 const FEW = 3;
 
+/** The steps that worked in the end share one sentence. */
+function describeTroubles(troubles: Attempt['troubles']): string[] {
+  const mended = troubles.filter(({ end }) => end === 'mended').map(({ title }) => `“${title}”`);
+  return [
+    ...(mended.length === 0 ? [] : [`${new Intl.ListFormat('en-GB').format(mended)} ${TROUBLE_WORDS.mended}.`]),
+    ...troubles.filter(({ end }) => end !== 'mended').map(({ title, end }) => `“${title}” ${TROUBLE_WORDS[end]}.`),
+  ];
+}
+
 function describeAttempt(attempt: Attempt, since: string, isAgain: boolean): string {
   const { operators, troubles, changed_values: changes, commands, interruptions, aborted, finished_at } = attempt;
   const [first = 'Blackstart', ...later] = operators;
@@ -125,7 +134,7 @@ function describeAttempt(attempt: Attempt, since: string, isAgain: boolean): str
   return [
     `${first} started ${isAgain ? 'again' : `the recovery of ${systemName(attempt.system)}`} at ${timeInOutage(attempt.begun_at, since)}.`,
     ...later.map((name) => `${name} took over.`),
-    ...troubles.slice(0, FEW).map(({ title, end }) => `“${title}” ${TROUBLE_WORDS[end]}.`),
+    ...describeTroubles(troubles.slice(0, FEW)),
     troubles.length > FEW && `${pluralize(troubles.length - FEW, 'more step', 'more steps')} did not go as planned.`,
     changes.length > 0 && `${pluralize(changes.length, 'value was', 'values were')} corrected on the way.`,
     commands.length > 0 &&

@@ -31,11 +31,11 @@ export function outagePage(report: Report, outage: OutageSummary): Element {
         ]),
       ),
     ),
-    ...sections.map(({ title, paragraphs, isList }) =>
+    ...sections.map(({ title, paragraphs, isList }, index) =>
       h(
         'section',
         [
-          h('h2', title),
+          h('h2', { id: `outage-${index + 1}` }, title),
           isList === true
             ? h(
                 'ul',
