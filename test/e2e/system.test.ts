@@ -2,17 +2,19 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { Page } from 'playwright';
 import { ROOT } from '../../scripts/places.mjs';
 import { PRACTISE } from '../../renderer/src/screens/drills/texts.ts';
 import { SYSTEMS } from '../../renderer/src/screens/home/texts.ts';
 import { CARDS, EDIT, NIGHTS } from '../../renderer/src/screens/system/texts.ts';
-import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
+import { commandFolder } from '../support/command-folder.ts';
 import { enterUntil } from '../support/drive-console.ts';
-import { launchConsole } from '../support/electron.ts';
-import { press, write } from '../support/fill-in.ts';
+import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
+import { write } from '../support/fill-in.ts';
 import { goTo } from '../support/go-to.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
+import { isLongRun } from '../support/property-seed.ts';
 
 const RUNBOOK = `---
 blackstart: 1
@@ -32,7 +34,9 @@ scenario: The server of the wiki is lost.
 \`\`\`
 `;
 
-async function addWiki(cli: CommandFolder): Promise<void> {
+const cli = commandFolder();
+
+async function addWiki(): Promise<void> {
   for (const folder of ['wiki', 'site']) mkdirSync(join(cli.folder, folder));
   cli.write('index.md', 'The first page');
   execFileSync('tar', ['-czf', 'pages.tar.gz', 'index.md'], { cwd: cli.folder });
@@ -56,59 +60,72 @@ places:
   expect(added.status, added.stdout + added.stderr).toBe(0);
 }
 
-it('proves the backup, changes a target, a place and a contact, and leads to the recovery', async () => {
-  const cli = commandFolder();
-  await addWiki(cli);
-  const opened = await launchConsole({ dataDir: cli.data });
-  onTestFinished(async () => {
-    await opened.close();
-    cli.remove();
-  });
-  const { page } = opened;
-  const dialog = page.getByRole('dialog');
-  const look = (name: string): Promise<void> => takePictures(opened, join(ROOT, 'screenshots', 'system'), name);
-  const fillIn = async (button: string, fields: Record<string, string>): Promise<void> => {
-    await page.getByRole('button', { name: button }).click();
-    for (const [label, text] of Object.entries({ ...fields, 'Your name': 'Nina Vogt' }))
-      await write(page, dialog.getByLabel(label), text);
-  };
-  const save = (): Promise<void> => enterUntil(page, async () => !(await dialog.isVisible()));
-  const file = (name: string): string => readFileSync(join(cli.folder, 'wiki', name), 'utf8');
+let opened: LaunchedConsole;
+let page: Page;
 
-  await press(page, page.getByRole('button', { name: 'Wiki', exact: true }));
+beforeAll(async () => {
+  await addWiki();
+  opened = await launchConsole({ dataDir: cli.data });
+  ({ page } = opened);
+});
+afterAll(async () => {
+  await opened.close();
+  cli.remove();
+});
+
+const look = (name: string): Promise<void> => takePictures(opened, join(ROOT, 'screenshots', 'system'), name);
+const save = (): Promise<void> => enterUntil(page, async () => !(await page.getByRole('dialog').isVisible()));
+const file = (name: string): string => readFileSync(join(cli.folder, 'wiki', name), 'utf8');
+
+async function fillIn(button: string, fields: Record<string, string>): Promise<void> {
+  await page.getByRole('button', { name: button }).click();
+  for (const [label, text] of Object.entries({ ...fields, 'Your name': 'Nina Vogt' }))
+    await write(page, page.getByRole('dialog').getByLabel(label), text);
+}
+
+async function openWiki(): Promise<void> {
+  await goTo(page, 'Systems');
+  await page.getByRole('button', { name: 'Wiki', exact: true }).click();
+}
+
+it('changes a target and signs again; the start page has it, and leads to the recovery', async () => {
+  await openWiki();
+  await fillIn(CARDS.changeTargets, { [EDIT.rto.label]: '4 hours' });
+  await save();
+  await page.getByText(EDIT.saved(true)).waitFor();
+  expect(file('system.yaml')).toContain('rto: 4h, rpo: 24h');
+  await expectAccessible(page, 'system');
+  await goTo(page, 'Systems');
+  await page.locator('.sys').getByText(SYSTEMS.target(14_400, false)).waitFor();
+  await page.getByRole('button', { name: SYSTEMS.recoverNamed('wiki') }).click();
+  await page.getByRole('heading', { level: 1, name: /^Recover Wiki/u }).waitFor();
+  expect(await page.locator('.rail [aria-current=page]').textContent()).toContain('Recover');
+  expect(opened.complaints).toEqual([]);
+});
+
+it.runIf(isLongRun)('proves the backup, refuses a wrong target, and changes a place and a contact', async () => {
+  await openWiki();
   const nights = page.getByRole('region', { name: NIGHTS.label }).getByRole('img');
   await expect.poll(() => nights.getAttribute('aria-label')).toMatch(/^0 proven/u);
   await page.locator('[data-primary]').click();
   await expect.poll(() => nights.getAttribute('aria-label')).toMatch(/^1 proven/u);
-
   await fillIn(CARDS.changeTargets, { [EDIT.rto.label]: 'soon' });
-  await enterUntil(page, () => dialog.getByText('"soon" is no length of time').isVisible());
+  await enterUntil(page, () => page.getByText('"soon" is no length of time').isVisible());
   await look('edit');
-  await write(page, dialog.getByLabel(EDIT.rto.label), '4 hours');
+  await write(page, page.getByLabel(EDIT.rto.label), '3 h');
   await save();
-  await page.getByText(EDIT.saved(true)).waitFor();
+  await page.getByText('of the RTO of 3 h').waitFor();
   await fillIn(CARDS.changePlace('site'), { 'The path of site': join(cli.folder, 'spare') });
   await save();
-  expect(file('system.yaml')).toMatch(/rto: 4h, rpo: 24h.*folder: \S+spare/su);
+  expect(file('system.yaml')).toMatch(/folder: \S+spare/u);
   await fillIn(CARDS.addContact, { [EDIT.name]: 'Aylin Kaya', [EDIT.phone]: '+49 30 5550100' });
   await save();
   await page.getByRole('button', { name: CARDS.changeNamed('Aylin Kaya') }).waitFor();
   expect(file('contacts.yaml')).toContain('+49 30 5550100');
-  await page.getByText(EDIT.saved(true)).waitFor();
   await look('system');
-  await expectAccessible(page, 'system');
-
   await goTo(page, 'Exercises');
   await page.getByRole('button', { name: PRACTISE.rehearseNamed('Bring the wiki back') }).waitFor();
   await look('exercises');
   await goTo(page, 'Systems');
-  await page
-    .locator('.sys')
-    .getByText(SYSTEMS.target(4 * 3600, false))
-    .waitFor();
   await look('systems');
-  await press(page, page.getByRole('button', { name: SYSTEMS.recoverNamed('wiki') }));
-  await page.getByRole('heading', { level: 1, name: /^Recover Wiki/u }).waitFor();
-  expect(await page.locator('.rail [aria-current=page]').textContent()).toContain('Recover');
-  expect(opened.complaints).toEqual([]);
 });

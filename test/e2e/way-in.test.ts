@@ -109,6 +109,13 @@ describe('the way into a recovery', { retry: 0, timeout: 120_000 }, () => {
     await submitStart(page);
   });
 
+  it('says on the start page what is down, and leads back to the run', async () => {
+    await page.keyboard.press('Control+h');
+    await page.getByRole('heading', { level: 1, name: /^Wiki is down since/u }).waitFor();
+    await look('down');
+    await enterUntil(page, () => page.locator('.step-head').isVisible());
+  });
+
   it('corrects the outage time, and the report and the start page count from it', async () => {
     await more(page, CORRECT_OUTAGE.open);
     const dialog = page.getByRole('dialog');

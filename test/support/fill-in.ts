@@ -85,7 +85,7 @@ export interface Enrolment {
   passphrase: string;
 }
 
-/** From the People screen. */
+/** From the tab People. */
 export async function enrol(page: Page, person: Enrolment): Promise<void> {
   const dialog = page.getByRole('dialog');
   await enterUntil(page, () => dialog.isVisible());

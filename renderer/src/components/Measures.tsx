@@ -10,19 +10,6 @@ export function countsAsBackup(level: ProofLevel): boolean {
   return LEVELS.indexOf(level) >= LEVELS.indexOf('restored');
 }
 
-/** @param level the highest one that is proven. @param failed the level that failed */
-export function ProofLevelMeter({ level, failed }: { level: ProofLevel | null; failed?: ProofLevel | null }) {
-  const reached = level === null ? -1 : LEVELS.indexOf(level);
-  const tone: GlyphTone = level !== null && countsAsBackup(level) ? 'green' : 'grey';
-  return (
-    <span className={`ladder c-${tone}`} aria-hidden="true">
-      {LEVELS.map((one, index) => (
-        <i key={one} className={one === failed ? 'bad' : index <= reached ? 'on' : ''} />
-      ))}
-    </span>
-  );
-}
-
 /** A value against its target; past it the bar is red and the notch lies within. */
 export function Meter({ value, target, tone }: { value: number | null; target: number | null; tone?: GlyphTone }) {
   if (value === null) return <span className="meter" />;

@@ -27,9 +27,11 @@ export function answerForSystem(row: Known, { runbooks, backups, incidents, now 
   const copies = backups.filter(({ isNeeded }) => isNeeded).map(newestProvenCopy);
   const oldest = copies.length === 0 || copies.includes(null) ? null : Math.min(...copies.map((made) => made ?? 0));
   const drill = row.last_drill?.run == null ? null : row.last_drill;
+  // A target that all its runbooks share is today's. Of different ones, that of the measured runbook counts.
+  const rtos = new Set(runbooks.flatMap(({ front }) => optionalSeconds(front.targets?.rto) ?? []));
   const figures = {
     takes_s: drill?.rto_s ?? null,
-    rto_s: drill?.rto_target_s ?? target('rto'),
+    rto_s: rtos.size === 1 ? target('rto') : (drill?.rto_target_s ?? target('rto')),
     lost_s:
       oldest === null
         ? null

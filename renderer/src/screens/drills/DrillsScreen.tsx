@@ -163,7 +163,7 @@ export function DrillsScreen() {
       <AfterEvents drills={result.after_events} now={now} />
       <Practise />
       <Results results={result.results.filter(({ mode }) => mode !== 'live')} now={now} />
-      {result.drills.length === 0 && <p className="s13 t3">{DRILLS.howToPlan}</p>}
+      {result.drills.length === 0 && <p className="s13 t3 gap-top">{DRILLS.howToPlan}</p>}
     </Page>
   );
 }

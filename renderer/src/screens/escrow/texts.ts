@@ -1,4 +1,4 @@
-/** The texts of the Escrow screen. */
+/** The texts of the entry Keys. */
 import type {
   CoverageCell,
   EscrowKeyView,
@@ -45,7 +45,7 @@ export function escrowHeadline({ headline, state, keys }: EscrowView): string {
 
 /** The screen. */
 export const ESCROW = {
-  title: 'Escrow',
+  title: 'Keys',
   loading: 'Loading the escrow register.',
   introduction:
     'Blackstart never stores your keys. It stores only public hashes that recognise a share or a key. A share is one part of a key, and a custodian is the person who keeps it. Enrol what your custodians hold once. Then you can verify it at any time, offline.',
