@@ -1,5 +1,5 @@
 /** A live run that leaves its runbook: changed values, commands of the operator's own, and a second attempt. */
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -84,9 +84,9 @@ async function follow({ runs }: DataFolder, id: string): Promise<Going> {
   return { id, view: () => runs.view(id), send, approve: (step) => send({ do: 'approve', step, ...VERA }) };
 }
 
-async function begin(data: DataFolder, mode: Mode = 'live'): Promise<Going> {
+async function begin(data: DataFolder, mode: Mode = 'live', params = {}): Promise<Going> {
   const reasons = { acknowledge_unsigned: 'A test', proceed_not_ready: 'A test' };
-  const request = { id: 'book', mode, params: {}, operator: OLGA.person, ...reasons };
+  const request = { id: 'book', mode, params, operator: OLGA.person, ...reasons };
   return follow(data, (await data.runs.start(request, 'auto')).id);
 }
 
@@ -106,6 +106,23 @@ describe('a changed value', () => {
     await expect(run.send({ do: 'done', step: 'paint', reason: 'By hand' })).rejects.toThrow('needs an approval');
     expect((await run.approve('paint')).state).toBe('succeeded');
     expect(await problemsOf(data)).toEqual([]);
+  });
+
+  it('of the system reaches a called runbook, from the start and after the change', async () => {
+    const data = await laptop(step('sub', 'kind: call\nrunbook: child'));
+    const at = join(folder, 'first');
+    writeBook(at, 'child', step('serve', "kind: run\nrun: [test, '{{domain}}', '=', third.example]"), '');
+    writeFileSync(
+      join(at, 'books', 'system.yaml'),
+      'blackstart: 1\nsystem: test\ntitle: Test\nowner: tests\nreviewed: 2026-11-01\nvalues: { domain: first.example }\n',
+    );
+    const run = await begin(data, 'live', { domain: 'second.example' });
+    expect(run.view().steps.at(-1)).toMatchObject({
+      state: 'failed',
+      commands: [['test', 'second.example', '=', 'third.example']],
+    });
+    const changed = await run.send({ ...GREEN, name: 'domain', value: 'third.example', step: 'sub/serve' });
+    expect(changed.state).toBe('succeeded');
   });
 
   it('is refused where it decides whether an approval is asked for', async () => {
