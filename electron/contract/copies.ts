@@ -45,7 +45,7 @@ export const ChosenCopy = OfferedCopy.omit({ value: true }).extend({
   title: z.string(),
   newer: z.int(),
   /** How many of those had failed their proof. */
-  newer_failed: z.int().optional(),
+  newer_failed: z.int().default(0),
 });
 export type ChosenCopy = z.infer<typeof ChosenCopy>;
 

@@ -165,7 +165,7 @@ function whatIsLost(
 }
 
 function describeCopy(
-  { title, made_at, standing, newer, newer_failed = 0 }: ChosenCopy,
+  { title, made_at, standing, newer, newer_failed }: ChosenCopy,
   since: string,
   isNamed: boolean,
 ): string {

@@ -215,7 +215,7 @@ it('the verifier names entries that break the rules for commands and approvals',
   await run.send({ do: 'keep-output', number: 1 });
   await run.send({ ...GREEN, step: 'paint' });
   expect(await problemsOf(data)).toEqual([]);
-  const again = (type: string): NewEvent => {
+  const again = (type: NewEvent['type']): NewEvent => {
     const [{ actor, data: said } = expect.fail(`no ${type}`)] = data.journal.events({ run: run.id, types: [type] });
     return { type, actor, run: run.id, data: said };
   };
