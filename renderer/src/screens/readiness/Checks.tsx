@@ -57,11 +57,11 @@ interface ChecksProps {
   /** Those of the same system, to choose from. */
   runbooks: readonly { id: string; title: string; rto: string | null }[];
   params: ParamValues;
-  onParams(params: ParamValues): void;
+  onValues(): void;
   onRunbook(id: string): void;
 }
 
-function ChecksHead({ readiness, report, runbooks, onRunbook, onValues }: ChecksProps & { onValues(): void }) {
+function ChecksHead({ readiness, report, runbooks, onRunbook, onValues }: ChecksProps) {
   const stale = report.checks.filter(isStale);
   const isBusy = readiness.running.size > 0;
   const onlyStale = (): void => {
@@ -98,7 +98,7 @@ function ChecksHead({ readiness, report, runbooks, onRunbook, onValues }: Checks
 }
 
 export function Checks(props: ChecksProps) {
-  const { readiness, report, runbooks, params, onParams } = props;
+  const { readiness, report, runbooks, params } = props;
   const runbook = report.runbook.id;
   const [dialog, setDialog] = useState<ReadinessDialog | null>(null);
   const held = useCachedSecrets(runbook);
@@ -106,7 +106,7 @@ export function Checks(props: ChecksProps) {
   const rto = runbooks.find(({ id }) => id === runbook)?.rto ?? null;
   return (
     <div>
-      <ChecksHead {...props} onValues={() => setDialog({ kind: 'values' })} />
+      <ChecksHead {...props} />
       <ErrorMessage error={held.forget.error} />
       <CachedSecretsLine held={held} />
       <BackupLadder report={report} selected={selected === null ? null : check} rto={rto} />
@@ -133,7 +133,6 @@ export function Checks(props: ChecksProps) {
           dialog={dialog}
           runbook={runbook}
           params={params}
-          onParams={onParams}
           onReport={readiness.show}
           onHeld={held.show}
           onClose={() => setDialog(null)}

@@ -17,13 +17,12 @@ import { usePreparedStart } from '../start/use-prepared-start.ts';
 import { SECRET, SIGN_OFF, VALUES } from './texts.ts';
 import type { CheckBlock } from '../../../../electron/contract/check.ts';
 
-export type ReadinessDialog = { kind: 'override' | 'attest' | 'secret'; check: CheckResult } | { kind: 'values' };
+export type ReadinessDialog = { kind: 'override' | 'attest' | 'secret'; check: CheckResult };
 
 interface DialogsProps {
   dialog: ReadinessDialog;
   runbook: string;
   params: ParamValues;
-  onParams(params: ParamValues): void;
   onReport(report: ReadinessReport): void;
   /** A secret has been handed over: what is held now. */
   onHeld(secrets: readonly string[]): void;
@@ -39,8 +38,6 @@ export function ReadinessDialogs({ dialog, ...common }: DialogsProps) {
       return <SignOffDialog {...common} kind={dialog.kind} check={dialog.check} />;
     case 'secret':
       return <SecretDialog {...common} check={dialog.check} />;
-    case 'values':
-      return <ValuesDialog {...common} />;
   }
 }
 
@@ -130,9 +127,18 @@ function SecretDialog({ check, runbook, onHeld, onClose }: OfCheck) {
   );
 }
 
-function ValuesDialog({ runbook, params, onParams, onClose }: Omit<DialogsProps, 'dialog'>) {
+type ValuesProps = Pick<DialogsProps, 'runbook' | 'params' | 'onClose'> & { onParams(params: ParamValues): void };
+
+/** Not one of the dialogs above: those go with the report, which is asked for again after each value. */
+export function ValuesDialog({ runbook, params, onParams, onClose }: ValuesProps) {
   const prepared = usePreparedStart(runbook, 'live', params);
   const questions = prepared.shown?.questions ?? [];
+  // Only a reset makes the fields anew: that takes the focus from them.
+  const [resets, setResets] = useState(0);
+  const reset = (): void => {
+    onParams({});
+    setResets(resets + 1);
+  };
   return (
     <DialogBox
       title={VALUES.title}
@@ -141,7 +147,7 @@ function ValuesDialog({ runbook, params, onParams, onClose }: Omit<DialogsProps,
       onClose={onClose}
       actions={
         <>
-          <Button tall onPress={() => onParams({})}>
+          <Button tall onPress={reset}>
             {VALUES.resetToRunbook}
           </Button>
           <PrimaryButton id="values" label={VALUES.useTheseValues} onPress={onClose} />
@@ -150,12 +156,7 @@ function ValuesDialog({ runbook, params, onParams, onClose }: Omit<DialogsProps,
     >
       {prepared.shown !== null && questions.length === 0 && <p className="t2">{VALUES.empty}</p>}
       {prepared.shown !== null && (
-        <ParamFields
-          key={Object.keys(params).length === 0 ? 'own' : 'set'}
-          questions={questions}
-          values={params}
-          onChange={onParams}
-        />
+        <ParamFields key={resets} questions={questions} values={params} onChange={onParams} />
       )}
     </DialogBox>
   );

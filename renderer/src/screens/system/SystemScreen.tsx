@@ -18,6 +18,7 @@ import { BackupNights, lastFailedProof } from './BackupNights.tsx';
 import { SystemCards } from './SystemCards.tsx';
 import { SYSTEM } from './texts.ts';
 import './system.css';
+import { ValuesDialog } from '../readiness/ReadinessDialogs.tsx';
 
 export function SystemScreen({ route: { runbook }, home }: ScreenProps<'system'>) {
   const books = useQuery('runbook.list', {});
@@ -61,6 +62,7 @@ interface SystemProps {
 function System({ system, first, runbooks, row }: SystemProps) {
   const [runbook, setRunbook] = useState(first);
   const [params, setParams] = useParamValues(runbook, 'live');
+  const [isChangingValues, setChangingValues] = useState(false);
   const readiness = useReadiness(runbook, params);
   const query = useQuery('system.view', row === undefined ? null : { system });
   useReloadOnNews(query);
@@ -93,9 +95,12 @@ function System({ system, first, runbooks, row }: SystemProps) {
           report={report}
           runbooks={runbooks}
           params={params}
-          onParams={setParams}
+          onValues={() => setChangingValues(true)}
           onRunbook={setRunbook}
         />
+      )}
+      {isChangingValues && (
+        <ValuesDialog runbook={runbook} params={params} onParams={setParams} onClose={() => setChangingValues(false)} />
       )}
     </Page>
   );
