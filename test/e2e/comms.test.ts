@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Locator, Page } from 'playwright';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
-import { enterUntil, goAnywhere, primaryLabel, stepHeading, tabTo, typeHere } from '../support/drive-console.ts';
+import { enterUntil, primaryLabel, stepHeading, tabTo, typeHere } from '../support/drive-console.ts';
 import { answerSaveDialogs, launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { enrol, more, pick, press, sendWords, write } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
@@ -223,7 +223,7 @@ describe('a run', () => {
 
 describe('a tabletop', () => {
   it('tells nobody outside the room: its clock sets the cadence, the words are marked, no number is shown', async () => {
-    await goAnywhere(page, 'Systems');
+    await goTo(page, 'Systems');
     await startRun(page, { runbook, mode: 'tabletop' });
     expect(await row('Partners and clients').innerText()).toContain('nothing due');
     await expect.poll(() => primaryLabel(page)).toMatch(/^Start the exercise/u);

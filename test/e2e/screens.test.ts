@@ -84,7 +84,9 @@ describe('the quiet screens', () => {
   it('checks everything and shows what was found', async () => {
     await page.keyboard.press('r');
     await page.getByRole('heading', { level: 1, name: 'Lanterns' }).waitFor();
-    await enterUntil(page, () => page.getByRole('button', { name: /Stop checking/u }).isVisible());
+    await page.getByRole('button', { name: /Check everything/u }).click();
+    // The First drill makes its invented service first.
+    await page.getByRole('button', { name: /Stop checking/u }).waitFor({ timeout: 90_000 });
     await page.getByRole('button', { name: /Check everything/u }).waitFor({ timeout: 90_000 });
     await page.getByText('Ready', { exact: true }).first().waitFor();
     await look('readiness');
@@ -273,11 +275,11 @@ describe('the quiet screens', () => {
     await page.keyboard.press('Control+k');
     await page.getByPlaceholder('Search screens').waitFor();
     await look('palette');
-    await page.keyboard.type('systems');
+    await page.keyboard.type('exercises');
     await page.keyboard.press('ArrowDown');
     await page.keyboard.press('Enter');
     await page.getByRole('heading', { level: 1 }).waitFor();
-    expect(await page.locator('.rail [aria-current=page]').textContent()).toContain('Systems');
+    expect(await page.locator('.rail [aria-current=page]').textContent()).toContain('Exercises');
   });
 });
 
