@@ -816,6 +816,10 @@ export function answersOf(scene: string): ReadonlyMap<string, unknown> {
     [
       'run.prepare',
       {
+        copies: [],
+        expected_s: null,
+        doubt: null,
+        outage: null,
         questions: [
           {
             name: 'restore_to',
