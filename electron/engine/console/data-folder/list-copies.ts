@@ -8,14 +8,15 @@ import { readOutageStatus } from '../../record/outage/outage.ts';
 import { type CopyOffer, offerCopies } from '../../recovery/copies/offer-copies.ts';
 import { readProofMarks } from '../../recovery/copies/proof-marks.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
-import type { DataFolder } from './open-data-folder.ts';
-import { builtInsOf, withRunbookSecrets } from './run-readiness-checks.ts';
+import type { BackupProofs } from '../../proof/prove/proofs.ts';
+import type { Journal } from '../../record/journal/journal.ts';
+import { builtInsOf, type CheckSources, withRunbookSecrets } from './run-readiness-checks.ts';
 
 /** A store that does not answer must not hold a recovery up. */
 const PATIENCE_MS = 20_000;
 
 export function listCopies(
-  folder: DataFolder,
+  folder: CheckSources & { readonly journal: Journal; readonly proofs: BackupProofs },
   runbook: Runbook,
   values: Readonly<Record<string, string>>,
   held?: SecretStore,

@@ -5,7 +5,9 @@ import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
 import type { ParamQuestion } from '../../../contract/run-methods.ts';
 import type { ReadinessReport } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import type { DataFolder } from './open-data-folder.ts';
+import type { DataFolderOptions } from './folder-options.ts';
+import type { Credentials } from '../../record/credentials/credentials.ts';
+import type { EscrowAccess } from '../../record/credentials/escrow-access.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
 import {
@@ -20,9 +22,18 @@ import type { SecretStore } from '../../base/secrets/secret.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
 import { copySecrets, createSecretStore } from '../../base/secrets/secret-store.ts';
-import type { CheckOptions } from '../../proof/readiness/readiness.ts';
+import type { CheckOptions, ReadinessChecks } from '../../proof/readiness/readiness.ts';
 import { type CheckScope, type ValuesByName, valuesInScope } from '../../proof/readiness/check-scopes.ts';
 import { chooseChecks } from '../../proof/readiness/plan-checks.ts';
+
+/** What checks need of a data folder. */
+export interface CheckSources {
+  readonly dataDir: string;
+  readonly options: DataFolderOptions;
+  readonly credentials: Credentials;
+  readonly escrow: { readonly access: EscrowAccess };
+  readonly readiness: ReadinessChecks;
+}
 
 export interface CheckRequest extends Pick<CheckOptions, 'only' | 'prove' | 'hidesData' | 'signal'> {
   /** Relative paths start at the folder of the runbook. */
@@ -39,7 +50,7 @@ interface Values {
 
 /** Each runbook's checks get the secrets from its own sources, so that one name in two runbooks is not taken for one secret. */
 export async function runReadinessChecks(
-  folder: DataFolder,
+  folder: CheckSources,
   runbook: Runbook,
   { secrets: given = createSecretStore(), ...request }: CheckRequest = {},
 ): Promise<ReadinessReport> {
@@ -69,7 +80,7 @@ export async function runReadinessChecks(
 }
 
 /** A run takes what a call passes as it is, so the checks do the same. */
-function valuesOfScope(folder: DataFolder, scope: CheckScope, params: CheckRequest['params'] = {}): Values {
+function valuesOfScope(folder: CheckSources, scope: CheckScope, params: CheckRequest['params'] = {}): Values {
   if (scope.call === null) return valuesFor(folder, scope.runbook, params);
   const known = valuesInScope(scope, params, (runbook, given) =>
     given === params ? valuesFor(folder, runbook, given).known : { ...valuesFor(folder, runbook).known, ...given },
@@ -80,11 +91,11 @@ function valuesOfScope(folder: DataFolder, scope: CheckScope, params: CheckReque
   return { known, questions };
 }
 
-export function builtInsOf({ dataDir, options }: DataFolder, runbook: Runbook): Record<string, string> {
+export function builtInsOf({ dataDir, options }: CheckSources, runbook: Runbook): Record<string, string> {
   return { runbook_dir: runbookFolder(runbook), data_dir: dataDir, blackstart: options.launcher };
 }
 
-export function valuesFor(folder: DataFolder, runbook: Runbook, params: CheckRequest['params'] = {}): Values {
+export function valuesFor(folder: CheckSources, runbook: Runbook, params: CheckRequest['params'] = {}): Values {
   const builtIns = builtInsOf(folder, runbook);
   const { questions } = resolveParams(runbook, params, 'live', { builtIns });
   const known = Object.fromEntries(
@@ -111,7 +122,7 @@ export function fillCheck(block: CheckBlock, { known, questions }: Values): Chec
 
 /** From the sources that the runbook names, in their order; what is not there stays missing, and its checks say so. */
 export async function withRunbookSecrets<T>(
-  folder: DataFolder,
+  folder: CheckSources,
   runbook: Runbook | undefined,
   work: (secrets: SecretStore) => Promise<T>,
 ): Promise<T> {
@@ -125,7 +136,7 @@ export async function withRunbookSecrets<T>(
 }
 
 async function fetchSecrets(
-  { credentials, escrow, options }: DataFolder,
+  { credentials, escrow, options }: CheckSources,
   runbook: Runbook,
   values: Readonly<Record<string, string>>,
   store: SecretStore,
