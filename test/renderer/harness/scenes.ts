@@ -816,6 +816,7 @@ export function answersOf(scene: string): ReadonlyMap<string, unknown> {
     [
       'run.prepare',
       {
+        of_places: [],
         copies: [],
         expected_s: null,
         doubt: null,
