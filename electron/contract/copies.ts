@@ -44,8 +44,9 @@ export const ChosenCopy = OfferedCopy.omit({ value: true }).extend({
   slot: z.string(),
   title: z.string(),
   newer: z.int(),
-  /** How many of those had failed their proof. */
+  /** How many of those had failed their proof, and how many were proven. */
   newer_failed: z.int().default(0),
+  newer_proven: z.int().default(0),
 });
 export type ChosenCopy = z.infer<typeof ChosenCopy>;
 

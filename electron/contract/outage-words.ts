@@ -165,7 +165,7 @@ function whatIsLost(
 }
 
 function describeCopy(
-  { title, made_at, standing, newer, newer_failed }: ChosenCopy,
+  { title, made_at, standing, newer, newer_failed, newer_proven }: ChosenCopy,
   since: string,
   isNamed: boolean,
 ): string {
@@ -179,7 +179,12 @@ function describeCopy(
     newer === 0
       ? ''
       : ` ${newer === 1 ? 'A newer copy' : `${newer} newer copies`} existed, and ${newer === 1 ? 'was' : 'were'} not used.`;
-  const why = newer_failed === 0 ? '' : ` ${newer === 1 ? 'It' : `${newer_failed} of them`} had failed a proof.`;
+  const why =
+    newer_failed > 0
+      ? ` ${newer === 1 ? 'It' : `${newer_failed} of them`} had failed a proof.`
+      : newer > 0 && newer_proven === 0
+        ? ` ${newer === 1 ? 'It was not' : 'None of them was'} proven.`
+        : '';
   return `${isNamed ? `Of ${title}, the` : 'The'} copy of ${timeInOutage(made_at, since)} was restored, which ${proof[standing]}.${others}${why}`;
 }
 
@@ -197,6 +202,9 @@ function whatIsOpen({ systems, attempts, closing }: OutageSummary): OutagePage['
         .filter(({ end }) => end === 'left' || end === 'failed')
         .map((step) => `Step ${step.number}, “${step.title}”, was not done.`),
     ),
+    ...systems
+      .filter(({ copies }) => copies.some(({ newer_failed }) => newer_failed > 0))
+      .map(({ system }) => `Find out why a newer copy of ${systemName(system)} is broken.`),
     ...(closing?.open ?? []).map(({ title: what, owner, due }) => {
       const who = [owner, due === null ? '' : `by ${due}`].filter((part) => part !== '').join(', ');
       return who === '' ? what : `${what} (${who})`;
@@ -209,6 +217,6 @@ function whatIsOpen({ systems, attempts, closing }: OutageSummary): OutagePage['
         : 'No person has said whether anything is open.',
     );
   return items.length === 0
-    ? { title, paragraphs: [`Nothing, says ${closing?.by ?? ''}.`] }
+    ? { title, paragraphs: [`${closing?.by ?? ''} has named nothing.`] }
     : { title, paragraphs: items, isList: true };
 }

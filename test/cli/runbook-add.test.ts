@@ -84,6 +84,15 @@ it('a link stays signed over a new backup, not over a changed script; its folder
   expect(readdirSync(at('wiki'))).toEqual(before);
 });
 
+it('a link that was changed is signed again by signing its folder', async () => {
+  const { id } = await add('wiki', '--link', '--sign');
+  appendFileSync(at('wiki/my script.sh'), 'echo more\n');
+  await here.run('runbook', 'sign', at('wiki'));
+  expect((await signatureOf(id)).state).toBe('signed');
+  appendFileSync(at('wiki/my script.sh'), 'echo and more\n');
+  expect((await signatureOf(id)).state).toBe('altered');
+});
+
 it('lists a link whose original is gone as broken', async () => {
   await add('wiki', '--link');
   rmSync(at('wiki'), { recursive: true });

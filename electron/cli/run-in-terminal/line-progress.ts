@@ -13,13 +13,18 @@ export class LineProgress {
   readonly #shownStates = new Map<string, string>();
   /** By step that runs: output after its last line end. */
   readonly #held = new Map<string, Buffer>();
+  #looked = '';
 
   constructor(at: Pick<TerminalPrompt, 'terminal' | 'questions'>) {
     this.#at = at;
   }
 
   showChange(step: StepProgress): void {
-    const { id } = step;
+    const { id, looked } = step;
+    if (step.state === 'running' && looked !== undefined && looked.words !== this.#looked) {
+      this.#looked = looked.words;
+      this.#at.questions.say(indent(looked.words, '      '));
+    }
     if (this.#shownStates.get(id) === step.state) return;
     this.#shownStates.set(id, step.state);
     this.#print(this.#held.get(id));

@@ -39,6 +39,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       step.typed ||= event.data.typed_id;
       return;
     case 'step.intent':
+      if (event.data.purpose === 'work') step.looked = null;
       return intends(run, step, event.data, at);
     case 'step.row-intent':
       step.quietSince = null;
@@ -69,7 +70,6 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       step.survivors = event.data.survivors;
       step.output = event.data.output ?? step.output;
       step.undoing = null;
-      step.looked = null;
       return halts(run, step, 'unknown', event.data.reason, at);
     case 'step.survivors':
       return event.data.gone ? outlived(step) : undefined;
@@ -360,6 +360,7 @@ function kept<T>(inline: T | null, blob: BlobReference | null): InlineOrBlob<T> 
 }
 
 function halts(run: RunState, step: StepState, state: 'failed' | 'unknown', reason: string, at: ClockReading): void {
+  step.looked = null;
   rest(run, step, state, at);
   step.startedAt ??= at;
   step.finishedAt = at;

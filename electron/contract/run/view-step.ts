@@ -76,7 +76,7 @@ interface StepSources {
 
 /** What a line of progress shows of a step. Unlike the whole view it needs no forecast, so no look at the other steps. */
 export type StepProgress = RunStepDocument &
-  Pick<StepView, 'title' | 'waiting_for' | 'commands' | 'rows' | 'place' | 'off_path'>;
+  Pick<StepView, 'title' | 'waiting_for' | 'commands' | 'rows' | 'place' | 'off_path' | 'looked'>;
 
 export function viewStepProgress(run: RunState, step: StepState, given: Omit<StepSources, 'forecast'>): StepProgress {
   const { sources } = given;
@@ -86,6 +86,7 @@ export function viewStepProgress(run: RunState, step: StepState, given: Omit<Ste
     waiting_for: waitedFor(step),
     ...whatRuns(step, sources),
     ...placeInRun(run, step, sources),
+    ...(step.looked === null ? {} : { looked: step.looked }),
   };
 }
 
@@ -166,7 +167,7 @@ export function viewStep(run: RunState, step: StepState, given: StepSources): St
     ...fallbackOf(run, step),
     approvals: step.approvals.map((approval) => ({ ...approval })),
     approvals_needed: approvalsNeeded(step),
-    ...(step.state === 'unknown' && step.looked !== null ? { looked: step.looked } : {}),
+    ...((step.state === 'unknown' || step.state === 'running') && step.looked !== null ? { looked: step.looked } : {}),
     captures: { ...step.captures },
     forecast: window === undefined ? null : { start: iso(window.start), end: iso(window.end) },
     ...placeInRun(run, step, sources),

@@ -38,7 +38,7 @@ export function readAudienceContacts(
   const days = maxVerificationDays(runbook);
   const none = (problem: string): AudienceContacts => ({ people: [], max_age_days: days, problem });
   if (audience.people === undefined)
-    return none('The runbook names no contacts for these people. Use your own phone list.');
+    return none('The runbook has no phone list for these people. Use your own if you need one.');
   const { path, group } = placeOf(audience.people, folder);
   const read = readContacts(path);
   if (typeof read === 'string') return none(read);

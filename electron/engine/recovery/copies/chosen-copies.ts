@@ -15,7 +15,8 @@ export function asChosen({ name: slot, title, copies, chosen }: CopySlot): Chose
   const { value: _, ...copy } = chosen;
   const newer = copies.filter(({ made_at }) => Date.parse(made_at) > Date.parse(copy.made_at));
   const failed = newer.filter(({ standing }) => standing === 'failed');
-  return { ...copy, slot, title, newer: newer.length, newer_failed: failed.length };
+  const proven = newer.filter(({ proven_at }) => proven_at !== null);
+  return { ...copy, slot, title, newer: newer.length, newer_failed: failed.length, newer_proven: proven.length };
 }
 
 /** So that a copy that arrives meanwhile is not the one that is restored. */

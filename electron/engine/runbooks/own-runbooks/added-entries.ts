@@ -64,6 +64,9 @@ function judge(
     const { files, bytes } = surveyFiles(place, entries);
     if (formatSignedList(files) === text)
       return { signature: { state: 'signed', signers: signedBy.map(({ name }) => name) }, files: bytes };
+    // It may have been signed again as a folder.
+    const ofFolder = place.file === null ? checkRunbookSignatures(place.folder, verifiers, verify) : NOT_SIGNED;
+    if (ofFolder.signature.state === 'signed') return ofFolder;
     const { changed, added, removed } = compareFiles(readRecordedFiles(journal, addition), files);
     const how = changed.length > 0 ? 'changed' : added.length > 0 ? 'added' : 'removed';
     return altered(`${changed[0] ?? added[0] ?? removed[0] ?? 'A file'} was ${how} after the runbook was signed.`);

@@ -99,7 +99,9 @@ function Body({
           {escapeInvisible(reasonLine(step, step.reason))}
         </Notice>
       )}
-      {step.looked !== undefined && <p>{escapeInvisible(step.looked.words)}</p>}
+      {step.looked !== undefined && (
+        <Notice tone={step.looked.holds === true ? 'green' : 'amber'}>{escapeInvisible(step.looked.words)}</Notice>
+      )}
       {step.point_of_no_return && (step.state === 'pending' || step.state === 'waiting') && (
         <span className="ponr">
           <Glyph shape="ponr" tone="amber" />

@@ -328,7 +328,7 @@ export const KIND_WORD: Readonly<Record<TimelineBarKind, string>> = {
 
 /** The picture in words, for the screen reader. */
 export function describeTimeline(view: RunView, now: number): string {
-  const done = view.steps.filter((step) => step.finished_at !== null).length;
+  const done = view.steps.filter((step) => step.state === 'succeeded').length;
   const forecast =
     view.forecast_finish === null ? '' : ` Forecast finish ${formatHourMinute(view.forecast_finish)} UTC.`;
   const target = view.rto.target_s === null ? '' : ` Target ${formatDuration(view.rto.target_s)}.`;

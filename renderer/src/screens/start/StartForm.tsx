@@ -124,7 +124,7 @@ function PreparedForm(props: PreparedProps) {
             <PrimaryButton
               id={`start ${row.id} ${mode}`}
               label={MODES[mode].start}
-              missing={missing ?? undefined}
+              missing={begin.busy ? undefined : (missing ?? undefined)}
               busy={begin.busy}
               onPress={begin.run}
             />

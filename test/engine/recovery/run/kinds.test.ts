@@ -154,6 +154,14 @@ describe('a run step', () => {
     expect(done.step('never').reason).toContain('Not within 1s');
   });
 
+  it('says once what its condition finds while it waits', async () => {
+    const lab = openLab();
+    const asks = 'wait_until: { run: [sh, -c, "echo role is missing >&2; exit 2"], every: 1s, within: 8s }';
+    const done = await lab.drive(step('works', `kind: wait\n${asks}`));
+    const told = lab.events(done.live.id, 'step.looked').map(({ data }) => data['words']);
+    expect(told).toEqual([expect.stringMatching(/^Not yet.*role is missing/su)]);
+  });
+
   it('gives a tool that asks for one a real terminal', async () => {
     expect(
       (

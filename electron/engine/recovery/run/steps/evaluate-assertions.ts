@@ -132,6 +132,27 @@ export interface PollResult {
   reason: string;
 }
 
+const QUIET_MS = 4000;
+const MOST_TOLD = 5;
+
+/** Whoever waits learns what the looks find, once they have failed for a while and whenever that changes. */
+function tellingLooks(
+  context: RunContext,
+  { plan }: StepState,
+  { within }: WaitUntil,
+): (found: string) => Promise<void> {
+  const begun = context.clock.uptime();
+  const told = new Set<string>();
+  return async (found) => {
+    if (context.clock.uptime() - begun < QUIET_MS || told.has(found) || told.size >= MOST_TOLD) return;
+    told.add(found);
+    const words = context.redactor().text(`Not yet. Blackstart tries for up to ${within}. It found: ${found}`);
+    await context.record(() => [
+      { type: 'step.looked', data: { step: plan.path, holds: false, words: words.slice(0, 1500) } },
+    ]);
+  };
+}
+
 /**
  * Looks every so often until the condition holds or the time is up.
  * @param early says when looking on is pointless, and why
@@ -151,7 +172,10 @@ export async function pollUntil(
     given.files,
   );
   const refusals: string[] = [];
-  const noteRefusal = ({ ssh, reason }: ToolOutcome): void => {
+  let said = '';
+  const tell = tellingLooks(context, step, wait);
+  const noteRefusal = ({ ssh, reason, stderr }: ToolOutcome): void => {
+    said = stderr.text.trim().slice(-400);
     if (ssh?.kind === 'host-key') refusals.push(`${reason ?? ''} To be asked for it, try the step again.`);
   };
   for (;;) {
@@ -175,6 +199,7 @@ export async function pollUntil(
         results: [result],
         reason: `Not within ${wait.within}: expected ${result.expected}, found ${result.actual}`,
       };
+    await tell(result.actual.includes(said) ? result.actual : `${result.actual}. ${said}`);
     await context.clock.sleep(every, given.signal);
   }
 }

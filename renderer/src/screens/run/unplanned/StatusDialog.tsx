@@ -39,6 +39,7 @@ export function StatusDialog({ run, view, onClose }: { run: RunSession; view: Ru
       </div>
       <TextArea {...STATUS.text} rows={5} value={text} onChange={setEdited} />
       <TextField {...STATUS.whom} {...field('whom')} />
+      {view.audiences.length > 0 && <p className="s13 t2">{STATUS.notNotification}</p>}
     </FormDialog>
   );
 }

@@ -29,7 +29,7 @@ export function postgres(place: PlaceOf<'postgres'>, { parent }: PlaceSetting): 
     ...statements.map((sql) => `--command=${withQuotedValues(sql, { "'": 'sql', '"': 'sqlname' })}`),
   ];
   return {
-    title: `the database ${database}${host === undefined ? '' : ` at ${host}`}`,
+    title: `the database ${database}${host === undefined ? '' : ` at ${host}`}${port === undefined ? '' : `, port ${port}`}`,
     fields: { database, host, port: port?.toString(), user, owner },
     takes: (argv) => Object.hasOwn(POSTGRES_CLIENTS, programOf(argv)),
     enter(command) {
@@ -81,7 +81,7 @@ export function mysql(place: PlaceOf<'mysql'>): PlaceBehaviour {
     `--execute=${statements.map((sql) => withQuotedValues(sql, { "'": 'mysql', '`': 'mysqlname' })).join('; ')}`,
   ];
   return {
-    title: `the database ${database}${host === undefined ? '' : ` at ${host}`}`,
+    title: `the database ${database}${host === undefined ? '' : ` at ${host}`}${port === undefined ? '' : `, port ${port}`}`,
     fields: { database, host, port: port?.toString(), user, owner, options },
     takes,
     enter(command) {
