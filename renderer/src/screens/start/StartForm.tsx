@@ -103,7 +103,6 @@ function PreparedForm(props: PreparedProps) {
         )}
         <StartTarget
           {...{ mode, prepared, values }}
-          runbook={row.id}
           isConfirmed={draft.confirmed}
           onConfirm={(confirmed) => onChange({ confirmed })}
         />

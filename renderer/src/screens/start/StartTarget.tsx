@@ -11,7 +11,6 @@ import { START, VALUES } from './texts.ts';
 import type { StartValuesState } from './use-start-values.ts';
 
 interface StartTargetProps {
-  runbook: string;
   mode: Mode;
   prepared: MethodResult<'run.prepare'>;
   values: StartValuesState;
@@ -19,7 +18,7 @@ interface StartTargetProps {
   onConfirm(isConfirmed: boolean): void;
 }
 
-export function StartTarget({ runbook, mode, prepared, values, isConfirmed, onConfirm }: StartTargetProps) {
+export function StartTarget({ mode, prepared, values, isConfirmed, onConfirm }: StartTargetProps) {
   const isLive = mode === 'live';
   const { tests } = values;
   const ofPlaces = prepared.questions.filter(({ name }) => isLive && prepared.of_places.includes(name));
