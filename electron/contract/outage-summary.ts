@@ -98,12 +98,7 @@ function summariseSystem(
   const isDone =
     last !== undefined && counted.every(({ state, restored_at }) => state === 'succeeded' || restored_at !== null);
   const byStep = isDone ? last.restored_at : null;
-  const said = closing?.works[system] ?? null;
-  const worksAt = said === null ? byStep : (closing?.works_at ?? byStep ?? closing?.at ?? null);
-  const state =
-    said === 'no' ? 'down' : said === 'partly' ? said : worksAt !== null ? 'back' : isDone ? 'restored' : 'down';
-  const back_at = state === 'back' || state === 'partly' ? worksAt : null;
-  const worst = counted.toSorted((a, b) => (b.rpo.achieved_s ?? -1) - (a.rpo.achieved_s ?? -1))[0];
+  const { state, said, back_at } = judgeReturn(system, closing, byStep, isDone);
   const byClock = back_at === null ? null : Math.max(0, (Date.parse(back_at) - Date.parse(since)) / 1000);
   return {
     system,
@@ -119,14 +114,36 @@ function summariseSystem(
     down_s:
       byClock === null ? null : Math.round(Math.max(byClock, back_at === byStep ? (last?.rto.achieved_s ?? 0) : 0)),
     rto_s: last?.rto.target_s ?? null,
-    lost_s: worst?.rpo.achieved_s ?? null,
     rpo_s: last?.rpo.target_s ?? null,
-    newest_at: worst?.rpo.newest_at ?? null,
-    is_by_copy:
-      worst?.restored.some(({ made_at }) => Date.parse(made_at) === Date.parse(worst.rpo.newest_at ?? '')) ?? false,
+    ...worstLoss(counted),
     copies: counted.flatMap(({ copies, restored }) =>
       copies.filter(({ name }) => restored.some(({ copy }) => copy === name)),
     ),
+  };
+}
+
+/** What a person says counts before what a step has found. @param byStep when a step stopped the clock */
+function judgeReturn(
+  system: string,
+  closing: Closing | null,
+  byStep: string | null,
+  isDone: boolean,
+): Pick<OutageSystem, 'state' | 'said' | 'back_at'> {
+  const said = closing?.works[system] ?? null;
+  const worksAt = said === null ? byStep : (closing?.works_at ?? byStep ?? closing?.at ?? null);
+  const state =
+    said === 'no' ? 'down' : said === 'partly' ? said : worksAt !== null ? 'back' : isDone ? 'restored' : 'down';
+  const back_at = state === 'back' || state === 'partly' ? worksAt : null;
+  return { state, said, back_at };
+}
+
+function worstLoss(runs: readonly RunView[]): Pick<OutageSystem, 'lost_s' | 'newest_at' | 'is_by_copy'> {
+  const worst = runs.toSorted((a, b) => (b.rpo.achieved_s ?? -1) - (a.rpo.achieved_s ?? -1))[0];
+  return {
+    lost_s: worst?.rpo.achieved_s ?? null,
+    newest_at: worst?.rpo.newest_at ?? null,
+    is_by_copy:
+      worst?.restored.some(({ made_at }) => Date.parse(made_at) === Date.parse(worst.rpo.newest_at ?? '')) ?? false,
   };
 }
 
@@ -138,7 +155,7 @@ function endOfTrouble({ state, attempts, by_hand }: StepView): Attempt['troubles
 }
 
 function toAttempt(run: RunView, since: string): Attempt {
-  const halted = new Set(run.spans.filter(({ what }) => what === 'halted').map(({ step }) => step));
+  const failed = new Set(run.spans.filter(({ what }) => what === 'halted').map(({ step }) => step));
   return {
     run: run.id,
     system: run.system,
@@ -151,7 +168,7 @@ function toAttempt(run: RunView, since: string): Attempt {
     ],
     aborted: run.aborted ?? null,
     troubles: run.steps
-      .filter(({ id, state, by_person }) => halted.has(id) || state === 'overridden' || by_person === true)
+      .filter(({ id, state, by_person }) => failed.has(id) || state === 'overridden' || by_person === true)
       .flatMap((step) => {
         const end = endOfTrouble(step);
         return end === null ? [] : [{ number: step.number, title: step.title, end }];

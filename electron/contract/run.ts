@@ -15,7 +15,7 @@ import {
   ChangedValue,
   CommandTarget,
   CommandView,
-  ToldStatus,
+  SentStatus,
   UNPLANNED_COMMANDS,
   ValueView,
 } from './run/unplanned.ts';
@@ -289,7 +289,7 @@ export const RunView = RunDocument.extend({
   /** Where an unplanned command can run; only in a live run. */
   targets: z.array(CommandTarget).default([]),
   commands: z.array(CommandView).default([]),
-  status_updates: z.array(ToldStatus).default([]),
+  status_updates: z.array(SentStatus).default([]),
   notes: z.array(NoteView),
   attachments: z.array(AttachmentView),
   dead: z.array(z.string()), // the outage status

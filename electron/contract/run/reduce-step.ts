@@ -39,7 +39,6 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       step.typed ||= event.data.typed_id;
       return;
     case 'step.intent':
-      if (event.data.purpose === 'work') step.looked = null;
       return intends(run, step, event.data, at);
     case 'step.row-intent':
       step.quietSince = null;
@@ -144,12 +143,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
     case 'step.unblocked':
       return unblocked(run, step, at);
     case 'step.service':
-      Object.assign(step, { service: event.data.state, leftRunning: event.data.left ?? null });
-      if (event.data.state === 'died')
-        run.lookout.push(
-          `The service of step ${step.plan.number} ${step.plan.title} stopped unexpectedly: ${event.data.detail}`,
-        );
-      return;
+      return serves(run, step, event.data);
     case 'comms.sent':
       recordSentMessage(run, event.data, at);
       return personDid(run, step, at);
@@ -254,10 +248,17 @@ function waits(run: RunState, step: StepState, data: RunEventOf<'step.waiting'>[
   open(run, step, data.for === 'approval' ? 'approval' : data.for === 'third-party' ? 'blocked' : 'human', at);
 }
 
+function serves(run: RunState, step: StepState, { state, left, detail }: RunEventOf<'step.service'>['data']): void {
+  Object.assign(step, { service: state, leftRunning: left ?? null });
+  if (state === 'died')
+    run.lookout.push(`The service of step ${step.plan.number} ${step.plan.title} stopped unexpectedly: ${detail}`);
+}
+
 function intends(run: RunState, step: StepState, data: RunEventOf<'step.intent'>['data'], at: ClockReading): void {
   begin(run, step, at);
   rest(run, step, 'running', at);
   if (data.purpose === 'work') {
+    step.looked = null;
     step.attempts = Math.max(step.attempts, data.attempt);
     if (stageOrderOf(step.plan.block) !== undefined) step.rowsDone = [];
     Object.assign(step, {

@@ -11,7 +11,7 @@ import type { ClockReading } from './clock-reading.ts';
 import type { OutageCorrection } from '../outage-correction.ts';
 import type { HostKey } from '../host-key.ts';
 import type { ChosenCopy } from '../copies.ts';
-import type { ChangedValue, ToldStatus, UnplannedCommand } from './unplanned.ts';
+import type { ChangedValue, SentStatus, UnplannedCommand } from './unplanned.ts';
 import type { Closing } from '../closing.ts';
 
 export interface TimeInterval {
@@ -156,7 +156,7 @@ export interface RunState {
   /** What counts in place of a frozen value, by `NAME` or `CALL/NAME`. */
   ownValues: Map<string, string>;
   commands: UnplannedCommand[];
-  statusUpdates: ToldStatus[];
+  statusUpdates: SentStatus[];
   /** How often its process ended without a word. */
   interruptions: number;
   closing: Closing | null;

@@ -68,8 +68,8 @@ const at = { at: z.string() };
 export const ChangedValue = ValueChange.extend(at);
 export type ChangedValue = z.infer<typeof ChangedValue>;
 
-export const ToldStatus = StatusUpdate.extend(at);
-export type ToldStatus = z.infer<typeof ToldStatus>;
+export const SentStatus = StatusUpdate.extend(at);
+export type SentStatus = z.infer<typeof SentStatus>;
 
 export const UnplannedCommand = CommandStart.extend({
   ...at,

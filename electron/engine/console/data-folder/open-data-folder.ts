@@ -147,19 +147,6 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     faults: (runbook, params) => backupFaultsOf(judge(runbook, params)),
     ...(options.inhibitSleep === undefined ? {} : { inhibitSleep: options.inhibitSleep }),
   });
-  const kits = createKitManager(
-    withCurrentTrust({
-      ...kitPlaceFacts(options, journal, device),
-      journal,
-      clock,
-      runbookDirs: options.runbookDirs,
-      library: () => {
-        const trust = libraryOptions(dataDir, journal, device);
-        return { ...trust, added: listAddedEntries({ ...trust, journal, dataDir }) };
-      },
-      runbooks: () => library.inUse.runbooks(),
-    }),
-  );
   const incidents = createIncidents({
     journal,
     clock,
@@ -183,7 +170,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     escrow,
     readiness,
     proofs: new BackupProofs({ clock, runTool, journal, dataDir, nodePath, env, keychain: credentials }),
-    kits,
+    kits: openKits(options, journal, library),
     options,
     runs,
     incidents,
@@ -210,6 +197,28 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     },
   };
   return folder;
+}
+
+function openKits(
+  options: DataFolderOptions,
+  journal: DataFolder['journal'],
+  library: DataFolder['library'],
+): DataFolder['kits'] {
+  const { dataDir, clock } = options;
+  const device = journal.device.vkey;
+  return createKitManager(
+    withCurrentTrust({
+      ...kitPlaceFacts(options, journal, device),
+      journal,
+      clock,
+      runbookDirs: options.runbookDirs,
+      library: () => {
+        const trust = libraryOptions(dataDir, journal, device);
+        return { ...trust, added: listAddedEntries({ ...trust, journal, dataDir }) };
+      },
+      runbooks: () => library.inUse.runbooks(),
+    }),
+  );
 }
 
 /** The register of a data folder that may be written: its host for the verbs, and the way to keys for runs and checks. */

@@ -26,6 +26,7 @@ export function viewSystem(folder: DataFolder, row: SystemRow | undefined): Syst
   const runbooks = entries.map(({ runbook }) => runbook);
   const now = folder.options.clock.now();
   const secrets = [...new Map(runbooks.flatMap(({ front }) => Object.entries(front.secrets ?? {})))];
+  const names = { values: valuesFor(folder, first.runbook).known, captures: new Set<string>() };
   return {
     row,
     backups: listSystemBackups(runbooks, readProofMarks(folder.journal)).map((backup) => toHistory(backup, now)),
@@ -36,7 +37,7 @@ export function viewSystem(folder: DataFolder, row: SystemRow | undefined): Syst
     ),
     keys: secrets.map(([name, { prompt = name, sources }]) => ({
       title: prompt,
-      sources: sources.map(describeSource),
+      sources: sources.map((source) => fillForDisplay(describeSource(source), names)),
       escrow:
         sources.flatMap((source) => (typeof source === 'object' && 'escrow' in source ? [source.escrow] : []))[0] ??
         null,

@@ -42,6 +42,7 @@ export function ReportScreen({ route: { run, ask } }: ScreenProps<'report'>) {
     setDialog(null);
     if (isChanged) changed();
   };
+  const Dialog = dialog === 'sign' ? SignReportDialog : CompleteReportDialog;
   const isUnsigned = status.result !== null && signingNeed(status.result) === 'first';
   return (
     <ReportPage
@@ -61,11 +62,7 @@ export function ReportScreen({ route: { run, ask } }: ScreenProps<'report'>) {
               {REPORT.importedFrom(escapeInvisible(from.device))}
             </StatusWord>
           )}
-          {verified.result !== null && (
-            <StatusWord state={verified.result.ok ? INTACT : ALTERED} badge>
-              {verified.result.ok ? REPORT.verified(verified.result.entries) : undefined}
-            </StatusWord>
-          )}
+          <VerifiedBadge verified={verified.result} />
         </>
       }
       primary={
@@ -104,10 +101,16 @@ export function ReportScreen({ route: { run, ask } }: ScreenProps<'report'>) {
           {own !== null && own.mode !== 'tabletop' && <OutageTimeButton run={own} onChanged={changed} />}
         </ReportParts>
       )}
-      {status.result !== null && dialog === 'sign' && <SignReportDialog status={status.result} onClose={close} />}
-      {status.result !== null && dialog === 'complete' && (
-        <CompleteReportDialog status={status.result} onClose={close} />
-      )}
+      {status.result !== null && dialog !== null && <Dialog status={status.result} onClose={close} />}
     </ReportPage>
+  );
+}
+
+function VerifiedBadge({ verified }: { verified: { ok: boolean; entries: number } | null }) {
+  if (verified === null) return null;
+  return (
+    <StatusWord state={verified.ok ? INTACT : ALTERED} badge>
+      {verified.ok ? REPORT.verified(verified.entries) : undefined}
+    </StatusWord>
   );
 }

@@ -54,6 +54,12 @@ function Time({ step }: { step: StepView }) {
   );
 }
 
+function Looked({ step: { looked } }: { step: StepView }) {
+  return looked === undefined ? null : (
+    <Notice tone={looked.holds === true ? 'green' : 'amber'}>{escapeInvisible(looked.words)}</Notice>
+  );
+}
+
 function Body({
   run,
   view,
@@ -99,9 +105,7 @@ function Body({
           {escapeInvisible(reasonLine(step, step.reason))}
         </Notice>
       )}
-      {step.looked !== undefined && (
-        <Notice tone={step.looked.holds === true ? 'green' : 'amber'}>{escapeInvisible(step.looked.words)}</Notice>
-      )}
+      <Looked step={step} />
       {step.point_of_no_return && (step.state === 'pending' || step.state === 'waiting') && (
         <span className="ponr">
           <Glyph shape="ponr" tone="amber" />

@@ -140,13 +140,13 @@ function NextMessage({ view, received, now }: { view: RunView; received: number;
   const [next] = due;
   if (view.finished_at !== null) return null;
   if (next === undefined) return <NextStatus view={view} now={now} />;
-  const sinceTold = (now - Date.parse(next.audience.told.at(-1)?.at ?? '')) / 1000;
-  const isJustTold = sinceTold < next.in_s; // a short cadence is due soon as soon as it begins
+  const sinceNotified = (now - Date.parse(next.audience.told.at(-1)?.at ?? '')) / 1000;
+  const isJustNotified = sinceNotified < next.in_s; // a short cadence is due soon as soon as it begins
   const late = due.filter(({ in_s }) => in_s < 0).length;
   return (
     <Clock
       className="told-next"
-      alert={next.in_s < DUE_SOON_S && !isJustTold && 'amber'}
+      alert={next.in_s < DUE_SOON_S && !isJustNotified && 'amber'}
       label={CLOCKS.notify(escapeInvisible(next.audience.title))}
       value={CLOCKS.dueIn(next.in_s, formatRoughDuration(Math.abs(next.in_s)))}
       note={CLOCKS.dueAt(next.in_s, formatDueTime(view, next, received, now), late)}

@@ -9,7 +9,7 @@ import type { RunPace, RunEventBody } from '../../../../contract/run/events.ts';
 import type { RunState, StepState } from '../../../../contract/run/state.ts';
 import type { RunSummary } from '../../../../contract/run/summary.ts';
 import type { Mode } from '../../../../contract/vocabulary.ts';
-import type { JournalEvent, NewEvent } from '../../../record/journal/journal.ts';
+import type { JournalEvent } from '../../../record/journal/journal.ts';
 import { createSystemKeychain } from '../../../base/secrets/keychain.ts';
 import { type Answers, checkAnswers } from './answers.ts';
 import { type CommandOptions, executeCommand } from './execute-command.ts';
@@ -22,7 +22,6 @@ import {
   prepareStart,
   type StartContext,
 } from './start.ts';
-import { validateStart } from './validate-start.ts';
 import { type TakeOverRequest, type TakeOverSource, prepareTakeOver, recordTakeOver } from './take-over.ts';
 import { EngineError, describeError } from '../../../../contract/errors.ts';
 import { summariseRun } from '../../../../contract/run/view.ts';
@@ -32,11 +31,9 @@ import { packageDigest } from '../../../base/tool/installation.ts';
 import type { AdmittedRun } from '../../incident/admit-run.ts';
 import { forecastLongestWay } from '../rules/longest-way.ts';
 import { estimateRecoveryMs } from '../rules/estimate-recovery.ts';
-import { findDownAtStart, readOutageStatus } from '../../../record/outage/outage.ts';
 import { removeLeftoverSecretFiles } from '../../../record/credentials/secret-file.ts';
 import { createSecretStore } from '../../../base/secrets/secret-store.ts';
 import { startTimeOf } from '../../../base/tool/process-table.ts';
-import { VERSION } from '../../../base/platform/version.ts';
 import { RunbookEditTracker, requireUsableEdit } from './runbook-edit-tracker.ts';
 import { createRunDir } from '../steps/programs.ts';
 import { isOwnedByLivingProcess, runDirPath, createStoredRunView } from './read-runs.ts';
@@ -54,8 +51,6 @@ import {
 } from './resume.ts';
 import { createScratchResources } from './scratch-resources.ts';
 import { createRunId } from '../../../record/journal/run-id.ts';
-import { parseIncidentTimes } from '../../incident/incident-times.ts';
-import { runbooksIn } from '../../../../contract/run/snapshot.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { isAtWork } from './edited-runbook.ts';
 import type { OutageCorrectionRequest } from '../../../../contract/outage-correction.ts';
@@ -64,11 +59,10 @@ import { unreviewedSteps } from '../../../runbooks/format/unreviewed.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import { pinAtStart } from '../steps/pin-places.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
-import { leaveOutUnstartable } from './leave-out-application.ts';
-import type { ReadinessReport } from '../../../../contract/readiness.ts';
 import type { StartOutlook } from '../../../../contract/run-methods.ts';
-import { asChosen, toSlot } from '../../copies/chosen-copies.ts';
+import { toSlot } from '../../copies/chosen-copies.ts';
 import { findOutageToJoin } from '../../incident/join-outage.ts';
+import { createRun, keepReadiness } from './create-run.ts';
 import { judgeStart } from './judge-start.ts';
 import { closeOwnOutage, type Entering, enterOutage } from './outage-of-run.ts';
 
@@ -139,67 +133,16 @@ export class RunManager {
 
   /** @param answers are checked against the runbook before the run is made */
   async start(request: StartRequest, pace: RunPace, answers?: Answers): Promise<LiveRun> {
-    const { clock, journal, dataDir, people } = this.#deps;
-    const found = this.#deps.findRunbook(request.id);
-    const { state, report, offers, params } = await judgeStart(this.#deps, this.#sources(), found.runbook, request);
-    const faults = this.#deps.faults?.(found.runbook, request.params) ?? [];
-    const now = clock.now();
-    const short_of = validateStart(request, found, { readiness: state, people, now, offers });
-    const operator = await authenticateOperator(people, request.mode, request.operator, request.passphrase);
-    const run = createRunId(clock.now());
-    const options = { given: params, mode: request.mode, runDir: runDirPath(dataDir, run), complete: true };
-    const frozen = createRunSnapshot(this.#sources(), found.runbook, options, this.#index.measuredDurations());
-    const snapshot = request.mode === 'rehearsal' ? await leaveOutUnstartable(frozen, this.#deps) : frozen;
-    if (answers !== undefined) checkAnswers(answers, planRun(snapshot));
-    const down = findDownAtStart(
-      request.mode,
-      request.dead ?? [],
-      runbooksIn(snapshot),
-      () => readOutageStatus(journal).dead,
-    );
-    const what = request.what?.trim().slice(0, 300) || undefined;
-    const admitted = this.#admit({ ...request, what }, run, found.runbook, operator?.name ?? request.by ?? null);
-    const run_dir = createRunDir(dataDir, run);
-    const { declared_at, outage_at } = admitted ?? parseIncidentTimes(request, clock.now());
-    const { front, sha256 } = found.runbook;
-    journal.startRunKey(run);
-    const actor = operator === null ? 'engine' : `person/${operator.id}`;
-    const created: NewEvent = {
-      type: 'run.created',
-      run,
-      actor,
-      data: {
-        mode: request.mode,
-        runbook: { id: front.id, sha256 },
-        title: front.title,
-        system: front.system,
-        snapshot: { ...journal.blobs.put(Buffer.from(JSON.stringify(snapshot))) },
-        signature: found.signature.state,
-        vouched: { signers: [...found.signature.signers], version: found.signature.version ?? null },
-        blackstart: { version: VERSION, bundle: packageDigest() },
-        outage_at,
-        declared_at,
-        operator,
-        pace,
+    const run = await createRun(
+      this.#deps,
+      {
+        sources: this.#sources(),
+        measured: this.#index.measuredDurations(),
         engine: this.#engine(),
-        acknowledged_unsigned: request.acknowledge_unsigned ?? null,
-        proceeded_not_ready: request.proceed_not_ready ?? null,
-        readiness: state,
-        ...this.#keepReadiness(
-          request.mode !== 'live' && down.length > 0
-            ? this.#deps.checked?.(found.runbook, request.params, down)
-            : report,
-        ),
-        run_dir,
-        ...(what === undefined ? {} : { what }),
-        ...(admitted === null ? {} : { incident: { ...admitted.incident } }),
-        ...(faults.length === 0 ? {} : { faults }),
-        ...(request.mode === 'live' || down.length > 0 ? { dead: down } : {}),
-        ...(short_of.length === 0 ? {} : { short_of: short_of.map((row) => ({ ...row })) }),
+        admit: (...given) => this.#admit(...given),
       },
-    };
-    const chosen = offers.flatMap((offer) => asChosen(offer) ?? []);
-    journal.appendAll([created, ...chosen.map((data): NewEvent => ({ type: 'copy.chosen', run, actor, data }))]);
+      { request, pace, answers },
+    );
     return this.#startCreatedRun(run);
   }
 
@@ -268,7 +211,8 @@ export class RunManager {
       operator,
       engine: this.#engine(),
       bundle: packageDigest(),
-      checked: this.#keepReadiness(
+      checked: keepReadiness(
+        journal,
         this.#deps.checked?.(prepared.runbook, request.params ?? {}, prepared.there.created.dead),
       ),
       incident: admitted?.incident ?? null,
@@ -595,12 +539,6 @@ export class RunManager {
     const fault = (await Promise.allSettled(ends)).find((end) => end.status === 'rejected');
     if (fault !== undefined) throw fault.reason;
     this.#index.save();
-  }
-
-  #keepReadiness(report: ReadinessReport | undefined) {
-    if (report === undefined) return {};
-    const { sha256, size } = this.#deps.journal.blobs.put(Buffer.from(JSON.stringify(report)));
-    return { checked: { sha256, size } };
   }
 
   #sources(): StartContext {

@@ -133,7 +133,7 @@ export interface PollResult {
 }
 
 const QUIET_MS = 4000;
-const MOST_TOLD = 5;
+const MOST_SHOWN = 5;
 
 /** Whoever waits learns what the looks find, once they have failed for a while and whenever that changes. */
 function tellingLooks(
@@ -142,10 +142,10 @@ function tellingLooks(
   { within }: WaitUntil,
 ): (found: string) => Promise<void> {
   const begun = context.clock.uptime();
-  const told = new Set<string>();
+  const shown = new Set<string>();
   return async (found) => {
-    if (context.clock.uptime() - begun < QUIET_MS || told.has(found) || told.size >= MOST_TOLD) return;
-    told.add(found);
+    if (context.clock.uptime() - begun < QUIET_MS || shown.has(found) || shown.size >= MOST_SHOWN) return;
+    shown.add(found);
     const words = context.redactor().text(`Not yet. Blackstart tries for up to ${within}. It found: ${found}`);
     await context.record(() => [
       { type: 'step.looked', data: { step: plan.path, holds: false, words: words.slice(0, 1500) } },

@@ -105,7 +105,7 @@ export class UnplannedCommands {
     const [command, held] = [runState.commands[number - 1], this.#outputs.get(number)];
     if (command?.end == null || held?.size !== held?.bytes.length || held === undefined)
       throw refused(
-        `The whole output of command ${number} is not at hand.`,
+        `The whole output of command ${number} is not available.`,
         'Run it again, let it write into a file, and attach that.',
       );
     const { sha256, size } = journal.blobs.put(held.bytes);

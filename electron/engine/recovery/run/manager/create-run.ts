@@ -1,0 +1,110 @@
+/** Makes a run: judges the request, freezes its runbook, and records it with the copies that it has chosen. */
+import type { RunPace } from '../../../../contract/run/events.ts';
+import type { NewEvent } from '../../../record/journal/journal.ts';
+import { type Answers, checkAnswers } from './answers.ts';
+import { type StartRequest, authenticateOperator, createRunSnapshot, type StartContext } from './start.ts';
+import { validateStart } from './validate-start.ts';
+import { planRun } from '../../../../contract/run/plan.ts';
+import { packageDigest } from '../../../base/tool/installation.ts';
+import type { AdmittedRun } from '../../incident/admit-run.ts';
+import { findDownAtStart, readOutageStatus } from '../../../record/outage/outage.ts';
+import { VERSION } from '../../../base/platform/version.ts';
+import { createRunDir } from '../steps/programs.ts';
+import { runDirPath } from './read-runs.ts';
+import { createRunId } from '../../../record/journal/run-id.ts';
+import { parseIncidentTimes } from '../../incident/incident-times.ts';
+import { runbooksIn } from '../../../../contract/run/snapshot.ts';
+import type { RunManagerDeps } from './run-manager-deps.ts';
+import type { Runbook } from '../../../../contract/runbook.ts';
+import { leaveOutUnstartable } from './leave-out-application.ts';
+import type { ReadinessReport } from '../../../../contract/readiness.ts';
+import { asChosen } from '../../copies/chosen-copies.ts';
+import { judgeStart } from './judge-start.ts';
+import type { Entering } from './outage-of-run.ts';
+
+interface Surroundings {
+  sources: StartContext;
+  measured: Record<string, number>;
+  engine: { pid: number; start_time: string | null; boot: string };
+  admit(
+    request: Omit<Entering, 'run' | 'runbook' | 'by' | 'expected_ms'>,
+    run: string,
+    runbook: Runbook,
+    by: string | null,
+  ): AdmittedRun | null;
+}
+
+/** @returns its id */
+export async function createRun(
+  deps: RunManagerDeps,
+  { sources, measured, engine, admit }: Surroundings,
+  { request, pace, answers }: { request: StartRequest; pace: RunPace; answers: Answers | undefined },
+): Promise<string> {
+  const { clock, journal, dataDir, people } = deps;
+  const found = deps.findRunbook(request.id);
+  const { state, report, offers, params } = await judgeStart(deps, sources, found.runbook, request);
+  const faults = deps.faults?.(found.runbook, request.params) ?? [];
+  const now = clock.now();
+  const short_of = validateStart(request, found, { readiness: state, people, now, offers });
+  const operator = await authenticateOperator(people, request.mode, request.operator, request.passphrase);
+  const run = createRunId(clock.now());
+  const options = { given: params, mode: request.mode, runDir: runDirPath(dataDir, run), complete: true };
+  const frozen = createRunSnapshot(sources, found.runbook, options, measured);
+  const snapshot = request.mode === 'rehearsal' ? await leaveOutUnstartable(frozen, deps) : frozen;
+  if (answers !== undefined) checkAnswers(answers, planRun(snapshot));
+  const down = findDownAtStart(
+    request.mode,
+    request.dead ?? [],
+    runbooksIn(snapshot),
+    () => readOutageStatus(journal).dead,
+  );
+  const what = request.what?.trim().slice(0, 300) || undefined;
+  const admitted = admit({ ...request, what }, run, found.runbook, operator?.name ?? request.by ?? null);
+  const run_dir = createRunDir(dataDir, run);
+  const { declared_at, outage_at } = admitted ?? parseIncidentTimes(request, clock.now());
+  const { front, sha256 } = found.runbook;
+  journal.startRunKey(run);
+  const actor = operator === null ? 'engine' : `person/${operator.id}`;
+  const created: NewEvent = {
+    type: 'run.created',
+    run,
+    actor,
+    data: {
+      mode: request.mode,
+      runbook: { id: front.id, sha256 },
+      title: front.title,
+      system: front.system,
+      snapshot: { ...journal.blobs.put(Buffer.from(JSON.stringify(snapshot))) },
+      signature: found.signature.state,
+      vouched: { signers: [...found.signature.signers], version: found.signature.version ?? null },
+      blackstart: { version: VERSION, bundle: packageDigest() },
+      outage_at,
+      declared_at,
+      operator,
+      pace,
+      engine,
+      acknowledged_unsigned: request.acknowledge_unsigned ?? null,
+      proceeded_not_ready: request.proceed_not_ready ?? null,
+      readiness: state,
+      ...keepReadiness(
+        journal,
+        request.mode !== 'live' && down.length > 0 ? deps.checked?.(found.runbook, request.params, down) : report,
+      ),
+      run_dir,
+      ...(what === undefined ? {} : { what }),
+      ...(admitted === null ? {} : { incident: { ...admitted.incident } }),
+      ...(faults.length === 0 ? {} : { faults }),
+      ...(request.mode === 'live' || down.length > 0 ? { dead: down } : {}),
+      ...(short_of.length === 0 ? {} : { short_of: short_of.map((row) => ({ ...row })) }),
+    },
+  };
+  const chosen = offers.flatMap((offer) => asChosen(offer) ?? []);
+  journal.appendAll([created, ...chosen.map((data): NewEvent => ({ type: 'copy.chosen', run, actor, data }))]);
+  return run;
+}
+
+export function keepReadiness({ blobs }: RunManagerDeps['journal'], report: ReadinessReport | undefined) {
+  if (report === undefined) return {};
+  const { sha256, size } = blobs.put(Buffer.from(JSON.stringify(report)));
+  return { checked: { sha256, size } };
+}
