@@ -158,7 +158,7 @@ describe('before the day', () => {
     await look('readiness-attest');
     await sendWords(page, dialog, dialog.getByLabel('How do you know?'), 'I looked at 02:40; the seal is whole');
     await page.locator('.detail').getByText('Confirmed by a person').first().waitFor();
-    await page.locator('.page-head').getByText('Not ready').waitFor();
+    await page.locator('.systempage').getByText('Not ready').first().waitFor();
     await look('readiness-mixed');
   });
 });
@@ -355,7 +355,7 @@ describe('the run', () => {
     await look('outcome-alive');
     await tabTo(page, dialog.getByRole('button', { name: OUTCOME.endProcess }));
     await enterUntil(page, async () => !(await dialog.getByText('Still running:').isVisible()));
-    await dialog.getByText('its processes have ended').waitFor();
+    await dialog.getByText('The program has ended').waitFor();
     // The keeper opens the last valve by hand: the console looks for what must hold, whatever a person says.
     writeFileSync(join(runs, dirname(begun), 'full'), 'full\n');
     await choose(page, dialog, 'The step worked');

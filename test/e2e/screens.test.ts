@@ -9,6 +9,7 @@ import { ROOT } from '../../scripts/places.mjs';
 import {
   goAnywhere,
   driveRun,
+  FIRST_DRILL_MANNERS,
   enterUntil,
   primaryLabel,
   stepHeading,
@@ -27,6 +28,8 @@ import { FORM } from '../../renderer/src/components/texts.ts';
 import { FAILED_SCREEN } from '../../renderer/src/app/texts.ts';
 import { showExamples } from '../support/start-run.ts';
 import { goTo, goToChecks } from '../support/go-to.ts';
+import { LINES } from '../../renderer/src/screens/run/lines/texts.ts';
+import { press } from '../support/fill-in.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-screens-'));
 const pictures = join(ROOT, 'screenshots', 'screens');
@@ -314,16 +317,16 @@ describe('a run', () => {
   });
 
   it('asks for an approval with everything that must be known', async () => {
-    await driveRun(page, { passphrase: '', stopAt: /Approve step/u }, 60_000);
-    await enterUntil(page, () => page.getByRole('alertdialog').isVisible());
+    await driveRun(page, { ...FIRST_DRILL_MANNERS, stopAt: /^Approve/u }, 90_000);
+    await page.locator('.now-step input[type=password]').waitFor();
     await look('approval');
-    await page.keyboard.press('Escape');
-    await page.getByRole('alertdialog').waitFor({ state: 'detached' });
     expect(await stepHeading(page)).toContain('Let the harbour master agree');
   });
 
   it('does not run two steps while Enter is held', async () => {
-    await driveRun(page, { passphrase: 'light the north quay', stopAt: /^Run step 10/u }, 60_000);
+    await press(page, page.getByRole('button', { name: LINES.switchPace(true) }));
+    await page.getByRole('button', { name: LINES.switchPace(false) }).waitFor();
+    await driveRun(page, { ...FIRST_DRILL_MANNERS, stopAt: /^Run step 11/u }, 60_000);
     await look('run-start');
     const key = {
       key: 'Enter',
@@ -342,7 +345,7 @@ describe('a run', () => {
     await expect
       .poll(
         async () => {
-          const waits = (await primaryLabel(page))?.startsWith('Run step 10') === true;
+          const waits = (await primaryLabel(page))?.startsWith('Run step 11') === true;
           if (waits) {
             await client.send('Input.dispatchKeyEvent', { type: 'keyUp', ...key });
             await client.send('Input.dispatchKeyEvent', { type: 'keyDown', ...key });
@@ -358,15 +361,15 @@ describe('a run', () => {
         const label = await primaryLabel(page);
         return label === 'Try again' ? page.locator('main').innerText() : label; // what failed, in the words of the screen
       })
-      .toMatch(/^Run step 12/u);
+      .toMatch(/^Run step 13/u);
     await repeat(300);
-    expect(await primaryLabel(page)).toMatch(/^Run step 12/u);
+    expect(await primaryLabel(page)).toMatch(/^Run step 13/u);
     await client.send('Input.dispatchKeyEvent', { type: 'keyUp', ...key });
-    await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Run step 12') !== true);
+    await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Run step 13') !== true);
   }, 150_000);
 
   it('goes on while its window is closed, and is there when it opens again', async () => {
-    await expect.poll(() => primaryLabel(page)).toMatch(/^Run step 13/u);
+    await expect.poll(() => primaryLabel(page)).toMatch(/^Run step 14/u);
     const heading = await stepHeading(page);
     const again = opened.app.waitForEvent('window');
     await opened.app.evaluate(({ BrowserWindow, app }) => {
@@ -390,7 +393,7 @@ describe('a run', () => {
     await expect.poll(() => page.evaluate('innerWidth')).toBe(640);
     await page.screenshot({ path: join(pictures, 'run-zoom-200.png') });
     expect(await page.evaluate('document.documentElement.scrollWidth <= innerWidth')).toBe(true);
-    for (const part of ['.clocks', '.steps', '.now-step', '.actions', '.side', '.tl-panel'])
+    for (const part of ['.clocks', '.line-list', '.now-step', '.actions', '.tl-panel'])
       expect(await page.locator(part).isVisible()).toBe(true);
     await opened.app.evaluate(({ BrowserWindow }) => {
       BrowserWindow.getAllWindows()[0]?.webContents.setZoomFactor(1);

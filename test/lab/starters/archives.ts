@@ -65,7 +65,7 @@ const PACK_GITLAB = 'tar -cf 1_gitlab_backup.tar backup_information.yml db';
 
 export const gitlab: Scenario = {
   starter: 'gitlab',
-  programs: [],
+  programs: ['dd'],
   absent: ['runuser', 'gitlab-ctl', 'gitlab-backup', 'gitlab-rails', 'gitlab-rake'],
   async build(site) {
     site.write('backup_information.yml', '---\n:gitlab_version: 17.5.1\n');

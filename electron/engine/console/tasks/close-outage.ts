@@ -52,12 +52,15 @@ export async function closeOutage(
       hint: 'Give a later time.',
     });
   const offers = listKeepOffers(runs).filter((offer) => keep.includes(offer.id));
+  const unsigned: string[] = [];
   for (const [runbook, own] of Map.groupBy(offers, (offer) => offer.runbook))
-    await keepInRunbook(folder, runbook, own, name);
+    if (!(await keepInRunbook(folder, runbook, own, name)))
+      unsigned.push(`The changed runbook ${runbook} is not signed yet.`);
+  const kept = [...offers.map(({ words }) => words), ...unsigned].slice(-12);
   const closed = incidents.close(id, {
     by: name,
     reason,
-    answers: { ...answers, works_at, kept: offers.slice(0, 12).map(({ words }) => words) },
+    answers: { ...answers, works_at, kept },
   });
   const last = runs.at(-1);
   if (last === undefined) return closed;
@@ -79,7 +82,13 @@ export async function closeOutage(
   return closed;
 }
 
-async function keepInRunbook(folder: DataFolder, id: string, offers: readonly KeepOffer[], by: string): Promise<void> {
+/** @returns whether it is signed afterwards */
+async function keepInRunbook(
+  folder: DataFolder,
+  id: string,
+  offers: readonly KeepOffer[],
+  by: string,
+): Promise<boolean> {
   const entry = folder.library.find(id);
   const files = new OwnFiles(folder, entry);
   const { runbook } = entry;
@@ -97,7 +106,7 @@ async function keepInRunbook(folder: DataFolder, id: string, offers: readonly Ke
     const section = formatKeptStep(`added-${number}`, offer.command, runbook, before);
     files.edit(files.runbookFile, (text) => withStepsAt(text, 'before', before, section) ?? refuseIncluded(before));
   }
-  await files.save(by);
+  return files.save(by);
 }
 
 function refuseIncluded(step: string): never {
