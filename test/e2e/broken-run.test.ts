@@ -19,6 +19,8 @@ import { enginePids } from '../support/engine-processes.ts';
 import { TEXTS } from '../support/texts.ts';
 import { CLOCKS } from '../../renderer/src/screens/run/texts.ts';
 import { startFirstDrill } from '../support/start-run.ts';
+import { press } from '../support/fill-in.ts';
+import { TOOLS } from '../../renderer/src/screens/run/unplanned/texts.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-broken-'));
 const pictures = join(ROOT, 'screenshots', 'broken');
@@ -72,7 +74,9 @@ describe('a backup that was damaged', () => {
       await page.keyboard.press('Control+Enter');
       return !(await dialog.isVisible());
     });
-    await page.locator('.line-list .sr', { hasText: 'Skipped' }).first().waitFor({ state: 'attached' });
+    await press(page, page.getByRole('button', { name: TOOLS.runbook }));
+    await dialog.getByRole('listitem').filter({ hasText: 'Is the backup whole?' }).getByText('Skipped').waitFor();
+    await page.keyboard.press('Escape');
   });
 });
 

@@ -10,6 +10,7 @@ import { TEXTS } from '../support/texts.ts';
 import { CLOCKS } from '../../renderer/src/screens/run/texts.ts';
 import { startFirstDrill } from '../support/start-run.ts';
 import { FIRST_STEPS } from '../../renderer/src/screens/home/texts.ts';
+import { goTo } from '../support/go-to.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-drill-'));
 const pictures = join(ROOT, 'screenshots', 'first-drill');
@@ -99,9 +100,7 @@ describe('the First drill in the window', () => {
 
   it('keeps the run in the record, which is whole', async () => {
     const { page } = opened;
-    await tabTo(page, page.getByRole('button', { name: 'Record', exact: true }));
-    await page.keyboard.press('Enter');
-    await page.getByRole('heading', { name: /recorded$/u }).waitFor();
+    await goTo(page, 'This laptop');
     await enterUntil(page, () => page.getByText(TEXTS.recordIntact).isVisible());
     await picture('record');
   });

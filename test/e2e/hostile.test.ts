@@ -8,6 +8,7 @@ import { enterUntil, primaryLabel, tabTo, typeHere } from '../support/drive-cons
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { TEXTS } from '../support/texts.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
+import { goTo } from '../support/go-to.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-hostile-'));
 const ATTACK = '<img src=x onerror="document.title=`owned`"><script>document.title="owned"</script>';
@@ -98,8 +99,7 @@ async function expectInert(): Promise<void> {
 
 describe('hostile text', () => {
   it('is read as text in the list and in the reading view', async () => {
-    await tabTo(page, page.getByRole('button', { name: 'Runbooks' }));
-    await page.keyboard.press('Enter');
+    await goTo(page, 'Runbooks');
     const entry = page.locator('.table button.plain', { hasText: 'Hostile <img' });
     await entry.waitFor();
     expect(await page.locator('.table tr', { hasText: 'reversed.runbook.md' }).textContent()).toContain('U+202E');
@@ -112,8 +112,7 @@ describe('hostile text', () => {
   });
 
   it('is text in a person’s name', async () => {
-    await tabTo(page, page.getByRole('button', { name: 'People' }));
-    await page.keyboard.press('Enter');
+    await goTo(page, 'People');
     await enterUntil(page, () => page.getByRole('dialog').isVisible());
     const dialog = page.getByRole('dialog');
     await typeHere(page, 'Mallory <img src=x>');

@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { RecordVerification } from '../../electron/contract/record.ts';
 import { ensureBuilt } from '../../scripts/build.mjs';
 import { ROOT, blackstart, type CommandResult } from '../integration/command-line.ts';
-import { enterUntil, primaryLabel, stepHeading } from '../support/drive-console.ts';
+import { driveRun, enterUntil, FIRST_DRILL_MANNERS, primaryLabel, stepHeading } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
 import { startScreen } from '../support/screen.ts';
 import { TEXTS } from '../support/texts.ts';
@@ -58,6 +58,8 @@ it.runIf(process.platform === 'linux')(
     await enterUntil(second.page, async () => (await primaryLabel(second.page)) !== 'Back to the open run');
     await expect.poll(() => primaryLabel(second.page)).toMatch(/^(?:Resume the run|Confirm)/u);
     expect(await stepHeading(second.page)).toBe(heading);
+    // The drill's wrong value needs a person; the rest is in its answers file.
+    await driveRun(second.page, { ...FIRST_DRILL_MANNERS, stopAt: /^Decide/u }, 90_000);
     await second.close();
     await again.stop();
 

@@ -98,7 +98,7 @@ it('goes on with a recovery that a terminal left, with the text as it was correc
   );
 
   await page.keyboard.press('Control+h');
-  await page.getByRole('heading', { name: /^A live recovery is running: The book/u }).waitFor();
+  await page.getByRole('heading', { name: /^Test is down since/u }).waitFor();
   await enterUntil(page, () => page.locator('.step-head').isVisible());
   expect(await stepHeading(page)).toContain('Step agree');
 
@@ -119,7 +119,7 @@ it('goes on with a recovery that a terminal left, with the text as it was correc
   // One Enter, right after the last letter: it is carried out.
   await typeHere(page, 'wipe');
   await page.keyboard.press('Enter');
-  await expect.poll(() => primaryLabel(page)).toMatch(/^Open the report/u);
+  await expect.poll(() => primaryLabel(page)).toMatch(/^Close the outage/u);
   const left = page.getByText('A service that this recovery started is still running.').locator('..');
   const [, pid = ''] = /process (\d+)/u.exec(await left.innerText()) ?? [];
   onTestFinished(() => {

@@ -38,6 +38,7 @@ type Opened = Pick<LaunchedConsole, 'app' | 'page'>;
 
 /** A new main action takes no Enter for half a second. */
 const GUARD_MS = 650;
+const AT_END = [NEXT_ACTION.openReport, NEXT_ACTION.closeOutage];
 const SOON = { timeout: 30_000, interval: 50 };
 
 function readScreen(page: Page): Promise<{ question: string; label: string }> {
@@ -54,11 +55,11 @@ export async function driveLines(opened: Opened, drive: LinesDrive): Promise<Sto
     const { question, label } = await vi.waitUntil(
       async () => {
         const screen = await readScreen(page);
-        return (screen.question !== '' || screen.label === NEXT_ACTION.openReport) && screen;
+        return (screen.question !== '' || AT_END.includes(screen.label)) && screen;
       },
       { timeout: drive.patience ?? 120_000, interval: 100 },
     );
-    if (label === NEXT_ACTION.openReport) return stops;
+    if (AT_END.includes(label)) return stops;
     const [step = '', , waits = ''] = question.split(' ');
     const stop: Stop = { step, asked: /^(?:Start|Continue) stage/u.test(label) ? 'line' : waits, keys: [] };
     const hasMoved = async (): Promise<boolean> => (await readScreen(page)).question !== question;

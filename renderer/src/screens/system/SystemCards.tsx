@@ -108,7 +108,7 @@ function Keys({ view: { keys, row } }: Pick<CardProps, 'view'>) {
   return (
     <SmallCard title={CARDS.keys}>
       {keys.length === 0 && <p>{CARDS.noKey}</p>}
-      <ul className="short-list" tabIndex={keys.length > 2 ? 0 : undefined}>
+      <ul className="short-list" tabIndex={keys.length > 0 ? 0 : undefined}>
         {keys.map(({ title, sources }, index) => (
           <li key={index}>
             <b className="med">{escapeInvisible(title)}</b>
