@@ -53,8 +53,13 @@ function install(folder: string): void {
     '--legacy-peer-deps',
     '--loglevel=error',
   ];
-  if (!existsSync(join(folder, 'package-lock.json')))
+  // npm takes a package that an interrupted install has half unpacked for a whole one.
+  const installed = join(folder, 'installed');
+  if (!existsSync(installed)) {
+    rmSync(join(folder, 'node_modules'), { recursive: true, force: true });
     execFileSync('npm', ['install', ...options, `n8n@${VERSION}`], { cwd: folder, env, stdio: 'pipe' });
+    writeFileSync(installed, '');
+  }
   const cwd = join(folder, 'node_modules/sqlite3');
   if (!existsSync(join(cwd, 'build/Release/node_sqlite3.node')))
     execFileSync(
