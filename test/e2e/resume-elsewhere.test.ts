@@ -98,7 +98,7 @@ it('goes on with a recovery that a terminal left, with the text as it was correc
   );
 
   await page.keyboard.press('Control+h');
-  await page.getByRole('heading', { name: /^Test is down since/u }).waitFor();
+  await page.getByRole('heading', { name: /Test is down/u }).waitFor();
   await enterUntil(page, () => page.locator('.step-head').isVisible());
   expect(await stepHeading(page)).toContain('Step agree');
 
