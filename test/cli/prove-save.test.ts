@@ -80,6 +80,9 @@ it('fails a fresh copy of stale data, and restores live only into a new folder',
   const answers = cli.write('answers.yaml', 'notes: { check-file: Written for an earlier version. }');
   const chosen = ['--param', `backup=${older}`, '--param', `folder=${cli.folder}/other`, '--answers', answers];
   await cli.run('ready', 'shop-restore', ...chosen.slice(0, 4));
+  // The checks have looked at the newest copy, which says nothing of this one.
+  expect(await live(...chosen)).toMatchObject({ status: 5, stderr: expect.stringContaining('is not proven') });
+  await cli.run('prove', older);
   expect(await live(...chosen)).toMatchObject({ status: 0 });
   const count = execFileSync('sqlite3', [`${cli.folder}/other/shop.db`, 'SELECT count(*) FROM "my {{orders}}"']);
   expect(String(count)).toBe('1300\n');
