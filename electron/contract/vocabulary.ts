@@ -30,6 +30,10 @@ export type ProofLevel = z.infer<typeof ProofLevel>;
 export const ReadinessState = z.enum(['READY', 'READY_WITH_OVERRIDES', 'NOT_READY', 'NEEDS_VERIFICATION']);
 export type ReadinessState = z.infer<typeof ReadinessState>;
 
+export function isReadyToRun(state: ReadinessState): boolean {
+  return state === 'READY' || state === 'READY_WITH_OVERRIDES';
+}
+
 export const DrillKind = z.enum(['rehearsal', 'tabletop', 'restore-test', 'escrow']);
 export type DrillKind = z.infer<typeof DrillKind>;
 

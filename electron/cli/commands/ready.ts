@@ -4,7 +4,7 @@ import { formatElapsed, formatEstimate, pluralize, formatBytes } from '../../con
 import { valuesFor, runReadinessChecks } from '../../engine/console/data-folder/run-readiness-checks.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
 import type { Runbook } from '../../contract/runbook.ts';
-import type { ReadinessState } from '../../contract/vocabulary.ts';
+import { isReadyToRun, type ReadinessState } from '../../contract/vocabulary.ts';
 import { findWindowPlace, findWindowProblem } from '../../engine/console/installation/find-window.ts';
 import { findMissingPrograms } from '../../engine/proof/readiness/missing-programs.ts';
 import { parseAnswers, type Answers } from '../../engine/recovery/run/manager/answers.ts';
@@ -18,7 +18,6 @@ import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { printDependency } from '../print-dependency.ts';
 import type { Session } from '../session.ts';
 import type { Colour, Terminal } from '../terminal.ts';
-import { isReadyToRun } from '../../engine/recovery/run/manager/start.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { appendParam } from '../option-values.ts';

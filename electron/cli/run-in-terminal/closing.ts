@@ -1,6 +1,6 @@
 /** Closing an outage at the terminal: does it work, what is open, what should the runbook keep, and the signature. */
 import { type ClosingAnswers, NOTHING_SAID, type WorksAnswer } from '../../contract/closing.ts';
-import { EngineError } from '../../contract/errors.ts';
+import { describeError, EngineError } from '../../contract/errors.ts';
 import { listKeepOffers } from '../../contract/keep-offers.ts';
 import { summariseOutage } from '../../contract/outage-summary.ts';
 import { describeOutage } from '../../contract/outage-words.ts';
@@ -9,7 +9,7 @@ import type { DataFolder } from '../../engine/console/data-folder/open-data-fold
 import { closeOutage } from '../../engine/console/tasks/close-outage.ts';
 import type { Session } from '../session.ts';
 import { QuestionCancelled, Questions } from './questions.ts';
-import { askPassphrase } from './terminal-prompt.ts';
+import { askPassphrase, askYesOrNo } from './terminal-prompt.ts';
 
 const ANSWERS: Readonly<Record<string, WorksAnswer>> = {
   y: 'yes',
@@ -29,7 +29,7 @@ export async function askToClose(session: Session, folder: DataFolder, id: strin
       return true;
     }
   } catch (thrown) {
-    if (thrown instanceof EngineError) questions.say(`${thrown.message} ${thrown.hint ?? ''}`);
+    if (thrown instanceof EngineError) questions.say(describeError(thrown));
     else if (!(thrown instanceof QuestionCancelled)) throw thrown;
   }
   questions.say('The outage stays open. To close it later:');
@@ -65,12 +65,7 @@ async function ask(questions: Questions, folder: DataFolder, id: string, by: str
   }
   const keep: string[] = [];
   for (const offer of listKeepOffers(runs))
-    if (
-      /^y/iu.test(
-        (await questions.line(`${offer.words}\nShould the runbook keep this? y or n (Enter for no): `)).trim(),
-      )
-    )
-      keep.push(offer.id);
+    if (await askYesOrNo({ questions }, `${offer.words}\nShould the runbook keep this?`)) keep.push(offer.id);
   const person = folder.people.findNamed(by);
   if (person !== null) questions.say('Your passphrase signs the report. Enter closes the outage without a signature.');
   const passphrase = person === null ? null : await askPassphrase({ folder, questions }, person);

@@ -58,6 +58,14 @@ export function showInShort(
   at.questions.say('    To read all its commands, type ? and then i.');
 }
 
+/** Enter means no. */
+export async function askYesOrNo(
+  { questions, signal }: Pick<TerminalPrompt, 'questions'> & { signal?: AbortSignal },
+  question: string,
+): Promise<boolean> {
+  return /^y/iu.test((await questions.line(`${question} y or n (Enter for no): `, signal)).trim());
+}
+
 /** A command with a reason for the record; the person who chose it by mistake goes back. */
 export async function askReason(
   { questions, signal }: TerminalPrompt,

@@ -1,6 +1,7 @@
 /** Beyond the runbook, at the terminal: change a value, take another copy, run a command, say how it stands. */
 import type { RunView, StepView } from '../../contract/run.ts';
 import { draftStatus } from '../../contract/run/status-text.ts';
+import { stepsDoneWith } from '../../contract/run/steps-done-with.ts';
 import type { CommandTarget, ValueView } from '../../contract/run/unplanned.ts';
 import { parseTypedDuration } from '../../contract/typed-duration.ts';
 import { durationSeconds } from '../../contract/scalars.ts';
@@ -8,7 +9,14 @@ import { iso, toSentence } from '../../contract/wording.ts';
 import { testPlaces } from '../../engine/console/tasks/before-recovery.ts';
 import { chooseCopy } from './choose-copy.ts';
 import { chooseFrom } from './choose-from.ts';
-import { askReason, indent, type PromptResult, showCommands, type TerminalPrompt } from './terminal-prompt.ts';
+import {
+  askReason,
+  askYesOrNo,
+  indent,
+  type PromptResult,
+  showCommands,
+  type TerminalPrompt,
+} from './terminal-prompt.ts';
 
 export async function askToChange(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
   const isUsed = ({ used_by }: ValueView): boolean => used_by.includes(step.id);
@@ -53,19 +61,14 @@ async function finishChange(
   at: TerminalPrompt,
   view: RunView,
   step: StepView,
-  { name, used_by }: ValueView,
+  changed: ValueView,
   value: string,
 ): Promise<PromptResult> {
   const repeat: string[] = [];
-  for (const done of view.steps.filter(
-    ({ id, state, kind }) => used_by.includes(id) && state === 'succeeded' && kind !== 'call',
-  )) {
-    const said = await at.questions.line(
-      `Step ${done.number}, ${done.title}, has used the old value. Do it again? y or n (Enter for no): `,
-      at.signal,
-    );
-    if (/^y/iu.test(said.trim())) repeat.push(done.id);
-  }
+  for (const done of stepsDoneWith(view, changed))
+    if (await askYesOrNo(at, `Step ${done.number}, ${done.title}, has used the old value. Do it again?`))
+      repeat.push(done.id);
+  const { name } = changed;
   const isStopped = step.state === 'failed' || step.state === 'unknown';
   return askReason(at, (reason) => ({ do: 'change', name, value, reason, repeat, step: isStopped ? step.id : null }));
 }
@@ -114,7 +117,7 @@ async function runOne(
   if (
     printed !== '' &&
     number !== undefined &&
-    /^y/iu.test((await questions.line('Keep this output in the record? y or n (Enter for no): ', signal)).trim())
+    (await askYesOrNo({ questions, signal }, 'Keep this output in the record?'))
   )
     await folder.runs.executeCommand(id, { do: 'keep-output', number });
   return true;

@@ -1,14 +1,13 @@
 /** Where open work is continued, and where an outage is reported. Pure. */
 import { mostUrgentWork, type HomeView } from '../../../electron/contract/home.ts';
 import type { IncidentView } from '../../../electron/contract/incident-view.ts';
+import { isFinalRunStatus } from '../../../electron/contract/run/final-status.ts';
 import type { Route } from './route.ts';
 
 /** The outage of one system is continued in its run, as long as that is not over. */
 export function routeToOutage({ id, members }: Pick<IncidentView, 'id' | 'members'>): Route {
   const run = members.length === 1 ? members[0]?.run : null;
-  return run == null || run.state === 'succeeded' || run.state === 'aborted'
-    ? { screen: 'incident', id }
-    : { screen: 'run', run: run.id };
+  return run == null || isFinalRunStatus(run.state) ? { screen: 'incident', id } : { screen: 'run', run: run.id };
 }
 
 /** A window that opens during an outage or a live recovery belongs there; in a drill too, if it is the only one that is open. */

@@ -15,6 +15,7 @@ import { entriesOfSystem, whyFixed } from '../data-folder/edit-own-files.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { valuesFor } from '../data-folder/run-readiness-checks.ts';
 import { listSystemBackups, toHistory } from './backup-history.ts';
+import { PLACE_CHECK_PREFIX } from '../../runbooks/format/system/derived-checks.ts';
 
 export function viewSystem(folder: DataFolder, row: SystemRow | undefined): SystemView {
   const entries = entriesOfSystem(folder, row?.system ?? '');
@@ -77,7 +78,7 @@ function listPlaces(folder: DataFolder, runbooks: readonly Runbook[]): SystemPla
       outcome,
       checked_at: at = null,
       summary = '',
-    } = checks.find(({ id, checked_at }) => id === `place-${name}` && checked_at !== null) ?? {};
+    } = checks.find(({ id, checked_at }) => id === `${PLACE_CHECK_PREFIX}${name}` && checked_at !== null) ?? {};
     return {
       name,
       title: fillForDisplay(describePlace(scene.place(name)), { values: known, captures: new Set() }),

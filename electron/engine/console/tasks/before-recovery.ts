@@ -5,6 +5,7 @@ import type { BackupProof } from '../../../contract/prove.ts';
 import type { PlaceTest } from '../../../contract/run-methods.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
+import { PLACE_CHECK_PREFIX } from '../../runbooks/format/system/derived-checks.ts';
 import { forReadiness, withOpenValues } from '../../runbooks/format/system/open-values.ts';
 import { describePlace, Scene } from '../../runbooks/format/system/scene.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
@@ -15,8 +16,6 @@ import { proveCopy } from '../nightly/prove-copy.ts';
 type Values = Readonly<Record<string, string>>;
 
 const CONNECT_MS = 5000;
-/** The id of a place's check begins so. */
-const OF_PLACE = 'place-';
 
 /** @param run its values count where `params` has none */
 export async function testPlaces(folder: DataFolder, id: string, params: Values, run?: string): Promise<PlaceTest[]> {
@@ -28,7 +27,7 @@ export async function testPlaces(folder: DataFolder, id: string, params: Values,
   const judged = forReadiness(read, given);
   const names = { values: valuesFor(folder, judged.runbook, judged.params).known, captures: new Set<string>() };
   const only = read.checks
-    .filter((check) => check.id.startsWith(OF_PLACE) && check.follows !== undefined)
+    .filter((check) => check.id.startsWith(PLACE_CHECK_PREFIX) && check.follows !== undefined)
     .map((check) => check.id);
   if (only.length === 0) return Promise.all(listServers(read, (text) => fillForDisplay(text, names)).map(knock));
   const { checks } = await runReadinessChecks(folder, judged.runbook, { only, params: judged.params });
@@ -36,7 +35,7 @@ export async function testPlaces(folder: DataFolder, id: string, params: Values,
   return checks
     .filter((check) => only.includes(check.id))
     .map(({ id: check, outcome, summary }) => ({
-      title: fillForDisplay(describePlace(scene.place(check.slice(OF_PLACE.length))), names),
+      title: fillForDisplay(describePlace(scene.place(check.slice(PLACE_CHECK_PREFIX.length))), names),
       ok: outcome === 'unknown' ? null : outcome !== 'fail',
       words: outcome === 'pass' ? 'It answers and lets you in.' : summary,
     }));

@@ -64,10 +64,12 @@ export function createIncidentReader({
   const show = (name: string): IncidentView => viewIncidentByName(journal, name, runs(), clock.now());
   return {
     show,
-    runs: (name) =>
-      runs()
-        .filter(({ incident }) => incident?.id === findIncident(journal, name).id)
-        .reverse(),
+    runs(name) {
+      const all = runs();
+      if (all.length === 0) return [];
+      const { id } = findIncident(journal, name);
+      return all.filter(({ incident }) => incident?.id === id).reverse();
+    },
     list: () => listIncidents(journal, runs(), clock.now()),
     report: (name) => createIncidentReport(show(name), { now: clock.now(), laptop: hostname() }),
   };

@@ -6,7 +6,8 @@ import { summariseOutage } from '../../../../electron/contract/outage-summary.ts
 import { describeOutage } from '../../../../electron/contract/outage-words.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
-import type { Route, ScreenProps } from '../../app/route.ts';
+import { routeToReport } from '../../app/route-to-work.ts';
+import type { ScreenProps } from '../../app/route.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import {
@@ -52,12 +53,10 @@ export function ClosingScreen({ route: { id } }: ScreenProps<'closing'>) {
 
 function Closed({ incident, runs }: Outage) {
   const last = runs.at(-1);
-  const isOne = last !== undefined && incident.members.length === 1;
-  const report: Route = isOne ? { screen: 'report', run: last.id } : { screen: 'incident-report', id: incident.id };
   return (
     <Page className="closing">
       <PageHead title={CLOSING.closed}>
-        <PrimaryButton id={`closed ${incident.id}`} label={CLOSING.report} to={report} />
+        <PrimaryButton id={`closed ${incident.id}`} label={CLOSING.report} to={routeToReport(incident)} />
       </PageHead>
       {last !== undefined && (
         <BossPage page={describeOutage(summariseOutage(runs, last.closing ?? null, systemsOf(incident)))} />

@@ -18,6 +18,7 @@ import { formatStepClock, formatUntilDue } from '../../wording.ts';
 import { StepQuestion } from './questions/StepQuestion.tsx';
 import { Assertions } from './Assertions.tsx';
 import type { RunDialog } from './dialogs/RunDialogs.tsx';
+import { InterruptedStepNotice } from './InterruptedStepNotice.tsx';
 import { StepFailure } from './StepFailure.tsx';
 import { ServicesLeftRunning } from './ServicesLeftRunning.tsx';
 import { LiveOutput } from './LiveOutput.tsx';
@@ -51,12 +52,6 @@ function Time({ step }: { step: StepView }) {
         <div className="s12 t2">{STEP.forecast(isOnTime, formatUntilDue(step.forecast.end, now))}</div>
       )}
     </div>
-  );
-}
-
-function Looked({ step: { looked } }: { step: StepView }) {
-  return looked === undefined ? null : (
-    <Notice tone={looked.holds === true ? 'green' : 'amber'}>{escapeInvisible(looked.words)}</Notice>
   );
 }
 
@@ -105,7 +100,7 @@ function Body({
           {escapeInvisible(reasonLine(step, step.reason))}
         </Notice>
       )}
-      <Looked step={step} />
+      <InterruptedStepNotice step={step} />
       {step.point_of_no_return && (step.state === 'pending' || step.state === 'waiting') && (
         <span className="ponr">
           <Glyph shape="ponr" tone="amber" />

@@ -1,4 +1,5 @@
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
+import { isReadyToRun } from '../../../../electron/contract/vocabulary.ts';
 import { TextField } from '../../components/Fields.tsx';
 import { Flag, StatusWord } from '../../components/StatusLabels.tsx';
 import { READINESS_LABELS, SIGNATURE_LABELS } from '../../components/texts.ts';
@@ -24,7 +25,7 @@ export function StartWarnings({
     <div className="acks">
       <div className="row wrap">
         <span className="t2">{WARNINGS.runbook}</span>
-        {isCutOff && readiness.startsWith('READY') ? (
+        {isCutOff && isReadyToRun(readiness) ? (
           <Flag tone="red">{WARNINGS.noAnswer}</Flag>
         ) : (
           <StatusWord state={READINESS_LABELS[readiness]} />
@@ -43,7 +44,7 @@ export function StartWarnings({
       <div className="pair2">
         {needs.includes('not-ready') && (
           <TextField
-            label={readiness.startsWith('READY') ? WARNINGS.whyTooFew : WARNINGS.whyNotReady}
+            label={isReadyToRun(readiness) ? WARNINGS.whyTooFew : WARNINGS.whyNotReady}
             placeholder={WARNINGS.recorded}
             required
             value={draft.notReady}

@@ -5,7 +5,7 @@ import { roundedDuration } from '../../../../electron/contract/outage-words.ts';
 import type { MethodResult, RunbookRow } from '../../../../electron/contract/methods.ts';
 import type { ParamQuestion } from '../../../../electron/contract/run-methods.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
-import type { Mode } from '../../../../electron/contract/vocabulary.ts';
+import { isReadyToRun, type Mode } from '../../../../electron/contract/vocabulary.ts';
 import { formatUtcDateTime, pluralize } from '../../../../electron/contract/wording.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { rich } from '../../rich.ts';
@@ -56,7 +56,7 @@ export const START = {
     { expected_s, copies, readiness }: MethodResult<'run.prepare'>,
     since: number,
   ): string => {
-    if (mode !== 'live' || expected_s === null || !readiness.startsWith('READY')) return START.title(mode, row);
+    if (mode !== 'live' || expected_s === null || !isReadyToRun(readiness)) return START.title(mode, row);
     const losses = copies.map(({ chosen }) => (chosen === null ? Number.NaN : secondsLostWith(chosen, since)));
     const lost = Math.max(...losses);
     const back = `${escapeInvisible(systemName(row.system))} can be back in about ${roundedDuration(Math.max(60, expected_s))}`;

@@ -33,7 +33,7 @@ export function useStartValues(runbook: string, mode: Mode) {
   const asked = useQuery('run.test-places', canTest ? { id: runbook, params: judged } : null);
   const tests = canTest ? asked : null;
   const prepared = shown === null ? null : { ...shown, questions };
-  return { prepared, tests, error, reload, params, typed, judged, setTyped, setJudged, chooseCopy, forget };
+  return { prepared, tests, error, reload, params, typed, setTyped, setJudged, chooseCopy, forget };
 }
 
 export type StartValuesState = ReturnType<typeof useStartValues>;

@@ -5,7 +5,7 @@ import type { ParamQuestion } from '../../../../contract/run-methods.ts';
 import type { Person } from '../../../../contract/record.ts';
 import type { RunbookSnapshot, RunSnapshot } from '../../../../contract/run/snapshot.ts';
 import type { Runbook, SignatureState } from '../../../../contract/runbook.ts';
-import type { Mode, ReadinessState } from '../../../../contract/vocabulary.ts';
+import { isReadyToRun, type Mode, type ReadinessState } from '../../../../contract/vocabulary.ts';
 import { type People, personId } from '../../../record/people/people.ts';
 import { readTemplateFile } from '../steps/programs.ts';
 import { resolveParams } from '../../../runbooks/format/params.ts';
@@ -148,10 +148,6 @@ export function valuesOfPlaces({ system, steps, front }: Runbook): string[] {
 
 function withCalled(sources: StartContext, runbook: Runbook): Runbook {
   return withValuesOfCalled(runbook, (id) => attempt(() => sources.findRunbook(id).runbook));
-}
-
-export function isReadyToRun(state: ReadinessState): boolean {
-  return state === 'READY' || state === 'READY_WITH_OVERRIDES';
 }
 
 export function runbookFolder(runbook: Runbook): string {

@@ -2,7 +2,7 @@
 import { EngineError } from '../../../../contract/errors.ts';
 import type { Person } from '../../../../contract/record.ts';
 import type { SignatureState } from '../../../../contract/runbook.ts';
-import type { ReadinessState } from '../../../../contract/vocabulary.ts';
+import { isReadyToRun, type ReadinessState } from '../../../../contract/vocabulary.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import { parseIncidentTime } from '../../incident/incident-times.ts';
 import type { People } from '../../../record/people/people.ts';
@@ -10,7 +10,6 @@ import { refuseUnreviewed } from '../../../runbooks/format/unreviewed.ts';
 import {
   findUnderstaffedRoles,
   type FoundRunbook,
-  isReadyToRun,
   notEnrolled,
   type StartRequest,
   type UnderstaffedRole,

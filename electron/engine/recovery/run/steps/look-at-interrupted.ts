@@ -53,8 +53,8 @@ function howFar(context: RunContext, step: StepState): Look {
   const names = context.templateVariables(step.plan.scope);
   const [next, ...later] = rowStepsOf(step, names).filter((row) => !row.isDone && !isLeftOut(row, names));
   if (next === undefined) return { holds: null, words: 'All its parts were done, but its end was not recorded.' };
-  const isUntouched =
-    stageOrderOf(step.plan.block)?.into !== 'mysql' && stageOrderOf(step.plan.block) !== undefined && later.length > 0;
+  const order = stageOrderOf(step.plan.block);
+  const isUntouched = order !== undefined && order.into !== 'mysql' && later.length > 0;
   const advice = isUntouched ? ' What is in use was not touched, so it is safe to try again.' : '';
   return { holds: later.length > 0 ? false : null, words: `It had come as far as “${next.name}”.${advice}` };
 }

@@ -11,6 +11,9 @@ import { asWords } from './places/command-words.ts';
 import type { ResolvedPlace } from './places/place-kind.ts';
 import { describePlace, machineOf, reach, Scene } from './scene.ts';
 
+/** The id of a place's check is this and the name of the place. */
+export const PLACE_CHECK_PREFIX = 'place-';
+
 type Unfinished = Pick<Runbook, 'front' | 'steps' | 'checks'>;
 /** A check without its severity, which depends on whether a run needs it. */
 interface Derived {
@@ -106,7 +109,7 @@ function placeChecks(steps: readonly Step[], system: SystemFile): Derived[] {
     const { run, verify } = place.behaviour.test;
     const block: CheckBlock = {
       kind: 'command',
-      id: `place-${name}`,
+      id: `${PLACE_CHECK_PREFIX}${name}`,
       title: `The place ${name} can be reached: ${describePlace(place)}`.slice(0, 200).replace(/\{\{?\w*\}?$/u, ''),
       run: asWords(reach(place, { argv: run, env: {} })),
       verify,

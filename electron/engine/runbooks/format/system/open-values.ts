@@ -8,7 +8,7 @@ import { stageOrderOf, type StepBlock } from '../../../../contract/step.ts';
 import type { Place, SystemFile } from '../../../../contract/system.ts';
 import type { WrittenStep } from '../../../../contract/written-step.ts';
 import { valuesFilledInto } from '../template.ts';
-import { deriveChecks } from './derived-checks.ts';
+import { deriveChecks, PLACE_CHECK_PREFIX } from './derived-checks.ts';
 import { Scene } from './scene.ts';
 import { spellOutCheck, spellOutStep } from './spell-out.ts';
 
@@ -129,7 +129,9 @@ function asBefore(spelled: StepBlock, before: StepBlock): StepBlock {
 
 function respellChecks(runbook: Runbook, definition: SystemFile): Check[] {
   const scene = new Scene(definition, 'check');
-  const derived = deriveChecks({ ...runbook, checks: [] }, definition, []).filter(({ id }) => id.startsWith('place-'));
+  const derived = deriveChecks({ ...runbook, checks: [] }, definition, []).filter(({ id }) =>
+    id.startsWith(PLACE_CHECK_PREFIX),
+  );
   return runbook.checks.map(({ written, ...check }) => {
     if (written !== undefined) return { ...check, block: spellOutCheck(written, scene) };
     return (check.follows === undefined ? undefined : derived.find(({ id }) => id === check.id)) ?? check;

@@ -8,6 +8,7 @@ import { Notice } from '../../../components/StatusLabels.tsx';
 import { useDraft } from '../../../drafts.ts';
 import { useEngine } from '../../../engine-context.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
+import { InterruptedStepNotice } from '../InterruptedStepNotice.tsx';
 import { FAILURE } from '../texts.ts';
 import type { StepDialogProps } from '../use-run.ts';
 import { OUTCOME, OUTCOMES, RESUME } from './texts.ts';
@@ -59,11 +60,7 @@ export function OutcomeDialog({ run, view, step, onClose }: StepDialogProps) {
       missing={missing}
       submit={{ run: send, busy: run.busy, error: run.error }}
     >
-      {looked === undefined ? (
-        <p>{OUTCOME.introduction(step.reason)}</p>
-      ) : (
-        <Notice tone={looked.holds === true ? 'green' : 'amber'}>{escapeInvisible(looked.words)}</Notice>
-      )}
+      {looked === undefined ? <p>{OUTCOME.introduction(step.reason)}</p> : <InterruptedStepNotice step={step} />}
       {programsShown(step).length > 0 && <h2 className="label">{OUTCOME.interruptedCommand}</h2>}
       <StepCommands step={step} />
       {surviving.length > 0 && (

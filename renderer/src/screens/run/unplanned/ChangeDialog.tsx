@@ -1,6 +1,7 @@
 /** Changes a value of the run or takes another copy, with a reason. A step that has failed is tried again. */
 import { useState } from 'react';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
+import { stepsDoneWith } from '../../../../../electron/contract/run/steps-done-with.ts';
 import type { ValueView } from '../../../../../electron/contract/run/unplanned.ts';
 import { CheckField, memberOf, SelectField, TextField } from '../../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
@@ -33,9 +34,7 @@ export function ChangeDialog({ run, view, step, name, onClose }: ChangeDialogPro
   if (value === undefined) return null;
   const now = (typed ?? value.value).trim();
   const failed = step?.state === 'failed' ? step : null;
-  const done = view.steps.filter(
-    ({ id, state, kind }) => value.used_by.includes(id) && state === 'succeeded' && kind !== 'call',
-  );
+  const done = stepsDoneWith(view, value);
   const chooseOther = (other: string): void => {
     choose(other);
     setTyped(null);
