@@ -79,7 +79,9 @@ export function CommandDialog({
 
 function Transcript({ run, commands }: { run: RunSession; commands: readonly CommandView[] }) {
   const list = useRef<HTMLOListElement>(null);
-  useEffect(() => list.current?.scrollTo({ top: list.current.scrollHeight }), [commands]);
+  useEffect(() => {
+    list.current?.scrollTo({ top: list.current.scrollHeight });
+  }, [commands]);
   return (
     <ol ref={list} className="transcript" tabIndex={0} aria-label={COMMAND.earlier}>
       {commands.map((command) => {
