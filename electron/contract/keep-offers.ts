@@ -6,14 +6,22 @@ export type KeepOffer = { id: string; runbook: string; words: string } & (
   { value: ChangedValue } | { command: UnplannedCommand }
 );
 
+/** The changed values that hold for another run of the same runbook: no chosen copy, and none of a called runbook. */
+export function lastingChanges({ changed_values, copies }: RunView): ChangedValue[] {
+  return changed_values.filter(({ name }) => !/^copy_of_|\//u.test(name) && !copies.some(({ slot }) => slot === name));
+}
+
 /** @param runs oldest first */
 export function listKeepOffers(runs: readonly RunView[]): KeepOffer[] {
-  const offers = runs.flatMap(
-    ({ id: run, runbook: { id: runbook }, changed_values, commands, copies }): KeepOffer[] => [
-      ...changed_values
-        .filter(
-          ({ name, now }) => now !== '' && !/^copy_of_|\//u.test(name) && !copies.some(({ slot }) => slot === name),
-        )
+  const offers = runs.flatMap((view): KeepOffer[] => {
+    const {
+      id: run,
+      runbook: { id: runbook },
+      commands,
+    } = view;
+    return [
+      ...lastingChanges(view)
+        .filter(({ now }) => now !== '')
         .map((value) => ({
           id: `${runbook}/${value.name}`,
           runbook,
@@ -29,7 +37,7 @@ export function listKeepOffers(runs: readonly RunView[]): KeepOffer[] {
           command,
           words: `A new step: ${command.text.replace(/\s+/gu, ' ')}`.slice(0, 280),
         })),
-    ],
-  );
+    ];
+  });
   return [...new Map(offers.map((offer) => [offer.id, offer])).values()];
 }

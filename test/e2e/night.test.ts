@@ -3,6 +3,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { CLOSING, OPEN_WORK } from '../../renderer/src/screens/closing/texts.ts';
+import { ABORT } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { CLOCKS, NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
 import { CHANGE, COMMAND, READING, STATUS } from '../../renderer/src/screens/run/unplanned/texts.ts';
 import { COPIES, OUTAGE, PICKER, START, WARNINGS } from '../../renderer/src/screens/start/texts.ts';
@@ -10,7 +11,7 @@ import { ROOT } from '../../scripts/places.mjs';
 import { enterUntil, goAnywhere, pressUntil, primaryLabel, tabTo } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { enginePids } from '../support/engine-processes.ts';
-import { choose, press, write } from '../support/fill-in.ts';
+import { choose, more, press, sendWords, write } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { type Night, NINA, prepareNight, ROLE_PASSWORD } from '../support/night.ts';
 import { filesWith, wholePage } from '../support/secret-traces.ts';
@@ -165,3 +166,24 @@ it(
     expect(opened.complaints).toEqual([]);
   },
 );
+
+it('offers a value that was changed in an aborted run to the next attempt', { timeout: 200_000 }, async () => {
+  mkdirSync(pictures, { recursive: true });
+  const night = await prepareNight();
+  const opened = await launchConsole({ dataDir: night.cli.data });
+  onTestFinished(() => opened.close());
+  const { page } = opened;
+  await startFromProvenCopy(opened);
+  await mendPort(opened, night);
+
+  await more(page, 'Abort run…');
+  const abort = page.getByRole('alertdialog');
+  await write(page, abort.getByLabel(ABORT.confirm), 'abort');
+  await sendWords(page, abort, abort.getByLabel(ABORT.why), 'The cache takes too long');
+  await expect.poll(() => primaryLabel(page), { timeout: 30_000 }).toBe(NEXT_ACTION.startAgain);
+  await enterUntil(page, () => page.locator('.startpage').isVisible());
+
+  expect(await page.locator('.startpage').getByLabel(/port/iu).inputValue()).toBe(night.port);
+  await page.getByText('It answers and lets you in').waitFor();
+  await look(opened, 'again');
+});

@@ -8,6 +8,7 @@ import { Page, PageHead } from '../../app/Page.tsx';
 import { useWindowLayout } from '../../app/use-window-layout.ts';
 import { PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { lastingChanges } from '../../../../electron/contract/keep-offers.ts';
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { ActionBar } from './ActionBar.tsx';
 import { RunClocksPanel } from './RunClocksPanel.tsx';
@@ -107,9 +108,7 @@ function OpenRun({ run, view }: { run: RunSession; view: RunView }) {
     },
   ]);
   const startAgain = (): void => {
-    const isOwn = (name: string): boolean =>
-      view.values.some((one) => one.name === name && !one.is_copy && !name.includes('/'));
-    const changed = view.changed_values.filter(({ name }) => isOwn(name)).map(({ name, now }) => [name, now] as const);
+    const changed = lastingChanges(view).map(({ name, now }) => [name, now] as const);
     recallValues(view.runbook.id, view.mode, Object.fromEntries(changed));
     start({ runbook: view.runbook.id, mode: view.mode });
   };
