@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { ROOT } from './places.mjs';
 
 /** Suites with a folder of their own below `test/`; all other folders are the unit tests'. */
-const OWN_FOLDER = ['e2e', 'shipping'];
+const OWN_FOLDER = ['e2e', 'shipping', 'platforms'];
 /** Programs that tests run, and what only its own stage tests. */
 const LEFT_OUT = ['fixtures', 'install'];
 
@@ -26,9 +26,9 @@ export const PORTABLE = [
   ),
 ];
 
-/** Every test file, relative to the checkout, by suite. @returns {Record<'unit' | 'e2e' | 'shipping', string[]>} */
+/** Every test file, relative to the checkout, by suite. @returns {Record<'unit' | 'e2e' | 'shipping' | 'platforms', string[]>} */
 export function testFiles(root = ROOT) {
-  const suites = { unit: [], e2e: [], shipping: [] };
+  const suites = { unit: [], e2e: [], shipping: [], platforms: [] };
   for (const entry of readdirSync(join(root, 'test'), { recursive: true })) {
     const path = entry.replaceAll('\\', '/');
     const [folder] = path.split('/');

@@ -75,6 +75,7 @@ const SUITES = {
   e2e: { config: 'test/e2e/vitest.config.ts', built: ALL, hasWindows: true },
   shipping: { config: 'test/shipping/vitest.config.ts', built: ALL, hasWindows: true },
   install: { config: 'test/install/vitest.config.ts', built: ALL, hasWindows: true, takesLong: true },
+  platforms: { config: 'test/platforms/vitest.config.ts', built: ALL, takesLong: true },
 };
 
 /** A suite, or some of its files. */
