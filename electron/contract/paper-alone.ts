@@ -9,8 +9,11 @@ export const Keeper = z.object({
 export type Keeper = z.infer<typeof Keeper>;
 
 export const PaperWarning = z.object({
-  /** `circle`: what a recovery needs comes only out of that recovery. `out-of-reach`: or out of something that does not come back. */
-  kind: z.enum(['circle', 'out-of-reach', 'single-person', 'single-place']),
+  /**
+   * `circle`: what a recovery needs comes only out of that recovery. `out-of-reach`: or out of something that does not come back.
+   * `unproven`: or from paper that is not known to give the right key.
+   */
+  kind: z.enum(['circle', 'out-of-reach', 'unproven', 'single-person', 'single-place']),
   /** Those that it stops; none for a key that no system names. */
   systems: z.array(z.string()),
   keys: z.array(z.string()),

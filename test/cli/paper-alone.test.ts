@@ -1,11 +1,12 @@
 /** With this laptop and the paper alone, what comes back? */
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Encrypter } from 'age-encryption';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { z } from 'zod';
 import { PaperAlone } from '../../electron/contract/paper-alone.ts';
 import { type CommandFolder, commandFolder, errorOf, wikiRunbook, wikiStep } from '../support/command-folder.ts';
-import { vaultShares } from '../support/escrow-material.ts';
+import { flippedShare, vaultShares } from '../support/escrow-material.ts';
 
 let here: CommandFolder;
 beforeEach(() => {
@@ -45,6 +46,46 @@ async function status() {
   };
 }
 
+const PASSPHRASE = 'seven lamps stand in the old harbour';
+const VERIFY = 'escrow verify --key k --shares shares --backups'.split(' ');
+
+async function enrolShares() {
+  const files = await vaultShares(join(here.folder, 'shares'), Buffer.from(PASSPHRASE), { threshold: 2, total: 3 });
+  const enrolled = await good(
+    ...'escrow enroll --key k --scheme vault --threshold 2 --from-dir shares --generated --json'.split(' '),
+  );
+  return { files, enrolled };
+}
+
+async function sealBackup(passphrase: string): Promise<void> {
+  const encrypter = new Encrypter();
+  encrypter.setPassphrase(passphrase);
+  encrypter.setScryptWorkFactor(8);
+  writeFileSync(join(here.folder, 'shop.sql.age'), await encrypter.encrypt('CREATE TABLE lamps (id int);'));
+  await good('escrow', 'set', '--key', 'k', '--backups', 'shop.sql.age');
+}
+
+it('says yes only while enough shares are sound and their key opens the backup', async () => {
+  const { files } = await enrolShares();
+  await addSystem('shop', '[{ escrow: k }]');
+  const inDoubt = { answers: { shop: 'unknown' }, warnings: ['unproven shop'] };
+  expect(await status()).toMatchObject(inDoubt);
+  await good('escrow', 'verify', '--key', 'k', '--shares', 'shares');
+  expect(await status()).toMatchObject(inDoubt);
+
+  await sealBackup(PASSPHRASE);
+  await good(...VERIFY);
+  expect(await status()).toMatchObject({ answers: { shop: 'yes' }, warnings: [] });
+
+  await sealBackup('the job has another key now');
+  await here.run(...VERIFY);
+  expect(await status()).toMatchObject(inDoubt);
+
+  for (const file of files.slice(1))
+    await here.run('escrow', 'verify-share', '--key', 'k', '--share', flippedShare(file, file));
+  expect(await status()).toMatchObject({ answers: { shop: 'no' }, warnings: ['out-of-reach shop'] });
+});
+
 it('asks once where a secret is kept, names a circle and what waits for it, and sees the way out', async () => {
   await addSystem('vault', '[prompt]');
   await addSystem('shop', '[{ env: SHOP_PASSPHRASE }, prompt]');
@@ -77,10 +118,9 @@ it('asks once where a secret is kept, names a circle and what waits for it, and 
 });
 
 it('names the place of too many sheets, a secret that only this laptop has, and a backup on its own server', async () => {
-  await vaultShares(join(here.folder, 'shares'), Buffer.alloc(32, 7), { threshold: 2, total: 3 });
-  const enrolled = await good(
-    ...'escrow enroll --key k --scheme vault --threshold 2 --from-dir shares --generated --json'.split(' '),
-  );
+  const { enrolled } = await enrolShares();
+  await sealBackup(PASSPHRASE);
+  await good(...VERIFY);
   const { shares } = z.object({ shares: z.array(z.object({ x: z.int() })) }).parse(enrolled.json());
   const place = async (...places: string[]): Promise<void> => {
     for (const [index, { x }] of shares.entries())

@@ -8,6 +8,8 @@ export interface PaperKey {
   key: string;
   threshold: number;
   shares: { person: string | null; place: string | null }[];
+  /** Why nobody knows whether the paper gives the right key, as the end of a sentence. */
+  doubt: string | null;
 }
 
 interface World {
@@ -17,7 +19,7 @@ interface World {
 
 interface Assumed {
   lost?: Way;
-  /** A secret of which nobody has said where it is counts as missing. */
+  /** A secret of which nobody has said where it is counts as missing, and so does a key in doubt. */
   isStrict?: boolean;
 }
 
@@ -37,8 +39,11 @@ const sharesAt = ({ shares }: PaperKey, lost: Way | undefined): number =>
 
 const hasQuorum = (key: PaperKey, lost?: Way): boolean => key.shares.length - sharesAt(key, lost) >= key.threshold;
 
-function isOpen(world: World, way: Way, back: ReadonlySet<SystemNeeds>, { lost }: Assumed): boolean {
-  if (way.kind === 'paper') return world.keys.some((key) => key.key === way.name && hasQuorum(key, lost));
+function isOpen(world: World, way: Way, back: ReadonlySet<SystemNeeds>, { lost, isStrict }: Assumed): boolean {
+  if (way.kind === 'paper')
+    return world.keys.some(
+      (key) => key.key === way.name && hasQuorum(key, lost) && (isStrict !== true || key.doubt === null),
+    );
   if (way.kind !== 'system') return way.kind !== lost?.kind || !isSame(way.name, lost.name);
   const other = findSystem(world, way.name);
   return other !== undefined && back.has(other);
@@ -65,7 +70,7 @@ export function judgePaperAlone(world: World): PaperAlone {
       system: one.system,
       answer: surely.has(one) ? 'yes' : atBest.has(one) ? 'unknown' : 'no',
     })),
-    warnings: [...findBlocks(world, atBest), ...findSinglePoints(world, atBest)],
+    warnings: [...findBlocks(world, atBest), ...findDoubts(world, surely), ...findSinglePoints(world, atBest)],
     secrets: needy.flatMap(({ system, needs }) =>
       needs.flatMap(({ asked }) => (asked === undefined ? [] : [{ system, ...asked }])),
     ),
@@ -97,8 +102,22 @@ function findBlocks(world: World, back: ReadonlySet<SystemNeeds>): PaperWarning[
   );
 }
 
+function findDoubts(world: World, surely: ReadonlySet<SystemNeeds>): PaperWarning[] {
+  return world.keys
+    .filter((key) => hasQuorum(key))
+    .flatMap(({ key, doubt }): PaperWarning[] => {
+      const dependsOnIt = (need: Need): boolean =>
+        need.ways.some(({ kind, name }) => kind === 'paper' && name === key) &&
+        !isMet(world, need, surely, { isStrict: true });
+      const systems = world.systems.filter(({ needs }) => needs.some(dependsOnIt)).map(({ system }) => system);
+      if (doubt === null || systems.length === 0) return [];
+      const words = `The key ${key} is on paper, but ${doubt}. Verify it on the newest backup.`;
+      return [{ kind: 'unproven', systems, keys: [key], words }];
+    });
+}
+
 function describeClosedWay(world: World, { kind, name }: Way, of: SystemNeeds, isCircle: boolean): string {
-  if (kind === 'paper') return `in the escrow ${name}, which has too few shares left`;
+  if (kind === 'paper') return `in the escrow ${name}, which has too few sound shares left`;
   const other = findSystem(world, name);
   if (other === of) return `in ${of.title} itself`;
   if (other === undefined) return `in ${name}, which no runbook here brings back`;

@@ -1,6 +1,6 @@
 /** With this laptop and the paper alone, what comes back? People say where a secret is kept if Blackstart cannot know. */
 import { EngineError } from '../../../contract/errors.ts';
-import type { EscrowKeyView } from '../../../contract/escrow-register.ts';
+import type { EscrowAlarm, EscrowKeyView, KeyVersionView } from '../../../contract/escrow-register.ts';
 import type { PaperAlone } from '../../../contract/paper-alone.ts';
 import { readRegister } from '../../escrow/register/register.ts';
 import { keyView } from '../../escrow/register/view-register.ts';
@@ -28,7 +28,7 @@ export function viewPaperAlone({ dataDir, journal, library, credentials }: Folde
 }
 
 /** What a key service holds is on no paper. Somebody who is away comes back; somebody who has left does not. */
-function toPaperKey({ key, versions }: EscrowKeyView): PaperKey[] {
+function toPaperKey({ key, versions, alarms }: EscrowKeyView): PaperKey[] {
   const version = versions.find(({ state }) => state === 'current');
   if (version === undefined || version.kms !== null) return [];
   const unseen = Array.from({ length: Math.max(0, version.total - version.shares.length) }, () => ({
@@ -36,9 +36,19 @@ function toPaperKey({ key, versions }: EscrowKeyView): PaperKey[] {
     place: null,
   }));
   const shares = version.shares
-    .filter(({ revoked }) => !revoked)
+    .filter(({ state }) => state !== 'revoked' && state !== 'failed')
     .map(({ custody }) => ({ person: custody?.custodian ?? null, place: custody?.place ?? null }));
-  return [{ key, threshold: version.threshold, shares: [...shares, ...unseen] }];
+  return [{ key, threshold: version.threshold, shares: [...shares, ...unseen], doubt: doubtOf(version, alarms) }];
+}
+
+function doubtOf({ version, quorum, sheets }: KeyVersionView, alarms: readonly EscrowAlarm[]): string | null {
+  const has = (kind: EscrowAlarm['kind'], severity: EscrowAlarm['severity']): boolean =>
+    alarms.some((one) => one.kind === kind && one.severity === severity && (one.version ?? version) === version);
+  if (has('key-wrong', 'bad')) return 'its shares did not rebuild the enrolled key';
+  if (has('silent-rotation', 'bad')) return 'it does not open one of the newest backups';
+  if (quorum.verified.length < quorum.threshold)
+    return quorum.total === 1 ? 'that copy is not verified' : 'too few of its shares are verified';
+  return has('never-proven', 'warning') || sheets?.is_proven === false ? 'it has not opened a backup yet' : null;
 }
 
 /** Without any keeper, the question is open again. @throws EngineError `not-found` */
