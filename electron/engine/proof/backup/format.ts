@@ -111,8 +111,12 @@ export interface Marks {
   within?: string;
   /** Of such a folder, only these files belong to the backup. */
   members?: RegExp;
-  /** Among the files of another backup, the folder counts only if it has such a file. */
-  sureMember?: RegExp;
+  /**
+   * Among the files of another backup, a telling name may be chance. A `sure` folder is opened. A `doubtful` one may be what is left of
+   * such a backup, and brings a warning.
+   * @param names of its files, from the folder @param path of the folder inside the backup, between slashes
+   */
+  likeness?(names: readonly string[], path: string): 'sure' | 'doubtful' | 'chance';
   /** What looks like another backup inside such a folder is only a piece of it. */
   ownsInnerFolders?: boolean;
 }

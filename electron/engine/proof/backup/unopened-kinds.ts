@@ -10,6 +10,8 @@ export interface UnopenedKind {
   marks: Pick<Marks, 'bytes' | 'folder' | 'members'>;
   isDatabase: boolean;
   advice: string;
+  /** It may be no backup at all, so it brings no more than a warning. */
+  isDoubtful?: boolean;
   /** Of a folder that is usually a piece of another kind. It counts only outside of any other, and if its marks fit this. */
   isLoosePiece?(marks: readonly string[]): boolean;
   /** Of a folder: what the names of its files alone show to be wrong. @param marks those that fit `marks.folder` */
@@ -32,6 +34,15 @@ const dataFolder = (server: string, folder: RegExp, dump: string): UnopenedKind 
   marks: { folder },
   isDatabase: true,
   advice: `Blackstart cannot start a copied data folder of ${server}. Back the database up with ${dump} too, and prove that.`,
+});
+
+/** @param title of the format that a folder looks like, although its main files are missing */
+export const remainsOf = (title: string, members: RegExp): UnopenedKind => ({
+  title: `${title}, incomplete`,
+  marks: { members },
+  isDatabase: false,
+  isDoubtful: true,
+  advice: `It looks like a ${title} whose main files are missing, so nothing can be restored from it. If it is a backup, check the job that copies it.`,
 });
 
 /** Known by the names of its volumes. */

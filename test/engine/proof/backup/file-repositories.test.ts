@@ -1,6 +1,15 @@
 /** What the conformance suite does not ask of Borg, Duplicity, git and plain folders. */
-import { appendFileSync, cpSync, mkdirSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import {
+  appendFileSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { commandFolder, type CommandFolder, errorOf } from '../../../support/command-folder.ts';
 import { proveIn, rowsOf } from '../../../support/prove.ts';
@@ -83,16 +92,54 @@ describe('a Borg repository without a key, inside an archive', () => {
     const borg = (...words: string[]): string =>
       runIn(at('app'), ['borg', ...words], { BORG_UNKNOWN_UNENCRYPTED_REPO_ACCESS_IS_OK: 'yes' });
     borg('init', '-e', 'none', at('open'));
-    borg('create', `${at('open')}::mail-1`, made('nothing'));
-    borg('create', `${at('open')}::web-1`, 'srv');
+    // Borg lists whole seconds. The later archive of the same second is the newer one.
+    const second = Math.floor(Date.now() / 1000) - 60;
+    const madeAt = (time: number): string => {
+      utimesSync(made('clock'), time, time);
+      return `--timestamp=${at('clock')}`;
+    };
+    borg('create', madeAt(second + 0.1), `${at('open')}::mail-1`, made('nothing'));
+    borg('create', madeAt(second + 0.2), `${at('open')}::web-1`, 'srv');
     runIn(here.folder, ['tar', '-cf', 'open.tar', 'open']);
     const { proof } = await proveIn(here, 'open.tar');
-    // Two archives of the same second may be listed in either order.
-    expect(proof.tree?.parts.toSorted((a, b) => a.name.localeCompare(b.name))).toMatchObject([
-      { name: 'open (mail-*)', outcome: 'fail' },
+    expect(proof.tree?.parts).toMatchObject([
       { name: 'open (web-*)', outcome: 'pass' },
+      { name: 'open (mail-*)', outcome: 'fail' },
     ]);
     expect([proof.outcome, rowsOf(proof)['srv']]).toEqual(['fail', ITEMS]);
+  });
+});
+
+describe('a backup that has lost its main files, among the sound files of an archive', () => {
+  const MANIFEST = 'duplicity-full.20260101T020000Z.manifest';
+  const ID = 'ab'.repeat(32);
+
+  // Only the names of the files can tell what is missing.
+  it.each([
+    ['srv/chain', [MANIFEST], 'fail'],
+    ['srv/duply_shop', [`${MANIFEST}.gpg`], 'fail'],
+    ['srv/duply_shop', [MANIFEST], 'warn'],
+    ['srv/memcached', [MANIFEST], 'warn'],
+    ['root/.cache/duplicity/duply_shop', [MANIFEST], 'pass'],
+    ['srv/borg', ['config', 'hints.5', 'index.5'], 'fail'],
+    ['srv/man1', ['hints.1', 'ls.1'], 'pass'],
+    ['srv/restic', ['config', `keys/${ID}`], 'warn'],
+    ['srv/wallet', [`keys/${ID}`], 'pass'],
+    ['srv/shop', ['3301.dat.gz', '3302.dat.gz'], 'warn'],
+    ['srv/weather', ['2025.dat', 'stations.csv'], 'pass'],
+    ['srv/mongo', ['shop/lamps.metadata.json'], 'warn'],
+    ['srv/library', ['src/index.metadata.json', 'src/index.js'], 'pass'],
+  ])('%s with %j ends as %s', async (folder, names, outcome) => {
+    const top = mkdtempSync(at('remains'));
+    writeDocuments(join(top, 'documents'));
+    for (const name of names) {
+      mkdirSync(dirname(join(top, folder, name)), { recursive: true });
+      writeFileSync(join(top, folder, name), 'Some text.\n');
+    }
+    runIn(top, ['tar', '-cf', `${top}.tar`, '.']);
+    const { proof } = await proveIn(here, `${top}.tar`, ...RIGHT);
+    expect(proof.outcome, proof.summary).toBe(outcome);
+    expect(proof.tree?.parts.map(({ name }) => name)).toEqual(outcome === 'pass' ? [] : [folder]);
   });
 });
 

@@ -4,7 +4,8 @@ import type { BackupEngine } from '../../../../contract/check.ts';
 import type { Marks } from '../format.ts';
 import { ENGINES, FORMATS, repositoryOf } from '../formats.ts';
 import type { PlacedFile } from '../sources/place.ts';
-import { UNOPENED_KINDS, type UnopenedKind } from '../unopened-kinds.ts';
+import { remainsOf, UNOPENED_KINDS, type UnopenedKind } from '../unopened-kinds.ts';
+import { backupTitle } from './detect-content.ts';
 import { hasBackupName } from './series.ts';
 import { type JoinedFile, joinSplitFiles } from './split-file.ts';
 
@@ -46,11 +47,7 @@ const marksOf = ({ engine, unopened }: FolderKind): Marks =>
 export function joinFolders(all: readonly PlacedFile[], at: string, options: JoinOptions = {}): JoinedItem[] {
   const files = joinSplitFiles(all, options.beside);
   const folders = findMarkedFolders(files, at, options);
-  for (const [root, { folder }] of options.isInsideBackup === true ? folders : []) {
-    const { sureMember } = marksOf(folder);
-    const isSure = (file: PlacedFile): boolean => file.at.startsWith(`${root}/`) && sureMember?.test(file.at) !== false;
-    if (!`${root}/`.startsWith(`${at}/`) || !files.some(isSure)) folders.delete(root);
-  }
+  if (options.isInsideBackup === true) weighLikeness(folders, files, at);
   const owners = [...folders.values()].filter(({ folder }) => marksOf(folder).ownsInnerFolders === true);
   for (const root of folders.keys()) if (owners.some((owner) => root.startsWith(`${owner.at}/`))) folders.delete(root);
   for (const [root, { folder }] of folders) {
@@ -69,6 +66,22 @@ export function joinFolders(all: readonly PlacedFile[], at: string, options: Joi
     return false;
   });
   return [...loose, ...folders.values()];
+}
+
+/** Takes out the folders whose marks are chance, and leaves the doubtful ones unopened. */
+function weighLikeness(folders: Map<string, JoinedFolder>, files: readonly PlacedFile[], at: string): void {
+  for (const [root, item] of folders) {
+    const { engine } = item.folder;
+    const marks = marksOf(item.folder);
+    const prefix = `${root}/`;
+    const likeness = marks.likeness?.(
+      files.filter((file) => file.at.startsWith(prefix)).map((file) => file.at.slice(prefix.length)),
+      prefix.slice(at.length),
+    );
+    if (likeness === 'chance' || !prefix.startsWith(`${at}/`)) folders.delete(root);
+    else if (likeness === 'doubtful' && engine !== null && marks.folder !== undefined)
+      item.folder = { ...item.folder, engine: null, unopened: remainsOf(backupTitle(engine), marks.folder) };
+  }
 }
 
 function findMarkedFolders(

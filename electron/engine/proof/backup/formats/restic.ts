@@ -72,7 +72,13 @@ type Work<T> = (repository: Repository) => Promise<T>;
 
 export const restic: RepositoryFormat = {
   title: () => 'restic snapshot of files',
-  marks: { folder: /\/keys\/[0-9a-f]{64}$/u, sureMember: /\/(?:snapshots|index|data\/\w\w)\/[0-9a-f]{64}$/u },
+  marks: {
+    folder: /\/keys\/[0-9a-f]{64}$/u,
+    likeness(names) {
+      if (names.some((name) => /^(?:snapshots|index|data\/\w\w)\/[0-9a-f]{64}$/u.test(name))) return 'sure';
+      return names.includes('config') ? 'doubtful' : 'chance';
+    },
+  },
   content: FILES,
   stockCommands: ({ input, keyFile, ...places }) => [
     { run: resticRestore({ ...places, at: input.file, keyFile: keyFile ?? 'PASSPHRASE_FILE' }) },

@@ -22,6 +22,7 @@ export interface SnapshotReader {
   noun: string;
   /** What `check` or, without it, the restore proves of the bytes. */
   intact: string;
+  /** Of two with the same time, the later one in the list is the newer. */
   list(): Promise<RepositoryCopy[]>;
   open(snapshot: RepositoryCopy): Promise<OpenedSnapshot>;
   check?(): Promise<void>;
@@ -57,7 +58,8 @@ async function chooseSnapshots(probe: BackupProbe, reader: SnapshotReader): Prom
   return (await reader.list())
     .filter(({ series }) => probe.stanza === undefined || series.includes(probe.stanza))
     .filter(({ name }) => probe.restore?.set === undefined || name === probe.restore.set)
-    .toSorted((a, b) => b.madeMs - a.madeMs);
+    .toSorted((a, b) => a.madeMs - b.madeMs)
+    .reverse();
 }
 
 export async function listSnapshots(

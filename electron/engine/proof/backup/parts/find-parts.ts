@@ -131,6 +131,7 @@ function chooseParts(restored: RestoredFiles, root: string, layouts: readonly Fo
     const path = item.name.slice(common.length);
     if (USERS_FOLDERS.test(path)) return [];
     const named = nameSays(item, restored);
+    if (item.folder?.unopened?.isDoubtful === true) return [{ ...found, isOwn: false, named }];
     const hasWord = BACKUP_WORD.test(path);
     const depth = path.split('/').length;
     const isNear = depth <= NEAR_TOP || hasWord;

@@ -32,7 +32,10 @@ const Archives = z.object({ archives: z.array(z.object({ name: z.string(), start
 
 export const borg: RepositoryFormat = {
   title: () => 'Borg archive of files',
-  marks: { folder: MARK, sureMember: /\/data\/\d+\/\d+$/u },
+  marks: {
+    folder: MARK,
+    likeness: (names) => (names.some((name) => /^(?:config|data\/\d+\/\d+)$/u.test(name)) ? 'sure' : 'chance'),
+  },
   content: FILES,
   stockCommands: ({ input, copy, folder }) => [
     { cwd: folder, run: ['borg', 'extract', `${isAbsolute(input.file) ? '' : '../'}${input.file}::${copy}`] },

@@ -30,8 +30,16 @@ export const duplicity: RepositoryFormat = {
   marks: {
     folder: /\/duplicity-(?:full|inc|new)[.-][^/]+$/u,
     members: /\/duplicity-[^/]+$/u,
-    // Its cache on a server has manifests and no volumes. Anywhere else, that is a chain which has lost them.
-    sureMember: /\.difftar|^(?!.*(?:cache|\/[0-9a-f]{32}\/|\/duply_)).*\.manifest/u,
+    likeness(names, path) {
+      if (names.some((name) => /\.difftar|\.(?:manifest|sigtar)\.gpg$/u.test(name))) return 'sure';
+      // Its cache has decrypted manifests and no volumes. Only the path tells it from a plain chain that has lost its volumes.
+      if (
+        /\/\.?cache\/(?:duplicity|deja-dup)\/[^/]+\/$/u.test(path) ||
+        !names.some((name) => /\.(?:manifest|sigtar)/u.test(name))
+      )
+        return 'chance';
+      return /cache|\/[0-9a-f]{32}\/|\/duply_/u.test(path) ? 'doubtful' : 'sure';
+    },
   },
   content: FILES,
   stockCommands: ({ input, copy, folder, keyFile }) => [

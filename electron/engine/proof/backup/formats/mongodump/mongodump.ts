@@ -41,7 +41,10 @@ export const mongodump: FileFormat = {
     folder: /\/[^/]+\/[^/]+\.metadata\.json(?:\.gz)?$/u,
     folderOfCheck: /\/(?:oplog\.bson|[^/]+\/(?!oplog\.bson)[^/]+\.(?:bson|metadata\.json))(?:\.gz)?$/u,
     members: /\.[bj]son(?:\.gz)?$/u,
-    sureMember: /\.bson(?:\.gz)?$/u,
+    likeness(names) {
+      if (names.some((name) => /\.bson(?:\.gz)?$/u.test(name))) return 'sure';
+      return names.every((name) => /(?:\.metadata|prelude)\.json(?:\.gz)?$/u.test(name)) ? 'doubtful' : 'chance';
+    },
   },
   mayHoldDatabases: true,
   origin: originBy(/server_version\0.{4}([\w.-]+)/su),

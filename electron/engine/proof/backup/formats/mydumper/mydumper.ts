@@ -19,7 +19,11 @@ const QUOTED_NAME = "concat('`', table_schema, '`.`', table_name, '`')";
 
 export const mydumper: FileFormat = {
   title: () => 'mydumper folder of MySQL or MariaDB',
-  marks: { folder: CREATES_DATABASE, sureMember: /\/metadata(?:\.partial)?$/u },
+  marks: {
+    folder: CREATES_DATABASE,
+    likeness: (names) =>
+      names.some((name) => /^(?:metadata(?:\.partial)?$|[^/.]+\.[^/]+-schema\.sql)/u.test(name)) ? 'sure' : 'chance',
+  },
   mayHoldDatabases: true,
   content: MYSQL_TABLES,
   stockCommands: ({ input, connection }) => [{ run: ['myloader', ...connection, `--directory=${input.file}`] }],

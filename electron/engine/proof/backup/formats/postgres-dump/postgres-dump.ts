@@ -102,7 +102,10 @@ export const postgresCustom: FileFormat = {
     folder: /\/(?:toc\.dat|\d+\.dat(?:\.(?:gz|lz4|zst))?)$/u,
     folderOfCheck: /\/toc\.dat$/u,
     depth: 1,
-    sureMember: /\/toc\.dat$/u,
+    likeness(names) {
+      if (names.includes('toc.dat')) return 'sure';
+      return names.every((name) => /^(?:\d{4,}\.dat|blob)/u.test(name)) ? 'doubtful' : 'chance';
+    },
   },
   async origin(head) {
     const start = head.toString('latin1', 0, 5) === 'PGDMP' ? 0 : TAR_HEADER_BYTES;
