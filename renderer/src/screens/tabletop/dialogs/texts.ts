@@ -139,7 +139,7 @@ export const APPROVE = {
 export const END = {
   dialog: { title: 'End the exercise', escape: 'continue the exercise', label: 'End the exercise' },
   unscored: (count: number, injects: readonly string[]) =>
-    `${pluralize(count, 'expected action is not scored and counts', 'expected actions are not scored and count')} as missed: see ${quoteAll(injects)}.`,
+    `${pluralize(count, 'expected action is', 'expected actions are')} not scored: see ${quoteAll(injects)}.`,
   unrated: (objectives: readonly string[]) =>
     `${pluralize(objectives.length, 'objective is', 'objectives are')} not rated: ${quoteAll(objectives)}.`,
   stepsLeft: (count: number) => pluralize(count, 'step was not reached.', 'steps were not reached.'),
