@@ -189,6 +189,18 @@ describe('git', () => {
     expect((await proveIn(here, 'forge/repos/kim/new.git')).proof.evidence['fault']).toBe('empty');
   });
 
+  it('warns of a lost default branch, and not of one that was never pushed', async () => {
+    runIn(here.folder, ['git', 'clone', '--bare', at('work'), 'mirror.git']);
+    const git = (...words: string[]): string => runIn(at('mirror.git'), ['git', ...words]);
+    git('branch', 'old', 'main~3');
+    git('symbolic-ref', 'HEAD', 'refs/heads/never');
+    expect((await proveIn(here, 'mirror.git')).outcome).toBe('pass');
+    git('symbolic-ref', 'HEAD', 'refs/heads/main');
+    cpSync(at('mirror.git'), at('lost.git'), { recursive: true, filter: (path) => !path.endsWith('packed-refs') });
+    const { proof } = await proveIn(here, 'lost.git');
+    expect([proof.outcome, proof.summary]).toEqual(['warn', expect.stringContaining('default branch is missing')]);
+  });
+
   it('does not blame a bundle that needs an earlier one', async () => {
     runIn(at('work'), ['git', 'bundle', 'create', at('later.bundle'), 'main~3..main']);
     expect((await proveIn(here, 'later.bundle')).outcome).toBe('unknown');
@@ -196,6 +208,20 @@ describe('git', () => {
 });
 
 describe('folders of plain files', () => {
+  it.each([
+    [2, 'pass'],
+    [5, 'warn'],
+  ])('with %d of 6 pictures that hold only zeros end as %s, also in an archive', async (blank, outcome) => {
+    const top = `blank-${blank}`;
+    for (let index = 0; index < 6; index += 1)
+      writeFileSync(
+        join(made(`${top}/daily.0/photos`), `${index}.gif`),
+        Buffer.alloc(2000, index < blank ? 0 : 'GIF89a'),
+      );
+    runIn(here.folder, ['tar', '-cf', `${top}.tar`, top]);
+    for (const backup of [top, `${top}.tar`]) expect((await proveIn(here, backup)).outcome).toBe(outcome);
+  });
+
   it('takes daily.0 whatever the times say, however deep its files lie, and fails when it is empty', async () => {
     writeDocuments(at('snapshots/daily.0/web/var/www/site/files/2020'), 3);
     writeDocuments(at('snapshots/daily.1/web/var/www/site/files/2020'), 2);

@@ -5,6 +5,8 @@ const PACKED =
 /** Programs that encrypt write a head of their own. */
 const HEAD_SHARE = 0.25;
 
+export const isBlank = (head: Buffer): boolean => head.every((byte) => byte === 0);
+
 export function looksLikeNoise(head: Buffer): boolean {
   if (PACKED.test(head.toString('latin1', 0, 8))) return false;
   const bytes = head.subarray(Math.floor(head.length * HEAD_SHARE));

@@ -8,7 +8,7 @@ import { findSettingsFiles } from '../contents/settings-files.ts';
 import { seriesPattern } from '../copies/series.ts';
 import { isInPassingFolder, isPassingFile } from './comes-and-goes.ts';
 import type { FileCounts, FolderCount } from './counts.ts';
-import { looksLikeNoise } from './looks-like-noise.ts';
+import { isBlank, looksLikeNoise } from './looks-like-noise.ts';
 
 const MOST_FOLDERS = 1000;
 const MOST_LEVELS = 4;
@@ -33,7 +33,7 @@ export async function measureFiles(files: RestoredFiles, parts: readonly string[
     })),
     sampled: sample.length,
     noise: sample.filter(looksLikeNoise).length,
-    blank: sample.filter((head) => head.every((byte) => byte === 0)).length,
+    blank: sample.filter(isBlank).length,
   };
 }
 

@@ -3,8 +3,9 @@ import { join, posix } from 'node:path';
 import { countOf } from '../../../../contract/wording.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import type { ProbeContext } from '../../examine/probe.ts';
-import type { RestoredFile, RestoredFiles } from '../../examine/restored-files.ts';
+import { MOST_SAMPLED, type RestoredFile, type RestoredFiles } from '../../examine/restored-files.ts';
 import { matchesChecksum, readChecksumFile } from '../../examine/sums.ts';
+import { isBlank } from '../comparison/looks-like-noise.ts';
 import { isChecksumList } from '../levels/sums-beside.ts';
 import { commonFolder } from './count-files.ts';
 import { forPeople } from './count-tables.ts';
@@ -22,20 +23,35 @@ const MOST_CHECKED_BYTES = 256 * 1024 * 1024;
 /** @returns warnings, each without its last full stop */
 export async function findGapsInFiles(files: RestoredFiles, context: ProbeContext): Promise<string[]> {
   const common = commonFolder(files.list);
+  const documents = files.list.filter(({ name }) => DOCUMENT.test(name));
   return [
-    ...findEmptyDocuments(files.list),
+    ...findEmptyDocuments(documents),
+    ...findBlankDocuments(documents, files),
     ...findLinksOut(files, common),
     ...(await holdAgainstLists(files, common, context)),
   ];
 }
 
-function findEmptyDocuments(list: readonly RestoredFile[]): string[] {
-  const documents = list.filter(({ name }) => DOCUMENT.test(name));
+const isMost = (count: number, all: number): boolean => count >= FEWEST_EMPTY && count * 2 > all;
+
+function findEmptyDocuments(documents: readonly RestoredFile[]): string[] {
   const empty = documents.filter(({ size }) => size === 0).length;
-  if (empty < FEWEST_EMPTY || empty * 2 <= documents.length) return [];
+  if (!isMost(empty, documents.length)) return [];
   return [
     `Of its ${countOf(documents.length, 'document or picture', 'documents and pictures')}, ${empty.toLocaleString('en-US')} are empty`,
   ];
+}
+
+/** A broken disk or mount gives files of their full size that hold only zeros. A stream keeps the beginnings of the largest. */
+function findBlankDocuments(documents: readonly RestoredFile[], files: RestoredFiles): string[] {
+  const heads = documents
+    .filter(({ size }) => size > 0)
+    .sort((a, b) => b.size - a.size)
+    .slice(0, MOST_SAMPLED)
+    .flatMap(({ name }) => files.head(name) ?? []);
+  const blank = heads.filter(isBlank).length;
+  if (!isMost(blank, heads.length)) return [];
+  return [`Of its ${heads.length} largest documents and pictures, ${blank} begin with nothing but zeros`];
 }
 
 /** Most programs pack a link, and not what it leads to. */

@@ -38,6 +38,7 @@ export const gitBundle: FileFormat = {
     await create(git, head.includes('\n@object-format=sha256'));
     const hasHead = /^[0-9a-f]+ HEAD$/mu.test(await git('bundle', 'list-heads', path));
     await git('fetch', '--quiet', path, '+refs/*:refs/*', ...(hasHead ? ['+HEAD:refs/bundle-head'] : []));
+    return null;
   }),
 };
 
@@ -63,7 +64,8 @@ export const gitBare: FileFormat = {
         'unsupported',
         'Blackstart cannot open a partial clone, or a repository with a reftable. Test it with: git fsck',
       );
-    if (!/^(?:ref: refs\/|[0-9a-f]{40})/u.test(tryReadText(join(path, 'HEAD')) ?? ''))
+    const head = tryReadText(join(path, 'HEAD')) ?? '';
+    if (!/^(?:ref: refs\/|[0-9a-f]{40})/u.test(head))
       throw new RestoreFailed('it is damaged: its file HEAD is missing or names no branch');
     await create(git, /^\s*objectformat\s*=\s*sha256/imu.test(config));
     await copyFiles(path, folder, signal, DATA);
@@ -71,11 +73,13 @@ export const gitBare: FileFormat = {
     const needsReference = !isOfWorkingCopy(path) && listFiles(join(folder, 'objects')).length > 0;
     if (needsReference && (await git('for-each-ref', '--count=1')) === '')
       throw new RestoreFailed('it is damaged: it has objects, but no branch or tag that leads to them');
-    await git(
+    const branch = /^ref: (refs\/\S+)/u.exec(head)?.[1];
+    const lacksBranch = branch !== undefined && (await git('for-each-ref', '--count=1', branch)) === '';
+    const checked = await git(
       ...OLD_MISTAKES.flatMap((name) => ['-c', `fsck.${name}=ignore`]),
       'fsck',
       '--full',
-      '--no-dangling',
+      lacksBranch ? '--dangling' : '--no-dangling',
     ).catch((thrown: unknown) => {
       if (!(thrown instanceof RestoreFailed) || !existsSync(join(path, 'objects/info/alternates'))) throw thrown;
       throw new InconclusiveError(
@@ -83,5 +87,13 @@ export const gitBare: FileFormat = {
         'The repository borrows objects from another one, and is not whole by itself. Back it up as a bundle, or after `git repack -a`.',
       );
     });
+    // A sound repository may have either of the two: a default branch that nobody pushed, or commits that were given up.
+    if (lacksBranch && /^dangling commit /mu.test(checked))
+      return 'Its default branch is missing, and it has commits that no branch leads to. Check that the backup takes packed-refs and all of refs';
+    // Programs are often deployed as shallow clones.
+    const isShallow = !isOfWorkingCopy(path) && (await git('rev-parse', '--is-shallow-repository')) === 'true';
+    return isShallow
+      ? 'It is a shallow clone, so it lacks the older history. Clone with --mirror, and without --depth'
+      : null;
   }),
 };

@@ -19,7 +19,8 @@ import { levelProven } from '../../levels/ladder.ts';
 
 /** @returns what git prints @throws RestoreFailed, in words that name no file and no branch */
 export type GitRunner = (...words: string[]) => Promise<string>;
-type Fill = (path: string, git: GitRunner, folder: string, context: ProbeContext) => Promise<void>;
+/** @returns a warning, without its last full stop */
+type Fill = (path: string, git: GitRunner, folder: string, context: ProbeContext) => Promise<string | null>;
 
 export const COMMITS: Content = {
   isLoose: true,
@@ -83,13 +84,10 @@ async function restoreBy(fill: Fill, path: string, context: ProbeContext): Promi
     throw errorOfGit(`${stderr.text}\n${stdout.text}`, how === 'exited');
   };
   try {
-    await fill(path, git, folder, context);
-    // Programs are often deployed as shallow clones.
-    const isShallow = !isOfWorkingCopy(path) && (await git('rev-parse', '--is-shallow-repository')) === 'true';
-    const warning = 'It is a shallow clone, so it lacks the older history. Clone with --mirror, and without --depth';
+    const warning = await fill(path, git, folder, context);
     return {
       stop,
-      ...(isShallow ? { warning } : {}),
+      ...(warning === null ? {} : { warning }),
       detail: 'into a new repository',
       query: (question) => ask(git, question),
     };
