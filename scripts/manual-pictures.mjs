@@ -1,0 +1,15 @@
+/**
+ * The pictures of the manual, by the test in test/e2e that takes them. `shots` maps a name in docs/pictures to a name in that test's
+ * folder below screenshots/. `isLong` says that the test takes them only in the long run.
+ * @type {Record<string, { isLong?: boolean, shots: Record<string, string> }>}
+ */
+export const PICTURES = {
+  prove: { shots: { proof: 'came-back-dark', 'make-system': 'keep-dark', 'signed-page': 'page-dark' } },
+  system: { isLong: true, shots: { home: 'systems-dark' } },
+  night: {
+    shots: { 'start-recovery': 'start-dark', 'failed-step': 'failed-dark', 'outage-report': 'report-dark' },
+  },
+  'escrow-make': { isLong: true, shots: { 'read-back': '5-typo-dark', ceremony: '12-ceremony-dark' } },
+  'plan-tabletop': { isLong: true, shots: { scenarios: 'exercises-dark' } },
+  'tabletop-hold': { isLong: true, shots: { inject: 'inject' } },
+};
