@@ -1,4 +1,4 @@
-// Refuses the words that the glossary retired (docs/glossary.md): in names that the code declares, and in texts for people.
+// Refuses the words that were retired (docs/dev/words.md): in names that the code declares, and in texts for people.
 // Names of fields stay free: programs, files and stored data rely on them.
 
 /** Parts of a name, in lower case, and what to say instead. */

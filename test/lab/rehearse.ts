@@ -1,6 +1,6 @@
 /**
  * `npm run rehearse [runbook…]`: runs the rehearsals of the shipped runbooks against the lab, unattended and through the real command
- * line, prints a table, and writes it into docs/rehearsals.md. Ends what it started. Exit status 1 when one fails; one that this machine
+ * line, prints a table, and writes it into docs/dev/rehearsals.md. Ends what it started. Exit status 1 when one fails; one that this machine
  * cannot run is left out and named.
  */
 import { randomBytes } from 'node:crypto';

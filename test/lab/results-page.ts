@@ -1,11 +1,11 @@
-/** The table on docs/rehearsals.md. `npm run rehearse` writes it, so that the page never says what nobody measured. */
+/** The table on docs/dev/rehearsals.md. `npm run rehearse` writes it, so that the page never says what nobody measured. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { ROOT } from '../integration/command-line.ts';
 import { cellsOf, HEADINGS, type Row } from './table.ts';
 
-const PAGE = join(ROOT, 'docs', 'rehearsals.md');
+const PAGE = join(ROOT, 'docs', 'dev', 'rehearsals.md');
 const BEGIN = '<!-- results: npm run rehearse writes what stands between these two lines -->\n';
 const END = '<!-- end of results -->';
 
@@ -26,7 +26,7 @@ export function withResults(
 ): string {
   const [begin, end] = [page.indexOf(BEGIN), page.indexOf(END)];
   if (begin < 0 || end < begin)
-    throw new Error(`docs/rehearsals.md has no place for the results. Put back these two lines:\n${BEGIN}${END}`);
+    throw new Error(`docs/dev/rehearsals.md has no place for the results. Put back these two lines:\n${BEGIN}${END}`);
   const headings = [...HEADINGS, 'measured'];
   const lines = linesByName(page.slice(begin + BEGIN.length, end), headings);
   for (const row of rows)

@@ -1,4 +1,4 @@
-/** The results of rehearsals as a table: in the terminal, and on the page docs/rehearsals.md. */
+/** The results of rehearsals as a table: in the terminal, and on the page docs/dev/rehearsals.md. */
 import type { RunAnswer } from '../integration/command-line.ts';
 import type { Count } from './step-fidelity.ts';
 

@@ -5,15 +5,16 @@ import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { buildProgram } from '../../electron/cli/program.ts';
-import { CheckBlock } from '../../electron/contract/check.ts';
+import { BackupEngine, CheckBlock } from '../../electron/contract/check.ts';
 import { StepBlock } from '../../electron/contract/step.ts';
 import { ESCROW_EVENTS } from '../../electron/engine/escrow/register/events.ts';
 import { parseAnswers } from '../../electron/engine/recovery/run/manager/answers.ts';
 import { FLOORS } from '../../scripts/dependency-rule.config.mjs';
+import { PICTURES } from '../../scripts/manual-pictures.mjs';
 
 const ROOT = resolve(import.meta.dirname, '..', '..');
 const PAGES = [
-  ...['README.md', 'ARCHITECTURE.md', 'SECURITY.md'].map((name) => join(ROOT, name)),
+  ...['README.md', 'ARCHITECTURE.md', 'CHANGELOG.md', 'SECURITY.md'].map((name) => join(ROOT, name)),
   ...globSync(join(ROOT, 'docs', '**', '*.md')).filter((path) => !path.endsWith('.runbook.md')),
 ];
 const Package = z.object({ scripts: z.record(z.string(), z.string()) });
@@ -91,6 +92,26 @@ describe.each(PAGES.map((path) => [relative(ROOT, path), path]))('%s', (_name, p
   });
 });
 
+const FOR_USERS = globSync(['README.md', 'CHANGELOG.md', 'SECURITY.md', 'docs/*.md'], { cwd: ROOT })
+  .map((name) => read(join(ROOT, name)))
+  .join('\n');
+
+it('the pages for users have at most 25,000 words, as wc -w counts them', () => {
+  expect(FOR_USERS.match(/\S+/gu)?.length).toBeLessThanOrEqual(25_000);
+});
+
+it('the manual shows the pictures that "npm run pictures" takes, and keeps no others', () => {
+  const taken = new Set(
+    Object.values(PICTURES).flatMap(({ shots }) => Object.keys(shots).map((name) => `${name}.png`)),
+  );
+  expect(new Set(FOR_USERS.match(/(?<=pictures\/)[\w-]+\.png/gu))).toEqual(taken);
+  expect(new Set(globSync('*.png', { cwd: join(ROOT, 'docs', 'pictures') }))).toEqual(taken);
+});
+
+it.each(['backup-kinds.md', 'spec/verdicts.md'])('%s names every kind of backup', (name) => {
+  expect(BackupEngine.options.filter((engine) => !page(name).includes(`\`${engine}\``))).toEqual([]);
+});
+
 it('the example on the page about writing runbooks is the file that runs', () => {
   expect(page('writing-runbooks.md')).toContain(`\n${page('examples/wiki/wiki.runbook.md')}\`\`\`\`\n`);
 });
@@ -102,7 +123,7 @@ it('the page about writing runbooks names every kind of step and of check', () =
 });
 
 it('the answers that the manual shows can be given', () => {
-  const shown = [...blocks(page('command-line.md'), 'yaml'), ...blocks(page('tabletop.md'), 'yaml')];
+  const shown = ['command-line.md', 'tabletop.md', 'exercises.md'].flatMap((name) => blocks(page(name), 'yaml'));
   expect(shown.length).toBeGreaterThan(1);
   for (const text of shown) expect(() => parseAnswers(text, 'answers.yaml')).not.toThrow();
 });

@@ -1,4 +1,4 @@
-/** The clauses that ask for recovery tests, in our own words. docs/year.md names the texts. */
+/** The clauses that ask for recovery tests, in our own words. docs/records.md names the texts. */
 import type { Requirement, TestKind } from '../../../contract/year.ts';
 
 const CLAUSES: readonly (readonly [TestKind, string, string, string])[] = [

@@ -1,4 +1,4 @@
-/** The applications whose backups Blackstart knows. A new one is one entry here, and one line in docs/applications.md. */
+/** The applications whose backups Blackstart knows. A new one is one entry here, and one line in docs/backup-kinds.md. */
 import type { Application } from './application.ts';
 
 export const APPLICATIONS: readonly Application[] = [

@@ -1,4 +1,4 @@
-/** Reads the Markdown of a scenario. docs/tabletop.md describes the format. */
+/** Reads the Markdown of a scenario. docs/exercises.md describes the format. */
 import type { InjectExpectation } from '../../../../contract/runbook.ts';
 import { Id } from '../../../../contract/scalars.ts';
 import { fillText, PLACEHOLDER } from '../../../../contract/scenario/fill-text.ts';
