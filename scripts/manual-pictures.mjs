@@ -1,10 +1,18 @@
 /**
  * The pictures of the manual, by the test in test/e2e that takes them. `shots` maps a name in docs/pictures to a name in that test's
- * folder below screenshots/. `isLong` says that the test takes them only in the long run.
- * @type {Record<string, { isLong?: boolean, shots: Record<string, string> }>}
+ * `folder` below screenshots/, which is usually named like the test. `isLong` says that the test takes them only in the long run.
+ * @type {Record<string, { isLong?: boolean, folder?: string, shots: Record<string, string> }>}
  */
 export const PICTURES = {
-  prove: { shots: { proof: 'came-back-dark', 'make-system': 'keep-dark', 'signed-page': 'page-dark' } },
+  prove: {
+    shots: {
+      proof: 'came-back-dark',
+      'make-system': 'keep-dark',
+      'signed-page': 'page-dark',
+      'every-night-timer': 'nightly-dark',
+    },
+  },
+  'long-pause': { folder: 'home', shots: { 'every-night-pause': 'long-pause-dark' } },
   system: { isLong: true, shots: { home: 'systems-dark' } },
   night: {
     shots: { 'start-recovery': 'start-dark', 'failed-step': 'failed-dark', 'outage-report': 'report-dark' },

@@ -15,8 +15,8 @@ for (const test of tests)
 ensureSystemPackages(['pngquant']);
 
 for (const test of tests) {
-  const { isLong, shots } = PICTURES[test];
-  const folder = join(ROOT, 'screenshots', test);
+  const { isLong, shots, folder: name = test } = PICTURES[test];
+  const folder = join(ROOT, 'screenshots', name);
   rmSync(folder, { recursive: true, force: true });
   const status = await runChild(process.execPath, [join(ROOT, 'scripts', 'test.mjs'), `e2e/${test}.test`], {
     cwd: ROOT,
