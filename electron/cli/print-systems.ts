@@ -1,5 +1,6 @@
 /** `status` without a run: the answers of the start page. */
 import type { HomeView, Recoverable } from '../contract/home.ts';
+import { describeLongPause } from '../contract/long-pause.ts';
 import { roundedDuration } from '../contract/outage-words.ts';
 import { formatDuration, systemName } from '../contract/wording.ts';
 import type { Session } from './session.ts';
@@ -18,7 +19,12 @@ const figure = (seconds: number | null, limit: number | null, word: string): str
 
 export function printSystems({ terminal, command }: Pick<Session, 'terminal' | 'command'>, home: HomeView): void {
   const { headline, detail, systems, incidents = [], open_runs: open } = home;
-  terminal.document({ headline, systems, incidents, open_runs: open });
+  terminal.document({ headline, systems, incidents, open_runs: open, last_tested: home.last_tested ?? null });
+  const pause = describeLongPause(home, Date.now());
+  if (pause !== null)
+    terminal.line(
+      `${terminal.paint('amber', pause.headline)}\n${pause.detail}\nTo test them now:\n  ${command(['prove', '--all'])}\n`,
+    );
   terminal.line(terminal.paint('bold', headline));
   if (systems.length === 0 || incidents.length > 0) terminal.line(detail);
   for (const { system, recoverable, answer, because, takes_s, rto_s, lost_s, rpo_s } of systems) {

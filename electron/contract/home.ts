@@ -52,6 +52,8 @@ export function isRehearsed({ last_drill }: SystemRow): boolean {
 export const HomeView = z.object({
   headline: z.string(),
   detail: z.string(),
+  /** When a backup of one's own systems last passed or failed here; missing if none ever did. */
+  last_tested: z.object({ at: z.string(), has_timer: z.boolean() }).optional(),
   /** How far the first things to do have come; the rest of that is in `systems`. */
   setup: z.object({
     first_drill_at: z.string().nullable(),

@@ -3,6 +3,11 @@ import { z } from 'zod';
 import { DatedCopy } from './prove.ts';
 import { ProbeResult } from './readiness.ts';
 import { Timestamp } from './scalars.ts';
+import { DAY_MS } from './wording.ts';
+
+/** With the time that a timer adds, a night ends before the next begins. */
+export const NIGHT_LIMIT_S = 22 * 3600;
+export const NIGHT_OVERDUE_MS = 2 * DAY_MS;
 
 const Outcome = ProbeResult.shape.outcome;
 
@@ -39,6 +44,20 @@ export const ResultDelivery = z.object({
   problem: z.string().nullable(),
 });
 export type ResultDelivery = z.infer<typeof ResultDelivery>;
+
+export const DryRunResult = z.object({ problems: z.array(z.string()) });
+
+export const WebhookService = z.enum(['healthchecks', 'ntfy', 'slack', 'teams', 'discord', 'json']);
+export type WebhookService = z.infer<typeof WebhookService>;
+
+export const WEBHOOK_SERVICE_NAMES: Readonly<Record<WebhookService, string>> = {
+  healthchecks: 'Healthchecks',
+  ntfy: 'ntfy',
+  slack: 'Slack',
+  teams: 'Teams',
+  discord: 'Discord',
+  json: 'Plain JSON',
+};
 
 export const TimerSystem = z.enum(['systemd', 'cron', 'launchd', 'task-scheduler']);
 export type TimerSystem = z.infer<typeof TimerSystem>;

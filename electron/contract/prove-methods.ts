@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { ErrorEnvelope } from './errors.ts';
 import { Typed, id, none } from './method-shapes.ts';
-import { CopySearch, TimerSystem } from './nightly.ts';
+import { CopySearch, TimerSystem, WebhookService } from './nightly.ts';
 import { KeptRunbook, KnownSecret, ProposedCheck } from './proposed-check.ts';
 import { BackupProof, BackupSource, ProofProgress, RecognisedBackup } from './prove.ts';
 import { Size } from './scalars.ts';
@@ -108,8 +108,15 @@ export const PROVE_METHODS = {
   /** Null unless the system says that it is active. */
   'timer.view': { params: none, result: TimerView.nullable() },
   'timer.set': {
-    params: z.strictObject({ at: Filled, mail: Optional, webhook_file: Optional, prometheus: Optional }),
-    result: none,
+    params: z.strictObject({
+      at: Filled,
+      mail: Optional,
+      webhook_file: Optional,
+      webhook_service: WebhookService.or(z.literal('')),
+      prometheus: Optional,
+      vault_passphrase_file: Optional,
+    }),
+    result: z.object({ warnings: z.array(z.string()) }),
   },
   'timer.remove': { params: none, result: none },
 } as const;

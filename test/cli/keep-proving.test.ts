@@ -10,7 +10,9 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { listFiles } from '../../electron/engine/base/files/file-access.ts';
 import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
-import { postWebhook } from '../../electron/engine/console/nightly/deliver-result.ts';
+import { postWebhook } from '../../electron/engine/console/nightly/webhook.ts';
+import { composeRequest } from '../../electron/engine/console/nightly/webhook-services.ts';
+import { killedNight } from '../../electron/engine/console/nightly/time-limit.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 
@@ -21,6 +23,7 @@ let tools: CommandFolder;
 let cli: CommandFolder;
 let server: Server;
 let posts: string[];
+let paths: (string | undefined)[];
 
 const read = (name: string): string => readFileSync(join(cli.folder, name), 'utf8');
 const isStored = (word: string): boolean => listFiles(cli.data).some(({ path }) => readFileSync(path).includes(word));
@@ -77,10 +80,13 @@ beforeEach(async () => {
   standInSendmail(`cat >'${cli.folder}/mail'`);
   writeRunbook();
   posts = [];
+  paths = [];
   server = createServer((request, response) => {
     void text(request).then((body) => {
       posts.push(body);
-      response.writeHead(request.url === '/token-123' ? 204 : 307, { location: '/token-123' }).end();
+      paths.push(request.url);
+      if (request.url === '/moved') response.writeHead(307, { location: '/token-123' });
+      response.end(request.url === '/deleted/fail' ? 'OK (not found)' : 'OK');
     });
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -222,8 +228,20 @@ describe('prove --all', () => {
     expect(posts[0]).toContain('"outcome":"pass"');
   });
 
-  it('takes a redirect of the webhook for a failure', async () => {
-    expect(await postWebhook(new URL('/moved', read('hook')), '{}', {})).toContain('status 307');
+  it('tells Healthchecks of a good night in spite of --only-problems, and signals a bad one', async () => {
+    for (const rows of [12, 0]) {
+      makeCopy(1, rows);
+      await cli.run('prove', '--all', ...OWN, ...CHANNELS, '--only-problems', '--webhook-service', 'healthchecks');
+    }
+    expect(paths).toEqual(['/token-123', '/token-123/fail']);
+  });
+
+  it.each([
+    ['/moved', 'json', 'status 307'],
+    ['/deleted', 'healthchecks', 'no such check'],
+  ] as const)('takes the answer of a webhook that is %s for a failure', async (path, service, words) => {
+    const request = composeRequest({ address: new URL(path, read('hook')), service }, killedNight(systemClock()));
+    expect(await postWebhook(request, {})).toContain(words);
     expect(posts).toHaveLength(1);
   });
 

@@ -1,23 +1,33 @@
-/** With a home of its own, and a PATH that has only stand-ins for crontab, systemctl and launchctl: no timer is really set. */
+/**
+ * With a home of its own, and stand-ins for launchctl and for a crontab that fails: no timer is really set.
+ * The real cron and systemd are in `test/platforms/schedulers.test.ts`.
+ */
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { z } from 'zod';
+import { tryNight } from '../../electron/engine/console/nightly/try-night.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
+import { nightlyRunbook } from '../support/nightly-runbook.ts';
 
-const OWN_JOB = '0 2 * * * pg_dump shop\n';
+const SHELL = { WIKI_KEY: 'four words of a kind', AWS_REGION: 'garage' };
 let home: string;
 let cli: CommandFolder;
-const read = (name: string): string => readFileSync(join(home, name), 'utf8');
+const agents = (): string => join(home, 'Library', 'LaunchAgents');
 const standIn = (name: string, script: string): void =>
   writeFileSync(join(home, 'bin', name), `#!/bin/sh\n# A stand-in for ${name}\n${script}\n`, { mode: 0o755 });
+const setTimer = (...words: string[]) => cli.run('timer', 'set', '--system', 'launchd', '--runbooks', 'own', ...words);
 
 beforeEach(() => {
   home = mkdtempSync(join(tmpdir(), 'timer-'));
   mkdirSync(join(home, 'bin'));
-  writeFileSync(join(home, 'table'), OWN_JOB);
-  standIn('crontab', 'if [ "$1" = -l ]; then /bin/cat ~/table; else /bin/cat >~/table; fi');
-  cli = commandFolder({ HOME: home, PATH: join(home, 'bin') });
+  standIn('launchctl', 'echo "$@" >>~/calls');
+  cli = commandFolder({ ...SHELL, HOME: home, PATH: `${join(home, 'bin')}:${process.env['PATH'] ?? ''}` });
+  mkdirSync(join(cli.folder, 'own'));
 });
 afterEach(() => {
   cli.remove();
@@ -25,57 +35,77 @@ afterEach(() => {
 });
 
 describe('timer', () => {
-  it('keeps one line in the crontab, without the address of the webhook, and removes it', async () => {
-    expect((await cli.run('timer', 'set')).stdout).toContain('Nobody is notified');
-    const hook = cli.write('hook', 'https://hooks.invalid/token-123\n');
-    const { stdout } = await cli.run('timer', 'set', '--at', '04:15', '--webhook-file', 'hook');
-    expect(read('table')).toMatch(/^0 2 .*\n15 4 \* \* \* .*\n$/u);
-    const script = readFileSync(join(cli.data, 'nightly.sh'), 'utf8');
-    expect(script).toContain(`'prove' '--all' '--webhook-file' '${hook}' '--data-dir' '${cli.data}'`);
-    expect(script + stdout).not.toContain('token-123');
-    await cli.run('timer', 'remove');
-    expect(read('table')).toBe(OWN_JOB);
-    expect(readdirSync(cli.data)).toEqual([]);
-  });
-
   it('does not write over a crontab that it cannot read', async () => {
-    standIn('crontab', 'if [ "$1" = -l ]; then echo "I/O error" >&2; exit 1; else /bin/cat >~/table; fi');
-    expect((await cli.run('timer', 'set')).status).toBe(4);
-    expect(read('table')).toBe(OWN_JOB);
+    standIn('crontab', 'if [ "$1" = -l ]; then echo "I/O error" >&2; exit 1; else cat >~/table; fi');
+    expect((await cli.run('timer', 'set', '--system', 'cron')).stderr).toContain('I/O error');
+    expect(existsSync(join(home, 'table'))).toBe(false);
   });
 
-  it('keeps the old timer when the new one is refused, and notices one that was deleted by hand', async () => {
-    await cli.run('timer', 'set');
-    expect((await cli.run('timer', 'set', '--system', 'systemd')).status).toBe(4);
-    expect((await cli.run('timer', 'status')).stdout).toContain('Every day at 03:30, cron runs');
-    writeFileSync(join(home, 'table'), OWN_JOB);
-    expect((await cli.run('timer', 'status')).stdout).toContain('no longer active');
+  it('prints, sets and removes the timer of launchd, without the address of the webhook', async () => {
+    await setTimer('--print');
+    expect(existsSync(agents())).toBe(false);
+    const check = crypto.randomUUID();
+    cli.write('hook', `https://checks.invalid/ping/${check}\n`);
+    const { stdout } = await setTimer('--webhook-file', 'hook');
+    expect(stdout).toMatch(/No runbook of your own.*--webhook-service healthchecks/su);
+    expect(stdout + readFileSync(join(agents(), ...readdirSync(agents())), 'utf8')).not.toContain(check);
+    cli.write('data/timer.json', readFileSync(join(cli.data, 'timer.json'), 'utf8').replace('/cli/', '/moved/'));
+    expect((await cli.run('timer', 'status')).stdout).toContain('which is gone');
+    await cli.run('timer', 'remove');
+    expect(readdirSync(agents())).toEqual([]);
+    expect(readFileSync(join(home, 'calls'), 'utf8')).toMatch(/bootstrap.*bootout/su);
+  });
+
+  it('warns of a key that only the shell has', async () => {
+    const encrypt = `sqlite3 plain 'CREATE TABLE pages (id)'; openssl enc -aes-256-cbc -pbkdf2 -pass stdin -in plain -out wiki.db`;
+    execFileSync('sh', ['-ec', encrypt], { cwd: cli.folder, input: SHELL.WIKI_KEY });
+    cli.write('own/wiki.runbook.md', nightlyRunbook({ key: 'env: WIKI_KEY' }));
+    expect((await cli.run('prove', '--all', '--dry-run', '--runbooks', 'own')).stdout).toContain('no key is missing');
+    const { status, stdout } = await setTimer();
+    expect(stdout).toMatch(/restores: The secret key is not available.*Nobody is notified/su);
+    expect(status).toBe(0);
+    expect((await cli.run('timer', 'status')).stdout).toContain('no result yet');
+  });
+
+  it('asks a stand-in for a store without the region of the shell, and says where to write it', async () => {
+    const regions = new Set<string | undefined>();
+    const store = createServer(({ headers }, response) => {
+      regions.add(headers.authorization?.split('/')[2]);
+      response.writeHead(400).end('<Error><Code>AuthorizationHeaderMalformed</Code></Error>');
+    }).listen(0, '127.0.0.1');
+    onTestFinished(() => void store.close());
+    await once(store, 'listening');
+    const { port } = z.object({ port: z.int() }).parse(store.address());
+    const keys = cli.write('keys', 'aws_access_key_id = test-key\naws_secret_access_key = test-secret\n');
+    const place = `at: s3://backups/wiki.db\nendpoint: http://127.0.0.1:${port}\ncredentials: ${keys}`;
+    cli.write('own/wiki.runbook.md', nightlyRunbook({ place }));
+    expect((await setTimer()).stdout).toContain('into the field region');
+    expect([...regions]).toEqual(['us-east-1']);
   });
 
   it.each([
-    ['systemd', 'systemctl', '.config/systemd/user', /daemon-reload.* enable .* disable --now/su],
-    ['launchd', 'launchctl', 'Library/LaunchAgents', /bootstrap.*bootout/su],
-  ])('prints, sets and removes the timer of %s', async (system, program, folder, calls) => {
-    standIn(program, 'echo "$@" >>~/calls');
-    await cli.run('timer', 'set', '--system', system, '--print');
-    expect(existsSync(join(home, folder))).toBe(false);
-    await cli.run('timer', 'set', '--system', system);
-    expect(readdirSync(join(home, folder))).not.toEqual([]);
-    await cli.run('timer', 'remove');
-    expect(readdirSync(join(home, folder))).toEqual([]);
-    expect(read('calls')).toMatch(calls);
+    ['.mount_BlacksA1b2C3/blackstart', 'temporary place'],
+    ['.npm/_npx/0a1b/blackstart', 'temporary place'],
+    ['gone/blackstart', 'does not start'],
+  ])('refuses the launcher %s', async (launcher, words) => {
+    const host = { env: {}, nodePath: process.execPath, dataDir: cli.data };
+    const job = { at: '03:30', argv: [join(home, launcher)], path: '' };
+    await expect(tryNight(host, { system: 'cron', job }, { mail: [] })).rejects.toThrow(words);
   });
 
   it.each([
     ['--webhook-file', 'https://hooks.invalid/token-123'],
     ['--webhook-file', 'hooks.invalid/token-123'],
+    ['--webhook-service', 'ntfy'],
     ['--mail', 'kim lee'],
     ['--prometheus', 'missing/backups.prom'],
+    ['--time-limit', '0s'],
     ['--vault-passphrase-env', 'PHRASE'],
+    ['--vault-passphrase-file', 'token-123'],
   ])('refuses %s %s, which would fail at night', async (...words) => {
-    const { status, stderr } = await cli.run('timer', 'set', ...words);
+    const { status, stderr } = await setTimer(...words);
     expect([2, 4]).toContain(status);
     expect(stderr).not.toContain('token-123');
-    expect(read('table')).toBe(OWN_JOB);
+    expect(existsSync(agents())).toBe(false);
   });
 });

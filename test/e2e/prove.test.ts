@@ -156,14 +156,19 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await look('searched');
   });
 
-  it.runIf(process.platform === 'linux')('sets the timer', async () => {
-    await button(KEPT.nightly).click();
-    await page.getByLabel(NIGHTLY.at).fill('04:10');
-    await look('nightly');
-    await button(NIGHTLY.submit(false)).click();
-    await page.getByText('The timer is set for 04:10').waitFor();
-    expect(readdirSync(at('config', 'systemd', 'user'))).toContainEqual(expect.stringMatching(/\.timer$/u));
-  });
+  it.runIf(process.platform === 'linux')(
+    'sets the timer, and warns that nobody can type the passphrase at night',
+    async () => {
+      await button(KEPT.nightly).click();
+      await page.getByLabel(NIGHTLY.at).fill('04:10');
+      await look('nightly');
+      await button(NIGHTLY.submit(false)).click();
+      await page.getByText(NIGHTLY.mayFail).waitFor();
+      await page.getByText(/The secret \w+ is not available/u).waitFor();
+      await look('nightly-warning');
+      expect(readdirSync(at('config', 'systemd', 'user'))).toContainEqual(expect.stringMatching(/\.timer$/u));
+    },
+  );
 
   it('leads to a rehearsal of the runbook', async () => {
     await button(KEPT.rehearse).click();

@@ -68,11 +68,11 @@ export function openFolder({ data }: CommandFolder, clock = systemClock()): Data
   return folder;
 }
 
-/** Each night writes the backup again, and checks it. @param sales how many it holds each night; the last is today */
-export async function proveNights(cli: CommandFolder, sales: readonly number[]): Promise<void> {
+/** Each night writes the backup again, and checks it. @param sales how many it holds each night; the last is `daysAgo` */
+export async function proveNights(cli: CommandFolder, sales: readonly number[], daysAgo = 0): Promise<void> {
   const path = join(cli.folder, 'backups/till.sqlite');
   for (const [night, count] of sales.entries()) {
-    const now = (): number => Date.now() - (sales.length - 1 - night) * DAY_MS;
+    const now = (): number => Date.now() - (daysAgo + sales.length - 1 - night) * DAY_MS;
     execFileSync('sqlite3', [
       path,
       `DELETE FROM sales; INSERT INTO sales SELECT value FROM generate_series(1, ${count})`,

@@ -1,14 +1,21 @@
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
-import { TimerSystem } from '../../contract/nightly.ts';
+import { NIGHT_OVERDUE_MS, TimerSystem, WEBHOOK_SERVICE_NAMES } from '../../contract/nightly.ts';
 import { formatUtcDateTime } from '../../contract/wording.ts';
 import { readLastResult } from '../../engine/console/nightly/deliver-result.ts';
 import type { TimerPlan } from '../../engine/console/nightly/timer-files.ts';
-import { isTimerActive, previewTimer, readTimer, removeTimer } from '../../engine/console/nightly/timer.ts';
+import {
+  hasLauncher,
+  isTimerActive,
+  previewTimer,
+  readTimer,
+  removeTimer,
+} from '../../engine/console/nightly/timer.ts';
+import { readWebhook } from '../../engine/console/nightly/webhook.ts';
 import { CliCommand } from '../cli-command.ts';
 import { quoteForShell } from '../own-command.ts';
 import { withNightlyOptions } from '../prove/nightly-options.ts';
-import { isGoodNight, printNight } from '../prove/print-night.ts';
+import { isGoodNight, outcomeSign, printNight } from '../prove/print-night.ts';
 import type { Session } from '../session.ts';
 import { composeTimer, resolveChannels, setNightlyTimer, type TimerRequest } from '../../engine/console/tasks/timer.ts';
 
@@ -18,7 +25,6 @@ interface SetOptions extends TimerRequest {
   vaultPassphraseEnv?: string;
 }
 
-const OVERDUE_MS = 48 * 3_600_000;
 const NO_TIMER = 'No timer is set for this data folder.';
 
 export function timerCommand(): CliCommand {
@@ -67,14 +73,20 @@ async function setUp(session: Session, options: SetOptions): Promise<void> {
     vaultPassphraseFile: options.vaultPassphraseFile && path(options.vaultPassphraseFile),
   };
   if (options.print === true) return printPlan(session, previewTimer(host, await composeTimer(host, request)));
-  const { system, job, files, note } = await setNightlyTimer(host, request);
-  terminal.document({ timer: { system, job }, files: files.map((file) => file.path) });
+  terminal.progress('Trying what the night will need …');
+  const { system, job, files, note, warnings } = await setNightlyTimer(host, request);
+  terminal.document({ timer: { system, job }, files: files.map((file) => file.path), warnings });
   terminal.line(`The timer is set (${system}). Every day at ${job.at} it runs this command. Try it once now:`);
   terminal.line(`  ${formatCommand(job.argv)}`);
   terminal.line(note);
-  terminal.line(
-    'The timer does not have the variables of your shell. Keep keys and passphrases in files or the keyring.',
-  );
+  if (request.webhookFile !== undefined)
+    terminal.line(
+      `Format of the webhook: ${WEBHOOK_SERVICE_NAMES[readWebhook(request.webhookFile, request.webhookService).service]}.`,
+    );
+  if (warnings.length === 0)
+    terminal.line(`${outcomeSign(terminal, 'pass')} The timer finds every backup, and no key is missing.`);
+  else terminal.line(terminal.paint('amber', 'The night may fail. Correct this, then set the timer again:'));
+  for (const warning of warnings) terminal.line(`  ${warning}`);
   if (options.mail.length === 0 && options.webhookFile === undefined && options.prometheus === undefined)
     terminal.line(terminal.paint('amber', 'Nobody is notified. Add --mail, --webhook-file or --prometheus.'));
   terminal.line(`To remove it, run: ${session.command(['timer', 'remove'])}`);
@@ -92,13 +104,17 @@ function printPlan({ terminal }: Session, { files, cronLine, enable, disable }: 
 
 async function showStatus({ terminal, folderOptions: host }: Session): Promise<ExitStatus> {
   const timer = readTimer(host);
-  const isActive = timer !== null && (await isTimerActive(host, timer));
+  const isActive = timer !== null && hasLauncher(timer) && (await isTimerActive(host, timer));
   const last = readLastResult(host.dataDir);
-  const isOverdue = last !== null && host.clock.now() - Date.parse(last.ended_at) > OVERDUE_MS;
+  const isOverdue = last !== null && host.clock.now() - Date.parse(last.ended_at) > NIGHT_OVERDUE_MS;
   terminal.document({ timer, is_active: isActive, is_overdue: isOverdue, last });
   if (timer === null) terminal.line(`${NO_TIMER} To set one, run: blackstart timer set`);
   else if (isActive)
     terminal.line(`Every day at ${timer.job.at}, ${timer.system} runs: ${formatCommand(timer.job.argv)}`);
+  else if (!hasLauncher(timer))
+    terminal.line(
+      `The timer starts ${timer.job.argv[0] ?? ''}, which is gone. To set it again, run: blackstart timer set`,
+    );
   else terminal.line(`The timer is no longer active in ${timer.system}. To set it again, run: blackstart timer set`);
   if (last === null) {
     terminal.line('There is no result yet.');

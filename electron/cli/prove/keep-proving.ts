@@ -1,14 +1,17 @@
 /** `prove --all`, `--since-when` and `--pick` in the terminal. */
+import { Option } from 'commander';
 import { describeError, EngineError, toEnvelope } from '../../contract/errors.ts';
 import { EXIT, exitStatusOf, type ExitStatus } from '../../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
-import type { NightlyResult } from '../../contract/nightly.ts';
+import { NIGHT_LIMIT_S, type NightlyResult } from '../../contract/nightly.ts';
 import { formatUtcDateTime, pluralize } from '../../contract/wording.ts';
 import { isPng } from '../../engine/record/witnesses/read-png.ts';
 import { readQrCode } from '../../engine/record/witnesses/read-paper.ts';
 import type { AuditorPick } from '../../engine/console/nightly/auditor-pick.ts';
 import { deliverResult } from '../../engine/console/nightly/deliver-result.ts';
 import { nightWithoutProof, proveAll } from '../../engine/console/nightly/prove-all.ts';
+import { reachBackups } from '../../engine/console/nightly/reach-backups.ts';
+import { killedNight, withTimeLimit } from '../../engine/console/nightly/time-limit.ts';
 import type { CliCommand } from '../cli-command.ts';
 import { quoteWord } from '../own-command.ts';
 import type { Session } from '../session.ts';
@@ -22,6 +25,8 @@ import { wholeNumber } from '../option-values.ts';
 
 export interface KeepProvingOptions extends NightlyOptions, SourceOptions {
   all?: boolean;
+  dryRun?: boolean;
+  reportKilled?: boolean;
   sinceWhen?: boolean;
   crossChecks?: number;
   runbook?: string;
@@ -42,7 +47,18 @@ const SOURCE_FLAGS = [
   '--region',
   '--credentials',
 ];
-const NIGHT_FLAGS = ['--older-every', '--skip', '--prometheus', '--mail', '--webhook-file', '--only-problems'];
+const NIGHT_FLAGS = [
+  '--older-every',
+  '--skip',
+  '--prometheus',
+  '--mail',
+  '--webhook-file',
+  '--webhook-service',
+  '--only-problems',
+  '--time-limit',
+  '--dry-run',
+  '--report-killed',
+];
 const PICK_FLAGS = ['--pick', '--pick-qr'];
 const NEEDS = new Map<string, string[]>([
   ...NIGHT_FLAGS.map((flag): [string, string[]] => [flag, ['--all']]),
@@ -62,7 +78,9 @@ const GOES_WITH = new Map<string, (other: string) => boolean>([
 export function withKeepProvingOptions(command: CliCommand): CliCommand {
   command
     .optionsGroup('Every night (see also: blackstart timer set):')
-    .option('--all', 'prove the backups of all your own runbooks');
+    .option('--all', 'prove the backups of all your own runbooks')
+    .option('--dry-run', 'only find each backup and try its key; restore and send nothing')
+    .addOption(new Option('--report-killed', 'for the timer: report that the night was killed').hideHelp());
   return withNightlyOptions(command)
     .optionsGroup('Older copies:')
     .option('--since-when', 'search the copies for the first broken one')
@@ -103,24 +121,42 @@ function refuseIgnoredOptions(command: CliCommand): void {
 export async function proveNight(session: Session, options: Options, signal: AbortSignal): Promise<ExitStatus> {
   const { terminal, folderOptions } = session;
   const channels = resolveChannels(options, session.path);
+  if (options.dryRun === true) return runDry(session, options);
+  const { clock } = folderOptions;
   let result: NightlyResult;
   let failure: ExitStatus = EXIT.bad;
-  try {
-    result = await proveAll(await session.signing(), {
+  const prove = async (limited: AbortSignal): Promise<NightlyResult> => {
+    const night = await proveAll(await session.signing(), {
       ...options,
-      signal,
+      signal: limited,
       onBackup: ({ runbook, check }) => terminal.progress(`  Proving ${runbook.front.id}, ${check.id} …`),
       onApplication: ({ front }) => terminal.progress(`  Starting the application of ${front.system} …`),
     });
-    if (result.backups.length === 0) failure = EXIT.notFound;
+    if (night.backups.length === 0) failure = EXIT.notFound;
+    return night;
+  };
+  try {
+    const limitS = options.timeLimit ?? NIGHT_LIMIT_S;
+    result = options.reportKilled === true ? killedNight(clock) : await withTimeLimit({ clock, limitS, signal }, prove);
   } catch (thrown) {
-    result = nightWithoutProof(folderOptions.clock, describeError(thrown));
+    result = nightWithoutProof(clock, describeError(thrown));
     failure = exitStatusOf(toEnvelope(thrown).code);
   }
   const delivered = await deliverResult(folderOptions, result, channels);
   terminal.document(delivered);
   printNight(terminal, delivered);
   return isGoodNight(delivered) ? EXIT.good : failure;
+}
+
+async function runDry({ terminal, signing }: Session, { skip }: Options): Promise<ExitStatus> {
+  const problems = await signing()
+    .then((folder) => reachBackups(folder, skip))
+    .catch((thrown: unknown) => [`No backup could be tried. ${describeError(thrown)}`]);
+  terminal.document({ problems });
+  for (const problem of problems) terminal.line(`${outcomeSign(terminal, 'warn')} ${problem}`);
+  if (problems.length > 0) return EXIT.bad;
+  terminal.line('Every backup was found, and no key is missing. Nothing was restored or sent.');
+  return EXIT.good;
 }
 
 export async function searchSinceWhen(

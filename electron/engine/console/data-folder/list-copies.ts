@@ -16,30 +16,40 @@ import { builtInsOf, type CheckSources, withRunbookSecrets } from './run-readine
 /** A store that does not answer must not hold a recovery up. */
 const PATIENCE_MS = 20_000;
 
+type CopySources = CheckSources & { readonly journal: Journal; readonly proofs: BackupProofs };
+
+/** @param held secrets that a person has given */
+export function recogniseOwnBackup(
+  folder: CopySources,
+  backup: NamedBackup,
+  runbook: Runbook,
+  held?: CopyAccess['secrets'],
+): ReturnType<typeof recogniseNamed> {
+  return withRunbookSecrets(
+    folder,
+    (backup.cipher ?? backup.credentials) === undefined ? undefined : runbook,
+    async (secrets) => {
+      for (const one of held?.all() ?? []) secrets.put(one.name, Buffer.from(one.bytes()), one.source);
+      const signal = AbortSignal.timeout(PATIENCE_MS);
+      const found = await folder.proofs.withContext({ at: backup.at }, { secrets, signal }, (context) =>
+        recogniseNamed(backup, {
+          ...context,
+          passwordSecret: backup.cipher?.secret,
+          resolve: (path) => (isAbsolute(path) ? path : resolve(runbookFolder(runbook), path)),
+        }),
+      );
+      return signal.aborted ? unknown('unreachable', `${backup.at} did not answer in time.`) : found;
+    },
+  );
+}
+
 export function listCopies(
-  folder: CheckSources & { readonly journal: Journal; readonly proofs: BackupProofs },
+  folder: CopySources,
   run: RunToRestore,
   { secrets: held, listings = new Map() }: CopyAccess,
 ): Promise<CopyOffer[]> {
-  const recognise = (backup: NamedBackup, runbook: Runbook) =>
-    withRunbookSecrets(
-      folder,
-      (backup.cipher ?? backup.credentials) === undefined ? undefined : runbook,
-      async (secrets) => {
-        for (const one of held?.all() ?? []) secrets.put(one.name, Buffer.from(one.bytes()), one.source);
-        const signal = AbortSignal.timeout(PATIENCE_MS);
-        const found = await folder.proofs.withContext({ at: backup.at }, { secrets, signal }, (context) =>
-          recogniseNamed(backup, {
-            ...context,
-            passwordSecret: backup.cipher?.secret,
-            resolve: (path) => (isAbsolute(path) ? path : resolve(runbookFolder(runbook), path)),
-          }),
-        );
-        return signal.aborted ? unknown('unreachable', `${backup.at} did not answer in time.`) : found;
-      },
-    );
   return offerCopies(run, {
-    recognise,
+    recognise: (backup, runbook) => recogniseOwnBackup(folder, backup, runbook, held),
     listings,
     builtInsOf: (runbook) => builtInsOf(folder, runbook),
     marks: () => readProofMarks(folder.journal),

@@ -31,6 +31,7 @@ export interface HomeFacts {
   /** Names of those who are enrolled now. */
   people: readonly string[];
   hasProvenBackup: boolean;
+  hasTimer?: boolean;
   dead: readonly string[];
   /** Those that are open, newest first. */
   incidents?: readonly IncidentView[];
@@ -46,7 +47,9 @@ const WORST_FIRST: readonly ReadinessState[] = ['NOT_READY', 'NEEDS_VERIFICATION
 export function createHomeView(facts: HomeFacts): HomeView {
   const { examples } = facts;
   const exampleIds = new Set(examples.runbooks.map(({ front }) => front.id));
-  const systems = systemRows({ ...facts, runbooks: facts.runbooks.filter(({ front }) => !exampleIds.has(front.id)) });
+  const own = facts.runbooks.filter(({ front }) => !exampleIds.has(front.id));
+  const systems = systemRows({ ...facts, runbooks: own });
+  const tested = facts.marks.findLast(({ runbook }) => own.some(({ front }) => front.id === runbook));
   const exampleRows = examples.hidden ? [] : systemRows({ ...facts, runbooks: examples.runbooks });
   const isFresh = facts.runs.length === 0 && facts.people.length === 0 && !facts.hasProvenBackup;
   const open = liveFirst(facts.runs.filter(({ state }) => state !== 'succeeded' && state !== 'aborted'));
@@ -56,6 +59,7 @@ export function createHomeView(facts: HomeFacts): HomeView {
     ...(urgent !== null && 'incident' in urgent
       ? incidentHeadline(urgent.incident, [...systems, ...exampleRows])
       : headline(systems, open, isFresh)),
+    ...(tested === undefined ? {} : { last_tested: { at: tested.at, has_timer: facts.hasTimer === true } }),
     setup: {
       first_drill_at: lastMeasured([FIRST_DRILL_ID], facts.runs)?.finished_at ?? null,
       people: [...facts.people],

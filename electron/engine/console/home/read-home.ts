@@ -5,6 +5,7 @@ import { readProofMarks } from '../../recovery/copies/proof-marks.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
 import { listDueDrills } from '../drill/due-drills.ts';
+import { readTimer } from '../nightly/timer.ts';
 import { createHomeView } from './home-view.ts';
 
 /** Without the examples. */
@@ -21,6 +22,7 @@ export function readHome(folder: DataFolderReader, now: number): HomeView {
     kit: [],
     people: folder.people().flatMap(({ name, revoked_at }) => (revoked_at === null ? [name] : [])),
     hasProvenBackup: hasProvenBackup(folder.journal),
+    hasTimer: readTimer(folder) !== null,
     dead: folder.outage().dead,
     incidents: folder.incidents.list().filter(({ state }) => state === 'open'),
     findings: folder.improvementPlan().findings,

@@ -3,57 +3,23 @@ import { accessSync, chmodSync, constants, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { describeError, EngineError } from '../../../contract/errors.ts';
-import { NightlyResult, ResultDelivery } from '../../../contract/nightly.ts';
+import { NightlyResult, ResultDelivery, type WebhookService } from '../../../contract/nightly.ts';
 import { withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
-import { attempt, errorCode } from '../../base/platform/attempt.ts';
+import { attempt } from '../../base/platform/attempt.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import { lastErrorLine } from '../../proof/examine/run-program.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
-import { formatMessage, formatMetrics, formatSubject, formatWebhookBody } from './format-result.ts';
+import { formatMessage, formatMetrics, formatSubject } from './format-result.ts';
 import { runSystemProgram, type SystemHost } from './run-system-program.ts';
-import { networkVariablesOf } from '../../../contract/network-environment.ts';
-import { readTextFile } from '../../base/files/read-text-file.ts';
-
-/** A webhook's address is its password: it comes from a file, and no message holds any part of it. */
-const TIMEOUT_MS = 20_000;
-
-function readWebhookAddress(file: string): URL {
-  // The reader's own errors name the file, and people give the address in its place.
-  const text = attempt(() => readTextFile(file, { largest: 8192 }).text.trim());
-  const address = text === null || /\s/u.test(text) ? null : attempt(() => new URL(text));
-  if (address !== null && ['https:', 'http:'].includes(address.protocol)) return address;
-  throw new EngineError(
-    'refused',
-    text === null ? 'The file of the webhook cannot be read.' : 'The file of the webhook contains no web address.',
-    { hint: 'The address is a secret. Save it as the only line of a file, and name that file with --webhook-file.' },
-  );
-}
-
-/** Redirects are not followed. @returns null when it was accepted, else why not */
-export async function postWebhook(address: URL, body: string, env: SystemHost['env']): Promise<string | null> {
-  const { Agent, request } = address.protocol === 'https:' ? await import('node:https') : await import('node:http');
-  return new Promise<string | null>((resolve, reject) => {
-    const options = {
-      method: 'POST',
-      headers: { 'content-type': 'application/json', 'user-agent': 'Blackstart' },
-      agent: new Agent({ proxyEnv: networkVariablesOf(env) }),
-      signal: AbortSignal.timeout(TIMEOUT_MS),
-    };
-    request(address, options, (response) => {
-      const status = response.statusCode ?? 0;
-      resolve(status >= 200 && status < 300 ? null : `The webhook answered with HTTP status ${status}.`);
-      response.destroy();
-    })
-      .on('error', reject)
-      .end(body);
-  }).catch((thrown: unknown) => `The webhook did not answer (${errorCode(thrown).replace('ABORT_ERR', 'timeout')}).`);
-}
+import { composeRequest, type Webhook } from './webhook-services.ts';
+import { postWebhook, readWebhook } from './webhook.ts';
 
 export interface ResultChannels {
   prometheus?: string | undefined;
   mail: readonly string[];
   webhookFile?: string | undefined;
-  /** No mail and no webhook after a night without a problem. */
+  webhookService?: WebhookService | undefined;
+  /** No message after a night without a problem. Healthchecks still gets one, since it takes silence for a failure. */
   onlyProblems?: boolean | undefined;
 }
 
@@ -70,16 +36,19 @@ const RETRY_AFTER_MS = [2_000, 10_000];
 export async function deliverResult(
   host: DeliveryHost,
   result: NightlyResult,
-  { prometheus, mail, webhookFile, onlyProblems = false }: ResultChannels,
+  { prometheus, mail, webhookFile, webhookService, onlyProblems = false }: ResultChannels,
 ): Promise<DeliveredResult> {
   const deliveries: ResultDelivery[] = [];
   const deliver = async (channel: ResultDelivery['channel'], sending: Promise<string | null>): Promise<void> => {
     deliveries.push({ channel, problem: await sending.catch(describeError) });
   };
   if (prometheus !== undefined) await deliver('prometheus', writeMetrics(prometheus, result));
-  if (!onlyProblems || result.outcome !== 'pass') {
-    if (mail.length > 0) await deliver('mail', sendMail(host, mail, result));
-    if (webhookFile !== undefined) await deliver('webhook', callWebhook(host, webhookFile, result));
+  const isWanted = !onlyProblems || result.outcome !== 'pass';
+  if (isWanted && mail.length > 0) await deliver('mail', sendMail(host, mail, result));
+  if (webhookFile !== undefined) {
+    const read = (): Webhook => readWebhook(webhookFile, webhookService);
+    if (isWanted || (webhookService ?? attempt(read)?.service) === 'healthchecks')
+      await deliver('webhook', callWebhook(host, read, result));
   }
   const delivered = { ...result, deliveries };
   // A data folder that cannot be written has been reported by now.
@@ -95,7 +64,7 @@ export function readLastResult(dataDir: string): DeliveredResult | null {
 export function requireChannels(host: SystemHost, { prometheus, mail, webhookFile }: ResultChannels): void {
   if (prometheus !== undefined) requireMetricsFile(prometheus);
   if (mail.length > 0) sendmailCommand(host, mail);
-  if (webhookFile !== undefined) readWebhookAddress(webhookFile);
+  if (webhookFile !== undefined) readWebhook(webhookFile);
 }
 
 function requireMetricsFile(file: string): void {
@@ -149,11 +118,15 @@ async function sendMail(host: SystemHost, to: readonly string[], result: Nightly
   return outcome.ok ? null : `The program sendmail failed (${lastErrorLine(outcome)}).`;
 }
 
-async function callWebhook({ env, clock }: DeliveryHost, file: string, result: NightlyResult): Promise<string | null> {
-  const [address, body] = [readWebhookAddress(file), formatWebhookBody(result)];
+async function callWebhook(
+  { env, clock }: DeliveryHost,
+  read: () => Webhook,
+  result: NightlyResult,
+): Promise<string | null> {
+  const request = composeRequest(read(), result);
   for (const pause of RETRY_AFTER_MS) {
-    if ((await postWebhook(address, body, env)) === null) return null;
+    if ((await postWebhook(request, env)) === null) return null;
     await clock.sleep(pause);
   }
-  return postWebhook(address, body, env);
+  return postWebhook(request, env);
 }

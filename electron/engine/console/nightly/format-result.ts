@@ -1,6 +1,9 @@
 /** The result of a night as it leaves the laptop: names, outcomes and times. Nothing is quoted from a backup. */
 import { isProven, type NightlyItem, type NightlyResult } from '../../../contract/nightly.ts';
 
+export const WORST_FIRST = ['fail', 'unknown', 'warn', 'pass'] as const;
+const MOST_LINES = 100;
+
 const HEADLINES: Readonly<Record<NightlyResult['outcome'], string>> = {
   pass: 'Backups proven',
   warn: 'Backups proven, with warnings',
@@ -16,23 +19,40 @@ export function nameItem({ runbook, check, copy }: NightlyItem): string {
   return `${runbook}${check === null ? '' : `, ${check}`}${copy === 'older' ? ', an older copy' : ''}`;
 }
 
-export function formatMessage({ summary, backups, not_included, host }: NightlyResult): string {
+function listLines({ summary, backups, not_included }: NightlyResult): string[] {
   return [
     summary,
     ...backups.map((item) => `- ${nameItem(item)}: ${item.brief}`),
     ...not_included.map((at) => `- Not included: ${at}`),
-    '',
-    `For details, run on ${host}: blackstart timer status`,
-  ].join('\n');
+  ];
 }
 
-/** `text` is what chat services show. */
-export function formatWebhookBody(result: NightlyResult): string {
-  return JSON.stringify({
+const withFooter = (lines: readonly string[], host: string): string =>
+  [...lines, '', `For details, run on ${host}: blackstart timer status`].join('\n');
+
+export function formatMessage(result: NightlyResult): string {
+  return withFooter(listLines(result), result.host);
+}
+
+/** For a service with a size limit. The worst comes first, so that what is left out matters least. */
+export function formatShortMessage(result: NightlyResult, mostBytes: number): string {
+  const backups = WORST_FIRST.flatMap((outcome) => result.backups.filter((item) => item.outcome === outcome));
+  const lines = listLines({ ...result, backups }).map((line) =>
+    line.replace(/[\p{Cc}\p{Zl}\p{Zp}]/gu, ' ').replace(/^(.{200}).{2,}(.{100})$/u, '$1…$2'),
+  );
+  for (let count = Math.min(lines.length, MOST_LINES); ; count -= 1) {
+    const rest = count < lines.length ? [`- and ${lines.length - count} more`] : [];
+    const text = withFooter([...lines.slice(0, count), ...rest], result.host);
+    if (count === 0 || Buffer.byteLength(text) <= mostBytes) return text;
+  }
+}
+
+export function toWebhookDocument(result: NightlyResult): object {
+  return {
     text: `${formatSubject(result)}\n${formatMessage(result)}`,
     ...result,
     backups: result.backups.map(({ summary: _summary, ...item }) => item),
-  });
+  };
 }
 
 type Sample = readonly [labels: string, value: number];

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { posix, resolve, sep } from 'node:path';
 import type { CheckBlock } from '../../../contract/check.ts';
+import { allIdsOfCheck } from '../../../contract/current-check-id.ts';
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
 import type { BackupProof, DatedCopy } from '../../../contract/prove.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -37,6 +38,18 @@ export function backupsOf(folder: DataFolder, runbook: Runbook | null): OwnBacku
     };
     return [{ runbook, check: { ...check, ...paths } }];
   });
+}
+
+/** @param skip `RUNBOOK` or `RUNBOOK/CHECK` */
+export function isSkipped({ runbook, check }: OwnBackup, skip: readonly string[]): boolean {
+  const { id } = runbook.front;
+  return [id, ...allIdsOfCheck(runbook, check.id).map((one) => `${id}/${one}`)].some((name) => skip.includes(name));
+}
+
+/** The name under which the runbook looks for this secret in the credential store. */
+export function storedEntryOf({ front }: Runbook, secret: string): string | undefined {
+  const sources = front.secrets?.[secret]?.sources ?? [];
+  return sources.find((source) => typeof source === 'object' && 'keychain' in source)?.keychain;
 }
 
 export function coversBackup(

@@ -9,16 +9,19 @@ import { DAY_MS, pluralize } from '../../../contract/wording.ts';
 import { withRunbookSecrets, runReadinessChecks } from '../data-folder/run-readiness-checks.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import { unknown, warn } from '../../proof/examine/probe.ts';
-import { backupsOf, coversBackup, listOwnEntries, type OwnBackup } from './own-backups.ts';
+import { backupsOf, coversBackup, isSkipped, listOwnEntries, type OwnBackup, storedEntryOf } from './own-backups.ts';
 import { proveCopy } from './prove-copy.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
-import { allIdsOfCheck } from '../../../contract/current-check-id.ts';
+import { WORST_FIRST } from './format-result.ts';
 import { WORKS } from '../../../contract/application.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { listNightlyApplications, type NightlyApplication, proveApplication } from './prove-application.ts';
 import { sourcesOf } from '../../proof/backup/recognise/recognise-named.ts';
 
 const OLDER_EVERY_DAYS = 7;
+export const NOTHING_TO_PROVE =
+  'No runbook of your own has a backup to prove. To make one, run: blackstart prove PATH --save';
+export const HOW_TO_SIGN = 'Review the change, then sign it with: blackstart runbook add PATH --sign';
 
 export interface NightRequest {
   by: string;
@@ -42,20 +45,9 @@ export async function proveAll(folder: DataFolder, request: NightRequest): Promi
     for (const own of backupsOf(folder, runbook)) {
       known.push(own);
       const [id, check] = [own.runbook.front.id, own.check.id];
-      const names = [id, ...allIdsOfCheck(own.runbook, check).map((one) => `${id}/${one}`)];
-      if (names.some((name) => skip.includes(name))) skipped.push(`${id}/${check} (skipped with --skip)`);
+      if (isSkipped(own, skip)) skipped.push(`${id}/${check} (skipped with --skip)`);
       else if (signature.state !== 'altered') items.push(...(await proveBackup(folder, own, request)));
-      else
-        items.push(
-          toItem(
-            id,
-            check,
-            unknown(
-              'runbook-changed',
-              `${signature.reason ?? ''} Review the change, then sign it with: blackstart runbook add PATH --sign`,
-            ),
-          ),
-        );
+      else items.push(toItem(id, check, unknown('runbook-changed', `${signature.reason ?? ''} ${HOW_TO_SIGN}`)));
     }
   }
   for (const application of listNightlyApplications(folder)) {
@@ -84,13 +76,8 @@ export function nightWithoutProof(clock: Clock, why: string): NightlyResult {
 }
 
 function summarize(clock: Clock, backups: NightlyItem[]): NightlyResult {
-  const empty = nightWithoutProof(
-    clock,
-    'No runbook of your own has a backup to prove. To make one, run: blackstart prove PATH --save',
-  );
-  const worst = (['fail', 'unknown', 'warn', 'pass'] as const).find((one) =>
-    backups.some(({ outcome }) => outcome === one),
-  );
+  const empty = nightWithoutProof(clock, NOTHING_TO_PROVE);
+  const worst = WORST_FIRST.find((one) => backups.some(({ outcome }) => outcome === one));
   if (worst === undefined) return empty;
   const count = (kind: NightlyItem['copy'] | 'application', one: string, many: string): string[] => {
     const all = backups.filter((item) => (item.is_application === true ? 'application' : item.copy) === kind);
@@ -162,10 +149,7 @@ async function proveNewest(
 }
 
 function howToStoreSecret({ runbook, check }: OwnBackup): string {
-  const sources = runbook.front.secrets?.[(check.cipher ?? check.key)?.secret ?? '']?.sources ?? [];
-  const [entry] = sources.flatMap((source) =>
-    typeof source === 'object' && 'keychain' in source ? [source.keychain] : [],
-  );
+  const entry = storedEntryOf(runbook, (check.cipher ?? check.key)?.secret ?? '');
   return entry === undefined ? '' : ` Nobody can be asked at night, so store it once: blackstart vault set ${entry}`;
 }
 

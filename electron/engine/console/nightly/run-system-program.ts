@@ -1,10 +1,11 @@
-/** Runs `sendmail` or the program of a timer. It needs no data folder, which may be locked. */
+/** Runs `sendmail`, the program of a timer, or its command. It needs no data folder, which may be locked. */
 import { tmpdir } from 'node:os';
 import { runProgram } from '../../proof/examine/run-program.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
+import { withNodeLauncher } from '../../base/tool/installation.ts';
 import { createRunTool } from '../../base/tool/run-tool.ts';
-import type { ToolOutcome } from '../../base/tool/tool.ts';
+import type { RunTool, ToolOutcome } from '../../base/tool/tool.ts';
 
 export interface SystemHost {
   env: Readonly<Record<string, string | undefined>>;
@@ -14,15 +15,28 @@ export interface SystemHost {
 /** By these, `systemctl --user` finds its manager. */
 const SESSION_VARIABLES = ['XDG_RUNTIME_DIR', 'XDG_CONFIG_HOME', 'DBUS_SESSION_BUS_ADDRESS', 'LOGNAME'];
 const TIMEOUT_MS = 60_000;
+const LAUNCHER_TIMEOUT_MS = 180_000;
+
+const contextOf = (runTool: RunTool, env: Record<string, string>) => ({
+  runTool,
+  env,
+  redactor: createRedactor([]),
+  marker: `nightly/system/${process.pid}`,
+});
 
 export function runSystemProgram(host: SystemHost, argv: readonly string[], input?: Uint8Array): Promise<ToolOutcome> {
   return runProgram(
-    {
-      runTool: createRunTool({ node: host.nodePath }),
-      env: { ...toolEnvironment(host.env, SESSION_VARIABLES), LC_ALL: 'C' },
-      redactor: createRedactor([]),
-      marker: `nightly/system/${process.pid}`,
-    },
+    contextOf(createRunTool({ node: host.nodePath }), { ...toolEnvironment(host.env, SESSION_VARIABLES), LC_ALL: 'C' }),
     { argv, cwd: tmpdir(), timeoutMs: TIMEOUT_MS, ...(input === undefined ? {} : { stdin: { bytes: input } }) },
   );
+}
+
+/** @param argv begins with Blackstart's own launcher */
+export function runLauncher(
+  { nodePath: node }: SystemHost,
+  argv: readonly string[],
+  env: Record<string, string>,
+): Promise<ToolOutcome> {
+  const runTool = withNodeLauncher(createRunTool({ node }), { launcher: argv[0] ?? '', node });
+  return runProgram(contextOf(runTool, env), { argv, cwd: tmpdir(), timeoutMs: LAUNCHER_TIMEOUT_MS });
 }

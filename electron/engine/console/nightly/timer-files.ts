@@ -1,7 +1,7 @@
 /** What each system needs to run a command every night. Nothing here touches the machine. */
 import { posix, win32 } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import type { TimerSystem } from '../../../contract/nightly.ts';
+import { NIGHT_LIMIT_S, type TimerSystem } from '../../../contract/nightly.ts';
 
 export interface TimerPlace {
   /** One for each data folder. */
@@ -18,6 +18,8 @@ export interface TimerJob {
   argv: readonly string[];
   /** Timers begin with a PATH that lacks most database programs. */
   path: string;
+  /** The time limit in `argv`, if it has one. */
+  limit_s?: number | undefined;
 }
 
 type Argv = readonly string[];
@@ -48,9 +50,12 @@ export function planTimer(system: TimerSystem, place: TimerPlace, job: TimerJob)
   return PLANNERS[system](place, job, { hour: hour.padStart(2, '0'), minute });
 }
 
+/** The command stops itself at its limit, and delivers that. The timer ends one that hangs too hard to do so. */
+const killAfterSeconds = (limit = NIGHT_LIMIT_S): number => limit + 300;
+
 type Planner = (place: TimerPlace, job: TimerJob, time: { hour: string; minute: string }) => TimerPlan;
 
-const planSystemd: Planner = ({ name, configDir }, { argv, path }, { hour, minute }) => {
+const planSystemd: Planner = ({ name, configDir }, { argv, path, limit_s }, { hour, minute }) => {
   const quote = (word: string): string => `"${word.replace(/["\\]/gu, '\\$&').replaceAll('%', '%%')}"`;
   const unit = (kind: string, body: string): TimerPlan['files'][number] => ({
     path: posix.join(configDir, 'systemd', 'user', `${name}.${kind}`),
@@ -60,10 +65,18 @@ const planSystemd: Planner = ({ name, configDir }, { argv, path }, { hour, minut
   // Through env, because systemd refuses quotes in the path of the program itself.
   const command = [`PATH=${path}`, ...argv].map((word) => quote(word).replaceAll('$', () => '$$')).join(' ');
   const control = (...words: string[]): Argv => ['systemctl', '--user', ...words, `${name}.timer`];
+  // With `mixed`, only Blackstart is asked to stop. If its programs ended under it, it could blame the backup.
+  const service = `[Service]
+Type=oneshot
+TimeoutStartSec=${killAfterSeconds(limit_s)}
+TimeoutStopSec=180
+KillMode=mixed
+Nice=10
+ExecStart=/usr/bin/env ${command}
+ExecStopPost=-/bin/sh -c '[ "$$EXIT_CODE" = exited ] || exec "$$@"' sh /usr/bin/env ${command} --report-killed`;
   return {
     files: [
-      // While one night's proof runs, the next does not start.
-      unit('service', `[Service]\nType=oneshot\nTimeoutStartSec=23h\nNice=10\nExecStart=/usr/bin/env ${command}`),
+      unit('service', service),
       unit(
         'timer',
         `[Timer]\nOnCalendar=*-*-* ${hour}:${minute}:00\nPersistent=true\n\n[Install]\nWantedBy=timers.target`,
@@ -80,7 +93,7 @@ const planSystemd: Planner = ({ name, configDir }, { argv, path }, { hour, minut
 /** Debian's cron refuses a longer command. */
 const LONGEST_CRON_LINE = 990;
 
-const planCron: Planner = ({ name, dataDir }, { argv, path }, { hour, minute }) => {
+const planCron: Planner = ({ name, dataDir }, { argv, path, limit_s }, { hour, minute }) => {
   const quote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
   const script = posix.join(dataDir, 'nightly.sh');
   // Outside of the quotes, `\%` is right whether or not this cron removes the backslash.
@@ -92,8 +105,13 @@ const planCron: Planner = ({ name, dataDir }, { argv, path }, { hour, minute }) 
   const log = quote(posix.join(dataDir, LOG_FILE));
   const text = `# ${TITLE}. What is printed after a bad night, cron mails to this account.
 umask 077
-PATH=${quote(path)} ${argv.map(quote).join(' ')} >${log} 2>&1 && exit
+export PATH=${quote(path)}
+set -- ${argv.map(quote).join(' ')}
+limit=
+command -v timeout >/dev/null && limit='timeout -s KILL ${killAfterSeconds(limit_s)}'
+$limit "$@" >${log} 2>&1 && exit
 status=$?
+[ $status -gt 128 ] && $limit "$@" --report-killed >>${log} 2>&1
 echo "Not all backups are proven, or a notification failed (exit status $status). See" ${log}
 exit $status
 `;
@@ -136,7 +154,7 @@ const planLaunchd: Planner = ({ name, home, dataDir, uid }, { argv, path }, { ho
   };
 };
 
-const planTaskScheduler: Planner = ({ name, dataDir }, { argv }, { hour, minute }) => {
+const planTaskScheduler: Planner = ({ name, dataDir }, { argv, limit_s }, { hour, minute }) => {
   if (/%\w+%/u.test(argv.join(' ')))
     throw new EngineError('refused', 'Task Scheduler would replace a name between percent signs in a path.', {
       hint: 'Use a path without them.',
@@ -157,6 +175,7 @@ const planTaskScheduler: Planner = ({ name, dataDir }, { argv }, { hour, minute 
     <DisallowStartIfOnBatteries>false</DisallowStartIfOnBatteries>
     <StopIfGoingOnBatteries>false</StopIfGoingOnBatteries>
     <StartWhenAvailable>true</StartWhenAvailable>
+    <ExecutionTimeLimit>PT${killAfterSeconds(limit_s)}S</ExecutionTimeLimit>
   </Settings>
   <Actions><Exec><Command>${program}</Command><Arguments>${rest.join(' ')}</Arguments></Exec></Actions>
 </Task>

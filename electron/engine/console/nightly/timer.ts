@@ -1,6 +1,6 @@
 /** Sets, shows and removes the timer of this account. Its state is a file, so all of it works while the window is open. */
 import { createHash } from 'node:crypto';
-import { readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
@@ -16,11 +16,16 @@ export type TimerHost = SystemHost & { dataDir: string };
 
 const Timer = z.object({
   system: TimerSystem,
-  job: z.object({ at: z.string(), argv: z.array(z.string()).readonly(), path: z.string() }),
+  job: z.object({
+    at: z.string(),
+    argv: z.array(z.string()).readonly(),
+    path: z.string(),
+    limit_s: z.int().optional(),
+  }),
 });
 export type Timer = z.infer<typeof Timer>;
 
-const statePath = ({ dataDir }: TimerHost): string => join(dataDir, 'timer.json');
+const statePath = ({ dataDir }: Pick<TimerHost, 'dataDir'>): string => join(dataDir, 'timer.json');
 
 function placeOf({ env, dataDir }: TimerHost): TimerPlace {
   const home = env['HOME'] || homedir();
@@ -43,7 +48,7 @@ export async function detectTimerSystem(host: SystemHost): Promise<TimerSystem> 
   return (await runSystemProgram(host, ['systemctl', '--user', 'list-timers'])).ok ? 'systemd' : 'cron';
 }
 
-export function readTimer(host: TimerHost): Timer | null {
+export function readTimer(host: Pick<TimerHost, 'dataDir'>): Timer | null {
   return attempt(() => Timer.parse(JSON.parse(readFileSync(statePath(host), 'utf8'))));
 }
 
@@ -52,6 +57,11 @@ export async function isTimerActive(host: TimerHost, timer: Timer): Promise<bool
   const { query, cronLine } = previewTimer(host, timer);
   const { ok, stdout } = await runSystemProgram(host, query);
   return ok && (cronLine === null || stdout.text.split('\n').includes(cronLine));
+}
+
+/** Blackstart may have been moved or removed. Such a timer cannot even report its failure. */
+export function hasLauncher({ job }: Timer): boolean {
+  return existsSync(job.argv[0] ?? '');
 }
 
 /** Replaces the timer of this data folder. If the system refuses the new one, the old one is set again. */

@@ -1,15 +1,19 @@
 /** The timer that runs `prove --all` every night. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { TimerSystem } from '../../../contract/nightly.ts';
+import { isFile } from '../../base/files/file-access.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import type { DataFolderOptions } from '../data-folder/folder-options.ts';
 import { requireChannels, type ResultChannels } from '../nightly/deliver-result.ts';
-import { setTimer, detectTimerSystem, type Timer } from '../nightly/timer.ts';
+import { previewTimer, setTimer, detectTimerSystem, type Timer } from '../nightly/timer.ts';
 import type { TimerPlan } from '../nightly/timer-files.ts';
+import { tryNight } from '../nightly/try-night.ts';
 
 export interface NightlyOptions extends ResultChannels {
   olderEvery?: number;
   skip?: string[];
+  /** Seconds. */
+  timeLimit?: number;
 }
 
 /** All paths are absolute, since a timer starts in any folder. */
@@ -23,7 +27,11 @@ export interface TimerRequest extends NightlyOptions {
 
 /** @param resolve makes a path of this person absolute */
 export function resolveChannels(typed: ResultChannels, resolve: (path: string) => string): ResultChannels {
-  const { prometheus, mail, webhookFile, onlyProblems } = typed;
+  const { prometheus, mail, webhookFile, webhookService, onlyProblems } = typed;
+  if (webhookService !== undefined && webhookFile === undefined)
+    throw new EngineError('usage', 'A service is named, but no webhook.', {
+      hint: 'Save its address in a file, and name that file with --webhook-file.',
+    });
   if (webhookFile?.includes('://') === true)
     throw new EngineError('usage', 'The address of a webhook is a secret, and others can see a command line.', {
       hint: 'Save it in a file, and name that file.',
@@ -31,6 +39,7 @@ export function resolveChannels(typed: ResultChannels, resolve: (path: string) =
   return {
     mail,
     onlyProblems,
+    webhookService,
     prometheus: prometheus && resolve(prometheus),
     webhookFile: webhookFile && resolve(webhookFile),
   };
@@ -48,19 +57,32 @@ export async function composeTimer(host: DataFolderOptions, request: TimerReques
     ...option('--prometheus', request.prometheus),
     ...option('--mail', request.mail),
     ...option('--webhook-file', request.webhookFile),
+    ...option('--webhook-service', request.webhookService),
+    ...option('--time-limit', request.timeLimit?.toString().concat('s')),
     ...(request.onlyProblems === true ? ['--only-problems'] : []),
     ...option('--data-dir', host.dataDir),
     ...option('--runbooks', request.runbooks),
     ...option('--device-passphrase-file', request.devicePassphraseFile),
     ...option('--vault-passphrase-file', request.vaultPassphraseFile),
   ];
-  const job = { at: request.at, argv, path: toolEnvironment(host.env, [])['PATH'] ?? '' };
+  const job = { at: request.at, argv, path: toolEnvironment(host.env, [])['PATH'] ?? '', limit_s: request.timeLimit };
   return { system: request.system ?? (await detectTimerSystem(host)), job };
 }
 
-/** Refuses a channel that would fail at night, before anything is changed. */
-export async function setNightlyTimer(host: DataFolderOptions, request: TimerRequest): Promise<Timer & TimerPlan> {
+/** What cannot work is refused before anything is changed. What may be mended until the night is a warning. */
+export async function setNightlyTimer(
+  host: DataFolderOptions,
+  request: TimerRequest,
+): Promise<Timer & TimerPlan & { warnings: string[] }> {
   requireChannels(host, request);
+  for (const file of [request.devicePassphraseFile, request.vaultPassphraseFile])
+    if (file !== undefined && !isFile(file))
+      // It is not named, since people give the passphrase in its place.
+      throw new EngineError('refused', 'The file with the passphrase does not exist.', {
+        hint: 'Save the passphrase in a file that only you can read, and name that file.',
+      });
   const timer = await composeTimer(host, request);
-  return { ...timer, ...(await setTimer(host, timer)) };
+  previewTimer(host, timer); // A wrong time is refused before the slow trial.
+  const warnings = await tryNight(host, timer, request);
+  return { ...timer, ...(await setTimer(host, timer)), warnings };
 }

@@ -16,6 +16,7 @@ import { createDrillCalendar } from '../drill/calendar.ts';
 import { listDueDrills } from '../drill/due-drills.ts';
 import { EscrowHandlers, type KeyTarget } from './escrow-handlers.ts';
 import { decodeTextOrThrow } from '../../base/files/read-text-file.ts';
+import { readTimer } from '../nightly/timer.ts';
 import { createHomeView } from '../home/home-view.ts';
 import { readOutageStatus } from '../../record/outage/outage.ts';
 import { hasProvenBackup } from '../../proof/prove/read-proofs.ts';
@@ -318,6 +319,7 @@ export class ConsoleEngine implements PageEngine {
       },
       people: people.list().flatMap(({ name, revoked_at }) => (revoked_at === null ? [name] : [])),
       hasProvenBackup: hasProvenBackup(journal),
+      hasTimer: readTimer({ dataDir }) !== null,
       marks: readProofMarks(journal),
       now: this.#options.clock.now(),
       dead: readOutageStatus(journal).dead,

@@ -1,7 +1,7 @@
 /** The page's calls that set and remove the nightly timer. */
 import { formatCommand } from '../../../contract/describe-assertion.ts';
 import type { DataFolderOptions } from '../data-folder/folder-options.ts';
-import { isTimerActive, previewTimer, readTimer, removeTimer } from '../nightly/timer.ts';
+import { hasLauncher, isTimerActive, previewTimer, readTimer, removeTimer } from '../nightly/timer.ts';
 import { resolveTypedPath } from './backup-opener.ts';
 import type { Handlers } from './serve-page.ts';
 import { resolveChannels, setNightlyTimer } from '../tasks/timer.ts';
@@ -10,18 +10,23 @@ export function timerHandlers(host: DataFolderOptions) {
   return {
     'timer.view': async () => {
       const timer = readTimer(host);
-      if (timer === null || !(await isTimerActive(host, timer))) return null;
+      if (timer === null || !hasLauncher(timer) || !(await isTimerActive(host, timer))) return null;
       const { system, job } = timer;
       return { system, at: job.at, command: formatCommand([...job.argv]), note: previewTimer(host, timer).note };
     },
-    'timer.set': async ({ at, mail, webhook_file, prometheus }) => {
+    'timer.set': async ({ at, mail, webhook_file, webhook_service, prometheus, vault_passphrase_file: vault }) => {
       const typed = {
         mail: mail.match(/[^\s,;]+/gu) ?? [],
         webhookFile: webhook_file || undefined,
+        webhookService: webhook_service || undefined,
         prometheus: prometheus || undefined,
       };
-      await setNightlyTimer(host, { at, ...resolveChannels(typed, resolveTypedPath) });
-      return {};
+      const { warnings } = await setNightlyTimer(host, {
+        at,
+        ...resolveChannels(typed, resolveTypedPath),
+        vaultPassphraseFile: vault === '' ? undefined : resolveTypedPath(vault),
+      });
+      return { warnings };
     },
     'timer.remove': async () => {
       await removeTimer(host);

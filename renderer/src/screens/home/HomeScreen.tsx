@@ -12,6 +12,7 @@ import { OutageBanner } from './OutageBanner.tsx';
 import { Systems } from './Systems.tsx';
 import './home.css';
 import { mostUrgentWork, type HomeView } from '../../../../electron/contract/home.ts';
+import { describeLongPause } from '../../../../electron/contract/long-pause.ts';
 import { listFirstSteps, nextFirstStep, type FirstStep, startFirstDrill } from './first-steps.ts';
 import { HOME, SYSTEMS, FIRST_STEPS, EXAMPLES, OPEN_WORK } from './texts.ts';
 import { Glyph } from '../../components/Glyph.tsx';
@@ -19,7 +20,7 @@ import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { CheckField } from '../../components/Fields.tsx';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import { Card } from '../../components/Card.tsx';
-import { StatusWord } from '../../components/StatusLabels.tsx';
+import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { RUN_LABELS } from '../../components/texts.ts';
 import { MODE_LABELS, parseMillis } from '../../wording.ts';
 import { useNow } from '../../use-now.ts';
@@ -71,6 +72,7 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
   const hasStepsLeft = !isFirstStart && outage === null && steps.some(({ isDone }) => !isDone);
   return (
     <Page className="homepage" mode={outage?.mode ?? null}>
+      <LongPause view={view} />
       {outage === null ? (
         <Head view={view} next={next} offersProof={steps.some(({ id, isDone }) => id === 'prove' && isDone)} />
       ) : (
@@ -85,6 +87,16 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
       {hasStepsLeft && <FirstSteps steps={steps} next={next} />}
       {below && examples.names.length > 0 && <Examples examples={examples} />}
     </Page>
+  );
+}
+
+/** It follows the page's clock, since the window may have been open while the laptop slept. */
+function LongPause({ view }: { view: HomeView }) {
+  const pause = describeLongPause(view, useNow());
+  return pause === null ? null : (
+    <Notice tone="amber">
+      <b className="semi">{pause.headline}</b> {pause.detail} {HOME.afterPause}
+    </Notice>
   );
 }
 

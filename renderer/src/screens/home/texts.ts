@@ -8,6 +8,7 @@ import { formatMinutes, systemName } from '../../wording.ts';
 export const HOME = {
   loading: { title: 'Systems', detail: 'Loading your systems.' },
   start: 'Something is down…',
+  afterPause: 'Open each system, and prove its backups again.',
   backToRun: 'Back to the open run',
 };
 

@@ -1,25 +1,53 @@
 import { Button } from '../../components/Buttons.tsx';
-import { TextField } from '../../components/Fields.tsx';
+import { SelectField, TextField } from '../../components/Fields.tsx';
 import { FormDialog, useForm } from '../../components/FormDialog.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { useCall } from '../../engine-context.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
+import { WEBHOOK_SERVICE_NAMES, WebhookService } from '../../../../electron/contract/nightly.ts';
+import type { MethodParams } from '../../../../electron/contract/methods.ts';
 import type { TimerView } from '../../../../electron/contract/prove-methods.ts';
 import { PathField } from '../../components/PathField.tsx';
 import { NIGHTLY } from './texts.ts';
 
+const SERVICES = [
+  { value: '' as const, label: NIGHTLY.byAddress },
+  ...WebhookService.options.map((value) => ({ value, label: WEBHOOK_SERVICE_NAMES[value] })),
+];
+
+export function TimerNotice({ timer, warnings }: { timer: TimerView; warnings: readonly string[] }) {
+  if (warnings.length === 0) return <Notice tone="green">{NIGHTLY.isSet(timer)}</Notice>;
+  return (
+    <Notice tone="amber">
+      <p className="semi">{NIGHTLY.mayFail}</p>
+      {warnings.map((warning) => (
+        <p key={warning} className="anywhere">
+          {escapeInvisible(warning)}
+        </p>
+      ))}
+    </Notice>
+  );
+}
+
 export function NightlyDialog({
   timer,
-  needsPassphrase,
+  onChanged,
   onClose,
 }: {
   timer: TimerView | null;
-  needsPassphrase: boolean;
+  onChanged(warnings: string[]): void;
   onClose(): void;
 }) {
-  const { form, field } = useForm({ at: timer?.at ?? '03:30', mail: '', webhook_file: '', prometheus: '' });
-  const set = useCall('timer.set', form, onClose);
-  const remove = useCall('timer.remove', {}, onClose);
+  const { form, field } = useForm<MethodParams<'timer.set'>>({
+    at: timer?.at ?? '03:30',
+    mail: '',
+    webhook_file: '',
+    webhook_service: '',
+    prometheus: '',
+    vault_passphrase_file: '',
+  });
+  const set = useCall('timer.set', form, ({ warnings }) => onChanged(warnings));
+  const remove = useCall('timer.remove', {}, () => onChanged([]));
   return (
     <FormDialog
       id="set timer"
@@ -42,13 +70,17 @@ export function NightlyDialog({
           {NIGHTLY.replaces} <span className="mono s12">{escapeInvisible(timer.command)}</span>
         </p>
       )}
-      {needsPassphrase && <Notice tone="amber">{NIGHTLY.typedPassphrase}</Notice>}
       <div className="field-columns">
         <TextField autoFocus required label={NIGHTLY.at} {...field('at')} />
         <TextField {...NIGHTLY.mail} {...field('mail')} />
       </div>
       <PathField label={NIGHTLY.webhook} {...field('webhook_file')} />
-      <TextField mono label={NIGHTLY.prometheus} {...field('prometheus')} />
+      <div className="field-columns">
+        <SelectField label={NIGHTLY.service} options={SERVICES} {...field('webhook_service')} />
+        <TextField mono label={NIGHTLY.prometheus} {...field('prometheus')} />
+      </div>
+      <PathField label={NIGHTLY.vault} {...field('vault_passphrase_file')} />
+      {set.busy && <p role="status">{NIGHTLY.trying}</p>}
       {`${form.mail}${form.webhook_file}${form.prometheus}`.trim() === '' && (
         <Notice tone="amber">{NIGHTLY.nobody}</Notice>
       )}

@@ -19,12 +19,12 @@ import { draftCheck, parseLimit, type CheckDraft, ProposedChecks } from './Propo
 import { KeepDialog } from './KeepDialog.tsx';
 import { KeptCard } from './KeptCard.tsx';
 import { Levels } from './Levels.tsx';
-import { NightlyDialog } from './NightlyDialog.tsx';
+import { NightlyDialog, TimerNotice } from './NightlyDialog.tsx';
 import { OlderCopies } from './OlderCopies.tsx';
 import { OtherBackups } from './OtherBackups.tsx';
 import { ReturnedTables } from './ReturnedTables.tsx';
 import { StarterCard } from './StarterCard.tsx';
-import { KEEP, KEPT, NIGHTLY, proofStatus, RESULT } from './texts.ts';
+import { KEEP, KEPT, proofStatus, RESULT } from './texts.ts';
 import { ProofTree } from './ProofTree.tsx';
 import { ComparisonCard } from './ComparisonCard.tsx';
 
@@ -133,6 +133,7 @@ function Proof({ view, reload }: { view: ProofView; reload(): void }) {
   const [dialog, setDialog] = useState<'keep' | 'sign' | 'nightly' | null>(null);
   const [checks, setChecks] = useState(() => editedChecks.get(id) ?? proposed.map(draftCheck));
   const timer = useQuery('timer.view', runbook === null ? null : {});
+  const [timerWarnings, setTimerWarnings] = useState<string[]>([]);
   const own = useQuery('runbook.added', kept === null ? null : {});
   const isSigned = own.result?.added.find(({ from }) => from === kept?.sign_path)?.signature.state === 'signed';
   const ticked = checks.filter((check) => check.ticked);
@@ -171,7 +172,7 @@ function Proof({ view, reload }: { view: ProofView; reload(): void }) {
         )}
       </PageHead>
       <ResultNotices view={view} />
-      {timer.result !== null && <Notice tone="green">{NIGHTLY.isSet(timer.result)}</Notice>}
+      {timer.result !== null && <TimerNotice timer={timer.result} warnings={timerWarnings} />}
       {tree === undefined ? levels : <ProofTree tree={tree} />}
       <div className={kept === null ? 'prove-halves even' : 'prove-halves'}>
         <div className="prove-column">
@@ -201,14 +202,17 @@ function Proof({ view, reload }: { view: ProofView; reload(): void }) {
       {dialog === 'keep' && <KeepDialog view={view} checks={checks} onClose={close} />}
       {dialog === 'sign' && kept !== null && <AddRunbookDialog path={kept.sign_path} onClose={close} />}
       {dialog === 'nightly' && (
-        <NightlyDialog timer={timer.result} needsPassphrase={needsTypedPassphrase(backup)} onClose={close} />
+        <NightlyDialog
+          timer={timer.result}
+          onChanged={(warnings) => {
+            setTimerWarnings(warnings);
+            close();
+          }}
+          onClose={close}
+        />
       )}
     </Page>
   );
-}
-
-function needsTypedPassphrase({ cipher, is_encrypted, source }: BackupProof['backup']): boolean {
-  return (is_encrypted ?? cipher !== undefined) && (source.key_file ?? source.passphrase_file) === undefined;
 }
 
 export function ProofScreen({ route: { id } }: ScreenProps<'proof'>) {

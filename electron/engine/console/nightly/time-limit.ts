@@ -1,0 +1,43 @@
+/** Ends a night that takes too long or is stopped, so that its result is still delivered. */
+import { isProven, type NightlyResult } from '../../../contract/nightly.ts';
+import { formatDuration } from '../../../contract/wording.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import { nightWithoutProof } from './prove-all.ts';
+
+/** How long a cancelled proof may take to end. By default, systemd kills a program 90 seconds after it asked it to stop. */
+const GRACE_MS = 30_000;
+
+export async function withTimeLimit(
+  { clock, limitS, signal }: { clock: Clock; limitS: number; signal: AbortSignal },
+  prove: (signal: AbortSignal) => Promise<NightlyResult>,
+): Promise<NightlyResult> {
+  const [cancel, ended] = [new AbortController(), new AbortController()];
+  const why = (): string =>
+    signal.aborted
+      ? 'The night was stopped before its end.'
+      : `The night was stopped at its time limit of ${formatDuration(limitS)} (--time-limit).`;
+  const giveUp = async (): Promise<null> => {
+    await clock.sleep(limitS * 1000, AbortSignal.any([signal, ended.signal]));
+    cancel.abort();
+    await clock.sleep(GRACE_MS, ended.signal);
+    return null;
+  };
+  try {
+    const result = await Promise.race([prove(cancel.signal), giveUp()]);
+    if (result === null) return unfinishedNight(clock, `${why()} A proof hangs: check its disk or share.`);
+    return cancel.signal.aborted && !isProven(result.outcome)
+      ? { ...result, summary: `${result.summary} ${why()}` }
+      : result;
+  } finally {
+    ended.abort();
+  }
+}
+
+/** For the timer to send, since a process that was killed cannot. */
+export function killedNight(clock: Clock): NightlyResult {
+  return unfinishedNight(clock, 'The night was killed, for example at its time limit or for lack of memory.');
+}
+
+function unfinishedNight(clock: Clock, why: string): NightlyResult {
+  return { ...nightWithoutProof(clock, why), summary: `${why} To see what is proven, run: blackstart status` };
+}

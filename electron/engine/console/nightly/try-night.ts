@@ -1,0 +1,89 @@
+/** Tries a timer's command before the timer is set, with no more than it will have at night. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import { networkVariablesOf } from '../../../contract/network-environment.ts';
+import { DryRunResult, WEBHOOK_SERVICE_NAMES } from '../../../contract/nightly.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { toolEnvironment } from '../../base/tool/environment.ts';
+import { lastErrorLine } from '../../proof/examine/run-program.ts';
+import type { ResultChannels } from './deliver-result.ts';
+import { runLauncher } from './run-system-program.ts';
+import type { Timer, TimerHost } from './timer.ts';
+import { guessSelfHostedService } from './webhook-services.ts';
+import { readWebhook } from './webhook.ts';
+
+/** The places of an AppImage while it is open, of npx, and of a macOS app that was started where it was downloaded. */
+const TEMPORARY_PLACE = /[/\\](?:\.mount_[^/]+|appimage_extracted_\w+|_npx|AppTranslocation)[/\\]/u;
+
+/** @returns warnings @throws EngineError `refused` where the night could not even report its failure */
+export async function tryNight(host: TimerHost, timer: Timer, channels: ResultChannels): Promise<string[]> {
+  const [launcher = ''] = timer.job.argv;
+  if (TEMPORARY_PLACE.test(launcher))
+    throw new EngineError('refused', `Blackstart runs from a temporary place, which a timer cannot use: ${launcher}.`, {
+      hint: 'Install it from a package or with npm (on macOS, move it to Applications), and set the timer from there.',
+    });
+  const problems = await runDry(host, timer);
+  return [
+    ...problems,
+    ...(problems.length === 0 ? [] : [explainNight(host, timer)]),
+    ...warnOfWebhook(host, channels),
+    ...(timer.system === 'cron' && isCronStopped()
+      ? ['No running cron was found. Start its service, or the timer will never run.']
+      : []),
+  ];
+}
+
+const runsWithoutLogin = ({ system }: Timer): boolean => system === 'systemd' || system === 'cron';
+
+function nightEnvironment({ env, dataDir }: TimerHost, timer: Timer): Record<string, string> {
+  const network = networkVariablesOf(env);
+  const kept = Object.entries(toolEnvironment(env, [])).filter(([name]) => !(name in network));
+  // A keyring is unlocked by the login. Without any address, its library would look for the bus of this session.
+  const noKeyring = { DBUS_SESSION_BUS_ADDRESS: `unix:path=${encodeURI(join(dataDir, 'no-login'))}` };
+  return { ...Object.fromEntries(kept), ...(runsWithoutLogin(timer) ? noKeyring : {}) };
+}
+
+async function runDry(host: TimerHost, timer: Timer): Promise<string[]> {
+  const outcome = await runLauncher(host, [...timer.job.argv, '--dry-run', '--json'], nightEnvironment(host, timer));
+  const result = attempt(() => DryRunResult.parse(JSON.parse(outcome.stdout.text)));
+  if (result !== null) return result.problems;
+  if (outcome.how === 'timed-out') return ['The backups did not answer in time. Check their disks, shares and stores.'];
+  throw new EngineError('refused', `The timer's command does not start (${lastErrorLine(outcome)}).`, {
+    hint: 'It gets your PATH and no other variable of your shell. Correct the PATH, or install Blackstart again.',
+  });
+}
+
+/** Says why something may fail at night that works by hand. */
+function explainNight({ env }: TimerHost, timer: Timer): string {
+  const keyring = runsWithoutLogin(timer) ? ', and without the keyring, which needs a login' : '';
+  const region =
+    (env['AWS_REGION'] ?? env['AWS_DEFAULT_REGION']) === undefined
+      ? ''
+      : ' If a store needs the region that your shell sets, write it into the field region of its backup.';
+  return `This was tried as at night: without ssh-agent and the variables of your shell${keyring}.${region}`;
+}
+
+function warnOfWebhook({ env }: TimerHost, { webhookFile, webhookService }: ResultChannels): string[] {
+  if (webhookFile === undefined) return [];
+  const warnings: string[] = [];
+  const guess = webhookService === undefined ? guessSelfHostedService(readWebhook(webhookFile).address) : null;
+  if (guess !== null)
+    warnings.push(
+      `The webhook looks like ${WEBHOOK_SERVICE_NAMES[guess]}, where a bad night would raise no alarm. If it is, name the service (--webhook-service ${guess}).`,
+    );
+  const lost = ['HTTPS_PROXY', 'https_proxy', 'HTTP_PROXY', 'http_proxy', 'NODE_EXTRA_CA_CERTS'].find(
+    (name) => (env[name] ?? '') !== '',
+  );
+  if (lost !== undefined)
+    warnings.push(
+      `The timer does not get ${lost}. If the webhook needs it, set it in your crontab or in the environment of your scheduler.`,
+    );
+  return warnings;
+}
+
+/** False also where this account cannot see the processes of others. */
+function isCronStopped(): boolean {
+  const nameOf = (pid: string): string | null => attempt(() => readFileSync(`/proc/${pid}/comm`, 'utf8').trim());
+  return nameOf('1') !== null && !readdirSync('/proc').some((pid) => /crond?$/u.test(nameOf(pid) ?? ''));
+}

@@ -1,0 +1,184 @@
+/** Debian's cron and systemd run the timer of an ordinary account. The result goes to a real ntfy and through a real sendmail. */
+import { cpSync, existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { z } from 'zod';
+import { ROOT } from '../../scripts/places.mjs';
+import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
+import { canMakeRoots, type CleanRoot, installWithApt, makeCleanRoot } from '../install/clean-root.ts';
+import { ENDLESS_QUERY, nightlyRunbook } from '../support/nightly-runbook.ts';
+import { type RunningRoot, startRoot } from './running-root.ts';
+
+const NTFY = 'http://127.0.0.1:8080';
+/** With the signs that cron and systemd read in their own way. */
+const PROGRAM = "/opt/Kim's 5% $HOME/program";
+const SLOWLY = { interval: 1000 };
+const Message = z.object({ title: z.string(), message: z.string(), priority: z.int() });
+let root: CleanRoot;
+let laptop: RunningRoot;
+
+function installBlackstart(): void {
+  const { files } = z
+    .object({ files: z.array(z.string()) })
+    .parse(JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')));
+  const modules = ['better-sqlite3', 'commander', '@lydell', '@napi-rs'].map((name) => `node_modules/${name}`);
+  for (const part of ['package.json', ...files, ...modules].filter((one) => existsSync(join(ROOT, one))))
+    cpSync(join(ROOT, part), root.path(join(PROGRAM, part)), { recursive: true });
+  cpSync(process.execPath, root.path(join(PROGRAM, '../runtime/node')));
+  symlinkSync(join(PROGRAM, 'electron/cli/blackstart'), root.path('/usr/local/bin/blackstart'));
+}
+
+/** A data folder with one backup, and a topic of that name. */
+function prepare(name: string, query?: string) {
+  laptop.must(`mkdir -p ${name}/own; cd ${name}; echo ${NTFY}/${name} >hook
+    sqlite3 wiki.db 'CREATE TABLE pages AS SELECT 1'`);
+  writeFileSync(root.path(`/home/kim/${name}/own/wiki.runbook.md`), nightlyRunbook({ query }));
+  const run = (words: string): string =>
+    laptop.must(`cd ${name}; blackstart --data-dir "Kim's 5%" --runbooks own ${words}`);
+  const messages = () =>
+    (laptop.must(`curl -sf '${NTFY}/${name}/json?poll=1'`).match(/.+/gu) ?? []).map((line) =>
+      Message.parse(JSON.parse(line)),
+    );
+  return {
+    run,
+    messages,
+    setTimer: (at: string, more = '') => run(`timer set --at ${at} --webhook-file hook --webhook-service ntfy ${more}`),
+    async delivered() {
+      await expect.poll(messages, SLOWLY).not.toEqual([]);
+      return messages()
+        .map(({ priority, title, message }) => `${priority} ${title} ${message}`)
+        .join('\n');
+    },
+    /** The id of the night's process, once it proves. */
+    async proving() {
+      await expect
+        .poll(() => laptop.must(`sqlite3 -readonly ${name}/Kim*/journal.sqlite .dump`), SLOWLY)
+        .toContain('check.started');
+      return laptop.must(`pgrep -f '^/opt/.*blackstart.mjs prove --all .*/${name}/hook'`).trim();
+    },
+  };
+}
+
+/** A minute that is at least 30 seconds away. */
+const soon = (): string => laptop.must("date -d '90 seconds' +%H:%M").trim();
+const muchLater = (): string => laptop.must("date -d '12 hours' +%H:%M").trim();
+
+describe.runIf(canMakeRoots)('the timer', () => {
+  beforeAll(async () => {
+    ensureSystemPackages(['debootstrap', 'iproute2']);
+    root = makeCleanRoot('trixie');
+    installWithApt(root, 'cron systemd ntfy dma curl sqlite3 procps dbus-user-session gnome-keyring openssl');
+    installBlackstart();
+    laptop = await startRoot(root);
+    laptop.must(
+      ': >ntfy.yml; ntfy serve -c ntfy.yml --listen-http 127.0.0.1:8080 --visitor-request-limit-burst 9999 >ntfy.log 2>&1 &',
+    );
+    await expect.poll(() => laptop.must(`curl -s ${NTFY}/v1/health`), SLOWLY).toContain('true');
+  });
+  afterAll(async () => {
+    await laptop.stop();
+    root.remove();
+  });
+
+  describe('with cron', () => {
+    const OWN_JOB = '0 2 1 1 * true\n';
+
+    it('warns that cron does not run, keeps other jobs, and notices a line that was deleted by hand', () => {
+      const night = prepare('table');
+      expect(night.setTimer('03:30')).toContain('No running cron');
+      laptop.must(`printf '${OWN_JOB}' | crontab -`);
+      expect(night.run('timer status || true')).toContain('no longer active');
+      for (const at of ['03:30', '04:15']) night.setTimer(at);
+      expect(() => night.setTimer('05:00', '--system systemd')).toThrow('ended with 4');
+      expect(laptop.must('crontab -l')).toMatch(/^0 2 .*\n15 4 \* \* \* .*\n$/u);
+      night.run('timer remove');
+      expect(laptop.must('crontab -l')).toBe(OWN_JOB);
+    });
+
+    it('delivers a good night, a bad one, one at its time limit and one that is killed', async () => {
+      laptop.must('cron', 'root');
+      const [good, bad] = [prepare('good'), prepare('bad', 'SELECT 0')];
+      const [slow, killed] = [prepare('slow', ENDLESS_QUERY), prepare('killed', ENDLESS_QUERY)];
+      expect(good.setTimer(soon(), '--mail kim')).toContain('The timer finds every backup');
+      bad.setTimer(soon());
+      slow.setTimer(soon(), '--time-limit 5s');
+      killed.setTimer(soon());
+      laptop.must(`kill -KILL ${await killed.proving()}`);
+      expect(await killed.delivered()).toMatch(/^4 Backups NOT proven.*was killed/u);
+      expect(await good.delivered()).toMatch(/^2 Backups proven.*1 of 1 backup proven/u);
+      expect(await bad.delivered()).toMatch(/^4 Backup FAILED/u);
+      expect(await slow.delivered()).toMatch(/^4 Backups NOT proven.*time limit/u);
+      const mail = () => expect.poll(() => laptop.must('cat /var/mail/kim'), SLOWLY);
+      await mail().toContain('Subject: Backups proven');
+      await mail().toContain('Not all backups are proven');
+      expect(good.run('timer status')).toContain('The webhook accepted');
+      for (const night of [good, bad, slow, killed]) expect(night.messages()).toHaveLength(1);
+    });
+  });
+
+  describe('with systemd', () => {
+    const systemctl = (words: string): string => laptop.must(`systemctl --user ${words}`);
+    const unitOf = (set: string): string => /blackstart-prove-\w+/u.exec(set)?.[0] ?? '';
+
+    // Only the account's own manager, as lingering starts it. That of the system would change settings of the kernel.
+    beforeAll(async () => {
+      laptop.must(
+        'mkdir -p /run/systemd/system /sys/fs/cgroup/kim; chown -R kim /sys/fs/cgroup; install -d -m 700 -o kim /run/user/1000',
+        'root',
+      );
+      laptop.must('echo $$ >/sys/fs/cgroup/kim/cgroup.procs; /usr/lib/systemd/systemd --user >systemd.log 2>&1 &');
+      await expect.poll(() => systemctl('is-active default.target || cat systemd.log'), SLOWLY).toBe('active\n');
+    });
+
+    it('delivers a night, makes up for missed ones, and is removed', async () => {
+      const night = prepare('unit');
+      const unit = unitOf(night.setTimer(soon(), '--mail kim --json'));
+      laptop.must(': >/var/mail/kim', 'root');
+      expect(systemctl(`show -P TimeoutStartUSec ${unit}`)).toBe('22h 5min\n');
+      expect(await night.delivered()).toMatch(/^2 Backups proven/u);
+      await expect.poll(() => systemctl(`show -P ActiveState ${unit}`), SLOWLY).toBe('inactive\n');
+      await expect.poll(() => laptop.must('cat /var/mail/kim'), SLOWLY).toContain('Subject: Backups proven');
+      expect(night.run('timer status')).toContain('systemd runs');
+      systemctl(`stop ${unit}.timer`);
+      laptop.must(`touch -d '30 days ago' .local/share/systemd/timers/stamp-${unit}.timer`);
+      systemctl(`start ${unit}.timer`);
+      await expect.poll(night.messages, SLOWLY).toMatchObject([{ priority: 2 }, { priority: 2 }]);
+      night.run('timer remove');
+      expect(systemctl('list-timers') + laptop.must('ls -R .config/systemd')).not.toContain(unit);
+    });
+
+    it('reports a night that reaches the limit of the unit', async () => {
+      const night = prepare('unit-slow', ENDLESS_QUERY);
+      const unit = unitOf(night.setTimer(muchLater(), '--json'));
+      laptop.must(`sed -i 's/^TimeoutStartSec=.*/TimeoutStartSec=15/' .config/systemd/user/${unit}.service`);
+      systemctl('daemon-reload');
+      expect(() => systemctl(`start ${unit}`)).toThrow('timeout');
+      expect(await night.delivered()).toMatch(/^4 Backups NOT proven.*stopped before its end/u);
+      expect(night.messages()).toHaveLength(1);
+    });
+
+    it('reports a night that is killed', async () => {
+      const night = prepare('unit-killed', ENDLESS_QUERY);
+      systemctl(`start --no-block ${unitOf(night.setTimer(muchLater(), '--json'))}`);
+      laptop.must(`kill -KILL ${await night.proving()}`);
+      expect(await night.delivered()).toMatch(/^4 Backups NOT proven.*was killed/u);
+    });
+
+    it('warns of a key that only the open keyring has, and proves the backup once the advice is followed', async () => {
+      const night = prepare('keyring');
+      laptop.must(`cd keyring; echo 'four words of a kind' >key; echo 'another five words for it' >phrase
+        openssl enc -aes-256-cbc -pbkdf2 -pass file:key -in wiki.db -out closed; mv closed wiki.db
+        printf login | gnome-keyring-daemon --unlock --components=secrets >keyring.log 2>&1`);
+      writeFileSync(root.path('/home/kim/keyring/own/wiki.runbook.md'), nightlyRunbook({ key: 'keychain: wiki/key' }));
+      night.run('vault set wiki/key --value-file key --in keyring');
+      expect(night.run('prove --all --dry-run')).toContain('no key is missing');
+      expect(night.setTimer(muchLater())).toContain('vault set wiki/key --in vault');
+      night.run('vault remove wiki/key');
+      night.run('vault set wiki/key --value-file key --in vault --vault-passphrase-file phrase');
+      const set = night.setTimer(muchLater(), '--vault-passphrase-file phrase --json');
+      expect(JSON.parse(set)).toMatchObject({ warnings: [] });
+      systemctl(`start ${unitOf(set)}`);
+      expect(await night.delivered()).toMatch(/^2 Backups proven/u);
+    });
+  });
+});
