@@ -46,7 +46,13 @@ const ProofView = z.object({
 });
 export type ProofView = z.infer<typeof ProofView>;
 
-const TimerView = z.object({ at: z.string(), system: TimerSystem, command: z.string(), note: z.string() });
+const TimerView = z.object({
+  at: z.string(),
+  system: TimerSystem,
+  command: z.string(),
+  note: z.string(),
+  warnings: z.array(z.string()),
+});
 export type TimerView = z.infer<typeof TimerView>;
 
 const Written = z.object({ path: z.string() });
@@ -116,7 +122,7 @@ export const PROVE_METHODS = {
       prometheus: Optional,
       vault_passphrase_file: Optional,
     }),
-    result: z.object({ warnings: z.array(z.string()) }),
+    result: none,
   },
   'timer.remove': { params: none, result: none },
 } as const;

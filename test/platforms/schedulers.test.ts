@@ -1,7 +1,7 @@
 /** Debian's cron and systemd run the timer of an ordinary account. The result goes to a real ntfy and through a real sendmail. */
 import { cpSync, existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { ROOT } from '../../scripts/places.mjs';
 import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
@@ -12,7 +12,7 @@ import { type RunningRoot, startRoot } from './running-root.ts';
 const NTFY = 'http://127.0.0.1:8080';
 /** With the signs that cron and systemd read in their own way. */
 const PROGRAM = "/opt/Kim's 5% $HOME/program";
-const SLOWLY = { interval: 1000 };
+const SLOWLY = { interval: 1000, timeout: 180_000 };
 const Message = z.object({ title: z.string(), message: z.string(), priority: z.int() });
 let root: CleanRoot;
 let laptop: RunningRoot;
@@ -73,7 +73,7 @@ describe.runIf(canMakeRoots)('the timer', () => {
     laptop.must(
       ': >ntfy.yml; ntfy serve -c ntfy.yml --listen-http 127.0.0.1:8080 --visitor-request-limit-burst 9999 >ntfy.log 2>&1 &',
     );
-    await expect.poll(() => laptop.must(`curl -s ${NTFY}/v1/health`), SLOWLY).toContain('true');
+    await vi.waitFor(() => laptop.must(`curl -sSf ${NTFY}/v1/health`), SLOWLY);
   });
   afterAll(async () => {
     await laptop.stop();
@@ -127,7 +127,7 @@ describe.runIf(canMakeRoots)('the timer', () => {
         'root',
       );
       laptop.must('echo $$ >/sys/fs/cgroup/kim/cgroup.procs; /usr/lib/systemd/systemd --user >systemd.log 2>&1 &');
-      await expect.poll(() => systemctl('is-active default.target || cat systemd.log'), SLOWLY).toBe('active\n');
+      await vi.waitFor(() => systemctl('is-active default.target || ! cat systemd.log'), SLOWLY);
     });
 
     it('delivers a night, makes up for missed ones, and is removed', async () => {

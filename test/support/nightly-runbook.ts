@@ -1,5 +1,4 @@
 /** A runbook that checks one SQLite backup, for tests of the timer. */
-import { wikiRunbook, wikiStep } from './command-folder.ts';
 
 export const ENDLESS_QUERY = 'WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n';
 
@@ -16,7 +15,20 @@ export function nightlyRunbook({
   key,
   place = 'at: ../wiki.db',
 }: Backup): string {
-  const check = `## Before
+  return `---
+blackstart: 1
+id: wiki-restore
+title: Bring the wiki back
+system: wiki
+owner: platform
+reviewed: 2026-10-01
+severity: high
+scenario: The wiki's server is gone.
+targets: { rto: 1h }
+${key === undefined ? '' : `secrets: { key: { sources: [{ ${key} }] } }`}
+---
+
+## Before
 
 \`\`\`yaml check
 id: restores
@@ -32,7 +44,11 @@ ${key === undefined ? '' : 'cipher: { secret: key }'}
 \`\`\`
 
 ## Restore
+
+### Look
+
+\`\`\`yaml step
+{ id: look, budget: 1m, kind: manual, confirm: Seen. }
+\`\`\`
 `;
-  const secrets = key === undefined ? '' : `secrets:\n  key: { sources: [{ ${key} }] }\n`;
-  return wikiRunbook(check + wikiStep('look', 'kind: manual\nconfirm: Seen.'), secrets);
 }

@@ -46,10 +46,13 @@ export function isSkipped({ runbook, check }: OwnBackup, skip: readonly string[]
   return [id, ...allIdsOfCheck(runbook, check.id).map((one) => `${id}/${one}`)].some((name) => skip.includes(name));
 }
 
-/** The name under which the runbook looks for this secret in the credential store. */
-export function storedEntryOf({ front }: Runbook, secret: string): string | undefined {
+/** Not by the keyring, which stays locked until somebody logs in. */
+export function howToProvideSecret({ front }: Runbook, secret: string): string {
   const sources = front.secrets?.[secret]?.sources ?? [];
-  return sources.find((source) => typeof source === 'object' && 'keychain' in source)?.keychain;
+  const entry = sources.find((source) => typeof source === 'object' && 'keychain' in source)?.keychain;
+  return entry === undefined
+    ? 'Save it in a file, and name that file among its sources in the system file or runbook.'
+    : `Give the timer the passphrase of the credential file (--vault-passphrase-file), and store the secret there: blackstart vault set ${entry} --in vault`;
 }
 
 export function coversBackup(

@@ -9,7 +9,14 @@ import { DAY_MS, pluralize } from '../../../contract/wording.ts';
 import { withRunbookSecrets, runReadinessChecks } from '../data-folder/run-readiness-checks.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import { unknown, warn } from '../../proof/examine/probe.ts';
-import { backupsOf, coversBackup, isSkipped, listOwnEntries, type OwnBackup, storedEntryOf } from './own-backups.ts';
+import {
+  backupsOf,
+  coversBackup,
+  isSkipped,
+  listOwnEntries,
+  type OwnBackup,
+  howToProvideSecret,
+} from './own-backups.ts';
 import { proveCopy } from './prove-copy.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { WORST_FIRST } from './format-result.ts';
@@ -144,13 +151,9 @@ async function proveNewest(
   });
   const result = checks.find(({ id }) => id === check.id);
   if (result === undefined || result.outcome === 'overridden') return unknown('fault', 'The check gave no result.');
-  const advice = result.evidence['reason'] === 'secret-missing' ? howToStoreSecret({ runbook, check }) : '';
+  const secret = result.evidence['reason'] === 'secret-missing' ? (check.cipher ?? check.key)?.secret : undefined;
+  const advice = secret === undefined ? '' : ` Nobody can be asked at night. ${howToProvideSecret(runbook, secret)}`;
   return warnOfWeakCheck({ ...result, summary: `${result.summary}${advice}`, outcome: result.outcome }, check);
-}
-
-function howToStoreSecret({ runbook, check }: OwnBackup): string {
-  const entry = storedEntryOf(runbook, (check.cipher ?? check.key)?.secret ?? '');
-  return entry === undefined ? '' : ` Nobody can be asked at night, so store it once: blackstart vault set ${entry}`;
 }
 
 /** A check without queries passes an empty database, and one without an age limit passes a job that has stopped. */

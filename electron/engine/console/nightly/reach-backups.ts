@@ -1,11 +1,10 @@
 /** `prove --all --dry-run`: finds each backup and tries its key. It restores nothing. */
 import { describeError } from '../../../contract/errors.ts';
-import type { Runbook } from '../../../contract/runbook.ts';
 import { isRecognisedByContent, NO_SOURCE, sourcesOf } from '../../proof/backup/recognise/recognise-named.ts';
 import { recogniseOwnBackup } from '../data-folder/list-copies.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { fillCheck, valuesFor, withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';
-import { backupsOf, isSkipped, listOwnEntries, type OwnBackup, storedEntryOf } from './own-backups.ts';
+import { backupsOf, isSkipped, listOwnEntries, type OwnBackup, howToProvideSecret } from './own-backups.ts';
 import { HOW_TO_SIGN, NOTHING_TO_PROVE } from './prove-all.ts';
 
 /** @returns what would keep the night from proving a backup */
@@ -30,17 +29,10 @@ async function findProblem(folder: DataFolder, { runbook, check }: OwnBackup): P
   const missing = await withRunbookSecrets(folder, runbook, async (secrets) =>
     needed.find((name) => secrets.get(name) === null),
   );
-  if (missing !== undefined) return `The secret ${missing} is not available. ${howToProvide(runbook, missing)}`;
+  if (missing !== undefined) return `The secret ${missing} is not available. ${howToProvideSecret(runbook, missing)}`;
   const [source] = sourcesOf(check);
   const backup = source === undefined ? NO_SOURCE : await recogniseOwnBackup(folder, source, runbook);
   if (!('outcome' in backup)) return null;
   // A check that names the kind of its backup takes the newest of all that it finds.
   return backup.evidence['reason'] === 'ambiguous' && !isRecognisedByContent(check) ? null : backup.summary;
-}
-
-function howToProvide(runbook: Runbook, secret: string): string {
-  const entry = storedEntryOf(runbook, secret);
-  return entry === undefined
-    ? 'Save it in a file, and name that file among its sources in the system file or runbook.'
-    : `Give the timer the passphrase of the credential file (--vault-passphrase-file), and store the secret there: blackstart vault set ${entry} --in vault`;
 }

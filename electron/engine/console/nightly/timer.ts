@@ -22,6 +22,8 @@ const Timer = z.object({
     path: z.string(),
     limit_s: z.int().optional(),
   }),
+  /** What the trial found when it was set. */
+  warnings: z.array(z.string()).optional(),
 });
 export type Timer = z.infer<typeof Timer>;
 

@@ -84,5 +84,5 @@ export async function setNightlyTimer(
   const timer = await composeTimer(host, request);
   previewTimer(host, timer); // A wrong time is refused before the slow trial.
   const warnings = await tryNight(host, timer, request);
-  return { ...timer, ...(await setTimer(host, timer)), warnings };
+  return { ...timer, ...(await setTimer(host, { ...timer, warnings })), warnings };
 }

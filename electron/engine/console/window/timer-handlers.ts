@@ -11,8 +11,14 @@ export function timerHandlers(host: DataFolderOptions) {
     'timer.view': async () => {
       const timer = readTimer(host);
       if (timer === null || !hasLauncher(timer) || !(await isTimerActive(host, timer))) return null;
-      const { system, job } = timer;
-      return { system, at: job.at, command: formatCommand([...job.argv]), note: previewTimer(host, timer).note };
+      const { system, job, warnings = [] } = timer;
+      return {
+        system,
+        at: job.at,
+        command: formatCommand([...job.argv]),
+        note: previewTimer(host, timer).note,
+        warnings,
+      };
     },
     'timer.set': async ({ at, mail, webhook_file, webhook_service, prometheus, vault_passphrase_file: vault }) => {
       const typed = {
@@ -21,12 +27,12 @@ export function timerHandlers(host: DataFolderOptions) {
         webhookService: webhook_service || undefined,
         prometheus: prometheus || undefined,
       };
-      const { warnings } = await setNightlyTimer(host, {
+      await setNightlyTimer(host, {
         at,
         ...resolveChannels(typed, resolveTypedPath),
         vaultPassphraseFile: vault === '' ? undefined : resolveTypedPath(vault),
       });
-      return { warnings };
+      return {};
     },
     'timer.remove': async () => {
       await removeTimer(host);

@@ -15,12 +15,12 @@ const SERVICES = [
   ...WebhookService.options.map((value) => ({ value, label: WEBHOOK_SERVICE_NAMES[value] })),
 ];
 
-export function TimerNotice({ timer, warnings }: { timer: TimerView; warnings: readonly string[] }) {
-  if (warnings.length === 0) return <Notice tone="green">{NIGHTLY.isSet(timer)}</Notice>;
+export function TimerNotice({ timer }: { timer: TimerView }) {
+  if (timer.warnings.length === 0) return <Notice tone="green">{NIGHTLY.isSet(timer)}</Notice>;
   return (
     <Notice tone="amber">
       <p className="semi">{NIGHTLY.mayFail}</p>
-      {warnings.map((warning) => (
+      {timer.warnings.map((warning) => (
         <p key={warning} className="anywhere">
           {escapeInvisible(warning)}
         </p>
@@ -29,15 +29,7 @@ export function TimerNotice({ timer, warnings }: { timer: TimerView; warnings: r
   );
 }
 
-export function NightlyDialog({
-  timer,
-  onChanged,
-  onClose,
-}: {
-  timer: TimerView | null;
-  onChanged(warnings: string[]): void;
-  onClose(): void;
-}) {
+export function NightlyDialog({ timer, onClose }: { timer: TimerView | null; onClose(): void }) {
   const { form, field } = useForm<MethodParams<'timer.set'>>({
     at: timer?.at ?? '03:30',
     mail: '',
@@ -46,8 +38,8 @@ export function NightlyDialog({
     prometheus: '',
     vault_passphrase_file: '',
   });
-  const set = useCall('timer.set', form, ({ warnings }) => onChanged(warnings));
-  const remove = useCall('timer.remove', {}, () => onChanged([]));
+  const set = useCall('timer.set', form, onClose);
+  const remove = useCall('timer.remove', {}, onClose);
   return (
     <FormDialog
       id="set timer"

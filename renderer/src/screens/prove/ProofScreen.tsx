@@ -133,7 +133,6 @@ function Proof({ view, reload }: { view: ProofView; reload(): void }) {
   const [dialog, setDialog] = useState<'keep' | 'sign' | 'nightly' | null>(null);
   const [checks, setChecks] = useState(() => editedChecks.get(id) ?? proposed.map(draftCheck));
   const timer = useQuery('timer.view', runbook === null ? null : {});
-  const [timerWarnings, setTimerWarnings] = useState<string[]>([]);
   const own = useQuery('runbook.added', kept === null ? null : {});
   const isSigned = own.result?.added.find(({ from }) => from === kept?.sign_path)?.signature.state === 'signed';
   const ticked = checks.filter((check) => check.ticked);
@@ -172,7 +171,7 @@ function Proof({ view, reload }: { view: ProofView; reload(): void }) {
         )}
       </PageHead>
       <ResultNotices view={view} />
-      {timer.result !== null && <TimerNotice timer={timer.result} warnings={timerWarnings} />}
+      {timer.result !== null && <TimerNotice timer={timer.result} />}
       {tree === undefined ? levels : <ProofTree tree={tree} />}
       <div className={kept === null ? 'prove-halves even' : 'prove-halves'}>
         <div className="prove-column">
@@ -201,16 +200,7 @@ function Proof({ view, reload }: { view: ProofView; reload(): void }) {
       {tree !== undefined && levels}
       {dialog === 'keep' && <KeepDialog view={view} checks={checks} onClose={close} />}
       {dialog === 'sign' && kept !== null && <AddRunbookDialog path={kept.sign_path} onClose={close} />}
-      {dialog === 'nightly' && (
-        <NightlyDialog
-          timer={timer.result}
-          onChanged={(warnings) => {
-            setTimerWarnings(warnings);
-            close();
-          }}
-          onClose={close}
-        />
-      )}
+      {dialog === 'nightly' && <NightlyDialog timer={timer.result} onClose={close} />}
     </Page>
   );
 }

@@ -19,7 +19,10 @@ const NIGHT: NightlyResult = {
   summary: '500 of 501 backups proven.',
   host: 'büro',
   ended_at: '2026-12-10T03:30:00.000Z',
-  backups: [...Array.from({ length: 500 }, (_, index) => item('🗄"'.repeat(index === 0 ? 2000 : 5), 'pass')), item(NAME, 'fail')],
+  backups: [
+    ...Array.from({ length: 500 }, (_, index) => item('🗄"'.repeat(index === 0 ? 2000 : 5), 'pass')),
+    item(NAME, 'fail'),
+  ],
   not_included: [],
 };
 
