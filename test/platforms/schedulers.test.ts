@@ -49,12 +49,9 @@ function prepare(name: string, query?: string) {
         .map(({ priority, title, message }) => `${priority} ${title} ${message}`)
         .join('\n');
     },
-    /** The id of the night's process, once it proves. */
-    async proving() {
-      await expect
-        .poll(() => laptop.must(`sqlite3 -readonly ${name}/Kim*/journal.sqlite .dump`), SLOWLY)
-        .toContain('check.started');
-      return laptop.must(`pgrep -f '^/opt/.*blackstart.mjs prove --all .*/${name}/hook'`).trim();
+    async signal(signal: 'KILL' | 'STOP') {
+      const find = `pgrep -f '^/opt/.*blackstart.mjs prove --all .*/${name}/hook'`;
+      laptop.must(`kill -${signal} ${await vi.waitFor(() => laptop.must(find), SLOWLY)}`);
     },
   };
 }
@@ -95,7 +92,7 @@ describe.runIf(canMakeRoots)('the timer', () => {
       expect(laptop.must('crontab -l')).toBe(OWN_JOB);
     });
 
-    it('delivers a good night, a bad one, one at its time limit and one that is killed', async () => {
+    it('delivers a good night, a bad one, one at its time limit and one that is frozen', async () => {
       laptop.must('cron', 'root');
       const [good, bad] = [prepare('good'), prepare('bad', 'SELECT 0')];
       const [slow, killed] = [prepare('slow', ENDLESS_QUERY), prepare('killed', ENDLESS_QUERY)];
@@ -103,7 +100,8 @@ describe.runIf(canMakeRoots)('the timer', () => {
       bad.setTimer(soon());
       slow.setTimer(soon(), '--time-limit 5s');
       killed.setTimer(soon());
-      laptop.must(`kill -KILL ${await killed.proving()}`);
+      laptop.must("sed -i 's/KILL 79500/KILL 20/' killed/Kim*/nightly.sh");
+      await killed.signal('STOP');
       expect(await killed.delivered()).toMatch(/^4 Backups NOT proven.*was killed/u);
       expect(await good.delivered()).toMatch(/^2 Backups proven.*1 of 1 backup proven/u);
       expect(await bad.delivered()).toMatch(/^4 Backup FAILED/u);
@@ -160,7 +158,7 @@ describe.runIf(canMakeRoots)('the timer', () => {
     it('reports a night that is killed', async () => {
       const night = prepare('unit-killed', ENDLESS_QUERY);
       systemctl(`start --no-block ${unitOf(night.setTimer(muchLater(), '--json'))}`);
-      laptop.must(`kill -KILL ${await night.proving()}`);
+      await night.signal('KILL');
       expect(await night.delivered()).toMatch(/^4 Backups NOT proven.*was killed/u);
     });
 
