@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { ErrorEnvelope } from './errors.ts';
 import { Typed, id, none } from './method-shapes.ts';
-import { CopySearch, TimerSystem } from './nightly.ts';
+import { CopySearch, TimerSystem, WebhookService } from './nightly.ts';
 import { KeptRunbook, KnownSecret, ProposedCheck } from './proposed-check.ts';
 import { BackupProof, BackupSource, ProofProgress, RecognisedBackup } from './prove.ts';
 import { Size } from './scalars.ts';
@@ -46,7 +46,13 @@ const ProofView = z.object({
 });
 export type ProofView = z.infer<typeof ProofView>;
 
-const TimerView = z.object({ at: z.string(), system: TimerSystem, command: z.string(), note: z.string() });
+const TimerView = z.object({
+  at: z.string(),
+  system: TimerSystem,
+  command: z.string(),
+  note: z.string(),
+  warnings: z.array(z.string()),
+});
 export type TimerView = z.infer<typeof TimerView>;
 
 const Written = z.object({ path: z.string() });
@@ -108,7 +114,14 @@ export const PROVE_METHODS = {
   /** Null unless the system says that it is active. */
   'timer.view': { params: none, result: TimerView.nullable() },
   'timer.set': {
-    params: z.strictObject({ at: Filled, mail: Optional, webhook_file: Optional, prometheus: Optional }),
+    params: z.strictObject({
+      at: Filled,
+      mail: Optional,
+      webhook_file: Optional,
+      webhook_service: WebhookService.or(z.literal('')),
+      prometheus: Optional,
+      vault_passphrase_file: Optional,
+    }),
     result: none,
   },
   'timer.remove': { params: none, result: none },

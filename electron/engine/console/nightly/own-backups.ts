@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { posix, resolve, sep } from 'node:path';
 import type { CheckBlock } from '../../../contract/check.ts';
+import { allIdsOfCheck } from '../../../contract/current-check-id.ts';
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
 import type { BackupProof, DatedCopy } from '../../../contract/prove.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -37,6 +38,21 @@ export function backupsOf(folder: DataFolder, runbook: Runbook | null): OwnBacku
     };
     return [{ runbook, check: { ...check, ...paths } }];
   });
+}
+
+/** @param skip `RUNBOOK` or `RUNBOOK/CHECK` */
+export function isSkipped({ runbook, check }: OwnBackup, skip: readonly string[]): boolean {
+  const { id } = runbook.front;
+  return [id, ...allIdsOfCheck(runbook, check.id).map((one) => `${id}/${one}`)].some((name) => skip.includes(name));
+}
+
+/** Not by the keyring, which stays locked until somebody logs in. */
+export function howToProvideSecret({ front }: Runbook, secret: string): string {
+  const sources = front.secrets?.[secret]?.sources ?? [];
+  const entry = sources.find((source) => typeof source === 'object' && 'keychain' in source)?.keychain;
+  return entry === undefined
+    ? 'Save it in a file, and name that file among its sources in the system file or runbook.'
+    : `Give the timer the passphrase of the credential file (--vault-passphrase-file), and store the secret there: blackstart vault set ${entry} --in vault`;
 }
 
 export function coversBackup(

@@ -19,12 +19,12 @@ import { draftCheck, parseLimit, type CheckDraft, ProposedChecks } from './Propo
 import { KeepDialog } from './KeepDialog.tsx';
 import { KeptCard } from './KeptCard.tsx';
 import { Levels } from './Levels.tsx';
-import { NightlyDialog } from './NightlyDialog.tsx';
+import { NightlyDialog, TimerNotice } from './NightlyDialog.tsx';
 import { OlderCopies } from './OlderCopies.tsx';
 import { OtherBackups } from './OtherBackups.tsx';
 import { ReturnedTables } from './ReturnedTables.tsx';
 import { StarterCard } from './StarterCard.tsx';
-import { KEEP, KEPT, NIGHTLY, proofStatus, RESULT } from './texts.ts';
+import { KEEP, KEPT, proofStatus, RESULT } from './texts.ts';
 import { ProofTree } from './ProofTree.tsx';
 import { ComparisonCard } from './ComparisonCard.tsx';
 
@@ -171,7 +171,7 @@ function Proof({ view, reload }: { view: ProofView; reload(): void }) {
         )}
       </PageHead>
       <ResultNotices view={view} />
-      {timer.result !== null && <Notice tone="green">{NIGHTLY.isSet(timer.result)}</Notice>}
+      {timer.result !== null && <TimerNotice timer={timer.result} />}
       {tree === undefined ? levels : <ProofTree tree={tree} />}
       <div className={kept === null ? 'prove-halves even' : 'prove-halves'}>
         <div className="prove-column">
@@ -200,15 +200,9 @@ function Proof({ view, reload }: { view: ProofView; reload(): void }) {
       {tree !== undefined && levels}
       {dialog === 'keep' && <KeepDialog view={view} checks={checks} onClose={close} />}
       {dialog === 'sign' && kept !== null && <AddRunbookDialog path={kept.sign_path} onClose={close} />}
-      {dialog === 'nightly' && (
-        <NightlyDialog timer={timer.result} needsPassphrase={needsTypedPassphrase(backup)} onClose={close} />
-      )}
+      {dialog === 'nightly' && <NightlyDialog timer={timer.result} onClose={close} />}
     </Page>
   );
-}
-
-function needsTypedPassphrase({ cipher, is_encrypted, source }: BackupProof['backup']): boolean {
-  return (is_encrypted ?? cipher !== undefined) && (source.key_file ?? source.passphrase_file) === undefined;
 }
 
 export function ProofScreen({ route: { id } }: ScreenProps<'proof'>) {
