@@ -2,6 +2,9 @@
  * Damages valid samples and gives them to a parser. Random bytes would fail at its first line; a sample that is nearly whole
  * reaches the code behind it.
  */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
 import fc from 'fast-check';
 import { expect } from 'vitest';
@@ -78,6 +81,88 @@ export function oneDamaged<K>(
   return fc.oneof(...[...parts].map(([key, bytes]) => fc.tuple(fc.constant(key), damaged(bytes, words))));
 }
 
+export const YAML_MARKS = [
+  '```\n',
+  '  ',
+  '- ',
+  ': ',
+  '{',
+  '}',
+  '[',
+  ']',
+  '"',
+  "'",
+  '|',
+  '>',
+  '{{',
+  '}}',
+  '&a ',
+  '*a',
+  '#',
+  '---\n',
+];
+const YAML_VALUES = [
+  ...[
+    'null',
+    'true',
+    '0',
+    '-1',
+    '1.5',
+    '.nan',
+    '1e400',
+    '""',
+    '" "',
+    '[]',
+    '{}',
+    '[[]]',
+    '[{}]',
+    '[null]',
+    '{ a: null }',
+  ],
+  ...['constructor', 'toString', '"{{"', '"{{a}}"', '"("', '"a/b"', '0s', '99999999999999999999d', '0000-00-00'],
+];
+
+/** YAML that stays YAML, with one value of another kind. @param names further values that mean something in it */
+export function withOtherValue(text: string, names: readonly string[] = []): fc.Arbitrary<Buffer> {
+  const values = text.matchAll(
+    /(?<=\w: )(?:[\w./-]+|\[[^[\]\n]*\]|\{[^{}\n]*\}|"[^"\n]*"|'[^'\n]*')(?=[,\n]| [}\]])/gu,
+  );
+  return fc
+    .tuple(fc.noBias(fc.constantFrom(...values)), fc.constantFrom(...YAML_VALUES, ...names))
+    .map(([{ 0: old, index }, value]) =>
+      Object.defineProperty(
+        Buffer.from(text.slice(0, index) + value + text.slice(index + old.length)),
+        fc.toStringMethod,
+        {
+          value: () => `line ${text.slice(0, index).split('\n').length}: ${value} for ${old}`,
+        },
+      ),
+    );
+}
+
+/** @param name below `test/fixtures/fuzz` */
+export const readSample = (name: string): Buffer => readFileSync(new URL(`../fixtures/fuzz/${name}`, import.meta.url));
+
+/** The folder has only these files, and is removed afterwards. */
+export async function inFolder<T>(
+  files: Record<string, Buffer | string>,
+  read: (folder: string) => T | Promise<T>,
+): Promise<T> {
+  const folder = mkdtempSync(join(tmpdir(), 'bs-fuzz-'));
+  try {
+    for (const [name, bytes] of Object.entries(files)) {
+      mkdirSync(dirname(join(folder, name)), { recursive: true });
+      writeFileSync(join(folder, name), bytes);
+    }
+    return await read(folder);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+/** What a text shows of a value that the parser did not expect. */
+export const STRAY_VALUE = /\b(?:undefined|NaN)\b|\[object /u;
+
 export function* chunksOf(bytes: Buffer, size: number): Generator<Buffer> {
   for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);
 }
@@ -107,7 +192,7 @@ export async function fuzz<T>(
       } catch (thrown) {
         if (!(thrown instanceof Error) || !refusals.some((refusal) => thrown instanceof refusal)) throw thrown;
         expect(thrown.message).toMatch(/\w+ \w+/u);
-        expect(thrown.message).not.toMatch(/\b(?:undefined|NaN)\b|\[object /u);
+        expect(thrown.message).not.toMatch(STRAY_VALUE);
       }
       // Messages quote the damaged input, which the rules for our own texts would judge too.
       takeFaultsOfErrors();

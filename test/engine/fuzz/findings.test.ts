@@ -9,7 +9,15 @@ import { ArchiveBytes } from '../../../electron/engine/proof/backup/formats/post
 import { readToEnd } from '../../../electron/engine/proof/backup/formats/postgres-dump/dump-item.ts';
 import { openArchive } from '../../../electron/engine/proof/backup/formats/postgres-dump/read-archive.ts';
 import { SqlSplitter } from '../../../electron/engine/proof/backup/formats/postgres-dump/split-sql.ts';
-import { chunksOf, streamOf } from '../../support/fuzz.ts';
+import { readManifest } from '../../../electron/engine/proof/backup/applications/read-manifest.ts';
+import { FaultError } from '../../../electron/engine/proof/backup/fault.ts';
+import { listBackups } from '../../../electron/engine/proof/backup/formats/barman/barman-catalog.ts';
+import { chainOf, findBackupSets } from '../../../electron/engine/proof/backup/formats/duplicity/backup-sets.ts';
+import { readXbstream } from '../../../electron/engine/proof/backup/formats/mariabackup/read-xbstream.ts';
+import { readMetadata } from '../../../electron/engine/proof/backup/formats/mydumper/dump-folder.ts';
+import { placeSparseContent } from '../../../electron/engine/proof/backup/formats/tar/sparse-content.ts';
+import { TarFault } from '../../../electron/engine/proof/backup/formats/tar/tar-fault.ts';
+import { chunksOf, inFolder, readSample, streamOf } from '../../support/fuzz.ts';
 import { makeBench } from '../../support/probe.ts';
 
 const SAMPLES = fileURLToPath(new URL('../../fixtures/pg-dump', import.meta.url));
@@ -88,4 +96,44 @@ it('lines of SQL are counted once, also with a command of psql inside a statemen
 
 it('BSON that is shorter than a length is refused in words', () => {
   expect(() => readDocument(Buffer.alloc(3))).toThrow(BsonFault);
+});
+
+it.each([
+  ['[{"a":1},\0\0\0\0{"a":3}]', false],
+  ['[{"a":1},"a":2,{"a":3}]', false],
+  ['[{"a":1}{"a":3}]', false],
+  ['{"a":1}x', false],
+  ['\ufeff[ {"a":1},\r\n\t{"a":3} ]\n', true],
+])('what stands between the entries of a manifest counts: %j', async (text, isWhole) => {
+  const readIn = (folder: string) => readManifest(join(folder, 'a.json'), () => {}, new AbortController().signal);
+  expect(await inFolder({ 'a.json': text }, readIn)).toBe(isWhole);
+});
+
+it('a stream of mariabackup is damaged when the place of a chunk is, which no checksum covers', () => {
+  const stream = readSample('files.xb');
+  stream[stream.indexOf('lamps.txt') + 'lamps.txt'.length + 8] = 1;
+  const reading = inFolder({ stream }, (folder) => readXbstream(join(folder, 'stream'), bench.context(), () => {}));
+  return expect(reading).rejects.toThrow(FaultError);
+});
+
+it.each([[[0.5, 4]], [[0, 2.5, 4, 2]], [[4, 2, 0, 2]]])('the map %j of a sparse file is refused', (map) => {
+  expect(() => placeSparseContent(map, 8, () => {})(Buffer.from('lamp'))).toThrow(TarFault);
+});
+
+it.each(['full.20261002T020000Z.vol0', 'inc.20261001T020000Z.to.20261002T020000Z.vol1'])(
+  '%s is not the first volume of a full set of Duplicity',
+  async (name) => {
+    const files = { 'duplicity-full.20261002T020000Z.manifest': 'a', [`duplicity-${name}.difftar`]: 'a' };
+    const sets = await inFolder(files, findBackupSets);
+    expect(() => chainOf('20261002T020000Z', sets)).toThrow(FaultError);
+  },
+);
+
+it.each(['-10000', '1e400', '2.5'])('%s is neither a size nor a version of Barman', async (value) => {
+  const files = { 'base/20261001T020000/backup.info': `size=${value}\nversion=${value}\n` };
+  expect(await inFolder(files, listBackups)).toMatchObject([{ size: 0, major: null }]);
+});
+
+it('mydumper has not finished on a day that does not exist', async () => {
+  expect((await inFolder({ metadata: 'Finished dump at: 2026-13-01 02:00:00\n' }, readMetadata)).finishedAt).toBeNull();
 });

@@ -1,55 +1,14 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EngineError } from '../../../electron/contract/errors.ts';
 import { lintDraft } from '../../../electron/engine/runbooks/format/lint.ts';
 import { fillTemplate, parseTemplate, variablesIn } from '../../../electron/engine/runbooks/format/template.ts';
-import { damaged, fuzz, oneDamaged } from '../../support/fuzz.ts';
+import { damaged, fuzz, oneDamaged, withOtherValue, YAML_MARKS } from '../../support/fuzz.ts';
 import { parse } from '../runbooks/format/compose.ts';
 
 const RUNBOOK = readFileSync(new URL('../../fixtures/runbooks/every-block.runbook.md', import.meta.url), 'utf8');
-const MARKS = [
-  '```\n',
-  '  ',
-  '- ',
-  ': ',
-  '{',
-  '}',
-  '[',
-  ']',
-  '"',
-  "'",
-  '|',
-  '>',
-  '{{',
-  '}}',
-  '&a ',
-  '*a',
-  '#',
-  '---\n',
-];
-const WORDS = [...MARKS, 'id: a\n', '"": 1\n', '? ', '!!int ', '```yaml step\n', '\n### '];
-const VALUES = [
-  ...[
-    'null',
-    'true',
-    '0',
-    '-1',
-    '1.5',
-    '.nan',
-    '1e400',
-    '""',
-    '" "',
-    '[]',
-    '{}',
-    '[[]]',
-    '[{}]',
-    '[null]',
-    '{ a: null }',
-  ],
-  ...['constructor', 'toString', '"{{"', '"{{a}}"', '"("', '"a/b"', '0s', '99999999999999999999d', '0000-00-00'],
-  ...new Set(RUNBOOK.match(/(?<=^(?:id|kind): ).+/gmu)),
-];
+const WORDS = [...YAML_MARKS, 'id: a\n', '"": 1\n', '? ', '!!int ', '```yaml step\n', '\n### '];
+const NAMES = [...new Set(RUNBOOK.match(/(?<=^(?:id|kind): ).+/gmu))];
 
 function judge(bytes: Buffer): void {
   const { runbook, draft, findings } = parse(bytes);
@@ -65,20 +24,8 @@ function judge(bytes: Buffer): void {
 describe('a damaged runbook is judged in words, with a place in its file', () => {
   it('with any bytes changed', () => fuzz(damaged(Buffer.from(RUNBOOK), WORDS), { rounds: 25 }, judge));
 
-  it('with a block that is still YAML, and has a value of another kind', () => {
-    const values = [
-      ...RUNBOOK.matchAll(/(?<=\w: )(?:[\w./-]+|\[[^[\]\n]*\]|\{[^{}\n]*\}|"[^"\n]*")(?=[,\n]| [}\]])/gu),
-    ];
-    const changed = fc
-      .tuple(
-        fc.noBias(fc.constantFrom(...values.map(({ 0: old, index }) => ({ old, index })))),
-        fc.constantFrom(...VALUES),
-      )
-      .map(([{ old, index }, value]) => ({ line: RUNBOOK.slice(0, index).split('\n').length, old, index, value }));
-    return fuzz(changed, { rounds: 30 }, ({ old, index, value }) =>
-      judge(Buffer.from(RUNBOOK.slice(0, index) + value + RUNBOOK.slice(index + old.length))),
-    );
-  });
+  it('with a block that is still YAML, and has a value of another kind', () =>
+    fuzz(withOtherValue(RUNBOOK, NAMES), { rounds: 30 }, judge));
 });
 
 describe('a damaged template', () => {

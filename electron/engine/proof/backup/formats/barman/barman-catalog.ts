@@ -37,14 +37,15 @@ export function listBackups(server: string): BarmanBackup[] {
         .map((path) => tryReadText(path) ?? '')
         .join('\n');
       const value = (name: string): string => new RegExp(`^${name}=(.*)$`, 'mu').exec(text)?.[1]?.trim() ?? '';
+      const count = (name: string): number => (/^\d{1,15}$/u.test(value(name)) ? Number(value(name)) : 0);
       const folder = join(server, 'base', id);
       return {
         id,
         folder,
         status: value('status'),
         endedMs: Date.parse(value('end_time')) || Date.parse(id.replace(ID, '$1-$2-$3T$4:$5:$6')),
-        size: Number(value('size')) || 0,
-        major: Math.floor(Number(value('version')) / 10_000) || null,
+        size: count('size'),
+        major: Math.floor(count('version') / 10_000) || null,
         wal: { first: value('begin_wal'), last: value('end_wal') },
       };
     });

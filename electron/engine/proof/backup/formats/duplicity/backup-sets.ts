@@ -24,13 +24,17 @@ export interface BackupSet {
 
 export function findBackupSets(folder: string): BackupSet[] {
   const sets = new Map<string, BackupSet>();
-  for (const file of namesInFolder(folder)) {
+  // The name of the manifest says what a set builds on. A volume that says otherwise is not of that set.
+  const manifestsFirst = namesInFolder(folder).toSorted(
+    (a, b) => Number(b.includes('.manifest')) - Number(a.includes('.manifest')),
+  );
+  for (const file of manifestsFirst) {
     const { from, to: name, manifest, volume } = FILE_NAME.exec(file)?.groups ?? {};
     if (name === undefined) continue;
     const set = sets.get(name) ?? { name, from, manifest: undefined, volumes: new Map<number, string>(), size: 0 };
     sets.set(name, set);
     if (manifest !== undefined) set.manifest = file;
-    if (volume === undefined) continue;
+    if (volume === undefined || from !== set.from) continue;
     set.volumes.set(Number(volume), file);
     set.size += statSync(join(folder, file)).size;
   }
@@ -66,7 +70,8 @@ export function chainOf(name: string, sets: readonly BackupSet[]): (BackupSet & 
       `the set ${name} has no manifest: it is still being written, was stopped, or has lost the file`,
       'cut-off',
     );
-  if (volumes.size === 0 || [...volumes.keys()].some((number) => number > volumes.size)) throw volumeMissing(set);
+  if (volumes.size === 0 || [...volumes.keys()].some((number) => number < 1 || number > volumes.size))
+    throw volumeMissing(set);
   if (from !== undefined && from >= name) throw new FaultError(`the set ${name} builds on one that is not older`);
   return [{ ...set, manifest }, ...(from === undefined ? [] : chainOf(from, sets))];
 }

@@ -39,7 +39,8 @@ async function readChunks(source: ByteSource, read: ChunkReader): Promise<void> 
     if (!(await source.skip(count))) throw cutOff();
     return bytes;
   };
-  const unfinished = new Set<string>();
+  /** How many bytes each has so far. */
+  const unfinished = new Map<string, number>();
   while ((await source.peek(1)).length > 0) {
     const head = await take(14);
     if (head.toString('latin1', 0, 8) !== XBSTREAM_MARK) throw damaged('a chunk lacks its mark');
@@ -60,8 +61,11 @@ async function readChunks(source: ByteSource, read: ChunkReader): Promise<void> 
     const place = await take(20);
     const bytes = await take(Number(place.readBigUInt64LE(0)), LONGEST_CHUNK);
     if (crc32(bytes) !== place.readUInt32LE(16)) throw damaged('the checksum of a chunk is wrong');
-    unfinished.add(name);
-    read(name, Number(place.readBigUInt64LE(8)), bytes);
+    // The checksum does not cover the offset. mbstream also refuses a chunk that does not follow the one before.
+    const offset = Number(place.readBigUInt64LE(8));
+    if (offset !== (unfinished.get(name) ?? 0)) throw damaged('a chunk of a file is missing or out of order');
+    unfinished.set(name, offset + bytes.length);
+    read(name, offset, bytes);
   }
   if (unfinished.size > 0) throw cutOff();
 }

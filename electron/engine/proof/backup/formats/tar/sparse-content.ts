@@ -12,18 +12,19 @@ export function placeSparseContent(
   sink: ContentSink,
 ): (chunk: Buffer) => void {
   const leading = new LeadingMap();
-  let [pieces, index, done] = [map, 0, 0];
+  let [pieces, index, done, end] = [map, 0, 0, 0];
   return (chunk) => {
     let rest = chunk;
     if (pieces === null) [pieces, rest] = leading.take(chunk);
     while (pieces !== null && rest.length > 0) {
       const [offset = Number.NaN, length = Number.NaN] = pieces.slice(index, index + 2);
-      if (!(offset >= 0 && length >= 0 && offset + length <= size)) throw wrongMap();
+      if (![offset, length].every(Number.isInteger) || offset < end || length < 0 || offset + length > size)
+        throw wrongMap();
       const taken = rest.subarray(0, length - done);
       sink(taken, offset + done);
       rest = rest.subarray(taken.length);
       done += taken.length;
-      if (done >= length) [index, done] = [index + 2, 0];
+      if (done >= length) [index, done, end] = [index + 2, 0, offset + length];
     }
   };
 }

@@ -1,0 +1,204 @@
+import { closeSync, mkdirSync, openSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import Database from 'better-sqlite3';
+import fc from 'fast-check';
+import { afterAll, describe, expect, it } from 'vitest';
+import type { BackupEngine } from '../../../electron/contract/check.ts';
+import { FaultError } from '../../../electron/engine/proof/backup/fault.ts';
+import type { BackupInspection } from '../../../electron/engine/proof/backup/format.ts';
+import { FORMATS } from '../../../electron/engine/proof/backup/formats.ts';
+import { BoltFile } from '../../../electron/engine/proof/backup/formats/etcd/bolt-file.ts';
+import { readXbstream } from '../../../electron/engine/proof/backup/formats/mariabackup/read-xbstream.ts';
+import { readEntryKey } from '../../../electron/engine/proof/backup/formats/protobuf.ts';
+import { readSqliteText } from '../../../electron/engine/proof/backup/formats/sqlite/read-sqlite-text.ts';
+import { splitSqliteText } from '../../../electron/engine/proof/backup/formats/sqlite/split-sqlite-text.ts';
+import { hasLostCommits } from '../../../electron/engine/proof/backup/formats/sqlite/sqlite-log.ts';
+import { TarFault } from '../../../electron/engine/proof/backup/formats/tar/tar-fault.ts';
+import { readMembers } from '../../../electron/engine/proof/backup/formats/tar/tar-members.ts';
+import { ByteSource } from '../../../electron/engine/proof/backup/layers/byte-source.ts';
+import { InconclusiveError } from '../../../electron/engine/proof/examine/probe.ts';
+import { damaged, fuzz, oneDamaged, readSample, STRAY_VALUE, streamOf } from '../../support/fuzz.ts';
+import { makeBench } from '../../support/probe.ts';
+
+const bench = makeBench();
+afterAll(() => bench.remove());
+
+const SQL_WORDS = [
+  ';',
+  "'",
+  '"',
+  '`',
+  '[',
+  '--',
+  '/*',
+  '*/',
+  '\\',
+  'END;',
+  'BEGIN;',
+  '\nDELIMITER ;;\n',
+  '\n.shell x\n',
+];
+const refusals = [InconclusiveError];
+
+function write(name: string, bytes: Buffer): string {
+  writeFileSync(join(bench.folder, name), bytes);
+  return join(bench.folder, name);
+}
+
+async function inspect(engine: BackupEngine, path: string): Promise<BackupInspection> {
+  const format = FORMATS[engine];
+  if ('repository' in format) throw new Error(`${engine} is not a format of files.`);
+  const found = await format.inspect(path, bench.context());
+  expect(JSON.stringify(found)).not.toMatch(STRAY_VALUE);
+  expect(new Date(found.madeAt?.at ?? 0).getTime()).not.toBeNaN();
+  return found;
+}
+
+describe('a damaged backup with checksums', () => {
+  it.each([
+    ['redis', 'dump.rdb'],
+    ['etcd', 'etcd.db'],
+  ] as const)('is never intact: %s', async (engine, name) => {
+    const sample = readSample(name);
+    expect((await inspect(engine, write(name, sample))).intact?.ok).toBe(true);
+    await fuzz(damaged(sample), { rounds: 60, refusals }, async (bytes) => {
+      expect((await inspect(engine, write(name, bytes))).intact?.ok === true).toBe(bytes.equals(sample));
+    });
+  });
+
+  it.each([
+    ['zip', readSample('files.zip'), 10],
+    ['7z', readSample('files.7z'), 10],
+    ['vault', gunzipSync(readSample('../vault.snap')), 20],
+  ] as const)('is intact only with all its content: %s', async (engine, sample, rounds) => {
+    // Inside the compression, whose own checksum would find all damage first.
+    const read = (bytes: Buffer) => inspect(engine, write(engine, engine === 'vault' ? gzipSync(bytes) : bytes));
+    const sound = await read(sample);
+    expect(sound.intact?.ok).toBe(true);
+    await fuzz(damaged(sample), { rounds, refusals }, async (bytes) => {
+      const { intact, listed } = await read(bytes);
+      if (intact?.ok === true) expect(listed).toEqual(sound.listed);
+    });
+  });
+});
+
+describe('damaged SQL text', () => {
+  const hasHeadOf = (sample: Buffer, bytes: Buffer): boolean =>
+    bytes.indexOf(sample.subarray(0, sample.indexOf('CREATE TABLE'))) === 0;
+
+  it('of MariaDB is whole only with its last line, if it has its first', async () => {
+    const sample = readSample('mariadb.sql');
+    expect((await inspect('mysqldump', write('dump.sql', sample))).listed.ok).toBe(true);
+    await fuzz(damaged(sample, SQL_WORDS), { rounds: 40, refusals }, async (bytes) => {
+      const { listed } = await inspect('mysqldump', write('dump.sql', bytes));
+      if (listed.ok === true && hasHeadOf(sample, bytes)) expect(bytes.toString()).toContain('Dump completed');
+    });
+  });
+
+  it('of SQLite is whole only with its last line, if it has its first', () => {
+    const sample = readSample('sqlite.sql');
+    expect(readSqliteText(write('dump.sql', sample))).toBe(1);
+    return fuzz(damaged(sample, SQL_WORDS), { rounds: 60, refusals: [FaultError] }, (bytes) => {
+      readSqliteText(write('dump.sql', bytes));
+      if (hasHeadOf(sample, bytes)) expect(bytes.toString()).toMatch(/COMMIT|END/iu);
+    });
+  });
+
+  it('of SQLite is split without loss, and never so that SQLite sees two statements in one', () => {
+    const database = new Database(':memory:').exec('CREATE TABLE lamps(id, note)');
+    return fuzz(damaged(readSample('sqlite.sql'), SQL_WORDS), { rounds: 100 }, (bytes) => {
+      const statements = [...splitSqliteText(write('split.sql', bytes))];
+      expect(statements.map(({ before, sql }) => before + sql).join('')).toBe(bytes.toString());
+      for (const { sql } of statements.filter(({ isWhole }) => isWhole))
+        expect(() => database.prepare(sql)).not.toThrow(/more than one statement/u);
+    }).finally(() => database.close());
+  });
+
+  it('of mydumper is whole only when each file ends with a statement', async () => {
+    const names = readdirSync(new URL('../../fixtures/fuzz/mydumper', import.meta.url)).map(
+      (name) => `mydumper/${name}`,
+    );
+    const files = names.map((name) => [name, readSample(name)] as const);
+    mkdirSync(join(bench.folder, 'mydumper'));
+    const isListed = async (...changed: [string, Buffer][]): Promise<boolean> => {
+      for (const file of new Map([...files, ...changed])) write(...file);
+      return (await inspect('mydumper', join(bench.folder, 'mydumper'))).listed.ok === true;
+    };
+    expect(await isListed()).toBe(true);
+    await fuzz(oneDamaged(files, SQL_WORDS), { rounds: 30, refusals }, async ([name, bytes]) => {
+      if (await isListed([name, bytes]))
+        expect(bytes.toString('latin1')).toMatch(name.endsWith('.sql') ? /;\s+$|^$/u : /Finished/u);
+    });
+  });
+});
+
+it('a damaged page of etcd is read to an end, or refused', () => {
+  const sample = readSample('etcd.db');
+  // The rest of a page is mostly empty.
+  const heads = Array.from(
+    { length: sample.length >> 12 },
+    (_, page) => [page << 12, sample.subarray(page << 12, (page << 12) + 200)] as const,
+  );
+  return fuzz(oneDamaged(heads), { rounds: 150, refusals: [FaultError] }, ([at, head]) => {
+    const bytes = Buffer.from(sample);
+    head.copy(bytes, at);
+    const file = openSync(write('bolt', bytes), 'r');
+    try {
+      const bolt = new BoltFile(file);
+      for (const bucket of bolt.buckets().values()) for (const { value } of bolt.entries(bucket)) readEntryKey(value);
+    } finally {
+      closeSync(file);
+    }
+  });
+});
+
+it('a damaged stream of mariabackup gives only its own bytes, at their own places', async () => {
+  const read = async (bytes: Buffer): Promise<string[]> => {
+    const chunks: string[] = [];
+    await readXbstream(write('files.xb', bytes), bench.context(), (_, at, chunk) =>
+      chunks.push(`${at} ${chunk.toString('hex')}`),
+    );
+    return chunks;
+  };
+  const sound = await read(readSample('files.xb'));
+  await fuzz(
+    damaged(readSample('files.xb'), ['../']),
+    { rounds: 100, refusals: [FaultError, ...refusals] },
+    async (bytes) => {
+      expect(sound).toEqual(expect.arrayContaining(await read(bytes)));
+    },
+  );
+});
+
+it('a log of SQLite has lost commits when a byte before its last frame is changed', async () => {
+  const [sample, lastFrame] = [readSample('sqlite.db-wal'), -(24 + 512)];
+  const hasLost = (bytes: Buffer) => hasLostCommits(write('wal', bytes), new AbortController().signal);
+  expect(await hasLost(sample)).toBe(false);
+  await fuzz(damaged(sample), { rounds: 100 }, async (bytes) => {
+    const isLost = await hasLost(bytes);
+    if (bytes.length === sample.length && bytes.subarray(lastFrame).equals(sample.subarray(lastFrame)))
+      expect(isLost).toBe(!bytes.equals(sample));
+  });
+});
+
+it.each(['gnu', '0.1', '1.0'])('a damaged sparse file in a tar (%s) gives whole places inside its size', (form) => {
+  const sample = readSample(`sparse-${form}.tar`);
+  // The numbers of the map are a small part of the archive, and must keep their length.
+  const digits = [...sample.toString('latin1').matchAll(/\d/gu)].map(({ index }) => index);
+  const mistyped = fc
+    .tuple(fc.noBias(fc.constantFrom(...digits)), fc.constantFrom(...'09.-ex \n,'))
+    .map(([at, sign]) => Buffer.from(sample).fill(sign, at, at + 1));
+  return fuzz(fc.oneof(damaged(sample), mistyped), { rounds: 60, refusals: [TarFault] }, (bytes) =>
+    readMembers(new ByteSource(streamOf(bytes, 700)), ({ size }) => {
+      expect(Number.isSafeInteger(size), `size ${size}`).toBe(true);
+      let end = 0;
+      return (chunk, at) => {
+        expect(Number.isInteger(at) && at >= end && at + chunk.length <= size, `${chunk.length} bytes at ${at}`).toBe(
+          true,
+        );
+        end = at + chunk.length;
+      };
+    }),
+  );
+});

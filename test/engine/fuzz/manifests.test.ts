@@ -1,0 +1,109 @@
+import { hash } from 'node:crypto';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { parseJson } from '../../../electron/engine/base/platform/attempt.ts';
+import { readManifest } from '../../../electron/engine/proof/backup/applications/read-manifest.ts';
+import { findWalGap, segmentOf } from '../../../electron/engine/proof/backup/contents/postgres-files/wal-names.ts';
+import { FaultError } from '../../../electron/engine/proof/backup/fault.ts';
+import { listBackups } from '../../../electron/engine/proof/backup/formats/barman/barman-catalog.ts';
+import { chainOf, findBackupSets } from '../../../electron/engine/proof/backup/formats/duplicity/backup-sets.ts';
+import { findChain } from '../../../electron/engine/proof/backup/formats/litestream/replica-chain.ts';
+import { ManifestCheck } from '../../../electron/engine/proof/backup/formats/postgres-files/backup-manifest.ts';
+import { damaged, fuzz, inFolder } from '../../support/fuzz.ts';
+
+describe('a damaged manifest', () => {
+  it('of PostgreSQL is taken only with the files that it listed', async () => {
+    const head = '{ "PostgreSQL-Backup-Manifest-Version": 1,\n"Files": [\n{ "Path": "PG_VERSION", "Size": 3 }\n],\n';
+    const sample = Buffer.from(`${head}"Manifest-Checksum": "${hash('sha256', head)}"}\n`);
+    const count = (manifest: Buffer) =>
+      inFolder({ manifest }, (folder) => new ManifestCheck(join(folder, 'manifest')).count);
+    expect(await count(sample)).toBe(1);
+    await fuzz(damaged(sample), { rounds: 60, refusals: [FaultError] }, async (bytes) => {
+      expect([await count(bytes), bytes.indexOf(head)]).toEqual([1, 0]);
+    });
+  });
+
+  it('of an application is read to its end only if it is JSON, and then gives its entries', () => {
+    const sample = Buffer.from(
+      JSON.stringify([{ file: 'a "}\\.pdf', tags: [{ id: 1 }] }, { file: 'é[' }, { id: 3 }], null, 1),
+    );
+    return fuzz(damaged(sample, [...'{}[]",\\']), { rounds: 100 }, async (bytes) => {
+      const entries: unknown[] = [];
+      const isWhole = await inFolder({ 'manifest.json': bytes }, (folder) =>
+        readManifest(join(folder, 'manifest.json'), (entry) => entries.push(entry), new AbortController().signal),
+      );
+      if (isWhole) expect(entries).toEqual([parseJson(bytes.toString())].flat());
+      else expect(bytes.equals(sample)).toBe(false);
+    });
+  });
+
+  it('of Barman gives a time and a size that can be shown', () => {
+    const sample = Buffer.from(
+      'end_time=2026-10-01 02:00:07.120000+00:00\nsize=23000000\nstatus=DONE\nversion=150004\n',
+    );
+    return fuzz(damaged(sample, ['.', '-']), { rounds: 60 }, async (bytes) => {
+      const [backup] = await inFolder({ 'base/20261001T020000/backup.info': bytes }, listBackups);
+      expect(backup?.endedMs).not.toBeNaN();
+      for (const number of [backup?.size ?? -1, backup?.major ?? 0])
+        expect(Number.isSafeInteger(number) && number >= 0, String(number)).toBe(true);
+    });
+  });
+});
+
+describe('a chain of files in which one name has another character', () => {
+  /** Never the last name: nothing shows that the end of a chain is missing. */
+  const renamed = (names: readonly string[]): fc.Arbitrary<string[]> =>
+    fc
+      .tuple(fc.nat(names.length - 2), fc.noBias(fc.nat(1000)), fc.constantFrom(...'0129aF_'))
+      .map(([which, at, sign]) =>
+        names.map((name, index) =>
+          index === which
+            ? name
+                .split('')
+                .with(at % name.length, sign)
+                .join('')
+            : name,
+        ),
+      )
+      .filter((changed) => changed.join() !== names.join());
+  const filesOf = (names: readonly string[]) => Object.fromEntries(names.map((name) => [name, 'data']));
+
+  it('has a gap in the WAL of PostgreSQL', () => {
+    const [first, last] = ['0000000100000000000000FE', '000000010000000100000001'];
+    const names = [first, '0000000100000000000000FF', '000000010000000100000000', last];
+    const findGap = (some: string[]) =>
+      findWalGap(
+        some.flatMap((name) => segmentOf(name) ?? []),
+        { first, last },
+        true,
+      );
+    expect(findGap(names)).toBeNull();
+    return fuzz(renamed(names), { rounds: 100 }, (changed) => expect(findGap(changed)).not.toBeNull());
+  });
+
+  it('is refused by the reader of Duplicity', async () => {
+    const [full, next] = ['20261001T020000Z', '20261002T020000Z'];
+    const names = [`full.${full}`, `inc.${full}.to.${next}`].flatMap((set) => [
+      `duplicity-${set}.vol1.difftar.gz`,
+      `duplicity-${set}.manifest`,
+    ]);
+    const read = (some: string[]) => inFolder(filesOf(some), (folder) => chainOf(next, findBackupSets(folder)));
+    expect(await read(names)).toHaveLength(2);
+    await fuzz(renamed(names), { rounds: 40 }, (changed) => expect(read(changed)).rejects.toThrow(FaultError));
+  });
+
+  it('leads to the last transaction of Litestream without a gap, or is refused', () => {
+    const names = [
+      [1, 2],
+      [3, 3],
+      [4, 9],
+    ].map((range) => `ltx/0/${range.map((one) => String(one).padStart(16, '0')).join('-')}.ltx`);
+    return fuzz(renamed(names), { rounds: 40 }, async (changed) => {
+      const chain = await inFolder(filesOf(changed), findChain);
+      if ('fault' in chain) return;
+      for (let id = 1; id <= 9; id += 1)
+        expect(chain.files.some(({ first, second }) => first <= id && id <= second)).toBe(true);
+    });
+  });
+});
