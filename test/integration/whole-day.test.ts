@@ -10,6 +10,7 @@ import {
   MINUTE,
   SLEEP_MS,
   SYSTEMS,
+  UNPLANNED_BYTES,
   type DayPlan,
   type DayResult,
   type Trouble,
@@ -121,6 +122,32 @@ describe.skipIf(!mayMount)('a day with three recoveries, floods, a sleep, a full
   it('takes nothing off the recovery time for a clock that was set back', () => {
     for (const { report } of day.runs)
       expect(report.results.rto.achieved_s).toBeGreaterThanOrEqual((DAY_MINUTES * MINUTE + SLEEP_MS) / 1000);
+  });
+
+  it('has every unplanned command with the digest of its output, and ran none that the full disk refused', () => {
+    const commands = troubles.map((_, round) => ({
+      state: 'succeeded',
+      end: { output_sha256: stored(Buffer.alloc(UNPLANNED_BYTES, `${round}\n`)).sha256 },
+    }));
+    expect(day.runs[0]?.report.outage?.attempts).toMatchObject(SYSTEMS.map(() => ({ commands })));
+    expect(day.hasUnrecordedEffect).toBe(false);
+  });
+
+  it('is one closed outage, in which each system was down as long as its run says', () => {
+    for (const { outage, results } of day.runs.map(({ report }) => report))
+      expect(outage).toMatchObject({
+        closing: { what: 'The power failed' },
+        systems: SYSTEMS.map(() => ({ state: 'back', down_s: results.rto.achieved_s })),
+      });
+  });
+
+  it('leaves the changed value in each system file', () => {
+    for (const [index, system] of SYSTEMS.entries()) expect(day.systemFiles[index]).toContain(`word: ${system}`);
+  });
+
+  it('takes a sheet of the morning in the evening, and says that the escrow is not finished', () => {
+    expect(day.escrow?.versions).toMatchObject([{ sheets: { unread: [2], is_proven: false } }]);
+    expect(day.escrow?.alarms.map(({ kind }) => kind)).toContain('unfinished');
   });
 
   it('says how long each step really took: with the sleep, and without the jumps', () => {

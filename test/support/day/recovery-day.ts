@@ -1,13 +1,16 @@
 /**
  * A day with three live recoveries side by side, in rounds. In each round every run has a program that floods its output, one
- * that prints a line, a wait and a note, and something happens to the laptop. The clock stands unless the day moves it, and
- * programs end when the day lets them, so the speed of the machine changes nothing.
+ * that prints a line, a wait, a note and an unplanned command, and something happens to the laptop. The runs have system files
+ * and share one outage, which is closed in the evening. An escrow is begun in the morning and stays half made. The clock stands
+ * unless the day moves it, and programs end when the day lets them, so the speed of the machine changes nothing.
  */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { EngineError } from '../../../electron/contract/errors.ts';
+import type { EscrowKeyView } from '../../../electron/contract/escrow-register.ts';
+import { viewEscrowKey } from '../../../electron/engine/escrow/register/register.ts';
 import type { Report } from '../../../electron/contract/report.ts';
 import type { RecordVerification } from '../../../electron/contract/record.ts';
 import type { RunView, StepView } from '../../../electron/contract/run.ts';
@@ -20,6 +23,8 @@ import { verifyRecord } from '../../../electron/engine/record/verify/verify-reco
 import type { EngineClient } from '../../../renderer/src/engine-client.ts';
 import { wikiRunbook, wikiStep } from '../command-folder.ts';
 import { mountSmallDisk, type SmallDisk } from '../small-disk.ts';
+import { typedPage } from '../paper-sheets.ts';
+import { systemText } from '../system-folder.ts';
 import { startLaptop, type Laptop } from './laptop.ts';
 import type { Usage } from './messages.ts';
 
@@ -27,6 +32,8 @@ export const SYSTEMS = ['shop', 'mail', 'wiki'];
 export const MINUTE = 60_000;
 export const SLEEP_MS = 40 * MINUTE;
 export const JUMPS_MS = { 'clock-back': -120 * MINUTE, 'clock-forward': 30 * MINUTE };
+/** More than the engine holds for an operator who wants to keep it. */
+export const UNPLANNED_BYTES = 1_100_000;
 const OPERATOR = { operator: 'kim-lee', passphrase: 'four quiet words here' };
 /** A journal may have this much room left in its log when the disk is full. */
 const MOST_NOTES = 2000;
@@ -51,6 +58,11 @@ export interface DayResult {
   /** What windows were told as alarms. */
   alarms: string[];
   record: RecordVerification;
+  /** In the order of `SYSTEMS`, after the outage was closed. */
+  systemFiles: string[];
+  escrow: EscrowKeyView | null;
+  /** Whether a command ran that the full disk had refused. */
+  hasUnrecordedEffect: boolean;
 }
 
 /** Reports and record are read after the engine was killed. */
@@ -60,8 +72,11 @@ export async function liveThroughDay(plan: DayPlan): Promise<DayResult> {
   const disk = mountSmallDisk(String(2 * SYSTEMS.length * plan.floodBytes + 32 * 2 ** 20));
   const dataDir = join(disk.path, 'data');
   mkdirSync(join(folder, 'runbooks'));
-  for (const system of SYSTEMS)
+  const systemFile = (system: string): string => join(folder, 'runbooks', `${system}.system.yaml`);
+  for (const system of SYSTEMS) {
+    writeFileSync(systemFile(system), systemText({ system, values: { word: 'outdated' } }));
     writeFileSync(join(folder, 'runbooks', `${system}.runbook.md`), runbookOf(system, plan, folder));
+  }
   const laptop = startLaptop(dataDir, join(folder, 'runbooks'), plan.hasLeak);
   try {
     const day = new Day(
@@ -76,7 +91,15 @@ export async function liveThroughDay(plan: DayPlan): Promise<DayResult> {
     const runs = withReader(dataDir, ({ reports }) =>
       day.runs.map(({ id, notes }) => ({ report: reports.ofRun(id), notes })),
     );
-    return { usage: day.usage, runs, alarms: day.alarms, record: await verifyRecord(dataDir) };
+    return {
+      usage: day.usage,
+      runs,
+      alarms: day.alarms,
+      record: await verifyRecord(dataDir),
+      systemFiles: SYSTEMS.map((system) => readFileSync(systemFile(system), 'utf8')),
+      escrow: withReader(dataDir, ({ journal }) => viewEscrowKey(journal, 'shop', Date.now())),
+      hasUnrecordedEffect: existsSync(join(folder, 'unrecorded')),
+    };
   } finally {
     await laptop.kill();
     rmSync(folder, { recursive: true });
@@ -91,11 +114,13 @@ function runbookOf(system: string, { troubles, roundMinutes, floodBytes }: DayPl
     const isLast = round === troubles.length - 1;
     return [
       wikiStep(`flood-${round}`, `kind: run\nrun: [sh, -c, '${gate}; yes ${system} | head -c ${floodBytes}']`),
-      wikiStep(`line-${round}`, `kind: run\nrun: [echo, ${system} ${round}]`),
+      wikiStep(`line-${round}`, `kind: run\nrun: [echo, '{{word}} ${round}']`),
       wikiStep(`wait-${round}`, `kind: wait\nfor: ${roundMinutes - 2}m\nrestores_service: ${isLast}`),
     ].join('');
   });
-  return wikiRunbook(`## Work\n${steps.join('')}`).replace('id: wiki-restore', `id: ${system}`);
+  return wikiRunbook(`## Work\n${steps.join('')}`)
+    .replace('id: wiki-restore', `id: ${system}`)
+    .replace('system: wiki', `system: ${system}`);
 }
 
 function withReader<T>(dataDir: string, read: (folder: DataFolderReader) => T): T {
@@ -130,13 +155,57 @@ class Day {
 
   async live(): Promise<void> {
     await this.#window.call('people.enroll', { name: 'Kim Lee', roles: ['operator'], passphrase: OPERATOR.passphrase });
+    const sheet = await this.#beginEscrow();
     for (const id of SYSTEMS) {
       const despite = { acknowledge_unsigned: 'It is ours', proceed_not_ready: 'No time' };
       const { run } = await this.#window.call('run.start', { id, mode: 'live', params: {}, ...OPERATOR, ...despite });
       this.runs.push({ id: run, notes: [] });
+      await this.#window.call('run.command', {
+        run,
+        command: { do: 'change', name: 'word', value: id, reason: 'It has moved', step: null, repeat: [] },
+      });
     }
     for (const [round, trouble] of this.#place.plan.troubles.entries()) await this.#liveRound(round, trouble);
     await this.#until(({ state }) => state === 'succeeded');
+    await this.#window.call('sheets.read', { key: 'shop', sheet: { label: 'typed', bytes: Buffer.from(sheet) } });
+    await this.#closeOutage();
+  }
+
+  /** @returns the first sheet, as a person types it */
+  async #beginEscrow(): Promise<string> {
+    const window = this.#window;
+    await window.call('sheets.choose-key', {
+      key: 'shop',
+      as: 'new',
+      from: { generate: 'age' },
+      backups: null,
+      is_unused: true,
+    });
+    await window.call('sheets.split', {
+      threshold: 2,
+      people: ['Ada Sample', 'Ben Sample'],
+      organisation: null,
+      by: 'Kim Lee',
+    });
+    await window.call('sheets.pages', {});
+    const { html } = await window.call('sheets.pages', { only: 1 });
+    await window.call('sheets.enroll', {});
+    return typedPage(1, html);
+  }
+
+  async #closeOutage(): Promise<void> {
+    const { id } = await this.#window.call('incident.view', { id: 'last' });
+    const answers = { works: {}, works_at: null, note: '', what: 'The power failed', open: [] };
+    await this.#window.call('incident.close', {
+      id,
+      by: 'Kim Lee',
+      answers,
+      keep: SYSTEMS.map((system) => `${system}/word`),
+    });
+  }
+
+  async #runUnplanned(run: string, text: string): Promise<void> {
+    await this.#window.call('run.command', { run, command: { do: 'command', target: 'laptop', text, step: null } });
   }
 
   /** Two minutes of programs, and the wait. */
@@ -159,6 +228,8 @@ class Day {
     await this.#start(line);
     await this.#untilStep(wait, ({ state }) => state === 'running');
     for (const run of this.runs) await this.#note(run, `Round ${round} is done`);
+    for (const { id } of this.runs) await this.#runUnplanned(id, `yes ${round} | head -c ${UNPLANNED_BYTES}`);
+    await this.#until(({ commands }) => commands.every(({ state }) => state !== 'running'));
     this.usage.push(await laptop.measure());
     await laptop.order({ do: 'pass', ms: (plan.roundMinutes - 2) * MINUTE });
   }
@@ -184,11 +255,15 @@ class Day {
   }
 
   async #floodFullDisk(letFlood: () => void, hasFlooded: (view: RunView) => boolean): Promise<void> {
-    const { laptop, disk } = this.#place;
+    const { laptop, disk, folder } = this.#place;
     disk.fill();
     letFlood();
     await this.#until((view) => view.disk_problem !== undefined || hasFlooded(view));
     for (const run of this.runs) await this.#noteUntilRefused(run);
+    for (const { id } of this.runs)
+      await this.#runUnplanned(id, `touch ${folder}/unrecorded`).catch((thrown: unknown) => {
+        if (!isDiskError(thrown)) throw thrown;
+      });
     await laptop.order({ do: 'pass', ms: MINUTE / 2 });
     disk.empty();
     await laptop.order({ do: 'pass', ms: MINUTE / 2 });
@@ -200,7 +275,7 @@ class Day {
       try {
         await this.#note(run, `The disk is full, note ${count}`);
       } catch (thrown) {
-        if (thrown instanceof EngineError && thrown.code === 'disk') return;
+        if (isDiskError(thrown)) return;
         throw thrown;
       }
     }
@@ -243,6 +318,8 @@ class Day {
     return window;
   }
 }
+
+const isDiskError = (thrown: unknown): boolean => thrown instanceof EngineError && thrown.code === 'disk';
 
 function stepOf({ steps }: RunView, id: string): StepView {
   const step = steps.find((one) => one.id === id);

@@ -34,7 +34,9 @@ class HeldOutput implements OutputSink {
   write(more: Uint8Array): void {
     this.#hash.update(more);
     this.size += more.length;
-    this.bytes = Buffer.concat([this.bytes, more]).subarray(this.size > HELD_BYTES ? -SHOWN_BYTES : 0);
+    const all = Buffer.concat([this.bytes, more]);
+    // The end is copied, because a view of it would keep all the rest in memory.
+    this.bytes = this.size > HELD_BYTES ? Buffer.from(all.subarray(-SHOWN_BYTES)) : all;
   }
 
   ready(): Promise<void> {
