@@ -101,6 +101,7 @@ export async function printToFile(html: string, file: string, session: Session):
     await writeFile(
       file,
       await window.webContents.printToPDF({ pageSize: 'A4', printBackground: true, preferCSSPageSize: true }),
+      { flush: true },
     );
   } finally {
     toPrint.delete(path);

@@ -13,9 +13,14 @@ export function newRunbookPath(session: Session, id: string, out = '.'): string 
 }
 
 /** @returns the path of the new file */
-export function saveNewRunbook(session: Session, { id, text }: { id: string; text: string }, out = '.'): string {
+export function saveNewRunbook(
+  session: Session,
+  { id, text }: { id: string; text: string },
+  out = '.',
+  beside: Readonly<Record<string, string>> = {},
+): string {
   const path = newRunbookPath(session, id, out);
-  saveRunbook(path, text, null);
+  saveRunbook(path, text, null, beside);
   return path;
 }
 

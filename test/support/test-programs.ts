@@ -22,7 +22,13 @@ const SOURCES = {
 };
 export type TestProgram = keyof typeof SOURCES;
 /** What they import from the tests. */
-const HELPERS = ['test/support/s3-stand-in.ts', 'test/support/stepped-clock.ts', 'test/support/day/messages.ts'];
+const HELPERS = [
+  'test/support/s3-stand-in.ts',
+  'test/support/stepped-clock.ts',
+  'test/support/paper-sheets.ts',
+  'test/support/day/messages.ts',
+  'test/support/record/kept-work.ts',
+];
 
 const ENGINE = join(BUILD, 'engine');
 /** As deep as the engine's own folder, so that relative paths lead to the same files. */

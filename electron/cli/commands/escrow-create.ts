@@ -1,5 +1,5 @@
 /** `escrow create`: a key is split among people, and each gets a printed sheet. */
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
 import {
@@ -11,7 +11,7 @@ import {
 } from '../../contract/escrow-sheets.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { pluralize } from '../../contract/wording.ts';
-import { syncFile, withDiskErrors } from '../../engine/base/files/durable-file.ts';
+import { withDiskErrors, writeSecretDurably } from '../../engine/base/files/durable-file.ts';
 import { isFolder } from '../../engine/base/files/file-access.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
 import { chooseEscrowKey, type ChosenKey, requireKeyPlace } from '../../engine/console/tasks/choose-escrow-key.ts';
@@ -199,8 +199,7 @@ function handOverNewKey({ terminal, path, io }: Session, { made, secret }: Chose
     io.stderr.write(`\nThe new key, which is shown only now:\n\n  ${secret.toString('latin1')}\n\n`);
   else {
     withDiskErrors(`writing the new key to ${file}`, () => {
-      writeFileSync(path(file), Buffer.concat([secret, Buffer.from('\n')]), { flag: 'wx', mode: 0o600 });
-      syncFile(path(file));
+      writeSecretDurably(path(file), Buffer.concat([secret, Buffer.from('\n')]));
     });
     terminal.line(`The new key is in ${path(file)}.`);
   }

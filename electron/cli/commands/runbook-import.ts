@@ -8,7 +8,6 @@ import {
   findFreeSystemFile,
   markReviewed,
   saveRunbook,
-  saveSystemFile,
 } from '../../engine/runbooks/authoring/save-runbook.ts';
 import { decodeTextOrThrow } from '../../engine/base/files/read-text-file.ts';
 import { unreviewedSteps } from '../../engine/runbooks/format/unreviewed.ts';
@@ -31,9 +30,13 @@ export function runbookImportCommand(): CliCommand {
       const { id, text, system, format, steps, notes, summary } = isTaken
         ? await importDraft(session.path(file))
         : placed;
-      const path = saveNewRunbook(session, { id, text }, out);
+      const path = saveNewRunbook(
+        session,
+        { id, text },
+        out,
+        system === null || free === null ? {} : { [free]: system },
+      );
       const system_file = system === null ? null : free;
-      if (system !== null && free !== null) saveSystemFile(free, system);
       const { findings } = checkRunbookText(text, path, new Date());
       terminal.document({ id, path, system_file, format, steps, notes, findings });
       terminal.line(

@@ -7,14 +7,22 @@ import { join } from 'node:path';
 import { openCredentialFile } from '../../../electron/engine/record/credentials/credential-file.ts';
 import { openDataFolder } from '../../../electron/engine/console/data-folder/open-data-folder.ts';
 import { addTrustedKey } from '../../../electron/engine/console/data-folder/trusted-keys.ts';
-import { syncFolder } from '../../../electron/engine/base/files/durable-file.ts';
+import { createPrivateFolder, syncFolder, writeFileDurably } from '../../../electron/engine/base/files/durable-file.ts';
 import { parseVerifier } from '../../../electron/engine/base/signed-note/note.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import { writeReport } from '../../../electron/engine/reports/run-report/write-report.ts';
+import { chooseEscrowKey } from '../../../electron/engine/console/tasks/choose-escrow-key.ts';
+import { editSystem } from '../../../electron/engine/console/tasks/edit-system.ts';
+import { draftEscrow } from '../../../electron/engine/console/tasks/escrow-draft.ts';
+import { SheetReadBack } from '../../../electron/engine/escrow/register/read-back.ts';
+import { saveStarter } from '../../../electron/engine/runbooks/starters/save-starter.ts';
+import { readStarter } from '../../../electron/engine/runbooks/starters/starters.ts';
+import type { RunCommand } from '../../../electron/contract/run.ts';
+import { typedPage } from '../paper-sheets.ts';
 import { startS3StandIn } from '../s3-stand-in.ts';
+import { BY as by, closeLastOutage, CUSTODIANS, OPERATOR, SYSTEM_EDIT } from './kept-work.ts';
 
 const [, , work = '', disk = '', ...args] = process.argv;
-const by = 'Kim Lee';
 const say = (line: string): void => void writeSync(1, `${line}\n`);
 
 const folder = openDataFolder({
@@ -23,8 +31,17 @@ const folder = openDataFolder({
   clock: systemClock(),
   nodePath: process.execPath,
   launcher: 'blackstart',
-  env: { AWS_ACCESS_KEY_ID: 'AKIDOFNOBODY', AWS_SECRET_ACCESS_KEY: 'of-no-value', HOME: '/nonexistent' },
+  env: {
+    AWS_ACCESS_KEY_ID: 'AKIDOFNOBODY',
+    AWS_SECRET_ACCESS_KEY: 'of-no-value',
+    HOME: '/nonexistent',
+    PATH: process.env['PATH'],
+  },
 });
+
+async function addSigned(path: string): Promise<void> {
+  await folder.added.add({ path, link: false, sign: true, by, digest: folder.added.plan(path).digest });
+}
 
 /** `CHANGE…`, each `set NAME VALUE`, `remove NAME` or `passphrase WORDS`; the first is the passphrase of the new file. */
 async function changeCredentials([first = '', ...changes]: string[]): Promise<void> {
@@ -55,7 +72,7 @@ async function addRunbooks([path = '', ...versions]: string[]): Promise<void> {
   say('begin');
   for (const version of versions) {
     cpSync(version, path, { recursive: true });
-    await folder.added.add({ path, link: false, sign: true, by, digest: folder.added.plan(path).digest });
+    await addSigned(path);
     say('ack');
     rmSync(path, { recursive: true });
   }
@@ -98,12 +115,77 @@ async function copyToBucket([to = '', ...outputs]: string[]): Promise<void> {
   await store.stop();
 }
 
+/** The ready recovery of Redis is saved in `DISK/own/redis`, added, and edited. */
+async function keepSystem(): Promise<void> {
+  const own = join(disk, 'own', 'redis');
+  const author = { owner: by, now: new Date() };
+  say('begin');
+  saveStarter(readStarter('redis'), { path: join(own, 'cache.runbook.md'), id: 'cache', author, backups: null });
+  say('ack');
+  await addSigned(own);
+  say('ack');
+  await editSystem(folder, 'redis', SYSTEM_EDIT, by);
+  say('ack');
+}
+
+/** `SYSTEM RUNBOOK`, as texts: a live run with a changed value and a command that makes `DISK/effect`. Then the outage is closed. */
+async function leadOutage([system = '', runbook = '']: string[]): Promise<void> {
+  const own = join(disk, 'own');
+  createPrivateFolder(own);
+  writeFileDurably(join(own, 'system.yaml'), system);
+  writeFileDurably(join(own, 'shop.runbook.md'), runbook);
+  await addSigned(own);
+  await folder.people.enroll({ name: by, roles: ['operator'], passphrase: OPERATOR.passphrase });
+  say('begin');
+  const live = await folder.runs.start(
+    { id: 'shop', mode: 'live', params: {}, ...OPERATOR, proceed_not_ready: 'No time' },
+    'step',
+  );
+  await live.whenIdle();
+  say('started');
+  const commands: RunCommand[] = [
+    { do: 'change', name: 'colour', value: 'green', reason: 'Red is out', step: null, repeat: [] },
+    { do: 'command', target: 'laptop', text: `mkdir ${disk}/effect; sync ${disk}; echo made`, step: null },
+    { do: 'keep-output', number: 1 },
+    { do: 'confirm', step: 'look' },
+  ];
+  for (const command of commands) {
+    await folder.runs.executeCommand(live.id, command);
+    await live.commands.ended();
+    await live.whenIdle();
+    say(command.do);
+  }
+  await closeLastOutage(folder);
+  say('closed');
+}
+
+/** `KEY BACKUPS`: the sheets are written to `DISK/sheets`, enrolled and read back. No backup is opened with them. */
+async function makeEscrow([key = '', at = '']: string[]): Promise<void> {
+  const { host } = folder.escrow;
+  const from = { given: Buffer.from(key) };
+  const chosen = await chooseEscrowKey(folder, { key: 'shop', as: 'new', from, backups: { at }, isUnused: true });
+  const draft = await draftEscrow(host, chosen, { threshold: 2, people: CUSTODIANS, organisation: null, by });
+  say('begin');
+  const pages = draft.writePages(join(disk, 'sheets'));
+  say('printed');
+  await draft.enroll();
+  say('enrolled');
+  for (const [index, label] of pages.entries()) {
+    const bytes = Buffer.from(typedPage(index + 1, readFileSync(label, 'utf8')));
+    await new SheetReadBack(host, 'shop').read({ label, bytes });
+    say('ack');
+  }
+}
+
 const WORK = new Map([
   ['credentials', changeCredentials],
   ['kits', importKits],
   ['runbooks', addRunbooks],
   ['report', signReport],
   ['bucket', copyToBucket],
+  ['system', keepSystem],
+  ['outage', leadOutage],
+  ['escrow', makeEscrow],
 ]);
 await WORK.get(work)?.(args);
 await folder.close();

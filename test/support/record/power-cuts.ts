@@ -35,41 +35,51 @@ export interface PowerCuts {
    * @returns what the judge said of the first image that it refused; null when it refused none
    */
   findLoss(count: number, judge: Judge): Promise<string | null>;
+  /** Cuts the power after each commit of the journal, so that work which needs two of them is always caught between. */
+  findLossBetweenCommits(judge: Judge): Promise<string | null>;
   /** The control: the same work without the syncs of those files and folders. */
   findLossWithoutSyncs(of: RegExp, judge: Judge): Promise<string | null>;
 }
 
 /** Lets the keeper do its work once, in `root/disk`. */
 export function traceKeeper(root: string, work: string, args: readonly string[]): PowerCuts {
-  const [disk, image] = [join(root, 'disk'), join(root, 'image')];
+  const disk = join(root, 'disk');
   mkdirSync(disk);
   const operations = traceNode(disk, join(root, 'trace'), testProgram('keeper'), [work, disk, ...args]);
+  const written = readFiles(disk);
+  // Each image takes the place of the disk, because the record names files by their paths.
+  rmSync(disk, { recursive: true });
   // A call that the trace misses would make every image wrong in the same way.
-  writeImage(operations, operations.length, seededRandom(SEED), image, 'all');
-  expect(readFiles(image)).toEqual(readFiles(disk));
-  rmSync(image, { recursive: true });
+  writeImage(operations, operations.length, seededRandom(SEED), disk, 'all');
+  expect(readFiles(disk)).toEqual(written);
+  rmSync(disk, { recursive: true });
   const begin = operations.findIndex((operation) => operation.kind === 'said' && operation.line === 'begin');
   return {
-    findLoss: (count, judge) => findLoss(operations, IS_LONG ? LONG_IMAGES : count, image, judge),
+    findLoss: (count, judge) => findLoss(operations, IS_LONG ? LONG_IMAGES : count, disk, judge),
+    findLossBetweenCommits: (judge) => findLoss(operations, 0, disk, judge, isCommit),
     findLossWithoutSyncs(of, judge) {
       const careless = operations.filter((one, index) => index < begin || one.kind !== 'sync' || !of.test(one.path));
-      return findLoss(careless, CONTROL_IMAGES, image, judge);
+      return findLoss(careless, CONTROL_IMAGES, disk, judge);
     },
   };
 }
+
+const isLine = ({ kind }: Operation): boolean => kind === 'said';
+const isCommit = (one: Operation): boolean => one.kind === 'sync' && one.path.endsWith('journal.sqlite-wal');
 
 async function findLoss(
   operations: readonly Operation[],
   count: number,
   disk: string,
   judge: Judge,
+  isAlwaysCut = isLine,
 ): Promise<string | null> {
   const random = seededRandom(SEED);
-  const afterLines = operations.flatMap(({ kind }, index) => (kind === 'said' ? [index + 1] : []));
-  const [begin = 0] = afterLines;
+  const begin = operations.findIndex(isLine) + 1;
+  const fixed = operations.flatMap((one, index) => (index + 1 >= begin && isAlwaysCut(one) ? [index + 1] : []));
   const span = operations.length + 1 - begin;
   const cuts: { cut: number; fate?: Fate }[] = [
-    ...afterLines.map((cut) => ({ cut, fate: 'none' as const })),
+    ...fixed.map((cut) => ({ cut, fate: 'none' as const })),
     ...Array.from({ length: count }, (_, index) => ({
       cut: begin + Math.floor((index * span + random.below(span)) / count),
     })),

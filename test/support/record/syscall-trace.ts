@@ -36,6 +36,7 @@ export function traceNode(folder: string, traceFile: string, script: string, arg
 function parseTrace(lines: readonly string[], folder: string): Operation[] {
   const operations: Operation[] = [];
   const unfinished = new Map<string, { start: string; before: number }>();
+  const program = Number.parseInt(lines[0] ?? '', 10);
   for (const line of lines) {
     const [, start, thread] = /^((\d+) .*) <unfinished \.\.\.>$/u.exec(line) ?? [];
     if (start !== undefined && thread !== undefined) {
@@ -45,7 +46,8 @@ function parseTrace(lines: readonly string[], folder: string): Operation[] {
     const [, resumedBy = '', end = ''] = /^(\d+) +<\.\.\. \w+ resumed>(.*)$/u.exec(line) ?? [];
     const begun = unfinished.get(resumedBy);
     const operation = parseLine(begun === undefined ? line : begun.start + end, folder);
-    if (operation === null) continue;
+    // What a child prints goes to the program, not to a person.
+    if (operation === null || (operation.kind === 'said' && Number.parseInt(line, 10) !== program)) continue;
     if (begun !== undefined && begun.before !== operations.length)
       throw new Error('The trace interleaves threads in the folder; it cannot be ordered.');
     operations.push(operation);

@@ -1,6 +1,6 @@
 /** Files that are whole or absent, whatever happens to the power. */
 import { EngineError } from '../../../contract/errors.ts';
-import { fsyncSync, mkdirSync, openSync, renameSync, rmSync, writeSync } from 'node:fs';
+import { fsyncSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { namesInFolder, withFile } from './file-access.ts';
@@ -89,9 +89,14 @@ export function renamePatiently(from: string, to: string, platform: NodeJS.Platf
   renameSync(from, to);
 }
 
-/** Makes a folder for its owner alone, with every parent that is missing, and makes the names durable. */
+/** As `createFolderDurably`, for its owner alone. */
 export function createPrivateFolder(folder: string): void {
-  const made = mkdirSync(folder, { recursive: true, mode: 0o700 });
+  createFolderDurably(folder, 0o700);
+}
+
+/** Makes a folder with every parent that is missing, and makes the names durable. */
+export function createFolderDurably(folder: string, mode = 0o777): void {
+  const made = mkdirSync(folder, { recursive: true, mode });
   if (made === undefined) return;
   for (let at = folder; at.length >= made.length; at = dirname(at)) syncFolder(dirname(at));
 }
@@ -117,10 +122,25 @@ export function writeFileDurably(path: string, bytes: Uint8Array | string, mode 
   syncFolder(dirname(path));
 }
 
+/** Of a share that cannot sync a folder, and of a folder that takes files but may not be read. */
+const CANNOT_SYNC = ['EINVAL', 'ENOTSUP', 'EACCES'];
+
+/** A new file for its owner alone. It has no temporary file, in which a crash would leave the secret unnoticed. */
+export function writeSecretDurably(path: string, bytes: Uint8Array | string): void {
+  writeFileSync(path, bytes, { flag: 'wx', mode: 0o600, flush: true });
+  try {
+    syncFolder(dirname(path));
+  } catch (thrown) {
+    if (!CANNOT_SYNC.includes(errorCode(thrown))) throw thrown;
+  }
+}
+
+export const isTemporaryName = (name: string): boolean => /^\.\d+-[0-9a-f-]{36}\.tmp$/u.test(name);
+
 /** Temporary files of `writeFileDurably` in a folder: left by a crash, or being written now. */
 export function listTemporaryFiles(folder: string): string[] {
   return namesInFolder(folder)
-    .filter((name) => /^\.\d+-[0-9a-f-]{36}\.tmp$/u.test(name))
+    .filter(isTemporaryName)
     .map((name) => join(folder, name));
 }
 

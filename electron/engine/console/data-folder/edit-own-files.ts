@@ -7,11 +7,12 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { kitRoot } from '../../base/files/kit-place.ts';
 import { readTextFile } from '../../base/files/read-text-file.ts';
+import { withRunbooksLast } from '../../runbooks/authoring/save-runbook.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
 import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
 import type { LibraryEntry } from '../../runbooks/format/library.ts';
 import { parseRunbook } from '../../runbooks/format/parse.ts';
-import { toRunbookError } from '../../runbooks/format/read-runbook.ts';
+import { readRunbookBytes, toRunbookError } from '../../runbooks/format/read-runbook.ts';
 import type { DataFolder } from './open-data-folder.ts';
 
 export type OwnEntry = LibraryEntry & { runbook: Runbook };
@@ -33,6 +34,8 @@ export function whyFixed({ dataDir, added }: DataFolder, entry: OwnEntry): strin
 
 /** The files in the folder of one runbook. Nothing is written before `save`. */
 export class OwnFiles {
+  /** As its original says. That is ahead of the added copy after a change that was interrupted, or made in an editor. */
+  readonly runbook: Runbook;
   readonly #folder: DataFolder;
   readonly #entry: OwnEntry;
   readonly #original: string;
@@ -46,6 +49,7 @@ export class OwnFiles {
     this.#folder = folder;
     this.#entry = entry;
     this.#original = folder.added.originalOf(entry.path);
+    this.runbook = parseRunbook(readRunbookBytes(this.#original), this.#original).runbook ?? entry.runbook;
   }
 
   get runbookFile(): string {
@@ -99,7 +103,7 @@ export class OwnFiles {
       existsSync(path)
         ? writeFileDurably(realpathSync(path), bytes, statSync(path).mode & 0o777)
         : writeFileDurably(path, bytes, 0o644);
-    const before = [...this.#texts].flatMap(([file, text]) => {
+    const before = withRunbooksLast(this.#texts).flatMap(([file, text]) => {
       const path = join(dirname(this.#original), file);
       const old = existsSync(path) ? readTextFile(path, { largest: SIZE_LIMITS.runbook }) : null;
       if (old?.text === text) return [];

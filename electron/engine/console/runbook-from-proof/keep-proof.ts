@@ -1,6 +1,6 @@
 /** Makes a system of proofs, or adds them to one: tries their checks, saves its files, links and rehearses its runbook. */
 import { hash } from 'node:crypto';
-import { accessSync, constants, existsSync, mkdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { accessSync, constants, existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { formatCommand } from '../../../contract/describe-assertion.ts';
 import { EngineError } from '../../../contract/errors.ts';
@@ -10,7 +10,7 @@ import type { BackupProof } from '../../../contract/prove.ts';
 import { actionsOf, type StepBlock } from '../../../contract/step.ts';
 import type { SystemAnswers } from '../../../contract/system-answers.ts';
 import { parseTypedDuration } from '../../../contract/typed-duration.ts';
-import { withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
+import { createFolderDurably, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { shorten } from '../../runbooks/authoring/runbook-text.ts';
 import { saveRunbook } from '../../runbooks/authoring/save-runbook.ts';
 import { checkIdOfBackup } from '../../runbooks/format/system/backups.ts';
@@ -69,7 +69,7 @@ function requireKeepable({ backup: { engine }, outcome }: BackupProof): void {
 export async function keepProofs(folder: DataFolder, request: KeepRequest): Promise<KeptRunbook> {
   const { files, parts } = checkKeepRequest(folder, request);
   withDiskErrors('saving the runbook', () => {
-    mkdirSync(dirname(files.path), { recursive: true });
+    createFolderDurably(dirname(files.path));
     accessSync(dirname(files.path), constants.W_OK);
   });
   const tried = await tryAll(folder, request, files, parts);

@@ -1,8 +1,10 @@
 /** The end of a night: the runbook keeps what was learned, what is open becomes action items, and the report is signed. */
+import type { NewActionItem } from '../../../contract/after-action.ts';
 import type { ClosingAnswers } from '../../../contract/closing.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { IncidentView } from '../../../contract/incident-view.ts';
 import { describeKept, describeUnkept, type KeepOffer, listKeepOffers } from '../../../contract/keep-offers.ts';
+import type { RunView } from '../../../contract/run.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { UnplannedCommand } from '../../../contract/run/unplanned.ts';
 import { parseIncidentTime } from '../../recovery/incident/incident-times.ts';
@@ -54,25 +56,31 @@ export async function closeOutage(
   const offers = listKeepOffers(runs).filter((offer) => keep.includes(offer.id));
   const unsigned: string[] = [];
   for (const [runbook, own] of Map.groupBy(offers, (offer) => offer.runbook))
-    if (!(await keepInRunbook(folder, runbook, own, name)))
+    if (!(await keepInRunbook(folder, runbook, own, runs, name)))
       unsigned.push(`The changed runbook ${runbook} is not signed yet.`);
   const kept = [...describeKept(offers), ...unsigned].slice(-12);
+  const last = runs.at(-1);
+  const items = answers.open.flatMap(({ title, owner, due }): NewActionItem[] =>
+    last === undefined
+      ? []
+      : [
+          {
+            title,
+            severity: 'high',
+            run: last.id,
+            by: name,
+            ...(owner === '' ? {} : { owner }),
+            ...(due === null ? {} : { due }),
+          },
+        ],
+  );
   const closed = incidents.close(id, {
     by: name,
     reason,
     answers: { ...answers, works_at, kept, ...describeUnkept(listKeepOffers(runs), keep) },
+    alongside: actionItems.toRaisingEvents(items),
   });
-  const last = runs.at(-1);
   if (last === undefined) return closed;
-  for (const { title, owner, due } of answers.open)
-    actionItems.raise({
-      title,
-      severity: 'high',
-      run: last.id,
-      by: name,
-      ...(owner === '' ? {} : { owner }),
-      ...(due === null ? {} : { due }),
-    });
   const view = folder.runs.view(last.id);
   const maySign = reports
     .status(view)
@@ -87,24 +95,34 @@ async function keepInRunbook(
   folder: DataFolder,
   id: string,
   offers: readonly KeepOffer[],
+  runs: readonly RunView[],
   by: string,
 ): Promise<boolean> {
-  const entry = folder.library.find(id);
-  const files = new OwnFiles(folder, entry);
-  const { runbook } = entry;
+  const files = new OwnFiles(folder, folder.library.find(id));
+  const { runbook } = files;
   const taken = new Set(runbook.steps.map((step) => step.id));
+  // A closing that was interrupted may have added steps already. No run of this outage has had those.
+  const newer = new Set(taken);
+  for (const run of runs) if (run.runbook.id === id) for (const step of run.steps) newer.delete(step.id);
   for (const offer of offers) {
     if ('value' in offer) {
-      setUsualValue(files, runbook, offer.value.name, offer.value.now);
+      setUsualValue(files, offer.value.name, offer.value.now);
       continue;
     }
-    let number = 1;
-    while (taken.has(`added-${number}`)) number += 1;
-    taken.add(`added-${number}`);
     // It was needed for the step that was at hand.
     const [before = runbook.steps.at(-1)?.id ?? ''] = offer.command.step?.split('/') ?? [];
-    const section = formatKeptStep(`added-${number}`, offer, runbook, before);
-    files.edit(files.runbookFile, (text) => withStepsAt(text, 'before', before, section) ?? refuseIncluded(before));
+    const sectionOf = (step: string): string => formatKeptStep(step, offer, runbook, before);
+    files.edit(files.runbookFile, (text) => {
+      const kept = [...newer].find((step) => text.includes(sectionOf(step).trimEnd()));
+      if (kept !== undefined) {
+        newer.delete(kept);
+        return text;
+      }
+      let number = 1;
+      while (taken.has(`added-${number}`)) number += 1;
+      taken.add(`added-${number}`);
+      return withStepsAt(text, 'before', before, sectionOf(`added-${number}`)) ?? refuseIncluded(before);
+    });
   }
   return files.save(by);
 }

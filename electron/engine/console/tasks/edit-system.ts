@@ -1,7 +1,7 @@
 /** The usual edits of a system: its targets, how often it is rehearsed, the addresses of its places, whom to tell. */
 import { isMap, parseDocument } from 'yaml';
 import { EngineError } from '../../../contract/errors.ts';
-import { Contacts, type Runbook } from '../../../contract/runbook.ts';
+import { Contacts } from '../../../contract/runbook.ts';
 import type { SystemEdit } from '../../../contract/system-view.ts';
 import { parseTypedDuration } from '../../../contract/typed-duration.ts';
 import { parseTypedPeriod } from '../../../contract/typed-period.ts';
@@ -29,16 +29,17 @@ export async function editSystem(
   if (entry === undefined)
     throw new EngineError('not-found', `There is no system ${system}.`, { hint: 'Add its runbook first.' });
   const files = new OwnFiles(folder, entry);
-  for (const [which, typed = ''] of Object.entries(targets))
-    if (typed !== '') setTarget(files, entry.runbook, which, typed);
-  for (const [name, value] of Object.entries(values)) setUsualValue(files, entry.runbook, name, value);
-  if (drill_every !== undefined) setDrillPeriod(files, planned?.index, drill_every);
-  if (contact !== undefined) setContact(files, entry.runbook, contact, new Date(folder.options.clock.now()));
+  for (const [which, typed = ''] of Object.entries(targets)) if (typed !== '') setTarget(files, which, typed);
+  for (const [name, value] of Object.entries(values)) setUsualValue(files, name, value);
+  if (drill_every !== undefined)
+    setDrillPeriod(files, findPlannedRehearsal([{ ...entry, runbook: files.runbook }])?.index, drill_every);
+  if (contact !== undefined) setContact(files, contact, new Date(folder.options.clock.now()));
   return files.save(by);
 }
 
 /** Where the runbook does not say it itself, the system file does. */
-function setTarget(files: OwnFiles, { system }: Runbook, which: string, typed: string): void {
+function setTarget(files: OwnFiles, which: string, typed: string): void {
+  const { system } = files.runbook;
   const duration = parseTypedDuration(typed);
   if (duration === null) throw invalid(`"${typed}" is no length of time.`, 'Write it as 90 min, 4 h or 2 days.');
   let isOwn = system === undefined;
@@ -66,8 +67,8 @@ function setDrillPeriod(files: OwnFiles, index: number | undefined, typed: strin
 }
 
 /** What a run takes when nobody gives another value. @param name as a live run has it */
-export function setUsualValue(files: OwnFiles, read: Runbook, name: string, value: string): void {
-  const { front, system } = withOpenValues(read);
+export function setUsualValue(files: OwnFiles, name: string, value: string): void {
+  const { front, system } = withOpenValues(files.runbook);
   const param = front.params?.[name];
   if (param === undefined) throw invalid(`The runbook ${front.id} has no value ${name}.`);
   const problem = paramValueProblem(param, value);
@@ -79,7 +80,7 @@ export function setUsualValue(files: OwnFiles, read: Runbook, name: string, valu
     (param.type === 'int' || (opened !== undefined && 'field' in opened && opened.field === 'port'));
   const written = isNumber ? Number(value) : escapeTemplate(value);
   if (system !== undefined && opened !== undefined && 'place' in opened) {
-    const place = read.system?.definition.places?.[opened.place];
+    const place = files.runbook.system?.definition.places?.[opened.place];
     const login =
       opened.field === 'ssh' && typeof place === 'object' && 'ssh' in place
         ? place.ssh.slice(0, place.ssh.lastIndexOf('@') + 1)
@@ -102,13 +103,8 @@ export function setUsualValue(files: OwnFiles, read: Runbook, name: string, valu
 }
 
 /** Into the first group of contacts that the runbook names. A runbook that names none gets one. */
-function setContact(
-  files: OwnFiles,
-  { audiences }: Runbook,
-  { name, phone, email }: NonNullable<SystemEdit['contact']>,
-  now: Date,
-): void {
-  const named = audiences.find(({ people }) => people !== undefined)?.people;
+function setContact(files: OwnFiles, { name, phone, email }: NonNullable<SystemEdit['contact']>, now: Date): void {
+  const named = files.runbook.audiences.find(({ people }) => people !== undefined)?.people;
   const [file = '', group = 'team'] = (named ?? 'contacts.yaml#team').split('#');
   const person = {
     name,

@@ -5,9 +5,14 @@ import { KEY_LINE_DIGITS, SHARE_LINE_DIGITS } from '../../../contract/sheet-line
 import { createHash } from 'node:crypto';
 import { obtainKey } from '../../escrow/quorum/ask-quorum.ts';
 import type { ShareSet } from '../../escrow/quorum/quorum.ts';
-import { defineBackupSet } from '../../escrow/register/backup-sets.ts';
-import { setCustody } from '../../escrow/register/custodians.ts';
-import { enrollFromShares, enrollWholeKey, type EnrolmentResult } from '../../escrow/register/enroll.ts';
+import { checkBackupSet } from '../../escrow/register/backup-sets.ts';
+import { NO_CUSTODY } from '../../escrow/register/custodians.ts';
+import {
+  enrollFromShares,
+  enrollWholeKey,
+  type EnrolmentDetails,
+  type EnrolmentResult,
+} from '../../escrow/register/enroll.ts';
 import { type EscrowRegisterHost, toEscrowEvent } from '../../escrow/register/register.ts';
 import { requireFolderForSheets, sendToPrinter, writeToFolder } from '../../escrow/sheet/print-sheets.ts';
 import { type SheetContent, sheetContent, type SheetSecret } from '../../escrow/sheet/sheet-content.ts';
@@ -126,24 +131,25 @@ export class EscrowDraft {
   /** From now on the sheets are shares of the register. None is verified before it is read back. */
   async enroll(): Promise<EnrolmentResult> {
     const [host, { key, title, as, secret, backups }, { people, by }] = [this.#host, this.chosen, this.plan];
-    requireKeyPlace(host, this.chosen);
-    const details = { key, title, as, by, sheets: this.layout };
+    const before = requireKeyPlace(host, this.chosen);
+    const sets = (backups === null ? [] : [backups]).map(({ at, ...options }) =>
+      checkBackupSet({ ...options, samples: at }, before?.sets),
+    );
+    const alongside: EnrolmentDetails['alongside'] = (place) => [
+      ...people.map((custodian, at) =>
+        toEscrowEvent('escrow.custody', { ...place, x: at + 1, custody: { ...NO_CUSTODY, custodian }, by }),
+      ),
+      ...sets.map((set) => toEscrowEvent('escrow.set', { key, set, by })),
+    ];
+    const details = { key, title, as, by, sheets: this.layout, alongside };
     const format = isAgeIdentity(secret) ? 'age' : isPlainKey(secret) ? 'passphrase' : 'raw';
-    const enrolled =
-      people.length === 1
-        ? await enrollWholeKey(host, details, { format, bytes: secret })
-        : await enrollFromShares(host, details, {
-            set: this.#shareSet(),
-            total: people.length,
-            method: this.#method(),
-          });
-    for (const [at, custodian] of people.entries())
-      setCustody(host, { key, version: enrolled.version, x: at + 1 }, { custodian }, by);
-    if (backups !== null) {
-      const { at, ...options } = backups;
-      defineBackupSet(host, key, { ...options, samples: at }, by);
-    }
-    return enrolled;
+    return people.length === 1
+      ? enrollWholeKey(host, details, { format, bytes: secret })
+      : enrollFromShares(host, details, {
+          set: this.#shareSet(),
+          total: people.length,
+          method: this.#method(),
+        });
   }
 
   /** Null leaves it to the child, which takes scrypt for a key that a person may have made up. */

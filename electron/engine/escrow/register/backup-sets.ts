@@ -22,7 +22,13 @@ export function defineBackupSet(
   set: NewBackupSet,
   by: string,
 ): RegisteredBackupSet {
-  const { sets } = requireKey(host.registerState(), key);
+  const checked = checkBackupSet(set, requireKey(host.registerState(), key).sets);
+  host.journal.append(toEscrowEvent('escrow.set', { key, set: checked, by }));
+  return checked;
+}
+
+/** @param sets those that its key has already @throws EngineError as `defineBackupSet` */
+export function checkBackupSet(set: NewBackupSet, sets: RegisteredKey['sets'] = new Map()): RegisteredBackupSet {
   const id = set.id ?? idForPlace(set, sets);
   const read = RegisteredBackupSet.safeParse({ ...set, id, title: set.title ?? id });
   if (!read.success)
@@ -39,7 +45,6 @@ export function defineBackupSet(
   const relative = [samples, oldest, newest].find((at) => at !== null && !isAbsolute(at) && !at.includes('://'));
   if (relative !== undefined)
     throw new EngineError('usage', `"${relative ?? ''}" is not a full path.`, { hint: 'Write the full path.' });
-  host.journal.append(toEscrowEvent('escrow.set', { key, set: read.data, by }));
   return read.data;
 }
 

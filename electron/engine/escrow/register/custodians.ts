@@ -14,6 +14,16 @@ import { toEscrowEvent, requireKey, requireKeyVersion, type EscrowRegisterHost }
 /** Facts about a share's custody; what is left out stays as it was. */
 export type CustodyChange = { [K in keyof Custody]?: Custody[K] | undefined };
 
+export const NO_CUSTODY: Custody = {
+  custodian: '',
+  role: null,
+  acknowledged_on: null,
+  deputy: null,
+  place: null,
+  bag: null,
+  seal: null,
+};
+
 export interface ShareReference {
   key: string;
   version?: number | undefined;
@@ -31,20 +41,11 @@ export function setCustody(
   const generation = currentGeneration(found);
   const before = shareOf(generation, x).custody;
   const isOther = change.custodian !== undefined && change.custodian !== before?.custodian;
-  const empty: Custody = {
-    custodian: '',
-    role: null,
-    acknowledged_on: null,
-    deputy: null,
-    place: null,
-    bag: null,
-    seal: null,
-  };
   const given = Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined));
   const read = CustodySchema.safeParse({
     ...(isOther
-      ? { ...empty, place: before?.place ?? null, bag: before?.bag ?? null, seal: before?.seal ?? null }
-      : (before ?? empty)),
+      ? { ...NO_CUSTODY, place: before?.place ?? null, bag: before?.bag ?? null, seal: before?.seal ?? null }
+      : (before ?? NO_CUSTODY)),
     ...given,
   });
   if (!read.success)

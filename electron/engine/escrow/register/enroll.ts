@@ -35,6 +35,8 @@ export interface EnrolmentDetails {
   witnesses?: number | undefined;
   /** Of sheets that were made here, from a key that was held against the register before. */
   sheets?: KeyEnrolledEvent['sheets'];
+  /** Recorded in the same commit, so that a power cut leaves all or nothing. */
+  alongside?: (at: { key: string; version: number; generation: number }) => NewEvent[];
   periods?: Partial<VerificationPeriods> | undefined;
   by: string;
   /** `new`: the key must be unknown; `rotate`: another key takes its place; `reshare`: the same key in new shares; `correct`: the same paper again. */
@@ -295,6 +297,7 @@ function write(
         })),
       }),
     ),
+    ...(details.alongside?.(at) ?? []),
   ];
   host.journal.appendAll(events);
   return {

@@ -1,8 +1,7 @@
 /** Sheets leave the memory: to a printer through standard input, or into a folder that a person named. No temporary file is made. */
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import { createPrivateFolder, syncFile, withDiskErrors } from '../../base/files/durable-file.ts';
+import { createPrivateFolder, withDiskErrors, writeSecretDurably } from '../../base/files/durable-file.ts';
 import { isFile, namesInFolder } from '../../base/files/file-access.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { runBlocking } from '../../base/tool/run-blocking.ts';
@@ -73,8 +72,7 @@ export function writeToFolder(sheets: readonly SheetContent[], folder: string): 
     createPrivateFolder(folder);
     return sheets.map((sheet, at) => {
       const path = join(folder, `sheet-${at + 1}.html`);
-      writeFileSync(path, sheetsAsHtml([sheet]), { flag: 'wx', mode: 0o600 });
-      syncFile(path);
+      writeSecretDurably(path, sheetsAsHtml([sheet]));
       return path;
     });
   });

@@ -97,6 +97,12 @@ export function findActionItem(
   return only;
 }
 
+interface PreparedItem {
+  runbook: string;
+  id: string;
+  event: NewEvent;
+}
+
 export class ActionItems {
   readonly #host: ActionItemsDeps;
   #recorded: ActionItemHistory = emptyHistory();
@@ -139,7 +145,20 @@ export class ActionItems {
   }
 
   /** EngineError `usage` without a runbook or run, `not-found` for one that is not here, `refused` for an id that is taken. */
-  raise({ by, runbook: named, run, id, ...said }: NewActionItem): ActionItem {
+  raise(item: NewActionItem): ActionItem {
+    const { runbook, id, event } = this.#prepare(item, []);
+    this.#host.journal.append(event);
+    return this.#find(`${runbook}/${id}`);
+  }
+
+  /** For a caller that records them in one commit with events of its own. Refuses as `raise`. */
+  toRaisingEvents(items: readonly NewActionItem[]): NewEvent[] {
+    const prepared: PreparedItem[] = [];
+    for (const item of items) prepared.push(this.#prepare(item, prepared));
+    return prepared.map(({ event }) => event);
+  }
+
+  #prepare({ by, runbook: named, run, id, ...said }: NewActionItem, unrecorded: readonly PreparedItem[]): PreparedItem {
     const view = run === undefined ? null : this.#host.run(run);
     const runbook = view?.runbook.id ?? this.#runbook(named).front.id;
     if (named !== undefined && view !== null && named !== view.runbook.id)
@@ -147,9 +166,7 @@ export class ActionItems {
         hint: 'Name that runbook, or leave the runbook out.',
       });
     const taken = new Set(
-      this.plan()
-        .findings.filter((one) => one.runbook === runbook)
-        .map((one) => one.id),
+      [...this.plan().findings, ...unrecorded].filter((one) => one.runbook === runbook).map((one) => one.id),
     );
     if (id !== undefined && taken.has(id))
       throw new EngineError('refused', `${runbook} already has an action item ${id}.`, {
@@ -157,7 +174,7 @@ export class ActionItems {
       });
     this.#refuseDrill(runbook, said.retest_drill);
     const made = id ?? freeId(said.title, taken);
-    this.#write(
+    const event = this.#toEvent(
       ITEM_RAISED,
       view?.id ?? null,
       { runbook, id: made },
@@ -165,7 +182,7 @@ export class ActionItems {
       { status: 'open', ...ActionItemPatch.parse(said) },
       {},
     );
-    return this.#find(`${runbook}/${made}`);
+    return { runbook, id: made, event };
   }
 
   /** EngineError `usage` without name or reason, `not-found`, `refused` where it changes nothing or what it says cannot be. */
@@ -196,30 +213,31 @@ export class ActionItems {
       finding,
       without_retest,
     );
-    this.#write(ITEM_CHANGED, finding.run, finding, by, next, {
+    const event = this.#toEvent(ITEM_CHANGED, finding.run, finding, by, next, {
       reason: toNoteLine(reason),
       without_retest: without_retest === undefined || without_retest.trim() === '' ? null : toNoteLine(without_retest),
     });
+    this.#host.journal.append(event);
     return this.#find(`${finding.runbook}/${finding.id}`);
   }
 
-  #write(
+  #toEvent(
     type: NewEvent['type'],
     run: string | null,
     { runbook, id }: { runbook: string; id: string },
     by: string,
     set: ActionItemPatch,
     more: Record<string, string | null>,
-  ): void {
+  ): NewEvent {
     const { journal } = this.#host;
     const who = this.#who(by);
     const { sha256, size } = journal.blobs.put(Buffer.from(toCanonicalJson(set)));
-    journal.append({
+    return {
       type,
       run,
       actor: who.actor,
       data: { id, runbook, by: who.name, set: { sha256, size }, ...more },
-    });
+    };
   }
 
   #readNewEvents(): ActionItemHistory {

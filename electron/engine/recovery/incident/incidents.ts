@@ -8,7 +8,7 @@ import { durationSeconds } from '../../../contract/scalars.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import type { IncidentMode, IncidentView } from '../../../contract/incident-view.ts';
 import type { Clock } from '../../base/platform/clock.ts';
-import type { Journal, JournalEvent, JournalReader } from '../../record/journal/journal.ts';
+import type { Journal, JournalEvent, JournalReader, NewEvent } from '../../record/journal/journal.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
 import { createRunId } from '../../record/journal/run-id.ts';
 import { parseIncidentTime } from './incident-times.ts';
@@ -169,6 +169,8 @@ export interface ClosingRequest {
   reason?: string | undefined;
   answers?: ClosingAnswers | undefined;
   unattended?: boolean;
+  /** Recorded in the same commit, so that a power cut leaves all or nothing. They are not returned. */
+  alongside?: readonly NewEvent[];
 }
 
 /**
@@ -178,7 +180,7 @@ export interface ClosingRequest {
 export function closeIncident(
   journal: Journal,
   id: string,
-  { by, reason, answers = NOTHING_SAID, unattended = false }: ClosingRequest,
+  { by, reason, answers = NOTHING_SAID, unattended = false, alongside = [] }: ClosingRequest,
   runs: readonly RunView[],
 ): JournalEvent[] {
   const { mode } = requireOpenIncident(journal, id);
@@ -202,7 +204,7 @@ export function closeIncident(
     });
   }
   const concluded = { type: 'run.concluded', actor: 'engine', data: { ...answers, by: who, unattended } } as const;
-  return journal.appendAll([
+  const own: NewEvent[] = [
     {
       type: 'incident.closed',
       run: null,
@@ -210,7 +212,8 @@ export function closeIncident(
       data: { incident: id, by: who, reason: why === '' ? null : why, open, lost },
     },
     ...(mode === 'live' ? runsOf(id, runs) : []).map((run) => ({ ...concluded, run: run.id })),
-  ]);
+  ];
+  return journal.appendAll([...own, ...alongside]).slice(0, own.length);
 }
 
 function named(by: string): string {

@@ -2,7 +2,7 @@
  * Runs of other laptops: evidence bundles, kept as they came under `imported/SHA256.zip`, to read and never to write. Each
  * is verified when it comes and each time it is shown.
  */
-import { closeSync, copyFileSync, existsSync, fsyncSync, mkdirSync, openSync, rmSync } from 'node:fs';
+import { closeSync, copyFileSync, existsSync, fsyncSync, openSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
@@ -10,7 +10,7 @@ import type { ImportedRun, Person } from '../../../contract/record.ts';
 import type { RunView } from '../../../contract/run.ts';
 import { toRunSummary } from '../../../contract/run/run-document.ts';
 import type { Clock } from '../../base/platform/clock.ts';
-import { toDiskError, syncFolder, renamePatiently } from '../../base/files/durable-file.ts';
+import { createPrivateFolder, toDiskError, syncFolder, renamePatiently } from '../../base/files/durable-file.ts';
 import type { Journal, JournalReader } from '../../record/journal/journal.ts';
 import { hashToWords } from '../../record/journal/hash-to-words.ts';
 import { withoutKeys, readPeople } from '../../record/people/people.ts';
@@ -94,7 +94,7 @@ async function copyIntoFolder(dataDir: string, file: string): Promise<{ path: st
   const folder = folderOf(dataDir);
   const temporary = join(folder, `.${process.pid}.tmp`);
   try {
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    createPrivateFolder(folder);
     copyFileSync(file, temporary);
     const { sha256, size: bytes } = await hashFile(temporary);
     const path = join(folder, `${sha256}.zip`);

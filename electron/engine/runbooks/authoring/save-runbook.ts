@@ -1,9 +1,9 @@
 /** Writes a runbook into a person's own folder, and never over a text that they have not seen. */
 import { hash } from 'node:crypto';
-import { existsSync, mkdirSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import { withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
+import { createFolderDurably, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { RUNBOOK_SUFFIX } from '../format/library.ts';
 import { readRunbookBytes } from '../format/read-runbook.ts';
 import type { CheckedText } from '../../../contract/authoring.ts';
@@ -15,9 +15,15 @@ import { findSystem, SYSTEM_FILE } from '../format/system/read-system.ts';
 
 /**
  * @param replaces digest of the file as it was opened; null for a new file
+ * @param beside new files that it needs, by their paths. They come first, so that a power cut leaves no runbook without them
  * @returns the digest of what was written
  */
-export function saveRunbook(path: string, text: string, replaces: string | null): string {
+export function saveRunbook(
+  path: string,
+  text: string,
+  replaces: string | null,
+  beside: Readonly<Record<string, string>> = {},
+): string {
   const exists = existsSync(path);
   if (!path.endsWith(exists ? '.md' : RUNBOOK_SUFFIX))
     throw new EngineError('usage', `The name of a runbook must end in ${RUNBOOK_SUFFIX}.`, {
@@ -32,7 +38,8 @@ export function saveRunbook(path: string, text: string, replaces: string | null)
       hint: 'Open it again, or save under another name.',
     });
   withDiskErrors('saving the runbook', () => {
-    mkdirSync(dirname(path), { recursive: true });
+    createFolderDurably(dirname(path));
+    for (const [file, content] of Object.entries(beside)) writeFileDurably(file, content, 0o644);
     if (exists) writeFileDurably(realpathSync(path), text, statSync(path).mode & 0o777);
     else writeFileDurably(path, text, 0o644);
   });
@@ -72,6 +79,7 @@ export function findFreeSystemFile(runbook: string, system: string): string | nu
   return [plain, own].find((path) => !existsSync(path)) ?? null;
 }
 
-export function saveSystemFile(path: string, text: string): void {
-  withDiskErrors('saving the system file', () => writeFileDurably(path, text, 0o644));
+/** The order in which texts are written, so that a power cut leaves no runbook without the files that it names. */
+export function withRunbooksLast(files: ReadonlyMap<string, string>): [file: string, text: string][] {
+  return [...files].toSorted(([a], [b]) => Number(a.endsWith(RUNBOOK_SUFFIX)) - Number(b.endsWith(RUNBOOK_SUFFIX)));
 }

@@ -6,6 +6,7 @@ import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { KitChanges } from '../../../contract/kit.ts';
 import { formatBytes } from '../../../contract/wording.ts';
+import { isTemporaryName } from '../../base/files/durable-file.ts';
 import { isFile, isFolder } from '../../base/files/file-access.ts';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { readBytesWithLimit } from '../../base/files/read-text-file.ts';
@@ -129,7 +130,7 @@ function whyLinkOnly(
 function namesIn(folder: string): string[] {
   const names = attempt(() => readdirSync(folder));
   if (names == null) throw new EngineError('refused', `The folder ${folder} cannot be read.`, { hint: TOO_MUCH });
-  return names.filter((name) => !IGNORED.test(name));
+  return names.filter((name) => !IGNORED.test(name) && !isTemporaryName(name));
 }
 
 /** Links are followed, as a step would follow them. */

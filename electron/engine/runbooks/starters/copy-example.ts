@@ -1,13 +1,14 @@
 /** An example system as somebody's own: its files under another name, with their values. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isMap, isNode, isScalar, parseDocument } from 'yaml';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Param } from '../../../contract/front-matter.ts';
 import { Id } from '../../../contract/scalars.ts';
-import { withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
+import { createFolderDurably, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
 import { findInstallation } from '../../base/tool/installation.ts';
+import { withRunbooksLast } from '../authoring/save-runbook.ts';
 import type { Author } from '../authoring/runbook-text.ts';
 import { RUNBOOK_SUFFIX } from '../format/library.ts';
 import { paramValueProblem } from '../format/params.ts';
@@ -168,8 +169,8 @@ export function saveCopy({ files }: ExampleCopy, folder: string): string[] {
       return runbook.front.id;
     });
   withDiskErrors('saving the copy', () => {
-    for (const [path, text] of files) {
-      mkdirSync(dirname(join(folder, path)), { recursive: true });
+    for (const [path, text] of withRunbooksLast(files)) {
+      createFolderDurably(dirname(join(folder, path)));
       writeFileDurably(join(folder, path), text, 0o644);
     }
   });

@@ -1,7 +1,6 @@
 /** Writes the files of a ready recovery into a person's folder, and never over one that is there. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { withDiskErrors } from '../../base/files/durable-file.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { type Author, escapeTemplate } from '../authoring/runbook-text.ts';
@@ -24,14 +23,12 @@ export function saveStarter(starter: StarterText, { path, id, author, backups }:
   const folder = dirname(path);
   const name = freeSystemName(starter.name, folder);
   const named = (text: string): string => text.replace(/^system: .*/mu, `system: ${name}`);
-  const writeBeside = (file: string, text: string): string => {
-    const target = join(folder, `${name}.${file}`);
-    withDiskErrors('saving the system', () => writeFileSync(target, text, { flag: 'wx', mode: 0o644 }));
-    return target;
-  };
-  saveRunbook(path, named(starter.text).replace(/^id: .*/mu, `id: ${id}`), null);
-  if (starter.former !== null) writeBeside(FORMER_FILE, starter.former.replace(` ${starter.id}:`, ` ${id}:`));
-  return writeBeside(SYSTEM_FILE, personalise(named(starter.system), author, backups));
+  const systemFile = join(folder, `${name}.${SYSTEM_FILE}`);
+  const beside = { [systemFile]: personalise(named(starter.system), author, backups) };
+  if (starter.former !== null)
+    beside[join(folder, `${name}.${FORMER_FILE}`)] = starter.former.replace(` ${starter.id}:`, ` ${id}:`);
+  saveRunbook(path, named(starter.text).replace(/^id: .*/mu, `id: ${id}`), null, beside);
+  return systemFile;
 }
 
 /** A runbook that is in the folder already must not get the new system file, nor the new runbook an old one. */

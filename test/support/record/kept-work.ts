@@ -1,0 +1,26 @@
+/** What `keeper.ts` asks for, where a test asks for it again after the power cut. */
+import { NOTHING_SAID } from '../../../electron/contract/closing.ts';
+import { listKeepOffers } from '../../../electron/contract/keep-offers.ts';
+import type { SystemEdit } from '../../../electron/contract/system-view.ts';
+import type { DataFolder } from '../../../electron/engine/console/data-folder/open-data-folder.ts';
+import { closeOutage } from '../../../electron/engine/console/tasks/close-outage.ts';
+
+export const BY = 'Kim Lee';
+export const OPERATOR = { operator: 'kim-lee', passphrase: 'four quiet words here' };
+export const CUSTODIANS = ['Ada Sample', 'Ben Sample'];
+export const OPEN_WORK = ['Order a disk', 'Order a disk', 'Notify the customers'];
+
+/** It changes the runbook and the system file, and makes a file of contacts. */
+export const SYSTEM_EDIT: SystemEdit = {
+  targets: { rto: '7 h' },
+  values: { port: '6380' },
+  contact: { name: 'Ada Sample', phone: '', email: 'ada@example.org' },
+};
+
+/** The runbook keeps all that is offered. */
+export async function closeLastOutage(folder: DataFolder): Promise<void> {
+  const { id } = folder.incidents.show('last');
+  const open = OPEN_WORK.map((title) => ({ title, owner: '', due: null }));
+  const keep = listKeepOffers(folder.incidents.runs(id)).map((offer) => offer.id);
+  await closeOutage(folder, { id, by: BY, answers: { ...NOTHING_SAID, works: { shop: 'yes' }, open }, keep });
+}
