@@ -1,4 +1,5 @@
 /** What the fuzz tests have found, each with the smallest input that shows it. */
+import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -14,11 +15,15 @@ import { FaultError } from '../../../electron/engine/proof/backup/fault.ts';
 import { listBackups } from '../../../electron/engine/proof/backup/formats/barman/barman-catalog.ts';
 import { chainOf, findBackupSets } from '../../../electron/engine/proof/backup/formats/duplicity/backup-sets.ts';
 import { readXbstream } from '../../../electron/engine/proof/backup/formats/mariabackup/read-xbstream.ts';
-import { readMetadata } from '../../../electron/engine/proof/backup/formats/mydumper/dump-folder.ts';
+import { dateBackup } from '../../../electron/engine/proof/backup/copies/made-at.ts';
+import { listArchive } from '../../../electron/engine/proof/backup/formats/zip/seven-zip.ts';
+import { exampleForField } from '../../../electron/engine/base/files/example-value.ts';
+import { SystemFile } from '../../../electron/contract/system.ts';
 import { placeSparseContent } from '../../../electron/engine/proof/backup/formats/tar/sparse-content.ts';
 import { TarFault } from '../../../electron/engine/proof/backup/formats/tar/tar-fault.ts';
 import { chunksOf, inFolder, readSample, streamOf } from '../../support/fuzz.ts';
 import { makeBench } from '../../support/probe.ts';
+import { PYTHON } from '../../support/python.ts';
 
 const SAMPLES = fileURLToPath(new URL('../../fixtures/pg-dump', import.meta.url));
 const bench = makeBench();
@@ -134,6 +139,34 @@ it.each(['-10000', '1e400', '2.5'])('%s is neither a size nor a version of Barma
   expect(await inFolder(files, listBackups)).toMatchObject([{ size: 0, major: null }]);
 });
 
-it('mydumper has not finished on a day that does not exist', async () => {
-  expect((await inFolder({ metadata: 'Finished dump at: 2026-13-01 02:00:00\n' }, readMetadata)).finishedAt).toBeNull();
+it('a backup that states a day which does not exist is dated as if it stated none', () => {
+  const about = { name: 'shop-2026-10-01.sql', fileMs: Date.parse('2026-11-01') };
+  const stated = { at: Date.parse('2026-13-01T02:00:00'), by: 'its last line', local: true };
+  expect(dateBackup({ ...about, stated })).toEqual(dateBackup(about));
+});
+
+it('a file in a zip keeps its size when its name has a sign that ends a line', () =>
+  inFolder({ 'a\rb': 'lamp', 'c\u2028d': 'ferry' }, async (cwd) => {
+    execFileSync('zip', ['-r', 'all.zip', '.'], { cwd });
+    const listing = await listArchive(
+      { type: 'zip', path: join(cwd, 'all.zip'), password: undefined },
+      bench.context(),
+    );
+    expect(listing).toMatchObject({ files: 2, bytes: 9 });
+  }));
+
+it('a file in a zip is a file also when its writer, as Python does, has given it no type', async () => {
+  const path = join(bench.folder, 'python.zip');
+  execFileSync(PYTHON, [
+    '-c',
+    'import sys, zipfile\nwith zipfile.ZipFile(sys.argv[1], "w") as z: z.writestr("a", "lamp")',
+    path,
+  ]);
+  expect(await listArchive({ type: 'zip', path, password: undefined }, bench.context())).toMatchObject({ files: 1 });
+});
+
+it('no example for a field of a system file shows "undefined"', () => {
+  expect(exampleForField(SystemFile, ['works', 'expect'], {})).toBe('expect: { equals: 1 }');
+  for (const field of Object.keys(SystemFile.shape))
+    expect(exampleForField(SystemFile, [field], {}) ?? '').not.toContain('undefined');
 });

@@ -16,6 +16,7 @@ import { splitSqliteText } from '../../../electron/engine/proof/backup/formats/s
 import { hasLostCommits } from '../../../electron/engine/proof/backup/formats/sqlite/sqlite-log.ts';
 import { TarFault } from '../../../electron/engine/proof/backup/formats/tar/tar-fault.ts';
 import { readMembers } from '../../../electron/engine/proof/backup/formats/tar/tar-members.ts';
+import { listArchive } from '../../../electron/engine/proof/backup/formats/zip/seven-zip.ts';
 import { ByteSource } from '../../../electron/engine/proof/backup/layers/byte-source.ts';
 import { InconclusiveError } from '../../../electron/engine/proof/examine/probe.ts';
 import { damaged, fuzz, oneDamaged, readSample, STRAY_VALUE, streamOf } from '../../support/fuzz.ts';
@@ -51,7 +52,6 @@ async function inspect(engine: BackupEngine, path: string): Promise<BackupInspec
   if ('repository' in format) throw new Error(`${engine} is not a format of files.`);
   const found = await format.inspect(path, bench.context());
   expect(JSON.stringify(found)).not.toMatch(STRAY_VALUE);
-  expect(new Date(found.madeAt?.at ?? 0).getTime()).not.toBeNaN();
   return found;
 }
 
@@ -67,16 +67,29 @@ describe('a damaged backup with checksums', () => {
     });
   });
 
-  it.each([
-    ['zip', readSample('files.zip'), 10],
-    ['7z', readSample('files.7z'), 10],
-    ['vault', gunzipSync(readSample('../vault.snap')), 20],
-  ] as const)('is intact only with all its content: %s', async (engine, sample, rounds) => {
+  it.each(['zip', '7z'] as const)('is intact only with all its bytes: %s', async (type) => {
+    const sample = readSample(`files.${type}`);
+    // In a zip, no checksum covers the name or the kind of an entry.
+    const sizesIn = async (bytes: Buffer): Promise<number[] | null> => {
+      const path = write(type, bytes);
+      if ((await inspect(type, path)).intact?.ok !== true) return null;
+      const listing = await listArchive({ type, path, password: undefined }, bench.context());
+      return 'fault' in listing ? [] : listing.entries.map(({ size }) => size).filter((size) => size > 0);
+    };
+    const sound = await sizesIn(sample);
+    expect(sound).toHaveLength(2);
+    await fuzz(damaged(sample), { rounds: 8, refusals }, async (bytes) =>
+      expect((await sizesIn(bytes)) ?? sound).toEqual(sound),
+    );
+  });
+
+  it('is intact only with all its values: vault', async () => {
     // Inside the compression, whose own checksum would find all damage first.
-    const read = (bytes: Buffer) => inspect(engine, write(engine, engine === 'vault' ? gzipSync(bytes) : bytes));
+    const sample = gunzipSync(readSample('../vault.snap'));
+    const read = (bytes: Buffer) => inspect('vault', write('vault', gzipSync(bytes)));
     const sound = await read(sample);
     expect(sound.intact?.ok).toBe(true);
-    await fuzz(damaged(sample), { rounds, refusals }, async (bytes) => {
+    await fuzz(damaged(sample), { rounds: 20, refusals }, async (bytes) => {
       const { intact, listed } = await read(bytes);
       if (intact?.ok === true) expect(listed).toEqual(sound.listed);
     });

@@ -40,6 +40,10 @@ it.each(['postgres', 'wordpress', 'compose'])('a damaged system file is judged i
   });
 });
 
+/** A title or a question is saved with single blanks. */
+const withPlainBlanks = (scenario: object): string =>
+  JSON.stringify(scenario, (_, value: unknown) => (typeof value === 'string' ? value.replace(/\s+/gu, ' ') : value), 1);
+
 it('a damaged scenario is refused, or can be filled and is the same after it was saved', () => {
   const whole = readFileSync(new URL('../../../runbooks/scenarios/ransomware.scenario.md', import.meta.url), 'utf8');
   const sample = whole
@@ -69,7 +73,7 @@ it('a damaged scenario is refused, or can be filled and is the same after it was
     expect(JSON.stringify(fillScenario(scenario, {}))).not.toMatch(STRAY_VALUE);
     const readAgain = () => parseScenario(writeScenario(scenario));
     expect(readAgain).not.toThrow();
-    expect(readAgain()).toEqual(scenario);
+    expect(withPlainBlanks(readAgain())).toBe(withPlainBlanks(scenario));
   });
 });
 

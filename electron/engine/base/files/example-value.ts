@@ -206,6 +206,7 @@ function valueFor(schema: JsonSchema, name: string, depth: number): unknown {
   if (Object.hasOwn(BY_NAME, name) && typeFits(schema, BY_NAME[name])) return BY_NAME[name];
   const [alternative] = alternativesOf(schema).filter((one) => one['type'] !== 'null');
   if (alternative !== undefined) return valueFor(alternative, name, depth);
+  if (Array.isArray(schema['type'])) return valueFor({ ...schema, type: schema['type'][0] }, name, depth);
   switch (schema['type']) {
     case 'string':
       return FORMS.get(schema['pattern']) ?? (typeFits(schema, 'some text') ? 'some text' : undefined);
@@ -231,12 +232,13 @@ function objectFor(schema: JsonSchema, depth: number): unknown {
   const required = Array.isArray(schema['required']) ? schema['required'] : [];
   const wanted =
     required.length > 0 ? properties.filter(([field]) => required.includes(field)) : properties.slice(0, 1);
-  if (wanted.length > 0)
-    return Object.fromEntries(
-      wanted.map(([field, value]) => [field, isSchema(value) ? valueFor(value, field, depth + 1) : 'some text']),
-    );
   const other = schema['additionalProperties'];
-  return isSchema(other) ? { 'a-name': valueFor(other, '', depth + 1) } : {};
+  const fields = wanted.map(([field, value]): [string, unknown] => [
+    field,
+    isSchema(value) ? valueFor(value, field, depth + 1) : 'some text',
+  ]);
+  if (fields.length === 0 && isSchema(other)) fields.push(['a-name', valueFor(other, '', depth + 1)]);
+  return fields.some(([, value]) => value === undefined) ? undefined : Object.fromEntries(fields);
 }
 
 function typeFits(schema: JsonSchema, value: unknown): boolean {

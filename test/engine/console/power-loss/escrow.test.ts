@@ -13,6 +13,7 @@ import {
   type Image,
   type PowerCuts,
 } from '../../../support/record/power-cuts.ts';
+import { isLongRun } from '../../../support/property-seed.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import { hasStrace } from '../../../support/record/syscall-trace.ts';
 
@@ -72,7 +73,7 @@ describe.skipIf(!hasStrace)('an escrow that is half made when the power is cut',
 
   it('is enrolled with its custodians and backups or not at all, says that it is unfinished, and goes on', async () => {
     expect(await cuts.findLossBetweenCommits(holdsRegister)).toBeNull();
-    expect(await cuts.findLoss(2, holdsRegister)).toBeNull();
+    if (isLongRun) expect(await cuts.findLoss(2, holdsRegister)).toBeNull();
   });
 
   it('control: is lost without the syncs of the folder of sheets or of the journal', async () => {

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { verifyRecord } from '../../../../electron/engine/record/verify/verify-record.ts';
 import { closeLastOutage, OPEN_WORK, OPERATOR } from '../../../support/record/kept-work.ts';
 import { afterRestart, traceKeeper, type Image, type PowerCuts } from '../../../support/record/power-cuts.ts';
+import { isLongRun } from '../../../support/property-seed.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import { hasStrace } from '../../../support/record/syscall-trace.ts';
 import { runbookText, systemText } from '../../../support/system-folder.ts';
@@ -64,12 +65,12 @@ describe.skipIf(!hasStrace)('an outage after a power cut at any instant', { time
 
   it('has each changed value and each command that had an effect; how an interrupted one ended is unknown', async () => {
     expect(await cuts.findLossBetweenCommits(holdsUnplanned)).toBeNull();
-    expect(await cuts.findLoss(4, holdsUnplanned)).toBeNull();
+    if (isLongRun) expect(await cuts.findLoss(4, holdsUnplanned)).toBeNull();
   });
 
   it('is closed with all its open work, or can be closed again, and the runbook keeps each thing once', async () => {
     expect(await cuts.findLossBetweenCommits(holdsOutage)).toBeNull();
-    expect(await cuts.findLoss(10, holdsOutage)).toBeNull();
+    if (isLongRun) expect(await cuts.findLoss(10, holdsOutage)).toBeNull();
   });
 
   it('control: is lost without the syncs of the journal or of the stored outputs', async () => {

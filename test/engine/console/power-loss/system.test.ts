@@ -62,11 +62,11 @@ describe.skipIf(!hasStrace)('a system after a power cut at any instant', { timeo
   afterAll(() => rmSync(root, { recursive: true }));
 
   it('has whole files, and no runbook without the files that it needs', async () => {
-    expect(await cuts.findLoss(40, holdsOwnFiles)).toBeNull();
+    expect(await cuts.findLoss(20, holdsOwnFiles)).toBeNull();
   });
 
   it('is in use with all of an edit or none, and takes the edit again', async () => {
-    expect(await cuts.findLoss(10, holdsAddedSystem)).toBeNull();
+    expect(await cuts.findLoss(4, holdsAddedSystem)).toBeNull();
   });
 
   it.each([

@@ -40,7 +40,7 @@ export function dateBackup(about: { name: string; fileMs: number; stated?: State
 type Decision = Omit<BackupTime, 'isOtherThanFile'>;
 
 function decide({ name, fileMs, stated }: Parameters<typeof dateBackup>[0]): Decision {
-  if (stated !== undefined) return byContent(stated, fileMs);
+  if (stated !== undefined && !Number.isNaN(stated.at)) return byContent(stated, fileMs);
   return byName(name, fileMs) ?? { at: fileMs, atLatest: fileMs, by: BY_FILE_TIME, source: 'file' };
 }
 

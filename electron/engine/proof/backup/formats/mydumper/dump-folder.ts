@@ -46,5 +46,5 @@ export function readMetadata(folder: string): DumpMetadata {
     if (database === undefined || SYSTEM.has(database) || isAlias || rows === 0) return [];
     return [{ table: `\`${database}\`.\`${table}\``, rows }];
   });
-  return { finishedAt: day === undefined ? null : Date.parse(`${day}T${time}`) || null, counts };
+  return { finishedAt: day === undefined ? null : Date.parse(`${day}T${time}`), counts };
 }

@@ -74,26 +74,28 @@ export async function listArchive(archive: Archive, context: ProbeContext): Prom
     );
   const text = outcome.stdout.text.replaceAll('\r\n', '\n');
   const listing: ArchiveListing = { files: 0, bytes: 0, firstLocked: null, entries: [] };
-  for (const [member] of text.slice(text.indexOf('\n----------\n')).matchAll(/^Path = .*(?:\n.+)*/gmu)) {
+  // A name may hold other signs that end a line, such as a carriage return.
+  for (const [member] of text.slice(text.indexOf('\n----------\n')).matchAll(/(?<=\n)Path = [^\n]*(?:\n[^\n]+)*/gu)) {
     const entry = readEntry(member);
     const { type, size, name } = entry;
     listing.entries.push(entry);
     if (type !== 'file') continue;
     listing.files += 1;
     listing.bytes += size;
-    if (size > 0 && /^Encrypted = \+/mu.test(member)) listing.firstLocked ??= name;
+    if (size > 0 && /\nEncrypted = \+/u.test(member)) listing.firstLocked ??= name;
   }
   return listing;
 }
 
 /** Links count as devices do: a restore leaves them out. */
 function readEntry(member: string): PassedEntry {
-  const isFolder = /^(?:Folder = \+|Attributes = [A-Z]*D)/mu.test(member);
-  const isSpecial = /^Attributes = .* [^-][-r][-w].{7}$/mu.test(member);
-  const size = Number(/^Size = (\d+)/mu.exec(member)?.[1] ?? 0);
-  const [, day, time] = /^Modified = (\S+) (\S+)/mu.exec(member) ?? [];
+  const isFolder = /\n(?:Folder = \+|Attributes = [A-Z]*D)/u.test(member);
+  // Some writers, such as Python's, give a file permissions and no type.
+  const isSpecial = /\nAttributes = .* [lbcps][-r][-w].{7}$/mu.test(member);
+  const size = Number(/\nSize = (\d+)/u.exec(member)?.[1] ?? 0);
+  const [, day, time] = /\nModified = (\S+) (\S+)/u.exec(member) ?? [];
   return {
-    name: /^Path = (.*)/u.exec(member)?.[1] ?? '',
+    name: /^Path = ([^\n]*)/u.exec(member)?.[1] ?? '',
     type: isFolder ? 'folder' : isSpecial ? 'special' : 'file',
     target: '',
     size,
