@@ -297,7 +297,7 @@ function write(
         })),
       }),
     ),
-    ...(details.alongside?.(at) ?? []),
+    ...(details.alongside === undefined ? [] : details.alongside(at)),
   ];
   host.journal.appendAll(events);
   return {
