@@ -2,12 +2,12 @@
 import type { KitRow } from '../../../contract/kit.ts';
 import type { Evidence } from '../../../contract/readiness.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { readAddedImage } from '../servers/added-images.ts';
+import { type AddedImage, listPostgresImages, readAddedImage } from '../servers/added-images.ts';
 import { listAddedServers } from '../servers/added-servers.ts';
 import { mariaDbAdvice, mongoDbAdvice, postgresAdvice } from '../servers/install-advice.ts';
 import { findMySqlFor, requireMariaDb } from '../backup/contents/mariadb/find-mariadb.ts';
 import { findMongoDb } from '../backup/contents/mongodb/scratch-mongodb.ts';
-import { findPostgresForDump } from '../backup/contents/postgres/find-postgres.ts';
+import { findImagesForDump, findPostgresForDump } from '../backup/contents/postgres/find-postgres.ts';
 import type { ProbeContext } from '../examine/probe.ts';
 import { scratchServerLimit } from '../examine/system-limits.ts';
 import { describeError } from '../../../contract/errors.ts';
@@ -31,6 +31,7 @@ export function listNeededServers(backups: readonly KnownBackup[], laptop: Lapto
       ]),
     ),
   );
+  for (const { major } of listPostgresImages(laptop.dataDir)) needs.set(`PostgreSQL ${major}`, []);
   for (const backup of backups) {
     const server = backup.evidence['dumped_from'];
     if (typeof server === 'string') needs.set(server, [...(needs.get(server) ?? []), backup]);
@@ -38,10 +39,9 @@ export function listNeededServers(backups: readonly KnownBackup[], laptop: Lapto
   return [...needs.keys()].toSorted().map((what) => {
     const users = needs.get(what) ?? [];
     const [name = '', series] = what.split(' ');
-    const isExact = users.some(({ evidence }) => evidence['reason'] === 'version' || 'stanza' in evidence);
     const { state, found } =
       judgeSystem(name) ??
-      (name === 'PostgreSQL' ? judgePostgres(series, isExact, laptop) : judgeOther(name, series, laptop));
+      (name === 'PostgreSQL' ? judgePostgres(series, users, laptop) : judgeOther(name, series, laptop));
     const names = [...new Set(users.map((one) => one.name))].join(', ');
     const need = names === '' ? 'No known backup needs it.' : `Needed for ${names}.`;
     return { what, state, found: `${need} ${found}`, verified_at: null, good_until: null };
@@ -53,10 +53,25 @@ function judgeSystem(name: string): Availability | null {
   return limit === null ? null : { state: 'unknown', found: describeError(limit) };
 }
 
-/** @param isExact another version refused the dump, or the backup is a copy of the server's files */
-function judgePostgres(series: string | undefined, isExact: boolean, { env }: Laptop): Availability {
+function judgeImages(images: readonly AddedImage[]): Availability {
+  return {
+    state: 'said',
+    found: images.map(({ image }) => `The image ${image} was added; its engine must run.`).join(' '),
+  };
+}
+
+function judgePostgres(series: string | undefined, users: readonly KnownBackup[], laptop: Laptop): Availability {
   const major = series === undefined ? undefined : Number(series);
-  const here = findPostgresForDump(env, major)?.major;
+  // A copy of a server's files needs its own version, and does not start in an image.
+  const hasFiles = users.some(
+    ({ evidence }) => 'stanza' in evidence || 'wal_max' in evidence || evidence['engine'] === 'postgres-files',
+  );
+  const isExact = hasFiles || users.some(({ evidence }) => evidence['reason'] === 'version');
+  const images = findImagesForDump(laptop, major).filter((image) =>
+    isExact ? image.major === major : image.major >= (major ?? 0),
+  );
+  if (!hasFiles && images.length > 0) return judgeImages(images);
+  const here = findPostgresForDump(laptop.env, major)?.major;
   if (here !== undefined && (major ?? here) === here) return { state: 'measured', found: 'It is on this laptop.' };
   if (!isExact && (here ?? 0) > (major ?? 0))
     return { state: 'measured', found: `PostgreSQL ${here} is on this laptop and is used in its place.` };
@@ -68,7 +83,7 @@ function judgeOther(name: string, series: string | undefined, { env, dataDir }: 
   if (mysql !== null) return { state: 'measured', found: `The added MySQL ${mysql.version} is used.` };
   const isMongo = name === 'MongoDB';
   const added = readAddedImage(dataDir, isMongo ? 'mongodb' : 'mariadb');
-  if (added !== null) return { state: 'said', found: `The image ${added.image} was added; its engine must run.` };
+  if (added !== null) return judgeImages([added]);
   if ((isMongo ? findMongoDb(env) : attempt(() => requireMariaDb(env))) !== null)
     return { state: 'measured', found: `The installed ${isMongo ? name : 'MariaDB'} is used; its version may differ.` };
   return { state: 'unknown', found: `It is missing. ${isMongo ? mongoDbAdvice() : mariaDbAdvice()}` };

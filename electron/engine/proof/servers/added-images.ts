@@ -1,49 +1,43 @@
 /**
- * MariaDB and MongoDB as container images. An engine is used only after a person has named it: it may run on another machine,
+ * Database servers as container images. An engine is used only after a person has named it: it may run on another machine,
  * and restored rows would go there.
+ *
+ *     DATA/servers/mariadb-image.json
+ *     DATA/servers/postgres-16-postgis-postgis-image.json      one for each major version and repository
  */
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { z } from 'zod';
-import { EngineError } from '../../../contract/errors.ts';
-import { createPrivateFolder, writeFileDurably } from '../../base/files/durable-file.ts';
-import { tryReadText } from '../../base/files/file-access.ts';
+import { namesInFolder, tryReadText } from '../../base/files/file-access.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
-import { toolEnvironment } from '../../base/tool/environment.ts';
-import { findProgramPath } from '../../base/tool/find-program.ts';
 import { serversFolder } from './added-servers.ts';
-import type { FetchContext } from './fetch-package.ts';
-import { runSetupProgram } from './run-setup-program.ts';
 
-const OFFICIAL_IMAGES = { mariadb: 'mariadb', mongodb: 'mongo' };
-export type ImageServer = keyof typeof OFFICIAL_IMAGES;
-
-/** `id` is the digest of the image: a tag can move. */
-const AddedImage = z.object({ engine: z.string(), image: z.string(), id: z.string() });
+const AddedImage = z.object({
+  engine: z.string(),
+  /** For people. Earlier versions stored a short name. */
+  image: z.string(),
+  /** The digest by which it is started, since a tag can move. */
+  id: z.string(),
+  /** For the engine, not for the container. */
+  variables: z.record(z.string(), z.string()).default({}),
+});
 export type AddedImage = z.infer<typeof AddedImage>;
 
-const noteOf = (dataDir: string, server: ImageServer): string => join(serversFolder(dataDir), `${server}-image.json`);
+/** `folder` holds the server's programs, inside the image. */
+const PostgresImage = AddedImage.extend({ major: z.int(), folder: z.string(), extensions: z.array(z.string()) });
+export type PostgresImage = z.infer<typeof PostgresImage>;
 
-export function readAddedImage(dataDir: string, server: ImageServer): AddedImage | null {
-  return AddedImage.safeParse(parseJson(tryReadText(noteOf(dataDir, server)) ?? '')).data ?? null;
+export const imageNotePath = (dataDir: string, name: string): string =>
+  join(serversFolder(dataDir), `${name}-image.json`);
+
+const readNote = (dataDir: string, name: string): unknown => parseJson(tryReadText(imageNotePath(dataDir, name)) ?? '');
+
+export function readAddedImage(dataDir: string, server: 'mariadb' | 'mongodb'): AddedImage | null {
+  return AddedImage.safeParse(readNote(dataDir, server)).data ?? null;
 }
 
-/** Pulls the image unless the engine has it. */
-export async function addImage(
-  server: ImageServer,
-  request: FetchContext & { dataDir: string; version: string; engine: string },
-): Promise<AddedImage> {
-  const { dataDir, signal } = request;
-  const env = toolEnvironment(request.env, []);
-  const engine = findProgramPath(request.engine, env);
-  if (engine === null)
-    throw new EngineError('not-found', `The container engine ${request.engine} was not found on the PATH.`);
-  createPrivateFolder(serversFolder(dataDir));
-  const image = `${OFFICIAL_IMAGES[server]}:${request.version}`;
-  const hint = `Check that \`${basename(engine)} pull ${image}\` works for this account.`;
-  const call = (...args: string[]): Promise<string> =>
-    runSetupProgram([engine, ...args], { cwd: dataDir, env, signal }, hint);
-  if ((await call('images', '--quiet', image)) === '') await call('pull', image);
-  const added = { engine, image, id: await call('image', 'inspect', '--format', '{{.Id}}', image) };
-  writeFileDurably(noteOf(dataDir, server), JSON.stringify(added));
-  return added;
+export function listPostgresImages(dataDir: string): PostgresImage[] {
+  return namesInFolder(serversFolder(dataDir))
+    .toSorted()
+    .flatMap((file) => /^(postgres-.+)-image\.json$/u.exec(file)?.[1] ?? [])
+    .flatMap((name) => PostgresImage.safeParse(readNote(dataDir, name)).data ?? []);
 }

@@ -60,6 +60,13 @@ export function mongoDbAdvice(): string {
   return `Run \`micromamba create -p ~/mongodb -c conda-forge mongodb mongo-tools\` and put ~/mongodb/bin on the PATH, or install MongoDB's package mongodb-org.${containerAdvice('mongodb@8.0')}`;
 }
 
+/** A sentence to append, with its leading space; nothing where containers are not used. */
+export function postgresImageAdvice(major: number): string {
+  return process.platform === 'linux'
+    ? ` To restore in the image of your own server, run \`blackstart kit add postgres@${major} --container docker --image IMAGE\`.`
+    : '';
+}
+
 function containerAdvice(server: string): string {
   return process.platform === 'linux' ? ` With Docker: \`blackstart kit add ${server} --container docker\`.` : '';
 }

@@ -1,4 +1,4 @@
-/** A package manager or a container engine, called for `kit add`. */
+/** A package manager or a container engine, called to get a server ready. */
 import { basename } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { runQuietly } from '../../base/tool/run-quietly.ts';
@@ -9,10 +9,10 @@ const DOWNLOAD_MS = 30 * 60_000;
 /** @returns what it printed @throws EngineError `not-found` with its last words and `hint` */
 export async function runSetupProgram(
   argv: readonly [string, ...string[]],
-  request: Pick<ToolRequest, 'cwd' | 'env' | 'signal'>,
+  request: Pick<ToolRequest, 'cwd' | 'env' | 'signal' | 'timeoutMs'>,
   hint: string,
 ): Promise<string> {
-  const { stdout, problem } = await runQuietly(argv, { ...request, marker: 'kit/add', timeoutMs: DOWNLOAD_MS });
+  const { stdout, problem } = await runQuietly(argv, { marker: 'kit/add', timeoutMs: DOWNLOAD_MS, ...request });
   if (problem === null) return stdout;
   throw new EngineError('not-found', `${basename(argv[0])} failed: ${problem}`, { hint });
 }

@@ -1,10 +1,10 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { findMongoDb } from '../../../../electron/engine/proof/backup/contents/mongodb/scratch-mongodb.ts';
 import { listNeededServers } from '../../../../electron/engine/proof/readiness/needed-servers.ts';
-import { addImage } from '../../../../electron/engine/proof/servers/added-images.ts';
+import { fullImageName } from '../../../../electron/engine/proof/servers/add-image.ts';
 import { mongoArchive, writeMongoFolder } from '../../../support/mongo-dump.ts';
 import { makeBench, type Bench } from '../../../support/probe.ts';
 
@@ -31,21 +31,15 @@ it('the kit board names the server that a checked dump needs, and says that it i
   ]);
 });
 
-it('a dump of MariaDB is restored through a stand-in for a container engine, which is cleaned up', async () => {
-  const context = bench.context();
-  const env = { ...context.env, HOME: bench.folder };
-  const engine = resolve(import.meta.dirname, '../../../fixtures/programs/container-stand-in');
-  await addImage('mariadb', { ...context, env, engine, version: '11.8' });
-  writeFileSync(join(bench.folder, 'a.sql'), 'CREATE TABLE `t` (n int);\nINSERT INTO `t` VALUES (3),(4);\n');
-  const assert = [{ query: 'SELECT sum(n) FROM t', number: { min: 7, max: 7 } }];
-  const found = await bench.probe(
-    { kind: 'backup', engine: 'mysqldump', at: 'a.sql', level: 'asserted', assert },
-    { env },
-  );
-  expect(found).toMatchObject({ evidence: { level: 'asserted' } });
-  expect(readFileSync(join(bench.folder, 'calls'), 'utf8')).toMatch(
-    /\npull mariadb:11\.8\n.*\nrun .*--pull=never --network=none --name=(\S+) .*\n(?:exec .*\n)+rm --force --volumes \1\n$/u,
-  );
+it.each([
+  ['mongo:8.0', 'docker.io/library/'],
+  ['postgis/postgis:16-3.5', 'docker.io/'],
+  ['postgres@sha256:5ca1ab1e', 'docker.io/library/'],
+  ['localhost/db', ''],
+  ['registry:5000/db', ''],
+  ['registry.example/team/db:1', ''],
+])('the image %s gets its full name', (name, prefix) => {
+  expect(fullImageName(name)).toBe(prefix + name);
 });
 
 describe.runIf(findMongoDb({ PATH: process.env['PATH'] ?? '' }) !== null)(

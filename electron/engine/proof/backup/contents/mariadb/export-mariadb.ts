@@ -22,13 +22,11 @@ export function exportMariaDb(
         '--max-allowed-packet=1G',
         '--default-character-set=utf8mb4',
       ];
+      const dump = scratch.dumpCommand([...options, ...words]);
       const outcome = await runProgram(context, {
-        before: [
-          [scratch.dumper, ...options, ...words],
-          ['sed', '-E', PORTABLE],
-        ],
+        before: [dump.argv, ['sed', '-E', PORTABLE]],
         argv: ['dd', 'bs=65536', `of=${file}`],
-        env: { LC_ALL: 'C' },
+        env: { ...dump.env, LC_ALL: 'C' },
         cwd: dirname(file),
       });
       if (!outcome.ok)

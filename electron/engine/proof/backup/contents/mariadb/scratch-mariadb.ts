@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { EngineError } from '../../../../../contract/errors.ts';
 import { readAddedImage } from '../../../servers/added-images.ts';
 import type { AddedServer } from '../../../servers/added-servers.ts';
-import { ON_LAPTOP, type ServerRuntime, startContainer } from '../server-runtime.ts';
+import { ON_LAPTOP, type RuntimeCommand, type ServerRuntime, startContainer } from '../server-runtime.ts';
 import { mariaDbLaptopFault } from '../../../examine/laptop-faults.ts';
 import { QueryFailed } from '../../../examine/probe.ts';
 import type { ToolInput, ToolOutcome } from '../../../../base/tool/tool.ts';
@@ -32,8 +32,8 @@ export interface ScratchMariaDb {
   server: MysqlServer;
   /** A file for `--defaults-file`, with which a client reaches this server and reads no other settings. */
   options: string;
-  /** The program that dumps a database of this server. */
-  dumper: string;
+  /** What to start, so that this server's own program dumps a database. */
+  dumpCommand(args: readonly string[]): RuntimeCommand;
   /** Runs SQL text, stopping at the first error and printing every warning. The client's own commands (`\!`, `source`, `tee`) are not obeyed. */
   feed(text: ToolInput, database: string): Promise<ToolOutcome>;
   /** Makes the accounts that views and routines run as. @param accounts each quoted, as the dump writes it */
@@ -75,7 +75,7 @@ export async function startScratchMariaDb(
       mysql === null
         ? mariaDbFlavour(image === null ? requireMariaDb(host.env) : IN_IMAGE)
         : mySqlFlavour(mysql, account, folder);
-    if (image !== null) runtime = await startContainer(host, image, folder);
+    if (image !== null) runtime = await startContainer(host, image, { folder, account });
     const parts = { host, flavour, account, folder, runtime };
     for (const path of [plugins(folder), files(folder)]) makeFolderFor(account, path);
     if (fill === undefined) await install(parts);
@@ -93,7 +93,7 @@ export async function startScratchMariaDb(
     });
     return {
       options,
-      dumper: flavour.programs.dumper,
+      dumpCommand: (args) => runtime.command(null, [flavour.programs.dumper, ...args], { env: {} }),
       server: version,
       feed: (text, database) =>
         client(parts, ['--binary-mode', '--batch', '--show-warnings', `--database=${database}`], { stdin: text }),
@@ -166,6 +166,7 @@ function startServer(parts: Parts, more: readonly string[]): Promise<ScratchServ
     '--innodb-buffer-pool-size=256M',
     '--max-allowed-packet=1G',
     ...flavour.serverOptions,
+    ...(parts.runtime.isMappedToRoot ? ['--user=root'] : []),
     ...more,
   ];
   return startScratchServer({

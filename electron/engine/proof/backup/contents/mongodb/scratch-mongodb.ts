@@ -50,7 +50,7 @@ export async function startScratchMongoDb(context: ProbeContext, readable: reado
     folder.remove();
   };
   try {
-    if (image !== null) runtime = await startContainer(context, image, folder, readable);
+    if (image !== null) runtime = await startContainer(context, image, { folder, account }, readable);
     server = await startScratchServer({
       ...runtime.command(account, [programs.server, ...serverOptions(folder, socket)], { env, dieWithParent: true }),
       clock: context.clock,

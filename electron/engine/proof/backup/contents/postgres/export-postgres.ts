@@ -1,7 +1,8 @@
 /** A database of a scratch server, or one of its tables, as SQL that creates and drops nothing else. */
-import { appendFileSync, createReadStream, createWriteStream, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, createReadStream, createWriteStream, mkdtempSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
+import { removeAfter } from '../../../../base/tool/temporary-folder.ts';
 import { type DatabaseExport, InconclusiveError, type ProbeContext } from '../../../examine/probe.ts';
 import { lastErrorLine, runProgram } from '../../../examine/run-program.ts';
 import { POSTGRES_CLIENT } from './postgres-client.ts';
@@ -10,7 +11,8 @@ import type { ScratchPostgres } from './scratch-postgres.ts';
 /** They lead to other tables and to functions, which a single table comes without. */
 const LEADS_ELSEWHERE = /^\d+; \d+ \d+ (?:FK CONSTRAINT|(?:COMMENT \S+ )?TRIGGER|PUBLICATION TABLE) /u;
 
-type Runner = (argv: string[]) => Promise<string>;
+/** @param into takes what the program prints: in a container it cannot open that file itself */
+type Runner = (argv: string[], into?: string) => Promise<string>;
 
 export function exportPostgres(
   scratch: ScratchPostgres,
@@ -21,16 +23,23 @@ export function exportPostgres(
     ...about,
     async write(file, database, table) {
       const env = { PGHOST: scratch.host, PGPORT: String(scratch.port), PGUSER: scratch.user, PGDATABASE: database };
-      const run: Runner = async ([program = '', ...words]) => {
-        const argv = [join(scratch.programs.folder, program), ...words];
-        const outcome = await runProgram(context, { argv, env, cwd: dirname(file) });
+      const run: Runner = async (argv, into) => {
+        const command = scratch.clientCommand(argv, env);
+        const piped = into === undefined ? {} : { before: [command.argv], argv: ['dd', 'bs=65536', `of=${into}`] };
+        const outcome = await runProgram(context, { ...command, ...piped, cwd: dirname(file) });
         if (outcome.ok) return outcome.stdout.text;
-        throw new InconclusiveError('not-exported', `${program} failed on this laptop: ${lastErrorLine(outcome)}.`);
+        throw new InconclusiveError(
+          'not-exported',
+          `${argv[0] ?? ''} failed on this laptop: ${lastErrorLine(outcome)}.`,
+        );
       };
       // The name goes by the environment, where it cannot be taken for the address of another server.
       const dump = POSTGRES_CLIENT.dump(database, null).slice(0, -1);
-      if (table === null) await run([...dump, `--file=${file}`]);
-      else await writeTable(table, file, { dump, run, ask: (sql) => scratch.query(sql, database) });
+      if (table === null) await run(dump, file);
+      else
+        await removeAfter(mkdtempSync(join(scratch.clientFolder, 'export-')), (folder) =>
+          writeTable(table, file, { folder, dump, run, ask: (sql) => scratch.query(sql, database) }),
+        );
     },
   };
 }
@@ -38,7 +47,7 @@ export function exportPostgres(
 async function writeTable(
   table: string,
   file: string,
-  { dump, run, ask }: { dump: string[]; run: Runner; ask: (sql: string) => Promise<string> },
+  { folder, dump, run, ask }: { folder: string; dump: string[]; run: Runner; ask: (sql: string) => Promise<string> },
 ): Promise<void> {
   const rows = async (select: string): Promise<string[]> =>
     (await ask(`${withPartitions(table)} ${select}`)).split('\n').filter((row) => row !== '');
@@ -46,7 +55,12 @@ async function writeTable(
     "SELECT format('--table=%I.%I', nspname, relname) FROM tree JOIN pg_class c USING (oid) JOIN pg_namespace n ON n.oid = relnamespace",
   );
   if (tables.length === 0) throw new InconclusiveError('not-exported', `pg_dump cannot find the table ${table}.`);
-  const [archive, list, text] = [`${file}.dump`, `${file}.list`, `${file}.text`];
+  if (tables.some((option) => option.startsWith('--table=_timescaledb_')))
+    throw new InconclusiveError(
+      'not-exported',
+      `${table} is a hypertable of TimescaleDB, which pg_dump cannot take out alone. Restore the whole database.`,
+    );
+  const [archive, list, text] = [join(folder, 'dump'), join(folder, 'list'), join(folder, 'text')];
   await run([...dump, ...tables, '--format=custom', '--compress=0', `--file=${archive}`]);
   const entries = (await run(['pg_restore', '--list', archive])).split('\n');
   writeFileSync(list, entries.filter((entry) => !LEADS_ELSEWHERE.test(entry)).join('\n'));
@@ -54,7 +68,6 @@ async function writeTable(
   writeFileSync(file, "SET client_encoding = 'UTF8';\n", { mode: 0o600 });
   for (const statement of [...(await rows(SCHEMAS)), ...(await rows(ENUMS))]) appendFileSync(file, `${statement}\n`);
   await pipeline(createReadStream(text), createWriteStream(file, { flags: 'a' }));
-  for (const path of [archive, list, text]) rmSync(path);
 }
 
 /** @param table as the proof lists it */

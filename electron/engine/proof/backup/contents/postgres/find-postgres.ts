@@ -3,6 +3,7 @@ import { openSync, realpathSync } from 'node:fs';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
 import { namesInFolder, readAt, withFile } from '../../../../base/files/file-access.ts';
 import { attempt } from '../../../../base/platform/attempt.ts';
+import { listPostgresImages, type PostgresImage } from '../../../servers/added-images.ts';
 import { listAddedServers, readAddedServer } from '../../../servers/added-servers.ts';
 import { findProgramPath } from '../../../../base/tool/find-program.ts';
 
@@ -37,6 +38,18 @@ export function findPostgres(env: Readonly<Record<string, string>>, major?: numb
 export function findPostgresForDump(env: Readonly<Record<string, string>>, major?: number): PostgresPrograms | null {
   const same = findPostgres(env, major);
   return same?.major === major ? same : findPostgres(env);
+}
+
+/** The added images of the version that takes a dump, by the same rule. They come before this laptop's server of that version. */
+export function findImagesForDump(
+  { env, dataDir }: { env: Readonly<Record<string, string>>; dataDir: string },
+  major?: number,
+): PostgresImage[] {
+  const images = listPostgresImages(dataDir);
+  if (images.length === 0) return [];
+  const majors = [findPostgresForDump(env, major)?.major ?? 0, ...images.map((image) => image.major)];
+  const chosen = majors.find((one) => one === major) ?? Math.max(...majors);
+  return images.filter((image) => image.major === chosen);
 }
 
 /** The parts of a PATH on which the newest pg_restore is found first, since an older one cannot read newer dumps. */

@@ -5,6 +5,7 @@
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../../../contract/errors.ts';
+import type { PostgresImage } from '../../../servers/added-images.ts';
 import { readAddedServer } from '../../../servers/added-servers.ts';
 import { postgresAdvice } from '../../../servers/install-advice.ts';
 import { mirrorServer } from '../../../servers/relocate.ts';
@@ -12,7 +13,8 @@ import { postgresLaptopFault } from '../../../examine/laptop-faults.ts';
 import { QueryFailed } from '../../../examine/probe.ts';
 import { type ScratchServer, readServerLog, type ScratchHost } from '../scratch-server.ts';
 import { lastErrorLine, runProgram } from '../../../examine/run-program.ts';
-import { type SystemAccount, serverAccount, runAsAccount, makeFolderFor } from './account.ts';
+import { ON_LAPTOP, type RuntimeCommand, startContainer } from '../server-runtime.ts';
+import { type SystemAccount, serverAccount, makeFolderFor } from './account.ts';
 import { type PostgresPrograms, findPostgres, findPostgresForDump } from './find-postgres.ts';
 import { makeScratchFolder, removeLeftoverScratchFolders, type ScratchFolder } from './scratch-folder.ts';
 import { startPostgresServer, type PostgresCluster, SOCKET_PORT, clientEnv } from './server.ts';
@@ -21,6 +23,11 @@ import { scratchServerLimit } from '../../../examine/system-limits.ts';
 
 const USER = 'postgres';
 const START_MS = 60_000;
+const TIMESCALE_SETTINGS = {
+  shared_preload_libraries: 'timescaledb',
+  'timescaledb.max_background_workers': '0', // a retention policy would delete the rows of an old dump
+  max_locks_per_transaction: '1024', // a query locks every chunk
+};
 
 export interface ScratchPostgres {
   /** The socket's folder: what libpq takes as host. */
@@ -37,6 +44,10 @@ export interface ScratchPostgres {
   log(): string;
   /** A folder beside the data that the server may write to, and that goes with it. */
   makeFolder(name: string): string;
+  /** What to start, so that one of the server's own client programs runs. */
+  clientCommand(argv: readonly string[], env: Record<string, string>): RuntimeCommand;
+  /** A folder that those programs see, and that goes with the server. */
+  clientFolder: string;
   /** Ends the server and removes its folders; a second call does nothing. */
   stop(): Promise<void>;
 }
@@ -51,20 +62,25 @@ export interface ScratchOptions {
   major?: number | undefined;
   /** Whether it may reach no other machine, where the system allows that. */
   alone?: boolean;
+  /** In place of a server of this laptop. */
+  image?: PostgresImage | undefined;
 }
 
 /** EngineError `not-found` without PostgreSQL on this laptop, `bad` when the server does not come up. */
 export async function startScratchPostgres(host: ScratchHost, options: ScratchOptions = {}): Promise<ScratchPostgres> {
   const limit = scratchServerLimit('PostgreSQL');
   if (limit !== null) throw limit;
-  const programs = findPostgresForDump(host.env, options.major);
+  const { image } = options;
+  const programs = image ?? findPostgresForDump(host.env, options.major);
   if (programs === null) throw notInstalled(options.major, 'or-newer');
   const account = serverAccount();
   removeLeftoverScratchFolders(options.dataParent);
   const folder = makeScratchFolder(account, options.dataParent);
+  let runtime = ON_LAPTOP;
   try {
+    if (image !== undefined) runtime = await startContainer(host, image, { folder, account });
     const user = options.user ?? USER;
-    const cluster = { programs: withinReach(programs, account, folder), account, folder };
+    const cluster = { programs: image ?? withinReach(programs, account, folder), account, folder, runtime };
     await initCluster(host, cluster, user);
     const settings = {
       wal_level: 'minimal',
@@ -72,11 +88,13 @@ export async function startScratchPostgres(host: ScratchHost, options: ScratchOp
       autovacuum: 'off',
       max_wal_size: '4GB',
       maintenance_work_mem: '256MB',
+      ...(image?.extensions.includes('timescaledb') === true ? TIMESCALE_SETTINGS : {}),
     };
     const server = await startPostgresServer(host, cluster, { withinMs: START_MS, alone: options.alone, settings });
     const database = options.database ?? 'scratch';
     return await openDatabase(connectScratchPostgres(host, { ...cluster, server, user, database, own: true }));
   } catch (thrown) {
+    await runtime.stop();
     folder.remove();
     throw thrown;
   }
@@ -115,13 +133,21 @@ export function connectScratchPostgres(
   host: ScratchHost,
   parts: PostgresCluster & { server: ScratchServer; database: string; user?: string; own?: boolean },
 ): ScratchPostgres {
-  const { programs, account, folder, server } = parts;
+  const { programs, account, folder, server, runtime = ON_LAPTOP } = parts;
   const place = { host: folder.socketDir, port: SOCKET_PORT, user: parts.user ?? USER, database: parts.database };
+  const stop = async (): Promise<void> => {
+    await runtime.stop();
+    await server.stop();
+    folder.remove();
+  };
   let stopped: Promise<void> | undefined;
   return {
     ...place,
     programs,
-    stop: () => (stopped ??= server.stop().then(() => folder.remove())),
+    stop: () => (stopped ??= stop()),
+    clientCommand: ([program = '', ...args], env) =>
+      runtime.command(null, [join(programs.folder, program), ...args], { env }),
+    clientFolder: dirname(folder.dataDir),
     ownDatabase: parts.own === true ? parts.database : null,
     query: (sql, database = place.database, user = place.user) => ask({ ...place, database, user }, sql, host.signal),
     log: () => readServerLog(folder.log),
@@ -150,15 +176,14 @@ async function ask(place: SqlSessionOptions, sql: string, signal?: AbortSignal):
 
 async function initCluster(
   host: ScratchHost,
-  { programs, account, folder }: PostgresCluster,
+  { programs, account, folder, runtime = ON_LAPTOP }: PostgresCluster,
   user: string,
 ): Promise<void> {
   const options = ['-A', 'trust', '-E', 'UTF8', '--locale=C', '--no-sync'];
   const argv = [join(programs.folder, 'initdb'), '-D', folder.dataDir, '-U', user, ...options];
   const outcome = await runProgram(host, {
-    argv: runAsAccount(account, argv),
+    ...runtime.command(account, argv, { env: clientEnv(folder) }),
     cwd: folder.base,
-    env: clientEnv(folder),
     timeoutMs: START_MS,
   });
   if (outcome.ok) return;

@@ -2,7 +2,8 @@
 import { join } from 'node:path';
 import { tryReadText } from '../../../../base/files/file-access.ts';
 import { type ScratchServer, startScratchServer, type ScratchHost } from '../scratch-server.ts';
-import { type SystemAccount, runAsAccount } from './account.ts';
+import { ON_LAPTOP, type ServerRuntime } from '../server-runtime.ts';
+import type { SystemAccount } from './account.ts';
 import type { PostgresPrograms } from './find-postgres.ts';
 import type { ScratchFolder } from './scratch-folder.ts';
 import { networkIsolationPrefix } from './without-network.ts';
@@ -15,6 +16,8 @@ export interface PostgresCluster {
   programs: PostgresPrograms;
   account: SystemAccount | null;
   folder: ScratchFolder;
+  /** By default this laptop. */
+  runtime?: ServerRuntime;
 }
 
 interface PostgresServerOptions {
@@ -30,18 +33,20 @@ export function startPostgresServer(
   cluster: PostgresCluster,
   start: PostgresServerOptions,
 ): Promise<ScratchServer> {
-  const { account, folder } = cluster;
+  const { account, folder, runtime = ON_LAPTOP } = cluster;
+  const command = runtime.command(account, serverArgv(cluster, start), {
+    env: { PATH: env['PATH'] ?? '', TZ: 'UTC', ...clientEnv(folder) },
+    dieWithParent: true,
+  });
   return startScratchServer({
     clock,
-    env: { PATH: env['PATH'] ?? '', TZ: 'UTC', ...clientEnv(folder) },
+    env: command.env,
     withinMs: start.withinMs,
     name: 'PostgreSQL',
     cwd: folder.base,
     log: folder.log,
-    argv: [
-      ...(start.alone === true ? networkIsolationPrefix() : []),
-      ...runAsAccount(account, serverArgv(cluster, start), { dieWithParent: true }),
-    ],
+    // A container has no network anyway.
+    argv: [...(start.alone === true && runtime === ON_LAPTOP ? networkIsolationPrefix() : []), ...command.argv],
     isReady: () => isReady(folder.dataDir),
     stopWith: 'SIGQUIT', // immediate shutdown
     ...(signal === undefined ? {} : { signal }),

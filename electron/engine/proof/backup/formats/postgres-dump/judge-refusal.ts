@@ -1,6 +1,6 @@
 /** What it means that the server refused a statement of a dump: this laptop's fault, or the backup's. Decided by SQLSTATE and versions. */
 import type { DatabaseError } from 'pg';
-import { installPostgresAdvice, postgresAdvice } from '../../../servers/install-advice.ts';
+import { installPostgresAdvice, postgresAdvice, postgresImageAdvice } from '../../../servers/install-advice.ts';
 import { RestoreFailed } from '../../format.ts';
 import { InconclusiveError } from '../../../examine/probe.ts';
 import { postgresMessageWithoutValues } from '../../../examine/without-values.ts';
@@ -45,7 +45,7 @@ export function explainRefusal(refusal: StatementRefusal): InconclusiveError | R
   if (missingExtension !== null)
     return new InconclusiveError(
       'extension-missing',
-      `The backup needs the PostgreSQL extension ${missingExtension}, which is not installed on this laptop (${place}: ${message}). Install it and check again.`,
+      `The backup needs the PostgreSQL extension ${missingExtension}, which is not installed on this laptop (${place}: ${message}). Install it and check again.${postgresImageAdvice(writtenBy ?? server)}`,
       { extension: missingExtension },
     );
   if (missingLocale !== null && /^23|^22P/u.test(code))

@@ -1,6 +1,7 @@
 /** Extensions that a dump creates and this laptop lacks. What needs them is left out, and everything else is restored. */
 import type { DatabaseError } from 'pg';
 import { pluralize } from '../../../../../contract/wording.ts';
+import { postgresImageAdvice } from '../../../servers/install-advice.ts';
 import { listSome } from '../../contents/list-some.ts';
 import type { RestoredBackup } from '../../format.ts';
 import type { Statement } from './statement.ts';
@@ -14,6 +15,10 @@ export class MissingExtensions {
   readonly #databases = new Set<string>();
   readonly #tables: string[] = [];
   #statements = 0;
+
+  get isEmpty(): boolean {
+    return this.#names.size === 0;
+  }
 
   add(name: string, database: string): void {
     this.#names.add(name);
@@ -37,14 +42,14 @@ export class MissingExtensions {
     return true;
   }
 
-  /** A table that was left out leaves the backup unproven. Anything else is worth a warning. */
-  judge(): Pick<RestoredBackup, 'unproven'> & { warnings: string[] } {
+  /** A table that was left out leaves the backup unproven. Anything else is worth a warning. @param major of the dump @param image in which it was restored */
+  judge(major: number, image?: string): Pick<RestoredBackup, 'unproven'> & { warnings: string[] } {
     const [extension] = this.#names;
     if (extension === undefined) return { warnings: [] };
-    const missing = `This laptop lacks the PostgreSQL ${this.#names.size === 1 ? 'extension' : 'extensions'} ${listSome([...this.#names])}`;
+    const missing = `${image === undefined ? 'This laptop' : `The image ${image}`} lacks the PostgreSQL ${this.#names.size === 1 ? 'extension' : 'extensions'} ${listSome([...this.#names])}`;
     if (this.#tables.length > 0) {
       const tables = `${pluralize(this.#tables.length, 'table', 'tables')} (${listSome(this.#tables)})`;
-      const message = `${missing}, so ${tables} could not be restored. All other tables were restored. Install what is missing and check again.`;
+      const message = `${missing}, so ${tables} could not be restored. All other tables were restored.${image === undefined ? ' Install what is missing and check again.' : ''}${postgresImageAdvice(major)}`;
       return {
         warnings: [],
         unproven: { reason: 'extension-missing', message, isPartial: true, evidence: { extension } },
@@ -53,7 +58,10 @@ export class MissingExtensions {
     const leftOut =
       this.#statements === 0
         ? 'No table needs what is missing'
-        : `The tables that the dump creates were restored, without ${pluralize(this.#statements, 'statement', 'statements')} for views, indexes, functions or the extension's own tables`;
+        : `The tables that the dump creates were restored, without ${pluralize(this.#statements, 'statement', 'statements')} for views, indexes, functions or the extension's own tables.${postgresImageAdvice(major)}`.slice(
+            0,
+            -1,
+          );
     return { warnings: [`${missing}. ${leftOut}`] };
   }
 }

@@ -77,3 +77,8 @@ function listFrom(words: readonly SqlWord[], from: number): SqlWord[] {
 function asRole({ kind, raw, value }: SqlWord): string {
   return kind === 'text' ? `"${value.replaceAll('"', '""')}"` : raw;
 }
+
+/** @param words of a CREATE EXTENSION */
+export function extensionCreatedBy(words: readonly SqlWord[]): SqlWord | undefined {
+  return words.slice(2).find(({ value }) => !['if', 'not', 'exists'].includes(value));
+}

@@ -4,6 +4,10 @@ import { stat } from 'node:fs/promises';
 import { listFiles, readAt, withFile } from '../../../../base/files/file-access.ts';
 import { postgresLaptopFault } from '../../../examine/laptop-faults.ts';
 import { chooseRestoredDatabase } from '../../contents/postgres/choose-restored-database.ts';
+import type { PostgresImage } from '../../../servers/added-images.ts';
+import { findImagesForDump } from '../../contents/postgres/find-postgres.ts';
+import { chooseImage } from './choose-image.ts';
+import { TIMESCALE_NOTE } from './timescale-restore.ts';
 import { findPostgresGaps } from '../../contents/postgres/find-gaps.ts';
 import { restoreJobs, startScratchPostgres, type ScratchPostgres } from '../../contents/postgres/scratch-postgres.ts';
 import { ConnectionLost, isDatabaseError } from '../../contents/postgres/sql-session.ts';
@@ -276,6 +280,12 @@ async function openAny(path: string, context: ProbeContext): Promise<Opened> {
   return { items: readSqlDump(all, notes), notes, wrapped };
 }
 
+async function openItems(path: string, context: ProbeContext): Promise<DumpItems> {
+  const opened = await openAny(path, context);
+  if ('fault' in opened) throw new RestoreFailed(opened.detail, opened.fault);
+  return 'archive' in opened ? opened.archive.items : opened.items;
+}
+
 /** @throws RestoreFailed when the backup is to blame, InconclusiveError when this laptop is */
 export async function restoreAnyDump(
   path: string,
@@ -285,12 +295,15 @@ export async function restoreAnyDump(
 ): Promise<RestoredBackup> {
   const own = of === 'cluster' ? SUPERUSER : (database ?? 'restored');
   context.progress('starting a scratch server');
+  const major = dumpedFrom?.series == null ? undefined : Number(dumpedFrom.series);
+  const image = await chooseImage(findImagesForDump(context, major), () => openItems(path, context), of === 'database');
   const scratch = await startScratchPostgres(context, {
     user: SUPERUSER,
     database: own,
     dataParent: context.scratchDir,
     alone: true,
-    major: dumpedFrom?.series == null ? undefined : Number(dumpedFrom.series),
+    major,
+    image,
   });
   try {
     context.progress('restoring into a scratch server');
@@ -318,8 +331,8 @@ export async function restoreAnyDump(
         isNamed: of === 'cluster' || inside !== own || restored.filled.length > 1,
         findMissing: (name) => findStandIns(scratch, name, restored),
       }),
-      detail: `into a scratch PostgreSQL ${scratch.programs.major}${leftOut}`,
-      ...(await judgeUsable(scratch, restored)),
+      detail: `into a scratch PostgreSQL ${scratch.programs.major}${image === undefined ? '' : ` in the image ${image.image}`}${leftOut}`,
+      ...(await judgeUsable(scratch, restored, major, image)),
     };
   } catch (thrown) {
     const log = scratch.log();
@@ -350,8 +363,7 @@ async function findStandIns(
   database: string,
   restored: RestoredDump,
 ): Promise<string | null> {
-  const { warnings, unproven } = restored.missingExtensions.judge();
-  if (warnings.length > 0 || unproven !== undefined) return 'what needs an extension that this laptop does not have';
+  if (!restored.missingExtensions.isEmpty) return 'what needs an extension that this laptop does not have';
   const sql = `SELECT 'functions in an untrusted language' FROM pg_proc WHERE prosrc LIKE '%${STAND_IN_CALLED}%'
     UNION SELECT 'its foreign tables' FROM pg_foreign_data_wrapper`;
   return restored.leftOut[0] ?? ((await scratch.query(sql, database)).split('\n')[0] || null);
@@ -360,21 +372,24 @@ async function findStandIns(
 /** What a person should know although the restore has ended without a fault. */
 async function judgeUsable(
   scratch: ScratchPostgres,
-  { filled, missingExtensions, missingLocale, hidesRows }: RestoredDump,
+  { filled, missingExtensions, missingLocale, hidesRows, hasTimescale }: RestoredDump,
+  major: number | undefined,
+  image: PostgresImage | undefined,
 ): Promise<Pick<RestoredBackup, 'warning' | 'note' | 'unproven'>> {
-  const { warnings, ...unproven } = missingExtensions.judge();
+  const { warnings, ...unproven } = missingExtensions.judge(major ?? scratch.programs.major, image?.image);
   for (const database of filled) {
     const gaps = await findPostgresGaps((sql) => scratch.query(sql, database, DUMP_ROLE), { hidesRows });
     warnings.push(...gaps.map((gap) => (filled.length > 1 ? `Database ${forPeople(database)}: ${gap}` : gap)));
   }
+  const notes = hasTimescale ? [TIMESCALE_NOTE] : [];
+  if (missingLocale !== null)
+    notes.push(
+      `This laptop lacks the locale ${forPeople(missingLocale)}, so text was sorted by its bytes. A restore with psql needs a server that has this locale.`,
+    );
   return {
     ...unproven,
     ...(warnings.length === 0 ? {} : { warning: warnings.join('. ') }),
-    ...(missingLocale === null
-      ? {}
-      : {
-          note: `This laptop lacks the locale ${forPeople(missingLocale)}, so text was sorted by its bytes. A restore with psql needs a server that has this locale.`,
-        }),
+    ...(notes.length === 0 ? {} : { note: notes.join(' ') }),
   };
 }
 

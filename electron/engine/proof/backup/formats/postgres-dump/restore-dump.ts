@@ -17,6 +17,7 @@ export interface RestoredDump {
   /** What was not restored since it reaches outside, for people. */
   leftOut: readonly string[];
   missingExtensions: MissingExtensions;
+  hasTimescale: boolean;
   /** In its place stands the plain order of characters. */
   missingLocale: string | null;
   /** Whether it says that row security was on while it was made. */
@@ -103,8 +104,16 @@ class DumpRestore {
     await this.#finishParallelWork();
     if (this.#cluster.session.isInTransaction)
       throw new RestoreFailed('the dump is cut off: it begins a transaction and never ends it', 'cut-off');
-    const { filled, leftOut, missingExtensions, hidesRows } = this.#runner;
-    return { filled: [...filled], leftOut, missingExtensions, hidesRows, missingLocale: this.#cluster.missingLocale };
+    const { filled, leftOut, missingExtensions, hidesRows, timescale } = this.#runner;
+    await timescale.end();
+    return {
+      filled: [...filled],
+      leftOut,
+      missingExtensions,
+      hidesRows,
+      hasTimescale: timescale.isUsed,
+      missingLocale: this.#cluster.missingLocale,
+    };
   }
 
   async #takeOther(item: DumpItem): Promise<void> {

@@ -7,7 +7,7 @@ import type { RestoreFailed } from '../../format.ts';
 import { InconclusiveError } from '../../../examine/probe.ts';
 import { explainRefusal, formatDumpPosition } from './judge-refusal.ts';
 import { MissingExtensions } from './missing-extensions.ts';
-import { isOwnerChange, rolesNamedBy, tablespacesNamedBy } from './named-objects.ts';
+import { extensionCreatedBy, isOwnerChange, rolesNamedBy, tablespacesNamedBy } from './named-objects.ts';
 import type { ScratchCluster } from './scratch-cluster.ts';
 import type { SqlWord } from './sql-words.ts';
 import {
@@ -21,6 +21,7 @@ import {
 } from './stand-ins.ts';
 import { readStatement, type Statement } from './statement.ts';
 import { isDuplicate, isIgnorable, isLeftOut, isMissing, mayHaveAllRights, nameOfLeftOut } from './statement-rules.ts';
+import { TimescaleRestore } from './timescale-restore.ts';
 
 export class StatementRunner {
   writtenBy: number | null = null;
@@ -28,6 +29,7 @@ export class StatementRunner {
   hidesRows = false;
   readonly leftOut: string[] = [];
   readonly missingExtensions = new MissingExtensions();
+  readonly timescale: TimescaleRestore;
   /** Databases in which something was made. */
   readonly filled = new Set<string>();
   readonly #cluster: ScratchCluster;
@@ -35,6 +37,7 @@ export class StatementRunner {
 
   constructor(cluster: ScratchCluster) {
     this.#cluster = cluster;
+    this.timescale = new TimescaleRestore(cluster);
   }
 
   async run(sql: Buffer, at: string | number): Promise<void> {
@@ -85,7 +88,7 @@ export class StatementRunner {
   ): InconclusiveError | RestoreFailed {
     const { missingLocale, major: server, session } = this.#cluster;
     const missingExtension = this.missingExtensions.causeOf(fault, session.database);
-    return explainRefusal({
+    const refusal = explainRefusal({
       fault,
       at,
       head,
@@ -95,6 +98,8 @@ export class StatementRunner {
       missingExtension,
       leftOut,
     });
+    const blamesDump = !(refusal instanceof InconclusiveError) || refusal.reason === 'incomplete';
+    return (blamesDump ? this.timescale.explain(fault, head, formatDumpPosition(at)) : null) ?? refusal;
   }
 
   async #execute(statement: Statement): Promise<void> {
@@ -195,7 +200,7 @@ export class StatementRunner {
 
   async #createExtension(statement: Statement): Promise<void> {
     const { sql, words } = statement;
-    const name = words.slice(2).find(({ value }) => !['if', 'not', 'exists'].includes(value));
+    const name = extensionCreatedBy(words);
     if (name === undefined) return;
     if (isWrapperExtension(name.value)) return this.#createWrapper(name.raw, statement);
     if (isLanguageExtension(name.value)) {
@@ -205,6 +210,7 @@ export class StatementRunner {
     const { fault } = await this.#cluster.runWithAllRights(sql);
     if (fault !== null && !isDuplicate(fault)) this.missingExtensions.add(name.value, this.#cluster.session.database);
     else if (isNetworkExtension(name.value)) await this.#cluster.forbidExtension(name.value);
+    else if (name.value === 'timescaledb') await this.timescale.begin();
   }
 
   async #createWrapper(name: string, { head, at }: Statement): Promise<void> {

@@ -98,6 +98,14 @@ export class ScratchCluster {
     }
   }
 
+  /** For the dump's session and all later ones in its database. @param assignment our own text, such as `name = on` */
+  async setInDatabase(assignment: string): Promise<void> {
+    orThrow(await this.runWithAllRights(`SET ${assignment}`));
+    orThrow(
+      await this.#admin.run(`ALTER DATABASE "${this.#session.database.replaceAll('"', '""')}" SET ${assignment}`),
+    );
+  }
+
   /** @param role as the dump writes it, quoted where it must be */
   async ensureRole(role: string): Promise<void> {
     if (this.#roles.has(role)) return;

@@ -1,0 +1,96 @@
+/** `kit add --container`: gets an image, starts it once to see that it has the server, and notes it. */
+import { basename, dirname } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import { createPrivateFolder, writeFileDurably } from '../../base/files/durable-file.ts';
+import { toolEnvironment } from '../../base/tool/environment.ts';
+import { findProgramPath } from '../../base/tool/find-program.ts';
+import { type AddedImage, imageNotePath, type PostgresImage } from './added-images.ts';
+import { serversFolder } from './added-servers.ts';
+import { engineVariablesOf, findContainerSetup } from './container-engine.ts';
+import type { FetchContext } from './fetch-package.ts';
+import { runSetupProgram } from './run-setup-program.ts';
+
+const IMAGES = {
+  postgres: { official: 'postgres', programs: ['postgres', 'initdb'] },
+  mariadb: { official: 'mariadb', programs: ['mariadbd', 'mariadb-install-db', 'mariadb'] },
+  mongodb: { official: 'mongo', programs: ['mongod', 'mongorestore'] },
+};
+export type ImageServer = keyof typeof IMAGES;
+
+const REQUIRE_PROGRAMS =
+  'for name; do command -v "$name" >/dev/null || { echo "The image has no $name on its PATH." >&2; exit 1; }; done';
+/** Prints the path of the server, its version, and the files of its extensions. */
+const DESCRIBE_POSTGRES = `server=$(readlink -f "$(command -v postgres)"); echo "$server"; "$server" --version || exit
+ls "$("$(dirname "$server")/pg_config" --sharedir)/extension" || true`;
+
+interface ImageRequest extends FetchContext {
+  dataDir: string;
+  version: string;
+  engine: string;
+  /** In place of the official one. */
+  image?: string | undefined;
+}
+
+/** A name as Docker understands it, with its registry. Podman does not guess one. */
+export function fullImageName(name: string): string {
+  if (!/^[a-z\d][\w.:/@-]*$/iu.test(name) || name.includes('//'))
+    throw new EngineError('usage', `"${name}" is not the name of an image.`, {
+      hint: 'Write it as in a Compose file, such as postgis/postgis:16-3.5.',
+    });
+  if (/^(?:localhost|[^/]*[.:][^/]*)\//u.test(name)) return name;
+  return `docker.io/${name.includes('/') ? '' : 'library/'}${name}`;
+}
+
+/** Pulls the image unless the engine has it. @returns also the path of its note */
+export async function addImage(server: ImageServer, request: ImageRequest): Promise<AddedImage & { note: string }> {
+  const { dataDir, signal, version } = request;
+  const image = fullImageName(request.image ?? `${IMAGES[server].official}:${version}`);
+  const variables = engineVariablesOf(request.env);
+  const env = { ...toolEnvironment(request.env, []), ...variables };
+  const engine = findProgramPath(request.engine, env);
+  if (engine === null)
+    throw new EngineError('not-found', `The container engine ${request.engine} was not found on the PATH.`, {
+      hint: 'Install Docker or Podman, and write --container docker or --container podman.',
+    });
+  const { options, isMappedToRoot } = await findContainerSetup(engine, { env, signal });
+  if (server === 'postgres' && isMappedToRoot)
+    throw new EngineError(
+      'refused',
+      'Rootless Docker shares your files only with root, and PostgreSQL does not run as root.',
+      {
+        hint: 'Use --container podman, which needs no root either.',
+      },
+    );
+  const call = (hint: string, ...args: string[]): Promise<string> =>
+    runSetupProgram([engine, ...args], { cwd: '/', env, signal }, hint);
+  const pullHint = `Check that \`${basename(engine)} pull ${image}\` works for this account.`;
+  const readId = (): Promise<string> => call(pullHint, 'image', 'inspect', '--format={{.Id}}', image);
+  const id = await readId().catch(() => call(pullHint, 'pull', image).then(readId));
+  const script = server === 'postgres' ? `${REQUIRE_PROGRAMS}\n${DESCRIBE_POSTGRES}` : REQUIRE_PROGRAMS;
+  const runHint = `Check that ${image} is the image of your database server, and that \`${basename(engine)} run\` works for this account.`;
+  const printed = await call(runHint, 'run', ...options, id, '-c', script, 'sh', ...IMAGES[server].programs);
+  const postgres = server === 'postgres' ? readPostgres(printed, image, version) : null;
+  const added = { engine, image, id, variables, ...postgres };
+  const note = imageNotePath(dataDir, postgres === null ? server : `postgres-${postgres.major}-${repositoryOf(image)}`);
+  createPrivateFolder(serversFolder(dataDir));
+  writeFileDurably(note, JSON.stringify(added));
+  return { ...added, note };
+}
+
+/** Without registry and tag, as a part of a file's name. */
+const repositoryOf = (image: string): string => image.replace(/^[^/]*\/|[:@].*/gu, '').replaceAll('/', '-');
+
+function readPostgres(printed: string, image: string, version: string): Omit<PostgresImage, keyof AddedImage> {
+  const [program = '', stated = '', ...files] = printed.split('\n');
+  const major = Number(/\d+/u.exec(stated)?.[0]);
+  if (major !== Number.parseInt(version, 10))
+    throw new EngineError('usage', `The image ${image} has PostgreSQL ${major}, not ${version}.`, {
+      hint: `Write postgres@${major}, or name another image.`,
+    });
+  if (major < 10)
+    throw new EngineError('refused', `PostgreSQL ${version} is too old for a scratch server.`, {
+      hint: 'Add an image of version 10 or newer. It also restores older dumps.',
+    });
+  const extensions = files.flatMap((file) => /^(.+)\.control$/u.exec(file)?.[1] ?? []);
+  return { major, folder: dirname(program), extensions };
+}
