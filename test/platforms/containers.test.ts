@@ -7,6 +7,7 @@ import { attempt } from '../../electron/engine/base/platform/attempt.ts';
 import { findProgramPath } from '../../electron/engine/base/tool/find-program.ts';
 import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
 import { BLACKSTART } from '../integration/command-line.ts';
+import { sitAt } from '../support/at-terminal.ts';
 import { errorOf } from '../support/command-folder.ts';
 import {
   dumpInImage,
@@ -18,6 +19,7 @@ import {
 import { postgresMajor } from '../support/containers/server-images.ts';
 import { mongoArchive, writeMongoFolder } from '../support/mongo-dump.ts';
 import { proveIn, rowsOf } from '../support/prove.ts';
+import { runbookText, writeSystem } from '../support/system-folder.ts';
 
 const [POSTGIS, PGVECTOR, MARIADB] = [
   'postgis/postgis:test',
@@ -74,6 +76,7 @@ describe.runIf(process.getuid?.() === 0).each([
   });
   afterEach(() => {
     const left = laptop.leftovers();
+    if (left.length > 0) laptop.podman('rm', '--all', '--force', '--time=0', '--volumes');
     rmSync(laptop.data, { recursive: true, force: true });
     expect(left).toEqual([]);
   });
@@ -199,6 +202,43 @@ describe.runIf(process.getuid?.() === 0).each([
     await add(postgresIn(POSTGIS));
     await add(['mariadb@10.11']);
     await Promise.all([expectProof(file, 'unknown'), containerWith(program).then((id) => laptop.podman('kill', id))]);
+  });
+
+  it.runIf(uid === 0)('a live run opens a terminal in a container', async () => {
+    laptop.podman('run', '--detach', '--rm', '--network=none', '--name=app', '--entrypoint=sleep', MARIADB, '900');
+    laptop.env['PASSPHRASE'] = 'kim opens a terminal';
+    const whole = runbookText('whole', [{ id: 'fail', kind: 'run', on: 'app', run: ['false'] }]);
+    const places = { app: { container: 'app', engine: 'podman' } };
+    const books = ['--runbooks', writeSystem(join(laptop.folder, 'shop'), { places }, { whole })];
+    await laptop.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
+    const live = [
+      '--mode=live',
+      '--outage-at=5 min ago',
+      '--acknowledge-unsigned=A test',
+      '--proceed-not-ready=A test',
+    ];
+    const { stderr } = await laptop.run('run', 'whole', '--operator', 'Kim', ...live, ...books);
+    const id = /^Run (\S+)$/mu.exec(stderr)?.[1] ?? expect.fail(stderr);
+    const typist = sitAt(['resume', id, ...books, '--data-dir', laptop.data], {
+      env: laptop.env,
+      cwd: laptop.folder,
+      as: laptop.enter,
+      patienceMs: 90_000,
+    });
+    await typist.at('Passphrase of', laptop.env['PASSPHRASE']);
+    for (const closing of ['exit\r', '\u001d']) {
+      await typist.at('What now?', 'x');
+      await typist.at('Where?', 'app');
+      await typist.at('/ # ', 'echo here >> /tmp/visits; stty size');
+      await typist.at('50 200');
+      typist.press(closing);
+      await typist.at('The terminal is closed');
+      await typist.at('Keep its output', '');
+    }
+    await typist.at('What now?', 'q');
+    await typist.end();
+    expect(laptop.podman('exec', 'app', 'cat', '/tmp/visits')).toBe('here\nhere\n');
+    laptop.podman('rm', '--force', '--time=0', '--volumes', 'app');
   });
 
   it.runIf(has('docker'))("Docker's client works, with Podman's service as a stand-in for its daemon", async () => {

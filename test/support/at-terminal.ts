@@ -1,7 +1,7 @@
 /** The command line on a terminal of its own, with somebody who reads and types. */
 import { spawn } from '@lydell/node-pty';
 import { onTestFinished } from 'vitest';
-import { BLACKSTART } from '../integration/command-line.ts';
+import { BLACKSTART, type CommandPlace } from '../integration/command-line.ts';
 
 export interface Typist {
   /** Waits for words, from the last ones on, and answers them with a line where one is given. */
@@ -18,9 +18,10 @@ const PATIENCE_MS = 30_000;
 
 export function sitAt(
   argv: readonly string[],
-  { env, cwd, patienceMs = PATIENCE_MS }: { env: Record<string, string>; cwd: string; patienceMs?: number },
+  { env, cwd, as = (whole) => whole, patienceMs = PATIENCE_MS }: CommandPlace & { patienceMs?: number },
 ): Typist {
-  const terminal = spawn(BLACKSTART, [...argv], { env: { ...env, NO_COLOR: '1' }, cwd, cols: 200, rows: 50 });
+  const [program = '', ...rest] = as([BLACKSTART, ...argv]);
+  const terminal = spawn(program, rest, { env: { ...env, NO_COLOR: '1' }, cwd, cols: 200, rows: 50 });
   let shown = '';
   let read = 0;
   terminal.onData((data) => {

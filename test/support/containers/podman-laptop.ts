@@ -4,7 +4,7 @@
  */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, chownSync, readdirSync, readlinkSync } from 'node:fs';
+import { chmodSync, chownSync, readdirSync, readlinkSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { namesInFolder } from '../../../electron/engine/base/files/file-access.ts';
 import { attempt } from '../../../electron/engine/base/platform/attempt.ts';
@@ -17,6 +17,7 @@ import { importArguments, type ServerImage } from './server-images.ts';
 /** Podman asks it in place of docker.io. */
 export const OWN_REGISTRY = '127.0.0.1:5000';
 export const ORDINARY_UID = 4711;
+const OVERLAY_FILE_SYSTEM = 0x794c7630;
 
 const SETUP = `
 mkdir -p etc store t /var/lib/containers
@@ -58,6 +59,12 @@ export async function startPodmanLaptop(uid: number): Promise<PodmanLaptop> {
     '[containers]\ndefault_ulimits = []\n[engine]\nruntime = "runc"\ncgroup_manager = "cgroupfs"\nevents_logger = "file"\n',
   );
   cli.write('registries.conf', `[[registry]]\nprefix = "docker.io"\nlocation = "${OWN_REGISTRY}"\ninsecure = true\n`);
+  // vfs copies the whole image for each container, but an overlay cannot lie on another one.
+  const driver = statfsSync(folder).type === OVERLAY_FILE_SYSTEM ? 'vfs' : 'overlay';
+  cli.write(
+    'storage.conf',
+    `[storage]\ndriver = "${driver}"\nrunroot = "/run/containers"\ngraphroot = "/var/lib/containers/storage"\n`,
+  );
   const holder = spawn('unshare', ['--mount', '--net', 'sh', '-ec', SETUP], {
     cwd: folder,
     stdio: ['pipe', 'pipe', 'inherit'],

@@ -10,6 +10,12 @@ export const saysDiskFull = (text: string): boolean =>
 
 export const diskFull = (): InconclusiveError => new InconclusiveError('no-space', NO_SPACE);
 
+export const serverEnded = (why: string): InconclusiveError =>
+  new InconclusiveError(
+    'server-ended',
+    `The scratch server stopped in the middle of the restore: ${why}. Check again. If it happens again, close other programs first.`,
+  );
+
 /** @param texts what the tool and the server said @returns null when the backup itself is to blame */
 export function postgresLaptopFault(...texts: readonly string[]): InconclusiveError | null {
   const text = texts.join('\n');

@@ -63,9 +63,7 @@ function judgeImages(images: readonly AddedImage[]): Availability {
 function judgePostgres(series: string | undefined, users: readonly KnownBackup[], laptop: Laptop): Availability {
   const major = series === undefined ? undefined : Number(series);
   // A copy of a server's files needs its own version, and does not start in an image.
-  const hasFiles = users.some(
-    ({ evidence }) => 'stanza' in evidence || 'wal_max' in evidence || evidence['engine'] === 'postgres-files',
-  );
+  const hasFiles = users.some(({ evidence }) => ['stanza', 'wal_max', 'data_files'].some((key) => key in evidence));
   const isExact = hasFiles || users.some(({ evidence }) => evidence['reason'] === 'version');
   const images = findImagesForDump(laptop, major).filter((image) =>
     isExact ? image.major === major : image.major >= (major ?? 0),

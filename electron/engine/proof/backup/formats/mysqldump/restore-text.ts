@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import type { Transform } from 'node:stream';
 import { pluralize } from '../../../../../contract/wording.ts';
 import { createTemporaryFolder } from '../../../../base/tool/temporary-folder.ts';
-import { mariaDbLaptopFault } from '../../../examine/laptop-faults.ts';
+import { mariaDbLaptopFault, serverEnded } from '../../../examine/laptop-faults.ts';
 import { InconclusiveError, type ProbeContext } from '../../../examine/probe.ts';
 import { mysqlMessageWithoutValues } from '../../../examine/without-values.ts';
 import { listSome } from '../../contents/list-some.ts';
@@ -89,10 +89,18 @@ async function feed(file: string, text: MysqlText, scratch: ScratchMariaDb, cont
   if (!outcome.ok)
     throw (
       mariaDbLaptopFault(outcome.stderr.text, scratch.log()) ??
+      (await findServerEnded(scratch, context)) ??
       (await refusal(mysqlMessageWithoutValues(mariaDbComplaint(outcome)), file, text, scratch.server))
     );
   rmSync(file);
   return outcome.stdout.text;
+}
+
+/** The client also fails when its server or its container was killed, which says nothing about the dump. */
+async function findServerEnded(scratch: ScratchMariaDb, { signal }: ProbeContext): Promise<InconclusiveError | null> {
+  const answer = await scratch.query('SELECT 1', 'information_schema').catch(() => null);
+  signal.throwIfAborted();
+  return answer === null ? serverEnded('it no longer answers') : null;
 }
 
 const isStandIn = (laptop: MysqlServer, server: MysqlServer): boolean =>

@@ -2,7 +2,7 @@
 import { createReadStream, openSync, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { listFiles, readAt, withFile } from '../../../../base/files/file-access.ts';
-import { postgresLaptopFault } from '../../../examine/laptop-faults.ts';
+import { postgresLaptopFault, serverEnded } from '../../../examine/laptop-faults.ts';
 import { chooseRestoredDatabase } from '../../contents/postgres/choose-restored-database.ts';
 import type { PostgresImage } from '../../../servers/added-images.ts';
 import { findImagesForDump } from '../../contents/postgres/find-postgres.ts';
@@ -345,14 +345,7 @@ export async function restoreAnyDump(
           ? thrown
           : null;
     if (found !== null) throw new RestoreFailed(found.detail, found.fault);
-    if (thrown instanceof ConnectionLost)
-      throw (
-        postgresLaptopFault(log) ??
-        new InconclusiveError(
-          'server-ended',
-          `The scratch server stopped in the middle of the restore: ${thrown.message}. Check again. If it happens again, close other programs first.`,
-        )
-      );
+    if (thrown instanceof ConnectionLost) throw postgresLaptopFault(log) ?? serverEnded(thrown.message);
     throw thrown;
   }
 }
