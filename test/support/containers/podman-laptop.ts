@@ -25,7 +25,8 @@ chmod 1777 t
 cp /etc/containers/policy.json *.conf etc
 { cat /etc/passwd; echo "tester:x:${ORDINARY_UID}:${ORDINARY_UID}::$PWD:/bin/sh"; } > passwd
 echo tester:200000:65536 | tee subuid > subgid
-for file in passwd subuid subgid; do mount --bind $file /etc/$file; done
+{ cat /etc/group; echo tester:x:${ORDINARY_UID}:; } > group
+for file in passwd group subuid subgid; do mount --bind $file /etc/$file; done
 mount --bind etc /etc/containers
 mount --bind store /var/lib/containers
 for folder in /run /dev/shm; do mount -t tmpfs tmpfs $folder; done
