@@ -52,7 +52,12 @@ export async function addImage(server: ImageServer, request: ImageRequest): Prom
     throw new EngineError('not-found', `The container engine ${request.engine} was not found on the PATH.`, {
       hint: 'Install Docker or Podman, and write --container docker or --container podman.',
     });
-  const { options, isMappedToRoot } = await findContainerSetup(engine, { env, signal });
+  const call = (hint: string, ...args: string[]): Promise<string> =>
+    runSetupProgram([engine, ...args], { cwd: '/', env, signal }, hint);
+  const pullHint = `Check that \`${basename(engine)} pull ${image}\` works for this account.`;
+  const readId = (): Promise<string> => call(pullHint, 'image', 'inspect', '--format={{.Id}}', image);
+  const id = await readId().catch(() => call(pullHint, 'pull', image).then(readId));
+  const { options, isMappedToRoot } = await findContainerSetup({ engine, id }, { env, signal });
   if (server === 'postgres' && isMappedToRoot)
     throw new EngineError(
       'refused',
@@ -61,11 +66,6 @@ export async function addImage(server: ImageServer, request: ImageRequest): Prom
         hint: 'Use --container podman, which needs no root either.',
       },
     );
-  const call = (hint: string, ...args: string[]): Promise<string> =>
-    runSetupProgram([engine, ...args], { cwd: '/', env, signal }, hint);
-  const pullHint = `Check that \`${basename(engine)} pull ${image}\` works for this account.`;
-  const readId = (): Promise<string> => call(pullHint, 'image', 'inspect', '--format={{.Id}}', image);
-  const id = await readId().catch(() => call(pullHint, 'pull', image).then(readId));
   const script = server === 'postgres' ? `${REQUIRE_PROGRAMS}\n${DESCRIBE_POSTGRES}` : REQUIRE_PROGRAMS;
   const runHint = `Check that ${image} is the image of your database server, and that \`${basename(engine)} run\` works for this account.`;
   const printed = await call(runHint, 'run', ...options, id, '-c', script, 'sh', ...IMAGES[server].programs);

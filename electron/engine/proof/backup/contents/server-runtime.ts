@@ -47,7 +47,7 @@ export async function startContainer(
   const [name, log] = [basename(folder.base), join(folder.base, 'container.log')];
   const env = { ...host.env, ...variables };
   const request = { env, ...(signal === undefined ? {} : { signal }) };
-  const { user, isMappedToRoot, options: common } = await findContainerSetup(engine, request);
+  const { user, isMappedToRoot, options: common } = await findContainerSetup({ engine, id }, request);
   const options = [
     ...[...common, '--interactive', `--name=${name}`, `--workdir=${folder.base}`],
     ...[folder.base, dirname(folder.dataDir)].map((path) => `--volume=${path}:${path}:z`),
