@@ -36,7 +36,7 @@ describe.runIf(isLongRun && hasConda).each(pinnedBuilds('mysql').map(({ version 
       source = await startScratchMariaDb(bench.context(), bench.folder, { mysql });
       await source.query(`CREATE DATABASE shop; USE shop; ${SHOP}`, 'mysql');
       mkdirSync(join(place.folder, 'nas'));
-      const dump = execFileSync(source.dumper, [
+      const dump = execFileSync(source.dumpCommand([]).argv[0] ?? '', [
         `--defaults-file=${source.options}`,
         '--routines',
         '--databases',
