@@ -4,6 +4,7 @@
  */
 import { join } from 'node:path';
 import {
+  app,
   BrowserWindow,
   MessageChannelMain,
   ipcMain,
@@ -13,7 +14,7 @@ import {
   type Session,
 } from 'electron';
 import { OpenParticipantsRequest, type ParticipantsWindowState } from './contract/bridge.ts';
-import { bringToFront, WEB_PREFERENCES, WINDOW_COLOUR } from './windows.ts';
+import { bringToFront, showWhenReady, WEB_PREFERENCES, WINDOW_COLOUR } from './windows.ts';
 
 export interface ParticipantsConnector {
   /** Connects a listening page. Null when no engine serves pages now. */
@@ -97,8 +98,12 @@ export class ParticipantsWindow {
     this.#window?.webContents.send('engine-lost');
   }
 
-  /** On the second screen where there is one, full screen; else beside the console. */
+  /**
+   * On the second screen where there is one, full screen; else beside the console. On Wayland a program cannot place its
+   * windows, and a full screen would cover the console. There the title asks the person to move the window.
+   */
   #open(): BrowserWindow {
+    const isWayland = app.commandLine.getSwitchValue('ozone-platform') === 'wayland';
     const second = screen.getAllDisplays().find(({ id }) => id !== screen.getPrimaryDisplay().id);
     const window = new BrowserWindow({
       width: 1280,
@@ -107,17 +112,19 @@ export class ParticipantsWindow {
       minHeight: 400,
       useContentSize: true,
       show: false,
-      title: 'EXERCISE',
+      title:
+        isWayland && second !== undefined ? 'EXERCISE: move this window to the projector, then press F11' : 'EXERCISE',
       autoHideMenuBar: true,
       backgroundColor: WINDOW_COLOUR.dark,
-      ...(second === undefined ? {} : { x: second.bounds.x, y: second.bounds.y, fullscreen: true }),
+      ...(second === undefined || isWayland ? {} : { x: second.bounds.x, y: second.bounds.y, fullscreen: true }),
       webPreferences: {
         ...WEB_PREFERENCES,
         preload: join(__dirname, 'participants-preload.cjs'),
         session: this.#session,
       },
     });
-    window.once('ready-to-show', () => window.showInactive());
+    window.on('page-title-updated', (event) => event.preventDefault());
+    showWhenReady(window, isWayland ? 'show' : 'showInactive');
     window.on('closed', () => this.#forget(window));
     return window;
   }

@@ -37,12 +37,16 @@ export function openConsoleWindow(
     backgroundColor: WINDOW_COLOUR[theme ?? 'dark'],
     webPreferences: { ...WEB_PREFERENCES, preload: join(__dirname, 'preload.cjs'), session },
   });
-  // On Wayland a hidden window may never be said to be ready; one that has loaded is shown all the same.
-  const show = (): void => void (window.isDestroyed() || window.isVisible() || window.show());
-  window.once('ready-to-show', show);
-  window.webContents.once('did-finish-load', show);
+  showWhenReady(window, 'show');
   if (zoom !== undefined) window.webContents.on('did-finish-load', () => window.webContents.setZoomLevel(zoom));
   return window;
+}
+
+/** On Wayland a hidden window may never be said to be ready; one that has loaded is shown all the same. */
+export function showWhenReady(window: BrowserWindow, how: 'show' | 'showInactive'): void {
+  const show = (): void => void (window.isDestroyed() || window.isVisible() || window[how]());
+  window.once('ready-to-show', show);
+  window.webContents.once('did-finish-load', show);
 }
 
 /** What of a window is worth keeping; a maximized one comes back at the size that it had before. */
