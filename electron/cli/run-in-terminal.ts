@@ -27,6 +27,8 @@ interface RunInTerminalOptions {
   jsonLines?: boolean;
   /** Who tries again what had failed before; see `AnsweringOptions`. */
   retry?: string | undefined;
+  /** For a run in a data folder of its own, which `resume` does not find: the command that begins it anew. */
+  startAgain?: readonly string[];
 }
 
 /** Whether a person answers at this terminal; with an exercise at the table the answers file leads. */
@@ -77,7 +79,9 @@ export async function runInTerminal(
       askOperator: isAsked ? (run) => askOperator(prompt, run) : undefined,
     });
     printOutcome(session, folder, live.id, options);
-    if (outcome.exit !== EXIT.good)
+    if (outcome.exit !== EXIT.good && options.startAgain !== undefined)
+      printCommand(session, `\n${outcome.why.replace(/\.$/u, '')}. To start again:`, options.startAgain);
+    else if (outcome.exit !== EXIT.good)
       printWhyStopped(session, folder, outcome, {
         view: folder.runs.view(live.id),
         given: { path: file ?? null, answers },

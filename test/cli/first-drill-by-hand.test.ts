@@ -1,4 +1,6 @@
 /** The First drill in a terminal, done by a person. */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { sitAt } from '../support/at-terminal.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
@@ -35,4 +37,16 @@ it.runIf(isLongRun)('has one step that fails and is mended by changing a value',
   const { status, shown } = await drill.end();
   expect(status, shown).toBe(0);
   expect(shown).toMatch(/target 10 min: met[^]*Report: \S+first-drill-report\.html/u);
+});
+
+it.runIf(isLongRun)('that has stopped names a command that works', { timeout: 600_000 }, async () => {
+  const cli = commandFolder();
+  onTestFinished(() => cli.remove());
+  await cli.run('drill', 'prepare');
+  rmSync(join(cli.data, 'first-drill', 'lanterns', 'image'), { recursive: true });
+  const stopped = await cli.run('drill', 'first');
+  expect(stopped).toMatchObject({ status: 1, stderr: expect.stringContaining('drill first --fresh') });
+  expect(stopped.stderr).not.toMatch(/ resume |answers\.yaml/u);
+  const again = await cli.run('drill', 'first', '--fresh');
+  expect(again.status, again.stderr).toBe(0);
 });

@@ -67,6 +67,7 @@ async function firstDrill(
       { ...session, io },
       folder,
       {
+        startAgain: ['drill', 'first', '--fresh', ...(isByHand ? ['--by-hand'] : [])],
         ...(isByHand ? {} : { answers }),
         ...(options.jsonLines === undefined ? {} : { jsonLines: options.jsonLines }),
       },
