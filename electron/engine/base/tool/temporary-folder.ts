@@ -3,6 +3,7 @@
  * processes that still work in it; it can hold the plain text of sealed backups.
  */
 import { chmodSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { freeBytes } from '../files/file-access.ts';
@@ -29,7 +30,7 @@ export async function removeAfter<T>(folder: string, work: (folder: string) => P
   try {
     return await work(folder);
   } finally {
-    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+    await removeRestoredFolder(folder);
   }
 }
 
@@ -38,7 +39,8 @@ export function removeLeftoverFolders(parent: string, prefix: string = TEMPORARY
   const left = orphanedFolders(parent, prefix);
   for (const path of left) {
     endProcessesIn(path);
-    removeRestoredFolder(path);
+    attempt(() => makeAccessibleToOwner(path)); // another process may be removing it too
+    rmSync(path, { recursive: true, force: true, maxRetries: 5 });
   }
   return left.length;
 }
@@ -48,13 +50,17 @@ export function isLeftover(path: string): boolean {
   return orphanedFolders(dirname(path), TEMPORARY).includes(path);
 }
 
-/** A folder with files of somebody else's rights: an ordinary account cannot even look into some of its own. */
-export function removeRestoredFolder(path: string): void {
+/**
+ * Two things can hold up the first attempt. Restored files have somebody else's rights, so that an ordinary account cannot
+ * even look into some of its own folders. And Windows can keep a folder while a file in it is open: the second attempt
+ * does not block, so that a stream that was just given up can close its file.
+ */
+export async function removeRestoredFolder(path: string): Promise<void> {
   try {
-    rmSync(path, { recursive: true, force: true, maxRetries: 5 });
+    rmSync(path, { recursive: true, force: true });
   } catch {
-    makeAccessibleToOwner(path);
-    rmSync(path, { recursive: true, force: true, maxRetries: 5 });
+    attempt(() => makeAccessibleToOwner(path));
+    await rm(path, { recursive: true, force: true, maxRetries: 5 });
   }
 }
 

@@ -158,7 +158,7 @@ async function withStagingFolder<T>(
   try {
     return await work(folder);
   } finally {
-    removeRestoredFolder(folder);
+    await removeRestoredFolder(folder);
     // Only an empty folder can be removed in this way.
     for (let path = target.at; made !== undefined && path.length >= made.length; path = dirname(path))
       attempt(() => rmdirSync(path));

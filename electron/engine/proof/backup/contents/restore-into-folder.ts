@@ -20,7 +20,7 @@ export async function restoreIntoFolder(
   owners?: (target: string) => Promise<FileOwners>,
 ): Promise<RestoredBackup> {
   const scratch = createTemporaryFolder(context.scratchDir);
-  const stop = async (): Promise<void> => removeRestoredFolder(scratch);
+  const stop = (): Promise<void> => removeRestoredFolder(scratch);
   try {
     const target = join(scratch, 'restored');
     mkdirSync(target, { mode: 0o700 });

@@ -219,8 +219,8 @@ async function withUnlocked<T>(probe: BackupProbe, context: ProbeContext, place:
       passOver,
     });
   } finally {
-    removeRestoredFolder(scratch);
     rmSync(hidden, { recursive: true, force: true });
+    await removeRestoredFolder(scratch);
   }
 }
 

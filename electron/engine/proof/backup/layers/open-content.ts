@@ -38,15 +38,23 @@ export async function openContent(
 ): Promise<UnpackedContent> {
   const layers: Layer[] = [];
   let source = new ByteSource(readFile(path, context));
-  for (let found = await findLayer(source); found !== null; found = await findLayer(source)) {
-    if (keepsArchive && (found.compression === 'zip' || found.compression === '7z')) break;
-    if (layers.length === MOST_LAYERS)
-      throw new ContentFault('damaged', `it is compressed more than ${MOST_LAYERS} times`);
-    source = new ByteSource(unpack(found, { source, path, isOuter: layers.length === 0 }, context));
-    layers.push(found);
+  try {
+    for (let found = await findLayer(source); found !== null; found = await findLayer(source)) {
+      if (keepsArchive && (found.compression === 'zip' || found.compression === '7z')) break;
+      if (layers.length === MOST_LAYERS)
+        throw new ContentFault('damaged', `it is compressed more than ${MOST_LAYERS} times`);
+      source = new ByteSource(unpack(found, { source, path, isOuter: layers.length === 0 }, context));
+      layers.push(found);
+    }
+  } catch (thrown) {
+    await source.close();
+    throw thrown;
   }
+  const content = Readable.from(source.rest(), { objectMode: false });
+  // `rest` closes the file only if somebody has begun to read. Nobody waits for an error of a stream that was given up.
+  content.once('close', () => void source.close().catch(() => undefined));
   return {
-    content: Readable.from(source.rest(), { objectMode: false }),
+    content,
     wrapping: layers.length === 0 ? 'none' : layers.map(({ compression }) => compression).join(' and '),
     get checksummed() {
       return layers.some(({ checksummed }) => checksummed);

@@ -40,7 +40,7 @@ export async function withStreamedFiles<Result>(
     if (read !== null) await judge(read.files, read.result);
     return read !== null;
   } finally {
-    removeRestoredFolder(folder);
+    await removeRestoredFolder(folder);
   }
 }
 

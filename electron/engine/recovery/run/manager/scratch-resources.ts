@@ -94,7 +94,7 @@ function temporaryFolder(parent: string): Resource {
   const path = createTemporaryFolder(parent);
   return {
     values: { path },
-    stop: async () => removeRestoredFolder(path),
+    stop: () => removeRestoredFolder(path),
     left: () => (existsSync(path) ? `the folder ${path} is still there` : null),
   };
 }

@@ -36,7 +36,7 @@ export async function withStagingFolder(
     try {
       await work(folder);
     } finally {
-      removeRestoredFolder(folder);
+      await removeRestoredFolder(folder);
     }
   });
 }

@@ -21,6 +21,7 @@ import { BackupRestore } from '../../../../../electron/contract/restore.ts';
 import { listFiles, namesInFolder } from '../../../../../electron/engine/base/files/file-access.ts';
 import { ENGINES } from '../../../../../electron/engine/proof/backup/formats.ts';
 import { commandFolder, type CommandFolder } from '../../../../support/command-folder.ts';
+import { openFilesIn } from '../../../../support/open-files.ts';
 import { backUpWithRestic, ITEMS, PASSPHRASE, runIn, type Sample } from './sample.ts';
 import { SAMPLES } from './samples.ts';
 
@@ -75,6 +76,7 @@ async function prove(folder: string): Promise<{ outcome: string; proofs: BackupP
   const result = await here.run('prove', folder, '--no-save', '--json', '--passphrase-env', 'PASSPHRASE');
   expect(fingerprint(folder)).toEqual(before);
   expect(namesInFolder(join(here.data, 'scratch'))).toEqual([]);
+  await expect.poll(() => openFilesIn(folder, join(here.data, 'scratch'))).toEqual([]);
   expect(result.stdout + result.stderr).not.toContain(PASSPHRASE);
   // A repository that cannot even be listed gives an error and no proof.
   if (result.stdout === '')

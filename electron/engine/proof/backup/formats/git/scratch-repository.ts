@@ -72,7 +72,7 @@ async function restoreBy(fill: Fill, path: string, context: ProbeContext): Promi
       'The backup is a git repository, and this laptop does not have the program git. Install the package git.',
     );
   const folder = createTemporaryFolder(context.scratchDir);
-  const stop = async (): Promise<void> => removeRestoredFolder(folder);
+  const stop = (): Promise<void> => removeRestoredFolder(folder);
   const git: GitRunner = async (...words) => {
     const { ok, how, stdout, stderr } = await runProgram(context, {
       argv: [program, `--git-dir=${folder}`, '-c', 'gc.auto=0', '-c', 'maintenance.auto=false', ...words],

@@ -43,7 +43,7 @@ export const tar: FileFormat = {
   /** Owners and modes are not taken over, devices and pipes are left out; links stay links and are never followed. */
   async restore(path, context): Promise<RestoredBackup> {
     const folder = createTemporaryFolder(context.scratchDir);
-    const stop = async (): Promise<void> => removeRestoredFolder(folder);
+    const stop = (): Promise<void> => removeRestoredFolder(folder);
     try {
       const reading = await readTar(path, context);
       const target = join(folder, 'restored');

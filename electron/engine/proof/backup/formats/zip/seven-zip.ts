@@ -1,4 +1,5 @@
 /** Asks 7-Zip about an archive. The password goes to its standard input, never into its arguments. */
+import { toSlashes } from '../../../../base/platform/paths.ts';
 import { findProgramPath } from '../../../../base/tool/find-program.ts';
 import type { ToolOutcome } from '../../../../base/tool/tool.ts';
 import { diskFull, saysDiskFull } from '../../../examine/laptop-faults.ts';
@@ -8,6 +9,10 @@ import { faultCutOff, faultDamaged, type FoundFault } from '../../fault.ts';
 import type { PassedEntry } from '../../streamed/file-pass.ts';
 
 const PROGRAMS = ['7zz', '7z', '7za'];
+const HOW_TO_INSTALL =
+  process.platform === 'win32'
+    ? 'Install 7-Zip, and add its folder to the PATH.'
+    : "Install the package 7zip, or put 7zz into the kit's toolbox.";
 /** The list of a million files. */
 const MOST_LISTED_BYTES = 400 * 1024 * 1024;
 
@@ -52,7 +57,7 @@ export function sevenZipCall(
   if (program === undefined)
     throw new InconclusiveError(
       'tool-missing',
-      `The backup is a ${type} archive, and this laptop does not have 7-Zip. Install the package 7zip, or put 7zz into the kit's toolbox.`,
+      `The backup is a ${type} archive, and this laptop does not have 7-Zip. ${HOW_TO_INSTALL}`,
     );
   return {
     program,
@@ -93,7 +98,7 @@ function readEntry(member: string): PassedEntry {
   const size = Number(/^Size = (\d+)/mu.exec(member)?.[1] ?? 0);
   const [, day, time] = /^Modified = (\S+) (\S+)/mu.exec(member) ?? [];
   return {
-    name: /^Path = (.*)/u.exec(member)?.[1] ?? '',
+    name: toSlashes(/^Path = (.*)/u.exec(member)?.[1] ?? ''),
     type: isFolder ? 'folder' : isSpecial ? 'special' : 'file',
     target: '',
     size,

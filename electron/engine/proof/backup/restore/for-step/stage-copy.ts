@@ -69,7 +69,7 @@ export async function stageCopy(choice: Choice, context: ProbeContext): Promise<
         : await prepareFiles(staged, order, context.scratchDir, context.signal);
     return describeInput(input, choice, { staged, findings: staging.findings, at: probe.at }, context.clock.now());
   } finally {
-    removeRestoredFolder(scratchDir);
+    await removeRestoredFolder(scratchDir);
   }
 }
 
