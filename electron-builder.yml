@@ -32,15 +32,10 @@ linux:
   icon: icon.png
   maintainer: The Blackstart authors
   synopsis: The offline recovery console
-  # The .deb is made by scripts/linux-package.ts.
+  # The .deb and the .rpm are made by scripts/linux-package.ts.
   target:
     - dir
-    - rpm
     - AppImage
-rpm:
-  depends: [gtk3, nss, alsa-lib, mesa-libgbm, libXScrnSaver, at-spi2-atk, libdrm, libX11-xcb]
-  # Build ids would clash with those of other Electron programs.
-  fpm: ['--rpm-rpmbuild-define=_build_id_links none']
 mac:
   category: public.app-category.utilities
   icon: icon.png
@@ -51,3 +46,6 @@ win:
   icon: icon.png
   target:
     - nsis
+nsis:
+  # The helper is for automatic updates, which Blackstart does not have. It would be added after the folder is signed.
+  packElevateHelper: false

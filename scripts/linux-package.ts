@@ -1,5 +1,5 @@
 /**
- * The Debian package, and the files below /usr that it shares with the rpm. dpkg-deb makes it: electron-builder would
+ * The Debian package and the rpm, which hold the same files. dpkg-deb and rpmbuild make them: electron-builder would
  * download a tool for that, and put the window on the PATH in place of the command line.
  */
 import { execFileSync } from 'node:child_process';
@@ -14,7 +14,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { listFiles } from '../electron/engine/base/files/file-access.ts';
 import { appLayout } from '../electron/engine/base/platform/app-layout.ts';
@@ -29,6 +29,20 @@ const DEPENDS = [
   ...['libasound2', 'libgtk-3-0', 'libatk-bridge2.0-0'].map((name) => `${name}t64 | ${name}`),
   ...['libnss3', 'libgbm1', 'libxss1', 'libdrm2', 'libx11-xcb1', 'libstdc++6'],
 ];
+const RPM_REQUIRES = ['gtk3', 'nss', 'alsa-lib', 'mesa-libgbm', 'libXScrnSaver', 'at-spi2-atk', 'libdrm', 'libX11-xcb'];
+const SUMMARY = 'offline recovery console';
+const DESCRIPTION = [
+  'Proves that backups restore, leads through a recovery against the clock,',
+  'and keeps a record that an auditor can verify. It needs no network.',
+];
+
+interface PackageParts {
+  unpacked: string;
+  systemFiles: string;
+  version: string;
+  /** The folder that gets the package. */
+  out: string;
+}
 
 export function laySystemFiles(folder: string, unpacked: string): void {
   // A home of its own: in the builder's, the command line might hand over to another version.
@@ -53,13 +67,20 @@ export function laySystemFiles(folder: string, unpacked: string): void {
   symlinkSync(`${PLACE}/${commandLine}`, join(folder, 'usr', 'bin', 'blackstart'));
 }
 
-/** It has no scripts: nothing runs as root, and removing it leaves every home folder alone. */
-export function makeDeb(from: { unpacked: string; systemFiles: string; version: string; out: string }): void {
-  const root = join(from.out, 'deb-root');
-  const architecture = process.arch === 'x64' ? 'amd64' : process.arch;
+/** The files as they are installed. Neither package has scripts: nothing runs as root, and removal leaves every home folder alone. */
+function layRoot(root: string, from: PackageParts): void {
   rmSync(root, { recursive: true, force: true });
   cpSync(from.systemFiles, root, { recursive: true, verbatimSymlinks: true });
   cpSync(from.unpacked, join(root, PLACE), { recursive: true, verbatimSymlinks: true });
+  makeReadableForAll(root);
+  // Chromium's sandbox, where user namespaces are restricted
+  chmodSync(join(root, PLACE, 'chrome-sandbox'), 0o4755);
+}
+
+export function makeDeb(from: PackageParts): void {
+  const root = join(from.out, 'deb-root');
+  const architecture = process.arch === 'x64' ? 'amd64' : process.arch;
+  layRoot(root, from);
   const kibibytes = listFiles(root).reduce((sum, { size }) => sum + Math.ceil(size / 1024), 0);
   mkdirSync(join(root, 'DEBIAN'));
   writeFileSync(
@@ -73,17 +94,57 @@ Depends: ${DEPENDS.join(', ')}
 Recommends: age, openssl, postgresql-client
 Section: admin
 Priority: optional
-Description: offline recovery console
- Proves that backups restore, leads through a recovery against the clock,
- and keeps a record that an auditor can verify. It needs no network.
+Description: ${[SUMMARY, ...DESCRIPTION].join('\n ')}
 `,
   );
-  makeReadableForAll(root);
-  // Chromium's sandbox, where user namespaces are restricted
-  chmodSync(join(root, PLACE, 'chrome-sandbox'), 0o4755);
+  makeReadableForAll(join(root, 'DEBIAN'));
   const file = join(from.out, `blackstart_${from.version}_${architecture}.deb`);
   execFileSync('dpkg-deb', ['--root-owner-group', '-Zzstd', '--build', root, file], { stdio: ['ignore', 2, 2] });
   rmSync(root, { recursive: true });
+}
+
+export function makeRpm(from: PackageParts): void {
+  const work = join(from.out, 'rpm-work');
+  const systemFiles = listFiles(from.systemFiles).map(({ path }) => `/${relative(from.systemFiles, path)}`);
+  layRoot(join(work, 'root'), from);
+  writeFileSync(
+    join(work, 'blackstart.spec'),
+    `Name: blackstart
+Version: ${from.version.replace('-', '~')}
+Release: 1
+Summary: ${SUMMARY}
+License: Apache-2.0
+AutoReqProv: no
+Requires: ${RPM_REQUIRES.join(', ')}
+
+%description
+${DESCRIPTION.join('\n')}
+
+%install
+cp -al "%{_topdir}/root/." "%{buildroot}"
+
+%files
+%defattr(-,root,root,-)
+${PLACE}
+/usr/bin/blackstart
+${systemFiles.join('\n')}
+`,
+  );
+  const macros = {
+    _topdir: work,
+    _dbpath: join(work, 'database'),
+    _rpmdir: from.out,
+    _rpmfilename: `blackstart-${from.version}-linux-%%{ARCH}.rpm`,
+    _binary_payload: 'w3.zstdio',
+    // Build ids would clash with those of other Electron programs.
+    _build_id_links: 'none',
+    // The files are signed, so nothing may strip or rewrite them.
+    __spec_install_post: '%{nil}',
+    debug_package: '%{nil}',
+  };
+  const defines = Object.entries(macros).flatMap(([name, value]) => ['--define', `${name} ${value}`]);
+  execFileSync('rpmbuild', ['-bb', '--quiet', ...defines, join(work, 'blackstart.spec')], { stdio: ['ignore', 2, 2] });
+  rmSync(work, { recursive: true });
 }
 
 /** Whatever the builder's umask was. */

@@ -7,7 +7,7 @@ import { parseSigningKey, parseVerifier } from '../electron/engine/base/signed-n
 import { appLayout, PROGRAM_FOLDER } from '../electron/engine/base/platform/app-layout.ts';
 import { signRunbooks } from '../electron/engine/runbooks/format/manifest.ts';
 import { checkBundle, signBundle } from './bundle-manifest.ts';
-import { laySystemFiles, makeDeb } from './linux-package.ts';
+import { laySystemFiles, makeDeb, makeRpm } from './linux-package.ts';
 import { ROOT } from './places.mjs';
 import { formatSbom } from './sbom.ts';
 
@@ -55,7 +55,6 @@ function configuration() {
   const name = posix.basename(layout.commandLine);
   const launcher = [{ from: join(extras, name), to: name }];
   const isInResources = posix.dirname(layout.commandLine) === layout.resources;
-  const linux = (file) => join(ROOT, 'assets', 'linux', file);
   return {
     ...config,
     directories: { buildResources: join(ROOT, config.directories.buildResources), output: join(out, 'dist') },
@@ -69,17 +68,8 @@ function configuration() {
       // Left out of a folder that is copied, but copied when it is named itself.
       { from: join(stage, 'unpacked', 'node_modules'), to: join(PROGRAM_FOLDER, 'node_modules') },
       ...(isInResources ? launcher : []),
-      // The maker of the rpm writes this file after the folder is signed; with the same bytes it changes nothing.
-      ...(process.platform === 'linux' ? [{ from: linux('apparmor-profile'), to: 'apparmor-profile' }] : []),
     ],
     extraFiles: isInResources ? [] : launcher,
-    rpm: {
-      ...config.rpm,
-      appArmorProfile: linux('apparmor-profile'),
-      afterInstall: linux('rpm-after-install.sh'),
-      afterRemove: linux('rpm-after-remove.sh'),
-      fpm: [...config.rpm.fpm, `${systemFiles}/usr/=/usr`],
-    },
   };
 }
 
@@ -101,10 +91,10 @@ writeFileSync(
   formatSbom(stage, runtime.version),
 );
 if (targets.includes('deb') || targets.includes('rpm')) laySystemFiles(systemFiles, unpacked);
-if (targets.includes('deb')) makeDeb({ unpacked, systemFiles, version, out: join(out, 'dist') });
-// The maker of the rpm writes a menu entry of its own.
-rmSync(join(systemFiles, 'usr', 'share', 'applications'), { recursive: true, force: true });
-const others = targets.filter((target) => target !== 'deb');
+const parts = { unpacked, systemFiles, version, out: join(out, 'dist') };
+if (targets.includes('deb')) makeDeb(parts);
+if (targets.includes('rpm')) makeRpm(parts);
+const others = targets.filter((target) => target !== 'deb' && target !== 'rpm');
 // On macOS electron-builder wants the app itself, not the folder around it.
 const prepackaged = process.platform === 'darwin' ? join(unpacked, layout.resources, '..', '..') : unpacked;
 if (others.length > 0) await build({ ...common, prepackaged, targets: Platform.current().createTarget(others) });

@@ -124,7 +124,7 @@ const STAGES = {
 /** Stages that need fewer or other Debian packages than the tests as a whole. */
 const OWN_PACKAGES = {
   shipping: [...FOR_WINDOWS, 'iproute2'],
-  install: [...FOR_WINDOWS, 'debootstrap', 'iproute2'],
+  install: [...FOR_WINDOWS, 'debootstrap', 'iproute2', 'rpm'],
   portable: [],
 };
 const USUAL = ['types', 'lint', 'rule', 'unit', 'e2e', 'shipping'];

@@ -1,4 +1,4 @@
-/** The Debian package in clean roots, as the README installs it; and from there, a stick to a laptop that has nothing. */
+/** The Debian package and the rpm in clean roots; and from there, a stick to a laptop that has nothing. */
 import { cpSync, existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -17,6 +17,7 @@ import { canMakeRoots, installWithApt, makeCleanRoot, runFirstDrill, type CleanR
 const seed = generateSeed();
 const DATA = '/home/kim/.local/share/blackstart';
 let deb: string;
+let rpm: string;
 
 function makeLaptop(suite: 'bookworm' | 'trixie', more = ''): CleanRoot {
   const root = makeCleanRoot(suite);
@@ -25,29 +26,44 @@ function makeLaptop(suite: 'bookworm' | 'trixie', more = ''): CleanRoot {
   return root;
 }
 
-describe.runIf(canMakeRoots)('the Debian package', () => {
+/** Debian's rpm installs it. That does not try the names of the libraries, which are Fedora's. */
+function makeLaptopWithRpm(): CleanRoot {
+  const root = makeCleanRoot('trixie');
+  cpSync(rpm, root.path('/tmp/blackstart.rpm'));
+  installWithApt(root, 'rpm libgtk-3-0 libnss3 libasound2 libgbm1 libx11-xcb1');
+  root.must('rpm --install --nodeps /tmp/blackstart.rpm', { asRoot: true });
+  return root;
+}
+
+describe.runIf(canMakeRoots)('the packages for Linux', () => {
   beforeAll(async () => {
     const key = join(CACHE, 'test-signing-key');
     writeFileSync(key, formatSigningKey('release.test', seed));
     vi.stubEnv('BLACKSTART_SIGNING_KEY', key);
-    const unpacked = await makePackage(['deb']);
+    const unpacked = await makePackage(['deb', 'rpm']);
+    rpm = globSync(join(unpacked, '..', `blackstart-${VERSION}-linux-*.rpm`))[0] ?? 'no package was made';
     deb = globSync(join(unpacked, '..', `blackstart_${VERSION}_*.deb`))[0] ?? 'no package was made';
   });
 
-  describe.each(['bookworm', 'trixie'] as const)('on %s', (suite) => {
+  describe.each([
+    ['the .deb on bookworm', () => makeLaptop('bookworm'), 'apt-get purge -y blackstart'],
+    ['the .deb on trixie', () => makeLaptop('trixie'), 'apt-get purge -y blackstart'],
+    ['the .rpm on trixie', makeLaptopWithRpm, 'rpm --erase blackstart'],
+  ])('%s', (_name, install, removal) => {
     let root: CleanRoot;
     beforeAll(() => {
-      root = makeLaptop(suite);
+      root = install();
     });
     afterAll(() => root.remove());
 
     it('is installed file by file as it was signed', async () => {
       const trusted = parseVerifier(signerFromSeed('release.test', seed).vkey);
       expect(await checkBundle(root.path('/opt/Blackstart'), [trusted])).toEqual([]);
+      expect(root.must('stat -c %U:%a /opt/Blackstart/chrome-sandbox')).toBe('root:4755\n');
     });
 
     it('lists its commands where there is no display, as they can be typed', () => {
-      expect(root.run('blackstart')).toMatchObject({ status: 2, said: expect.stringContaining('Commands:') });
+      expect(root.run('blackstart')).toMatchObject({ status: 2, said: expect.stringContaining('The first day:') });
       expect(root.run('blackstart status nothing').said).toContain('run: blackstart ');
     });
 
@@ -71,7 +87,7 @@ describe.runIf(canMakeRoots)('the Debian package', () => {
     });
 
     it('leaves the data when it is removed', () => {
-      root.must('apt-get purge -y blackstart', { asRoot: true });
+      root.must(removal, { asRoot: true });
       expect(['/opt/Blackstart', '/usr/bin/blackstart'].filter((path) => existsSync(root.path(path)))).toEqual([]);
       expect(existsSync(root.path(`${DATA}/first-drill/journal.sqlite`))).toBe(true);
     });

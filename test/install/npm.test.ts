@@ -5,12 +5,11 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { VERSION } from '../../electron/engine/base/platform/version.ts';
 import { ensureElectron } from '../../scripts/electron-runtime.mjs';
-import { npmCommand } from '../../scripts/install.mjs';
 import { ROOT } from '../../scripts/places.mjs';
+import { npm, packTarball } from '../support/tarball.ts';
 import { canMakeRoots, installWithApt, makeCleanRoot, runFirstDrill, type CleanRoot } from './clean-root.ts';
 
 const git = (...words: string[]): string => execFileSync('git', words, { cwd: ROOT, encoding: 'utf8' });
-const npm = (...words: string[]): string => execFileSync(...npmCommand(words), { cwd: ROOT, encoding: 'utf8' });
 const ELECTRON = { ELECTRON_OVERRIDE_DIST_PATH: '/opt/electron' };
 
 /** The files as they are now, committed or not. */
@@ -39,7 +38,7 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
     cpSync((await ensureElectron()).dist, root.path('/opt/electron'), { recursive: true });
     mkdirSync(root.path('/srv/clone'));
     makeRepository(root.path('/srv/clone'));
-    npm('pack', '--silent', '--pack-destination', root.path('/srv'));
+    packTarball(root.path('/srv'));
     root.must('chown -R kim /srv && chmod -R a+rX /opt/electron', { asRoot: true });
   });
   afterAll(() => root.remove());
@@ -62,7 +61,7 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
     });
 
     it('lists its commands where there is no display, as they can be typed', () => {
-      expect(root.run('blackstart')).toMatchObject({ status: 2, said: expect.stringContaining('Commands:') });
+      expect(root.run('blackstart')).toMatchObject({ status: 2, said: expect.stringContaining('The first day:') });
       expect(root.run('blackstart status nothing').said).toContain('run: blackstart ');
     });
 

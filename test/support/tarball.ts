@@ -1,0 +1,14 @@
+/** The npm package, as a release has it. */
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { VERSION } from '../../electron/engine/base/platform/version.ts';
+import { npmCommand } from '../../scripts/install.mjs';
+import { ROOT } from '../../scripts/places.mjs';
+
+export const npm = (...words: string[]): string => execFileSync(...npmCommand(words), { cwd: ROOT, encoding: 'utf8' });
+
+/** @returns the file that it made in the folder */
+export function packTarball(folder: string): string {
+  npm('pack', '--silent', '--pack-destination', folder);
+  return join(folder, `blackstart-${VERSION}.tgz`);
+}
