@@ -68,6 +68,18 @@ jobs:
       - run: sudo apt-get install -y --no-install-recommends debian-archive-keyring
       - run: sudo --preserve-env env "PATH=$PATH" npm run test:install
 
+  platforms:
+    name: Wine, arm64, Wayland, containers and schedulers
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/prepare
+        with:
+          packages: all
+      - run: sudo apt-get install -y --no-install-recommends debian-archive-keyring
+      - run: sudo --preserve-env env "PATH=$PATH" npm run test:platforms
+
   package:
     name: Packages (${{ matrix.os }})
     if: github.ref_type == 'tag'
@@ -113,7 +125,7 @@ jobs:
 
   release:
     name: Attach the packages to the tag
-    needs: [test, portable, shipping, install, package]
+    needs: [test, portable, shipping, install, platforms, package]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:

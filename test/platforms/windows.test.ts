@@ -1,0 +1,142 @@
+/** The command line with Windows' Node, under Wine. What Wine itself cannot do is listed in wine.ts. */
+import { execFileSync } from 'node:child_process';
+import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { hasPinnedNode } from '../../scripts/node.mjs';
+import { ROOT } from '../../scripts/places.mjs';
+import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
+import { ageBackup, typedPage } from '../support/paper-sheets.ts';
+import { filesWith } from '../support/secret-traces.ts';
+import { vaultShares } from '../support/shares.ts';
+import { DATA, expectStatus, INSTALLED, makeWineLaptop, WORK, type WineLaptop } from './wine.ts';
+
+const MAKE_BACKUPS = `mkdir -p "shop/our files"
+  seq 5000 > "shop/our files/prix d’été.txt"
+  sqlite3 "shop/the shop.sqlite" "CREATE TABLE orders AS SELECT value, hex(sha3(value)) AS code FROM generate_series(1, 500)"
+  cp "shop/the shop.sqlite" .
+  zip -q "the shop.zip" "the shop.sqlite"
+  zip -qr "many files.zip" shop
+  tar -czf "the shop.tar.gz" shop`;
+
+describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
+  let laptop: WineLaptop;
+  const inWork = (name: string): string => laptop.path(`${WORK}\\${name}`);
+  const answerOf = async (status: number, ...words: string[]): Promise<unknown> =>
+    JSON.parse(expectStatus(await laptop.blackstart(...words, '--json'), status));
+  const leftovers = (): string[] => globSync('**/scratch/*', { cwd: laptop.path(DATA) });
+
+  beforeAll(async () => {
+    ensureSystemPackages(['wine', 'wine64', 'sqlite3', 'zip']);
+    laptop = makeWineLaptop();
+    await laptop.install();
+    execFileSync('sh', ['-ec', MAKE_BACKUPS], { cwd: inWork(''), env: { ...process.env, LC_ALL: 'C.UTF-8' } });
+  });
+  afterAll(() => laptop.remove());
+
+  it('npm has made the command, and our own batch file hands the exit status on', async () => {
+    expect(readFileSync(laptop.path('C:\\My Programs\\blackstart.cmd'), 'utf8')).toContain('electron\\setup\\bin.mjs');
+    const ended = await laptop.run(
+      'cmd',
+      '/c',
+      'call',
+      `${INSTALLED}\\electron\\cli\\blackstart.cmd`,
+      'no such command',
+    );
+    expectStatus(ended, 2);
+    expect(ended.stderr).toContain('no such command');
+  });
+
+  it('takes the First drill to its report, and leaves no scratch folder', async () => {
+    const drill = await laptop.blackstart('drill', 'first');
+    expectStatus(drill, 0);
+    expect(readFileSync(laptop.path(/C:\\.+\.html/u.exec(drill.stderr)?.[0] ?? ''), 'utf8')).toContain('First drill');
+    expect(leftovers()).toEqual([]);
+  });
+
+  describe.each(['the shop.sqlite', 'the shop.zip', 'the shop.tar.gz'])('%s', (name) => {
+    it('is proven, down to its rows', async () => {
+      expect(await answerOf(0, 'prove', `${WORK}\\${name}`)).toMatchObject({
+        outcome: 'pass',
+        proofs: expect.arrayContaining([
+          expect.objectContaining({ tables: [expect.objectContaining({ name: 'orders', rows: 500 })] }),
+        ]),
+      });
+      expect(leftovers()).toEqual([]);
+    });
+
+    it('fails with a block of zeros in it', async () => {
+      writeFileSync(inWork(`damaged ${name}`), readFileSync(inWork(name)).fill(0, 8192, 12_288));
+      expect(await answerOf(1, 'prove', `damaged ${name}`)).toMatchObject({ outcome: 'fail' });
+      expect(leftovers()).toEqual([]);
+    });
+  });
+
+  it('does not blame a zip of several files when 7-Zip is missing', async () => {
+    const { stdout } = await laptop.blackstart('prove', 'many files.zip', '--json');
+    expect(JSON.parse(stdout)).toMatchObject({
+      outcome: 'unknown',
+      proofs: [{ summary: expect.stringContaining('Install 7-Zip') }],
+    });
+  });
+
+  it('restores a database into a folder', async () => {
+    await answerOf(0, 'restore', 'the shop.zip', '--to', 'got back');
+    const files = globSync(inWork('got back\\*'));
+    expect(execFileSync('sqlite3', [...files, 'SELECT count(*) FROM orders'], { encoding: 'utf8' })).toBe('500\n');
+  });
+
+  describe('an escrow', () => {
+    let identity: string;
+    beforeAll(async () => {
+      mkdirSync(inWork('sealed backups'));
+      identity = await ageBackup(inWork('sealed backups'));
+      writeFileSync(inWork('the key.txt'), `${identity}\r\n`);
+    });
+
+    it('is made as one sheet, which is typed back with the line ends of Windows and opens the backup', async () => {
+      const from = ['--backups', 'sealed backups', '--secret-file', 'the key.txt'];
+      await answerOf(0, 'escrow', 'create', '--key', 'shop', ...from, '--people', 'Nina', '--folder', 'the sheets');
+      const page = readFileSync(inWork('the sheets\\sheet-1.html'), 'utf8');
+      writeFileSync(inWork('as typed.txt'), typedPage(1, page).replaceAll('\n', '\r\n'));
+      expect(await answerOf(0, 'escrow', 'read-back', '--key', 'shop', '--sheets', 'as typed.txt')).toMatchObject({
+        finished: true,
+        verification: { level: 'L4' },
+      });
+      expect(filesWith(laptop.path(DATA), identity)).toEqual([]);
+    });
+
+    it('of three shares opens the backup with two of them', async () => {
+      mkdirSync(inWork('the shares'));
+      for (const [index, share] of (await vaultShares(Buffer.from(identity), 3, 2)).entries())
+        writeFileSync(inWork(`the shares\\${index + 1}.share`), share);
+      const split = ['--scheme', 'vault', '--threshold', '2', '--shares', '3', '--from-dir', 'the shares'];
+      await answerOf(0, 'escrow', 'enroll', '--key', 'split', ...split, '--generated');
+      await answerOf(0, 'escrow', 'set', '--key', 'split', '--backups', 'sealed backups');
+      const two = ['the shares\\1.share', 'the shares\\3.share'];
+      expect(await answerOf(0, 'escrow', 'verify', '--key', 'split', '--shares', ...two, '--backups')).toMatchObject({
+        level: 'L4',
+      });
+    });
+  });
+
+  it('resumes a run that was killed, and repeats a step only when it is told to', async () => {
+    cpSync(join(ROOT, 'test', 'fixtures', 'killed-run'), inWork('the runbook'), { recursive: true });
+    const [pidFile, log] = [inWork('the runbook\\parent.pid'), inWork('the runbook\\steps.log')];
+    const running = laptop.blackstart('run', 'the runbook\\killed.runbook.md', '--mode', 'rehearsal');
+    await expect.poll(() => existsSync(pidFile) && readFileSync(pidFile, 'utf8')).toBeTruthy();
+    expectStatus(await laptop.blackstart('resume', 'last'), 6);
+    expectStatus(await laptop.run('taskkill', '/F', '/PID', readFileSync(pidFile, 'utf8')), 0);
+    await running;
+
+    expectStatus(await laptop.blackstart('resume', 'last'), 5);
+    expect(readFileSync(log, 'utf8')).toBe('first step\nslow step\n');
+    writeFileSync(
+      inWork('the answers.yaml'),
+      'failures:\r\n  slow: [{ do: retry, reason: It was killed, by: Kim Lee }]\r\n',
+    );
+    expectStatus(await laptop.blackstart('resume', 'last', '--answers', 'the answers.yaml'), 0);
+    expect(readFileSync(log, 'utf8')).toBe('first step\nslow step\nslow step\n');
+    expectStatus(await laptop.blackstart('record', 'verify'), 0);
+  });
+});

@@ -1,0 +1,99 @@
+/**
+ * A Windows laptop as far as Wine is one: Windows' own Node, and Blackstart installed by npm on it. The folders of Node,
+ * of the program, of the data and of the work all have a space in their names.
+ *
+ * What is done here because of Wine 8, and not because of Blackstart:
+ * - The Node is version 22, because 24 aborts at its start.
+ * - Output goes to files, because Node cannot open the pipes of Linux.
+ * - npm could not connect to the registry, so the npm of Linux fills a cache for it.
+ * - Wine has no tar.exe, as Windows has, and no 7-Zip. So no archive of several files is restored into a folder.
+ * - Wine's cmd.exe ends early in every batch file that npm writes, so the tests start what that file starts.
+ */
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, cpSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect } from 'vitest';
+import { fetchOldestNode } from '../support/oldest-node.ts';
+import { npm, packTarball } from '../support/tarball.ts';
+
+export const WORK = 'C:\\My Work';
+export const INSTALLED = 'C:\\My Programs\\node_modules\\blackstart';
+export const DATA = 'C:\\My Data';
+const NODE_FOLDER = 'C:\\Program Files\\nodejs';
+
+interface Ended {
+  status: number | null;
+  stdout: string;
+  stderr: string;
+}
+
+export interface WineLaptop {
+  /** A path on drive C, as Linux reaches it. */
+  path(onWindows: string): string;
+  /** Runs a program of Windows in `WORK`. */
+  run(...words: string[]): Promise<Ended>;
+  blackstart(...words: string[]): Promise<Ended>;
+  install(): Promise<void>;
+  remove(): void;
+}
+
+export function makeWineLaptop(): WineLaptop {
+  const home = mkdtempSync(join(tmpdir(), 'blackstart-wine-'));
+  const env = {
+    PATH: '/usr/bin:/bin',
+    HOME: home,
+    LANG: 'C.UTF-8',
+    WINEPREFIX: join(home, 'wine'),
+    WINEPATH: NODE_FOLDER,
+    WINEDEBUG: '-all',
+    WINEDLLOVERRIDES: 'mscoree,mshtml,winemenubuilder.exe=', // no downloads, and no menu entries
+    BLACKSTART_DATA: DATA,
+  };
+  const path = (onWindows: string): string => join(env.WINEPREFIX, 'drive_c', ...onWindows.split(/[\\/]/u).slice(1));
+
+  async function runIn(cwd: string, words: string[]): Promise<Ended> {
+    const folder = mkdtempSync(join(home, 'output-'));
+    const files = ['stdout', 'stderr'].map((name) => openSync(join(folder, name), 'w'));
+    const child = spawn('wine', words, { cwd, env, stdio: ['ignore', ...files] });
+    for (const file of files) closeSync(file);
+    await once(child, 'exit');
+    const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
+    return { status: child.exitCode, stdout: read('stdout'), stderr: read('stderr') };
+  }
+
+  async function install(): Promise<void> {
+    mkdirSync(env.WINEPREFIX);
+    spawnSync('wineserver', ['-p600'], { env, stdio: 'ignore' }); // Otherwise Wine boots again for each command.
+    expectStatus(await runIn(home, ['winecfg', '-v', 'win10']), 0);
+    mkdirSync(path(WORK));
+    cpSync(fetchOldestNode('win-x64'), path(`${NODE_FOLDER}\\node.exe`));
+    const tarball = packTarball(home);
+    const registry = npm('config', 'get', 'registry').trim();
+    const words = ['install', '--global', '--loglevel=error', '--registry', registry];
+    npm(...words, '--cache', path('C:\\cache'), '--prefix', join(home, 'unused'), '--os=win32', tarball);
+    const onWindows = ['--cache', 'C:\\cache', '--prefix', 'C:\\My Programs', '--offline', `Z:${tarball}`];
+    expectStatus(
+      await runIn(home, ['node', process.env['npm_execpath'] ?? 'run this with npm', ...words, ...onWindows]),
+      0,
+    );
+  }
+
+  return {
+    path,
+    install,
+    run: (...words) => runIn(path(WORK), words),
+    blackstart: (...words) => runIn(path(WORK), ['node', `${INSTALLED}\\electron\\setup\\bin.mjs`, ...words]),
+    remove: () => {
+      for (const option of ['--kill', '--wait']) spawnSync('wineserver', [option], { env });
+      rmSync(home, { recursive: true, force: true });
+    },
+  };
+}
+
+/** A failure shows all that the program printed. @returns its standard output */
+export function expectStatus({ status, stdout, stderr }: Ended, expected: number): string {
+  expect(status, `${stdout}${stderr}`).toBe(expected);
+  return stdout;
+}
