@@ -13,10 +13,14 @@ import { npm, packTarball } from '../support/tarball.ts';
  * Blackstart starts further Nodes, so the kernel must hand each program for arm64 to qemu. The rule for that matches the
  * machine's number in the ELF header. It is set in a user namespace, which has rules of its own since Linux 6.7.
  * A script names the libraries, because those Nodes get an empty environment.
+ *
+ * qemu tells a process a wrong start time of its own, so another Blackstart would take its temporary folders for
+ * leftovers. That is why it shares neither TMPDIR nor /dev/shm with the machine.
  */
 const WITH_QEMU = String.raw`
   printf '#!/bin/sh\nexec /usr/bin/qemu-aarch64 -cpu cortex-a72 -L /usr/aarch64-linux-gnu "$@"\n' > qemu
   chmod +x qemu
+  mount -t tmpfs none /dev/shm
   mkdir -p binfmt
   mount -t binfmt_misc none binfmt
   printf %s ':arm64:M:18:\xb7\x00::'"$PWD/qemu:" > binfmt/register
@@ -33,7 +37,7 @@ describe.runIf(hasPinnedNode)('on arm64 under qemu', () => {
     const { status, stdout, stderr } = spawnSync(
       'unshare',
       ['--map-root-user', '--mount', '--net', 'sh', '-ec', WITH_QEMU, 'sh', ...words],
-      { cwd: home, env: { PATH, HOME: home, LANG: 'C.UTF-8' }, encoding: 'utf8', timeout: DRILL_MS },
+      { cwd: home, env: { PATH, HOME: home, TMPDIR: home, LANG: 'C.UTF-8' }, encoding: 'utf8', timeout: DRILL_MS },
     );
     return { status, said: `${stdout}${stderr}` };
   }

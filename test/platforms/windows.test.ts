@@ -12,7 +12,7 @@ import { vaultShares } from '../support/shares.ts';
 import { DATA, expectStatus, INSTALLED, makeWineLaptop, WORK, type WineLaptop } from './wine.ts';
 
 const MAKE_BACKUPS = `mkdir -p "shop/our files"
-  seq 5000 > "shop/our files/prix d’été.txt"
+  seq 5000 > "shop/our files/prix d’été.csv"
   sqlite3 "shop/the shop.sqlite" "CREATE TABLE orders AS SELECT value, hex(sha3(value)) AS code FROM generate_series(1, 500)"
   cp "shop/the shop.sqlite" .
   zip -q "the shop.zip" "the shop.sqlite"
@@ -59,7 +59,9 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
       expect(await answerOf(0, 'prove', `${WORK}\\${name}`)).toMatchObject({
         outcome: 'pass',
         proofs: expect.arrayContaining([
-          expect.objectContaining({ tables: [expect.objectContaining({ name: 'orders', rows: 500 })] }),
+          expect.objectContaining({
+            tables: expect.arrayContaining([expect.objectContaining({ name: 'orders', rows: 500 })]),
+          }),
         ]),
       });
       expect(leftovers()).toEqual([]);
@@ -120,10 +122,13 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
     });
   });
 
-  it('resumes a run that was killed, and repeats a step only when it is told to', async () => {
+  it('resumes a live run that was killed, and repeats a step only when it is told to', async () => {
     cpSync(join(ROOT, 'test', 'fixtures', 'killed-run'), inWork('the runbook'), { recursive: true });
     const [pidFile, log] = [inWork('the runbook\\parent.pid'), inWork('the runbook\\steps.log')];
-    const running = laptop.blackstart('run', 'the runbook\\killed.runbook.md', '--mode', 'rehearsal');
+    await answerOf(0, 'people', 'enroll', 'Kim Lee', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
+    const reasons = ['--acknowledge-unsigned', 'It is a test', '--proceed-not-ready', 'It has no checks'];
+    const live = ['--mode', 'live', '--operator', 'Kim Lee', ...reasons];
+    const running = laptop.blackstart('run', 'the runbook\\killed.runbook.md', ...live);
     await expect.poll(() => existsSync(pidFile) && readFileSync(pidFile, 'utf8')).toBeTruthy();
     expectStatus(await laptop.blackstart('resume', 'last'), 6);
     expectStatus(await laptop.run('taskkill', '/F', '/PID', readFileSync(pidFile, 'utf8')), 0);

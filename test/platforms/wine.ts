@@ -50,6 +50,7 @@ export function makeWineLaptop(): WineLaptop {
     WINEDEBUG: '-all',
     WINEDLLOVERRIDES: 'mscoree,mshtml,winemenubuilder.exe=', // no downloads, and no menu entries
     BLACKSTART_DATA: DATA,
+    PASSPHRASE: 'four unrelated words here',
   };
   const path = (onWindows: string): string => join(env.WINEPREFIX, 'drive_c', ...onWindows.split(/[\\/]/u).slice(1));
 

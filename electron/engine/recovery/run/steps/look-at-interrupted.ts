@@ -3,6 +3,7 @@ import { describeError } from '../../../../contract/errors.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
 import { actionsOf, stageOrderOf } from '../../../../contract/step.ts';
 import { toSentence } from '../../../../contract/wording.ts';
+import { HAS_PROCESS_TABLE } from '../../../base/tool/process-table.ts';
 import { goesToSshPlace } from '../../../base/tool/ssh/ssh-stage.ts';
 import { commandLinesOf } from '../../../runbooks/format/commands.ts';
 import { separateAssertions } from './evaluate-assertions.ts';
@@ -29,7 +30,11 @@ export async function lookAtInterrupted(context: RunContext, execution: StepExec
   if (step.state !== 'unknown' || signal.aborted) return;
   const isRemote = commandLinesOf(step.plan.block).some(({ argv }) => goesToSshPlace(argv));
   const ended = isRemote ? 'Nothing of it runs on this laptop any more.' : 'The program has ended.';
-  const words = context.redactor().text(`${ended} ${found.words}`).slice(0, 1500);
+  // Without a list of processes, nobody knows whether it has ended. The reason of the step says so.
+  const words = context
+    .redactor()
+    .text(HAS_PROCESS_TABLE ? `${ended} ${found.words}` : found.words)
+    .slice(0, 1500);
   await context.record(() => [{ type: 'step.looked', data: { ...found, step: step.plan.path, words } }]);
 }
 
