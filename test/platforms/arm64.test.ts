@@ -21,6 +21,7 @@ const WITH_QEMU = String.raw`
   printf '#!/bin/sh\nexec /usr/bin/qemu-aarch64 -cpu cortex-a72 -L /usr/aarch64-linux-gnu "$@"\n' > qemu
   chmod +x qemu
   mount -t tmpfs none /dev/shm
+  ip link set lo up
   mkdir -p binfmt
   mount -t binfmt_misc none binfmt
   printf %s ':arm64:M:18:\xb7\x00::'"$PWD/qemu:" > binfmt/register
@@ -43,7 +44,7 @@ describe.runIf(hasPinnedNode)('on arm64 under qemu', () => {
   }
 
   beforeAll(() => {
-    ensureSystemPackages(['qemu-user', 'libc6-arm64-cross', 'libstdc++6-arm64-cross']);
+    ensureSystemPackages(['iproute2', 'qemu-user', 'libc6-arm64-cross', 'libstdc++6-arm64-cross']);
     home = mkdtempSync(join(tmpdir(), 'blackstart-arm64-'));
     npm('install', '--global', '--prefix', home, '--cpu=arm64', packTarball(home));
   });

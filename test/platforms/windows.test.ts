@@ -36,15 +36,9 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
 
   it('npm has made the command, and our own batch file hands the exit status on', async () => {
     expect(readFileSync(laptop.path('C:\\My Programs\\blackstart.cmd'), 'utf8')).toContain('electron\\setup\\bin.mjs');
-    const ended = await laptop.run(
-      'cmd',
-      '/c',
-      'call',
-      `${INSTALLED}\\electron\\cli\\blackstart.cmd`,
-      'no such command',
-    );
+    const ended = await laptop.run('cmd', '/c', `${INSTALLED}\\electron\\cli\\blackstart.cmd`, 'nonsense');
     expectStatus(ended, 2);
-    expect(ended.stderr).toContain('no such command');
+    expect(ended.stderr).toContain('nonsense');
   });
 
   it('takes the First drill to its report, and leaves no scratch folder', async () => {
