@@ -131,12 +131,11 @@ function chooseParts(restored: RestoredFiles, root: string, layouts: readonly Fo
     const path = item.name.slice(common.length);
     if (USERS_FOLDERS.test(path)) return [];
     const named = nameSays(item, restored);
-    if (item.folder?.unopened?.isDoubtful === true) return [{ ...found, isOwn: false, named }];
+    if (isDoubtful(item)) return [{ ...found, isOwn: false, named }];
     const hasWord = BACKUP_WORD.test(path);
     const depth = path.split('/').length;
     const isNear = depth <= NEAR_TOP || hasWord;
-    if (item.folder !== undefined && isOfWorkingCopy(item.name))
-      return isNear ? [{ ...found, isOwn: false, named }] : [];
+    if (isWorkingCopy(item)) return isNear ? [{ ...found, isOwn: false, named }] : [];
     const isDatabase = (rank < MOST_SNIFFED || named !== null || hasWord) && looksLikeDatabase(item, restored);
     const isRepository = repositoryOf(item.folder?.engine) !== null;
     const { isFarDump, isMainDump } = weighFarDump({ ...found, named }, farDumps);
@@ -149,6 +148,9 @@ function chooseParts(restored: RestoredFiles, root: string, layouts: readonly Fo
     return [isOwn, isDatabase, isRepository, isFarDump].includes(true) ? [{ ...found, isOwn, named }] : [];
   });
 }
+
+const isDoubtful = ({ folder }: Item): boolean => folder?.unopened?.isDoubtful === true;
+const isWorkingCopy = ({ folder, name }: Item): boolean => folder !== undefined && isOfWorkingCopy(name);
 
 /** What `restic --stdin` or a pipe into tar has stored need not have any ending. */
 const isAlone = ({ name }: Item, count: number): boolean =>

@@ -74,12 +74,12 @@ export const gitBare: FileFormat = {
     if (needsReference && (await git('for-each-ref', '--count=1')) === '')
       throw new RestoreFailed('it is damaged: it has objects, but no branch or tag that leads to them');
     const branch = /^ref: (refs\/\S+)/u.exec(head)?.[1];
-    const lacksBranch = branch !== undefined && (await git('for-each-ref', '--count=1', branch)) === '';
+    const isBranchMissing = branch !== undefined && (await git('for-each-ref', '--count=1', branch)) === '';
     const checked = await git(
       ...OLD_MISTAKES.flatMap((name) => ['-c', `fsck.${name}=ignore`]),
       'fsck',
       '--full',
-      lacksBranch ? '--dangling' : '--no-dangling',
+      isBranchMissing ? '--dangling' : '--no-dangling',
     ).catch((thrown: unknown) => {
       if (!(thrown instanceof RestoreFailed) || !existsSync(join(path, 'objects/info/alternates'))) throw thrown;
       throw new InconclusiveError(
@@ -88,7 +88,7 @@ export const gitBare: FileFormat = {
       );
     });
     // A sound repository may have either of the two: a default branch that nobody pushed, or commits that were given up.
-    if (lacksBranch && /^dangling commit /mu.test(checked))
+    if (isBranchMissing && /^dangling commit /mu.test(checked))
       return 'Its default branch is missing, and it has commits that no branch leads to. Check that the backup takes packed-refs and all of refs';
     // Programs are often deployed as shallow clones.
     const isShallow = !isOfWorkingCopy(path) && (await git('rev-parse', '--is-shallow-repository')) === 'true';
