@@ -5,6 +5,8 @@ import { BackupEngine } from './check.ts';
 export const ProofOutcome = z.enum(['pass', 'warn', 'fail', 'unknown']);
 export type ProofOutcome = z.infer<typeof ProofOutcome>;
 
+export const WORST_FIRST = ['fail', 'unknown', 'warn', 'pass'] as const;
+
 export interface ProofNode {
   /** Of a part: its path inside the node above it. */
   name: string;

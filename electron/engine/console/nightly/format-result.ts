@@ -1,7 +1,7 @@
 /** The result of a night as it leaves the laptop: names, outcomes and times. Nothing is quoted from a backup. */
 import { isProven, type NightlyItem, type NightlyResult } from '../../../contract/nightly.ts';
+import { WORST_FIRST } from '../../../contract/proof-tree.ts';
 
-export const WORST_FIRST = ['fail', 'unknown', 'warn', 'pass'] as const;
 const MOST_LINES = 100;
 
 const HEADLINES: Readonly<Record<NightlyResult['outcome'], string>> = {

@@ -19,7 +19,7 @@ import {
 } from './own-backups.ts';
 import { proveCopy } from './prove-copy.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
-import { WORST_FIRST } from './format-result.ts';
+import { WORST_FIRST } from '../../../contract/proof-tree.ts';
 import { WORKS } from '../../../contract/application.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { listNightlyApplications, type NightlyApplication, proveApplication } from './prove-application.ts';

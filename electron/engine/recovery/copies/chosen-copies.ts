@@ -1,4 +1,5 @@
 /** What follows from the copies that a run takes: its readiness, and what the record says of them. Pure. */
+import { WORST_FIRST } from '../../../contract/proof-tree.ts';
 import type { ChosenCopy, CopySlot } from '../../../contract/copies.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
 import { readinessStateOf } from '../../proof/readiness/build-readiness-report.ts';
@@ -26,9 +27,11 @@ export function pinnedValues(offers: readonly CopyOffer[]): Record<string, strin
   );
 }
 
-const WORST_FIRST = ['fail', 'unknown', 'warn', 'pass'];
 const rankOf = ({ outcome, expired }: CheckResult): number =>
-  Math.min(WORST_FIRST.indexOf(outcome), expired ? 1 : Infinity);
+  Math.min(
+    WORST_FIRST.findIndex((one) => one === outcome),
+    expired ? 1 : Infinity,
+  );
 
 /**
  * A check that has looked at another copy says nothing about this one.

@@ -1,5 +1,5 @@
 /** What the parts of a system say of each other: nodes for the tree of a proof, and what they mean for its outcome. */
-import type { ProofNode, ProofOutcome } from '../../../../contract/proof-tree.ts';
+import { type ProofNode, type ProofOutcome, WORST_FIRST } from '../../../../contract/proof-tree.ts';
 import type { ProbeResult } from '../../../../contract/readiness.ts';
 import type { ProbeContext } from '../../examine/probe.ts';
 import type { Application } from '../applications/application.ts';
@@ -19,7 +19,6 @@ export interface Judged {
 
 export type JudgingContext = Pick<ProbeContext, 'clock' | 'nodePath' | 'signal'>;
 
-const WORST_FIRST = ['fail', 'unknown', 'warn', 'pass'] as const;
 const note = (text: string): Finding => ({ outcome: 'pass', text });
 
 /** @param beside the other backups of the same place */
