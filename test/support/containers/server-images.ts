@@ -63,7 +63,8 @@ export type ServerImage = keyof typeof RECIPES;
 /** The archive is kept for later runs. @returns the arguments of `podman import`, without the name */
 export function importArguments(image: ServerImage): string[] {
   const script = `${BEGIN}${RECIPES[image]}\ntar -C root -cf root.tar .`;
-  const [kept, major] = [join(tmpdir(), 'blackstart-test-images'), postgresMajor()];
+  // Names that begin with "blackstart-" are the product's, and another test reads all of them in search of secrets.
+  const [kept, major] = [join(tmpdir(), 'bs-test-images'), postgresMajor()];
   const archive = join(kept, `${image}-${major}-${createHash('sha256').update(script).digest('hex').slice(0, 8)}.tar`);
   if (!existsSync(archive)) {
     mkdirSync(kept, { recursive: true });
