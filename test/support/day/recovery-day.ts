@@ -32,8 +32,8 @@ export const SYSTEMS = ['shop', 'mail', 'wiki'];
 export const MINUTE = 60_000;
 export const SLEEP_MS = 40 * MINUTE;
 export const JUMPS_MS = { 'clock-back': -120 * MINUTE, 'clock-forward': 30 * MINUTE };
-/** More than the engine holds for an operator who wants to keep it. */
-export const UNPLANNED_BYTES = 1_100_000;
+/** Just so little that the engine holds it whole, for an operator who wants to keep it. */
+export const UNPLANNED_BYTES = 1_000_000;
 const OPERATOR = { operator: 'kim-lee', passphrase: 'four quiet words here' };
 /** A journal may have this much room left in its log when the disk is full. */
 const MOST_NOTES = 2000;

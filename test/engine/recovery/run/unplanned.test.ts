@@ -303,6 +303,15 @@ describe('an unplanned terminal', { timeout: 60_000 }, () => {
   });
 });
 
+it('holds only the end of a long output once later ones have taken its room', async () => {
+  const data = await laptop(ASK);
+  const run = await begin(data);
+  for (const size of [10, 700_000, 700_000, 10]) await run.send({ ...TOUCH, text: `yes | head -c ${size}` });
+  await expect(run.send({ do: 'keep-output', number: 2 })).rejects.toThrow('not available');
+  for (const number of [1, 3]) await run.send({ do: 'keep-output', number });
+  expect(run.view().commands.map(({ kept }) => kept?.size)).toEqual([10, undefined, 700_000, undefined]);
+});
+
 it('both verifiers name the same entries that break the rules for commands and approvals', async () => {
   const data = await laptop(step('paint', `${PAINT}\napprove: { by: [vp] }`));
   const run = await begin(data);

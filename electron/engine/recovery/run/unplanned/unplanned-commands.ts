@@ -1,5 +1,4 @@
 /** Commands and terminals of the operator of a live run. Each is in the record before it starts; of its output, only the digest is. */
-import { createHash } from 'node:crypto';
 import { describeError, EngineError } from '../../../../contract/errors.ts';
 import type { RunCommand } from '../../../../contract/run.ts';
 import type { RunEventOf } from '../../../../contract/run/events.ts';
@@ -7,7 +6,7 @@ import { runbookOf } from '../../../../contract/run/plan.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
 import { terminalName } from '../../../../contract/run/unplanned.ts';
 import { plainText } from '../../../base/tool/terminal-text.ts';
-import type { OutputSink, ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
+import type { ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
 import { storeSecret } from '../../../record/credentials/obtain-secret.ts';
 import { secretFilesIn } from '../../../runbooks/format/template.ts';
 import { THIS_LAPTOP } from '../../../runbooks/format/system/scene.ts';
@@ -19,34 +18,9 @@ import type { RunContext } from '../steps/run-context.ts';
 import { writeSecretFiles } from '../steps/secret-files.ts';
 import { exitCodes } from '../steps/step-result.ts';
 import { inputFor, listCommandTargets, type ReachableTarget } from './command-targets.ts';
+import { HeldOutputs } from './held-outputs.ts';
 
 type Order = Extract<RunCommand, { do: 'command' }>;
-
-/** So much of an output is held in memory, where it can still be kept. */
-const HELD_BYTES = 1024 * 1024;
-const SHOWN_BYTES = 16 * 1024;
-
-class HeldOutput implements OutputSink {
-  bytes = Buffer.alloc(0);
-  size = 0;
-  readonly #hash = createHash('sha256');
-
-  write(more: Uint8Array): void {
-    this.#hash.update(more);
-    this.size += more.length;
-    const all = Buffer.concat([this.bytes, more]);
-    // The end is copied, because a view of it would keep all the rest in memory.
-    this.bytes = this.size > HELD_BYTES ? Buffer.from(all.subarray(-SHOWN_BYTES)) : all;
-  }
-
-  ready(): Promise<void> {
-    return Promise.resolve();
-  }
-
-  finish(): Promise<{ sha256: string; size: number }> {
-    return Promise.resolve({ sha256: this.#hash.copy().digest('hex'), size: this.size });
-  }
-}
 
 const refused = (message: string, hint: string): EngineError => new EngineError('refused', message, { hint });
 
@@ -59,7 +33,7 @@ function findProblem({ ok, how, reason, survivors, ssh }: ToolOutcome, { termina
 /** One at a time. */
 export class UnplannedCommands {
   readonly #context: RunContext;
-  readonly #outputs = new Map<number, HeldOutput>();
+  readonly #outputs = new HeldOutputs();
   #running: { stop: AbortController; done: Promise<void>; terminal: { name: string; of: string } | null } | null = null;
 
   constructor(context: RunContext) {
@@ -89,7 +63,7 @@ export class UnplannedCommands {
 
   shownOutput(number: number): string | null {
     const held = this.#outputs.get(number);
-    return held === undefined ? null : plainText(held.bytes.subarray(-SHOWN_BYTES).toString('utf8'));
+    return held === undefined ? null : plainText(held.end.toString('utf8'));
   }
 
   /** Resolves once it has started. @throws EngineError `refused` */
@@ -126,13 +100,13 @@ export class UnplannedCommands {
 
   keep(number: number, actor: Actor): void {
     const { runState, journal } = this.#context;
-    const [command, held] = [runState.commands[number - 1], this.#outputs.get(number)];
-    if (command?.end == null || held?.size !== held?.bytes.length || held === undefined)
+    const [command, whole] = [runState.commands[number - 1], this.#outputs.get(number)?.whole];
+    if (command?.end == null || whole == null)
       throw refused(
         `The whole output of command ${number} is not available.`,
         'Run it again, let it write into a file, and attach that.',
       );
-    const { sha256, size } = journal.blobs.put(held.bytes);
+    const { sha256, size } = journal.blobs.put(whole);
     this.#context.append(
       [{ type: 'command.kept', data: { number, output: { sha256, size }, by: actor.name } }],
       `person/${actor.id}`,
@@ -203,8 +177,7 @@ export class UnplannedCommands {
     const context = this.#context;
     const { order, target, step, secrets, number } = given;
     const { block, scope } = step.plan;
-    const output = new HeldOutput();
-    this.#outputs.set(number, output);
+    const output = this.#outputs.begin(number);
     let end: { exit_code: number | null; problem: string | null };
     const files = writeSecretFiles(context, secrets);
     try {
