@@ -5,13 +5,14 @@ import { expect } from 'vitest';
 import { openDataFolder, type DataFolder } from '../../../electron/engine/console/data-folder/open-data-folder.ts';
 import { errorMessage } from '../../../electron/engine/base/platform/attempt.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
+import { isLongRun } from '../property-seed.ts';
 import { testProgram } from '../test-programs.ts';
 import { saidBefore, writeImage, type Fate } from './power-loss.ts';
 import { seededRandom } from './random.ts';
 import { traceNode, type Operation } from './syscall-trace.ts';
 
-const IS_LONG = process.env['BLACKSTART_LONG_TESTS'] === '1';
-const LONG_IMAGES = 2000;
+/** A test asks for fewer images the longer each takes to judge, so the long run multiplies them. */
+const IMAGE_FACTOR = isLongRun ? 50 : 1;
 /** A control ends at its first loss, which comes within a few images. */
 const CONTROL_IMAGES = 500;
 const SEED = 20_260_301;
@@ -55,7 +56,7 @@ export function traceKeeper(root: string, work: string, args: readonly string[])
   rmSync(disk, { recursive: true });
   const begin = operations.findIndex((operation) => operation.kind === 'said' && operation.line === 'begin');
   return {
-    findLoss: (count, judge) => findLoss(operations, IS_LONG ? LONG_IMAGES : count, disk, judge),
+    findLoss: (count, judge) => findLoss(operations, count * IMAGE_FACTOR, disk, judge),
     findLossBetweenCommits: (judge) => findLoss(operations, 0, disk, judge, isCommit),
     findLossWithoutSyncs(of, judge) {
       const careless = operations.filter((one, index) => index < begin || one.kind !== 'sync' || !of.test(one.path));
