@@ -5,8 +5,6 @@ import { ProbeResult } from './readiness.ts';
 import { Timestamp } from './scalars.ts';
 import { DAY_MS } from './wording.ts';
 
-/** With the time that a timer adds, a night ends before the next begins. */
-export const NIGHT_LIMIT_S = 22 * 3600;
 export const NIGHT_OVERDUE_MS = 2 * DAY_MS;
 
 const Outcome = ProbeResult.shape.outcome;

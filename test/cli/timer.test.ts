@@ -42,7 +42,7 @@ describe('timer', () => {
   });
 
   it('prints, sets and removes the timer of launchd, without the address of the webhook', async () => {
-    await setTimer('--print');
+    expect((await setTimer('--print')).stdout).toContain('<string>--time-limit</string><string>79200s</string>');
     expect(existsSync(agents())).toBe(false);
     const check = crypto.randomUUID();
     cli.write('hook', `https://checks.invalid/ping/${check}\n`);

@@ -3,7 +3,7 @@ import { Option } from 'commander';
 import { describeError, EngineError, toEnvelope } from '../../contract/errors.ts';
 import { EXIT, exitStatusOf, type ExitStatus } from '../../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
-import { NIGHT_LIMIT_S, type NightlyResult } from '../../contract/nightly.ts';
+import type { NightlyResult } from '../../contract/nightly.ts';
 import { formatUtcDateTime, pluralize } from '../../contract/wording.ts';
 import { isPng } from '../../engine/record/witnesses/read-png.ts';
 import { readQrCode } from '../../engine/record/witnesses/read-paper.ts';
@@ -136,7 +136,7 @@ export async function proveNight(session: Session, options: Options, signal: Abo
     return night;
   };
   try {
-    const limitS = options.timeLimit ?? NIGHT_LIMIT_S;
+    const limitS = options.timeLimit ?? Infinity;
     result = options.reportKilled === true ? killedNight(clock) : await withTimeLimit({ clock, limitS, signal }, prove);
   } catch (thrown) {
     result = nightWithoutProof(clock, describeError(thrown));

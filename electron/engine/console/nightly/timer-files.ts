@@ -1,7 +1,7 @@
 /** What each system needs to run a command every night. Nothing here touches the machine. */
 import { posix, win32 } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import { NIGHT_LIMIT_S, type TimerSystem } from '../../../contract/nightly.ts';
+import type { TimerSystem } from '../../../contract/nightly.ts';
 
 export interface TimerPlace {
   /** One for each data folder. */
@@ -35,6 +35,8 @@ export interface TimerPlan {
   note: string;
 }
 
+/** With the time that a timer adds, a night ends before the next begins. */
+export const NIGHT_LIMIT_S = 22 * 3600;
 const TITLE = 'Blackstart: prove all backups';
 const LOG_FILE = 'nightly.log';
 

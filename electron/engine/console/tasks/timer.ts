@@ -6,7 +6,7 @@ import { toolEnvironment } from '../../base/tool/environment.ts';
 import type { DataFolderOptions } from '../data-folder/folder-options.ts';
 import { requireChannels, type ResultChannels } from '../nightly/deliver-result.ts';
 import { previewTimer, setTimer, detectTimerSystem, type Timer } from '../nightly/timer.ts';
-import type { TimerPlan } from '../nightly/timer-files.ts';
+import { NIGHT_LIMIT_S, type TimerPlan } from '../nightly/timer-files.ts';
 import { tryNight } from '../nightly/try-night.ts';
 
 export interface NightlyOptions extends ResultChannels {
@@ -48,6 +48,7 @@ export function resolveChannels(typed: ResultChannels, resolve: (path: string) =
 export async function composeTimer(host: DataFolderOptions, request: TimerRequest): Promise<Timer> {
   const option = (flag: string, values: string | readonly string[] = []): string[] =>
     [values].flat().flatMap((value) => [flag, value]);
+  const limit_s = request.timeLimit ?? NIGHT_LIMIT_S;
   const argv = [
     host.launcher,
     'prove',
@@ -58,14 +59,14 @@ export async function composeTimer(host: DataFolderOptions, request: TimerReques
     ...option('--mail', request.mail),
     ...option('--webhook-file', request.webhookFile),
     ...option('--webhook-service', request.webhookService),
-    ...option('--time-limit', request.timeLimit?.toString().concat('s')),
+    ...option('--time-limit', `${limit_s}s`),
     ...(request.onlyProblems === true ? ['--only-problems'] : []),
     ...option('--data-dir', host.dataDir),
     ...option('--runbooks', request.runbooks),
     ...option('--device-passphrase-file', request.devicePassphraseFile),
     ...option('--vault-passphrase-file', request.vaultPassphraseFile),
   ];
-  const job = { at: request.at, argv, path: toolEnvironment(host.env, [])['PATH'] ?? '', limit_s: request.timeLimit };
+  const job = { at: request.at, argv, path: toolEnvironment(host.env, [])['PATH'] ?? '', limit_s };
   return { system: request.system ?? (await detectTimerSystem(host)), job };
 }
 

@@ -17,3 +17,17 @@ it('cancels a night at its limit, and gives a result although the proof never en
   expect(outcome).toBe('unknown');
   expect(summary).toContain('time limit');
 });
+
+it('lets a night without a limit go on for days, until it is stopped', async () => {
+  const [clock, stop] = [steppedClock(), new AbortController()];
+  const signals: AbortSignal[] = [];
+  const night = withTimeLimit(
+    { clock, limitS: Infinity, signal: stop.signal },
+    (signal) => new Promise(() => void signals.push(signal)),
+  );
+  await clock.pass(3 * 86_400_000);
+  expect(signals[0]?.aborted).toBe(false);
+  stop.abort();
+  await clock.pass(60_000);
+  expect((await night).summary).toContain('stopped before its end');
+});
