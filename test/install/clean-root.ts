@@ -44,7 +44,7 @@ function bootstrap(suite: string): string {
 }
 
 export function makeCleanRoot(suite: 'bookworm' | 'trixie'): CleanRoot {
-  const root = mkdtempSync(join(tmpdir(), `blackstart-${suite}-`));
+  const root = mkdtempSync(join(tmpdir(), `bs-test-${suite}-`));
   execFileSync('cp', ['-a', `${bootstrap(suite)}/.`, root]);
   mkdirSync(join(root, 'tmp', '.X11-unix'));
   // this machine's ways to the package registries

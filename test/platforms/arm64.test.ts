@@ -45,7 +45,7 @@ describe.runIf(hasPinnedNode)('on arm64 under qemu', () => {
 
   beforeAll(() => {
     ensureSystemPackages(['iproute2', 'qemu-user', 'libc6-arm64-cross', 'libstdc++6-arm64-cross']);
-    home = mkdtempSync(join(tmpdir(), 'blackstart-arm64-'));
+    home = mkdtempSync(join(tmpdir(), 'bs-test-arm64-'));
     npm('install', '--global', '--prefix', home, '--cpu=arm64', packTarball(home));
   });
   afterAll(() => rmSync(home, { recursive: true, force: true }));

@@ -36,7 +36,7 @@ const windowsBelow = (node: TreeNode): TreeNode[] =>
   node.shell === undefined ? node.nodes.flatMap(windowsBelow) : [node];
 
 export async function startSway(): Promise<Sway> {
-  const folder = mkdtempSync(join(tmpdir(), 'blackstart-sway-'));
+  const folder = mkdtempSync(join(tmpdir(), 'bs-test-sway-'));
   const isRoot = process.getuid?.() === 0; // Sway does not run as root.
   if (isRoot) chownSync(folder, NOBODY, NOBODY);
   writeFileSync(join(folder, 'config'), 'xwayland disable\nswaybg_command -\noutput * mode 1920x1080\n');

@@ -28,7 +28,7 @@ describe.runIf(process.platform === 'linux')('under Wayland', () => {
     return () => sway.stop();
   });
   beforeAll(async () => {
-    const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-wayland-'));
+    const dataDir = mkdtempSync(join(tmpdir(), 'bs-test-wayland-'));
     cpSync(join(ROOT, 'test', 'fixtures', 'tabletop'), join(dataDir, 'runbooks', 'harbour'), { recursive: true });
     sway.command(`focus output ${LAPTOP}`);
     opened = await launchConsole({ dataDir, env: sway.env });

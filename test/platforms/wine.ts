@@ -40,7 +40,7 @@ export interface WineLaptop {
 }
 
 export function makeWineLaptop(): WineLaptop {
-  const home = mkdtempSync(join(tmpdir(), 'blackstart-wine-'));
+  const home = mkdtempSync(join(tmpdir(), 'bs-test-wine-'));
   const env = {
     PATH: '/usr/bin:/bin',
     HOME: home,
