@@ -1,4 +1,4 @@
-import { closeSync, mkdirSync, openSync, readdirSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import Database from 'better-sqlite3';
@@ -106,6 +106,20 @@ describe('damaged SQL text', () => {
     await fuzz(damaged(sample, SQL_WORDS), { rounds: 40, refusals }, async (bytes) => {
       const { listed } = await inspect('mysqldump', write('dump.sql', bytes));
       if (listed.ok === true && hasHeadOf(sample, bytes)) expect(bytes.toString()).toContain('Dump completed');
+    });
+  });
+
+  it.each([
+    ['adminer-mysql', 'mysqldump', /-- \d{4}-/u],
+    ['adminer-postgres', 'postgres-plain', /-- \d{4}-/u],
+    ['gitea-mysql', 'mysqldump', /;/u],
+    ['gitea-postgres', 'postgres-plain', /;/u],
+  ] as const)('of %s is whole only with the mark of an end, if it has its first line', async (name, engine, end) => {
+    const sample = readFileSync(new URL(`../proof/backup/sql-exports/${name}.sql`, import.meta.url));
+    expect((await inspect(engine, write('export.sql', sample))).listed.ok).toBe(true);
+    await fuzz(damaged(sample, SQL_WORDS), { rounds: 20, refusals }, async (bytes) => {
+      const { listed } = await inspect(engine, write('export.sql', bytes));
+      if (listed.ok === true && hasHeadOf(sample, bytes)) expect(bytes.toString()).toMatch(end);
     });
   });
 

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { TellingFiles } from '../../../electron/engine/proof/backup/formats/postgres-files/inspect-data-files.ts';
 import { parseJson } from '../../../electron/engine/base/platform/attempt.ts';
 import { readManifest } from '../../../electron/engine/proof/backup/applications/read-manifest.ts';
 import { findWalGap, segmentOf } from '../../../electron/engine/proof/backup/contents/postgres-files/wal-names.ts';
@@ -10,7 +11,7 @@ import { listBackups } from '../../../electron/engine/proof/backup/formats/barma
 import { chainOf, findBackupSets } from '../../../electron/engine/proof/backup/formats/duplicity/backup-sets.ts';
 import { findChain } from '../../../electron/engine/proof/backup/formats/litestream/replica-chain.ts';
 import { ManifestCheck } from '../../../electron/engine/proof/backup/formats/postgres-files/backup-manifest.ts';
-import { damaged, fuzz, inFolder } from '../../support/fuzz.ts';
+import { damaged, fuzz, inFolder, oneDamaged } from '../../support/fuzz.ts';
 
 describe('a damaged manifest', () => {
   it('of PostgreSQL is taken only with the files that it listed', async () => {
@@ -48,6 +49,28 @@ describe('a damaged manifest', () => {
       for (const number of [backup?.size ?? -1, backup?.major ?? 0])
         expect(Number.isSafeInteger(number) && number >= 0, String(number)).toBe(true);
     });
+  });
+});
+
+it('a data folder of PostgreSQL with a damaged version, label or pg_control gives facts that can be used, or none', () => {
+  const control = Buffer.alloc(8192);
+  Buffer.from(new Uint32Array([1300, 202_209_061, 6, 0, 1_790_000_000]).buffer).copy(control, 8);
+  const files: [string, Buffer][] = [
+    ['PG_VERSION', Buffer.from('15\n')],
+    ['backup_label', Buffer.from('START WAL LOCATION: 0/2000028 (file 000000010000000000000002)\n')],
+    ['global/pg_control', control],
+  ];
+  const factsWith = (...changed: [string, Buffer][]) => {
+    const telling = new TellingFiles();
+    for (const [name, bytes] of new Map([...files, ...changed]))
+      telling.before(() => null)(name, bytes.length)?.(bytes);
+    return telling.facts();
+  };
+  expect(factsWith()).toMatchObject({ tablespaceFolder: 'PG_15_202209061', madeMs: 1_790_000_000_000 });
+  return fuzz(oneDamaged(files, ['-', '.']), { rounds: 200, refusals: [FaultError] }, (changed) => {
+    const { tablespaceFolder, firstSegment } = factsWith(changed);
+    expect(tablespaceFolder).toMatch(/^PG_\d{1,2}_\d+$/u);
+    expect(firstSegment).toHaveLength(24);
   });
 });
 

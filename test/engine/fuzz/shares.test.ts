@@ -2,6 +2,8 @@ import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
+import { withGfsplitNumber } from '../../../electron/contract/gfsplit-name.ts';
+import { gfsplit } from '../../../electron/engine/escrow/share/gfsplit.ts';
 import { hashicorpVault } from '../../../electron/engine/escrow/share/hashicorp-vault.ts';
 import { horcrux } from '../../../electron/engine/escrow/share/horcrux.ts';
 import { isShareFault, type Share, type ShareSchemeReader } from '../../../electron/engine/escrow/share/share.ts';
@@ -25,6 +27,12 @@ const SSSS = [
   'quay-3-b80d0007b7507a6c2c5d0ce216f61b29d0acd6d691c7',
   'quay-4-bc17766bab0b8c94711bbc77706855a75b063c2eb368',
 ].map((share) => Buffer.from(share));
+const GFSPLIT = [
+  '058-f780f5477529531a510dbedc208756c6065671202bd8',
+  '143-f46ed513c8a5acaf78e0690730026fcf525e52c5a34d',
+  '206-0577ec59c0a283eeac0836bba2e8292218179a640e35',
+  '214-ed17234e223e52f6c180d2d84bd6ad800fedbd16efe2',
+];
 const WORDS = ['-', '=', ':', '#', '"', ',', 'Unseal Key 1: ', '-- BODY --\n', 'academic ', 'O', 'l', '00', '65536'];
 
 /** As a ceremony goes: a share that is unreadable or does not belong to the set is left out. Null when they give no key. */
@@ -97,6 +105,16 @@ describe('a set with one damaged share gives the right key or none', () => {
   it('Vault', () => fuzzSet(hashicorpVault, { shares: VAULT, secret: SECRET, threshold: 2 }, 300));
 
   it('ssss', () => fuzzSet(ssss(true), { shares: SSSS, secret: SECRET, threshold: 2 }, 150));
+
+  it.each([
+    ['typed', (share: string) => Buffer.from(share)],
+    [
+      'as files',
+      (share: string) => Buffer.from(withGfsplitNumber(`key.${share.slice(0, 3)}`, Buffer.from(share.slice(4), 'hex'))),
+    ],
+  ])('gfsplit, %s', (_form, bytesOf) =>
+    fuzzSet(gfsplit(process.env['PATH'] ?? ''), { shares: GFSPLIT.map(bytesOf), secret: SECRET, threshold: 2 }, 40),
+  );
 
   it('horcrux', () => fuzzSet(horcrux, { shares: horcruxParts(), secret: horcruxFixture('vault-key.bin') }, 200));
 

@@ -52,7 +52,7 @@ export class TellingFiles {
   /** @throws FaultError; InconclusiveError for an increment */
   facts(): DataFolderFacts {
     const [version, label, control] = [...TELLING_FILES].map((name) => Buffer.concat(this.#chunks.get(name) ?? []));
-    const major = Number.parseInt(version?.toString() ?? '', 10);
+    const major = Number(/^(\d{1,2})(?:\.\d)?\s*$/u.exec(version?.toString() ?? '')?.[1]);
     if (Number.isNaN(major)) throw new FaultError('its file PG_VERSION is missing or damaged');
     if (control?.length !== CONTROL_BYTES) throw new FaultError(`its file ${CONTROL_FILE} is missing or damaged`);
     const labelText = label?.toString() ?? '';
