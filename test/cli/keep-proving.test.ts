@@ -1,13 +1,14 @@
 /** Real SQLite copies, a stand-in for sendmail, and a webhook of this test on loopback. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import Database from 'better-sqlite3';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
+import { findInstallation } from '../../electron/engine/base/tool/installation.ts';
 import { listFiles } from '../../electron/engine/base/files/file-access.ts';
 import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
 import { postWebhook } from '../../electron/engine/console/nightly/webhook.ts';
@@ -15,6 +16,8 @@ import { composeRequest } from '../../electron/engine/console/nightly/webhook-se
 import { killedNight } from '../../electron/engine/console/nightly/time-limit.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
+import { ENDLESS_QUERY, nightlyRunbook } from '../support/nightly-runbook.ts';
+import { livingWithMarker } from '../support/tool-request.ts';
 
 const ROW = 'private-page';
 const OWN = ['--runbooks', 'own'];
@@ -299,4 +302,25 @@ describe('prove --pick', () => {
     );
     expect(isStored(ROW)).toBe(true);
   });
+});
+
+it('leaves neither a program nor restored data when the night is killed', async () => {
+  cli.write('own/wiki.runbook.md', nightlyRunbook({ query: ENDLESS_QUERY, place: `at: ../nas/${makeCopy(0, 1)}` }));
+  const night = spawn(findInstallation().launcher, ['prove', '--all', ...OWN, '--data-dir', cli.data], {
+    cwd: cli.folder,
+    env: { PATH: process.env['PATH'] },
+    stdio: 'ignore',
+  });
+  const programs = (): number[] => livingWithMarker(`ready/wiki-restore/restores/${night.pid ?? 0}`);
+  onTestFinished(() => {
+    night.kill('SIGKILL');
+    for (const pid of programs()) process.kill(pid);
+  });
+  const restored = (): string[] => globSync(join(cli.data, 'scratch', '*', '*'));
+  // Only the endless query works for a whole second, which is 100 ticks.
+  const ticksOf = (pid: number): number => Number(readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ')[13]);
+  await expect.poll(() => Math.max(...programs().map(ticksOf))).toBeGreaterThan(100);
+  expect(restored()).not.toEqual([]);
+  night.kill('SIGKILL');
+  await expect.poll(() => [...programs(), ...restored()]).toEqual([]);
 });

@@ -1,5 +1,4 @@
 /** What the readers of backups need, for a backup that no runbook describes: its secrets, the toolbox and a scratch folder. */
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { BackupSource } from '../../../contract/prove.ts';
@@ -76,7 +75,7 @@ export async function withProofContext<T>(
     };
     // the empty folder tells the next start that a proof did not end, wherever its data lies
     const marked = (): Promise<T> => removeAfter(createTemporaryFolder(scratchDir), () => work(context));
-    return await removeWhenKilled(['/dev/shm', '/tmp', tmpdir(), scratchDir], marked).finally(() => redactor.forget());
+    return await removeWhenKilled(context, marked).finally(() => redactor.forget());
   } finally {
     secrets.forgetAll();
   }

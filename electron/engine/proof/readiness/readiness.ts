@@ -1,5 +1,6 @@
 /** Runs the checks of a runbook side by side, journals what they find, and says what state that makes. */
 import { mkdirSync } from 'node:fs';
+import { removeWhenKilled } from '../../base/tool/remove-when-killed.ts';
 import { isRemoteVariable } from '../backup/sources/remote/remote-address.ts';
 import { availableParallelism } from 'node:os';
 import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
@@ -271,7 +272,8 @@ export class ReadinessChecks {
       return unknown('not-filled', thrown instanceof EngineError ? describeError(thrown) : otherwise);
     }
     const context = { ...this.#context(check, run), hidesData: run.hidesData };
-    const result = await runProbe(probe, context);
+    const examine = (): Promise<ProbeResult> => runProbe(probe, context);
+    const result = await (probe.kind === 'backup' ? removeWhenKilled(context, examine) : examine());
     if (probe.kind === 'backup' && result.outcome !== 'unknown')
       await recordKeyUseOfCheck(this.#deps.journal, probe, context);
     return result;

@@ -1,6 +1,5 @@
 /** What a `restore` step has beyond its stock commands: the staged copy, and the record of what came back. */
 import { createHash, randomBytes } from 'node:crypto';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
@@ -31,7 +30,7 @@ export async function withStagingFolder(
   if (stageOrderOf(step.plan.block) === undefined) return work('');
   const parent = join(context.dataDir, 'scratch');
   removeLeftoverData(context.dataDir);
-  return removeWhenKilled(['/dev/shm', '/tmp', tmpdir(), parent], async () => {
+  return removeWhenKilled({ scratchDir: parent }, async () => {
     const folder = createTemporaryFolder(parent);
     try {
       await work(folder);
