@@ -15,6 +15,10 @@ export type Quoting = keyof typeof QUOTINGS;
 
 export const isQuoting = (word: string): word is Quoting => Object.hasOwn(QUOTINGS, word);
 
+/** The name of a table, a database or a role, with its quotes. */
+export const sqlName = (name: string): string => `"${QUOTINGS.sqlname(name)}"`;
+export const mysqlName = (name: string): string => `\`${QUOTINGS.mysqlname(name)}\``;
+
 /** @param marks as they follow the name, such as `|sql|sh` */
 export function quoteValue(value: string, marks: string): string {
   return marks

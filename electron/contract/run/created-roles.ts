@@ -1,4 +1,5 @@
 /** Roles that a restore had to create, and that cannot log in as they did before. Pure. */
+import { sqlName } from '../quoting.ts';
 import { z } from 'zod';
 
 /** `locked` is an account of MySQL, whose name is `'USER'@'HOST'`. */
@@ -26,7 +27,7 @@ function decodeName(hex: string): string {
 /** As "Run a command" takes it: the password goes through its hidden field. */
 export function mendingCommand({ name, how }: CreatedRole): string {
   if (how === 'locked') return `ALTER USER ${name} IDENTIFIED BY '$PASSWORD' ACCOUNT UNLOCK`;
-  return `ALTER ROLE "${name.replaceAll('"', '""')}" LOGIN PASSWORD '$PASSWORD'`;
+  return `ALTER ROLE ${sqlName(name)} LOGIN PASSWORD '$PASSWORD'`;
 }
 
 /** Only the very command that was proposed is known to have mended a role. */

@@ -1,4 +1,5 @@
 /** What a dump expects of a server, asked of its restored copy. Our reader provides it silently; psql and mariadb do not. */
+import { mysqlName } from '../../../contract/quoting.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import type { RestoredQuery } from '../../proof/backup/contents/count-tables.ts';
 import { POSTGRES_ROLES } from '../../proof/backup/contents/postgres/postgres-client.ts';
@@ -21,7 +22,7 @@ export async function readDumpLayout({ engine }: BackupProof['backup'], query: R
     const definers = (await rows(DEFINERS)).filter((one) => one !== 'root@localhost');
     return {
       database: database === 'blackstart_scratch' ? null : database,
-      accounts: definers.map((one) => `\`${one.replaceAll('`', '``').replace(/@(?=[^@]*$)/u, '`@`')}\``),
+      accounts: definers.map((one) => mysqlName(one).replace(/@(?=[^@]*$)/u, '`@`')),
     };
   }
   if (engine?.startsWith('postgres') !== true) return { database: null, accounts: [] };

@@ -1,6 +1,7 @@
 /** Restores of a whole server. Each begins with a step that fails where data would be overwritten. */
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { mysqlName } from '../../../contract/quoting.ts';
 import type { Param } from '../../../contract/front-matter.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { folderOptions, restoreByMongorestore } from '../../proof/backup/contents/mongodb/restore-mongodump.ts';
@@ -85,7 +86,7 @@ export function planMariaDb(facts: RestoreFacts, input: BackupInput): RestorePla
   const inside = [...client, `--database=${databaseOf(facts)}`];
   const tables = 'SELECT count(*) FROM information_schema.tables WHERE table_schema';
   const provide = (account: string): string =>
-    `CREATE USER IF NOT EXISTS ${account} ACCOUNT LOCK; GRANT SELECT, INSERT, UPDATE, DELETE, EXECUTE, TRIGGER ON \`${databaseOf(facts).replaceAll('`', '``')}\`.* TO ${account};`;
+    `CREATE USER IF NOT EXISTS ${account} ACCOUNT LOCK; GRANT SELECT, INSERT, UPDATE, DELETE, EXECUTE, TRIGGER ON ${mysqlName(databaseOf(facts))}.* TO ${account};`;
   const definers = {
     title: 'Create the accounts that views and triggers run as',
     id: 'accounts',

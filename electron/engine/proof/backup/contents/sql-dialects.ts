@@ -1,4 +1,5 @@
 /** How each database lists its tables and reads its dates. */
+import { mysqlName, sqlName } from '../../../../contract/quoting.ts';
 import { MARIADB_CLIENT } from './mariadb/mariadb-client.ts';
 import { POSTGRES_CLIENT } from './postgres/postgres-client.ts';
 import type { ServerClient } from './server-client.ts';
@@ -56,7 +57,7 @@ export const MYSQL: SqlDialect = {
   columns: `SELECT json_quote(table_name), json_quote(column_name), data_type FROM information_schema.columns WHERE table_schema = database()
     AND table_name IN (SELECT table_name FROM information_schema.tables WHERE table_schema = database() AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED'))
     ORDER BY 1, ordinal_position`,
-  quote: (name) => `\`${name.replaceAll('`', '``')}\``,
+  quote: mysqlName,
   instant(column, type) {
     if (/^(?:date|datetime|timestamp)$/u.test(type)) return column;
     return /^(?:big)?int$/u.test(type) && isTimeName(column) ? `from_unixtime(${asSeconds(column)})` : null;
@@ -71,7 +72,7 @@ export const SQLITE: SqlDialect = {
   columns: `SELECT json_quote(t.name), json_quote(c.name), lower(c.type) FROM pragma_table_list t, pragma_table_info(t.name) c
     WHERE t.schema = 'main' AND t.name NOT GLOB 'sqlite_*'
     AND (t.type = 'table' OR t.type = 'shadow' AND t.name GLOB '*_content') ORDER BY 1, c.cid`,
-  quote: (name) => `"${name.replaceAll('"', '""')}"`,
+  quote: sqlName,
   instant(column, type) {
     if (!/date|time/u.test(type) && !isTimeName(column)) return null;
     return `CASE WHEN ${column} LIKE '____-%' THEN datetime(${column}) ELSE datetime(${asSeconds(column)}, 'unixepoch') END`;

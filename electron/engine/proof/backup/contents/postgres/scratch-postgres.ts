@@ -4,6 +4,7 @@
  */
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
+import { sqlName } from '../../../../../contract/quoting.ts';
 import { EngineError } from '../../../../../contract/errors.ts';
 import type { PostgresImage } from '../../../servers/added-images.ts';
 import { readAddedServer } from '../../../servers/added-servers.ts';
@@ -196,7 +197,7 @@ async function initCluster(
 async function openDatabase(scratch: ScratchPostgres): Promise<ScratchPostgres> {
   if (scratch.database === 'postgres') return scratch;
   try {
-    await scratch.query(`CREATE DATABASE "${scratch.database.replaceAll('"', '""')}" TEMPLATE template0`, 'postgres');
+    await scratch.query(`CREATE DATABASE ${sqlName(scratch.database)} TEMPLATE template0`, 'postgres');
     return scratch;
   } catch (thrown) {
     await scratch.stop();

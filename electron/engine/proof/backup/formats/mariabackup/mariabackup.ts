@@ -1,6 +1,7 @@
 /** `mariabackup`: a full backup as a folder or a stream. A copy is prepared by mariabackup, started, and its tables are checked. */
 import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { mysqlName } from '../../../../../contract/quoting.ts';
 import { EngineError } from '../../../../../contract/errors.ts';
 import { countOf, formatBytes } from '../../../../../contract/wording.ts';
 import { isFolder, listFiles, tryReadText } from '../../../../base/files/file-access.ts';
@@ -174,7 +175,7 @@ async function checkTables(scratch: ScratchMariaDb, context: ProbeContext): Prom
       WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND table_schema NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys')`,
     'mysql',
   );
-  const quote = (json: string): string => `\`${String(JSON.parse(json)).replaceAll('`', '``')}\``;
+  const quote = (json: string): string => mysqlName(String(JSON.parse(json)));
   const tables = listed
     .split('\n')
     .filter((line) => line !== '')

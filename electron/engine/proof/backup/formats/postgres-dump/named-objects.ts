@@ -1,4 +1,5 @@
 /** Which roles and tablespaces a statement names: a restore has to make them first. */
+import { sqlName } from '../../../../../contract/quoting.ts';
 import type { SqlWord } from './sql-words.ts';
 
 /** Words that stand where a role does and are none, or are there in every server. */
@@ -75,7 +76,7 @@ function listFrom(words: readonly SqlWord[], from: number): SqlWord[] {
 
 /** `SET SESSION AUTHORIZATION 'name'` writes a name as a text. */
 function asRole({ kind, raw, value }: SqlWord): string {
-  return kind === 'text' ? `"${value.replaceAll('"', '""')}"` : raw;
+  return kind === 'text' ? sqlName(value) : raw;
 }
 
 /** @param words of a CREATE EXTENSION */

@@ -2,6 +2,7 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { sqlName } from '../../../../../contract/quoting.ts';
 import { type ProbeContext, InconclusiveError } from '../../../examine/probe.ts';
 import { ArchiveBytes } from './archive-bytes.ts';
 import { customBlocks, folderBlocks, tarBlocks, type ArchiveBlock } from './archive-blocks.ts';
@@ -274,14 +275,14 @@ class ArchiveStatements {
     const at = placeOf(entry);
     return [
       ...(this.#needsSchema && (entry.schema ?? '') !== ''
-        ? this.#change('search_path', `${quoted(entry.schema ?? '')}, pg_catalog`, at)
+        ? this.#change('search_path', `${sqlName(entry.schema ?? '')}, pg_catalog`, at)
         : []),
       ...(entry.tablespace === null
         ? []
-        : this.#change('default_tablespace', entry.tablespace === '' ? "''" : quoted(entry.tablespace), at)),
+        : this.#change('default_tablespace', entry.tablespace === '' ? "''" : sqlName(entry.tablespace), at)),
       ...((entry.accessMethod ?? '') === ''
         ? []
-        : this.#change('default_table_access_method', quoted(entry.accessMethod ?? ''), at)),
+        : this.#change('default_table_access_method', sqlName(entry.accessMethod ?? ''), at)),
     ];
   }
 
@@ -309,8 +310,4 @@ function placeOf({ type, name }: ArchiveEntry): string {
 /** The entry lists the numbers of large objects, one a line. */
 function makeObjects(list: string): string {
   return `SELECT pg_catalog.count(pg_catalog.lo_create(oid)) FROM pg_catalog.unnest('{${list.trim().split(/\s+/u).join(',')}}'::pg_catalog.oid[]) AS listed(oid)`;
-}
-
-function quoted(name: string): string {
-  return `"${name.replaceAll('"', '""')}"`;
 }

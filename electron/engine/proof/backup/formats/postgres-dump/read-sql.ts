@@ -1,4 +1,5 @@
 /** The SQL text of pg_dump and pg_dumpall, also several in one file, as one order of statements and rows. */
+import { sqlName } from '../../../../../contract/quoting.ts';
 import { XORM_FIRST_LINE } from '../xorm-text.ts';
 import { DumpDamaged, type DumpItem } from './dump-item.ts';
 import { SqlDumpNotes } from './sql-dump-notes.ts';
@@ -43,7 +44,7 @@ function toItems(pieces: readonly SqlPiece[], notes: SqlDumpNotes): DumpItem[] {
 
 const createDatabase = (name: string): DumpItem => ({
   type: 'statement',
-  sql: Buffer.from(`CREATE DATABASE "${name.replaceAll('"', '""')}"`),
+  sql: Buffer.from(`CREATE DATABASE ${sqlName(name)}`),
   at: 'the header',
 });
 

@@ -3,6 +3,7 @@
  * run no programs and load no code. Only single statements that cannot do so either are run with all rights.
  */
 import type { DatabaseError } from 'pg';
+import { sqlName } from '../../../../../contract/quoting.ts';
 import type { ScratchPostgres } from '../../contents/postgres/scratch-postgres.ts';
 import { SqlSession, type SqlResult } from '../../contents/postgres/sql-session.ts';
 import { EngineError } from '../../../../../contract/errors.ts';
@@ -101,9 +102,7 @@ export class ScratchCluster {
   /** For the dump's session and all later ones in its database. @param assignment our own text, such as `name = on` */
   async setInDatabase(assignment: string): Promise<void> {
     orThrow(await this.runWithAllRights(`SET ${assignment}`));
-    orThrow(
-      await this.#admin.run(`ALTER DATABASE "${this.#session.database.replaceAll('"', '""')}" SET ${assignment}`),
-    );
+    orThrow(await this.#admin.run(`ALTER DATABASE ${sqlName(this.#session.database)} SET ${assignment}`));
   }
 
   /** @param role as the dump writes it, quoted where it must be */
@@ -148,7 +147,7 @@ export class ScratchCluster {
 
   /** The database that was made for the dump, again and in another encoding, while nothing is in it. */
   async recreateOwnDatabase(encoding: string): Promise<void> {
-    const name = `"${this.server.database.replaceAll('"', '""')}"`;
+    const name = sqlName(this.server.database);
     await this.#session.close();
     orThrow(await this.#admin.run(`DROP DATABASE ${name}`));
     orThrow(
@@ -197,7 +196,7 @@ export class ScratchCluster {
     if (this.#prepared.has(database)) return;
     const admin = await this.#openAdmin(database);
     try {
-      await admin.run(`ALTER DATABASE "${database.replaceAll('"', '""')}" OWNER TO ${ROLE}`);
+      await admin.run(`ALTER DATABASE ${sqlName(database)} OWNER TO ${ROLE}`);
       await admin.run(`ALTER SCHEMA public OWNER TO ${ROLE}`);
     } finally {
       await admin.close();

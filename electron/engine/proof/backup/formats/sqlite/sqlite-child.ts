@@ -5,6 +5,7 @@
 import { readFileSync, renameSync, statSync, writeSync } from 'node:fs';
 import Database from 'better-sqlite3';
 import { z } from 'zod';
+import { sqlName } from '../../../../../contract/quoting.ts';
 import { errorMessage } from '../../../../base/platform/attempt.ts';
 import { FaultError } from '../../fault.ts';
 import { readSqliteText } from './read-sqlite-text.ts';
@@ -47,10 +48,9 @@ function copyTable({ path, table, into }: Extract<SqliteQuestion, { ask: 'table'
       const sql = `SELECT sql FROM backup.sqlite_schema WHERE tbl_name = ? AND type = '${type}' AND sql IS NOT NULL`;
       for (const statement of lines(sql)) database.prepare(statement).run();
     };
-    const quote = (name: string): string => `"${name.replaceAll('"', '""')}"`;
-    const columns = lines("SELECT name FROM pragma_table_xinfo(?, 'backup') WHERE hidden = 0").map(quote).join(', ');
+    const columns = lines("SELECT name FROM pragma_table_xinfo(?, 'backup') WHERE hidden = 0").map(sqlName).join(', ');
     create('table');
-    const insert = `INSERT INTO main.${quote(table)} (${columns}) SELECT ${columns} FROM backup.${quote(table)}`;
+    const insert = `INSERT INTO main.${sqlName(table)} (${columns}) SELECT ${columns} FROM backup.${sqlName(table)}`;
     const { changes } = database.prepare(insert).run();
     create('index');
     return changes;
@@ -175,7 +175,7 @@ function integrity(database: Database.Database): { lines: string[]; notes: strin
   }
   const notes: string[] = [];
   const lines = tablesOf(database).flatMap((table) => {
-    const name = `"${table.replaceAll('"', '""')}"`;
+    const name = sqlName(table);
     const ways = [
       () => check(`integrity_check(${name})`),
       () => check(`quick_check(${name})`),
