@@ -170,3 +170,14 @@ it('no example for a field of a system file shows "undefined"', () => {
   for (const field of Object.keys(SystemFile.shape))
     expect(exampleForField(SystemFile, [field], {}) ?? '').not.toContain('undefined');
 });
+
+it.each([
+  ['its type', 10],
+  ['the mark that it has data', -21],
+])('a dump is damaged when the entry of its large objects has lost %s', async (_what, offset) => {
+  const toc = readFileSync(new URL('../../fixtures/pg-dump/harbour/toc.dat', import.meta.url));
+  toc[toc.indexOf('BLOBS') + offset] = 0;
+  await expect(inFolder({ 'toc.dat': toc }, (folder) => openArchive(folder, null, bench.context()))).rejects.toThrow(
+    'does not fit its data',
+  );
+});

@@ -57,6 +57,7 @@ async function readEntry(bytes: ArchiveBytes, { version, kind, offsetSize }: Arc
   const place = kind === 'custom' ? await readPlace(bytes, offsetSize) : { file: await text() };
   const file = 'file' in place && place.file !== '' ? place.file : null;
   const hasData = hasDumper && (kind === 'custom' ? 'hasData' in place && place.hasData : file !== null);
+  requireFittingType(type, hasDumper);
   // pg_restore would leave the table empty without a word
   if (type === 'TABLE DATA' && copy.length > 0 && !hasData)
     throw new DumpDamaged(
@@ -75,6 +76,12 @@ async function readEntry(bytes: ArchiveBytes, { version, kind, offsetSize }: Arc
     file,
     hasData,
   };
+}
+
+/** Without this, one damaged byte in the entry of the large objects would hide them all. */
+function requireFittingType(type: string, hasDumper: boolean): void {
+  const isFitting = hasDumper ? ['TABLE DATA', 'BLOBS', 'BLOB COMMENTS'].includes(type) : type !== 'BLOBS';
+  if (!isFitting) throw new DumpDamaged('the table of contents is damaged: the type of an entry does not fit its data');
 }
 
 /** Where its data lie is not needed, since all is read in order; 3 says that there are none. */
