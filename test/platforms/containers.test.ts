@@ -1,4 +1,4 @@
-/** Dumps are proven in containers of a real Podman, as root and rootless. */
+/** Dumps are proven in containers of a real Podman and a real Docker, as root and rootless. */
 import { once } from 'node:events';
 import { existsSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,6 +9,7 @@ import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
 import { BLACKSTART } from '../integration/command-line.ts';
 import { sitAt } from '../support/at-terminal.ts';
 import { errorOf } from '../support/command-folder.ts';
+import { startDocker } from '../support/containers/docker-daemon.ts';
 import {
   dumpInImage,
   ORDINARY_UID,
@@ -16,7 +17,7 @@ import {
   type PodmanLaptop,
   startPodmanLaptop,
 } from '../support/containers/podman-laptop.ts';
-import { postgresMajor } from '../support/containers/server-images.ts';
+import { importArguments, postgresMajor } from '../support/containers/server-images.ts';
 import { mongoArchive, writeMongoFolder } from '../support/mongo-dump.ts';
 import { proveIn, rowsOf } from '../support/prove.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
@@ -241,18 +242,17 @@ describe.runIf(process.getuid?.() === 0).each([
     laptop.podman('rm', '--force', '--time=0', '--volumes', 'app');
   });
 
-  it.runIf(has('docker'))("Docker's client works, with Podman's service as a stand-in for its daemon", async () => {
-    const socket = join(laptop.folder, 'engine.sock');
-    laptop.spawn('podman', 'system', 'service', '--time=0', `unix://${socket}`);
-    await expect.poll(() => existsSync(socket)).toBe(true);
-    const forget = (): void => void delete laptop.env['DOCKER_HOST'];
-    onTestFinished(forget);
-    laptop.env['DOCKER_HOST'] = `unix://${socket}`;
+  it("Docker's daemon proves the same dumps, and keeps nothing", async () => {
+    const daemon = await startDocker(laptop, uid);
+    onTestFinished(() => daemon.stop());
+    daemon.docker('import', ...importArguments('mariadb'), MARIADB);
+    daemon.docker('import', ...importArguments('postgis'), POSTGIS);
     await add(['mariadb@10.11'], 'docker');
     const postgres = await laptop.run('kit', 'add', ...postgresIn(POSTGIS), '--container', 'docker', '--json');
-    forget(); // A timer does not have the variable.
+    delete laptop.env['DOCKER_HOST']; // A timer does not have the variable.
     expect((await expectProof('shop.sql', 'pass')).rows).toEqual({ orders: SHOP_ROWS });
     if (uid === 0) await expectProof('map.sql', 'pass');
     else expect(errorOf(postgres).code).toBe('refused');
+    expect(daemon.docker('ps', '--all', '--quiet') + daemon.docker('volume', 'ls', '--quiet')).toBe('');
   });
 });

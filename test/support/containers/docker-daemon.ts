@@ -1,0 +1,50 @@
+/** Debian's Docker, inside the namespaces of a test laptop. It is only unpacked, because installing it would start it for the whole machine. */
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { expect } from 'vitest';
+import type { PodmanLaptop } from './podman-laptop.ts';
+
+const UNPACK = `apt-get download -qq docker.io containerd rootlesskit
+for file in *.deb; do dpkg-deb --extract "$file" docker; done`;
+
+export interface DockerDaemon {
+  docker(...args: string[]): string;
+  stop(): Promise<void>;
+}
+
+/** Until it stops, the laptop has its programs on the PATH, and DOCKER_HOST. For any account but root it is rootless. */
+export async function startDocker(laptop: PodmanLaptop, uid: number): Promise<DockerDaemon> {
+  const { folder, env } = laptop;
+  execFileSync('sh', ['-ec', UNPACK], { cwd: folder, stdio: 'pipe' });
+  const [path = '', runtime] = [env['PATH'], uid === 0 ? '/run' : `/run/user/${uid}`];
+  const host = `unix://${join(folder, 'docker.sock')}`;
+  Object.assign(env, { PATH: `${folder}/docker/usr/bin:${folder}/docker/usr/sbin:${path}`, DOCKER_HOST: host });
+  const settings = {
+    hosts: [host],
+    'data-root': join(folder, 'docker-data'),
+    'deprecated-key-path': join(folder, 'docker-key.json'),
+    'storage-driver': 'vfs',
+    bridge: 'none',
+    iptables: false,
+  };
+  const daemon = laptop.spawn(
+    ...['env', `XDG_RUNTIME_DIR=${runtime}`, ...(uid === 0 ? [] : ['rootlesskit', '--copy-up=/etc', '--copy-up=/run'])],
+    ...['dockerd', `--config-file=${laptop.write('daemon.json', JSON.stringify(settings))}`],
+  );
+  const ended = once(daemon, 'exit');
+  const docker = (...args: string[]): string => {
+    const [program = '', ...words] = laptop.enter(['docker', `--host=${host}`, ...args]);
+    return execFileSync(program, words, { env, encoding: 'utf8', stdio: 'pipe' });
+  };
+  await expect.poll(() => daemon.exitCode ?? docker('info'), { interval: 500 }).toBeDefined();
+  return {
+    docker,
+    async stop() {
+      env['PATH'] = path;
+      delete env['DOCKER_HOST'];
+      daemon.kill();
+      await ended;
+    },
+  };
+}
