@@ -3,10 +3,12 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { findProgramPath } from '../../electron/engine/base/tool/find-program.ts';
 import { hasPinnedNode } from '../../scripts/node.mjs';
 import { ROOT } from '../../scripts/places.mjs';
 import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
 import { ageBackup, typedPage } from '../support/paper-sheets.ts';
+import { readFiles } from '../support/record/power-cuts.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { vaultShares } from '../support/shares.ts';
 import { DATA, expectStatus, INSTALLED, makeWineLaptop, WORK, type WineLaptop } from './wine.ts';
@@ -17,6 +19,8 @@ const MAKE_BACKUPS = `mkdir -p "shop/our files"
   cp "shop/the shop.sqlite" .
   zip -q "the shop.zip" "the shop.sqlite"
   zip -qr "many files.zip" shop
+  echo 'un bel été' > passphrase.txt
+  7zz a -p'un bel été' locked.7z shop
   tar -czf "the shop.tar.gz" shop`;
 
 describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
@@ -27,7 +31,7 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
   const leftovers = (): string[] => globSync('**/scratch/*', { cwd: laptop.path(DATA) });
 
   beforeAll(async () => {
-    ensureSystemPackages(['wine', 'wine64', 'sqlite3', 'zip']);
+    ensureSystemPackages(['wine', 'wine64', 'sqlite3', 'zip', '7zip']);
     laptop = makeWineLaptop();
     await laptop.install();
     execFileSync('sh', ['-ec', MAKE_BACKUPS], { cwd: inWork(''), env: { ...process.env, LC_ALL: 'C.UTF-8' } });
@@ -80,6 +84,23 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
     await answerOf(0, 'restore', 'the shop.zip', '--to', 'got back');
     const files = globSync(inWork('got back\\*'));
     expect(execFileSync('sqlite3', [...files, 'SELECT count(*) FROM orders'], { encoding: 'utf8' })).toBe('500\n');
+  });
+
+  describe.runIf(findProgramPath('micromamba', { PATH: process.env['PATH'] ?? '' }))('with 7-Zip and tar.exe', () => {
+    beforeAll(() => laptop.addArchivers());
+
+    it('opens an archive whose passphrase has accents', async () => {
+      expect(await answerOf(0, 'prove', 'locked.7z', '--passphrase-file', 'passphrase.txt')).toMatchObject({
+        outcome: 'pass',
+      });
+    });
+
+    it.each(['many files.zip', 'the shop.tar.gz'])('proves %s, and restores all its files', async (name) => {
+      expect(await answerOf(0, 'prove', name)).toMatchObject({ outcome: 'pass' });
+      await answerOf(0, 'restore', name, '--to', `out of ${name}`);
+      expect(readFiles(inWork(`out of ${name}\\shop`))).toEqual(readFiles(inWork('shop')));
+      expect(leftovers()).toEqual([]);
+    });
   });
 
   describe('an escrow', () => {

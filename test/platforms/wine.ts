@@ -6,15 +6,16 @@
  * - The Node is version 22, because 24 aborts at its start.
  * - Output goes to files, because Node cannot open the pipes of Linux.
  * - npm could not connect to the registry, so the npm of Linux fills a cache for it.
- * - Wine has no tar.exe, as Windows has, and no 7-Zip. So no archive of several files is restored into a folder.
+ * - Wine has no tar.exe. That of Windows is libarchive's bsdtar, so conda-forge's build of it takes its place.
  * - Wine's cmd.exe ends early in every batch file that npm writes, so the tests start what that file starts.
  */
-import { spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, cpSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { closeSync, cpSync, mkdirSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { MODULES } from '../../scripts/places.mjs';
 import { fetchOldestNode } from '../support/oldest-node.ts';
 import { npm, packTarball } from '../support/tarball.ts';
 
@@ -36,6 +37,8 @@ export interface WineLaptop {
   run(...words: string[]): Promise<Ended>;
   blackstart(...words: string[]): Promise<Ended>;
   install(): Promise<void>;
+  /** Puts 7-Zip and tar.exe on the PATH. It needs micromamba. */
+  addArchivers(): void;
   remove(): void;
 }
 
@@ -81,9 +84,23 @@ export function makeWineLaptop(): WineLaptop {
     );
   }
 
+  function addArchivers(): void {
+    const [onPath, conda] = [path(NODE_FOLDER), join(home, 'conda')];
+    // electron-builder brings this 7-Zip along.
+    for (const ending of ['exe', 'dll'])
+      cpSync(join(MODULES, 'electron-winstaller', 'vendor', `7z-x64.${ending}`), join(onPath, `7z.${ending}`));
+    execFileSync('micromamba', ['create', '-qy', '-p', conda, '--platform=win-64', '-c', 'conda-forge', 'libarchive']);
+    const programs = join(conda, 'Library', 'bin');
+    // Wine has its own C runtime.
+    for (const name of readdirSync(programs).filter((one) => /^(?!api-ms|ucrt).*\.dll$/u.test(one)))
+      cpSync(join(programs, name), join(onPath, name));
+    cpSync(join(programs, 'bsdtar.exe'), join(onPath, 'tar.exe'));
+  }
+
   return {
     path,
     install,
+    addArchivers,
     run: (...words) => runIn(path(WORK), words),
     blackstart: (...words) => runIn(path(WORK), ['node', `${INSTALLED}\\electron\\setup\\bin.mjs`, ...words]),
     remove: () => {

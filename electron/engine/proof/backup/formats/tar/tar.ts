@@ -125,6 +125,8 @@ async function unpack(
   const { content } = await openContent(path, context);
   const words = ['-x', '-f', '-', '-C', toSlashes(target), ...careful];
   if (context.keepsFiles !== true) words.push('--no-same-owner');
+  // The tar of Windows would read names in the code page of the console.
+  if (!gnu && process.platform === 'win32') words.push('--options', 'hdrcharset=UTF-8');
   if (specials.length > 0) words.push('-X', without);
   const end = await feedProgram(new ByteSource(content), program, words, {
     cwd: folder,

@@ -8,6 +8,8 @@ import { type ProgramRequest, runProgram } from '../../../examine/run-program.ts
 import { faultCutOff, faultDamaged, type FoundFault } from '../../fault.ts';
 import type { PassedEntry } from '../../streamed/file-pass.ts';
 
+/** On Windows, 7-Zip would read the passphrase and print names in the code page of the console. */
+const IN_UTF8 = process.platform === 'win32' ? ['-sccUTF-8'] : [];
 const PROGRAMS = ['7zz', '7z', '7za'];
 const HOW_TO_INSTALL =
   process.platform === 'win32'
@@ -62,7 +64,7 @@ export function sevenZipCall(
   return {
     program,
     // -spd: no name is a pattern
-    words: [...command, `-t${type}`, '-y', '-bd', '-spd', '--', path],
+    words: [...command, `-t${type}`, '-y', '-bd', '-spd', ...IN_UTF8, '--', path],
     cwd: context.dataDir,
     env: { LC_ALL: 'C.UTF-8' },
     line: Buffer.concat([password ?? Buffer.alloc(0), Buffer.from('\n')]),
