@@ -69,7 +69,7 @@ function standInForLp({ folder, write }: CommandFolder): void {
 
 describe('escrow create', () => {
   it('is finished only when every sheet was read back, and the sheets have opened a backup', LONG, async () => {
-    const here = open();
+    const here = open({ KIM: 'kim signs the record' });
     const identity = await ageBackup(join(here.folder, 'backups'));
     here.write('identity.txt', `# a comment\n${identity}\n`);
     const made = await create(
@@ -101,6 +101,16 @@ describe('escrow create', () => {
       json: { finished: true, verification: { level: 'L4' } },
     });
     expect(await keyOf(here)).toEqual({ state: 'good', alarms: [], shares: ['verified', 'verified', 'verified'] });
+
+    await here.run('people', 'enroll', 'Kim Lee', '--role', 'operator', '--passphrase-env', 'KIM');
+    const signer = sitAt(['escrow', 'sign', 'last', '--as', 'kim-lee', '--data-dir', here.data], {
+      env: { PATH },
+      cwd: here.folder,
+    });
+    await signer.at('Passphrase:', 'kim signs the record');
+    expect((await signer.end()).status).toBe(0);
+    await here.run('escrow', 'record', 'last', '-o', 'record.html');
+    expect(readFileSync(join(here.folder, 'record.html'), 'utf8')).toMatch(/Kim Lee.*witness.*valid/su);
 
     const newest = readdirSync(join(here.folder, 'backups')).at(-1);
     expect(restoreAsPrinted(here, pageOf(here, 1), identity, newest)).toBe('twelve lanterns\n');

@@ -6,10 +6,11 @@ import { inspectNetwork } from '../../engine/escrow/register/network.ts';
 import { renderEscrowDocument } from '../../engine/escrow/register/escrow-documents.ts';
 import { quorumSentences } from '../../engine/escrow/register/quorum-view.ts';
 import { signVerification } from '../../engine/escrow/register/record-verification.ts';
+import { requireVerification } from '../../engine/escrow/register/register.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import { viewPaperAlone } from '../../engine/console/tasks/paper-alone.ts';
 import { printPaperAlone } from './escrow-kept.ts';
-import { passphraseFromVariable } from '../escrow-input.ts';
+import { readPassphrase } from '../passphrase.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
 import type { Colour, Terminal } from '../terminal.ts';
@@ -217,19 +218,25 @@ export function escrowRecordCommand(): CliCommand {
 export function escrowSignCommand(): CliCommand {
   return new CliCommand('sign')
     .description('sign the record of a verification, as its operator or as a witness')
-    .argument('<id>', 'id of the verification')
+    .argument('<id>', 'id of the verification, or "last"')
     .requiredOption('--as <person>', 'id of the enrolled person')
-    .requiredOption('--passphrase-env <variable>', 'environment variable with their passphrase')
+    .option('--passphrase-env <variable>', 'environment variable with their passphrase')
     .option('--role <role>', 'operator or witness', 'witness')
-    .example('blackstart escrow sign 20261121t180000-ab12cd --as ruth-adeyemi --passphrase-env PASSPHRASE')
+    .example('blackstart escrow sign last --as ruth-adeyemi')
     .handle(
-      async (session, id: string, { as, passphraseEnv, role }: { as: string; passphraseEnv: string; role: string }) => {
+      async (
+        session,
+        wanted: string,
+        { as, passphraseEnv, role }: { as: string; passphraseEnv?: string; role: string },
+      ) => {
         if (role !== 'operator' && role !== 'witness')
           throw new EngineError('usage', '--role must be operator or witness.', {
             hint: 'Add --role operator or --role witness.',
           });
-        const passphrase = Buffer.from(passphraseFromVariable(session, passphraseEnv) ?? []).toString('utf8');
-        await signVerification(session.writer().escrow.host, id, { person: as, passphrase, role });
+        const { host } = session.writer().escrow;
+        const { id } = requireVerification(host.registerState(), wanted);
+        const passphrase = await readPassphrase(session, passphraseEnv);
+        await signVerification(host, id, { person: as, passphrase, role });
         session.terminal.document({ signed: id, by: as, role });
         session.terminal.line(`${as} signed ${id}.`);
       },

@@ -187,9 +187,10 @@ function circumstancesPart(record: VerificationRecord): ReportPart {
 
 /** Only a copy that was opened by content has no digest. */
 function describeTemporaryMaterial({ proofs }: VerificationRecord): string {
-  return proofs.some(({ sample_sha256 }) => sample_sha256 === null)
-    ? 'The shares were only in memory. Blackstart gave the key to the programs that open the backups. Their temporary files were private, in memory where the system allows it, and were removed.'
-    : 'The key and the shares were only in memory, in a process without core dumps that ended after the check. Nothing was written to a disk.';
+  const held = proofs.some(({ sample_sha256 }) => sample_sha256 === null)
+    ? 'This check held the shares only in memory. Blackstart gave the key to the programs that open the backups. Their temporary files were private, in memory where the system allows it, and were removed.'
+    : 'This check held the key and the shares only in memory, in a process without core dumps that has ended. It wrote them to no disk.';
+  return `${held} It does not show that saved sheets, share files or photos were deleted.`;
 }
 
 function peoplePart(record: VerificationRecord, signatures: Signatures): ReportPart {
@@ -200,7 +201,7 @@ function peoplePart(record: VerificationRecord, signatures: Signatures): ReportP
       {
         kind: 'pairs',
         rows: [
-          ['Operator', record.operator ?? 'nobody named'],
+          ['Operator', record.operator ?? 'nobody was named at the start'],
           ['Witnesses', record.witnesses.map(({ name }) => name).join(', ') || 'none'],
           [
             'Record before it',

@@ -9,7 +9,7 @@ import { commitmentToWords } from '../quorum/ask-quorum.ts';
 import { dueVerifications } from './due-verifications.ts';
 import { inChunks } from './events.ts';
 import { findGeneration, findVersion, isUnchecked, reduceRegisterEvents } from './register-state.ts';
-import { toEscrowEvent, requireKey, type EscrowRegisterHost } from './register.ts';
+import { toEscrowEvent, requireKey, requireVerification, type EscrowRegisterHost } from './register.ts';
 import { signRecord } from './sign-record.ts';
 
 /** What was found, before it is put on record. */
@@ -128,25 +128,14 @@ export async function signVerification(
   verification: string,
   who: { person: string; passphrase: string; role: 'operator' | 'witness' },
 ): Promise<void> {
-  const found = host.registerState().verifications.find(({ id }) => id === verification);
-  if (found === undefined)
-    throw new EngineError('not-found', `There is no verification ${verification}.`, {
-      hint: 'To see the verifications, run: blackstart escrow status',
-    });
+  const found = requireVerification(host.registerState(), verification);
   if (found.signatures.some(({ person }) => person === who.person))
     throw new EngineError('refused', `${who.person} has already signed this verification.`, {
       hint: 'Let the others sign.',
     });
   const signer = await host.people.unlock(who.person, who.passphrase);
-  const note = signRecord(
-    { id: verification, person: who.person, role: who.role, record: found.record.sha256 },
-    signer,
-  );
+  const note = signRecord({ id: found.id, person: who.person, role: who.role, record: found.record.sha256 }, signer);
   host.journal.append(
-    toEscrowEvent(
-      'escrow.signed',
-      { id: verification, person: who.person, role: who.role, note },
-      `person/${who.person}`,
-    ),
+    toEscrowEvent('escrow.signed', { id: found.id, person: who.person, role: who.role, note }, `person/${who.person}`),
   );
 }

@@ -91,12 +91,11 @@ function historyOf(register: EscrowRegisterState, people: ReadonlyMap<string, En
     }));
 }
 
-/** @throws EngineError `not-found` for an unknown verification, or one whose record is missing */
-export function readVerificationRecord(
+/** @param wanted an id, or `last` @throws EngineError `not-found` */
+export function requireVerification(
   register: EscrowRegisterState,
-  journal: Pick<JournalReader, 'blobs'>,
   wanted: string,
-): VerificationRecord {
+): EscrowRegisterState['verifications'][number] {
   const found =
     wanted === 'last' ? register.verifications.at(-1) : register.verifications.find(({ id }) => id === wanted);
   if (found === undefined)
@@ -105,6 +104,16 @@ export function readVerificationRecord(
       wanted === 'last' ? 'There are no verifications yet.' : `There is no verification ${wanted}.`,
       { hint: 'To see the verifications, run: blackstart escrow status' },
     );
+  return found;
+}
+
+/** @throws EngineError `not-found` for an unknown verification, or one whose record is missing */
+export function readVerificationRecord(
+  register: EscrowRegisterState,
+  journal: Pick<JournalReader, 'blobs'>,
+  wanted: string,
+): VerificationRecord {
+  const found = requireVerification(register, wanted);
   return VerificationRecord.parse(JSON.parse(Buffer.from(journal.blobs.read(found.record.sha256)).toString('utf8')));
 }
 
