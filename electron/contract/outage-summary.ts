@@ -57,6 +57,8 @@ export const OutageSummary = z.object({
   closing: Closing.nullable(),
   /** Created by a restore of any attempt. Left out where there are none. */
   roles_to_mend: z.array(CreatedRole).optional(),
+  /** Where the restores have kept what they replaced. Left out where they replaced nothing. */
+  replaced: z.array(z.string()).optional(),
 });
 export type OutageSummary = z.infer<typeof OutageSummary>;
 
@@ -71,7 +73,7 @@ export function summariseOutage(
   );
   const since = ordered[0]?.outage_at ?? ordered[0]?.begun_at ?? '';
   const systems = [...new Set([...ordered.map(({ system }) => system), ...unstarted])];
-  const roles = listRolesToMend(ordered);
+  const [roles, replaced] = [listRolesToMend(ordered), listReplaced(ordered)];
   return {
     since,
     what: [closing?.what, ...ordered.map(({ what }) => what)].find((text) => (text ?? '') !== '') ?? '',
@@ -86,7 +88,12 @@ export function summariseOutage(
     attempts: ordered.map((run) => toAttempt(run, since)),
     closing,
     ...(roles.length === 0 ? {} : { roles_to_mend: roles }),
+    ...(replaced.length === 0 ? {} : { replaced }),
   };
+}
+
+function listReplaced(runs: readonly RunView[]): string[] {
+  return runs.flatMap(({ restored }) => restored.flatMap(({ kept }) => (kept ? [kept] : [])));
 }
 
 export function listRolesToMend(runs: readonly RunView[]): CreatedRole[] {

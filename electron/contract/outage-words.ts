@@ -39,11 +39,21 @@ export function describeOutage(outage: OutageSummary): OutagePage {
     figures: systems.flatMap((system) => figuresOf(system, since, systems.length > 1)),
     sections: [
       { title: 'What happened', paragraphs: whatHappened(outage) },
-      { title: 'What is lost', paragraphs: systems.map((system) => whatIsLost(system, since, systems.length > 1)) },
+      {
+        title: 'What is lost',
+        paragraphs: [
+          ...systems.map((system) => whatIsLost(system, since, systems.length > 1)),
+          ...describeReplaced(outage.replaced),
+        ],
+      },
       whatIsOpen(outage),
       ...(kept.length === 0 ? [] : [{ title: 'What changes for next time', paragraphs: kept, isList: true as const }]),
     ],
   };
+}
+
+function describeReplaced(names: readonly string[] = []): string[] {
+  return names.length === 0 ? [] : [`What the restore replaced is kept as ${joinWithAnd(names)}.`];
 }
 
 function headlineOf({ system, state, down_s, said }: OutageSystem): string {
@@ -164,9 +174,13 @@ function whatIsLost(
   if (lost_s === null || newest_at === null)
     return `${start}${state === 'down' ? 'That is not known until the data is back.' : 'That is not known: the runbook does not measure it.'}`;
   const from = timeInOutage(newest_at, since);
+  const noLoss =
+    is_by_copy && Date.parse(newest_at) > Date.parse(since)
+      ? 'The copy was made after the outage began, so it may hold the damage. If it does not, nothing is lost.'
+      : 'Nothing that was entered before the outage.';
   const loss =
     lost_s === 0
-      ? 'Nothing that was entered before the outage.'
+      ? noLoss
       : `What was entered between ${from} and ${timeInOutage(since, newest_at)} UTC. ${is_by_copy ? 'This is counted from the time of the copy.' : `The newest entry that came back is from ${from}.`}`;
   return [`${start}${loss}`, ...copies.map((copy) => describeCopy(copy, since, copies.length > 1))].join(' ');
 }

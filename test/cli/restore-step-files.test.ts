@@ -49,6 +49,8 @@ describe('a folder', () => {
         `1234:99:750\n1234:99:640\n2\na/${LONG}`,
       );
       expect(sh(`ls -A ${kept}; ls -A live | wc -l`)).toBe('.new\n2');
+      await bench.cli.run('report', 'last', '--format', 'html', '-o', bench.at('report.html'));
+      expect(sh('grep -o "is kept as [^<]*" report.html')).toContain(kept);
     },
   );
 

@@ -20,7 +20,11 @@ const COPY: ChosenCopy = {
   newer_proven: 0,
 };
 
-function firstPage(copy: Partial<ChosenCopy>, unkept: string[] = []): string {
+function firstPage(
+  copy: Partial<ChosenCopy>,
+  unkept: string[] = [],
+  loss: Partial<OutageSummary['systems'][number]> = {},
+): string {
   const outage: OutageSummary = {
     since: '2026-03-04T03:20:00Z',
     what: '',
@@ -40,6 +44,7 @@ function firstPage(copy: Partial<ChosenCopy>, unkept: string[] = []): string {
         newest_at: COPY.made_at,
         is_by_copy: true,
         copies: [{ ...COPY, ...copy }],
+        ...loss,
       },
     ],
   };
@@ -50,6 +55,12 @@ describe('the first page of an outage', () => {
   it('gives both days of a loss that spans two, and its minutes', () => {
     expect(firstPage({})).toContain('between 2026-03-03 02:00 and 2026-03-04 03:20 UTC');
     expect(firstPage({})).toContain('25 h 20 min');
+  });
+
+  it('does not promise that nothing is lost with a copy from after the outage began', () => {
+    const loss = { lost_s: 0, newest_at: '2026-03-04T03:30:00Z' };
+    expect(firstPage({}, [], loss)).toContain('may hold the damage');
+    expect(firstPage({}, [], { ...loss, is_by_copy: false })).toContain('Nothing that was entered');
   });
 
   it('leaves a newer copy open that nobody has proven', () => {

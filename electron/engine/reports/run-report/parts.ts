@@ -90,7 +90,7 @@ function identity({ identity: i, said }: Report): ReportBlock[] {
       [
         'Program bundle',
         blackstart.bundle_sha256 ??
-          (blackstart.version === null ? null : 'none: Blackstart ran from its source code, not from a signed package'),
+          (blackstart.version === null ? null : 'none: Blackstart did not run from a signed package'),
       ],
     ]),
   ];

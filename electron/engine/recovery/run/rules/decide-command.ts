@@ -319,9 +319,9 @@ function isOpenQuestion({ state, abandonedByGoto, waitingFor }: StepState): bool
   );
 }
 
-/** Where Blackstart has found that it is safe, the record keeps what it saw. */
+/** Where Blackstart has found that it is safe, the record keeps what it saw. Otherwise nobody has given a reason. */
 function defaultRetryReason({ state, looked }: StepState): string {
-  return state === 'unknown' && looked?.is_safe_to_retry === true ? `Blackstart looked: ${looked.words}` : 'again';
+  return state === 'unknown' && looked?.is_safe_to_retry === true ? `Blackstart looked: ${looked.words}` : '';
 }
 
 function retry(runState: RunState, step: StepState, reason: string, by: string): CommandDecision {
