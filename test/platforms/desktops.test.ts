@@ -1,0 +1,63 @@
+/** The compositors of GNOME and KDE, without their panels and with two screens. They do not tell where a window is, so the windows are asked. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { ROOT } from '../../scripts/places.mjs';
+import { ensureSystemPackages, FOR_WINDOWS } from '../../scripts/system-packages.mjs';
+import { launchConsole } from '../support/electron.ts';
+import { startRun } from '../support/start-run.ts';
+
+const SOCKET = 'wayland-0';
+
+/** It ends with the test. @returns its private folder */
+async function startCompositor(command: string): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), 'bs-test-desktop-'));
+  const [program = '', ...words] = command.split(' ');
+  // Debian's KWin asks for a capability that a container may not have. It does not need it here, and a copy asks for none.
+  cpSync(join('/usr/bin', program), join(folder, program));
+  const session = spawn('dbus-run-session', [join(folder, program), ...words], {
+    env: { PATH: '/usr/bin:/bin', HOME: folder, XDG_RUNTIME_DIR: folder },
+    stdio: ['ignore', 'ignore', 'inherit'],
+    detached: true,
+  });
+  const ended = once(session, 'exit');
+  onTestFinished(async () => {
+    if (session.pid !== undefined && session.exitCode === null) process.kill(-session.pid, 'SIGKILL');
+    await ended;
+    rmSync(folder, { recursive: true, force: true });
+  });
+  await expect.poll(() => session.exitCode !== null || existsSync(join(folder, SOCKET))).toBe(true);
+  expect(session.exitCode).toBeNull();
+  return folder;
+}
+
+it.runIf(process.platform === 'linux').each([
+  ['mutter', 'mutter --wayland --headless --no-x11 --virtual-monitor 1440x900 --virtual-monitor 1280x800'],
+  ['kwin-wayland', 'kwin_wayland --virtual --no-lockscreen --output-count 2 --width 1440 --height 900'],
+])('under %s, both windows of a tabletop are shown, and none takes a whole screen', async (name, command) => {
+  ensureSystemPackages([...FOR_WINDOWS, 'dbus', name]);
+  const folder = await startCompositor(command);
+  const dataDir = join(folder, 'data');
+  cpSync(join(ROOT, 'test', 'fixtures', 'tabletop'), join(dataDir, 'runbooks', 'harbour'), { recursive: true });
+  const env = { XDG_RUNTIME_DIR: folder, XDG_SESSION_TYPE: 'wayland', WAYLAND_DISPLAY: SOCKET, DISPLAY: '' };
+  const opened = await launchConsole({ dataDir, env });
+  onTestFinished(() => opened.close());
+  const { app, page } = opened;
+  app.context().setDefaultTimeout(180_000);
+
+  await page.getByRole('navigation', { name: 'Main' }).waitFor();
+  await startRun(page, { runbook: 'Bring the harbour back', mode: 'tabletop' });
+  await page.locator('.inj').waitFor();
+  const [wall] = await Promise.all([app.waitForEvent('window'), page.keyboard.press('w')]);
+  await wall.getByRole('heading', { name: 'Keys at the table' }).waitFor();
+  const look = () =>
+    app.evaluate(({ BrowserWindow, screen }) => ({
+      screens: screen.getAllDisplays().length,
+      shown: BrowserWindow.getAllWindows().filter((one) => one.isVisible() && !one.isFullScreen()).length,
+    }));
+  await expect.poll(look).toEqual({ screens: 2, shown: 2 });
+  expect(opened.complaints).toEqual([]);
+});
