@@ -46,7 +46,8 @@ export function PrimaryButton({ id, label, icon, missing, busy = false, ...does 
         {icon}
         {label} <EnterKey />
       </button>
-      {missing !== undefined && <span className="s13 t2 missing">{missing}</span>}
+      {/* A secret's field is emptied when it is sent. To ask for it meanwhile would look like a refusal. */}
+      {missing !== undefined && !busy && <span className="s13 t2 missing">{missing}</span>}
     </>
   );
 }

@@ -4,6 +4,7 @@ import { Presence } from '../../../../../electron/contract/tabletop/plan.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { SelectField, TextField } from '../../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
+import { CONTROLS } from '../../../components/texts.ts';
 import { escapeInvisible } from '../../../escape-invisible.ts';
 import { submission, type TabletopDialogProps } from '../use-exercise.ts';
 import { PEOPLE, PRESENCE } from './texts.ts';
@@ -44,6 +45,7 @@ export function PeopleDialog({ table, onClose }: TabletopDialogProps) {
     <FormDialog
       {...PEOPLE.dialog}
       wide
+      escape={CONTROLS.escapeCloses}
       onClose={onClose}
       id={`person ${name}`}
       missing={missing}
