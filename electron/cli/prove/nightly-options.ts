@@ -18,7 +18,11 @@ export function withNightlyOptions(command: CliCommand): CliCommand {
       WebhookService.options,
     )
     .option('--only-problems', 'send nothing when everything passes, except to Healthchecks')
-    .option('--time-limit <duration>', 'stop after this time, and report that (default for a timer: 22h)', parseTimeLimit);
+    .option(
+      '--time-limit <duration>',
+      'stop after this time, and report that (default for a timer: 22h)',
+      parseTimeLimit,
+    );
 }
 
 function parseTimeLimit(text: string): number {
