@@ -25,14 +25,18 @@ const ENTRIES = [
     "check: z.strictObject({ kind: z.literal('check')",
     "ring: z.strictObject({ kind: z.literal('ring'), ...common }),",
   ],
-  ['renderer/src/app/route.ts', 'outage: object', 'weather: object;'],
+  ['renderer/src/app/route.ts', 'services: object', 'weather: object;'],
 ] as const;
-/** Where the new code itself goes, which no compiler can ask for. */
-const OWN_CODE = /\/probes\/|Screen\.tsx$/u;
+/** Where the new code itself goes, and the tab that a screen may have. No compiler can ask for these. */
+const OWN_CODE = /\/probes\/|Screen\.tsx$|\/entries\.ts$/u;
 
 it.each(recipes)('$title: the example is in every file that the recipe names', ({ example, files }) => {
   expect(files.length).toBeGreaterThan(2);
   expect(files.filter((file) => !new RegExp(`\\b${example}\\b`, 'u').test(read(file)))).toEqual([]);
+});
+
+it.each(ENTRIES)('%s still has the place for the first entry', (file, before) => {
+  expect(read(file)).toContain(before);
 });
 
 it.runIf(isLongRun)(
