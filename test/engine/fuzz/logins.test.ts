@@ -33,6 +33,8 @@ async function passOn(login: Buffer): Promise<Buffer> {
 
 it('a damaged login for MySQL reaches the server as one whole packet for root, or not at all', async () => {
   expect((await passOn(LOGIN)).toString('latin1', 36)).toBe('root\0\0orders\0mysql_native_password\0');
+  expect(await passOn(packet('\0'.repeat(8)))).toHaveLength(0);
+  expect(await passOn(Buffer.alloc(9))).toHaveLength(0);
   await fuzz(damaged(LOGIN, ['\0']), { rounds: 60 }, async (bytes) => {
     const sent = await passOn(bytes);
     if (sent.length > 0)

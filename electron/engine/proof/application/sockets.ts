@@ -7,6 +7,8 @@ export function listenOn(server: Server, at: ListenOptions): Promise<void> {
 
 /** Exactly so many; what follows stays in the socket. Rejects when it closes before. */
 export function readBytes(socket: Socket, count: number): Promise<Buffer> {
+  // A socket never answers a request for no bytes.
+  if (count <= 0) return Promise.resolve(Buffer.alloc(0));
   return new Promise((resolve, reject) => {
     const fail = (): void => reject(new Error('The connection was closed.'));
     const look = (): void => {
