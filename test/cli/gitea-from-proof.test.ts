@@ -12,7 +12,7 @@ import { isLongRun } from '../support/property-seed.ts';
 import { CAN_RUN_SSHD, type JumpedHost, type SshHost, SshLab } from '../support/ssh-host.ts';
 import { tmpdir } from 'node:os';
 
-const PREFIX = join(tmpdir(), 'blackstart-test-gitea');
+const PREFIX = join(tmpdir(), 'bs-test-gitea');
 const ATTACHMENT = 'The lamp is lit.';
 const RESTORES = ['restore-db', 'restore-gitea', 'restore-settings'];
 const OPERATOR = {

@@ -17,7 +17,7 @@ import { startSource } from '../support/postgres.ts';
 import { makeBench } from '../support/probe.ts';
 import { isLongRun } from '../support/property-seed.ts';
 
-const PREFIX = join(tmpdir(), 'blackstart-test-gitea');
+const PREFIX = join(tmpdir(), 'bs-test-gitea');
 const GITEA = join(PREFIX, 'bin', 'gitea');
 const COMMON =
   '[security]\nINSTALL_LOCK = true\n[log]\nLEVEL = Warn\n[database]\nDB_TYPE = postgres\nNAME = gitea\nUSER = gitea\n';
