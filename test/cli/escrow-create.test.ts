@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { EXIT } from '../../electron/contract/exit-codes.ts';
 import { EscrowView } from '../../electron/contract/escrow-register.ts';
 import { sitAt } from '../support/at-terminal.ts';
 import { commandFolder, errorOf, type CommandFolder } from '../support/command-folder.ts';
@@ -69,7 +70,7 @@ function standInForLp({ folder, write }: CommandFolder): void {
 
 describe('escrow create', () => {
   it('is finished only when every sheet was read back, and the sheets have opened a backup', LONG, async () => {
-    const here = open({ KIM: 'kim signs the record' });
+    const here = open({ KIM: 'kim signs the record', EMPTY: '' });
     const identity = await ageBackup(join(here.folder, 'backups'));
     here.write('identity.txt', `# a comment\n${identity}\n`);
     const made = await create(
@@ -103,6 +104,9 @@ describe('escrow create', () => {
     expect(await keyOf(here)).toEqual({ state: 'good', alarms: [], shares: ['verified', 'verified', 'verified'] });
 
     await here.run('people', 'enroll', 'Kim Lee', '--role', 'operator', '--passphrase-env', 'KIM');
+    const sign = async (...more: string[]) =>
+      (await here.run('escrow', 'sign', 'last', '--as', 'kim-lee', ...more)).status;
+    expect([await sign(), await sign('--passphrase-env', 'EMPTY')]).toEqual([EXIT.usage, EXIT.refused]);
     const signer = sitAt(['escrow', 'sign', 'last', '--as', 'kim-lee', '--data-dir', here.data], {
       env: { PATH },
       cwd: here.folder,
@@ -110,7 +114,7 @@ describe('escrow create', () => {
     await signer.at('Passphrase:', 'kim signs the record');
     expect((await signer.end()).status).toBe(0);
     await here.run('escrow', 'record', 'last', '-o', 'record.html');
-    expect(readFileSync(join(here.folder, 'record.html'), 'utf8')).toMatch(/Kim Lee.*witness.*valid/su);
+    expect(readFileSync(join(here.folder, 'record.html'), 'utf8')).toMatch(/Kim Lee.*witness.*✓ valid/su);
 
     const newest = readdirSync(join(here.folder, 'backups')).at(-1);
     expect(restoreAsPrinted(here, pageOf(here, 1), identity, newest)).toBe('twelve lanterns\n');

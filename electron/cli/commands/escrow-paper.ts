@@ -10,6 +10,7 @@ import { requireVerification } from '../../engine/escrow/register/register.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import { viewPaperAlone } from '../../engine/console/tasks/paper-alone.ts';
 import { printPaperAlone } from './escrow-kept.ts';
+import { passphraseFromVariable } from '../escrow-input.ts';
 import { readPassphrase } from '../passphrase.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
@@ -233,9 +234,15 @@ export function escrowSignCommand(): CliCommand {
           throw new EngineError('usage', '--role must be operator or witness.', {
             hint: 'Add --role operator or --role witness.',
           });
+        const given = passphraseFromVariable(session, passphraseEnv);
+        if (given === undefined && !session.terminal.interactive)
+          throw new EngineError('usage', 'Without a terminal, --passphrase-env is required.', {
+            hint: 'Put the passphrase into an environment variable and name that with --passphrase-env.',
+          });
         const { host } = session.writer().escrow;
         const { id } = requireVerification(host.registerState(), wanted);
-        const passphrase = await readPassphrase(session, passphraseEnv);
+        const passphrase =
+          given === undefined ? await readPassphrase(session, undefined) : Buffer.from(given).toString('utf8');
         await signVerification(host, id, { person: as, passphrase, role });
         session.terminal.document({ signed: id, by: as, role });
         session.terminal.line(`${as} signed ${id}.`);
