@@ -19,6 +19,9 @@ export const isQuoting = (word: string): word is Quoting => Object.hasOwn(QUOTIN
 export const sqlName = (name: string): string => `"${QUOTINGS.sqlname(name)}"`;
 export const mysqlName = (name: string): string => `\`${QUOTINGS.mysqlname(name)}\``;
 
+/** A text in SQL, with its quotes. */
+export const sqlText = (text: string): string => `'${QUOTINGS.sql(text)}'`;
+
 /** @param marks as they follow the name, such as `|sql|sh` */
 export function quoteValue(value: string, marks: string): string {
   return marks

@@ -1,4 +1,5 @@
 /** psql and its companions. */
+import { sqlText } from '../../../../../contract/quoting.ts';
 import { findProgramPath } from '../../../../base/tool/find-program.ts';
 import { PSQL } from '../../../../runbooks/format/system/restore/load-commands.ts';
 import { mostTellingLine } from '../../../examine/run-program.ts';
@@ -16,7 +17,7 @@ export const POSTGRES_ROLES = {
     ...['psql', '-X', '--set=ON_ERROR_STOP=1', '--dbname=postgres'],
     ...roles.flatMap((role) => [
       '-c',
-      `DO 'BEGIN CREATE ROLE ${role.replaceAll("'", "''")}; EXCEPTION WHEN duplicate_object THEN NULL; END'`,
+      `DO ${sqlText(`BEGIN CREATE ROLE ${role}; EXCEPTION WHEN duplicate_object THEN NULL; END`)}`,
     ]),
   ],
 };

@@ -3,6 +3,7 @@
  * PostgreSQL's documentation calls harmless is ignored; the rest is judged.
  */
 import type { DatabaseError } from 'pg';
+import { sqlText } from '../../../../../contract/quoting.ts';
 import type { RestoreFailed } from '../../format.ts';
 import { InconclusiveError } from '../../../examine/probe.ts';
 import { explainRefusal, formatDumpPosition } from './judge-refusal.ts';
@@ -293,7 +294,7 @@ export class StatementRunner {
 
   /** A table, an index, a view, a type or a function. */
   async #exists(name: string): Promise<boolean> {
-    const literal = `'${name.replaceAll("'", "''")}'`;
+    const literal = sqlText(name);
     const lookups = ['to_regclass', 'to_regtype', 'to_regproc'].map((find) => `pg_catalog.${find}(${literal}) IS NULL`);
     const { text } = await this.#cluster.session.run(Buffer.from(`SELECT ${lookups.join(' AND ')}`, 'latin1'));
     return text !== 't';

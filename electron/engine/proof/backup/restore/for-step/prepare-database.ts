@@ -1,7 +1,7 @@
 /** A staged database becomes the files that its client reads: the dump, the roles that it needs, and the counts that must come out. */
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { sqlName } from '../../../../../contract/quoting.ts';
+import { sqlName, sqlText } from '../../../../../contract/quoting.ts';
 import type { CreatedRole } from '../../../../../contract/run/created-roles.ts';
 import type { StageOrder } from '../../../../../contract/stage-order.ts';
 import { hashWithProgress } from '../../../examine/hash-with-progress.ts';
@@ -64,8 +64,6 @@ function leastCounts({ backup: { rows = [] } }: StageOrder, { tableCount }: SqlD
     })),
   ];
 }
-
-const sqlText = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 
 /** Roles that exist stay as they are. An administrator who is no superuser must be a member of a role to give it anything. */
 function roleScript({ roles, encoding, mainOwner }: OwnedDump, owner: string): string {
