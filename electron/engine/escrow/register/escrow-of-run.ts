@@ -32,7 +32,7 @@ function escrowedKey(record: VerificationRecord, sha256: string): EscrowedKey {
             verified: entered.filter(({ result }) => result === 'match').length,
           },
     shares: shares.map(shareRow),
-    destruction: 'Key and shares were only in memory, in a process that has ended',
+    destruction: 'This check held key and shares only in memory, in a process that has ended',
     witnesses: record.witnesses.map(({ name }) => name),
     result: [
       record.result,
