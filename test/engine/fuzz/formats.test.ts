@@ -55,6 +55,9 @@ async function inspect(engine: BackupEngine, path: string): Promise<BackupInspec
   return found;
 }
 
+/** Only comments follow the last semicolon. */
+const WHOLE_LAST_STATEMENT = /;(?:\s|(?:--|#|\\)[^\n]*(?:\n|$)|\/\*[^;]*?\*\/)*$/u;
+
 describe('a damaged backup with checksums', () => {
   it.each([
     ['redis', 'dump.rdb'],
@@ -112,8 +115,8 @@ describe('damaged SQL text', () => {
   it.each([
     ['adminer-mysql', 'mysqldump', /-- \d{4}-/u],
     ['adminer-postgres', 'postgres-plain', /-- \d{4}-/u],
-    ['gitea-mysql', 'mysqldump', /;/u],
-    ['gitea-postgres', 'postgres-plain', /;/u],
+    ['gitea-mysql', 'mysqldump', WHOLE_LAST_STATEMENT],
+    ['gitea-postgres', 'postgres-plain', WHOLE_LAST_STATEMENT],
   ] as const)('of %s is whole only with the mark of an end, if it has its first line', async (name, engine, end) => {
     const sample = readFileSync(new URL(`../proof/backup/sql-exports/${name}.sql`, import.meta.url));
     expect((await inspect(engine, write('export.sql', sample))).listed.ok).toBe(true);
