@@ -1,4 +1,5 @@
 /** A run in the terminal: one line a step, then the clocks. */
+import { LATE_COPY } from '../contract/copies.ts';
 import type { RunDocument, RunStepDocument, RunView, StepStatus } from '../contract/run.ts';
 import { isLineStep, LINE_STATUS_LABELS, linesOfRun, type LineStatus, type RunLine } from '../contract/run/lines.ts';
 import { formatClock, formatDuration, formatUtcDateTime, formatUtcTime } from '../contract/wording.ts';
@@ -123,6 +124,7 @@ export function printResult(terminal: Terminal, run: RunDocument): void {
     terminal.line(`Outage time corrected ${describeOutageCorrection(correction)}`);
   terminal.line(`Recovery time ${measured(rto)}`);
   terminal.line(`Data lost     ${measured(rpo)}`);
+  if (rpo.has_late_copy) terminal.line(terminal.paint('amber', LATE_COPY.warning));
   terminal.line(
     `Time spent: programs ${span(clocks.tool_s)}, waiting for people ${span(clocks.human_s)}, for third parties ${span(clocks.blocked_s)}`,
   );

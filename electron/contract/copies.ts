@@ -91,11 +91,20 @@ export function holdCopies(held: HeldCopies, slots: readonly CopySlot[]): HeldCo
   );
 }
 
-export function secondsLostWith(
-  { made_at, newest_at }: Pick<OfferedCopy, 'made_at' | 'newest_at'>,
-  outage: number,
-): number {
-  return Math.max(0, Math.round((outage - Date.parse(newest_at ?? made_at)) / 1000));
+/** A copy from after the outage began may hold the damage, however new its rows are. */
+export const isLateCopy = ({ made_at }: Pick<OfferedCopy, 'made_at'>, outage: number): boolean =>
+  Date.parse(made_at) > outage;
+
+export const LATE_COPY = {
+  short: 'made after the outage began',
+  warning: 'The copy was made after the outage began, so it may hold the damage.',
+  advice: 'If data was deleted or changed, take an older copy.',
+};
+
+/** Null for a late copy, of which nobody can say it. */
+export function secondsLostWith(copy: Pick<OfferedCopy, 'made_at' | 'newest_at'>, outage: number): number | null {
+  if (isLateCopy(copy, outage)) return null;
+  return Math.max(0, Math.round((outage - Date.parse(copy.newest_at ?? copy.made_at)) / 1000));
 }
 
 export const STANDING_WORDS: Readonly<Record<CopyStanding, string>> = {

@@ -25,6 +25,8 @@ const OutageSystem = z.object({
   newest_at: z.string().nullable(),
   /** The loss is counted from the time of a copy, because its newest row is not known. */
   is_by_copy: z.boolean(),
+  /** A restored copy was made after the outage began. */
+  has_late_copy: z.literal(true).optional(),
   copies: z.array(ChosenCopy),
 });
 export type OutageSystem = z.infer<typeof OutageSystem>;
@@ -154,9 +156,16 @@ function judgeReturn(
   return { state, said, back_at };
 }
 
-function worstLoss(runs: readonly RunView[]): Pick<OutageSystem, 'lost_s' | 'newest_at' | 'is_by_copy'> {
-  const worst = runs.toSorted((a, b) => (b.rpo.achieved_s ?? -1) - (a.rpo.achieved_s ?? -1))[0];
+/** A loss that a late copy leaves open is worse than any that is within its target. */
+function worstLoss(
+  runs: readonly RunView[],
+): Pick<OutageSystem, 'lost_s' | 'newest_at' | 'is_by_copy' | 'has_late_copy'> {
+  const hasLateCopy = runs.some(({ rpo }) => rpo.has_late_copy === true);
+  const worst = runs
+    .filter(({ rpo }) => !hasLateCopy || rpo.met === false)
+    .toSorted((a, b) => (b.rpo.achieved_s ?? -1) - (a.rpo.achieved_s ?? -1))[0];
   return {
+    ...(hasLateCopy ? { has_late_copy: true } : {}),
     lost_s: worst?.rpo.achieved_s ?? null,
     newest_at: worst?.rpo.newest_at ?? null,
     is_by_copy:

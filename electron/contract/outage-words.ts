@@ -1,5 +1,5 @@
 /** The first page of an outage in plain sentences, for somebody who was asleep. The report and the closing screen both show it. Pure. */
-import type { ChosenCopy } from './copies.ts';
+import { type ChosenCopy, LATE_COPY } from './copies.ts';
 import { type Attempt, metRpo, metRto, type OutageSummary, type OutageSystem } from './outage-summary.ts';
 import { describeCreatedRole } from './run/created-roles.ts';
 import { joinWithAnd, formatDuration, formatUtcDateTime, pluralize, systemName, toSentence } from './wording.ts';
@@ -165,24 +165,25 @@ function describeAttempt(attempt: Attempt, since: string, isAgain: boolean): str
     .join(' ');
 }
 
-function whatIsLost(
-  { system, lost_s, newest_at, is_by_copy, copies, state }: OutageSystem,
-  since: string,
-  isNamed: boolean,
-): string {
-  const start = isNamed ? `${systemName(system)}: ` : '';
-  if (lost_s === null || newest_at === null)
-    return `${start}${state === 'down' ? 'That is not known until the data is back.' : 'That is not known: the runbook does not measure it.'}`;
+function whatIsLost(one: OutageSystem, since: string, isNamed: boolean): string {
+  const { system, copies, has_late_copy } = one;
+  return [
+    `${isNamed ? `${systemName(system)}: ` : ''}${describeLoss(one, since)}`,
+    ...(has_late_copy ? [LATE_COPY.warning] : []),
+    ...copies.map((copy) => describeCopy(copy, since, copies.length > 1)),
+  ].join(' ');
+}
+
+function describeLoss({ lost_s, newest_at, is_by_copy, has_late_copy, state }: OutageSystem, since: string): string {
+  if (lost_s === null || newest_at === null) {
+    if (has_late_copy) return 'That is not known.';
+    return state === 'down'
+      ? 'That is not known until the data is back.'
+      : 'That is not known: the runbook does not measure it.';
+  }
+  if (lost_s === 0) return 'Nothing that was entered before the outage.';
   const from = timeInOutage(newest_at, since);
-  const noLoss =
-    is_by_copy && Date.parse(newest_at) > Date.parse(since)
-      ? 'The copy was made after the outage began, so it may hold the damage. If it does not, nothing is lost.'
-      : 'Nothing that was entered before the outage.';
-  const loss =
-    lost_s === 0
-      ? noLoss
-      : `What was entered between ${from} and ${timeInOutage(since, newest_at)} UTC. ${is_by_copy ? 'This is counted from the time of the copy.' : `The newest entry that came back is from ${from}.`}`;
-  return [`${start}${loss}`, ...copies.map((copy) => describeCopy(copy, since, copies.length > 1))].join(' ');
+  return `What was entered between ${from} and ${timeInOutage(since, newest_at)} UTC. ${is_by_copy ? 'This is counted from the time of the copy.' : `The newest entry that came back is from ${from}.`}`;
 }
 
 function describeCopy(
@@ -223,6 +224,9 @@ function whatIsOpen({ systems, attempts, closing, roles_to_mend = [] }: OutageSu
         .filter(({ end }) => end === 'left' || end === 'failed')
         .map((step) => `Step ${step.number}, “${step.title}”, was not done.`),
     ),
+    ...systems
+      .filter(({ has_late_copy }) => has_late_copy)
+      .map(({ system }) => `Check that the restored data of ${systemName(system)} does not hold the damage.`),
     ...systems
       .filter(({ copies }) => copies.some(({ newer_failed }) => newer_failed > 0))
       .map(({ system }) => `Find out why a newer copy of ${systemName(system)} is broken.`),

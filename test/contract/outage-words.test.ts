@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { NOTHING_SAID } from '../../electron/contract/closing.ts';
-import type { ChosenCopy } from '../../electron/contract/copies.ts';
+import { type ChosenCopy, LATE_COPY } from '../../electron/contract/copies.ts';
 import type { OutageSummary } from '../../electron/contract/outage-summary.ts';
 import { describeOutage } from '../../electron/contract/outage-words.ts';
 
@@ -57,10 +57,11 @@ describe('the first page of an outage', () => {
     expect(firstPage({})).toContain('25 h 20 min');
   });
 
-  it('does not promise that nothing is lost with a copy from after the outage began', () => {
-    const loss = { lost_s: 0, newest_at: '2026-03-04T03:30:00Z' };
-    expect(firstPage({}, [], loss)).toContain('may hold the damage');
-    expect(firstPage({}, [], { ...loss, is_by_copy: false })).toContain('Nothing that was entered');
+  it('says that nothing is lost only where no copy is from after the outage began', () => {
+    expect(firstPage({}, [], { lost_s: 0, is_by_copy: false })).toContain('Nothing that was entered');
+    const late = firstPage({}, [], { lost_s: null, newest_at: null, has_late_copy: true });
+    expect(late).toContain(`That is not known. ${LATE_COPY.warning}`);
+    expect(late).toContain('does not hold the damage');
   });
 
   it('leaves a newer copy open that nobody has proven', () => {

@@ -239,6 +239,21 @@ it.runIf(isLongRun)(
   },
 );
 
+it.runIf(isLongRun)('warns of a copy from after the outage began, until an older one is chosen', async () => {
+  mkdirSync(pictures, { recursive: true });
+  const cli = await prepareDatedCopies();
+  const opened = await launchConsole({ dataDir: cli.data });
+  onTestFinished(() => opened.close());
+  const { page } = opened;
+  await page.getByRole('navigation', { name: 'Main' }).waitFor();
+  const screen = await answerStart(page, { runbook: 'restore-files', mode: 'live', outage: '2026-03-02 12:00' });
+  await screen.getByText(COPIES.late).waitFor();
+  expect(await page.getByRole('heading', { level: 1 }).textContent()).not.toContain('lost');
+  await look(opened, 'start-late');
+  await choose(page, screen.locator('.copies'), /loses at least 10 h/u);
+  await screen.getByText(COPIES.late).waitFor({ state: 'detached' });
+});
+
 async function takeAnotherCopy(opened: LaunchedConsole): Promise<void> {
   const { page } = opened;
   const dialog = page.getByRole('dialog');

@@ -11,7 +11,7 @@ import type { Session } from '../session.ts';
 import { chooseFrom } from './choose-from.ts';
 import { askPassphrase } from './terminal-prompt.ts';
 import { QuestionCancelled, Questions } from './questions.ts';
-import { type OfferedCopy, secondsLostWith, STANDING_WORDS } from '../../contract/copies.ts';
+import { isLateCopy, LATE_COPY, type OfferedCopy, secondsLostWith, STANDING_WORDS } from '../../contract/copies.ts';
 import { roundedDuration } from '../../contract/outage-words.ts';
 import { findFailure } from '../../contract/place-tests.ts';
 import { proveOfferedCopy } from '../../engine/console/tasks/prove-offered-copy.ts';
@@ -90,13 +90,13 @@ async function askCopies(
       const asked = { id: slot.called ?? request.id, check: slot.check, copy, by: request.operator ?? '' };
       questions.say(await proveOfferedCopy(folder, asked).then(({ summary }) => summary, describeError));
     };
-    const isClear = slot.chosen.standing === 'proven' || slot.copies.length === 1;
+    const isClear = (slot.chosen.standing === 'proven' && !isLateCopy(slot.chosen, outage)) || slot.copies.length === 1;
     const copy = isClear ? slot.chosen : await chooseCopy(questions, slot, outage, prove);
     if (copy === null) continue;
     params[slot.name] = copy.value;
-    questions.say(
-      `The copy of ${slot.title} is ${copy.name}. ${STANDING_WORDS[copy.standing]}. About ${roundedDuration(secondsLostWith(copy, outage))} of data will be lost.`,
-    );
+    const lost = secondsLostWith(copy, outage);
+    const loss = lost === null ? LATE_COPY.warning : `About ${roundedDuration(lost)} of data will be lost.`;
+    questions.say(`The copy of ${slot.title} is ${copy.name}. ${STANDING_WORDS[copy.standing]}. ${loss}`);
   }
 }
 

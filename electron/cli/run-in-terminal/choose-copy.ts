@@ -1,6 +1,7 @@
 /** The copies of a backup as a list, and the choice of one. */
 import {
   type CopySlot,
+  LATE_COPY,
   type OfferedCopy,
   recommendCopy,
   secondsLostWith,
@@ -26,10 +27,11 @@ export async function chooseCopy(
   for (const [index, copy] of slot.copies.entries()) {
     if (index >= SHOWN && copy !== best) continue;
     const doubt = copy.standing === 'proven' || copy.note === '' ? '' : `. ${copy.note}`;
+    const lost = secondsLostWith(copy, outage);
     const facts = [
       formatUtcDateTime(copy.made_at),
       formatBytes(copy.size),
-      `${roundedDuration(secondsLostWith(copy, outage))} lost`,
+      lost === null ? LATE_COPY.short : `${roundedDuration(lost)} lost`,
     ];
     questions.say(
       `  ${String(index + 1).padStart(3)}  ${copy.name}: ${facts.join(', ')}. ${STANDING_WORDS[copy.standing]}${doubt}`,

@@ -1,7 +1,9 @@
 /** The clocks of a run: tool, human and blocked time, RTO and RPO. Milliseconds inside, seconds in documents. */
+import { isLateCopy } from '../copies.ts';
 import type { RunDocument } from '../run.ts';
 import { durationSeconds } from '../scalars.ts';
 import type { ExerciseState } from '../tabletop/state.ts';
+import { outageStart } from './cadence.ts';
 import { type RunState, type TimeInterval, elapsedMs } from './state.ts';
 import type { ClockReading } from './clock-reading.ts';
 
@@ -75,18 +77,24 @@ function exerciseRecovery(run: RunState, { restored, lastOver, ended }: Exercise
     : null;
 }
 
-/** From the newest recovered row to the outage; of several recovered parts, the one that lost most. */
+/**
+ * From the newest recovered row to the outage; of several recovered parts, the one that lost most.
+ * With a late copy more may be lost than that, so only a figure that is over the target stands.
+ */
 export function measureRpo(run: RunState): RunDocument['rpo'] {
   const target = run.plan.snapshot.root.runbook.front.targets?.rpo;
   const target_s = target === undefined ? null : durationSeconds(target);
   const measured = [...run.rpos.values()].sort(
     (a, b) => b.achievedMs - a.achievedMs || Date.parse(a.newestAt) - Date.parse(b.newestAt),
   )[0];
-  const achieved_s = measured === undefined ? null : wholeSeconds(measured.achievedMs);
+  const atLeast = measured === undefined ? null : wholeSeconds(measured.achievedMs);
+  const hasLateCopy = [...run.restoredCopies.values()].some((copy) => isLateCopy(copy, outageStart(run)));
+  const achieved_s = hasLateCopy && (atLeast ?? 0) <= (target_s ?? Infinity) ? null : atLeast;
   return {
     target_s,
     achieved_s,
     met: target_s === null || achieved_s === null ? null : achieved_s <= target_s,
     newest_at: measured?.newestAt ?? null,
+    ...(hasLateCopy ? { has_late_copy: true } : {}),
   };
 }

@@ -5,7 +5,7 @@ import type { RunView } from '../run.ts';
 import { markExerciseMessage } from '../tabletop/mask-contacts.ts';
 import { systemName, toSentence } from '../wording.ts';
 
-/** Measured once the data is back; before that, from the copies that were chosen. */
+/** Measured once the data is back; before that, from the copies that were chosen. Null where it is not known. */
 export function findDataLoss({
   rpo,
   copies,
@@ -15,6 +15,7 @@ export function findDataLoss({
   const open = copies.filter(({ name }) => !restored.some(({ copy }) => copy === name));
   const expected = open.map((copy) => secondsLostWith(copy, Date.parse(outage_at ?? '')));
   if (expected.length === 0) return rpo.achieved_s === null ? null : { seconds: rpo.achieved_s, isExpected: false };
+  if (rpo.has_late_copy || !expected.every((seconds) => seconds !== null)) return null;
   return { seconds: Math.max(rpo.achieved_s ?? 0, ...expected), isExpected: true };
 }
 

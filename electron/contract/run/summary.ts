@@ -54,6 +54,7 @@ export const RunHead = z.object({
     achieved_s: Seconds,
     met: z.boolean().nullable(),
     newest_at: z.string().nullable(),
+    has_late_copy: z.literal(true).optional(), // a restored copy was made after the outage began
   }),
   clocks: z.object({ tool_s: z.number(), human_s: z.number(), blocked_s: z.number() }),
   forecast_finish: z.string().nullable(),

@@ -205,6 +205,26 @@ describe('the clocks', () => {
       newest_at: '2026-11-21T09:48:30.000Z',
     });
   });
+
+  it('with a copy from after the outage began, the RPO can be missed but not met', () => {
+    const paper = paperRun([run('a')], { front: { targets: { rpo: '15m' } }, outageAt: '2026-11-21T09:30:00.000Z' });
+    const copy = { backup: 'shop', copy: 'c', source: '/c', size: 1, sha256: null, amount: '', kept: null };
+    const measure = (newest_at: string, achieved_ms: number) => {
+      paper.take({ type: 'rpo.measured', data: { step: 'a', newest_at, achieved_ms, newest_of: 'row' } });
+      return measureRpo(paper.runState);
+    };
+    paper.take({ type: 'backup.restored', data: { ...copy, step: 'a', made_at: '2026-11-21T09:40:00.000Z' } });
+    expect(measure('2026-11-21T09:00:00.000Z', 1_800_000)).toMatchObject({ achieved_s: 1800, met: false });
+    expect(measure('2026-11-21T09:29:00.000Z', 60_000)).toMatchObject({ achieved_s: null, met: null });
+    const times = { was: '2026-11-21T09:30:00.000Z', now: '2026-11-21T09:41:00.000Z' };
+    paper.take({ type: 'run.outage-corrected', data: { ...times, by: 'Kim', reason: 'The logs say so' } });
+    expect(measureRpo(paper.runState)).toEqual({
+      target_s: 900,
+      achieved_s: 720,
+      met: true,
+      newest_at: '2026-11-21T09:29:00.000Z',
+    });
+  });
 });
 
 describe('the forecast', () => {

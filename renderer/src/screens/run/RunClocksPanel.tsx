@@ -90,7 +90,7 @@ function DataLost({ view }: { view: RunView }) {
   }
   if (lost === null) {
     if (target === null) return null;
-    const value = <span className="t3">{CLOCKS.notMeasured(isOver)}</span>;
+    const value = <span className="t3">{view.rpo.has_late_copy ? CLOCKS.notKnown : CLOCKS.notMeasured(isOver)}</span>;
     return <Clock label={CLOCKS.dataLost} value={value} note={CLOCKS.allowed(formatDuration(target))} />;
   }
   const measured = { label: CLOCKS.dataLostMeasured, value: formatDuration(lost) };

@@ -1,6 +1,6 @@
 /** The copies of one backup: when each was made, what it would lose, and whether it is proven. */
 import { type ReactNode, useId, useState } from 'react';
-import { type CopySlot, type OfferedCopy, recommendCopy } from '../../../../electron/contract/copies.ts';
+import { type CopySlot, isLateCopy, type OfferedCopy, recommendCopy } from '../../../../electron/contract/copies.ts';
 import { formatBytes } from '../../../../electron/contract/wording.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Flag, Notice } from '../../components/StatusLabels.tsx';
@@ -51,6 +51,9 @@ export function CopyChoice({ slot, value, since, onChoose, action }: CopyChoiceP
         <Button look="quiet" onPress={() => setShowsAll(true)}>
           {COPIES.older(slot.copies.length - shown.length)}
         </Button>
+      )}
+      {shown.some((copy) => copy.value === value && isLateCopy(copy, since ?? now)) && (
+        <Notice tone="amber">{COPIES.late}</Notice>
       )}
     </fieldset>
   );

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react';
 import {
   type CopySlot,
   type OfferedCopy,
+  LATE_COPY,
   secondsLostWith,
   STANDING_WORDS,
 } from '../../../../electron/contract/copies.ts';
@@ -62,7 +63,7 @@ export const START = {
     since: number,
   ): string => {
     if (mode !== 'live' || expected_s === null || !isReadyToRun(readiness)) return START.title(mode, row);
-    const losses = copies.map(({ chosen }) => (chosen === null ? Number.NaN : secondsLostWith(chosen, since)));
+    const losses = copies.map(({ chosen }) => (chosen === null ? null : secondsLostWith(chosen, since)) ?? Number.NaN);
     const lost = Math.max(...losses);
     const back = `${escapeInvisible(systemName(row.system))} can be back in about ${roundedDuration(Math.max(60, expected_s))}`;
     return Number.isFinite(lost)
@@ -86,8 +87,11 @@ export const COPIES = {
   legend: ({ title, before }: CopySlot, now: number) =>
     `Copies of ${escapeInvisible(title)}${before === undefined ? '' : ` from before ${formatDayTime(before, now)}`}, in UTC`,
   made: ({ made_at }: OfferedCopy, now: number) => formatDayTime(made_at, now),
-  lost: (copy: OfferedCopy, since: number) =>
-    `loses ${atLeast([copy])}${roundedDuration(secondsLostWith(copy, since))}`,
+  lost: (copy: OfferedCopy, since: number) => {
+    const lost = secondsLostWith(copy, since);
+    return lost === null ? LATE_COPY.short : `loses ${atLeast([copy])}${roundedDuration(lost)}`;
+  },
+  late: `${LATE_COPY.warning} ${LATE_COPY.advice}`,
   standing: ({ standing }: OfferedCopy) => STANDING_WORDS[standing],
   older: (count: number) => `Show ${pluralize(count, 'more copy', 'more copies')}`,
   prove: 'Prove it first',

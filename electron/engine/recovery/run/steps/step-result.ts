@@ -2,6 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import type { AssertionResult } from '../../../../contract/assertion.ts';
+import { outageStart } from '../../../../contract/run/cadence.ts';
 import type { ExecutionPurpose, RunEventBody } from '../../../../contract/run/events.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
 import { requireStep, type RunState, type StepState } from '../../../../contract/run/state.ts';
@@ -122,12 +123,8 @@ export function namesOwnRpo(runState: RunState, scope: string): boolean {
 }
 
 /** From the newest recovered row to the outage. */
-export function measureLoss(
-  { created, createdAt }: RunState,
-  newestMs: number,
-): { newest_at: string; achieved_ms: number } {
-  const outage = created.outage_at === null ? createdAt.wall : Date.parse(created.outage_at);
-  return { newest_at: new Date(newestMs).toISOString(), achieved_ms: Math.max(0, outage - newestMs) };
+export function measureLoss(runState: RunState, newestMs: number): { newest_at: string; achieved_ms: number } {
+  return { newest_at: new Date(newestMs).toISOString(), achieved_ms: Math.max(0, outageStart(runState) - newestMs) };
 }
 
 /** The result, and what it measures: the newest recovered row against the outage. */
