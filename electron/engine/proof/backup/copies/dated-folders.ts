@@ -1,7 +1,7 @@
 /** Which dated or rotated folders are copies of plain files. A night's folder with only dumps in it is none: there each dump is a backup. */
 import { existsSync, globSync, readdirSync } from 'node:fs';
 import { posix } from 'node:path';
-import { type FoundFile, isFolder, listFiles, namesInFolder } from '../../../base/files/file-access.ts';
+import { type FoundFile, isFolder, listFiles } from '../../../base/files/file-access.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { toSlashes } from '../../../base/platform/paths.ts';
 import { detectEngine } from '../formats.ts';
@@ -58,9 +58,11 @@ export function findFoldersOfCheck(at: string): PlacedFile[] {
     .map((path) => ({ at: path, size: bytesOf(listFiles(path)), mtimeMs: timeOfFolder(path) }));
 }
 
+/** Plain files are left out by the listing, because a look at each of 10,000 copies takes long. */
 const foldersIn = (folder: string): string[] =>
-  namesInFolder(folder)
-    .filter((name) => !name.startsWith('.'))
+  (attempt(() => readdirSync(folder, { withFileTypes: true })) ?? [])
+    .filter((entry) => !entry.isFile() && !entry.name.startsWith('.'))
+    .map(({ name }) => name)
     .toSorted()
     .map((name) => `${folder}/${name}`)
     .filter((path) => isDated(posix.basename(path)) && isFolder(path));
