@@ -96,7 +96,7 @@ export const isLateCopy = ({ made_at }: Pick<OfferedCopy, 'made_at'>, outage: nu
   Date.parse(made_at) > outage;
 
 export const LATE_COPY = {
-  short: 'made after the outage began',
+  short: 'may hold the damage',
   warning: 'The copy was made after the outage began, so it may hold the damage.',
   advice: 'If data was deleted or changed, take an older copy.',
 };

@@ -7,6 +7,7 @@ import { LATE_COPY } from '../../electron/contract/copies.ts';
 import { copyOfDay, KIM, prepareDatedCopies } from '../support/dated-copies.ts';
 
 const Status = z.object({ run: z.object({ rpo: z.unknown() }) });
+const Home = z.object({ systems: z.array(z.object({ recoverable: z.string(), lost_s: z.number().nullable() })) });
 
 it('leaves the data loss unjudged in the terminal, in JSON and in the report', async () => {
   const cli = await prepareDatedCopies();
@@ -21,4 +22,17 @@ it('leaves the data loss unjudged in the terminal, in JSON and in the report', a
   const report = readFileSync(join(cli.folder, 'report.html'), 'utf8');
   expect(report).toContain(`That is not known. ${LATE_COPY.warning}`);
   expect(report).toContain('not judged against');
+});
+
+it('promises no loss on the start page while the system is down', async () => {
+  const cli = await prepareDatedCopies();
+  const lostSince = async (outage: string) => {
+    await cli.run('incident', 'open', 'Orders are gone', '--mode', 'live', '--outage-at', outage, '--by', KIM.name);
+    await cli.run('incident', 'add', 'last', 'restore-files', '--by', KIM.name);
+    const [system] = Home.parse((await cli.run('status', '--json')).json()).systems;
+    await cli.run('incident', 'close', '--by', KIM.name, '--reason', 'A test');
+    return system;
+  };
+  expect(await lostSince('2026-03-02T12:00:00Z')).toEqual({ recoverable: 'down', lost_s: null });
+  expect(await lostSince('2026-03-03T03:00:00Z')).toEqual({ recoverable: 'down', lost_s: 3600 });
 });

@@ -26,16 +26,15 @@ export function answerForSystem(row: Known, { runbooks, backups, incidents, now 
   );
   const copies = backups.filter(({ isNeeded }) => isNeeded).map(newestProvenCopy);
   const oldest = copies.length === 0 || copies.includes(null) ? null : Math.min(...copies.map((made) => made ?? 0));
+  const since = outage === undefined ? now : Date.parse(outage.outage_at);
+  const hasLateCopy = outage !== undefined && copies.some((made) => made !== null && made > since);
   const drill = row.last_drill?.run == null ? null : row.last_drill;
   // A target that all its runbooks share is today's. Of different ones, that of the measured runbook counts.
   const rtos = new Set(runbooks.flatMap(({ front }) => optionalSeconds(front.targets?.rto) ?? []));
   const figures = {
     takes_s: drill?.rto_s ?? null,
     rto_s: rtos.size === 1 ? target('rto') : (drill?.rto_target_s ?? target('rto')),
-    lost_s:
-      oldest === null
-        ? null
-        : Math.max(0, Math.round(((outage === undefined ? now : Date.parse(outage.outage_at)) - oldest) / 1000)),
+    lost_s: oldest === null || hasLateCopy ? null : Math.max(0, Math.round((since - oldest) / 1000)),
     rpo_s: target('rpo'),
   };
   if (outage !== undefined) return { ...figures, ...whileDown(row, outage, now) };
