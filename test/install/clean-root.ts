@@ -46,7 +46,8 @@ function bootstrap(suite: string): string {
 export function makeCleanRoot(suite: 'bookworm' | 'trixie'): CleanRoot {
   const root = mkdtempSync(join(tmpdir(), `bs-test-${suite}-`));
   execFileSync('cp', ['-a', `${bootstrap(suite)}/.`, root]);
-  mkdirSync(join(root, 'tmp', '.X11-unix'));
+  // A machine that has never had a display lacks the folder of its sockets.
+  execFileSync('mkdir', ['-p', '-m', '1777', '/tmp/.X11-unix', join(root, 'tmp', '.X11-unix')]);
   // this machine's ways to the package registries
   for (const file of ['/etc/hosts', '/etc/resolv.conf', '/etc/ssl/certs/ca-certificates.crt'])
     cpSync(file, join(root, file), { dereference: true });
