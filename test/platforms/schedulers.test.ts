@@ -1,60 +1,16 @@
 /** Debian's cron and systemd run the timer of an ordinary account. The result goes to a real ntfy and through a real sendmail. */
-import { cpSync, existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { z } from 'zod';
-import { ROOT } from '../../scripts/places.mjs';
 import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
 import { canMakeRoots, type CleanRoot, installWithApt, makeCleanRoot } from '../install/clean-root.ts';
 import { ENDLESS_QUERY, nightlyRunbook } from '../support/nightly-runbook.ts';
+import { installBlackstart, type Night, prepareNight, SLOWLY, startNtfy } from './nights.ts';
 import { type RunningRoot, startRoot } from './running-root.ts';
 
-const NTFY = 'http://127.0.0.1:8080';
-/** With the signs that cron and systemd read in their own way. */
-const PROGRAM = "/opt/Kim's 5% $HOME/program";
-const SLOWLY = { interval: 1000, timeout: 180_000 };
-const Message = z.object({ title: z.string(), message: z.string(), priority: z.int() });
 let root: CleanRoot;
 let laptop: RunningRoot;
 
-function installBlackstart(): void {
-  const { files } = z
-    .object({ files: z.array(z.string()) })
-    .parse(JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')));
-  const modules = ['better-sqlite3', 'commander', '@lydell', '@napi-rs'].map((name) => `node_modules/${name}`);
-  for (const part of ['package.json', ...files, ...modules].filter((one) => existsSync(join(ROOT, one))))
-    cpSync(join(ROOT, part), root.path(join(PROGRAM, part)), { recursive: true });
-  cpSync(process.execPath, root.path(join(PROGRAM, '../runtime/node')));
-  symlinkSync(join(PROGRAM, 'electron/cli/blackstart'), root.path('/usr/local/bin/blackstart'));
-}
-
-/** A data folder with one backup, and a topic of that name. */
-function prepare(name: string, query?: string) {
-  laptop.must(`mkdir -p ${name}/own; cd ${name}; echo ${NTFY}/${name} >hook
-    sqlite3 wiki.db 'CREATE TABLE pages AS SELECT 1'`);
-  writeFileSync(root.path(`/home/kim/${name}/own/wiki.runbook.md`), nightlyRunbook({ query }));
-  const run = (words: string): string =>
-    laptop.must(`cd ${name}; blackstart --data-dir "Kim's 5%" --runbooks own ${words}`);
-  const messages = () =>
-    (laptop.must(`curl -sf '${NTFY}/${name}/json?poll=1'`).match(/.+/gu) ?? []).map((line) =>
-      Message.parse(JSON.parse(line)),
-    );
-  return {
-    run,
-    messages,
-    setTimer: (at: string, more = '') => run(`timer set --at ${at} --webhook-file hook --webhook-service ntfy ${more}`),
-    async delivered() {
-      await expect.poll(messages, SLOWLY).not.toEqual([]);
-      return messages()
-        .map(({ priority, title, message }) => `${priority} ${title} ${message}`)
-        .join('\n');
-    },
-    async signal(signal: 'KILL' | 'STOP') {
-      const find = `pgrep -f '^/opt/.*blackstart.mjs prove --all .*/${name}/hook'`;
-      laptop.must(`kill -${signal} ${await vi.waitFor(() => laptop.must(find), SLOWLY)}`);
-    },
-  };
-}
+const prepare = (name: string, query?: string): Night => prepareNight(laptop, name, query);
 
 /** A minute that is at least 30 seconds away. */
 const soon = (): string => laptop.must("date -d '90 seconds' +%H:%M").trim();
@@ -65,12 +21,9 @@ describe.runIf(canMakeRoots)('the timer', () => {
     ensureSystemPackages(['debootstrap', 'iproute2']);
     root = makeCleanRoot('trixie');
     installWithApt(root, 'cron systemd ntfy dma curl sqlite3 procps dbus-user-session gnome-keyring openssl');
-    installBlackstart();
+    installBlackstart(root);
     laptop = await startRoot(root);
-    laptop.must(
-      ': >ntfy.yml; ntfy serve -c ntfy.yml --listen-http 127.0.0.1:8080 --visitor-request-limit-burst 9999 >ntfy.log 2>&1 &',
-    );
-    await vi.waitFor(() => laptop.must(`curl -sSf ${NTFY}/v1/health`), SLOWLY);
+    await startNtfy(laptop);
   });
   afterAll(async () => {
     await laptop.stop();
@@ -118,7 +71,7 @@ describe.runIf(canMakeRoots)('the timer', () => {
     const systemctl = (words: string): string => laptop.must(`systemctl --user ${words}`);
     const unitOf = (set: string): string => /blackstart-prove-\w+/u.exec(set)?.[0] ?? '';
 
-    // Only the account's own manager, as lingering starts it. That of the system would change settings of the kernel.
+    // Only the account's own manager, without logind. That of the system would change settings of the kernel: see lingering.test.ts.
     beforeAll(async () => {
       laptop.must(
         'mkdir -p /run/systemd/system /sys/fs/cgroup/kim; chown -R kim /sys/fs/cgroup; install -d -m 700 -o kim /run/user/1000',
@@ -174,7 +127,7 @@ describe.runIf(canMakeRoots)('the timer', () => {
       night.run('vault remove wiki/key');
       night.run('vault set wiki/key --value-file key --in vault --vault-passphrase-file phrase');
       const set = night.setTimer(muchLater(), '--vault-passphrase-file phrase --json');
-      expect(JSON.parse(set)).toMatchObject({ warnings: [] });
+      expect(JSON.parse(set)).toMatchObject({ warnings: [expect.stringContaining('enable-linger')] });
       systemctl(`start ${unitOf(set)}`);
       expect(await night.delivered()).toMatch(/^2 Backups proven/u);
     });

@@ -3,6 +3,7 @@ import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { NIGHT_OVERDUE_MS, TimerSystem, WEBHOOK_SERVICE_NAMES } from '../../contract/nightly.ts';
 import { formatUtcDateTime } from '../../contract/wording.ts';
 import { readLastResult } from '../../engine/console/nightly/deliver-result.ts';
+import { warnOfLingering } from '../../engine/console/nightly/lingering.ts';
 import type { TimerPlan } from '../../engine/console/nightly/timer-files.ts';
 import {
   hasLauncher,
@@ -116,6 +117,8 @@ async function showStatus({ terminal, folderOptions: host }: Session): Promise<E
       `The timer starts ${timer.job.argv[0] ?? ''}, which is gone. To set it again, run: blackstart timer set`,
     );
   else terminal.line(`The timer is no longer active in ${timer.system}. To set it again, run: blackstart timer set`);
+  if (isActive)
+    for (const warning of await warnOfLingering(host, timer.system)) terminal.line(terminal.paint('amber', warning));
   if (last === null) {
     terminal.line('There is no result yet.');
     return EXIT.bad;

@@ -88,7 +88,7 @@ ExecStopPost=-/bin/sh -c '[ "$$EXIT_CODE" = exited ] || exec "$$@"' sh /usr/bin/
     enable: [['systemctl', '--user', 'daemon-reload'], control('enable'), control('restart')],
     disable: [control('disable', '--now')],
     query: control('is-active'),
-    note: 'A missed night runs when you are logged in again. To let it run while you are logged out, run: loginctl enable-linger',
+    note: 'A missed night runs as soon as possible.',
   };
 };
 

@@ -8,6 +8,7 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import { lastErrorLine } from '../../proof/examine/run-program.ts';
 import type { ResultChannels } from './deliver-result.ts';
+import { warnOfLingering } from './lingering.ts';
 import { runLauncher } from './run-system-program.ts';
 import type { Timer, TimerHost } from './timer.ts';
 import { guessSelfHostedService } from './webhook-services.ts';
@@ -28,6 +29,7 @@ export async function tryNight(host: TimerHost, timer: Timer, channels: ResultCh
     ...problems,
     ...(problems.length === 0 ? [] : [explainNight(host, timer)]),
     ...warnOfWebhook(host, channels),
+    ...(await warnOfLingering(host, timer.system)),
     ...(timer.system === 'cron' && isCronStopped()
       ? ['No running cron was found. Start its service, or the timer will never run.']
       : []),

@@ -1,0 +1,77 @@
+/** One machine with the real systemd and logind, on three days in a row: when does the timer of an account run? */
+import { beforeAll, describe, expect, it } from 'vitest';
+import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
+import { canMakeRoots, installWithApt, makeCleanRoot } from '../install/clean-root.ts';
+import { installBlackstart, type Night, prepareNight, SLOWLY, startNtfy } from './nights.ts';
+import { makeVirtualLaptop, type VirtualLaptop } from './virtual-laptop.ts';
+
+const ADVICE = 'loginctl enable-linger';
+const DAY_MS = 86_400_000;
+const TODAY = Date.now();
+let laptop: VirtualLaptop;
+let night: Night;
+
+/** In days from today, because systemd does not accept a clock that is before its own release. */
+const onDay = (day: number, time: string): Date =>
+  new Date(`${new Date(TODAY + day * DAY_MS).toISOString().slice(0, 10)}T${time}Z`);
+
+async function restartAt(clock: Date): Promise<void> {
+  await laptop.powerOff();
+  laptop.boot(clock);
+  await startNtfy(laptop);
+}
+
+/** Only Blackstart's commands run in a login. Looking for messages must not log anybody in. */
+const loginForBlackstart = (line: string): string =>
+  line.includes('blackstart ') ? laptop.mustLoggedIn(line) : laptop.must(line);
+
+const logins = (): string[] => laptop.must('journalctl -b -t su -o cat', 'root').match(/session opened/gu) ?? [];
+
+describe.runIf(canMakeRoots && process.arch === 'x64')('the timer of systemd', () => {
+  beforeAll(() => {
+    ensureSystemPackages(['debootstrap', 'iproute2']);
+    const root = makeCleanRoot('trixie');
+    try {
+      installWithApt(root, 'ntfy curl sqlite3');
+      installBlackstart(root);
+      laptop = makeVirtualLaptop(root);
+    } finally {
+      root.remove();
+    }
+    return () => laptop.remove();
+  });
+
+  it('without lingering, it is set with a warning', () => {
+    laptop.boot(onDay(1, '12:00'));
+    night = prepareNight({ must: loginForBlackstart }, 'wiki');
+    const set = night.setTimer('03:30');
+    expect(set).toContain('The timer is set (systemd)');
+    expect(set).toMatch(new RegExp(`The night may fail.*\\n.*${ADVICE}`, 'u'));
+    expect(night.run('timer status || true')).toContain(ADVICE);
+    expect(logins()).toHaveLength(2);
+  });
+
+  it('without lingering, the night waits for the next login', async () => {
+    await restartAt(onDay(2, '08:00'));
+    expect(laptop.must('systemctl show -P ActiveState user@1000')).toBe('inactive\n');
+    expect(night.messages()).toEqual([]);
+    laptop.mustLoggedIn("timeout 480 sh -c 'until test -e wiki/Kim*/nightly.json; do sleep 1; done'");
+    expect(await night.delivered()).toMatch(/^2 Backups proven/u);
+  });
+
+  it('once the advice is followed, the warning is gone', () => {
+    laptop.mustLoggedIn(ADVICE);
+    expect(night.run('timer status')).not.toContain(ADVICE);
+    const set = night.setTimer('03:30');
+    expect(set).toContain('The timer finds every backup');
+    expect(set).not.toContain(ADVICE);
+  });
+
+  it('with lingering, the night is delivered after a restart, with nobody logged in', async () => {
+    await restartAt(onDay(3, '03:29'));
+    await expect.poll(() => laptop.must('date +%H%M').trim() >= '0330', SLOWLY).toBe(true);
+    expect(await night.delivered()).toMatch(/^2 Backups proven.*1 of 1 backup proven/u);
+    expect(logins()).toEqual([]);
+    await expect.poll(() => night.run('timer status'), SLOWLY).toContain(onDay(3, '03:30').toISOString().slice(0, 10));
+  });
+});

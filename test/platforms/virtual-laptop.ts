@@ -1,0 +1,116 @@
+/**
+ * A clean root as the disk of a whole machine under qemu, with Debian's kernel, and with systemd as its first process. It has
+ * no network card. Commands come by a serial line to a service, so that giving one logs nobody in.
+ */
+import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
+import { type CleanRoot, installWithApt } from '../install/clean-root.ts';
+
+/** It reads a script as one line of Base64, and answers with one line: the exit status and both outputs. */
+const SERIAL_SHELL = `exec </dev/ttyS1 >/dev/ttyS1
+stty raw -echo
+echo ready
+while read -r line; do
+  answer=$(mktemp -d)
+  sh -ec "$(echo "$line" | base64 -d)" </dev/null >"$answer/out" 2>"$answer/err"
+  echo "$? $(base64 -w0 "$answer/out") $(base64 -w0 "$answer/err")"
+done`;
+const SERIAL_SERVICE = `[Service]
+ExecStart=/bin/sh /etc/serial-shell
+[Install]
+WantedBy=multi-user.target`;
+
+/** It is only unpacked. The kernel for clouds has NVMe and ext4 built in, so it needs no initial RAM disk. */
+const FETCH_KERNEL = `cd /tmp
+  apt-get download $(apt-cache depends linux-image-cloud-amd64 | awk '/Depends: linux-image/ { print $2 }')
+  dpkg-deb --fsys-tarfile linux-image-*.deb | tar -C / -x ./boot
+  rm linux-image-*.deb; apt-get clean`;
+
+export interface VirtualLaptop {
+  /** Switches it on, with its clock at that time. */
+  boot(clock: Date): void;
+  /** A line of the shell, in the home folder, without a login. It throws unless the line succeeds. @returns its output */
+  must(line: string, account?: 'kim' | 'root'): string;
+  /** The same in a login of kim, which PAM opens with logind and closes after the line. */
+  mustLoggedIn(line: string): string;
+  powerOff(): Promise<void>;
+  remove(): Promise<void>;
+}
+
+const quote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
+
+/** The root is copied: later changes do not reach the machine. */
+function writeDisk(root: CleanRoot, folder: string): void {
+  installWithApt(root, 'systemd-sysv udev libpam-systemd dbus-user-session polkitd');
+  root.must(FETCH_KERNEL, { asRoot: true, withNetwork: true });
+  writeFileSync(root.path('/etc/serial-shell'), SERIAL_SHELL);
+  writeFileSync(root.path('/etc/systemd/system/serial-shell.service'), SERIAL_SERVICE);
+  root.must('chmod 755 /; systemctl enable serial-shell', { asRoot: true });
+  execFileSync('cp', [...globSync(root.path('/boot/vmlinuz-*')), join(folder, 'kernel')]);
+  execFileSync('mke2fs', ['-q', '-t', 'ext4', '-d', root.path('/'), join(folder, 'disk'), '3G']);
+}
+
+export function makeVirtualLaptop(root: CleanRoot): VirtualLaptop {
+  ensureSystemPackages(['qemu-system-x86', 'e2fsprogs']);
+  const folder = mkdtempSync(join(tmpdir(), 'bs-test-machine-'));
+  writeDisk(root, folder);
+  execFileSync('mkfifo', ['serial.in', 'serial.out'], { cwd: folder });
+  let running: { qemu: ChildProcess; ended: Promise<unknown> } | undefined;
+
+  /** @returns the next line from the machine */
+  function exchange(input: string): string {
+    const script = 'cat 1<>serial.in; exec head -n 1 <>serial.out';
+    const { status, stdout } = spawnSync('sh', ['-c', script], {
+      cwd: folder,
+      input,
+      encoding: 'utf8',
+      timeout: 600_000,
+    });
+    if (status !== 0)
+      throw new Error(`The machine does not answer:\n${readFileSync(join(folder, 'console'), 'utf8').slice(-4000)}`);
+    return stdout.trimEnd();
+  }
+
+  function mustAsRoot(line: string): string {
+    const [status, ...outputs] = exchange(`${Buffer.from(line).toString('base64')}\n`).split(' ');
+    const [stdout = '', stderr = ''] = outputs.map((output) => Buffer.from(output, 'base64').toString());
+    if (status !== '0') throw new Error(`${line} ended with ${status ?? ''}:\n${stdout}${stderr}`);
+    return stdout;
+  }
+
+  const asKim = 'setpriv --reuid=kim --regid=kim --clear-groups --reset-env env -C /home/kim sh -ec';
+  return {
+    boot(clock) {
+      const qemu = spawn(
+        'qemu-system-x86_64',
+        [
+          // Always emulated, so that the test is the same with and without KVM.
+          ...['-nodefaults', '-display', 'none', '-nic', 'none', '-no-reboot', '-accel', 'tcg', '-m', '2G'],
+          ...['-rtc', `base=${clock.toISOString().slice(0, 19)}`],
+          ...['-drive', 'file=disk,format=raw,if=none,id=disk,cache=unsafe', '-device', 'nvme,drive=disk,serial=1'],
+          ...['-kernel', 'kernel', '-append', 'root=/dev/nvme0n1 rootwait rw console=ttyS0 panic=-1'],
+          ...['-serial', 'file:console', '-serial', 'pipe:serial'],
+        ],
+        { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] },
+      );
+      running = { qemu, ended: once(qemu, 'exit') };
+      exchange('');
+      mustAsRoot('systemctl is-system-running --wait || ! systemctl --failed');
+    },
+    must: (line, account = 'kim') => mustAsRoot(account === 'root' ? line : `${asKim} ${quote(line)}`),
+    mustLoggedIn: (line) => mustAsRoot(`su --login kim --command ${quote(`set -e; ${line}`)}`),
+    async powerOff() {
+      mustAsRoot('systemd-run --on-active=1 --timer-property=AccuracySec=1 systemctl poweroff');
+      await running?.ended;
+    },
+    async remove() {
+      running?.qemu.kill('SIGKILL');
+      await running?.ended;
+      rmSync(folder, { recursive: true });
+    },
+  };
+}
