@@ -5,10 +5,8 @@ import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { ROOT } from '../../scripts/places.mjs';
 import { ensureSystemPackages, FOR_WINDOWS } from '../../scripts/system-packages.mjs';
-import { launchConsole } from '../support/electron.ts';
-import { startRun } from '../support/start-run.ts';
+import { openConsole, openParticipantsWindow, waylandEnv } from './tabletop-windows.ts';
 
 const SOCKET = 'wayland-0';
 
@@ -39,22 +37,11 @@ it.runIf(process.platform === 'linux').each([
   ['kwin-wayland', 'kwin_wayland --virtual --no-lockscreen --output-count 2 --width 1440 --height 900'],
 ])('under %s, both windows of a tabletop are shown, and none takes a whole screen', async (name, command) => {
   ensureSystemPackages([...FOR_WINDOWS, 'dbus', name]);
-  const folder = await startCompositor(command);
-  const dataDir = join(folder, 'data');
-  cpSync(join(ROOT, 'test', 'fixtures', 'tabletop'), join(dataDir, 'runbooks', 'harbour'), { recursive: true });
-  const env = { XDG_RUNTIME_DIR: folder, XDG_SESSION_TYPE: 'wayland', WAYLAND_DISPLAY: SOCKET, DISPLAY: '' };
-  const opened = await launchConsole({ dataDir, env });
+  const opened = await openConsole(waylandEnv(await startCompositor(command), SOCKET));
   onTestFinished(() => opened.close());
-  const { app, page } = opened;
-  app.context().setDefaultTimeout(180_000);
-
-  await page.getByRole('navigation', { name: 'Main' }).waitFor();
-  await startRun(page, { runbook: 'Bring the harbour back', mode: 'tabletop' });
-  await page.locator('.inj').waitFor();
-  const [wall] = await Promise.all([app.waitForEvent('window'), page.keyboard.press('w')]);
-  await wall.getByRole('heading', { name: 'Keys at the table' }).waitFor();
+  await openParticipantsWindow(opened);
   const look = () =>
-    app.evaluate(({ BrowserWindow, screen }) => ({
+    opened.app.evaluate(({ BrowserWindow, screen }) => ({
       screens: screen.getAllDisplays().length,
       shown: BrowserWindow.getAllWindows().filter((one) => one.isVisible() && !one.isFullScreen()).length,
     }));

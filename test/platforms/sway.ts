@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { vi } from 'vitest';
 import { z } from 'zod';
+import { waylandEnv } from './tabletop-windows.ts';
 
 export const SCREENS = ['HEADLESS-1', 'HEADLESS-2'] as const;
 const NOBODY = 65_534;
@@ -49,7 +50,7 @@ export async function startSway(): Promise<Sway> {
   const ended = once(sway, 'exit');
   const sockets = [own.SWAYSOCK, join(folder, 'wayland-1')];
   await vi.waitUntil(() => sway.exitCode !== null || sockets.every((path) => existsSync(path)), 180_000);
-  const env = { XDG_RUNTIME_DIR: folder, XDG_SESSION_TYPE: 'wayland', WAYLAND_DISPLAY: 'wayland-1', DISPLAY: '' };
+  const env = waylandEnv(folder, 'wayland-1');
   const run = (program: string, ...words: string[]): string =>
     execFileSync(program, words, { env: { ...own, ...env }, encoding: 'utf8' });
   return {

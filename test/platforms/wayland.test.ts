@@ -1,13 +1,12 @@
 /** The real window under Wayland, with two screens and no X server. The compositor says what a person would see. */
-import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
 import { ensureSystemPackages, FOR_WINDOWS } from '../../scripts/system-packages.mjs';
-import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
-import { startRun } from '../support/start-run.ts';
+import type { LaunchedConsole } from '../support/electron.ts';
 import { SCREENS, startSway, type Sway } from './sway.ts';
+import { openConsole, openParticipantsWindow } from './tabletop-windows.ts';
 
 const [LAPTOP, PROJECTOR] = SCREENS;
 const CONSOLE = { title: 'Blackstart', screen: LAPTOP, isVisible: true, isFullScreen: false };
@@ -28,15 +27,9 @@ describe.runIf(process.platform === 'linux')('under Wayland', () => {
     return () => sway.stop();
   });
   beforeAll(async () => {
-    const dataDir = mkdtempSync(join(tmpdir(), 'bs-test-wayland-'));
-    cpSync(join(ROOT, 'test', 'fixtures', 'tabletop'), join(dataDir, 'runbooks', 'harbour'), { recursive: true });
     sway.command(`focus output ${LAPTOP}`);
-    opened = await launchConsole({ dataDir, env: sway.env });
-    opened.app.context().setDefaultTimeout(180_000);
-    return async () => {
-      await opened.close();
-      rmSync(dataDir, { recursive: true, force: true });
-    };
+    opened = await openConsole(sway.env);
+    return () => opened.close();
   });
 
   it('the console is shown', async () => {
@@ -45,10 +38,7 @@ describe.runIf(process.platform === 'linux')('under Wayland', () => {
   });
 
   it('the participants’ window does not cover the console, and says how it gets to the projector', async () => {
-    await startRun(opened.page, { runbook: 'Bring the harbour back', mode: 'tabletop' });
-    await opened.page.locator('.inj').waitFor();
-    const [wall] = await Promise.all([opened.app.waitForEvent('window'), opened.page.keyboard.press('w')]);
-    await wall.getByRole('heading', { name: 'Keys at the table' }).waitFor();
+    await openParticipantsWindow(opened);
     await expect.poll(() => sway.windows()).toEqual([CONSOLE, { ...CONSOLE, title: expect.stringContaining('F11') }]);
     takePicture('opened');
   });

@@ -1,0 +1,38 @@
+/** The two windows of a tabletop, on whichever desktop a test has started. */
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ROOT } from '../../scripts/places.mjs';
+import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
+import { startRun } from '../support/start-run.ts';
+
+/** The variables of a program that has this Wayland socket and no X server. */
+export const waylandEnv = (folder: string, socket: string): Record<string, string> => ({
+  XDG_RUNTIME_DIR: folder,
+  XDG_SESSION_TYPE: 'wayland',
+  WAYLAND_DISPLAY: socket,
+  DISPLAY: '',
+});
+
+/** Its data folder has a scenario, and is removed when it is closed. */
+export async function openConsole(env: Record<string, string>): Promise<LaunchedConsole> {
+  const dataDir = mkdtempSync(join(tmpdir(), 'bs-test-wayland-'));
+  cpSync(join(ROOT, 'test', 'fixtures', 'tabletop'), join(dataDir, 'runbooks', 'harbour'), { recursive: true });
+  const opened = await launchConsole({ dataDir, env });
+  opened.app.context().setDefaultTimeout(180_000);
+  return {
+    ...opened,
+    async close() {
+      await opened.close();
+      rmSync(dataDir, { recursive: true, force: true });
+    },
+  };
+}
+
+export async function openParticipantsWindow({ app, page }: LaunchedConsole): Promise<void> {
+  await page.getByRole('navigation', { name: 'Main' }).waitFor();
+  await startRun(page, { runbook: 'Bring the harbour back', mode: 'tabletop' });
+  await page.locator('.inj').waitFor();
+  const [wall] = await Promise.all([app.waitForEvent('window'), page.keyboard.press('w')]);
+  await wall.getByRole('heading', { name: 'Keys at the table' }).waitFor();
+}
