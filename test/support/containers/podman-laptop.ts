@@ -112,8 +112,9 @@ export async function startPodmanLaptop(uid: number): Promise<PodmanLaptop> {
 
 /** Fills a PostgreSQL of the image with `sql`. @returns what its pg_dump writes with these options */
 export function dumpInImage(laptop: PodmanLaptop, image: string, sql: string, options = ''): Buffer {
+  const preload = sql.includes('timescaledb') ? '-c shared_preload_libraries=timescaledb' : '';
   const script = `export LANG=C PGDATA=/tmp/data PGHOST=/tmp PGUSER=postgres
-    { initdb --no-sync -E UTF8 -U postgres; pg_ctl start -l /tmp/log -o '-F -k /tmp'; psql -v ON_ERROR_STOP=1 -c "$0"; } >&2
+    { initdb --no-sync -E UTF8 -U postgres; pg_ctl start -l /tmp/log -o '-F -k /tmp ${preload}'; psql -v ON_ERROR_STOP=1 -c "$0"; } >&2
     pg_dump ${options} -f /tmp/dump; base64 /tmp/dump`;
   return Buffer.from(
     laptop.podman('run', '--rm', '--network=none', '--user=999', '--entrypoint=sh', image, '-ec', script, sql),

@@ -105,7 +105,7 @@ class DumpRestore {
     if (this.#cluster.session.isInTransaction)
       throw new RestoreFailed('the dump is cut off: it begins a transaction and never ends it', 'cut-off');
     const { filled, leftOut, missingExtensions, hidesRows, timescale } = this.#runner;
-    await timescale.end();
+    await timescale.end({ hasAllTables: missingExtensions.isEmpty });
     return {
       filled: [...filled],
       leftOut,

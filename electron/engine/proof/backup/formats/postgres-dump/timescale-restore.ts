@@ -3,9 +3,11 @@
  * timescaledb_pre_restore() and timescaledb_post_restore() need all rights, and a dump could have replaced them.
  */
 import type { DatabaseError } from 'pg';
+import { pluralize } from '../../../../../contract/wording.ts';
 import { InconclusiveError } from '../../../examine/probe.ts';
 import { postgresMessageWithoutValues } from '../../../examine/without-values.ts';
 import { postgresImageAdvice } from '../../../servers/install-advice.ts';
+import { RestoreFailed } from '../../format.ts';
 import type { ScratchCluster } from './scratch-cluster.ts';
 import { isMissing } from './statement-rules.ts';
 
@@ -14,6 +16,13 @@ export const TIMESCALE_NOTE =
 
 const OTHER_VERSION = `SELECT value, extversion FROM _timescaledb_catalog.metadata, pg_catalog.pg_extension
   WHERE key = 'timescaledb_version' AND extname = 'timescaledb' AND value <> extversion AND value ~ '^[0-9a-z.-]{1,20}$'`;
+
+/** The columns of the catalog differ between versions, so its rows are read as JSON. A dropped chunk can keep its row. */
+const MISSING_CHUNKS = `SELECT count(*) FROM _timescaledb_catalog.chunk c, to_jsonb(c) j
+  WHERE j ? 'table_name' AND j->>'dropped' IS DISTINCT FROM 'true' AND NOT EXISTS (SELECT FROM pg_class t
+    JOIN pg_namespace n ON n.oid = t.relnamespace WHERE n.nspname = (j->>'schema_name')::name AND t.relname = (j->>'table_name')::name)`;
+const LACKS_CATALOG = `SELECT NOT EXISTS (SELECT FROM _timescaledb_catalog.hypertable) AND EXISTS (SELECT FROM pg_inherits
+  JOIN pg_class c ON c.oid = inhrelid WHERE c.relnamespace = to_regnamespace('_timescaledb_internal') AND c.relname ~ '^_hyper_')`;
 
 export class TimescaleRestore {
   readonly #cluster: ScratchCluster;
@@ -33,8 +42,11 @@ export class TimescaleRestore {
     await this.#cluster.setInDatabase('timescaledb.restoring = on');
   }
 
-  /** In the restoring mode, queries would not see compressed rows. */
-  async end(): Promise<void> {
+  /**
+   * In the restoring mode, queries would not see compressed rows.
+   * @param hasAllTables false where this laptop may have left out chunks, for lack of another extension
+   */
+  async end({ hasAllTables }: { hasAllTables: boolean }): Promise<void> {
     for (const database of this.#databases) {
       await this.#cluster.connect(database);
       const [dumped, here] = (await this.#cluster.session.run(OTHER_VERSION)).text.split('\t');
@@ -42,8 +54,24 @@ export class TimescaleRestore {
         throw this.#otherVersion(
           `The dump comes from TimescaleDB ${dumped ?? ''}, but the scratch server has ${here}.`,
         );
+      if (hasAllTables) await this.#requireWholeHypertables();
       await this.#cluster.setInDatabase('timescaledb.restoring = off');
     }
+  }
+
+  /** A dump of some schemas or tables restores without an error, although its hypertables are broken. */
+  async #requireWholeHypertables(): Promise<void> {
+    const { session } = this.#cluster;
+    const missing = Number((await session.run(MISSING_CHUNKS)).text);
+    if (missing > 0)
+      throw new RestoreFailed(
+        `it lacks ${pluralize(missing, 'chunk', 'chunks')} in which TimescaleDB keeps the rows of hypertables. Dump the whole database`,
+      );
+    if ((await session.run(LACKS_CATALOG)).text === 't')
+      throw new InconclusiveError(
+        'incomplete',
+        'The dump has chunks of TimescaleDB, but not the catalog that makes hypertables of them. Check a dump of the whole database.',
+      );
   }
 
   /** Its own tables and functions change between versions. @returns null where that cannot be the cause */
