@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { TimerSystem } from '../../../../electron/contract/nightly.ts';
 import { planTimer } from '../../../../electron/engine/console/nightly/timer-files.ts';
@@ -20,6 +21,20 @@ describe('the files of a timer', () => {
     const written = [...files.map(({ text }) => text), cronLine].join('\n');
     expect(written).toContain(command);
     expect(written).toContain(time);
+  });
+
+  it.runIf(process.platform !== 'win32')('writes a property list that the parser of Python reads back', () => {
+    const argv = [...JOB.argv, '<été>'];
+    const input = planTimer('launchd', PLACE, { ...JOB, argv }).files[0]?.text;
+    const script = 'import json, plistlib, sys; print(json.dumps(plistlib.loads(sys.stdin.buffer.read())))';
+    expect(JSON.parse(execFileSync('python3', ['-c', script], { input, encoding: 'utf8' }))).toEqual({
+      Label: 'nightly',
+      ProgramArguments: argv,
+      EnvironmentVariables: { PATH: '/bin' },
+      StartCalendarInterval: { Hour: 4, Minute: 8 },
+      StandardOutPath: "/h/Kim's 5%/nightly.log",
+      StandardErrorPath: "/h/Kim's 5%/nightly.log",
+    });
   });
 
   it.each(TimerSystem.options)('refuses a wrong time and a line break for %s', (system) => {
