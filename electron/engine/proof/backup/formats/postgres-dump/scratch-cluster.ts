@@ -3,7 +3,7 @@
  * run no programs and load no code. Only single statements that cannot do so either are run with all rights.
  */
 import type { DatabaseError } from 'pg';
-import { sqlName } from '../../../../../contract/quoting.ts';
+import { sqlName, sqlText } from '../../../../../contract/quoting.ts';
 import type { ScratchPostgres } from '../../contents/postgres/scratch-postgres.ts';
 import { SqlSession, type SqlResult } from '../../contents/postgres/sql-session.ts';
 import { EngineError } from '../../../../../contract/errors.ts';
@@ -118,10 +118,7 @@ export class ScratchCluster {
     this.#tablespaces.add(name);
     const folder = this.server.makeFolder(`tablespace-${this.#tablespaces.size}`);
     await this.#ensure(
-      Buffer.from(
-        `CREATE TABLESPACE ${name} LOCATION '${folder.replaceAll('\\', '/').replaceAll("'", "''")}'`,
-        'latin1',
-      ),
+      Buffer.from(`CREATE TABLESPACE ${name} LOCATION ${sqlText(folder.replaceAll('\\', '/'))}`, 'latin1'),
     );
     await this.#ensure(Buffer.from(`GRANT CREATE ON TABLESPACE ${name} TO PUBLIC`, 'latin1'));
   }
@@ -163,7 +160,7 @@ export class ScratchCluster {
   async forbidExtension(name: string): Promise<void> {
     const admin = await this.#openAdmin(this.#session.database);
     try {
-      const functions = `SELECT p.oid::regprocedure AS called FROM pg_proc p JOIN pg_depend d ON d.objid = p.oid AND d.classid = 'pg_proc'::regclass AND d.deptype = 'e' JOIN pg_extension e ON e.oid = d.refobjid AND d.refclassid = 'pg_extension'::regclass WHERE e.extname = '${name.replaceAll("'", "''")}'`;
+      const functions = `SELECT p.oid::regprocedure AS called FROM pg_proc p JOIN pg_depend d ON d.objid = p.oid AND d.classid = 'pg_proc'::regclass AND d.deptype = 'e' JOIN pg_extension e ON e.oid = d.refobjid AND d.refclassid = 'pg_extension'::regclass WHERE e.extname = ${sqlText(name)}`;
       const calls = `FOR f IN ${functions} LOOP EXECUTE format('ALTER FUNCTION %s OWNER TO CURRENT_USER', f.called); EXECUTE format('REVOKE ALL ON FUNCTION %s FROM PUBLIC, ${ROLE}', f.called); END LOOP`;
       orThrow(await admin.run(`DO $blackstart$ DECLARE f record; BEGIN ${calls}; END $blackstart$`));
     } finally {
