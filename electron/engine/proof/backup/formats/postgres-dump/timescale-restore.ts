@@ -21,7 +21,7 @@ const OTHER_VERSION = `SELECT value, extversion FROM _timescaledb_catalog.metada
 const MISSING_CHUNKS = `SELECT count(*) FROM _timescaledb_catalog.chunk c, to_jsonb(c) j
   WHERE j ? 'table_name' AND j->>'dropped' IS DISTINCT FROM 'true' AND NOT EXISTS (SELECT FROM pg_class t
     JOIN pg_namespace n ON n.oid = t.relnamespace WHERE n.nspname = (j->>'schema_name')::name AND t.relname = (j->>'table_name')::name)`;
-const LACKS_CATALOG = `SELECT NOT EXISTS (SELECT FROM _timescaledb_catalog.hypertable) AND EXISTS (SELECT FROM pg_inherits
+const CATALOG_IS_MISSING = `SELECT NOT EXISTS (SELECT FROM _timescaledb_catalog.hypertable) AND EXISTS (SELECT FROM pg_inherits
   JOIN pg_class c ON c.oid = inhrelid WHERE c.relnamespace = to_regnamespace('_timescaledb_internal') AND c.relname ~ '^_hyper_')`;
 
 export class TimescaleRestore {
@@ -67,7 +67,7 @@ export class TimescaleRestore {
       throw new RestoreFailed(
         `it lacks ${pluralize(missing, 'chunk', 'chunks')} in which TimescaleDB keeps the rows of hypertables. Dump the whole database`,
       );
-    if ((await session.run(LACKS_CATALOG)).text === 't')
+    if ((await session.run(CATALOG_IS_MISSING)).text === 't')
       throw new InconclusiveError(
         'incomplete',
         'The dump has chunks of TimescaleDB, but not the catalog that makes hypertables of them. Check a dump of the whole database.',
