@@ -86,6 +86,18 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
     expect(execFileSync('sqlite3', [...files, 'SELECT count(*) FROM orders'], { encoding: 'utf8' })).toBe('500\n');
   });
 
+  it('has its timer registered and deleted by the schtasks of Wine, which runs no task', async () => {
+    const tasks = (): string[] => globSync(laptop.path('C:\\windows\\system32\\[Tt]asks\\blackstart-prove-*'));
+    // The warning shows that the timer's command has started and read the data folder.
+    expect(await answerOf(0, 'timer', 'set', '--at', '04:08')).toMatchObject({
+      timer: { system: 'task-scheduler' },
+      warnings: expect.arrayContaining([expect.stringContaining('No runbook of your own')]),
+    });
+    expect(tasks().map((file) => readFileSync(file, 'utf8'))).toEqual([expect.stringContaining(DATA)]);
+    await answerOf(0, 'timer', 'remove');
+    expect(tasks()).toEqual([]);
+  });
+
   describe.runIf(findProgramPath('micromamba', { PATH: process.env['PATH'] ?? '' }))('with 7-Zip and tar.exe', () => {
     beforeAll(() => laptop.addArchivers());
 

@@ -48,6 +48,19 @@ describe('on this system', () => {
     expect(ends.map(({ exitCode }) => exitCode === 0)).toEqual([false, true]);
   });
 
+  it('without named pipes, a stage ends although a service that it started holds its output', async () => {
+    const start = `child_process.spawn(process.execPath, ['-e', '${WAIT}'], { detached: true, stdio: 'inherit' })`;
+    const stage = {
+      program: process.execPath,
+      arguments: ['-e', `console.log(String(${start}.pid)); process.exit(3)`],
+    };
+    const started = await startOverSockets([stage], { cwd: tmpdir(), env, stdin: undefined }, null, null);
+    const pid = Number(String(await once(started.stdout, 'data')));
+    expect(await started.stages[0]?.ended).toMatchObject({ exitCode: 3 });
+    expect(started.stdout.readableEnded).toBe(false);
+    expect(process.kill(pid)).toBe(true);
+  });
+
   it.runIf(HAS_PROCESS_TABLE)('what a step left behind is found by its marker, and ended', async () => {
     const marker = newMarker();
     const child = spawn(process.execPath, ['-e', `console.log(); ${WAIT}`], { env: { BLACKSTART_STEP: marker } });

@@ -257,10 +257,13 @@ async function startOne(
   });
   const pid = child.pid;
   if (pid === undefined) throw new StartFailure(whyNotStarted(stage, (await child).code), before);
-  const ended = child.then((result): StageOutcome => ({
-    program: stage.program,
-    ...toExitStatus({ exitCode: result.exitCode ?? null, signal: result.signal ?? null }),
-  }));
+  // execa's own promise also waits for the streams, which a service that the program has started may hold for ever.
+  const ended = new Promise<StageOutcome>((resolve) => {
+    child.nodeChildProcess.once('exit', (exitCode, signal) => {
+      if (child.stderr instanceof Socket) child.stderr.unref();
+      resolve({ program: stage.program, ...toExitStatus({ exitCode, signal }) });
+    });
+  });
   return {
     stage: {
       stage: index,
