@@ -93,7 +93,7 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
       timer: { system: 'task-scheduler' },
       warnings: expect.arrayContaining([expect.stringContaining('No runbook of your own')]),
     });
-    expect(tasks().map((file) => readFileSync(file, 'utf8'))).toEqual([expect.stringContaining(DATA)]);
+    expect(tasks().map((file) => readFileSync(file, 'utf8'))).toEqual([expect.stringContaining('>PT79500S<')]);
     await answerOf(0, 'timer', 'remove');
     expect(tasks()).toEqual([]);
   });

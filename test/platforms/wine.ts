@@ -7,6 +7,7 @@
  * - Output goes to files, because Node cannot open the pipes of Linux.
  * - npm could not connect to the registry, so the npm of Linux fills a cache for it.
  * - Wine has no tar.exe. That of Windows is libarchive's bsdtar, so conda-forge's build of it takes its place.
+ * - Wine's schtasks keeps the settings of a task, but neither its time nor its command.
  * - Wine's cmd.exe ends early in every batch file that npm writes, so the tests start what that file starts.
  */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
