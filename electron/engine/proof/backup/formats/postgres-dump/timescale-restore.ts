@@ -44,7 +44,7 @@ export class TimescaleRestore {
 
   /**
    * In the restoring mode, queries would not see compressed rows.
-   * @param hasAllTables false where this laptop may have left out chunks, for lack of another extension
+   * @param hasAllTables false where this laptop may have left out chunks, because another extension is missing
    */
   async end({ hasAllTables }: { hasAllTables: boolean }): Promise<void> {
     for (const database of this.#databases) {
