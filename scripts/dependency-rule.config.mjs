@@ -6,7 +6,8 @@ const ROOMS = {
   record: 'verify journal people credentials outage witnesses action-items',
   runbooks: 'format kit own-runbooks authoring starters',
   escrow: '',
-  proof: 'servers examine backup readiness prove application',
+  backup: '',
+  proof: 'readiness prove application',
   recovery: 'incident comms copies tabletop run/rules run/steps run/unplanned run/manager',
   reports: 'signed-pages run-report imported-runs replicate',
   console: 'installation data-folder runbook-from-proof nightly drill home cover year tasks window',
@@ -33,8 +34,8 @@ const PARTS = {
 const PACKAGES = {
   electron: ['electron', [SHELL, 'scripts/']],
   processes: ['(execa|@lydell/node-pty)', [`${ENGINE}base/tool/`]],
-  sqlite: ['(@types/)?better-sqlite3', [`${ENGINE}(record/journal|record/verify|proof|console/drill)/`]],
-  s3: ['(@aws-sdk|@smithy)/[^/]+', [`${ENGINE}(proof|reports/replicate)/`]],
+  sqlite: ['(@types/)?better-sqlite3', [`${ENGINE}(record/journal|record/verify|backup|console/drill)/`]],
+  s3: ['(@aws-sdk|@smithy)/[^/]+', [`${ENGINE}(backup|proof|reports/replicate)/`]],
 };
 
 /** The files outside `base/tool/` that start a program themselves, each with its reason. */
@@ -42,7 +43,7 @@ const STARTS_PROGRAMS = {
   'record/verify/verify-in-child.ts': 'The verifier shares no code with the rest of the engine.',
   'escrow/child/call-key-child.ts':
     'Keys pass through its pipes: they must not be masked, and their bytes are wiped afterwards.',
-  'proof/backup/contents/scratch-server.ts':
+  'backup/contents/scratch-server.ts':
     'A server runs until it is stopped by a signal of its own, and writes straight to its log.',
 };
 

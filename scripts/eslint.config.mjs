@@ -13,10 +13,10 @@ const CONFIG_FILES = ['**/*.config.ts', '**/*.config.mjs'];
 const READ_FOREIGN_MESSAGES = [
   'electron/{cli/usage-error,contract/nesting}.ts',
   'electron/engine/base/{files/durable-file,files/explain-yaml,files/validate,secrets/keychain}.ts',
-  'electron/engine/{escrow/key/pkcs12,proof/servers/fetch-package}.ts',
-  'electron/engine/proof/{examine/without-values,readiness/probes/tls}.ts',
-  'electron/engine/proof/backup/{layers/unpack-*,sources/s3/s3-faults,contents/mongodb/restore-mongodump}.ts',
-  'electron/engine/proof/backup/formats/*/{archive-blocks,pgbackrest-info,sqlite-child,tar}.ts',
+  'electron/engine/{escrow/key/pkcs12,backup/servers/fetch-package}.ts',
+  'electron/engine/{backup/core/without-values,proof/readiness/probes/tls}.ts',
+  'electron/engine/backup/{layers/unpack-*,sources/s3/s3-faults,contents/mongodb/restore-mongodump}.ts',
+  'electron/engine/backup/formats/*/{archive-blocks,pgbackrest-info,sqlite-child,tar}.ts',
   'electron/engine/runbooks/format/{expression,rules/text-rules}.ts',
 ];
 

@@ -42,4 +42,7 @@ for (const [platform, subdir] of Object.entries(PLATFORMS)) {
   if (rows.size > 0) table[platform] = [...rows].map(([row, all]) => `${row} ${all.join(',')}`).sort();
 }
 if (Object.keys(table).length === 0) stop('nothing could be resolved, so the table stays as it is');
-writeFileSync(join(ROOT, `electron/engine/proof/servers/${name}-packages.json`), `${JSON.stringify(table, null, 2)}\n`);
+writeFileSync(
+  join(ROOT, `electron/engine/backup/servers/${name}-packages.json`),
+  `${JSON.stringify(table, null, 2)}\n`,
+);

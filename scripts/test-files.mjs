@@ -13,7 +13,7 @@ const inEngine = (folders) => folders.split(' ').map((folder) => `engine/${folde
 /** Folders whose tests start servers and programs, or check passphrases: nine tenths of the unit tests' time. */
 export const SLOW = [
   ...['cli', 'integration', 'released', 'runbooks', 'scripts'],
-  ...inEngine('base/secrets base/tool runbooks/kit escrow proof/backup proof/readiness recovery/run console/window'),
+  ...inEngine('base/secrets base/tool runbooks/kit escrow backup proof/readiness recovery/run console/window'),
   ...inEngine('record/action-items record/credentials record/journal record/people record/verify'),
   ...inEngine('reports/replicate reports/run-report'),
 ];

@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { EscrowView, SampleProof } from '../../electron/contract/escrow-register.ts';
 import { DAY_MS } from '../../electron/contract/wording.ts';
 import { findProgramPath } from '../../electron/engine/base/tool/find-program.ts';
-import { LAMPS_SQL, runIn } from '../engine/proof/backup/conformance/sample.ts';
+import { LAMPS_SQL, runIn } from '../engine/backup/conformance/sample.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { filesWith } from '../support/secret-traces.ts';

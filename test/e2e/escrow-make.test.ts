@@ -9,7 +9,7 @@ import { OLD_SHEETS_STILL_WORK } from '../../electron/contract/escrow-sheets.ts'
 import { sheetContent } from '../../electron/engine/escrow/sheet/sheet-content.ts';
 import { sheetsAsHtml } from '../../electron/engine/escrow/sheet/sheet-html.ts';
 import { splitKey } from '../../electron/engine/escrow/sheet/split-key.ts';
-import { describeStockRestore } from '../../electron/engine/proof/backup/restore/stock-restore.ts';
+import { describeStockRestore } from '../../electron/engine/backup/restore/stock-restore.ts';
 import {
   CHOOSE_KEY,
   COUNT,

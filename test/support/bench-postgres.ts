@@ -1,10 +1,10 @@
 /** A running server with PostgreSQL's defaults, for the measurements of dumps: it makes them, and the stock commands restore into it. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { runAsAccount, serverAccount } from '../../electron/engine/proof/backup/contents/postgres/account.ts';
-import { findPostgres } from '../../electron/engine/proof/backup/contents/postgres/find-postgres.ts';
-import { makeScratchFolder } from '../../electron/engine/proof/backup/contents/postgres/scratch-folder.ts';
-import { startPostgresServer } from '../../electron/engine/proof/backup/contents/postgres/server.ts';
+import { runAsAccount, serverAccount } from '../../electron/engine/backup/contents/postgres/account.ts';
+import { findPostgres } from '../../electron/engine/backup/contents/postgres/find-postgres.ts';
+import { makeScratchFolder } from '../../electron/engine/backup/contents/postgres/scratch-folder.ts';
+import { startPostgresServer } from '../../electron/engine/backup/contents/postgres/server.ts';
 import { say } from './bench-figures.ts';
 import { runShell } from './bench-proof.ts';
 import { makeBench } from './probe.ts';

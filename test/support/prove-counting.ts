@@ -1,6 +1,6 @@
 /** A proof that counts what came back, in this process. */
 import type { BackupEngine } from '../../electron/contract/check.ts';
-import { type BackupResult, type Counting, proveBackup } from '../../electron/engine/proof/backup/prove-backup.ts';
+import { type BackupResult, type Counting, proveBackup } from '../../electron/engine/backup/open/open-backup.ts';
 import type { Bench } from './probe.ts';
 
 /** @returns also `rows`, by "table" or "database/table" */

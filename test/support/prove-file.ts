@@ -1,10 +1,10 @@
 /** One backup, recognised and proven in the test's own process. */
 import { join } from 'node:path';
 import type { BackupEngine } from '../../electron/contract/check.ts';
-import { detectContent } from '../../electron/engine/proof/backup/copies/detect-content.ts';
-import { type BackupResult, proveBackup } from '../../electron/engine/proof/backup/prove-backup.ts';
-import type { ProbeContext } from '../../electron/engine/proof/examine/probe.ts';
+import { detectContent } from '../../electron/engine/backup/copies/detect-content.ts';
+import { type BackupResult, proveBackup } from '../../electron/engine/backup/open/open-backup.ts';
 import type { Bench } from './probe.ts';
+import type { ProbeContext } from '../../electron/engine/proof/readiness/probe.ts';
 
 export type FileProof = BackupResult & { rows: Record<string, number> };
 

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { InconclusiveError } from '../../electron/engine/proof/examine/probe.ts';
 import {
   fileSystemLimit,
   requireStorableName,
   scratchServerLimit,
-} from '../../electron/engine/proof/examine/system-limits.ts';
+} from '../../electron/engine/backup/core/system-limits.ts';
+import { InconclusiveError } from '../../electron/engine/backup/core/outcome.ts';
 
 it('a scratch server is refused on Windows like one that is missing, with the way out', () => {
   expect([scratchServerLimit('MariaDB', 'linux'), scratchServerLimit('MariaDB', 'darwin')]).toEqual([null, null]);

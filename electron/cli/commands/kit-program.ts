@@ -20,8 +20,8 @@ import {
   type PackedRunbooks,
 } from '../../engine/console/installation/pack-kit.ts';
 import { describeWaitingUpdate } from '../../engine/console/installation/program-rows.ts';
-import { listAddedServers } from '../../engine/proof/servers/added-servers.ts';
-import { listBuildsIn, SERVER_NAMES, seriesOf, SERVERS } from '../../engine/proof/servers/pinned-builds.ts';
+import { listAddedServers } from '../../engine/backup/servers/added-servers.ts';
+import { listBuildsIn, SERVER_NAMES, seriesOf, SERVERS } from '../../engine/backup/servers/pinned-builds.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { BY_OPTION } from '../option-values.ts';

@@ -18,8 +18,8 @@ import { findImportedProgram } from '../../engine/console/installation/find-kit-
 import { addCommand } from '../../engine/console/installation/first-install.ts';
 import { SIGNER_FILE } from '../../engine/console/installation/pack-kit.ts';
 import { setExamplesHidden } from '../../engine/runbooks/format/examples.ts';
-import { listAddedServers } from '../../engine/proof/servers/added-servers.ts';
-import { listBuildsIn, SERVER_NAMES, SERVERS } from '../../engine/proof/servers/pinned-builds.ts';
+import { listAddedServers } from '../../engine/backup/servers/added-servers.ts';
+import { listBuildsIn, SERVER_NAMES, SERVERS } from '../../engine/backup/servers/pinned-builds.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { BY_OPTION, requireFolder, TRUST_OPTION } from '../option-values.ts';
@@ -113,7 +113,7 @@ async function addServers({ dataDir, io, terminal }: Session): Promise<string[]>
   const present = SERVER_NAMES.flatMap((name) => listAddedServers(dataDir, name)).map(({ version }) => version);
   const builds = listBuildsIn(kitRoot(dataDir)).filter(({ version }) => !present.includes(version));
   for (const build of builds) {
-    const { addServer } = await import('../../engine/proof/servers/add-server.ts');
+    const { addServer } = await import('../../engine/backup/servers/add-server.ts');
     const request = { dataDir, from: join(kitRoot(dataDir), 'servers'), env: io.env, progress: () => undefined };
     await interruptible(['SIGINT', 'SIGTERM'], (signal) => addServer(build, { ...request, signal }));
     terminal.line(`${SERVERS[build.name].title} ${build.version} is added, for restores on this laptop.`);

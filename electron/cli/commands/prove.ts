@@ -32,7 +32,7 @@ import { isProven } from '../../contract/nightly.ts';
 import { proveBackup, type ProveRequest } from '../../engine/console/tasks/prove.ts';
 import { ProvenSystem } from '../../engine/proof/prove/proven-system.ts';
 import { acceptChanges, compareInTerminal, type CompareOptions, withCompareOptions } from '../prove/compare.ts';
-import { hasServersOwnName, mayBeEmpty } from '../../engine/proof/backup/contents/servers-own.ts';
+import { hasServersOwnName, mayBeEmpty } from '../../engine/backup/contents/servers-own.ts';
 
 interface Options extends SourceOptions, KeepOptions, KeepProvingOptions, CompareOptions {
   copy?: string;

@@ -5,7 +5,7 @@ import type { RecognisedBackup } from '../../contract/prove.ts';
 import type { BackupRestore } from '../../contract/restore.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
 import { restoreBackup } from '../../engine/console/tasks/restore.ts';
-import { parseTarget } from '../../engine/proof/backup/restore/restore-target.ts';
+import { parseTarget } from '../../engine/backup/restore/restore-target.ts';
 import type { RestoreRequest } from '../../engine/proof/prove/restore-to-target.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';

@@ -5,22 +5,22 @@ import Database from 'better-sqlite3';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { BackupEngine } from '../../../electron/contract/check.ts';
-import { FaultError } from '../../../electron/engine/proof/backup/fault.ts';
-import type { BackupInspection } from '../../../electron/engine/proof/backup/format.ts';
-import { FORMATS } from '../../../electron/engine/proof/backup/formats.ts';
-import { BoltFile } from '../../../electron/engine/proof/backup/formats/etcd/bolt-file.ts';
-import { readXbstream } from '../../../electron/engine/proof/backup/formats/mariabackup/read-xbstream.ts';
-import { readEntryKey } from '../../../electron/engine/proof/backup/formats/protobuf.ts';
-import { readSqliteText } from '../../../electron/engine/proof/backup/formats/sqlite/read-sqlite-text.ts';
-import { splitSqliteText } from '../../../electron/engine/proof/backup/formats/sqlite/split-sqlite-text.ts';
-import { hasLostCommits } from '../../../electron/engine/proof/backup/formats/sqlite/sqlite-log.ts';
-import { TarFault } from '../../../electron/engine/proof/backup/formats/tar/tar-fault.ts';
-import { readMembers } from '../../../electron/engine/proof/backup/formats/tar/tar-members.ts';
-import { listArchive } from '../../../electron/engine/proof/backup/formats/zip/seven-zip.ts';
-import { ByteSource } from '../../../electron/engine/proof/backup/layers/byte-source.ts';
-import { InconclusiveError } from '../../../electron/engine/proof/examine/probe.ts';
+import { FaultError } from '../../../electron/engine/backup/core/fault.ts';
+import type { BackupInspection } from '../../../electron/engine/backup/formats/format.ts';
+import { FORMATS } from '../../../electron/engine/backup/formats/formats.ts';
+import { BoltFile } from '../../../electron/engine/backup/formats/etcd/bolt-file.ts';
+import { readXbstream } from '../../../electron/engine/backup/formats/mariabackup/read-xbstream.ts';
+import { readEntryKey } from '../../../electron/engine/backup/formats/protobuf.ts';
+import { readSqliteText } from '../../../electron/engine/backup/formats/sqlite/read-sqlite-text.ts';
+import { splitSqliteText } from '../../../electron/engine/backup/formats/sqlite/split-sqlite-text.ts';
+import { hasLostCommits } from '../../../electron/engine/backup/formats/sqlite/sqlite-log.ts';
+import { TarFault } from '../../../electron/engine/backup/formats/tar/tar-fault.ts';
+import { readMembers } from '../../../electron/engine/backup/formats/tar/tar-members.ts';
+import { listArchive } from '../../../electron/engine/backup/formats/zip/seven-zip.ts';
+import { ByteSource } from '../../../electron/engine/backup/layers/byte-source.ts';
 import { damaged, fuzz, oneDamaged, readSample, STRAY_VALUE, streamOf } from '../../support/fuzz.ts';
 import { makeBench } from '../../support/probe.ts';
+import { InconclusiveError } from '../../../electron/engine/backup/core/outcome.ts';
 
 const bench = makeBench();
 afterAll(() => bench.remove());
@@ -118,7 +118,7 @@ describe('damaged SQL text', () => {
     ['gitea-mysql', 'mysqldump', WHOLE_LAST_STATEMENT],
     ['gitea-postgres', 'postgres-plain', WHOLE_LAST_STATEMENT],
   ] as const)('of %s is whole only with the mark of an end, if it has its first line', async (name, engine, end) => {
-    const sample = readFileSync(new URL(`../proof/backup/sql-exports/${name}.sql`, import.meta.url));
+    const sample = readFileSync(new URL(`../backup/sql-exports/${name}.sql`, import.meta.url));
     expect((await inspect(engine, write('export.sql', sample))).listed.ok).toBe(true);
     await fuzz(damaged(sample, SQL_WORDS), { rounds: 20, refusals }, async (bytes) => {
       const { listed } = await inspect(engine, write('export.sql', bytes));

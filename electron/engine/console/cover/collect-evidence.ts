@@ -11,10 +11,10 @@ import { kitRoot } from '../../base/files/kit-place.ts';
 import { parseKitManifest, readKitManifestNote } from '../../runbooks/kit/kit-manifest.ts';
 import { splitNote } from '../../base/signed-note/note.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import type { RestoredQuestions } from '../../proof/backup/contents/examine-restored.ts';
+import type { RestoredQuestions } from '../../backup/open/examine-restored.ts';
 import { withProofContext } from '../../proof/prove/proof-context.ts';
-import { readTar } from '../../proof/backup/formats/tar/read-tar.ts';
-import type { ProbeContext } from '../../proof/examine/probe.ts';
+import { readTar } from '../../backup/formats/tar/read-tar.ts';
+import type { BackupContext } from '../../backup/core/context.ts';
 import { runProbe } from '../../proof/readiness/run-probe.ts';
 import { createRunTool } from '../../base/tool/run-tool.ts';
 import { listAt, textAt } from './foreign-yaml.ts';
@@ -27,8 +27,8 @@ import {
   type KnownCheck,
 } from './known-backups.ts';
 import { readLocalContent, type LocalContent, type Members } from './match-files.ts';
-import { ENGINES, FORMATS } from '../../proof/backup/formats.ts';
-import { FILES } from '../../proof/backup/contents/content.ts';
+import { ENGINES, FORMATS } from '../../backup/formats/formats.ts';
+import { FILES } from '../../backup/contents/content.ts';
 
 export interface CoverEvidence {
   backups: KnownBackup[];
@@ -120,7 +120,7 @@ function imageOf(holder: string, evidence: unknown): CoverEvidence['images'][num
 async function listArchive(
   { path, provenAt }: KnownBackup,
   sizes: ReadonlySet<number>,
-  context: ProbeContext,
+  context: BackupContext,
 ): Promise<Members | null> {
   const state = attempt(() => statSync(path));
   if (state === null || !state.isFile() || state.ctimeMs > Date.parse(provenAt)) return null;

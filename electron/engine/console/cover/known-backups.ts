@@ -3,7 +3,7 @@ import { matchesGlob } from 'node:path';
 import type { BackupProof } from '../../../contract/prove.ts';
 import type { CheckResult } from '../../../contract/readiness.ts';
 import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
-import { isRestoredLevel } from '../../proof/backup/levels/ladder.ts';
+import { isRestoredLevel } from '../../backup/core/ladder.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import { textAt } from './foreign-yaml.ts';
 import { DAY_MS } from '../../../contract/wording.ts';

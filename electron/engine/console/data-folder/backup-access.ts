@@ -5,8 +5,8 @@ import { normalizeSecret } from '../../base/files/typed-secret.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
 import { hexOfBinaryKey } from '../../escrow/proof/key-spellings.ts';
 import type { BackupAccess, BackupPlace, KeyToTry } from '../../escrow/register/backup-access.ts';
-import { missPlace, tryKeyAt, viewBackupsAt } from '../../proof/backup/key-trial/try-key.ts';
-import type { ProbeContext } from '../../proof/examine/probe.ts';
+import { missPlace, tryKeyAt, viewBackupsAt } from '../../backup/key-trial/try-key.ts';
+import type { BackupContext } from '../../backup/core/context.ts';
 import type { BackupProofs } from '../../proof/prove/proofs.ts';
 import { type CheckSources, withRunbookSecrets } from './run-readiness-checks.ts';
 import { listSystemBackups, type SystemSources } from './system-backups.ts';
@@ -37,7 +37,7 @@ function atFirstPlace<T extends { backups: readonly unknown[] }>(
   folder: Sources,
   given: BackupPlace,
   key: KeyToTry | null,
-  work: (place: BackupPlace, context: ProbeContext, secrets: string[]) => Promise<T>,
+  work: (place: BackupPlace, context: BackupContext, secrets: string[]) => Promise<T>,
 ): Promise<T> {
   const system =
     given.system === undefined ? undefined : listSystemBackups(folder).find(({ set }) => set.id === given.system);

@@ -1,8 +1,7 @@
 /** Lists the copies of a runbook's backups with this laptop's keys and programs. */
 import { isAbsolute, resolve } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { type NamedBackup, recogniseNamed } from '../../proof/backup/recognise/recognise-named.ts';
-import { unknown } from '../../proof/examine/probe.ts';
+import { type NamedBackup, recogniseNamed } from '../../backup/recognise/recognise-named.ts';
 import { readOutageStatus } from '../../record/outage/outage.ts';
 import type { RunToRestore } from '../../recovery/copies/copy-uses.ts';
 import type { CopyAccess } from '../../recovery/run/manager/run-manager-deps.ts';
@@ -12,6 +11,7 @@ import { runbookFolder } from '../../recovery/run/manager/start.ts';
 import type { BackupProofs } from '../../proof/prove/proofs.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { builtInsOf, type CheckSources, withRunbookSecrets } from './run-readiness-checks.ts';
+import { unknown } from '../../backup/core/outcome.ts';
 
 /** A store that does not answer must not hold a recovery up. */
 const PATIENCE_MS = 20_000;

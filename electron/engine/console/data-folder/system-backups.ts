@@ -4,7 +4,7 @@ import { resolve, sep } from 'node:path';
 import { nullIfRefused } from '../../../contract/errors.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { BackupPlace, SystemBackup } from '../../escrow/register/backup-access.ts';
-import { type NamedBackup, sourcesOf } from '../../proof/backup/recognise/recognise-named.ts';
+import { type NamedBackup, sourcesOf } from '../../backup/recognise/recognise-named.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
 import { type CheckSources, fillCheck, valuesFor } from './run-readiness-checks.ts';

@@ -3,8 +3,8 @@ import { posix } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { BackupHistory, NightState } from '../../../contract/system-view.ts';
 import { DAY_MS, iso } from '../../../contract/wording.ts';
-import type { CountedCopy } from '../../proof/backup/comparison/counts.ts';
-import { findRowsOfCopy } from '../../proof/backup/comparison/rows-of-copy.ts';
+import type { CountedCopy } from '../../backup/comparison/counts.ts';
+import { findRowsOfCopy } from '../../backup/comparison/rows-of-copy.ts';
 import { isFaulty, isProof, type ProofMark } from '../../recovery/copies/proof-marks.ts';
 import { checkIdOfBackup } from '../../runbooks/format/system/backups.ts';
 

@@ -5,7 +5,7 @@ import type { SystemRow } from '../../../contract/home.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { SystemPlace, SystemView } from '../../../contract/system-view.ts';
 import { describePeriod } from '../../../contract/typed-period.ts';
-import { KeptCounts } from '../../proof/backup/comparison/kept-counts.ts';
+import { KeptCounts } from '../../backup/comparison/kept-counts.ts';
 import { createContactBooks } from '../../recovery/comms/contact-cards.ts';
 import { readProofMarks } from '../../recovery/copies/proof-marks.ts';
 import { runbookFolder, valuesOfPlaces } from '../../recovery/run/manager/start.ts';

@@ -2,10 +2,10 @@
 import { buffer } from 'node:stream/consumers';
 import { fromBufferPromise } from 'yauzl';
 import { EngineError } from '../../../contract/errors.ts';
-import { fetchPackage, savePackage, type FetchContext } from '../../proof/servers/fetch-package.ts';
-import type { PinnedPackage } from '../../proof/servers/pinned-builds.ts';
-import { putInPlace } from '../../proof/servers/put-in-place.ts';
-import { writeMember } from '../../proof/servers/write-member.ts';
+import { fetchPackage, savePackage, type FetchContext } from '../../backup/servers/fetch-package.ts';
+import type { PinnedPackage } from '../../backup/servers/pinned-builds.ts';
+import { putInPlace } from '../../backup/servers/put-in-place.ts';
+import { writeMember } from '../../backup/servers/write-member.ts';
 import builds from './electron-builds.json' with { type: 'json' };
 import { electronFolder } from './find-window.ts';
 

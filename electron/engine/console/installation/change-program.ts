@@ -14,7 +14,7 @@ import {
   type ProgramChoice,
 } from '../../base/platform/chosen-program.ts';
 import { choiceFile } from '../../base/platform/data-dir.ts';
-import { putInPlace } from '../../proof/servers/put-in-place.ts';
+import { putInPlace } from '../../backup/servers/put-in-place.ts';
 import { findImportedProgram, THIS_SYSTEM } from './find-kit-program.ts';
 import { programIn, unpackProgramArchive } from './program-archive.ts';
 import { requireKnownEvents, tryProgram, type Trial } from './try-program.ts';

@@ -18,7 +18,7 @@ import { createGunzip, createGzip } from 'node:zlib';
 import { extract, pack, type Pack } from 'tar-stream';
 import { appLayout, PROGRAM_FOLDER } from '../../base/platform/app-layout.ts';
 import type { Program } from '../../base/platform/chosen-program.ts';
-import { writeMember } from '../../proof/servers/write-member.ts';
+import { writeMember } from '../../backup/servers/write-member.ts';
 import type { Installation } from '../../base/tool/installation.ts';
 
 /** A file or folder of this laptop, and its path in the archive. */

@@ -4,13 +4,14 @@ import { z } from 'zod';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { CopyChoice, type BackupProof, type CountedTable, type RecognisedBackup } from '../../../contract/prove.ts';
-import type { RestoredQuery } from '../../proof/backup/contents/count-tables.ts';
+import type { RestoredQuery } from '../../backup/contents/count-tables.ts';
 import { PROOF_STARTED } from '../../proof/prove/read-proofs.ts';
-import { InconclusiveError, QueryFailed } from '../../proof/examine/probe.ts';
 import { findOwnBackup } from './own-backups.ts';
 import { proveCopy, type CopiesRequest } from './prove-copy.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';
+import { InconclusiveError } from '../../backup/core/outcome.ts';
+import { QueryFailed } from '../../backup/core/restored.ts';
 
 const ROWS = 3;
 const LONGEST_WORDS = 200;

@@ -7,7 +7,7 @@ import { NightlyResult, ResultDelivery, type WebhookService } from '../../../con
 import { withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { Clock } from '../../base/platform/clock.ts';
-import { lastErrorLine } from '../../proof/examine/run-program.ts';
+import { lastErrorLine } from '../../backup/core/run-program.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { formatMessage, formatMetrics, formatSubject } from './format-result.ts';
 import { runSystemProgram, type SystemHost } from './run-system-program.ts';

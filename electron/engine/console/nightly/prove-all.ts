@@ -8,7 +8,6 @@ import { BackupFault, type ProbeResult } from '../../../contract/readiness.ts';
 import { DAY_MS, pluralize } from '../../../contract/wording.ts';
 import { withRunbookSecrets, runReadinessChecks } from '../data-folder/run-readiness-checks.ts';
 import type { Clock } from '../../base/platform/clock.ts';
-import { unknown, warn } from '../../proof/examine/probe.ts';
 import {
   backupsOf,
   coversBackup,
@@ -23,7 +22,8 @@ import { WORST_FIRST } from '../../../contract/proof-tree.ts';
 import { WORKS } from '../../../contract/application.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { listNightlyApplications, type NightlyApplication, proveApplication } from './prove-application.ts';
-import { sourcesOf } from '../../proof/backup/recognise/recognise-named.ts';
+import { sourcesOf } from '../../backup/recognise/recognise-named.ts';
+import { warn, unknown } from '../../backup/core/outcome.ts';
 
 const OLDER_EVERY_DAYS = 7;
 export const NOTHING_TO_PROVE =

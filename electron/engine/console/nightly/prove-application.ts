@@ -7,7 +7,6 @@ import type { Runbook, SignatureState, Step } from '../../../contract/runbook.ts
 import { withNodeLauncher } from '../../base/tool/installation.ts';
 import { createRunTool } from '../../base/tool/run-tool.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
-import { fail, pass, unknown } from '../../proof/examine/probe.ts';
 import { openJournal } from '../../record/journal/open-journal.ts';
 import { createPeople } from '../../record/people/people.ts';
 import { isOfApplication, placesIn } from '../../recovery/run/manager/leave-out-application.ts';
@@ -16,6 +15,7 @@ import { runWithAnswers } from '../../recovery/run/manager/run-with-answers.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { listOwnEntries } from './own-backups.ts';
+import { fail, unknown, pass } from '../../backup/core/outcome.ts';
 
 export interface NightlyApplication {
   runbook: Runbook;

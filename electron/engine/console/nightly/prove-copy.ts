@@ -6,9 +6,9 @@ import type { ProofRequest } from '../../proof/prove/proofs.ts';
 import { coversBackup, findOwnBackup, type OwnBackup } from './own-backups.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';
-import { SQLITE } from '../../proof/backup/contents/sql-dialects.ts';
-import { isRecognisedByContent, sourcesOf } from '../../proof/backup/recognise/recognise-named.ts';
-import { FORMATS } from '../../proof/backup/formats.ts';
+import { SQLITE } from '../../backup/contents/sql-dialects.ts';
+import { isRecognisedByContent, sourcesOf } from '../../backup/recognise/recognise-named.ts';
+import { FORMATS } from '../../backup/formats/formats.ts';
 
 const LOWERED = ' (for the newest copy; this older one needs only 1)';
 

@@ -1,6 +1,6 @@
 /** `prove --all --dry-run`: finds each backup and tries its key. It restores nothing. */
 import { describeError } from '../../../contract/errors.ts';
-import { isRecognisedByContent, NO_SOURCE, sourcesOf } from '../../proof/backup/recognise/recognise-named.ts';
+import { isRecognisedByContent, NO_SOURCE, sourcesOf } from '../../backup/recognise/recognise-named.ts';
 import { recogniseOwnBackup } from '../data-folder/list-copies.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { fillCheck, valuesFor, withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';

@@ -1,6 +1,6 @@
 /** Runs `sendmail`, the program of a timer, or its command. It needs no data folder, which may be locked. */
 import { tmpdir } from 'node:os';
-import { runProgram } from '../../proof/examine/run-program.ts';
+import { runProgram } from '../../backup/core/run-program.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import { withNodeLauncher } from '../../base/tool/installation.ts';

@@ -8,7 +8,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { TimerSystem } from '../../../contract/nightly.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { lastErrorLine } from '../../proof/examine/run-program.ts';
+import { lastErrorLine } from '../../backup/core/run-program.ts';
 import { runSystemProgram, type SystemHost } from './run-system-program.ts';
 import { planTimer, replaceCronLine, type TimerJob, type TimerPlace, type TimerPlan } from './timer-files.ts';
 

@@ -6,7 +6,7 @@ import { networkVariablesOf } from '../../../contract/network-environment.ts';
 import { DryRunResult, WEBHOOK_SERVICE_NAMES } from '../../../contract/nightly.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
-import { lastErrorLine } from '../../proof/examine/run-program.ts';
+import { lastErrorLine } from '../../backup/core/run-program.ts';
 import type { ResultChannels } from './deliver-result.ts';
 import { warnOfLingering } from './lingering.ts';
 import { runLauncher } from './run-system-program.ts';

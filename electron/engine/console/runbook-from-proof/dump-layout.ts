@@ -1,8 +1,8 @@
 /** What a dump expects of a server, asked of its restored copy. Our reader provides it silently; psql and mariadb do not. */
 import { mysqlName } from '../../../contract/quoting.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
-import type { RestoredQuery } from '../../proof/backup/contents/count-tables.ts';
-import { POSTGRES_ROLES } from '../../proof/backup/contents/postgres/postgres-client.ts';
+import type { RestoredQuery } from '../../backup/contents/count-tables.ts';
+import { POSTGRES_ROLES } from '../../backup/contents/postgres/postgres-client.ts';
 
 export interface DumpLayout {
   /** The database that was counted, where the dump creates it by itself. */

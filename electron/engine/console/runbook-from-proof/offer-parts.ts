@@ -5,11 +5,11 @@ import type { ProofNode } from '../../../contract/proof-tree.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { isSharedFolder, type SystemPart } from '../../../contract/system-answers.ts';
 import { isProven } from '../../../contract/nightly.ts';
-import { FILES } from '../../proof/backup/contents/content.ts';
-import { hasServersOwnName, holdsOnlyServersOwn } from '../../proof/backup/contents/servers-own.ts';
-import { MYSQL, POSTGRES, SQLITE } from '../../proof/backup/contents/sql-dialects.ts';
-import { backupName, withoutDates } from '../../proof/backup/copies/series.ts';
-import { FORMATS } from '../../proof/backup/formats.ts';
+import { FILES } from '../../backup/contents/content.ts';
+import { hasServersOwnName, holdsOnlyServersOwn } from '../../backup/contents/servers-own.ts';
+import { MYSQL, POSTGRES, SQLITE } from '../../backup/contents/sql-dialects.ts';
+import { backupName, withoutDates } from '../../backup/names/series.ts';
+import { FORMATS } from '../../backup/formats/formats.ts';
 
 type Offer = Omit<SystemPart, 'id'>;
 

@@ -2,8 +2,8 @@
 import type { SecretSpec } from '../../../contract/front-matter.ts';
 import { unitsOf } from '../../../contract/prove.ts';
 import { Backup } from '../../../contract/system.ts';
-import { FORMATS, repositoryOf } from '../../proof/backup/formats.ts';
-import { BACKUP_SECRET } from '../../proof/backup/probe-for.ts';
+import { FORMATS, repositoryOf } from '../../backup/formats/formats.ts';
+import { BACKUP_SECRET } from '../../backup/core/spec.ts';
 import { escapeTemplate, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { APP_SECRET } from './known-secret.ts';

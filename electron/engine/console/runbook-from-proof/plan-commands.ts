@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import { holdsNow } from '../../../contract/proposed-check.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
-import { BACKUP_SECRET } from '../../proof/backup/probe-for.ts';
-import { isRemoteAddress } from '../../proof/backup/sources/remote/remote-address.ts';
+import { BACKUP_SECRET } from '../../backup/core/spec.ts';
+import { isRemoteAddress } from '../../backup/sources/remote/remote-address.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { checkIdOfBackup } from '../../runbooks/format/system/backups.ts';
 import { listIn } from './offer-parts.ts';

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { isFolder } from '../../base/files/file-access.ts';
-import { isS3Address } from '../../proof/backup/sources/s3/s3-address.ts';
+import { isS3Address } from '../../backup/sources/s3/s3-address.ts';
 import type { BackupInput, RestoreFacts } from './restore-plan.ts';
-import { awsCommand } from '../../proof/backup/stock/fetch-commands.ts';
-import { gpgUnlock, hasAgeIdentity, through, throughLayer } from '../../proof/backup/stock/layer-commands.ts';
+import { awsCommand } from '../../backup/stock/fetch-commands.ts';
+import { gpgUnlock, hasAgeIdentity, through, throughLayer } from '../../backup/stock/layer-commands.ts';
 
 const fileOf = (secret: string): string => `{{secret_file:${secret}}}`;
 const AWS_VARIABLES = [

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { mysqlName } from '../../../contract/quoting.ts';
 import type { Param } from '../../../contract/front-matter.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
-import { folderOptions, restoreByMongorestore } from '../../proof/backup/contents/mongodb/restore-mongodump.ts';
+import { folderOptions, restoreByMongorestore } from '../../backup/contents/mongodb/restore-mongodump.ts';
 import { type BackupInput, type CommandStep, countStep, type RestoreFacts, type RestorePlan } from './restore-plan.ts';
-import { mariaDb, restoreMysqlSql } from '../../proof/backup/contents/mariadb/mariadb-client.ts';
-import { POSTGRES_ROLES } from '../../proof/backup/contents/postgres/postgres-client.ts';
-import { pgBackRestRestore } from '../../proof/backup/formats/pgbackrest/pgbackrest-commands.ts';
-import { restoreServerSql } from '../../proof/backup/formats/postgres-dump/postgres-dump-commands.ts';
-import { isS3Address } from '../../proof/backup/sources/s3/s3-address.ts';
+import { mariaDb, restoreMysqlSql } from '../../backup/contents/mariadb/mariadb-client.ts';
+import { POSTGRES_ROLES } from '../../backup/contents/postgres/postgres-client.ts';
+import { pgBackRestRestore } from '../../backup/formats/pgbackrest/pgbackrest-commands.ts';
+import { restoreServerSql } from '../../backup/formats/postgres-dump/postgres-dump-commands.ts';
+import { isS3Address } from '../../backup/sources/s3/s3-address.ts';
 import { TEMPORARY_FOLDER } from './plan-input.ts';
 
 const REQUIRE_EMPTY = {

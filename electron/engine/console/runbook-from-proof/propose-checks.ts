@@ -4,9 +4,9 @@ import { EngineError } from '../../../contract/errors.ts';
 import { describeCheck, type ProposedCheck } from '../../../contract/proposed-check.ts';
 import { unitsOf, type BackupProof, type CountedTable, ownTables } from '../../../contract/prove.ts';
 import { HOUR_MS } from '../../../contract/wording.ts';
-import { FORMATS } from '../../proof/backup/formats.ts';
-import { isPassingTable } from '../../proof/backup/comparison/comes-and-goes.ts';
-import { withoutDates } from '../../proof/backup/copies/series.ts';
+import { FORMATS } from '../../backup/formats/formats.ts';
+import { isPassingTable } from '../../backup/names/comes-and-goes.ts';
+import { withoutDates } from '../../backup/names/series.ts';
 
 const MOST_COUNTED = 3;
 const MOST_NOT_EMPTY = 4;

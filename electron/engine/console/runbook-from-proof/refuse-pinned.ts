@@ -1,12 +1,12 @@
 /** With a date in its stanza or in a check, a runbook would stay on one snapshot of restic. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
-import { isDated } from '../../proof/backup/copies/series.ts';
-import type { BackupProbe } from '../../proof/examine/probe.ts';
+import { isDated } from '../../backup/names/series.ts';
+import type { BackupSpec } from '../../backup/core/spec.ts';
 
 export function refusePinnedSnapshot(
   { backup, evidence }: BackupProof,
-  { assert = [], key }: Pick<BackupProbe, 'assert' | 'key'>,
+  { assert = [], key }: Pick<BackupSpec, 'assert' | 'key'>,
 ): void {
   if (backup.engine !== 'restic') return;
   const { stanza } = backup.source;

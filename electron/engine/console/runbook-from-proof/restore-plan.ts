@@ -4,7 +4,7 @@ import type { FrontMatter } from '../../../contract/front-matter.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import type { StepOf } from '../../../contract/step.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
-import type { StockInput } from '../../proof/backup/stock/stock-command.ts';
+import type { StockInput } from '../../backup/stock/stock-command.ts';
 import type { DumpLayout } from './dump-layout.ts';
 
 export interface RestoreFacts {

@@ -6,13 +6,14 @@ import { BackupEvidence } from '../../../contract/readiness.ts';
 import { durationSeconds } from '../../../contract/scalars.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import type { ProofRequest } from '../../proof/prove/proofs.ts';
-import { type BackupProbe, QueryFailed } from '../../proof/examine/probe.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';
 import { findInstallation } from '../../base/tool/installation.ts';
 import { type AppKeySource, readAppKeys } from './app-key.ts';
 import { type DumpLayout, readDumpLayout } from './dump-layout.ts';
 import { APP_SECRET, detectCipher, plantedRowAssertion, storedSecretQuery } from './known-secret.ts';
 import { formatHours, toAssertions } from './propose-checks.ts';
+import { QueryFailed } from '../../backup/core/restored.ts';
+import type { BackupSpec } from '../../backup/core/spec.ts';
 
 export interface BackupToKeep extends Pick<ProofRequest, 'passphrase'> {
   proof: BackupProof;
@@ -29,7 +30,7 @@ export interface TriedBackup extends BackupToKeep {
   asked: BackupProof;
   layout: DumpLayout;
   appKey: AppKeySource | undefined;
-  questions: Pick<BackupProbe, 'assert' | 'key' | 'max_age' | 'holds'>;
+  questions: Pick<BackupSpec, 'assert' | 'key' | 'max_age' | 'holds'>;
 }
 
 /** A check that fails is a result. @throws EngineError `bad` when the copy does not restore, or the known secret is not found */
@@ -101,7 +102,7 @@ function notRestored({ summary }: BackupProof): EngineError {
   return new EngineError('bad', `Nothing was saved. ${summary}`, { hint: 'Prove the newest copy again, then save.' });
 }
 
-function plantedRow(proof: BackupProof, secret: KnownSecret | undefined): NonNullable<BackupProbe['assert']> {
+function plantedRow(proof: BackupProof, secret: KnownSecret | undefined): NonNullable<BackupSpec['assert']> {
   if (secret === undefined || secret.key_file !== undefined) return [];
   if (secret.value !== undefined) return [plantedRowAssertion(proof, secret.place, secret.value)];
   throw new EngineError('usage', `Nothing says what ${secret.place} must hold.`, {
@@ -115,7 +116,7 @@ async function findKey(
   request: ProofRequest,
   first: BackupProof,
   secret: KnownSecret | undefined,
-): Promise<{ key?: BackupProbe['key']; appKey?: AppKeySource }> {
+): Promise<{ key?: BackupSpec['key']; appKey?: AppKeySource }> {
   if (secret?.key_file === undefined) return {};
   const query = storedSecretQuery(first, secret.place);
   const keys = readAppKeys(secret.key_file);

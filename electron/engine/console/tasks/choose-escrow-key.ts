@@ -15,7 +15,7 @@ import { obtainVerifiedKey, wholeFormat } from '../../escrow/register/verify.ts'
 import { trySheet } from '../../escrow/sheet/read-sheet.ts';
 import type { StockRestore } from '../../escrow/sheet/sheet-content.ts';
 import { generateKey, keyOfFile, requirePrintableSize } from '../../escrow/sheet/split-key.ts';
-import { describeStockRestore, type KeyKind } from '../../proof/backup/restore/stock-restore.ts';
+import { describeStockRestore, type KeyKind } from '../../backup/restore/stock-restore.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { joinPages } from '../../escrow/sheet/join-pages.ts';
 

@@ -18,7 +18,7 @@ import { requireFolderForSheets, sendToPrinter, writeToFolder } from '../../escr
 import { type SheetContent, sheetContent, type SheetSecret } from '../../escrow/sheet/sheet-content.ts';
 import { sheetsAsHtml } from '../../escrow/sheet/sheet-html.ts';
 import { isAgeIdentity, isPlainKey, splitKey } from '../../escrow/sheet/split-key.ts';
-import { describeStockRestore } from '../../proof/backup/restore/stock-restore.ts';
+import { describeStockRestore } from '../../backup/restore/stock-restore.ts';
 import { type ChosenKey, requireKeyPlace } from './choose-escrow-key.ts';
 
 export interface SplitPlan {

@@ -2,8 +2,8 @@
 import { EngineError } from '../../../contract/errors.ts';
 import type { CopySearch } from '../../../contract/nightly.ts';
 import type { BackupProof, CountedTable } from '../../../contract/prove.ts';
-import { judgeAge } from '../../proof/examine/age.ts';
-import type { Inventory } from '../../proof/backup/together/inventory.ts';
+import { judgeAge } from '../../backup/core/age.ts';
+import type { Inventory } from '../../backup/together/inventory.ts';
 import type { ProvenSystem } from '../../proof/prove/proven-system.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';

@@ -8,7 +8,7 @@ import type { RecordedTest, TestKind } from '../../../contract/year.ts';
 import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import { PROOF_STARTED } from '../../proof/prove/read-proofs.ts';
-import { isRestoredLevel } from '../../proof/backup/levels/ladder.ts';
+import { isRestoredLevel } from '../../backup/core/ladder.ts';
 import { CheckRecorded } from '../../proof/readiness/recorded-checks.ts';
 import { readReportedRun } from '../../reports/run-report/read-report.ts';
 import { isExample } from '../../runbooks/format/examples.ts';

@@ -7,8 +7,8 @@ import { readNamedFile } from '../../base/files/read-text-file.ts';
 import { normalizeSecret } from '../../base/files/typed-secret.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import type { Clock } from '../../base/platform/clock.ts';
-import { removeLeftoverScratchFolders } from '../backup/contents/postgres/scratch-folder.ts';
-import type { ProbeContext } from '../examine/probe.ts';
+import { removeLeftoverScratchFolders } from '../../backup/contents/postgres/scratch-folder.ts';
+import type { BackupContext } from '../../backup/core/context.ts';
 import { pickStoreVariables, withToolbox } from '../readiness/readiness.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
 import type { Keychain } from '../../base/secrets/keychain.ts';
@@ -23,7 +23,7 @@ import {
   removeLeftoverTemporaryFolders,
 } from '../../base/tool/temporary-folder.ts';
 import type { RunTool } from '../../base/tool/tool.ts';
-import { BACKUP_SECRET } from '../backup/probe-for.ts';
+import { BACKUP_SECRET } from '../../backup/core/spec.ts';
 
 export interface ProofDeps {
   clock: Clock;
@@ -48,7 +48,7 @@ export async function withProofContext<T>(
   deps: Omit<ProofDeps, 'journal'>,
   source: BackupSource,
   access: BackupAccess,
-  work: (context: ProbeContext) => Promise<T>,
+  work: (context: BackupContext) => Promise<T>,
 ): Promise<T> {
   const { clock, runTool, dataDir, nodePath, keychain } = deps;
   const env = toolEnvironment(deps.env, []);
@@ -57,7 +57,7 @@ export async function withProofContext<T>(
   try {
     takeSecrets(secrets, source, access, deps.env);
     const redactor = createRedactor([...secrets.all(), ...proxyPasswordSecrets(env)]);
-    const context: ProbeContext = {
+    const context: BackupContext = {
       clock,
       runTool,
       dataDir,

@@ -5,16 +5,16 @@ import { BackupProof, type BackupSource, type DatedCopy, type RecognisedBackup }
 import { ProofLevel } from '../../../contract/vocabulary.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import type { ProbeContext } from '../examine/probe.ts';
+import type { BackupContext } from '../../backup/core/context.ts';
 import { type BackupAccess, type ProofDeps, removeLeftoverData, withProofContext } from './proof-context.ts';
 import type { AmendedProof, ProvenSystem } from './proven-system.ts';
 import { findProof, PROOF_ENDED, PROOF_STARTED, readProofs } from './read-proofs.ts';
-import { recogniseBackup } from '../backup/recognise/recognise.ts';
+import { recogniseBackup } from '../../backup/recognise/recognise.ts';
 import { type ProofRequest, restoreCopy } from './restore-copy.ts';
-import { BY_FILE_TIME } from '../backup/copies/made-at.ts';
-import { KeptCounts } from '../backup/comparison/kept-counts.ts';
-import { recordKeyUse } from '../backup/key-trial/record-key-use.ts';
-import { BACKUP_SECRET } from '../backup/probe-for.ts';
+import { BY_FILE_TIME } from '../../backup/names/made-at.ts';
+import { KeptCounts } from '../../backup/comparison/kept-counts.ts';
+import { recordKeyUse } from '../../backup/key-trial/record-key-use.ts';
+import { BACKUP_SECRET } from '../../backup/core/spec.ts';
 
 export type { ProofRequest } from './restore-copy.ts';
 
@@ -55,7 +55,7 @@ export class BackupProofs {
   withContext<T>(
     source: BackupSource,
     access: BackupAccess,
-    work: (context: ProbeContext, env: ProofDeps['env']) => Promise<T>,
+    work: (context: BackupContext, env: ProofDeps['env']) => Promise<T>,
   ): Promise<T> {
     return withProofContext(this.#deps, source, access, (context) => work(context, this.#deps.env));
   }
@@ -95,7 +95,7 @@ export class BackupProofs {
     );
   }
 
-  async #record(request: ProofRequest, copy: DatedCopy, context: ProbeContext): Promise<BackupProof> {
+  async #record(request: ProofRequest, copy: DatedCopy, context: BackupContext): Promise<BackupProof> {
     const { journal, clock } = this.#deps;
     const { backup, by, runbook = null } = request;
     const choice = request.choice ?? {

@@ -2,10 +2,10 @@
 import type { ProofNode } from '../../../contract/proof-tree.ts';
 import { isProven } from '../../../contract/nightly.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
-import { Inventory } from '../backup/together/inventory.ts';
-import { type JudgingContext, judgeTogether, withProblems } from '../backup/together/judge-together.ts';
-import { hasServersOwnName } from '../backup/contents/servers-own.ts';
-import { FORMATS } from '../backup/formats.ts';
+import { Inventory } from '../../backup/together/inventory.ts';
+import { type JudgingContext, judgeTogether, withProblems } from '../../backup/together/judge-together.ts';
+import { hasServersOwnName } from '../../backup/contents/servers-own.ts';
+import { FORMATS } from '../../backup/formats/formats.ts';
 
 export interface AmendedProof {
   proof: BackupProof;

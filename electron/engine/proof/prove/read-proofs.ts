@@ -6,7 +6,7 @@ import { BackupProof } from '../../../contract/prove.ts';
 import { readBlobText } from '../../record/journal/blob-text.ts';
 import type { JournalReader } from '../../record/journal/journal.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
-import { isRestoredLevel } from '../backup/levels/ladder.ts';
+import { isRestoredLevel } from '../../backup/core/ladder.ts';
 
 export const PROOF_STARTED = 'proof.started';
 export const PROOF_ENDED = 'proof.ended';

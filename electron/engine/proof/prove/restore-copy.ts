@@ -1,22 +1,22 @@
 /** From a recognised backup and one of its copies to the proof of that copy. */
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { BackupProof, CopyChoice, DatedCopy, ProofProgress } from '../../../contract/prove.ts';
-import type { ProbeContext } from '../examine/probe.ts';
-import { findingOf } from '../examine/guard-probe.ts';
-import type { RestoredQuestions } from '../backup/contents/examine-restored.ts';
+import type { BackupContext } from '../../backup/core/context.ts';
+import { findingOf } from '../../backup/core/guard-probe.ts';
+import type { RestoredQuestions } from '../../backup/open/examine-restored.ts';
 import type { BackupAccess } from './proof-context.ts';
-import { buildProbe, type ProbeRequest } from '../backup/recognise/build-probe.ts';
-import { trackProgress } from '../backup/track-progress.ts';
-import { type Comparing, proveAndCompare } from '../backup/prove-and-compare.ts';
-import type { BackupResult, Counting } from '../backup/prove-backup.ts';
-import { backupTitle } from '../backup/copies/detect-content.ts';
-import { FORMATS } from '../backup/formats.ts';
-import { withStoredCredentials } from '../backup/sources/s3/stored-credentials.ts';
+import { buildSpec, type SpecRequest } from '../../backup/recognise/build-spec.ts';
+import { trackProgress } from '../../backup/core/track-progress.ts';
+import { type Comparing, proveAndCompare } from '../../backup/verify/verify-backup.ts';
+import type { BackupResult, Counting } from '../../backup/open/open-backup.ts';
+import { backupTitle } from '../../backup/copies/detect-content.ts';
+import { FORMATS } from '../../backup/formats/formats.ts';
+import { withStoredCredentials } from '../../backup/sources/s3/stored-credentials.ts';
 import { isProven } from '../../../contract/nightly.ts';
-import { excuseEmptyDump } from '../backup/contents/servers-own.ts';
+import { excuseEmptyDump } from '../../backup/contents/servers-own.ts';
 
 export interface ProofRequest
-  extends BackupAccess, ProbeRequest, RestoredQuestions, Omit<Comparing, 'pattern'>, Pick<Counting, 'onInventory'> {
+  extends BackupAccess, SpecRequest, RestoredQuestions, Omit<Comparing, 'pattern'>, Pick<Counting, 'onInventory'> {
   /** One of `backup.copies`, or its name; default the newest. */
   copy?: DatedCopy | string | undefined;
   choice?: CopyChoice | undefined;
@@ -34,28 +34,32 @@ export interface ProofRequest
 type RestoreResult = Omit<BackupResult, 'amount' | 'parts' | 'hasRows'> & Pick<BackupProof, 'tree' | 'comparison'>;
 
 /** Never throws: what cannot be told is `unknown`. */
-export async function restoreCopy(request: ProofRequest, copy: DatedCopy, given: ProbeContext): Promise<RestoreResult> {
+export async function restoreCopy(
+  request: ProofRequest,
+  copy: DatedCopy,
+  given: BackupContext,
+): Promise<RestoreResult> {
   const progress = trackProgress(given.clock, request.onProgress);
   const context = { ...given, hidesData: true, streamsFiles: request.isTimed !== true, progress: progress.report };
   progress.report('looking at the backup');
-  const probe = await buildProbe(request, copy, given).catch((thrown: unknown) => findingOf(thrown, given.signal));
+  const spec = await buildSpec(request, copy, given).catch((thrown: unknown) => findingOf(thrown, given.signal));
   const counting = { ...request, name: copy.name, madeMs: Date.parse(copy.made_at), progress };
   const { amount, parts, hasRows, ...found } =
-    'outcome' in probe
-      ? { ...probe, amount: '', hasRows: false, parts: [], tables: [], checks: [], database: undefined }
-      : await withStoredCredentials(probe, context, (withKeys) =>
-          proveAndCompare(probe, withKeys, counting, comparingOf(request)),
+    'outcome' in spec
+      ? { ...spec, amount: '', hasRows: false, parts: [], tables: [], checks: [], database: undefined }
+      : await withStoredCredentials(spec, context, (withKeys) =>
+          proveAndCompare(spec, withKeys, counting, comparingOf(request)),
         );
   // Tables without units are shown in those of the newest copy, which may be of another kind.
-  if (!('outcome' in probe) && probe.engine !== request.backup.engine)
+  if (!('outcome' in spec) && spec.engine !== request.backup.engine)
     found.tables = found.tables.map((table) => ({
       ...table,
-      units: table.units ?? FORMATS[probe.engine].content.units,
+      units: table.units ?? FORMATS[spec.engine].content.units,
     }));
-  const mayBeExcused = request.isBesideData === true && !hasRows && !('outcome' in probe);
+  const mayBeExcused = request.isBesideData === true && !hasRows && !('outcome' in spec);
   const result = mayBeExcused ? { ...found, ...excuseEmptyDump(found, copy.name, found.tables) } : found;
   const { outcome } = result;
-  const title = 'outcome' in probe ? '' : backupTitle(probe.engine, request.backup.version ?? '');
+  const title = 'outcome' in spec ? '' : backupTitle(spec.engine, request.backup.version ?? '');
   const summary = amount === '' || (parts.length === 0 && outcome !== 'pass') ? result.summary : `${amount} came back.`;
   const tree = { name: copy.name, title, outcome, summary, parts };
   const warnings =

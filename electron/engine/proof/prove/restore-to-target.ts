@@ -8,28 +8,28 @@ import { withDiskErrors } from '../../base/files/durable-file.ts';
 import { listFiles } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../base/tool/temporary-folder.ts';
-import { FILES } from '../backup/contents/content.ts';
-import { FORMATS } from '../backup/formats.ts';
-import { backupTitle } from '../backup/copies/detect-content.ts';
-import { severalDatabases } from '../backup/restore/choose-parts.ts';
+import { FILES } from '../../backup/contents/content.ts';
+import { FORMATS } from '../../backup/formats/formats.ts';
+import { backupTitle } from '../../backup/copies/detect-content.ts';
+import { severalDatabases } from '../../backup/restore/choose-parts.ts';
 import {
   concludeRestore,
   explainNothingStaged,
   nothingWritten,
   type RestoreResult,
-} from '../backup/restore/conclude-restore.ts';
-import { type Delivery, deliverToFile, deliverToFolder, deliverToServer } from '../backup/restore/deliver.ts';
-import { describeWay } from '../backup/restore/describe-way.ts';
-import { requireFreePath, type RestoreTarget, UNFINISHED } from '../backup/restore/restore-target.ts';
-import { tableAskedOf } from '../backup/restore/selection.ts';
-import { stageBackup } from '../backup/restore/stage-backup.ts';
-import { type Level, levelOfCopy, partOf, type RestoreOrder, type Staged } from '../backup/restore/staged.ts';
-import { type ServerLogin, TargetServer } from '../backup/restore/target-server.ts';
-import { withStoredCredentials } from '../backup/sources/s3/stored-credentials.ts';
-import { trackProgress } from '../backup/track-progress.ts';
-import { findingOf } from '../examine/guard-probe.ts';
-import type { ProbeContext } from '../examine/probe.ts';
-import { buildProbe } from '../backup/recognise/build-probe.ts';
+} from '../../backup/restore/conclude-restore.ts';
+import { type Delivery, deliverToFile, deliverToFolder, deliverToServer } from '../../backup/restore/deliver.ts';
+import { describeWay } from '../../backup/restore/describe-way.ts';
+import { requireFreePath, type RestoreTarget, UNFINISHED } from '../../backup/restore/restore-target.ts';
+import { tableAskedOf } from '../../backup/names/selection.ts';
+import { stageBackup } from '../../backup/restore/stage-backup.ts';
+import { type Level, levelOfCopy, partOf, type RestoreOrder, type Staged } from '../../backup/restore/staged.ts';
+import { type ServerLogin, TargetServer } from '../../backup/restore/target-server.ts';
+import { withStoredCredentials } from '../../backup/sources/s3/stored-credentials.ts';
+import { trackProgress } from '../../backup/core/track-progress.ts';
+import { findingOf } from '../../backup/core/guard-probe.ts';
+import type { BackupContext } from '../../backup/core/context.ts';
+import { buildSpec } from '../../backup/recognise/build-spec.ts';
 import type { ProofRequest } from './restore-copy.ts';
 
 export interface RestoreRequest extends Pick<
@@ -54,7 +54,7 @@ export interface FreeTarget {
 export async function checkTarget(
   request: RestoreRequest,
   env: ServerLogin['env'],
-  context: ProbeContext,
+  context: BackupContext,
 ): Promise<FreeTarget> {
   const { backup, target, only = null, password } = request;
   refuseMismatch(request);
@@ -87,18 +87,18 @@ export async function restoreToTarget(
   request: RestoreRequest,
   copy: DatedCopy,
   { order, server, isPresent }: FreeTarget,
-  given: ProbeContext,
+  given: BackupContext,
 ): Promise<RestoreResult & Pick<BackupRestore, 'commands'>> {
   const { backup, target } = request;
   const progress = trackProgress(given.clock, request.onProgress);
   progress.report('looking at the backup');
-  const probe = await buildProbe(request, copy, given).catch((thrown: unknown) => findingOf(thrown, given.signal));
-  if ('outcome' in probe)
-    return { ...nothingWritten(probe.outcome === 'fail' ? 'fail' : 'unknown', probe.summary), commands: [] };
-  const level = levelOfCopy(backup, copy, probe.engine);
+  const spec = await buildSpec(request, copy, given).catch((thrown: unknown) => findingOf(thrown, given.signal));
+  if ('outcome' in spec)
+    return { ...nothingWritten(spec.outcome === 'fail' ? 'fail' : 'unknown', spec.summary), commands: [] };
+  const level = levelOfCopy(backup, copy, spec.engine);
   const describe = (way: readonly Level[], content: Staged | null): string[] =>
     describeWay({
-      at: probe.at,
+      at: spec.at,
       source: backup.source,
       hasPassphrase: (request.passphrase ?? backup.source.passphrase_env) !== undefined,
       target,
@@ -108,9 +108,7 @@ export async function restoreToTarget(
     });
   return withStagingFolder(target, given, async (scratchDir) => {
     const context = { ...given, scratchDir, hidesData: true, progress: progress.report };
-    const staging = await withStoredCredentials(probe, context, (withKeys) =>
-      stageBackup(probe, level, order, withKeys),
-    );
+    const staging = await withStoredCredentials(spec, context, (withKeys) => stageBackup(spec, level, order, withKeys));
     const { staged, findings } = staging;
     if (given.signal.aborted) return { ...nothingWritten('unknown', 'The restore was stopped.'), commands: [] };
     if (staged.length === 0) return { ...explainNothingStaged(findings, order), commands: describe([level], null) };
@@ -143,7 +141,7 @@ async function deliver(
 /** For a folder it lies inside the target, so that the disk of the target has to hold the files, and only once. */
 async function withStagingFolder<T>(
   target: RestoreTarget,
-  context: ProbeContext,
+  context: BackupContext,
   work: (folder: string) => Promise<T>,
 ): Promise<T> {
   const isInside = target.kind === 'folder';

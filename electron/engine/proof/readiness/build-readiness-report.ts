@@ -8,8 +8,8 @@ import { findDownDependencies, blocksRecovery } from '../../record/outage/depend
 import type { CheckScope } from './check-scopes.ts';
 import type { CheckPlan, PlannedCheck } from './plan-checks.ts';
 import { findRecorded, type RecordedChecks } from './recorded-checks.ts';
-import { isNotTheBackupsFault } from '../examine/probe.ts';
 import { rankSuspects } from './rank-suspects.ts';
+import { isNotTheBackupsFault } from '../../backup/core/outcome.ts';
 
 /** A result this much ahead of the clock was recorded under another clock, and its age cannot be told. */
 const AHEAD_MS = 120_000;

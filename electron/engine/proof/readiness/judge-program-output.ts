@@ -3,8 +3,9 @@ import type { Assertion } from '../../../contract/assertion.ts';
 import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { judgeAssertions } from '../../base/assertion/judge.ts';
 import type { CapturedText } from '../../base/tool/tool.ts';
-import { type ProbeContext, fail } from '../examine/probe.ts';
-import { runWithSecrets } from '../examine/run-with-secrets.ts';
+import { runWithSecrets } from './run-with-secrets.ts';
+import { fail } from '../../backup/core/outcome.ts';
+import type { ProbeContext } from './probe.ts';
 
 const RUN_MS = 120_000;
 

@@ -2,16 +2,16 @@
 import type { KitRow } from '../../../contract/kit.ts';
 import type { Evidence } from '../../../contract/readiness.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { type AddedImage, listPostgresImages, readAddedImage } from '../servers/added-images.ts';
-import { listAddedServers } from '../servers/added-servers.ts';
-import { mariaDbAdvice, mongoDbAdvice, postgresAdvice } from '../servers/install-advice.ts';
-import { findMySqlFor, requireMariaDb } from '../backup/contents/mariadb/find-mariadb.ts';
-import { findMongoDb } from '../backup/contents/mongodb/scratch-mongodb.ts';
-import { findImagesForDump, findPostgresForDump } from '../backup/contents/postgres/find-postgres.ts';
-import type { ProbeContext } from '../examine/probe.ts';
-import { scratchServerLimit } from '../examine/system-limits.ts';
+import { type AddedImage, listPostgresImages, readAddedImage } from '../../backup/servers/added-images.ts';
+import { listAddedServers } from '../../backup/servers/added-servers.ts';
+import { mariaDbAdvice, mongoDbAdvice, postgresAdvice } from '../../backup/servers/install-advice.ts';
+import { findMySqlFor, requireMariaDb } from '../../backup/contents/mariadb/find-mariadb.ts';
+import { findMongoDb } from '../../backup/contents/mongodb/scratch-mongodb.ts';
+import { findImagesForDump, findPostgresForDump } from '../../backup/contents/postgres/find-postgres.ts';
+import { scratchServerLimit } from '../../backup/core/system-limits.ts';
 import { describeError } from '../../../contract/errors.ts';
-import { SERVER_NAMES, seriesOf, SERVERS } from '../servers/pinned-builds.ts';
+import { SERVER_NAMES, seriesOf, SERVERS } from '../../backup/servers/pinned-builds.ts';
+import type { ProbeContext } from './probe.ts';
 
 type Laptop = Pick<ProbeContext, 'env' | 'dataDir'>;
 type Availability = Pick<KitRow, 'state' | 'found'>;

@@ -1,6 +1,5 @@
 /** Which probe examines which kind. A kind without a line here does not compile. */
 import type { CheckKind } from '../../../contract/check.ts';
-import type { ProbeRunner } from '../examine/probe.ts';
 import { probeAttest } from './probes/attest.ts';
 import { probeBackup } from './probes/backup.ts';
 import { probeClock } from './probes/clock.ts';
@@ -18,6 +17,7 @@ import { probeManifests } from './probes/manifests.ts';
 import { probeS3Object } from './probes/s3-object.ts';
 import { probeTls } from './probes/tls.ts';
 import { probeTool } from './probes/tool.ts';
+import type { ProbeRunner } from './probe.ts';
 
 export const PROBES: { [K in CheckKind]: ProbeRunner<K> } = {
   tool: probeTool,

@@ -17,7 +17,7 @@ import {
   COMMAND_MS,
   UTF8_LOCALE,
 } from '../../escrow/proof/prove-command.ts';
-import { type ProgramHost, runProgram } from '../examine/run-program.ts';
+import { type ProgramHost, runProgram } from '../../backup/core/run-program.ts';
 import { createPrivateTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import type { ToolOutcome } from '../../base/tool/tool.ts';
 

@@ -1,7 +1,7 @@
 /** Runs the checks of a runbook side by side, journals what they find, and says what state that makes. */
 import { mkdirSync } from 'node:fs';
 import { removeWhenKilled } from '../../base/tool/remove-when-killed.ts';
-import { isRemoteVariable } from '../backup/sources/remote/remote-address.ts';
+import { isRemoteVariable } from '../../backup/sources/remote/remote-address.ts';
 import { availableParallelism } from 'node:os';
 import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
 import type { CheckBlock, Probe } from '../../../contract/check.ts';
@@ -11,7 +11,7 @@ import type { CheckProgress, Evidence, ProbeResult, ReadinessReport } from '../.
 import type { BackupProof } from '../../../contract/prove.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { EventData, EventValue, Journal, JournalEvent, NewEvent } from '../../record/journal/journal.ts';
-import { withAddedServers } from '../backup/contents/postgres/find-postgres.ts';
+import { withAddedServers } from '../../backup/contents/postgres/find-postgres.ts';
 import { findContactsFile, toolboxFolders } from '../../base/files/kit-place.ts';
 import { reducePinEvents, KIT_PINNED, type PinnedTools } from '../../runbooks/kit/pins.ts';
 import { reduceOutage, ALL_SERVICES_UP, OUTAGE_EVENT_TYPE, type OutageStatus } from '../../record/outage/outage.ts';
@@ -26,13 +26,14 @@ import { findChangedValues } from './changed-values.ts';
 import type { CheckScope, ValuesByName } from './check-scopes.ts';
 import { type CheckPlan, chooseChecks, planChecks, type PlannedCheck } from './plan-checks.ts';
 import { nameInRecord, NOTHING_RECORDED, reduceReadinessEvents, READINESS_EVENTS } from './recorded-checks.ts';
-import { type LastClockReading, type ProbeContext, unknown } from '../examine/probe.ts';
 import { removeLeftoverTemporaryFolders } from '../../base/tool/temporary-folder.ts';
-import { removeLeftoverScratchFolders } from '../backup/contents/postgres/scratch-folder.ts';
+import { removeLeftoverScratchFolders } from '../../backup/contents/postgres/scratch-folder.ts';
 import { probeOf, runProbe } from './run-probe.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { RunTool } from '../../base/tool/tool.ts';
-import { recordKeyUseOfCheck } from '../backup/key-trial/record-key-use.ts';
+import { recordKeyUseOfCheck } from '../../backup/key-trial/record-key-use.ts';
+import { unknown } from '../../backup/core/outcome.ts';
+import type { LastClockReading, ProbeContext } from './probe.ts';
 
 /** Room for the evidence in an event of at most 16 KiB; what is longer goes to a blob. */
 const EVIDENCE_BYTES = 8 * 1024;

@@ -1,10 +1,10 @@
 /** Runs one probe to a finding, whatever happens: what cannot be told is `unknown` with its reason, never a pass. */
 import { type CheckBlock, type CheckKind, Probe, type ProbeOf } from '../../../contract/check.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
-import type { ProbeContext } from '../examine/probe.ts';
 import { PROBES } from './probe-table.ts';
-import { withStoredCredentials } from '../backup/sources/s3/stored-credentials.ts';
-import { guardProbe } from '../examine/guard-probe.ts';
+import { withStoredCredentials } from '../../backup/sources/s3/stored-credentials.ts';
+import { guardProbe } from '../../backup/core/guard-probe.ts';
+import type { ProbeContext } from './probe.ts';
 
 /** What a check examines, without what makes it a check: id, title, severity, expiry, remedy and the like. */
 export function probeOf(block: CheckBlock): Probe {

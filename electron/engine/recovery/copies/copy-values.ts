@@ -2,7 +2,7 @@
 import type { CheckBlock } from '../../../contract/check.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { stageOrderOf } from '../../../contract/step.ts';
-import type { NamedBackup } from '../../proof/backup/recognise/recognise-named.ts';
+import type { NamedBackup } from '../../backup/recognise/recognise-named.ts';
 import { checkIdOfBackup } from '../../runbooks/format/system/backups.ts';
 
 type BackupCheck = Extract<CheckBlock, { kind: 'backup' }>;

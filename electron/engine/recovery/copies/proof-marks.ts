@@ -9,7 +9,7 @@ import { PROOF_ENDED, readProofs } from '../../proof/prove/read-proofs.ts';
 import { CheckRecorded } from '../../proof/readiness/recorded-checks.ts';
 import type { JournalEvent, JournalReader } from '../../record/journal/journal.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
-import { isRestoredLevel } from '../../proof/backup/levels/ladder.ts';
+import { isRestoredLevel } from '../../backup/core/ladder.ts';
 
 const Looked = z.object({
   path: z.string().nullish(),

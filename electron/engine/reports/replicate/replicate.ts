@@ -11,11 +11,10 @@ import type { Clock } from '../../base/platform/clock.ts';
 import { toDiskError } from '../../base/files/durable-file.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { toActorId } from '../../record/people/people.ts';
-import { InconclusiveError } from '../../proof/examine/probe.ts';
-import { readS3Address } from '../../proof/backup/sources/s3/s3-address.ts';
-import { NoSuchBucket } from '../../proof/backup/sources/s3/s3-faults.ts';
-import type { S3Context } from '../../proof/backup/sources/s3/s3-store.ts';
-import { withStoredCredentials } from '../../proof/backup/sources/s3/stored-credentials.ts';
+import { readS3Address } from '../../backup/sources/s3/s3-address.ts';
+import { NoSuchBucket } from '../../backup/sources/s3/s3-faults.ts';
+import type { S3Context } from '../../backup/sources/s3/s3-store.ts';
+import { withStoredCredentials } from '../../backup/sources/s3/stored-credentials.ts';
 import type { Keychain } from '../../base/secrets/keychain.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
@@ -24,6 +23,7 @@ import { LocalBlobDamaged, openLockedBucket, type LockedBucket } from './locked-
 import { planCopy, type PlannedObject } from './plan.ts';
 import { readReplications, REPLICATION_DONE, REPLICATION_FAILED, REPLICATION_STARTED } from './replications.ts';
 import { mapInParallel, verifyCopy } from './verify-copy.ts';
+import { InconclusiveError } from '../../backup/core/outcome.ts';
 
 /** How long no version can be deleted where nobody says: a lock in COMPLIANCE cannot be taken back, so it is not long. */
 export const DEFAULT_RETENTION = '1y';

@@ -1,6 +1,6 @@
 /** Reads a copy back: every object there, its first version unchanged and locked, and nothing hidden. */
 import { createHash } from 'node:crypto';
-import type { ObjectHead } from '../../proof/backup/sources/s3/s3-store.ts';
+import type { ObjectHead } from '../../backup/sources/s3/s3-store.ts';
 import type { LockedBucket, StoredObjectVersion } from './locked-bucket.ts';
 import { computeDigests, type PlannedObject } from './plan.ts';
 

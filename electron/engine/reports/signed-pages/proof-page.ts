@@ -17,7 +17,7 @@ import { statusMark, type StatusMark } from '../../base/document/block.ts';
 import { renderPairs, renderStatus, renderTable } from '../../base/document/render-part.ts';
 import { sheetHeader } from '../../base/document/sheet.ts';
 import type { Journal } from '../../record/journal/journal.ts';
-import { isRestoredLevel } from '../../proof/backup/levels/ladder.ts';
+import { isRestoredLevel } from '../../backup/core/ladder.ts';
 import { section, signPaper } from './paper.ts';
 import { describeNodeOutcome, flattenTree, nameForPeople } from '../../../contract/proof-tree.ts';
 import { formatCompared } from '../../../contract/comparison.ts';

@@ -14,7 +14,7 @@ import { sheetsAsHtml } from '../../../../electron/engine/escrow/sheet/sheet-htm
 import { sheetAsPdf } from '../../../../electron/engine/escrow/sheet/sheet-pdf.ts';
 import { keyOfFile, splitKey } from '../../../../electron/engine/escrow/sheet/split-key.ts';
 import { withSheets } from '../../../../electron/engine/escrow/sheet/with-sheets.ts';
-import { describeStockRestore } from '../../../../electron/engine/proof/backup/restore/stock-restore.ts';
+import { describeStockRestore } from '../../../../electron/engine/backup/restore/stock-restore.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 import { linesOfPage, photograph, typedPage, withTypo } from '../../../support/paper-sheets.ts';
 

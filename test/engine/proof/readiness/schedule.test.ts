@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { judgeAge } from '../../../../electron/engine/proof/examine/age.ts';
+import { judgeAge } from '../../../../electron/engine/backup/core/age.ts';
 import { parseSchedule } from '../../../../electron/contract/schedule.ts';
-import { judgeCopySchedule } from '../../../../electron/engine/proof/examine/schedule.ts';
+import { judgeCopySchedule } from '../../../../electron/engine/backup/core/schedule.ts';
 
 const HOUR = 3_600;
 const DAY = 86_400;

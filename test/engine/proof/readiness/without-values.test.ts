@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import {
   mysqlMessageWithoutValues,
   postgresMessageWithoutValues,
-} from '../../../../electron/engine/proof/examine/without-values.ts';
+} from '../../../../electron/engine/backup/core/without-values.ts';
 
 it.each([
   [

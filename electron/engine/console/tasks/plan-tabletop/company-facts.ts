@@ -11,7 +11,7 @@ import type { Facts, GivenFacts } from '../../../../contract/scenario/facts.ts';
 import type { CompanyView } from '../../../../contract/scenario/scenario.ts';
 import { joinWithAnd, formatDuration, formatRoughDuration, systemName } from '../../../../contract/wording.ts';
 import { accountName } from '../../../base/platform/account-name.ts';
-import { isRestoredLevel } from '../../../proof/backup/levels/ladder.ts';
+import { isRestoredLevel } from '../../../backup/core/ladder.ts';
 import { createContactBooks } from '../../../recovery/comms/contact-cards.ts';
 import { runbookFolder } from '../../../recovery/run/manager/start.ts';
 import { fillForDisplay } from '../../../recovery/run/rules/template-variables.ts';

@@ -2,8 +2,7 @@
 import { nullIfRefused } from '../../../../contract/errors.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import { toolEnvironment } from '../../../base/tool/environment.ts';
-import { InconclusiveError } from '../../../proof/examine/probe.ts';
-import { runWithSecrets } from '../../../proof/examine/run-with-secrets.ts';
+import { runWithSecrets } from '../../../proof/readiness/run-with-secrets.ts';
 import { withToolbox } from '../../../proof/readiness/readiness.ts';
 import { runbookFolder } from '../../../recovery/run/manager/start.ts';
 import { asWords } from '../../../runbooks/format/system/places/command-words.ts';
@@ -12,6 +11,7 @@ import { reach } from '../../../runbooks/format/system/scene.ts';
 import { fillAroundSecretFiles, fillTemplate, withoutEmptyOptions } from '../../../runbooks/format/template.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { withRunbookSecrets } from '../../data-folder/run-readiness-checks.ts';
+import { InconclusiveError } from '../../../backup/core/outcome.ts';
 
 type Values = Readonly<Record<string, string>>;
 

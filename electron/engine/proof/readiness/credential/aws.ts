@@ -7,10 +7,15 @@ import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { decodeText } from '../../../base/files/decode-text.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import { parseJson, attempt } from '../../../base/platform/attempt.ts';
-import { awsKeyOrigin, awsLoginAdvice, credentialProcessName, parseIniSection } from '../../examine/aws-profile.ts';
+import {
+  awsKeyOrigin,
+  awsLoginAdvice,
+  credentialProcessName,
+  parseIniSection,
+} from '../../../backup/core/aws-profile.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
-import { fail, pass, unknown, warn } from '../../examine/probe.ts';
 import { judgeExpiry, tokenExpiry, type CredentialCheck } from './judge-expiry.ts';
+import { fail, warn, unknown, pass } from '../../../backup/core/outcome.ts';
 
 /** Of what `aws sso login` keeps; a session that can be renewed has a refresh token. */
 const Login = z.looseObject({

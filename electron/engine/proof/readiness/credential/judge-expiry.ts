@@ -6,7 +6,8 @@ import { durationSeconds } from '../../../../contract/scalars.ts';
 import { formatDuration } from '../../../../contract/wording.ts';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import { readCertificates, validityOf, validityFault } from '../certificates.ts';
-import { type ProbeContext, fail, pass, warn } from '../../examine/probe.ts';
+import { fail, warn, pass } from '../../../backup/core/outcome.ts';
+import type { ProbeContext } from '../probe.ts';
 
 /** A check of a credential, with what it has found so far. */
 export interface CredentialCheck {

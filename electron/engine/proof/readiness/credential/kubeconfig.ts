@@ -7,8 +7,8 @@ import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
-import { fail, unknown, warn } from '../../examine/probe.ts';
 import { judgeExpiry, tokenExpiry, type CredentialCheck, judgeCertificate } from './judge-expiry.ts';
+import { fail, warn, unknown } from '../../../backup/core/outcome.ts';
 
 /** As client-go reads it; what is not needed here is passed over. kubectl writes `null` for an empty list. */
 const User = z.looseObject({

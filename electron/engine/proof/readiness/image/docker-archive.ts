@@ -5,7 +5,6 @@
 import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { z } from 'zod';
-import type { ProbeContext } from '../../examine/probe.ts';
 import {
   contentDigest,
   Descriptor,
@@ -21,6 +20,7 @@ import {
   type WantedImage,
   forEachTarEntry,
 } from './image.ts';
+import type { ProbeContext } from '../probe.ts';
 
 const SavedImage = z.looseObject({
   Config: z.string(),

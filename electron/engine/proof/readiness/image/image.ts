@@ -4,12 +4,13 @@ import { pipeline } from 'node:stream/promises';
 import { extract } from 'tar-stream';
 import { z } from 'zod';
 import { parseJson, errorCode } from '../../../base/platform/attempt.ts';
-import { ByteSource } from '../../backup/layers/byte-source.ts';
-import { detectCompression, COMPRESSION_HEAD_BYTES } from '../../backup/layers/compression.ts';
-import { ContentFault } from '../../backup/layers/content-fault.ts';
-import { openContent } from '../../backup/layers/open-content.ts';
-import { skipSkippableFrames, unpackGzip, unpackZstd } from '../../backup/layers/unpack-members.ts';
-import { type ProbeContext, InconclusiveError } from '../../examine/probe.ts';
+import { ByteSource } from '../../../backup/layers/byte-source.ts';
+import { detectCompression, COMPRESSION_HEAD_BYTES } from '../../../backup/layers/compression.ts';
+import { ContentFault } from '../../../backup/layers/content-fault.ts';
+import { openContent } from '../../../backup/layers/open-content.ts';
+import { skipSkippableFrames, unpackGzip, unpackZstd } from '../../../backup/layers/unpack-members.ts';
+import { InconclusiveError } from '../../../backup/core/outcome.ts';
+import type { ProbeContext } from '../probe.ts';
 
 /** The image is to blame; its message completes "NAME: …". */
 export class ImageFault extends Error {

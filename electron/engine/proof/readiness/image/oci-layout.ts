@@ -11,10 +11,9 @@ import {
 import { basename, dirname, isAbsolute, join, normalize } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { z } from 'zod';
-import { withFreeSpace } from '../../backup/levels/with-free-space.ts';
+import { withFreeSpace } from '../../../backup/core/with-free-space.ts';
 import { digestFile } from '../../../base/files/hash-file.ts';
 import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
-import { type ProbeContext, InconclusiveError } from '../../examine/probe.ts';
 import {
   contentDigest,
   Descriptor,
@@ -30,6 +29,8 @@ import {
   type WantedImage,
   forEachTarEntry,
 } from './image.ts';
+import { InconclusiveError } from '../../../backup/core/outcome.ts';
+import type { ProbeContext } from '../probe.ts';
 
 const Index = z.looseObject({ manifests: z.array(Descriptor) });
 const Manifest = z.looseObject({

@@ -1,5 +1,6 @@
 /** `attest`: a person says so. Without a person's word nothing is known. */
-import { type ProbeRunner, pass, unknown } from '../../examine/probe.ts';
+import { unknown, pass } from '../../../backup/core/outcome.ts';
+import type { ProbeRunner } from '../probe.ts';
 
 export const probeAttest: ProbeRunner<'attest'> = async (probe, context) => {
   const { attestation } = context;

@@ -5,8 +5,9 @@ import { durationSeconds } from '../../../../contract/scalars.ts';
 import { formatDuration } from '../../../../contract/wording.ts';
 import { namesInFolder, tryReadText } from '../../../base/files/file-access.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
-import { type ProbeContext, type ProbeRunner, fail, pass, unknown } from '../../examine/probe.ts';
-import { runProgram } from '../../examine/run-program.ts';
+import { runProgram } from '../../../backup/core/run-program.ts';
+import { fail, unknown, pass } from '../../../backup/core/outcome.ts';
+import type { ProbeContext, ProbeRunner } from '../probe.ts';
 
 interface Witness {
   name: string;

@@ -4,10 +4,11 @@ import type { Evidence } from '../../../../contract/readiness.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import { judgeProgramOutput } from '../judge-program-output.ts';
-import { type ProbeRunner, fail, pass, unknown } from '../../examine/probe.ts';
-import { lastErrorLine } from '../../examine/run-program.ts';
-import { runWithSecrets } from '../../examine/run-with-secrets.ts';
+import { lastErrorLine } from '../../../backup/core/run-program.ts';
+import { runWithSecrets } from '../run-with-secrets.ts';
 import { describeHostKey } from '../../../../contract/host-key.ts';
+import { fail, unknown, pass } from '../../../backup/core/outcome.ts';
+import type { ProbeRunner } from '../probe.ts';
 
 /** A check that hangs would keep the others waiting. */
 const DEFAULT_MS = 120_000;

@@ -3,8 +3,9 @@ import { basename } from 'node:path';
 import type { Evidence } from '../../../../contract/readiness.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import { type Contact, readContacts, findContactProblem } from '../../../record/people/read-contacts.ts';
-import { judgeAge } from '../../examine/age.ts';
-import { type ProbeRunner, fail, pass } from '../../examine/probe.ts';
+import { judgeAge } from '../../../backup/core/age.ts';
+import { fail, pass } from '../../../backup/core/outcome.ts';
+import type { ProbeRunner } from '../probe.ts';
 
 /** The path may name one group: `contacts.yaml#executives`. */
 export const probeContacts: ProbeRunner<'contacts'> = async (probe, context) => {

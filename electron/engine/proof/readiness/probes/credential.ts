@@ -3,8 +3,9 @@ import { decodeText } from '../../../base/files/decode-text.ts';
 import { judgeAws } from '../credential/aws.ts';
 import { judgeCertificate } from '../credential/judge-expiry.ts';
 import { judgeKubeconfig } from '../credential/kubeconfig.ts';
-import { type ProbeRunner, fail } from '../../examine/probe.ts';
-import { readCheckedFile } from '../../examine/read-checked-file.ts';
+import { readCheckedFile } from '../read-checked-file.ts';
+import { fail } from '../../../backup/core/outcome.ts';
+import type { ProbeRunner } from '../probe.ts';
 
 /** Fails when missing, incomplete or expired; warns where no expiry can be read; unknown where only its service could tell. */
 export const probeCredential: ProbeRunner<'credential'> = async (probe, context) => {

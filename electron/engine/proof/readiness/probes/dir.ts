@@ -6,12 +6,13 @@ import type { Evidence } from '../../../../contract/readiness.ts';
 import { sizeBytes } from '../../../../contract/scalars.ts';
 import { pluralize, formatBytes } from '../../../../contract/wording.ts';
 import { listFiles, type FoundFile, newestTime } from '../../../base/files/file-access.ts';
-import { ageSeconds, judgeAge, ageFault } from '../../examine/age.ts';
+import { ageSeconds, judgeAge, ageFault } from '../../../backup/core/age.ts';
 import { hashFile } from '../../../base/files/hash-file.ts';
-import { type ProbeContext, type ProbeRunner, InconclusiveError, fail, pass, warn } from '../../examine/probe.ts';
-import { judgeCopySchedule } from '../../examine/schedule.ts';
-import { normalizeDigest, matchesChecksum, readChecksumFile, reportChecking } from '../../examine/sums.ts';
+import { judgeCopySchedule } from '../../../backup/core/schedule.ts';
+import { normalizeDigest, matchesChecksum, readChecksumFile, reportChecking } from '../../../backup/core/sums.ts';
 import { toSlashes } from '../../../base/platform/paths.ts';
+import { InconclusiveError, warn, fail, pass } from '../../../backup/core/outcome.ts';
+import type { ProbeContext, ProbeRunner } from '../probe.ts';
 
 /** Files below the folder, at any depth; links are not followed. Sums may lie inside or beside it. */
 export const probeDir: ProbeRunner<'dir'> = async (probe, context) => {

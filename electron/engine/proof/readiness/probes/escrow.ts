@@ -4,7 +4,8 @@ import type { EscrowKeyView, KeyVersionView } from '../../../../contract/escrow-
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { toSentence, pluralize } from '../../../../contract/wording.ts';
 import { quorumSentences, describeAlarm } from '../../../escrow/register/quorum-view.ts';
-import { type ProbeRunner, fail, pass, unknown, warn } from '../../examine/probe.ts';
+import { warn, fail, unknown, pass } from '../../../backup/core/outcome.ts';
+import type { ProbeRunner } from '../probe.ts';
 
 const LADDER = EscrowLevel.options;
 

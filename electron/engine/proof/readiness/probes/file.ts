@@ -5,9 +5,8 @@ import type { ProbeOf } from '../../../../contract/check.ts';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { sizeBytes } from '../../../../contract/scalars.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
-import { ageSeconds, judgeAge, ageFault } from '../../examine/age.ts';
-import { type ProbeContext, type ProbeRunner, fail, pass, warn } from '../../examine/probe.ts';
-import { judgeCopySchedule } from '../../examine/schedule.ts';
+import { ageSeconds, judgeAge, ageFault } from '../../../backup/core/age.ts';
+import { judgeCopySchedule } from '../../../backup/core/schedule.ts';
 import {
   normalizeDigest,
   matchesChecksum,
@@ -15,9 +14,11 @@ import {
   formatAlgorithm,
   findChecksum,
   describeWeakness,
-} from '../../examine/sums.ts';
-import { hashWithProgress } from '../../examine/hash-with-progress.ts';
+} from '../../../backup/core/sums.ts';
+import { hashWithProgress } from '../../../backup/core/hash-with-progress.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
+import { warn, fail, pass } from '../../../backup/core/outcome.ts';
+import type { ProbeContext, ProbeRunner } from '../probe.ts';
 
 /** Fails with the first thing that does not hold, cheapest first; hashed only when there is a digest to compare with. */
 export const probeFile: ProbeRunner<'file'> = async (probe, context) => {

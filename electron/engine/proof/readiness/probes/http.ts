@@ -10,9 +10,10 @@ import { errorCode, errorMessage } from '../../../base/platform/attempt.ts';
 import type { CapturedText } from '../../../base/tool/tool.ts';
 import { readCertificates } from '../certificates.ts';
 import { judgeProgramOutput } from '../judge-program-output.ts';
-import { type ProbeContext, type ProbeRunner, InconclusiveError, fail, pass, unknown } from '../../examine/probe.ts';
-import { isUnreachable, UNTRUSTED } from '../../backup/sources/s3/s3-faults.ts';
-import { readTrustedAuthorities } from '../../examine/trusted-authorities.ts';
+import { isUnreachable, UNTRUSTED } from '../../../backup/sources/s3/s3-faults.ts';
+import { readTrustedAuthorities } from '../../../backup/core/trusted-authorities.ts';
+import { InconclusiveError, fail, unknown, pass } from '../../../backup/core/outcome.ts';
+import type { ProbeContext, ProbeRunner } from '../probe.ts';
 
 type Http = ProbeOf<'http'>;
 

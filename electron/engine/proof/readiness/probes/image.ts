@@ -6,8 +6,9 @@ import { pluralize } from '../../../../contract/wording.ts';
 import { readDockerArchive } from '../image/docker-archive.ts';
 import { readOciImage } from '../image/oci-layout.ts';
 import { type ImageReading, ImageFault, OtherImageFormat } from '../image/image.ts';
-import { type ProbeRunner, fail, pass, unknown } from '../../examine/probe.ts';
-import { normalizeDigest } from '../../examine/sums.ts';
+import { normalizeDigest } from '../../../backup/core/sums.ts';
+import { fail, unknown, pass } from '../../../backup/core/outcome.ts';
+import type { ProbeRunner } from '../probe.ts';
 
 /**
  * `digest` is the manifest's (or that of a list above it) in an OCI layout, the config's in a docker archive. Which of them a file is, it says

@@ -4,8 +4,9 @@ import { sampleOf, type KeyProof } from '../../../../contract/known-answer.ts';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { proveKnownAnswer, readSample, toSample } from '../../../escrow/proof/known-answer.ts';
 import { proveByCommand } from '../prove-by-command.ts';
-import { proveByGpg } from '../../examine/prove-by-gpg.ts';
-import { type ProbeRunner, fail, pass, unknown } from '../../examine/probe.ts';
+import { proveByGpg } from '../../../backup/core/prove-by-gpg.ts';
+import { fail, unknown, pass } from '../../../backup/core/outcome.ts';
+import type { ProbeRunner } from '../probe.ts';
 
 /** Unknown without secret, sample or proof; fails when the key is refused. */
 export const probeKnownAnswer: ProbeRunner<'known-answer'> = async (probe, context) => {

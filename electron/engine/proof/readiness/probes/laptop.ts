@@ -7,8 +7,9 @@ import { sizeBytes } from '../../../../contract/scalars.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
 import { freeBytes, tryReadText } from '../../../base/files/file-access.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
-import { type ProbeContext, type ProbeRunner, fail, pass, unknown, warn } from '../../examine/probe.ts';
-import { runProgram } from '../../examine/run-program.ts';
+import { runProgram } from '../../../backup/core/run-program.ts';
+import { warn, fail, unknown, pass } from '../../../backup/core/outcome.ts';
+import type { ProbeContext, ProbeRunner } from '../probe.ts';
 
 /** Percent. A recovery takes hours, so half a battery is only enough to find the charger. */
 const ENOUGH_BATTERY = 50;

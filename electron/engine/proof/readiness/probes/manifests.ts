@@ -6,10 +6,11 @@ import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { createTemporaryFolder } from '../../../base/tool/temporary-folder.ts';
-import { type ProbeContext, type ProbeRunner, fail, pass, unknown } from '../../examine/probe.ts';
-import { lastErrorLine, runProgram } from '../../examine/run-program.ts';
-import { readChecksumFile, findChecksum } from '../../examine/sums.ts';
+import { lastErrorLine, runProgram } from '../../../backup/core/run-program.ts';
+import { readChecksumFile, findChecksum } from '../../../backup/core/sums.ts';
 import { verifySumsFile } from './dir.ts';
+import { fail, unknown, pass } from '../../../backup/core/outcome.ts';
+import type { ProbeContext, ProbeRunner } from '../probe.ts';
 
 type Manifests = ProbeOf<'manifests'>;
 

@@ -5,24 +5,17 @@ import type { ProbeOf } from '../../../../contract/check.ts';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { addPeriod, sizeBytes } from '../../../../contract/scalars.ts';
 import { formatBytes, formatDuration } from '../../../../contract/wording.ts';
-import { ageSeconds, judgeAge, formatPeriod, ageFault } from '../../examine/age.ts';
-import {
-  type ProbeContext,
-  type ProbeRunner,
-  InconclusiveError,
-  fail,
-  pass,
-  unknown,
-  warn,
-} from '../../examine/probe.ts';
-import { type S3Address, readS3Address } from '../../backup/sources/s3/s3-address.ts';
-import { archiveStateNow, restoredUntil, describeArchived } from '../../backup/sources/s3/s3-archive.ts';
-import { throwS3Fault } from '../../backup/sources/s3/s3-faults.ts';
-import { type ObjectListing, listDeletedObjects, listMatchingObjects } from '../../backup/sources/s3/s3-listing.ts';
-import type { ObjectHead, S3Store } from '../../backup/sources/s3/s3-store.ts';
-import { withS3 } from '../../backup/sources/s3/with-s3.ts';
-import { judgeCopySchedule } from '../../examine/schedule.ts';
-import { normalizeDigest } from '../../examine/sums.ts';
+import { ageSeconds, judgeAge, formatPeriod, ageFault } from '../../../backup/core/age.ts';
+import { type S3Address, readS3Address } from '../../../backup/sources/s3/s3-address.ts';
+import { archiveStateNow, restoredUntil, describeArchived } from '../../../backup/sources/s3/s3-archive.ts';
+import { throwS3Fault } from '../../../backup/sources/s3/s3-faults.ts';
+import { type ObjectListing, listDeletedObjects, listMatchingObjects } from '../../../backup/sources/s3/s3-listing.ts';
+import type { ObjectHead, S3Store } from '../../../backup/sources/s3/s3-store.ts';
+import { withS3 } from '../../../backup/sources/s3/with-s3.ts';
+import { judgeCopySchedule } from '../../../backup/core/schedule.ts';
+import { normalizeDigest } from '../../../backup/core/sums.ts';
+import { InconclusiveError, warn, fail, unknown, pass } from '../../../backup/core/outcome.ts';
+import type { ProbeContext, ProbeRunner } from '../probe.ts';
 
 type S3Probe = ProbeOf<'s3-object'>;
 

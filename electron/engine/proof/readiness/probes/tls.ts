@@ -10,8 +10,9 @@ import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import { attempt, errorMessage } from '../../../base/platform/attempt.ts';
 import { isSelfIssued, certificatePaths } from '../certificate-paths.ts';
 import { readCertificates, validityFault, validityOf } from '../certificates.ts';
-import { type ProbeContext, type ProbeRunner, InconclusiveError, fail, pass, warn } from '../../examine/probe.ts';
-import { readCheckedFile } from '../../examine/read-checked-file.ts';
+import { readCheckedFile } from '../read-checked-file.ts';
+import { InconclusiveError, warn, fail, pass } from '../../../backup/core/outcome.ts';
+import type { ProbeContext, ProbeRunner } from '../probe.ts';
 
 /** Fails with the first thing that does not hold, the most telling first: dates, pair, names, chain. */
 export const probeTls: ProbeRunner<'tls'> = async (probe, context) => {

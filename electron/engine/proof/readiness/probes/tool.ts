@@ -7,9 +7,10 @@ import { runWithTimeLimit } from '../../../base/assertion/within-limit.ts';
 import { toolboxFolders } from '../../../base/files/kit-place.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { hashFile } from '../../../base/files/hash-file.ts';
-import { type ProbeRunner, fail, pass } from '../../examine/probe.ts';
-import { lastErrorLine, runProgram } from '../../examine/run-program.ts';
-import { normalizeDigest } from '../../examine/sums.ts';
+import { lastErrorLine, runProgram } from '../../../backup/core/run-program.ts';
+import { normalizeDigest } from '../../../backup/core/sums.ts';
+import { fail, pass } from '../../../backup/core/outcome.ts';
+import type { ProbeRunner } from '../probe.ts';
 
 const VERSION_MS = 20_000;
 const ANY_VERSION = String.raw`(\d+\.\d+(?:\.\d+)?(?:-[0-9A-Za-z.-]+)?|\d+)`;

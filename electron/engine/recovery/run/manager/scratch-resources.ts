@@ -2,9 +2,9 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { ScratchSpec } from '../../../../contract/front-matter.ts';
-import { startScratchPostgres } from '../../../proof/backup/contents/postgres/scratch-postgres.ts';
-import { startScratchMariaDb } from '../../../proof/backup/contents/mariadb/scratch-mariadb.ts';
-import type { ScratchHost } from '../../../proof/backup/contents/scratch-server.ts';
+import { startScratchPostgres } from '../../../backup/contents/postgres/scratch-postgres.ts';
+import { startScratchMariaDb } from '../../../backup/contents/mariadb/scratch-mariadb.ts';
+import type { ScratchHost } from '../../../backup/contents/scratch-server.ts';
 import {
   createTemporaryFolder,
   removeLeftoverFolders,

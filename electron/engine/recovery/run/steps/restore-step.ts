@@ -10,9 +10,9 @@ import { formatBytes, formatUtcDateTime } from '../../../../contract/wording.ts'
 import { removeWhenKilled } from '../../../base/tool/remove-when-killed.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
-import { MARIADB_CLIENT } from '../../../proof/backup/contents/mariadb/mariadb-client.ts';
-import { POSTGRES_CLIENT } from '../../../proof/backup/contents/postgres/postgres-client.ts';
-import { stageForStep } from '../../../proof/backup/restore/for-step/stage-for-step.ts';
+import { MARIADB_CLIENT } from '../../../backup/contents/mariadb/mariadb-client.ts';
+import { POSTGRES_CLIENT } from '../../../backup/contents/postgres/postgres-client.ts';
+import { stageForStep } from '../../../backup/restore/for-step/stage-for-step.ts';
 import { removeLeftoverData } from '../../../proof/prove/proof-context.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { chmodSync, mkdirSync, rmSync, statfsSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { ageSeconds } from '../../../../../electron/engine/proof/examine/age.ts';
-import { readChecksumFile } from '../../../../../electron/engine/proof/examine/sums.ts';
+import { ageSeconds } from '../../../../../electron/engine/backup/core/age.ts';
+import { readChecksumFile } from '../../../../../electron/engine/backup/core/sums.ts';
 import { clockAhead, makeBench, type Bench } from '../../../../support/probe.ts';
 import { TEXTS } from '../../../../support/texts.ts';
 

@@ -1,0 +1,133 @@
+/** Which applications the restored files belong to, and what their layouts and manifests hold against them. */
+import { openSync } from 'node:fs';
+import { join } from 'node:path';
+import type { BackupFault } from '../../../contract/readiness.ts';
+import { countOf } from '../../../contract/wording.ts';
+import { readAt, withFile } from '../../base/files/file-access.ts';
+import { type RestoredFiles, commonFolder } from '../core/restored-files.ts';
+import { USERS_FOLDERS } from '../names/users-folders.ts';
+import type { Application, Layout, Manifest } from './application.ts';
+import { APPLICATIONS } from './applications.ts';
+import { readManifest, valuesOf } from './read-manifest.ts';
+
+/** In whole sentences, without a value of the backup. */
+export type Finding = { text: string; advice?: string; isOfLayout?: boolean } & (
+  { outcome: 'pass' | 'warn' } | { outcome: 'fail'; fault: BackupFault }
+);
+
+export interface FoundLayout {
+  application: Application;
+  /** With its final slash, or nothing. */
+  root: string;
+  withoutDatabase: Layout['withoutDatabase'];
+  findings: Finding[];
+  /** The application has encrypted its parts in its own way. */
+  isLocked: boolean;
+}
+
+/** Of one layout. */
+const MOST_ROOTS = 20;
+const BEGINNING_BYTES = 1024 * 1024;
+
+export const atAnyLevel = ({ source }: RegExp): RegExp => new RegExp(`(?<=^|/)(?:${source})`, 'u');
+/** Most names fit no layout, and one pattern tells that sooner than all of them. */
+const TELLING = new RegExp(
+  `(?:^|/)(?:${APPLICATIONS.flatMap(({ layouts }) => layouts.map(({ file }) => file.source)).join('|')})`,
+  'u',
+);
+
+/** Names are compared as the file systems of macOS and Windows would. */
+export const comparable = (name: string): string => name.normalize().toLowerCase().replaceAll('\\', '/');
+
+/** @param copy the name of the archive that the files came from */
+export async function findLayouts(files: RestoredFiles, copy: string, signal: AbortSignal): Promise<FoundLayout[]> {
+  // A folder that has lost all its files still shows whose it is.
+  const names = [...files.list.map(({ name }) => name), ...Array.from(files.folders(), (name) => `${name}/`)];
+  const telling = names.filter((name) => TELLING.test(name));
+  const common = commonFolder(files.list);
+  const found: FoundLayout[] = [];
+  for (const application of APPLICATIONS)
+    for (const layout of application.layouts.filter((one) => one.copy?.test(copy) ?? true))
+      for (const [root, name] of findRoots(layout, telling, common)) {
+        if (found.some((one) => one.application === application && one.root === root)) continue;
+        if (layout.beside !== undefined && !hasFile(files, root, layout.beside)) continue;
+        if (layout.says?.test(await readBeginning(files, name)) === false) continue;
+        const { findings, isLocked } = await holdManifest(application.manifest, files, root, signal);
+        const { withoutDatabase, warning } = layout;
+        if (warning !== undefined) findings.push({ outcome: 'warn', text: warning });
+        found.push({ application, root, withoutDatabase, findings, isLocked });
+      }
+  return found;
+}
+
+/** @returns the layout that names this file or folder as one of its parts */
+export function layoutOfPart(layouts: readonly FoundLayout[], name: string): FoundLayout | undefined {
+  return layouts.find(
+    ({ application, root }) => name.startsWith(root) && application.parts?.test(name.slice(root.length)),
+  );
+}
+
+export function isRebuilt(layouts: readonly FoundLayout[], name: string): boolean {
+  return layouts.some(
+    ({ application, root }) => name.startsWith(root) && application.rebuilds?.test(name.slice(root.length)),
+  );
+}
+
+/** A backup that somebody has uploaded is not this backup's. @returns each root with its telling file */
+function findRoots({ file }: Layout, telling: readonly string[], common: string): Map<string, string> {
+  const pattern = atAnyLevel(file);
+  const roots = new Map<string, string>();
+  for (const name of telling) {
+    const index = name.search(pattern);
+    if (index < 0 || roots.has(name.slice(0, index))) continue;
+    const below = name.slice(0, index).slice(common.length);
+    if (!USERS_FOLDERS.test(below) && !below.includes('/files/')) roots.set(name.slice(0, index), name);
+    if (roots.size === MOST_ROOTS) break;
+  }
+  return roots;
+}
+
+const hasFile = ({ list }: RestoredFiles, root: string, pattern: RegExp): boolean =>
+  list.some(({ name }) => name.startsWith(root) && pattern.test(name.slice(root.length)));
+
+async function readBeginning(files: RestoredFiles, name: string): Promise<string> {
+  const path = join(await files.onDisk([name]), name);
+  return withFile(openSync(path, 'r'), (file) => readAt(file, 0, BEGINNING_BYTES)).toString('utf8');
+}
+
+async function holdManifest(
+  manifest: Manifest | undefined,
+  files: RestoredFiles,
+  root: string,
+  signal: AbortSignal,
+): Promise<Pick<FoundLayout, 'findings' | 'isLocked'>> {
+  if (manifest === undefined) return { findings: [], isLocked: false };
+  const { file, names = [], admits = [], locksParts } = manifest;
+  const failed = (fault: BackupFault, text: string): Finding => ({ outcome: 'fail', fault, text });
+  const inRoot = files.list.filter(({ name }) => name.startsWith(root));
+  if (!inRoot.some(({ name }) => name === root + file))
+    return { findings: [failed('missing', `Its ${file} is missing, and the restore needs it.`)], isLocked: false };
+  const present = new Set(inRoot.flatMap(({ name, size }) => (size === 0 ? [] : comparable(name.slice(root.length)))));
+  // A folder that is packed into a file of its own gives that its name, with underscores for slashes.
+  const isPresent = (pattern: string, value: string): boolean =>
+    [value, value.replaceAll('/', '_')].some((one) => present.has(comparable(pattern.split('{}').join(one))));
+  const seen = { named: 0, absent: 0, isLocked: false, admitted: new Set<string>() };
+  const take = (entry: unknown): void => {
+    for (const { field, files: patterns } of names)
+      for (const value of valuesOf(entry, field)) {
+        seen.named += 1;
+        if (!patterns.some((pattern) => isPresent(pattern, value))) seen.absent += 1;
+      }
+    for (const { field, is, text } of admits)
+      if (valuesOf(entry, field).some((value) => is.test(value))) seen.admitted.add(text);
+    seen.isLocked ||= locksParts !== undefined && valuesOf(entry, locksParts).includes('true');
+  };
+  const isWhole = await readManifest(join(await files.onDisk([root + file]), root + file), take, signal);
+  const findings = [...seen.admitted].map((text): Finding => ({ outcome: 'warn', text }));
+  const named = `Its ${file} names ${countOf(seen.named, 'file', 'files')}`;
+  if (!isWhole) findings.push(failed('damaged', `Its ${file} is cut off or damaged.`));
+  else if (seen.absent > 0)
+    findings.push(failed('missing', `${named}, of which ${countOf(seen.absent, 'is', 'are')} missing or empty.`));
+  else if (seen.named > 0) findings.push({ outcome: 'pass', text: `${named}, and none is missing.` });
+  return { findings, isLocked: seen.isLocked };
+}

@@ -1,0 +1,70 @@
+/** The fields of a manifest. A list in JSON is read one entry at a time, since it can be a whole database. */
+import { createReadStream, readFileSync, statSync } from 'node:fs';
+import { parse as parseYaml } from 'yaml';
+import { attempt } from '../../base/platform/attempt.ts';
+
+const MOST_YAML_BYTES = 1024 * 1024;
+const MOST_ENTRY_CHARACTERS = 64 * 1024 * 1024;
+
+const BLANKS = ' \t\r\n\ufeff';
+type Place = 'start' | 'before-entry' | 'after-entry' | 'end';
+/** What may stand outside the entries. Anything else may be what damage has left of one. */
+const NEXT_PLACE: Record<Place, Partial<Record<string, Place>>> = {
+  start: { '{': 'end', '[': 'before-entry' },
+  'before-entry': { '{': 'after-entry' },
+  'after-entry': { ',': 'before-entry', ']': 'end' },
+  end: {},
+};
+
+/** @returns whether it could be read to its end */
+export async function readManifest(
+  path: string,
+  onEntry: (entry: unknown) => void,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (!path.endsWith('.yml')) return readJsonEntries(path, onEntry, signal);
+  if (statSync(path).size > MOST_YAML_BYTES) return false;
+  const entry = attempt((): unknown => parseYaml(readFileSync(path, 'utf8'), { logLevel: 'error' }));
+  onEntry(entry);
+  return typeof entry === 'object' && entry !== null;
+}
+
+/** The entries are one object, or the objects of a list. */
+async function readJsonEntries(path: string, onEntry: (entry: unknown) => void, signal: AbortSignal): Promise<boolean> {
+  let [entry, objects] = ['', 0];
+  let place: Place | undefined = 'start';
+  let [isInText, isEscaped] = [false, false];
+  for await (const piece of createReadStream(path, { encoding: 'utf8', signal })) {
+    const text = String(piece);
+    let start = 0;
+    for (let at = 0; at < text.length; at += 1) {
+      const character = text.charAt(at);
+      if (objects === 0 && !BLANKS.includes(character)) place = NEXT_PLACE[place][character];
+      if (place === undefined) return false;
+      if (isEscaped) isEscaped = false;
+      else if (character === '"') isInText = !isInText;
+      else if (isInText) isEscaped = character === '\\';
+      else if (character === '{' && ++objects === 1) start = at;
+      else if (character === '}' && --objects === 0) {
+        const whole = entry + text.slice(start, at + 1);
+        const value = attempt((): unknown => JSON.parse(whole));
+        if (value === null) return false;
+        onEntry(value);
+        entry = '';
+      }
+    }
+    if (objects > 0) entry += text.slice(start);
+    if (entry.length > MOST_ENTRY_CHARACTERS) return false;
+  }
+  return place === 'end' && objects === 0;
+}
+
+/** @param field a path with dots, which passes through lists */
+export function valuesOf(entry: unknown, field: string): string[] {
+  const step = (values: unknown[], key: string): unknown[] =>
+    values.flatMap((value): unknown => (typeof value === 'object' && value !== null ? Reflect.get(value, key) : []));
+  return field
+    .split('.')
+    .reduce(step, [entry])
+    .flatMap((value) => (typeof value === 'string' || typeof value === 'boolean' ? String(value) : []));
+}

@@ -1,0 +1,38 @@
+/** Which application a restored database belongs to, by the names of its tables. */
+import type { CountedTable } from '../../../contract/prove.ts';
+import { faultCutOff, type FoundFault } from '../core/fault.ts';
+import type { Application } from './application.ts';
+import { APPLICATIONS } from './applications.ts';
+
+export interface RecognisedDatabase {
+  application: Application;
+  /** Of its tables, such as `wp_`. It is safe in SQL without quotes. */
+  prefix: string;
+}
+
+const PREFIX = /^(?:\w+\.)?(?:\w*_)?$/u;
+
+/** @param copy the name of the dump */
+export function recogniseDatabase(tables: readonly string[], copy: string): RecognisedDatabase | null {
+  for (const application of APPLICATIONS) {
+    for (const [first = '', ...others] of application.database?.tables ?? []) {
+      const prefix = tables
+        .flatMap((name) => (name.endsWith(first) ? [name.slice(0, -first.length)] : []))
+        .toSorted((a, b) => a.length - b.length)
+        .find((one) => PREFIX.test(one) && others.every((other) => tables.includes(one + other)));
+      if (prefix !== undefined) return { application, prefix };
+    }
+    if (application.database?.dump?.name.test(copy) === true) return { application, prefix: '' };
+  }
+  return null;
+}
+
+/** Of a dump that has no last line: the table that its application writes last shows whether it is whole. */
+export function findCutInDump(tables: readonly CountedTable[], copy: string): FoundFault | null {
+  const rowsOf = (table: string): number | undefined =>
+    tables.find(({ name }) => name.split('.').at(-1) === table)?.rows;
+  for (const { name, database: { dump } = {} } of APPLICATIONS)
+    if (dump?.name.test(copy) === true && dump.early.some((one) => rowsOf(one) !== undefined) && !rowsOf(dump.last))
+      return faultCutOff(`the dump is cut off: it lacks the row of the table ${dump.last}, which ${name} writes last`);
+  return null;
+}

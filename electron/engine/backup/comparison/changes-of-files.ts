@@ -1,0 +1,116 @@
+/** Folders that vanished or lost much, files that became empty or noise, and settings that are gone or changed. */
+import { countOf, formatBytes } from '../../../contract/wording.ts';
+import { forPeople } from '../contents/count-tables.ts';
+import { seriesPattern } from '../names/series.ts';
+import { formatCount, type FoundChange, hasLostMuch } from './change.ts';
+import type { FileCounts, FolderCount } from './counts.ts';
+
+/** More folders at the top are named after customers or uploads, and one of them may go. */
+const MOST_MAIN_FOLDERS = 40;
+/** Of all files: any other folder counts if it has so many. */
+const LARGE_SHARE = 0.1;
+const FEWEST_LOST_BYTES = 100_000;
+const FEWEST_SAMPLED = 4;
+const NOTHING = { files: 0, bytes: 0, empty: 0 };
+
+const levelOf = (folder: string): number => folder.split('/').length - 1;
+const filesOf = (count: number): string => countOf(count, 'file', 'files');
+
+/** A script may pack a folder that has another name each night. @returns what a name of the earlier copy is in the later one */
+export function renamerOf(before: FileCounts, now: FileCounts): (name: string) => string {
+  const [from, to] = [before.common.split('/'), now.common.split('/')];
+  const renamed = from.slice(0, -1).findLastIndex((step, level) => level < to.length - 1 && step !== to[level]) + 1;
+  // Of a copy that has only one of its folders left, the common folder is deeper, and no other name.
+  return (name) => [...to.slice(0, renamed), ...name.split('/').slice(renamed)].join('/');
+}
+
+export function findChangesOfFiles(before: FileCounts, now: FileCounts): FoundChange[] {
+  return [...findNoise(before, now), ...changesOfFolders(before, now), ...changesOfSettings(before, now)];
+}
+
+function findNoise(before: FileCounts, now: FileCounts): FoundChange[] {
+  if (Math.min(before.sampled, now.sampled) < FEWEST_SAMPLED) return [];
+  return (['noise', 'blank'] as const).flatMap((sort) => {
+    const [had = 0, has = 0] = [before, now].map((one) => Math.round((100 * one[sort]) / one.sampled));
+    const what = sort === 'noise' ? 'random bytes, as after ransomware' : 'filled with zeros';
+    const text = `${has} % of the files that were looked at are ${what}; before, ${had} % were.`;
+    return has >= 50 && has - had >= 40 ? [{ kind: 'noise', text }] : [];
+  });
+}
+
+function changesOfFolders(before: FileCounts, now: FileCounts): FoundChange[] {
+  const rename = renamerOf(before, now);
+  const present = new Map(now.folders.map((folder) => [seriesPattern(folder.name), folder]));
+  const counted = (name: string): Omit<FolderCount, 'name'> =>
+    present.get(seriesPattern(now.common.startsWith(name) ? now.common : name)) ?? NOTHING;
+  const top = levelOf(before.common);
+  const hasFewAtTop = before.folders.filter(({ name }) => levelOf(name) === top + 1).length <= MOST_MAIN_FOLDERS;
+  const all = before.folders[0]?.files ?? 0;
+  const found = before.folders.flatMap((folder) => {
+    const level = levelOf(folder.name);
+    const isMain = level === top || (level === top + 1 && hasFewAtTop);
+    const isLarge = folder.files >= all * LARGE_SHARE && hasLostMuch(folder.files, 0);
+    if ((!isMain && !isLarge) || level > levelOf(now.common) + now.levels) return [];
+    const name = rename(folder.name);
+    const change = changeOfFolder(folder, counted(name), level === top ? null : forPeople(name.slice(0, -1)));
+    return change === null ? [] : [{ name, change, isTop: level === top }];
+  });
+  // A loss is named once: at the highest folder that shows it, and for the whole only if no folder does.
+  const named = found.filter(({ isTop }) => !isTop);
+  const highest = named.filter(
+    ({ name }) => !named.some((above) => above.name !== name && name.startsWith(above.name)),
+  );
+  return (named.length === 0 ? found : highest).map(({ change }) => change);
+}
+
+/** @param name null for all files */
+function changeOfFolder(had: FolderCount, has: Omit<FolderCount, 'name'>, name: string | null): FoundChange | null {
+  const [subject, within] = name === null ? ['It', ''] : [`The folder ${name}`, ` in ${name}`];
+  const compared = (title: string, what: keyof typeof has): NonNullable<FoundChange['count']> => ({
+    title: `${title}${within}`,
+    before: had[what],
+    now: has[what],
+    is_bytes: what === 'bytes',
+  });
+  if (has.files === 0 && name !== null)
+    return {
+      kind: 'gone',
+      count: compared('Files', 'files'),
+      text: `${subject} is gone; it had ${filesOf(had.files)}.`,
+    };
+  if (hasLostMuch(had.files, has.files) || (had.files >= 4 && has.files <= had.files / 4))
+    return {
+      kind: 'fewer',
+      count: compared('Files', 'files'),
+      text: `${subject} has ${filesOf(has.files)}, and had ${formatCount(had.files)}.`,
+    };
+  const emptied = has.empty - had.empty;
+  if (emptied > 0 && (emptied >= has.files / 4 || emptied >= Math.min(100, Math.max(3, has.files / 20))))
+    return {
+      kind: 'emptied',
+      count: compared('Empty files', 'empty'),
+      text: `${subject} has ${countOf(has.empty, 'empty file', 'empty files')}, and had ${formatCount(had.empty)}.`,
+    };
+  if (had.bytes - has.bytes < Math.max(FEWEST_LOST_BYTES, had.bytes / 2)) return null;
+  return {
+    kind: 'smaller',
+    count: compared('Size of the files', 'bytes'),
+    text: `${subject} has ${formatBytes(has.bytes)} of files, and had ${formatBytes(had.bytes)}.`,
+  };
+}
+
+function changesOfSettings(before: FileCounts, now: FileCounts): FoundChange[] {
+  const rename = renamerOf(before, now);
+  const present = Map.groupBy(now.settings, ({ name }) => seriesPattern(name));
+  return before.settings.flatMap(({ name: old, size, fingerprint }): FoundChange[] => {
+    const name = rename(old);
+    const subject = `The settings or key file ${forPeople(name)}`;
+    const alike = present.get(seriesPattern(name));
+    if (alike === undefined) return [{ kind: 'gone', text: `${subject} is gone.` }];
+    const same = alike.find((one) => one.name === name) ?? alike.at(-1);
+    if (same === undefined || alike.some((one) => one.fingerprint === fingerprint)) return [];
+    return same.size === 0
+      ? [{ kind: 'emptied', text: `${subject} is empty, and had ${formatBytes(size)}.` }]
+      : [{ kind: 'changed', text: `${subject} has changed.` }];
+  });
+}

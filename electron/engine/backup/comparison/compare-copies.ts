@@ -1,0 +1,96 @@
+/** Two copies held against each other, part by part. */
+import type { ComparedCount, Comparison, CopyChange } from '../../../contract/comparison.ts';
+import { capitalize, countOf } from '../../../contract/wording.ts';
+import { untaggedPattern } from '../names/series.ts';
+import type { FoundChange } from './change.ts';
+import { findChangesOfFiles, renamerOf } from './changes-of-files.ts';
+import { findChangesOfTables, totalRows } from './changes-of-tables.ts';
+import { isInPassingFolder, isPassingTable } from '../names/comes-and-goes.ts';
+import type { CountedCopy, Counts } from './counts.ts';
+
+const MOST_CHANGES = 50;
+const MOST_TOTALS = 6;
+
+interface Found {
+  changes: (FoundChange & Pick<CopyChange, 'path'>)[];
+  totals: ComparedCount[];
+}
+
+export function compareCopies(before: CountedCopy, now: CountedCopy): Omit<Comparison, 'id' | 'is_accepted'> {
+  const found: Found = { changes: [], totals: [] };
+  compareParts(inShapeOf(now.counts, before.counts), inShapeOf(before.counts, now.counts), [], found);
+  const changes = found.changes.slice(0, MOST_CHANGES);
+  const changed = changes.flatMap(({ count }) => (count === undefined ? [] : [{ ...count, is_warning: true }]));
+  const totals = found.totals.filter(({ title }) => !changed.some((one) => one.title === title));
+  const size = { title: 'Size', before: before.size, now: now.size, is_bytes: true, is_warning: false };
+  return {
+    before: { name: before.name, made_at: new Date(before.madeMs).toISOString() },
+    changes: changes.map(({ kind, path, text }) => ({ kind, path, text })),
+    counts: [...changed, ...totals.slice(0, MOST_TOTALS), size],
+  };
+}
+
+/** A zip that holds only a database is proven as that database. Beside a copy that holds more, it is an archive with one part. */
+function inShapeOf({ files, parts }: Counts, copy: Counts): Counts {
+  const { database } = copy;
+  const part = parts.find((one) => one.database !== undefined && one.database.units.item === database?.units.item);
+  if (files === undefined || part === undefined) return copy;
+  return {
+    name: copy.name,
+    files: { ...files, folders: [], settings: [], sampled: 0 },
+    parts: [{ ...copy, name: part.name }],
+  };
+}
+
+/** What was not opened in one of the two is not compared. */
+function compareParts(before: Counts, now: Counts, path: string[], found: Found): void {
+  const add = (changes: FoundChange[]): void => void found.changes.push(...changes.map((one) => ({ ...one, path })));
+  const total = (things: string, had: number, has: number): void => {
+    const title = path.length === 0 ? capitalize(things) : `${capitalize(things)} in ${now.name}`;
+    if (had + has > 0) found.totals.push({ title, before: had, now: has, is_bytes: false, is_warning: false });
+  };
+  if (before.database !== undefined && now.database !== undefined) {
+    add(findChangesOfTables(before.database, now.database));
+    if (path.length === 0 || !now.database.isLoose)
+      total(`${now.database.units.item}s`, totalRows(before.database), totalRows(now.database));
+  }
+  if (before.files === undefined || now.files === undefined) return;
+  add(findChangesOfFiles(before.files, now.files));
+  total(
+    now.parts.length === 0 ? 'files' : 'other files',
+    before.files.folders[0]?.files ?? 0,
+    now.files.folders[0]?.files ?? 0,
+  );
+  const { common } = before.files;
+  const earlier = bySeries(before.parts, renamerOf(before.files, now.files));
+  const present = bySeries(now.parts, (name) => name);
+  const gone: Counts[] = [];
+  for (const [series, part] of earlier) {
+    const same = present.get(series);
+    const inner = part.name.slice(common.length);
+    if (isInPassingFolder(inner.replace(/\.git\//gu, '/')) || isPassingTable(inner.replace(/^.*\//u, ''))) continue;
+    if (same === undefined) gone.push(part);
+    else compareParts(part, same, [...path, same.name], found);
+  }
+  // Of many git repositories, one is deleted now and then.
+  const isLoose = ({ database }: Counts): boolean => database?.isLoose === true;
+  const isOrdinary = gone.filter(isLoose).length < before.parts.filter(isLoose).length / 4;
+  add(gone.filter((part) => !isOrdinary || !isLoose(part)).map(describeGone));
+}
+
+/** Of the dated dumps in one archive, the last by name stands for all. */
+function bySeries(parts: readonly Counts[], rename: (name: string) => string): Map<string, Counts> {
+  const sorted = parts.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  return new Map(sorted.map((part) => [untaggedPattern(rename(part.name)), part]));
+}
+
+function describeGone({ name, database, files }: Counts): FoundChange {
+  const item = database?.units.item ?? 'file';
+  const had = database === undefined ? files?.folders[0]?.files : totalRows(database);
+  if (had === undefined) return { kind: 'gone', text: `The part ${name} is gone.` };
+  return {
+    kind: 'gone',
+    text: `The part ${name} is gone; it had ${countOf(had, item, `${item}s`)}.`,
+    count: { title: `${capitalize(item)}s in ${name}`, before: had, now: 0, is_bytes: false },
+  };
+}

@@ -1,0 +1,76 @@
+/** Every proven copy is held against the last one before it that raised no doubt, and its own counts are kept. */
+import { posix } from 'node:path';
+import { CHANGES_SHOWN, type Comparison, type CopyChange, describeChange } from '../../../contract/comparison.ts';
+import type { ProofNode } from '../../../contract/proof-tree.ts';
+import type { Evidence } from '../../../contract/readiness.ts';
+import { pluralize } from '../../../contract/wording.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { isDated, seriesPattern, untaggedPattern } from '../names/series.ts';
+import { compareCopies } from './compare-copies.ts';
+import type { CountedCopy } from './counts.ts';
+import { isTrusted, type KeptCounts } from './kept-counts.ts';
+
+/** A check knows the time of a snapshot only to the second. */
+const SAME_TIME_MS = 1000;
+
+/** The same for all copies of a backup, whether `prove` or a check finds them. @param at its pattern or its repository */
+export function identifyBackup(at: string, stanza: string | undefined, evidence: Evidence): string {
+  const { host, paths } = evidence;
+  if (Array.isArray(paths)) return JSON.stringify([at, host, seriesPattern(JSON.stringify(paths))]);
+  const name = nameOfCopy(evidence);
+  const series = isDated(name) ? untaggedPattern(name) : name.replace(/\d+/gu, '*');
+  return JSON.stringify([at, evidence['stanza'] ?? [stanza, series]]);
+}
+
+export function nameOfCopy({ snapshot, label, path }: Evidence): string {
+  const name = [snapshot, label, path].find((one) => typeof one === 'string') ?? '';
+  return posix.basename(name.replaceAll('\\', '/')).replace(/^([\da-f]{8})[\da-f]{56}$/u, '$1');
+}
+
+/** @param stamp the time of a file @returns null when no earlier copy was proven here */
+export function holdAgainstBefore(
+  kept: KeptCounts,
+  backup: string,
+  copy: CountedCopy,
+  stamp: unknown,
+): Comparison | null {
+  const id = kept.idOf(backup, copy, stamp);
+  const all = kept.copiesOf(backup);
+  const place = all.findIndex((one) => one.id === id);
+  const earlier = all.filter(({ madeMs }, index) => (place < 0 ? madeMs <= copy.madeMs + SAME_TIME_MS : index < place));
+  const before = earlier.findLast(isTrusted);
+  const compared = before === undefined ? null : compareCopies(before, copy);
+  const isAccepted = all[place]?.standing === 'accepted';
+  const standing = isAccepted ? 'accepted' : (compared?.changes.length ?? 0) > 0 ? 'doubted' : 'ordinary';
+  // If the disk is full, the next copy is held against an older one.
+  attempt(() => kept.keep(backup, { ...copy, madeMs: all[place]?.madeMs ?? copy.madeMs, id, standing }));
+  return compared === null ? null : { ...compared, id, is_accepted: isAccepted };
+}
+
+/** @returns sentences; null where there is nothing to warn of */
+export function describeChanges(comparison: Comparison): string | null {
+  const { before, changes, is_accepted: isAccepted } = comparison;
+  if (changes.length === 0 || isAccepted) return null;
+  const shown = changes.slice(0, CHANGES_SHOWN).map(describeChange);
+  const more = changes.length - shown.length;
+  return [
+    `It differs from ${before.name}.`,
+    ...shown,
+    ...(more === 0 ? [] : [`The comparison found ${pluralize(more, 'more change', 'more changes')}.`]),
+  ].join(' ');
+}
+
+/** A change is said at its own part, and no part above it stays green. */
+export function markChangedParts(parts: readonly ProofNode[], changes: readonly CopyChange[], depth = 0): ProofNode[] {
+  return parts.map((node) => {
+    const inside = changes.filter(({ path }) => path[depth] === node.name);
+    if (inside.length === 0) return node;
+    const own = inside.filter(({ path }) => path.length === depth + 1).slice(0, CHANGES_SHOWN);
+    return {
+      ...node,
+      outcome: node.outcome === 'pass' ? 'warn' : node.outcome,
+      summary: [...own.map(({ text }) => text), node.summary].join(' '),
+      parts: markChangedParts(node.parts, inside, depth + 1),
+    };
+  });
+}

@@ -1,0 +1,63 @@
+/** From the files that came back to the counts that are kept of them. */
+import { createHmac } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type RestoredFile, type RestoredFiles, commonFolder } from '../core/restored-files.ts';
+import { findSettingsFiles } from '../names/settings-files.ts';
+import { seriesPattern } from '../names/series.ts';
+import { isInPassingFolder, isPassingFile } from '../names/comes-and-goes.ts';
+import type { FileCounts, FolderCount } from './counts.ts';
+import { isBlank, looksLikeNoise } from '../core/looks-like-noise.ts';
+
+const MOST_FOLDERS = 1000;
+const MOST_LEVELS = 4;
+
+/** @param parts names of the files and folders that are counted by themselves @param key of the fingerprints */
+export async function measureFiles(files: RestoredFiles, parts: readonly string[], key: Buffer): Promise<FileCounts> {
+  const common = commonFolder(files.list);
+  const isInPart = insideOneOf(parts);
+  const settings = findSettingsFiles(files.list).filter(({ name }) => !isInPart(name));
+  const folder = await files.onDisk(settings.map(({ name }) => name));
+  const sample = files.sample();
+  const own = files.list.filter(({ name }) => !isPassingFile(name) && !isInPart(name));
+  return {
+    common,
+    ...countFolders(own, common),
+    settings: settings.map(({ name, size }) => ({
+      name,
+      size,
+      fingerprint: createHmac('sha256', key)
+        .update(readFileSync(join(folder, name)))
+        .digest('hex'),
+    })),
+    sampled: sample.length,
+    noise: sample.filter(looksLikeNoise).length,
+    blank: sample.filter(isBlank).length,
+  };
+}
+
+function insideOneOf(parts: readonly string[]): (name: string) => boolean {
+  const names = new Set(parts);
+  if (names.size === 0 || names.has('.')) return () => names.size > 0;
+  return (name) => names.has(name) || [...name.matchAll(/\//gu)].some(({ index }) => names.has(name.slice(0, index)));
+}
+
+/** Folders whose names differ only in a date count as one. */
+function countFolders(files: readonly RestoredFile[], common: string): Pick<FileCounts, 'levels' | 'folders'> {
+  const byLevel = Array.from({ length: MOST_LEVELS + 1 }, () => new Map<string, FolderCount>());
+  for (const [path, all] of Map.groupBy(files, ({ name }) => name.slice(common.length, name.lastIndexOf('/') + 1))) {
+    if (isInPassingFolder(path)) continue;
+    const bytes = all.reduce((sum, { size }) => sum + size, 0);
+    const empty = all.filter(({ size }) => size === 0).length;
+    const steps = seriesPattern(path).match(/[^/]*\//gu) ?? [];
+    for (const [level, folders] of byLevel.slice(0, steps.length + 1).entries()) {
+      if (folders.size > MOST_FOLDERS) break;
+      const name = `${common}${steps.slice(0, level).join('')}`;
+      const sum = folders.get(name) ?? { files: 0, bytes: 0, empty: 0 };
+      folders.set(name, { name, files: sum.files + all.length, bytes: sum.bytes + bytes, empty: sum.empty + empty });
+    }
+  }
+  const tooFull = byLevel.findIndex(({ size }) => size > MOST_FOLDERS);
+  const whole = tooFull < 0 ? byLevel : byLevel.slice(0, tooFull);
+  return { levels: whole.length - 1, folders: whole.flatMap((folders) => [...folders.values()]) };
+}

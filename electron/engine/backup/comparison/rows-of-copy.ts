@@ -1,0 +1,36 @@
+/** How many rows a proven copy had, from the counts that were kept of it. Pure. */
+import type { Evidence } from '../../../contract/readiness.ts';
+import { totalRows } from './changes-of-tables.ts';
+import type { CountedCopy, Counts, DatabaseCounts } from './counts.ts';
+import { nameOfCopy } from './hold-against-before.ts';
+
+const databasesIn = ({ database, parts }: Counts): DatabaseCounts[] => [
+  ...(database === undefined || database.isLoose ? [] : [database]),
+  ...parts.flatMap(databasesIn),
+];
+
+/** @returns null where the copy has no database, or where the kept counts do not say which copy it is */
+export function findRowsOfCopy(
+  kept: readonly CountedCopy[],
+  evidence: Evidence,
+): { count: number; item: string } | null {
+  const { made_at: madeAt, size = 0 } = evidence;
+  const name = nameOfCopy(evidence);
+  const same = kept.filter(
+    (copy) =>
+      copy.name === name &&
+      copy.size === Number(size) &&
+      (typeof madeAt !== 'string' || copy.madeMs === Date.parse(madeAt)),
+  );
+  const totals = same.map(({ counts }) => sumRows(databasesIn(counts)));
+  const [first = null] = totals;
+  return totals.every((one) => one?.count === first?.count) ? first : null;
+}
+
+/** Documents are not added to rows: the first database says what is counted. */
+function sumRows(databases: readonly DatabaseCounts[]): { count: number; item: string } | null {
+  const item = databases[0]?.units.item;
+  if (item === undefined) return null;
+  const alike = databases.filter(({ units }) => units.item === item);
+  return { count: alike.reduce((sum, database) => sum + totalRows(database), 0), item };
+}

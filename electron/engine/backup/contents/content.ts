@@ -1,0 +1,87 @@
+/** What a restored backup holds: tables with rows, collections with documents, or folders with files. */
+import type { CountedTable, Units } from '../../../contract/prove.ts';
+import { countOf, formatBytes } from '../../../contract/wording.ts';
+import { countCollections } from './count-collections.ts';
+import { countFiles } from './count-files.ts';
+import { countTables, type RestoredQuery } from './count-tables.ts';
+import { MYSQL, POSTGRES, SQLITE, type SqlDialect } from './sql-dialects.ts';
+import type { RestoredFiles } from '../core/restored-files.ts';
+
+export interface RestoredCopy {
+  query: RestoredQuery;
+  files: RestoredFiles | undefined;
+  madeMs: number;
+  now: number;
+}
+
+export interface Content {
+  units: Units;
+  /** It is no database: it may be empty beside others, and its items do not show that the backup has data. */
+  isFiles?: boolean;
+  /** One backup can hold hundreds of it. It starts no server and holds no further parts, so their number is not limited. */
+  isNumerous?: boolean;
+  /** Of a content that takes SQL. */
+  dialect?: SqlDialect;
+  /** Its items come and go on ordinary days, so only a loss of nearly all is a change against the copy before. */
+  isLoose?: boolean;
+  /** @returns `amount` as "3 tables with 1,204 rows" @throws QueryFailed */
+  count(copy: RestoredCopy, onCounted: (table: CountedTable) => void): Promise<{ amount: string; isEmpty: boolean }>;
+}
+
+/** A framework fills these in a database that nobody has used. */
+const BOOKKEEPING =
+  /(?:^|[._])(?:migrations?(?:_lock|_versions)?|schema_(?:version|history)|alembic_version|ar_internal_metadata|databasechangelog(?:lock)?|goose_db_version|sequelizemeta|efmigrationshistory|django_content_type|auth_permission|litestream_seq)$/iu;
+
+export function summarizeTables(
+  tables: readonly CountedTable[],
+  { group, item }: Units,
+): { amount: string; isEmpty: boolean } {
+  const total = tables.reduce((sum, { rows }) => sum + rows, 0);
+  const isEmpty = tables.every(({ name, rows }) => rows === 0 || BOOKKEEPING.test(name));
+  const items = isEmpty && total > 0 ? `no ${item}s except those of migrations` : countOf(total, item, `${item}s`);
+  return { isEmpty, amount: `${countOf(tables.length, group, `${group}s`)} with ${items}` };
+}
+
+/** A content whose groups `list` counts one by one. */
+export function databaseContent(
+  units: Units,
+  list: (copy: RestoredCopy, onCounted: (table: CountedTable) => void) => Promise<void>,
+): Content {
+  return {
+    units,
+    async count(copy, onCounted) {
+      const tables: CountedTable[] = [];
+      await list(copy, (table) => {
+        tables.push(table);
+        onCounted(table);
+      });
+      return summarizeTables(tables, units);
+    },
+  };
+}
+
+const sqlContent = (dialect: SqlDialect): Content => ({
+  ...databaseContent({ group: 'table', item: 'row' }, ({ query, madeMs }, onCounted) =>
+    countTables(dialect, query, madeMs, onCounted),
+  ),
+  dialect,
+});
+
+export const POSTGRES_TABLES = sqlContent(POSTGRES);
+export const MYSQL_TABLES = sqlContent(MYSQL);
+export const SQLITE_TABLES = sqlContent(SQLITE);
+
+export const MONGO_COLLECTIONS = databaseContent({ group: 'collection', item: 'document' }, ({ query }, onCounted) =>
+  countCollections(query, onCounted),
+);
+
+export const FILES: Content = {
+  units: { group: 'folder', item: 'file' },
+  isFiles: true,
+  async count({ files, now }, onCounted) {
+    if (files === undefined) throw new Error('A format of files restored none.');
+    const { folders, count, bytes } = countFiles(files.list, now);
+    folders.forEach(onCounted);
+    return { isEmpty: bytes === 0, amount: `${countOf(count, 'file', 'files')} with ${formatBytes(bytes)}` };
+  },
+};

@@ -1,0 +1,25 @@
+/** The collections of a restored MongoDB, with their documents and their newest date. */
+import { z } from 'zod';
+import type { CountedTable } from '../../../contract/prove.ts';
+import { DATES_PER_TABLE, forPeople, WRITTEN, type RestoredQuery } from './count-tables.ts';
+
+/** Other dates may be appointments, which look fresh however old the backup is. */
+const isWritingTime = (field: string): boolean =>
+  /^\w+$/u.test(field) && (WRITTEN.test(field) || /^(?:_id|at|ts|timestamp)$/iu.test(field));
+
+export async function countCollections(query: RestoredQuery, onCounted: (table: CountedTable) => void): Promise<void> {
+  const list = async (question: string): Promise<string[]> =>
+    z.array(z.string()).parse(JSON.parse(await query(question)));
+  for (const name of await list('collections')) {
+    const word = /^[\w.-]+$/u.test(name) ? name : JSON.stringify(name);
+    const fields = (await list(`dates ${word}`)).filter(isWritingTime);
+    const named = fields.filter((field) => field !== '_id').slice(0, DATES_PER_TABLE);
+    let newest: CountedTable['newest'] = null;
+    for (const column of named.length > 0 ? named : fields) {
+      const question = `newest ${word} ${column}`;
+      const at = await query(question);
+      if (Date.parse(at) > (newest === null ? 0 : Date.parse(newest.at))) newest = { at, column, query: question };
+    }
+    onCounted({ name: forPeople(name), rows: Number(await query(`count ${word}`)), query: `count ${word}`, newest });
+  }
+}

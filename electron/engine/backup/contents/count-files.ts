@@ -1,0 +1,41 @@
+/** Restored files, counted by their top folders. */
+import type { CountedTable } from '../../../contract/prove.ts';
+import { type RestoredFile, commonFolder } from '../core/restored-files.ts';
+import { forPeople } from './count-tables.ts';
+import { escapePattern } from '../names/series.ts';
+
+/** More folders are named after customers or uploads, not after parts of a system. */
+const MOST_FOLDERS = 40;
+
+export interface CountedFiles {
+  folders: CountedTable[];
+  count: number;
+  bytes: number;
+}
+
+export function countFiles(files: readonly RestoredFile[], now: number): CountedFiles {
+  const common = commonFolder(files);
+  const topOf = ({ name }: { name: string }): string => /^[^/]+\//u.exec(name.slice(common.length))?.[0] ?? '';
+  const isWhole = new Set(files.map(topOf)).size > MOST_FOLDERS;
+  const folders = [...Map.groupBy(files, (file) => (isWhole ? '' : topOf(file)))].map(([top, all]): CountedTable => {
+    const path = `${common}${top}`;
+    const pattern = `${escapePattern(path)}${top === '' && !isWhole ? '*' : '**'}`;
+    // as the query counts: a pattern does not find hidden files
+    const found = all.filter(({ name }) => !/(?:^|\/)\./u.test(name.slice(path.length)));
+    const newestMs = found.reduce((latest, { mtimeMs }) => Math.max(latest, mtimeMs), 0);
+    return {
+      name: forPeople(path.slice(0, -1)) || '.',
+      rows: found.length,
+      query: `count ${pattern}`,
+      newest:
+        newestMs === 0 || newestMs > now
+          ? null
+          : { at: new Date(newestMs).toISOString(), column: 'modified', query: `newest ${pattern}` },
+    };
+  });
+  return {
+    folders: folders.filter(({ rows }) => rows > 0),
+    count: files.length,
+    bytes: files.reduce((sum, { size }) => sum + size, 0),
+  };
+}

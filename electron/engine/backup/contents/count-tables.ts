@@ -1,0 +1,115 @@
+/** The tables of a restored database, with their exact rows and their newest date. Each table is read once. */
+import { z } from 'zod';
+import type { CountedTable } from '../../../contract/prove.ts';
+import type { SqlDialect } from './sql-dialects.ts';
+
+export type RestoredQuery = (sql: string) => Promise<string>;
+
+/** Every query costs a process or a connection. */
+const TABLES_PER_QUERY = 50;
+export const DATES_PER_TABLE = 3;
+/** Such dates do not say when a row was written. */
+const PLANNED = /expir|until|deadline|schedul|birth|renew|(?<![a-z])(?:due|next|valid|ends?|dob|born)(?![a-z])/iu;
+export const WRITTEN = /creat|updat|modif|insert|chang|edit/iu;
+/** The day that a name states, and the time zone furthest ahead. */
+const AFTER_BACKUP_MS = 38 * 3_600_000;
+
+interface Table {
+  name: string;
+  from: string;
+  dates: { column: string; instant: string }[];
+}
+
+/** @param madeMs when the backup was made */
+export async function countTables(
+  dialect: SqlDialect,
+  query: RestoredQuery,
+  madeMs: number,
+  onCounted: (table: CountedTable) => void,
+): Promise<void> {
+  const tables = await listTables(dialect, query);
+  for (let first = 0; first < tables.length; first += TABLES_PER_QUERY) {
+    const some = tables.slice(first, first + TABLES_PER_QUERY);
+    const answer = await query(some.map((table, index) => countingQuery(dialect, table, index)).join(' UNION ALL '));
+    for (const line of answer.split('\n')) {
+      const [index = -1, ...numbers] = line.split(',').map(Number);
+      const table = some[index];
+      if (table !== undefined) onCounted(readCounts(dialect, table, numbers, madeMs));
+    }
+  }
+}
+
+/** By their table. The names are as `dialect.quote` takes them. */
+export async function listColumns(
+  dialect: SqlDialect,
+  query: RestoredQuery,
+): Promise<Map<string, { name: string; type: string }[]>> {
+  const text = (json: string): string => z.string().parse(JSON.parse(json));
+  const rows = (await query(dialect.columns))
+    .split('\n')
+    .filter((line) => line.startsWith('"'))
+    .map((line) => line.split('\t'));
+  const tables = [...Map.groupBy(rows, ([table = '']) => text(table))];
+  return new Map(
+    tables.map(([table, all]) => [table, all.map(([, name = '', type = '']) => ({ name: text(name), type }))]),
+  );
+}
+
+async function listTables(dialect: SqlDialect, query: RestoredQuery): Promise<Table[]> {
+  return [...(await listColumns(dialect, query))].map(([name, columns]) => ({
+    name: forPeople(name),
+    from: dialect.quote(name),
+    dates: columns
+      .flatMap(({ name: column, type }) => {
+        const instant = dialect.instant(dialect.quote(column), type);
+        return instant === null || PLANNED.test(column.replace(/(?<=[a-z])(?=[A-Z])/gu, '_'))
+          ? []
+          : [{ column: forPeople(column), instant }];
+      })
+      .toSorted((a, b) => Number(WRITTEN.test(b.column)) - Number(WRITTEN.test(a.column)))
+      .slice(0, DATES_PER_TABLE),
+  }));
+}
+
+/** Without quotes, and without what would steer a terminal. */
+export function forPeople(name: string): string {
+  return name.replaceAll('"', '').replace(/\p{Cc}/gu, ' ');
+}
+
+/** Answers "INDEX,ROWS", then ",NEWEST,IN THE FUTURE" for each date. */
+function countingQuery({ now, seconds }: SqlDialect, { from, dates }: Table, index: number): string {
+  const cells = dates.flatMap(({ instant }) => [
+    `coalesce(${seconds(`max(CASE WHEN ${instant} <= ${now} THEN ${instant} END)`)}, 0)`,
+    `count(CASE WHEN ${instant} > ${now} THEN 1 END)`,
+  ]);
+  return `SELECT concat_ws(',', ${[index, 'count(*)', ...cells].join(', ')}) FROM ${from}`;
+}
+
+function readCounts(
+  { now }: SqlDialect,
+  { name, from, dates }: Table,
+  [rows = 0, ...cells]: readonly number[],
+  madeMs: number,
+): CountedTable {
+  const [newest] = dates
+    .map((date, index) => ({ ...date, ms: (cells[2 * index] ?? 0) * 1000, future: cells[2 * index + 1] ?? 0 }))
+    // a column of appointments would look fresh every day, however old the backup is
+    .filter(
+      ({ column, ms, future }) =>
+        ms > 0 && (WRITTEN.test(column) || (future <= Math.max(1, rows / 100) && ms <= madeMs + AFTER_BACKUP_MS)),
+    )
+    .toSorted((a, b) => b.ms - a.ms);
+  return {
+    name,
+    rows,
+    query: `SELECT count(*) FROM ${from}`,
+    newest:
+      newest === undefined
+        ? null
+        : {
+            at: new Date(newest.ms).toISOString(),
+            column: newest.column,
+            query: `SELECT max(${newest.instant}) FROM ${from} WHERE ${newest.instant} <= ${now}`,
+          },
+  };
+}

@@ -1,0 +1,117 @@
+/**
+ * Questions to a restored folder, in place of SQL: what `assert` and `key` of a tar or restic check ask.
+ *
+ *   count PATTERN     how many files            size PATTERN      their bytes, summed
+ *   files PATTERN     rows of path, TAB, bytes  newest PATTERN    when the newest was written, RFC 3339
+ *   read PATH         a text file's content     sha256 PATH       hex
+ *   json PATTERN /A/B rows of what the pointer finds in files of JSON; texts without quotes, nothing as \N
+ *
+ * Paths count from the restored folder; `*` stays in one folder, `**` goes below. Links are not followed.
+ */
+import { createHash } from 'node:crypto';
+import { constants, readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../../contract/nesting.ts';
+import { resolveJsonPointer } from '../../base/assertion/json-pointer.ts';
+import { readChunks } from '../../base/files/file-access.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
+import type { RestoredFile, RestoredFiles } from '../core/restored-files.ts';
+import { QueryFailed, NoSuchFile } from '../core/restored.ts';
+
+const ANSWER_BYTES = 16 * 1024 * 1024;
+const VERBS = ['count', 'size', 'files', 'newest', 'read', 'sha256', 'json'] as const;
+
+/** @throws QueryFailed when the question is none, or what it names is not there */
+export async function queryFolder(files: RestoredFiles, question: string): Promise<string> {
+  const { verb, name } = readQuestion(question);
+  switch (VERBS.find((one) => one === verb)) {
+    case 'count':
+      return String(matching(files, name).length);
+    case 'size':
+      return String(matching(files, name).reduce((sum, file) => sum + file.size, 0));
+    case 'files':
+      return matching(files, name)
+        .map((file) => `${file.name}\t${file.size}`)
+        .join('\n');
+    case 'newest':
+      return newest(matching(files, name), name);
+    case 'read':
+      return content(only(files, name), await files.onDisk([name]));
+    case 'sha256':
+      return digest(only(files, name), await files.onDisk([name]));
+    case 'json':
+      return pointed(files, name);
+    case undefined:
+      throw new QueryFailed(
+        `"${question}" is not a query of a folder: a query begins with ${VERBS.join(', ')}, and then names a path or a pattern`,
+      );
+  }
+}
+
+/** The file whose content the question needs, where it names one. */
+export function fileReadBy(question: string): string | null {
+  const { verb, name } = readQuestion(question);
+  if (verb === 'json') return name.replace(/\s+\/\S*$/u, '');
+  return verb === 'read' || verb === 'sha256' ? name : null;
+}
+
+function readQuestion(question: string): { verb: string | undefined; name: string } {
+  const [, verb, rest = ''] = /^\s*(\S+)\s+(.+?)\s*$/su.exec(question) ?? [];
+  return { verb, name: rest.replace(/^(?:\.?\/)+/u, '') };
+}
+
+function matching({ list }: RestoredFiles, pattern: string): RestoredFile[] {
+  return list.filter((file) => file.name === pattern || posix.matchesGlob(file.name, pattern));
+}
+
+function only({ list }: RestoredFiles, name: string): RestoredFile {
+  const found = list.find((file) => file.name === name);
+  if (found === undefined) throw new NoSuchFile(`the backup has no file ${name}`);
+  return found;
+}
+
+function newest(files: readonly RestoredFile[], pattern: string): string {
+  if (files.length === 0) throw new NoSuchFile(`the backup has no file ${pattern}`);
+  return new Date(files.reduce((latest, file) => Math.max(latest, file.mtimeMs), -Infinity)).toISOString();
+}
+
+/** One final newline is not part of the answer, as with a query. */
+function content({ name, size }: RestoredFile, folder: string): string {
+  if (size > ANSWER_BYTES) throw new QueryFailed(`${name} is too large to be read (over 16 MiB)`);
+  return readFileSync(join(folder, name), {
+    encoding: 'utf8',
+    flag: constants.O_RDONLY | constants.O_NOFOLLOW,
+  }).replace(/\r?\n$/u, '');
+}
+
+/** RFC 6901. */
+async function pointed(all: RestoredFiles, words: string): Promise<string> {
+  const [, pattern, pointer] = /^(.+?)\s+(\/\S*)$/u.exec(words) ?? [];
+  if (pattern === undefined || pointer === undefined)
+    throw new QueryFailed(
+      'json needs a pattern and a pointer, for example: json resources/secrets/**/*.json /data/password',
+    );
+  const files = matching(all, pattern);
+  if (files.length === 0) throw new NoSuchFile(`the backup has no file ${pattern}`);
+  const folder = await all.onDisk(files.map(({ name }) => name));
+  return files
+    .map((file) => {
+      const json = parseJson(content(file, folder));
+      if (json === undefined) throw new QueryFailed(`${file.name} is not valid JSON`);
+      const found = resolveJsonPointer(json, pointer);
+      if (found.found && isNestedTooDeeply(found.value)) throw new QueryFailed(`${file.name} is ${NESTED_TOO_DEEPLY}`);
+      return cell(found.found ? found.value : null);
+    })
+    .join('\n');
+}
+
+function cell(value: unknown): string {
+  if (value === undefined || value === null) return '\\N';
+  return typeof value === 'string' ? value : JSON.stringify(value);
+}
+
+function digest({ name }: RestoredFile, folder: string): string {
+  const hash = createHash('sha256');
+  for (const chunk of readChunks(join(folder, name), constants.O_RDONLY | constants.O_NOFOLLOW)) hash.update(chunk);
+  return hash.digest('hex');
+}

@@ -1,0 +1,41 @@
+/** A database of a scratch server, or one of its tables, as SQL that names no database and no account. */
+import { dirname } from 'node:path';
+import type { BackupContext } from '../../core/context.ts';
+import { lastErrorLine, runProgram } from '../../core/run-program.ts';
+import { MARIADB_CLIENT } from './mariadb-client.ts';
+import type { ScratchMariaDb } from './scratch-mariadb.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import type { DatabaseExport } from '../../core/restored.ts';
+
+/** Views and routines then run as the user who restores. The first line of newer dumps stops other clients. Rows stay as they are. */
+const PORTABLE = String.raw`1{/999999\\-/d;};/^ALTER DATABASE /d;/^(\/\*!5[0-9]{4} |CREATE DEFINER)/s/DEFINER=${'`[^`]*`(@`[^`]*`)?'} ?//`;
+
+export function exportMariaDb(
+  scratch: ScratchMariaDb,
+  context: BackupContext,
+  about: Pick<DatabaseExport, 'database' | 'isNamed'>,
+): DatabaseExport {
+  return {
+    ...about,
+    async write(file, database, table) {
+      const [, ...words] = MARIADB_CLIENT.dump(database, table);
+      const options = [
+        `--defaults-file=${scratch.options}`,
+        '--max-allowed-packet=1G',
+        '--default-character-set=utf8mb4',
+      ];
+      const dump = scratch.dumpCommand([...options, ...words]);
+      const outcome = await runProgram(context, {
+        before: [dump.argv, ['sed', '-E', PORTABLE]],
+        argv: ['dd', 'bs=65536', `of=${file}`],
+        env: { ...dump.env, LC_ALL: 'C' },
+        cwd: dirname(file),
+      });
+      if (!outcome.ok)
+        throw new InconclusiveError(
+          'not-exported',
+          `The data cannot be taken out of the scratch server: ${lastErrorLine(outcome)}.`,
+        );
+    },
+  };
+}

@@ -1,0 +1,109 @@
+/** Restored is not yet usable: what the databases of a MariaDB refer to and do not have. Only names leave this file. */
+import { queryFaultWithoutValues } from '../../core/without-values.ts';
+import { listSome } from '../list-some.ts';
+import { MYSQL } from '../sql-dialects.ts';
+import { askNames, IS_OF_A_TABLE, SYSTEM } from './ask-catalogue.ts';
+import { findRowsWithoutParent, findSpoiledBytes } from './find-spoiled-rows.ts';
+import type { ScratchMariaDb } from './scratch-mariadb.ts';
+import { QueryFailed } from '../../core/restored.ts';
+
+/** @param charset in which the rows were dumped, if the dump says @returns warnings, each without its last full stop */
+export async function findMariaDbGaps(scratch: ScratchMariaDb, charset: string | null): Promise<string[]> {
+  try {
+    return [
+      ...(await findLostText(scratch, charset)),
+      ...(await findAbsentTables(scratch)),
+      ...(await findRowsWithoutParent(scratch)),
+      ...(await findSpoiledBytes(scratch)),
+      ...(await findAbsentRoutines(scratch)),
+    ];
+  } catch (thrown) {
+    if (!(thrown instanceof QueryFailed)) throw thrown;
+    return [`Its texts, foreign keys and triggers could not be checked: ${queryFaultWithoutValues(thrown)}`];
+  }
+}
+
+/** The server writes "?" for a character that the client's character set lacks. So a column without one has lost nothing. */
+async function findLostText(scratch: ScratchMariaDb, charset: string | null): Promise<string[]> {
+  if (charset === null || charset === 'utf8mb4' || charset === 'binary') return [];
+  const wider = charset.startsWith('utf8') ? '^utf(8mb4|16|32)' : '^(utf|ucs)';
+  const columns = await askNames(
+    scratch,
+    `SELECT json_array(table_schema, table_name, column_name) FROM information_schema.columns
+     WHERE table_schema NOT IN ${SYSTEM} AND character_set_name REGEXP '${wider}' AND data_type NOT IN ('enum', 'set')
+     AND ${IS_OF_A_TABLE}`,
+  );
+  const tables = [...Map.groupBy(columns, ([database, table]) => `${MYSQL.quote(database)}.${MYSQL.quote(table)}`)];
+  if (tables.length === 0) return [];
+  const tests = tables.map(([from, own], index) => {
+    const hasMark = own.map(([, , column]) => `instr(${MYSQL.quote(column)}, '?')`).join(' OR ');
+    return `(SELECT ${index} FROM ${from} WHERE ${hasMark} LIMIT 1)`;
+  });
+  const found = new Set((await scratch.query(tests.join(' UNION ALL '), 'mysql')).split('\n'));
+  const names = tables.flatMap(([, own], index) => (found.has(String(index)) ? (own[0]?.[1] ?? []) : []));
+  if (names.length === 0) return [];
+  return [
+    `Text may be lost: the dump was written in ${charset}, which turns ${charset.startsWith('utf8') ? 'emoji' : 'many letters'} into "?", and there are question marks in ${listSome(names)}. Dump with --default-character-set=utf8mb4`,
+  ];
+}
+
+/** A dump turns the checks of foreign keys off, so it restores without the tables that they refer to. */
+async function findAbsentTables(scratch: ScratchMariaDb): Promise<string[]> {
+  const absent = await askNames(
+    scratch,
+    `SELECT json_array(constraint_schema, table_name, referenced_table_name) FROM information_schema.referential_constraints
+     WHERE constraint_schema = unique_constraint_schema AND constraint_schema NOT IN ${SYSTEM}
+     AND concat(constraint_schema, '.', lower(referenced_table_name)) NOT IN (SELECT concat(table_schema, '.', lower(table_name)) FROM information_schema.tables)`,
+  );
+  if (absent.length === 0) return [];
+  const names = [...new Set(absent.map(([, , name]) => name))];
+  return [
+    `Foreign keys refer to tables that were not restored: ${listSome(names)}. Check which tables the dump leaves out`,
+  ];
+}
+
+const TEXTS_AND_COMMENTS = /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|(?:#|-- )[^\n]*|\/\*.*?\*\//gsu;
+const PROCEDURE_CALL = /\bCALL\s+(?:`?\w+`?\.)?`?(\w+)/giu;
+/** A name before a parenthesis, where a value stands. */
+const FUNCTION_CALL = /(?:[=(]|\b(?:IF|SELECT|RETURN|AND|OR|NOT)\b)\s*`?(\w+)`?(?=\()/giu;
+/** The error that says that there is no such function. */
+const NO_FUNCTION = '1305';
+
+/** mysqldump writes triggers, but routines only with --routines. A view that lacks one is refused by the restore itself. */
+async function findAbsentRoutines(scratch: ScratchMariaDb): Promise<string[]> {
+  const triggers = await askNames(
+    scratch,
+    `SELECT json_array(trigger_schema, trigger_name, action_statement) FROM information_schema.triggers WHERE trigger_schema NOT IN ${SYSTEM}
+     UNION ALL SELECT json_array(event_schema, event_name, event_definition) FROM information_schema.events`,
+  );
+  if (triggers.length === 0) return [];
+  const routines = await scratch.query('SELECT lower(routine_name) FROM information_schema.routines', 'mysql');
+  const known = new Set(routines.split('\n'));
+  const bodies = triggers.map(([, , body]) => body.replace(TEXTS_AND_COMMENTS, ' ').toLowerCase());
+  const unknownNames = (call: RegExp): string[] =>
+    [...new Set(bodies.flatMap((body) => [...body.matchAll(call)].map(([, name = '']) => name)))].filter(
+      (name) => !known.has(name),
+    );
+  const absent = [...unknownNames(PROCEDURE_CALL), ...(await notBuiltIn(scratch, unknownNames(FUNCTION_CALL)))];
+  if (absent.length === 0) return [];
+  return [
+    `Triggers or events call routines that were not restored, so they fail when they run: ${listSome(absent)}. Dump with --routines`,
+  ];
+}
+
+/** The server reads a call of each name, and runs none. @param names only of letters, digits and `_` */
+async function notBuiltIn(scratch: ScratchMariaDb, names: readonly string[]): Promise<string[]> {
+  if (names.length === 0) return [];
+  const tries = names.map((name) => `SET @tried = '${name}'; PREPARE reading FROM 'DO ${name}()';`);
+  const answer = await scratch.query(
+    `DELIMITER ;;
+BEGIN NOT ATOMIC
+DECLARE CONTINUE HANDLER FOR ${NO_FUNCTION} SET @absent = concat_ws(',', @absent, @tried);
+DECLARE CONTINUE HANDLER FOR SQLEXCEPTION BEGIN END;
+${tries.join('\n')}
+SELECT cast(coalesce(@absent, '') AS char);
+END;;`,
+    'mysql',
+  );
+  return answer.split(',').filter((name) => name !== '');
+}

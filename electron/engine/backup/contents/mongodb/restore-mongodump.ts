@@ -1,0 +1,88 @@
+/** A dump goes into a scratch MongoDB by mongorestore, with its indexes, views and time series. */
+import { basename } from 'node:path';
+import { z } from 'zod';
+import { isFolder, listFiles, namesInFolder } from '../../../base/files/file-access.ts';
+import { withUnpackedFile } from '../../layers/read-compressed.ts';
+import type { RestoreOptions } from '../../formats/format.ts';
+import { diskFull, saysDiskFull } from '../../core/laptop-faults.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { mongoCommands } from './mongo-command.ts';
+import { queryMongo } from './mongo-query.ts';
+import { startScratchMongoDb } from './scratch-mongodb.ts';
+import { feed, type StockInput, type StockProgram } from '../../stock/stock-command.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import { RestoreFailed, type RestoredBackup } from '../../core/restored.ts';
+
+/** A collection may hold documents that are older than its validator. */
+const OPTIONS = ['--stopOnError', '--bypassDocumentValidation'];
+
+/** "7.0" of "7.0.14". */
+export const mongoSeries = (version: string | null): string | null => /^\d+\.\d+/u.exec(version ?? '')?.[0] ?? null;
+
+export async function restoreMongodump(
+  path: string,
+  context: BackupContext,
+  { dumpedFrom }: RestoreOptions,
+): Promise<RestoredBackup> {
+  context.progress('starting a scratch server');
+  const scratch = await startScratchMongoDb(context, isFolder(path) ? [path] : []);
+  try {
+    const command = mongoCommands(scratch.socket, context.signal);
+    const series = mongoSeries(
+      z.object({ version: z.string() }).parse(await command('admin', { buildInfo: 1 })).version,
+    );
+    context.progress('restoring into a scratch server');
+    const { ok, stderr } = await (isFolder(path)
+      ? scratch.mongorestore([...OPTIONS, ...folderOptions(path)])
+      : withUnpackedFile(path, context, (plain) =>
+          scratch.mongorestore([...OPTIONS, '--archive'], { stdin: { file: plain.path } }),
+        ));
+    if (!ok && saysDiskFull(scratch.log())) throw diskFull();
+    if (!ok) throw explainFailure(stderr.text, series, dumpedFrom?.series ?? null);
+    // it skips files that it does not expect, and still ends well
+    if (/\s0 document\(s\) restored|don't know what to do with file .*\.bson\b/u.test(stderr.text))
+      throw new InconclusiveError(
+        'unsupported',
+        'mongorestore skipped documents of the dump. Name the folder as mongodump wrote it, with all files in gzip or none.',
+      );
+    return {
+      query: (question) => queryMongo(command, question),
+      stop: scratch.stop,
+      detail: `into a scratch MongoDB ${series}`,
+    };
+  } catch (thrown) {
+    await scratch.stop();
+    throw thrown;
+  }
+}
+
+/** For a server that stays. @param ofFolder the options for a folder, without its path; null for an archive */
+export function restoreByMongorestore(input: StockInput, server: string, ofFolder: string[] | null): StockProgram {
+  const restore = ['mongorestore', `--uri=${server}`, ...OPTIONS];
+  return ofFolder === null
+    ? feed(input, [...restore, '--archive'])
+    : { run: [...restore, `--dir=${input.file}`, ...ofFolder] };
+}
+
+/** The folder comes first. */
+export function folderOptions(path: string): string[] {
+  const isOneDatabase = namesInFolder(path).some((name) => /\.metadata\.json(?:\.gz)?$/u.test(name));
+  return [
+    `--dir=${path}`,
+    ...(isFolder(path) && listFiles(path).some((file) => file.path.endsWith('.bson.gz')) ? ['--gzip'] : []),
+    ...(isOneDatabase ? [`--db=${basename(path).replace(/[\s."$]/gu, '_')}`] : []),
+  ];
+}
+
+/** Only a duplicate key is the dump's fault on every version. */
+function explainFailure(printed: string, laptop: string | null, dump: string | null): Error {
+  // from the first brace on it quotes a document
+  const why =
+    /(?:Failed|error connecting to host): ([^{\n]*)/u.exec(printed)?.[1]?.replace(/[\s:]+$/u, '') ??
+    'it gave no reason';
+  const duplicate = /E11000 .*?(?= dup key|$)/u.exec(why)?.[0];
+  if (duplicate !== undefined) return new RestoreFailed(`MongoDB refuses it: ${duplicate}`);
+  const advice =
+    dump === null || dump === laptop ? 'Try mongorestore on a test server' : `Install MongoDB ${dump} and check again`;
+  return new InconclusiveError('refused', `mongorestore failed on MongoDB ${laptop}: ${why.slice(0, 250)}. ${advice}.`);
+}

@@ -1,0 +1,91 @@
+/** A MongoDB server of our own for a restore: an empty data folder, a private socket, no TCP, gone afterwards. */
+import { delimiter, join, relative } from 'node:path';
+import { readAddedImage } from '../../servers/added-images.ts';
+import { mongoDbAdvice } from '../../servers/install-advice.ts';
+import { findProgramPath } from '../../../base/tool/find-program.ts';
+import type { ToolInput, ToolOutcome } from '../../../base/tool/tool.ts';
+import { serverAccount } from '../postgres/account.ts';
+import { makeScratchFolder, removeLeftoverScratchFolders, type ScratchFolder } from '../postgres/scratch-folder.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { runProgram } from '../../core/run-program.ts';
+import { readServerLog, startScratchServer, type ScratchServer } from '../scratch-server.ts';
+import { ON_LAPTOP, startContainer } from '../server-runtime.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+
+const START_MS = 60_000;
+const IN_IMAGE = { server: 'mongod', restorer: 'mongorestore' };
+
+export interface ScratchMongoDb {
+  socket: string;
+  mongorestore(args: readonly string[], input?: { stdin: ToolInput }): Promise<ToolOutcome>;
+  log(): string;
+  stop(): Promise<void>;
+}
+
+export function findMongoDb(env: Readonly<Record<string, string>>): typeof IN_IMAGE | null {
+  const PATH = [env['PATH'] ?? '', '/opt/homebrew/bin', '/usr/local/bin'].join(delimiter);
+  const [server, restorer] = [findProgramPath('mongod', { PATH }), findProgramPath('mongorestore', { PATH })];
+  // on Windows mongod has no private socket
+  return server === null || restorer === null || process.platform === 'win32' ? null : { server, restorer };
+}
+
+/** @param readable folders that mongorestore will read @throws InconclusiveError `server-missing` */
+export async function startScratchMongoDb(
+  context: BackupContext,
+  readable: readonly string[],
+): Promise<ScratchMongoDb> {
+  const image = readAddedImage(context.dataDir, 'mongodb');
+  const programs = image === null ? findMongoDb(context.env) : IN_IMAGE;
+  if (programs === null)
+    throw new InconclusiveError(
+      'server-missing',
+      `Only the structure and the checksums of the dump were checked. A restore needs mongod and mongorestore. ${mongoDbAdvice()}`,
+    );
+  const account = serverAccount('MongoDB', ['mongodb', 'nobody']);
+  removeLeftoverScratchFolders(context.scratchDir);
+  const folder = makeScratchFolder(account, context.scratchDir, 'bs-mo');
+  const [socket, env] = [join(folder.socketDir, 'm.sock'), { HOME: folder.base, LC_ALL: 'C', TZ: 'UTC' }];
+  const log = (): string => readServerLog(folder.log);
+  let runtime = ON_LAPTOP;
+  let server: ScratchServer | undefined;
+  const stop = async (): Promise<void> => {
+    await runtime.stop();
+    await server?.stop();
+    folder.remove();
+  };
+  try {
+    if (image !== null) runtime = await startContainer(context, image, { folder, account }, readable);
+    server = await startScratchServer({
+      ...runtime.command(account, [programs.server, ...serverOptions(folder, socket)], { env, dieWithParent: true }),
+      clock: context.clock,
+      signal: context.signal,
+      name: 'MongoDB',
+      cwd: folder.base,
+      log: folder.log,
+      isReady: () => /waiting for connections/iu.test(log()),
+      withinMs: START_MS,
+      stopWith: 'SIGKILL',
+    });
+  } catch (thrown) {
+    await stop();
+    throw thrown;
+  }
+  // mongorestore turns an address into small letters, so the random name of the folder must not be in it
+  const client = [programs.restorer, `--uri=mongodb://${encodeURIComponent(relative(folder.base, socket))}`];
+  const mongorestore: ScratchMongoDb['mongorestore'] = (args, input) =>
+    runProgram(context, { ...runtime.command(null, [...client, ...args], { env }), cwd: folder.base, ...input });
+  return { socket, log, stop, mongorestore };
+}
+
+function serverOptions({ dataDir }: ScratchFolder, socket: string): string[] {
+  return [
+    `--dbpath=${dataDir}`,
+    `--bind_ip=${socket}`,
+    '--nounixsocket', // the public one in /tmp
+    '--noscripting',
+    '--wiredTigerCacheSizeGB=1',
+    // documents of an old dump would expire while they are counted
+    '--setParameter=ttlMonitorEnabled=false',
+    '--setParameter=diagnosticDataCollectionEnabled=false',
+  ];
+}

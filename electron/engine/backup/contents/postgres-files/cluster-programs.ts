@@ -1,0 +1,64 @@
+/** PostgreSQL's own programs, run on a scratch copy of data files under the server's account. */
+import { chownSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { findProgramPath } from '../../../base/tool/find-program.ts';
+import type { ToolOutcome } from '../../../base/tool/tool.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { runProgram } from '../../core/run-program.ts';
+import { scratchServerLimit } from '../../core/system-limits.ts';
+import { runAsAccount, serverAccount } from '../postgres/account.ts';
+import { makeScratchFolder, removeLeftoverScratchFolders } from '../postgres/scratch-folder.ts';
+import { requirePostgres, withinReach } from '../postgres/scratch-postgres.ts';
+import { clientEnv, type PostgresCluster } from '../postgres/server.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+
+export type ScratchPlace = Pick<PostgresCluster, 'account' | 'folder'>;
+
+/** The caller removes its folder. */
+export function makeScratchPlace({ scratchDir }: BackupContext): ScratchPlace {
+  removeLeftoverScratchFolders(scratchDir);
+  const account = serverAccount();
+  return { account, folder: makeScratchFolder(account, scratchDir) };
+}
+
+/** Data files open only with their own major version. @throws EngineError `not-found` */
+export function withPrograms(
+  { account, folder }: ScratchPlace,
+  major: number,
+  { env }: BackupContext,
+): PostgresCluster {
+  const limit = scratchServerLimit('PostgreSQL');
+  if (limit !== null) throw limit;
+  return { account, folder, programs: withinReach(requirePostgres(env, major), account, folder) };
+}
+
+/** @throws InconclusiveError `tool-missing` */
+export function serverProgram({ programs }: PostgresCluster, name: string): string {
+  const path = findProgramPath(name, { PATH: programs.folder });
+  if (path !== null) return path;
+  throw new InconclusiveError(
+    'tool-missing',
+    `${name} is missing beside the server in ${programs.folder}. Install all programs of this version of PostgreSQL.`,
+  );
+}
+
+export function runServerProgram(
+  context: BackupContext,
+  { account, folder }: PostgresCluster,
+  argv: readonly string[],
+): Promise<ToolOutcome> {
+  const env = { ...clientEnv(folder), TZ: 'UTC' };
+  return runProgram(context, { argv: runAsAccount(account, argv), cwd: folder.base, env });
+}
+
+/** Only the server's account can read it. @returns its path */
+export function writePrivateFile(place: ScratchPlace, name: string, text: string, into = place.folder.base): string {
+  const path = join(into, name);
+  writeFileSync(path, text, { mode: 0o600 });
+  handOver(place, path);
+  return path;
+}
+
+export function handOver({ account }: ScratchPlace, path: string): void {
+  if (account !== null) chownSync(path, account.uid, account.gid);
+}

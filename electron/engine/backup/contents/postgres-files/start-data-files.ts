@@ -1,0 +1,222 @@
+/** The one way to start a copy of PostgreSQL's data files, whichever program made it. Its own configuration is never used. */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { EngineError } from '../../../../contract/errors.ts';
+import { namesInFolder, tryReadText } from '../../../base/files/file-access.ts';
+import { postgresLaptopFault } from '../../core/laptop-faults.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { lastErrorLine } from '../../core/run-program.ts';
+import { chooseRestoredDatabase } from '../postgres/choose-restored-database.ts';
+import { connectScratchPostgres, type ScratchPostgres } from '../postgres/scratch-postgres.ts';
+import { type PostgresCluster, startPostgresServer } from '../postgres/server.ts';
+import { readServerLog } from '../scratch-server.ts';
+import { checkPageChecksums, checkRelations } from './check-data-files.ts';
+import { runServerProgram, serverProgram, writePrivateFile } from './cluster-programs.ts';
+import { CREATES_TABLESPACE, findEarlyEnd, type WalArchive, writeRestoreCommand } from './wal-archive.ts';
+import { segmentOf } from './wal-names.ts';
+import { exportPostgres } from '../postgres/export-postgres.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
+
+/** Replaying a day of write-ahead log takes hours on a laptop. */
+const RECOVERY_MS = 6 * 3_600_000;
+const RESTART_MS = 10 * 60_000;
+/** Settings, and what belongs to the lost server's processes and its standbys. */
+const NOT_TAKEN_OVER = [
+  ...['postgresql.auto.conf', 'recovery.conf', 'recovery.signal', 'standby.signal'],
+  ...['postmaster.pid', 'postmaster.opts', 'tablespace_map'],
+];
+/** Run without a server, where neither the settings of roles nor login triggers apply. The first may fail. */
+const TAKE_OVER = [
+  'CREATE ROLE postgres',
+  'ALTER ROLE postgres SUPERUSER LOGIN CONNECTION LIMIT -1',
+  "UPDATE pg_db_role_setting SET setconfig = ARRAY(SELECT s FROM unnest(setconfig) s WHERE s LIKE 'search_path=%')",
+  "UPDATE pg_database SET datallowconn = true WHERE datname <> 'template0'",
+  'CREATE DATABASE postgres',
+];
+
+/** What the formats of data files say of a restore into a folder. */
+export const RECOVERED_FOLDER = {
+  isRestoredFirst: true,
+  noteOnFolder:
+    'This is a data folder whose log has been replayed. Give it to the account of PostgreSQL. Before you start it, check postgresql.conf and pg_hba.conf, above all archive_command; the settings of ALTER SYSTEM are not taken over.',
+};
+
+interface StartOptions {
+  /** Without one, only the WAL among the data files is replayed. */
+  archive?: WalArchive | undefined;
+  database: string | undefined;
+}
+
+export interface StartedDataFiles extends RestoredBackup {
+  /** Of the last transaction that was replayed from the archive. */
+  lastCommitMs: number | null;
+  /** Why the recovery did not reach the end of the archive, as a sentence without its full stop. */
+  earlyEnd: string | null;
+}
+
+/**
+ * Recovers the files in `cluster.folder.dataDir`, and checks them. `stop` removes the folder.
+ * @throws RestoreFailed when the backup is to blame, InconclusiveError when this laptop is
+ */
+export async function startDataFiles(
+  context: BackupContext,
+  cluster: PostgresCluster,
+  options: StartOptions,
+): Promise<StartedDataFiles> {
+  try {
+    return await recoverAndCheck(context, cluster, options);
+  } catch (thrown) {
+    const isRefused = thrown instanceof QueryFailed || (thrown instanceof EngineError && thrown.code === 'bad');
+    if (!isRefused) throw thrown;
+    const log = readServerLog(cluster.folder.log);
+    if (log.includes(CREATES_TABLESPACE)) throw tablespaceInWal();
+    throw postgresLaptopFault(log) ?? otherBuild(log) ?? new RestoreFailed(thrown.message.replace(/\.$/u, ''));
+  }
+}
+
+async function recoverAndCheck(
+  context: BackupContext,
+  cluster: PostgresCluster,
+  { archive, database }: StartOptions,
+): Promise<StartedDataFiles> {
+  const control = await readControlFile(context, cluster);
+  const settings = replaceSettings(cluster, control);
+  await refuseTablespaceInOwnWal(context, cluster, control);
+  if (archive !== undefined) askForRecovery(cluster, archive);
+  context.progress('replaying the write-ahead log');
+  const alone = archive?.needsNetwork !== true;
+  await (await startPostgresServer(context, cluster, { withinMs: RECOVERY_MS, settings, alone })).close(RESTART_MS);
+  const log = readServerLog(cluster.folder.log);
+  const hasChecksums = await checkPageChecksums(context, cluster, control('Data page checksum version') !== '0');
+  await context.observer?.recovered?.(cluster.folder.dataDir);
+  await takeOver(context, cluster, settings);
+  const server = await startPostgresServer(context, cluster, {
+    withinMs: RESTART_MS,
+    settings: { ...settings, ...(cluster.programs.major >= 17 ? { event_triggers: 'off' } : {}) },
+    alone: true,
+  });
+  const connect = (name: string): ScratchPostgres =>
+    connectScratchPostgres(context, { ...cluster, server, database: name });
+  try {
+    const { checked, warning } = await checkRelations(context, connect('postgres'));
+    const restored = connect(await chooseRestoredDatabase(connect('postgres'), database, context.observer));
+    const stoppedAt = archive === undefined ? null : findEarlyEnd(log, archive);
+    const committed = [...log.matchAll(/last completed transaction was at log time (\S+) ([\d:.]+)\+00/gu)].at(-1);
+    return {
+      query: restored.query,
+      stop: restored.stop,
+      exported: exportPostgres(restored, context, { database: restored.database, isNamed: true }),
+      detail: `into a scratch PostgreSQL ${cluster.programs.major}, recovery ended, database ${restored.database}; ${hasChecksums ? 'page checksums are correct' : 'the server kept no page checksums'}; ${checked}`,
+      ...(warning === null ? {} : { warning }),
+      lastCommitMs: committed === undefined ? null : Date.parse(`${committed[1] ?? ''}T${committed[2] ?? ''}Z`),
+      earlyEnd:
+        stoppedAt === null
+          ? null
+          : `the recovery ended at the WAL segment ${stoppedAt}, which is missing or damaged, and the archive goes on to the end of ${archive?.newest ?? ''}`,
+    };
+  } catch (thrown) {
+    await server.stop();
+    throw thrown;
+  }
+}
+
+/** A value of pg_control, by the words with which pg_controldata names it. */
+type ControlFile = (name: string) => string;
+
+async function readControlFile(context: BackupContext, cluster: PostgresCluster): Promise<ControlFile> {
+  const argv = [serverProgram(cluster, 'pg_controldata'), cluster.folder.dataDir];
+  const outcome = await runServerProgram(context, cluster, argv);
+  if (!outcome.ok) throw new RestoreFailed(lastErrorLine(outcome));
+  const lines = outcome.stdout.text.split('\n');
+  return (name) =>
+    lines
+      .find((line) => line.startsWith(`${name}:`))
+      ?.slice(name.length + 1)
+      .trim() ?? '';
+}
+
+function replaceSettings(cluster: PostgresCluster, control: ControlFile): Record<string, string> {
+  const { dataDir } = cluster.folder;
+  const slots = namesInFolder(join(dataDir, 'pg_replslot')).map((slot) => join('pg_replslot', slot));
+  for (const name of [...NOT_TAKEN_OVER, ...slots]) rmSync(join(dataDir, name), { recursive: true, force: true });
+  // The WAL may raise a limit after pg_control was copied.
+  const atLeast = (name: string, least: number): string => String(Math.max(least, Number(control(name)) || 0));
+  return {
+    config_file: writePrivateFile(cluster, 'server.conf', ''),
+    hba_file: writePrivateFile(cluster, 'hba.conf', 'local all all trust\n'),
+    ident_file: writePrivateFile(cluster, 'ident.conf', ''),
+    hot_standby: 'off',
+    autovacuum: 'off',
+    max_prepared_transactions: atLeast('max_prepared_xacts setting', 200),
+    max_locks_per_transaction: atLeast('max_locks_per_xact setting', 64),
+    max_replication_slots: '200', // also the limit of a subscriber's origins
+  };
+}
+
+function askForRecovery(cluster: PostgresCluster, archive: WalArchive): void {
+  const { target } = archive;
+  const text = Object.entries({
+    restore_command: writeRestoreCommand(cluster, archive),
+    recovery_target_timeline: 'latest',
+    ...(target === undefined ? {} : { recovery_target_time: target, recovery_target_action: 'promote' }),
+  })
+    .map(([name, value]) => `${name} = '${value.replace(/['\\]/gu, '$&$&').replace(/\s/gu, ' ')}'\n`)
+    .join('');
+  const { dataDir } = cluster.folder;
+  if (cluster.programs.major < 12) writePrivateFile(cluster, 'recovery.conf', text, dataDir);
+  else {
+    writePrivateFile(cluster, 'postgresql.auto.conf', text, dataDir);
+    writePrivateFile(cluster, 'recovery.signal', '', dataDir);
+  }
+}
+
+/** The same as `writeRestoreCommand` does for an archive. The label of a backup names an earlier start than pg_control may. */
+async function refuseTablespaceInOwnWal(
+  context: BackupContext,
+  cluster: PostgresCluster,
+  control: ControlFile,
+): Promise<void> {
+  const { dataDir } = cluster.folder;
+  const label = /^START WAL LOCATION: (\S+) \(file (\w+)\)/u.exec(tryReadText(join(dataDir, 'backup_label')) ?? '');
+  const start = label?.[1] ?? control("Latest checkpoint's REDO location");
+  const first = label?.[2] ?? control("Latest checkpoint's REDO WAL file");
+  for (const name of namesInFolder(join(dataDir, 'pg_wal'))) {
+    if (segmentOf(name) !== name || name < first) continue;
+    const range = [...(name === first ? ['-s', start] : []), join(dataDir, 'pg_wal', name)];
+    const argv = [serverProgram(cluster, 'pg_waldump'), '-r', 'Tablespace', ...range];
+    if ((await runServerProgram(context, cluster, argv)).stdout.text.includes('desc: CREATE')) throw tablespaceInWal();
+  }
+}
+
+/** A cluster need not have a role or a database `postgres`, and its roles may load libraries of their own. */
+async function takeOver(
+  context: BackupContext,
+  cluster: PostgresCluster,
+  settings: Readonly<Record<string, string>>,
+): Promise<void> {
+  const own = { ...settings, fsync: 'off', dynamic_shared_memory_type: 'mmap' };
+  const options = Object.entries(own).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
+  const statements = writePrivateFile(cluster, 'take-over.sql', `${TAKE_OVER.join('\n')}\n`);
+  const postgres = [serverProgram(cluster, 'postgres'), '--single', '-D', cluster.folder.dataDir, ...options];
+  const argv = ['/bin/sh', '-c', 'exec "$@" <"$0"', statements, ...postgres, 'template1'];
+  const outcome = await runServerProgram(context, cluster, argv);
+  if (!outcome.ok) throw postgresLaptopFault(outcome.stderr.text) ?? new RestoreFailed(lastErrorLine(outcome));
+}
+
+const tablespaceInWal = (): InconclusiveError =>
+  new InconclusiveError(
+    'unsupported',
+    'A tablespace was created after this backup began. Replaying that would write outside the scratch folder, so Blackstart stops here. Take a new backup, and prove that.',
+  );
+
+/** Another processor, other options of the build, or an extension with WAL records of its own. */
+function otherBuild(log: string): InconclusiveError | null {
+  const why = /but the server was compiled [^\n.]+|resource manager with ID \d+ not registered/u.exec(log)?.[0];
+  return why === undefined
+    ? null
+    : new InconclusiveError(
+        'version',
+        `The data files need another build of PostgreSQL than this laptop has (${why}). Prove them on a machine like their server.`,
+      );
+}

@@ -1,0 +1,47 @@
+/** The names of WAL segments: timeline, and two halves of a number, with eight hexadecimal digits each. They sort as text. */
+import { faultDamaged, type FoundFault } from '../../core/fault.ts';
+
+/** @returns the segment that a file of an archive holds, whatever checksum or ending follows; null for any other file */
+export function segmentOf(fileName: string): string | null {
+  return /\.(?:backup|partial|tmp)(?:[-.]|$)/u.test(fileName)
+    ? null
+    : (/^[0-9A-F]{24}(?=$|[-.])/u.exec(fileName)?.[0] ?? null);
+}
+
+/** The lower half runs up to one of these, for segments from 1 GB down to 1 MB. */
+const SEGMENTS_PER_LOG = Array.from({ length: 11 }, (_, power) => 4 << power);
+
+const timelineOf = (segment: string): string => segment.slice(0, 8);
+
+function follows(before: string, after: string): boolean {
+  const half = (segment: string, at: number): number => Number.parseInt(segment.slice(at, at + 8), 16);
+  const [logs, next] = [half(after, 8) - half(before, 8), half(before, 16) + 1];
+  return logs === 0 ? half(after, 16) === next : logs === 1 && half(after, 16) === 0 && SEGMENTS_PER_LOG.includes(next);
+}
+
+/**
+ * What the names alone show. Where the server has changed its timeline, the end of an earlier one may be abandoned: only a
+ * replay can judge that part.
+ * @param own the first and the last segment that the backup needs to become consistent
+ * @param isToTheEnd whether everything after them is needed too
+ */
+export function findWalGap(
+  segments: Iterable<string>,
+  own: { first: string; last: string },
+  isToTheEnd: boolean,
+): FoundFault | null {
+  const sorted = [...new Set(segments)].filter((segment) => segment >= own.first).toSorted();
+  const absent = [own.first, own.last].find((segment) => !sorted.includes(segment));
+  if (absent !== undefined)
+    return faultDamaged(`the WAL segment ${absent} is not in the archive, and PostgreSQL cannot start without it`);
+  const newest = sorted.at(-1) ?? own.last;
+  for (const [index, after] of sorted.entries()) {
+    const before = sorted[index - 1];
+    if (before === undefined || timelineOf(before) !== timelineOf(after) || follows(before, after)) continue;
+    if (after <= own.last || (isToTheEnd && timelineOf(after) === timelineOf(newest)))
+      return faultDamaged(
+        `the WAL archive has a gap between ${before} and ${after}, so nothing after it can be recovered. Take a new backup now`,
+      );
+  }
+  return null;
+}

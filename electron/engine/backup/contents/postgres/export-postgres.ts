@@ -1,0 +1,87 @@
+/** A database of a scratch server, or one of its tables, as SQL that creates and drops nothing else. */
+import { appendFileSync, createReadStream, createWriteStream, mkdtempSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { removeAfter } from '../../../base/tool/temporary-folder.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { lastErrorLine, runProgram } from '../../core/run-program.ts';
+import { POSTGRES_CLIENT } from './postgres-client.ts';
+import type { ScratchPostgres } from './scratch-postgres.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import type { DatabaseExport } from '../../core/restored.ts';
+
+/** They lead to other tables and to functions, which a single table comes without. */
+const LEADS_ELSEWHERE = /^\d+; \d+ \d+ (?:FK CONSTRAINT|(?:COMMENT \S+ )?TRIGGER|PUBLICATION TABLE) /u;
+
+/** @param into takes what the program prints: in a container it cannot open that file itself */
+type Runner = (argv: string[], into?: string) => Promise<string>;
+
+export function exportPostgres(
+  scratch: ScratchPostgres,
+  context: BackupContext,
+  about: Pick<DatabaseExport, 'database' | 'isNamed' | 'findMissing'>,
+): DatabaseExport {
+  return {
+    ...about,
+    async write(file, database, table) {
+      const env = { PGHOST: scratch.host, PGPORT: String(scratch.port), PGUSER: scratch.user, PGDATABASE: database };
+      const run: Runner = async (argv, into) => {
+        const command = scratch.clientCommand(argv, env);
+        const piped = into === undefined ? {} : { before: [command.argv], argv: ['dd', 'bs=65536', `of=${into}`] };
+        const outcome = await runProgram(context, { ...command, ...piped, cwd: dirname(file) });
+        if (outcome.ok) return outcome.stdout.text;
+        throw new InconclusiveError(
+          'not-exported',
+          `${argv[0] ?? ''} failed on this laptop: ${lastErrorLine(outcome)}.`,
+        );
+      };
+      // The name goes by the environment, where it cannot be taken for the address of another server.
+      const dump = POSTGRES_CLIENT.dump(database, null).slice(0, -1);
+      if (table === null) await run(dump, file);
+      else
+        await removeAfter(mkdtempSync(join(scratch.clientFolder, 'export-')), (folder) =>
+          writeTable(table, file, { folder, dump, run, ask: (sql) => scratch.query(sql, database) }),
+        );
+    },
+  };
+}
+
+async function writeTable(
+  table: string,
+  file: string,
+  { folder, dump, run, ask }: { folder: string; dump: string[]; run: Runner; ask: (sql: string) => Promise<string> },
+): Promise<void> {
+  const rows = async (select: string): Promise<string[]> =>
+    (await ask(`${withPartitions(table)} ${select}`)).split('\n').filter((row) => row !== '');
+  const tables = await rows(
+    "SELECT format('--table=%I.%I', nspname, relname) FROM tree JOIN pg_class c USING (oid) JOIN pg_namespace n ON n.oid = relnamespace",
+  );
+  if (tables.length === 0) throw new InconclusiveError('not-exported', `pg_dump cannot find the table ${table}.`);
+  if (tables.some((option) => option.startsWith('--table=_timescaledb_')))
+    throw new InconclusiveError(
+      'not-exported',
+      `${table} is a hypertable of TimescaleDB, which pg_dump cannot take out alone. Restore the whole database.`,
+    );
+  const [archive, list, text] = [join(folder, 'dump'), join(folder, 'list'), join(folder, 'text')];
+  await run([...dump, ...tables, '--format=custom', '--compress=0', `--file=${archive}`]);
+  const entries = (await run(['pg_restore', '--list', archive])).split('\n');
+  writeFileSync(list, entries.filter((entry) => !LEADS_ELSEWHERE.test(entry)).join('\n'));
+  await run(['pg_restore', ...dump.slice(1), `--use-list=${list}`, `--file=${text}`, archive]);
+  writeFileSync(file, "SET client_encoding = 'UTF8';\n", { mode: 0o600 });
+  for (const statement of [...(await rows(SCHEMAS)), ...(await rows(ENUMS))]) appendFileSync(file, `${statement}\n`);
+  await pipeline(createReadStream(text), createWriteStream(file, { flags: 'a' }));
+}
+
+/** @param table as the proof lists it */
+const withPartitions = (table: string): string => `WITH RECURSIVE tree AS (
+    SELECT oid FROM pg_class WHERE relkind IN ('r', 'p') AND replace(oid::regclass::text, '"', '') = E'${table.replace(/['\\]/gu, '$&$&')}'
+    UNION SELECT inhrelid FROM pg_inherits JOIN tree ON inhparent = tree.oid),
+  enums AS (SELECT DISTINCT t.oid, t.typname, t.typnamespace FROM tree JOIN pg_attribute ON attrelid = tree.oid
+    JOIN pg_type t ON atttypid IN (t.oid, t.typarray) WHERE t.typtype = 'e')`;
+
+/** pg_dump leaves out the schema of a table and the types of its columns. The target may have them already. */
+const SCHEMAS = `SELECT format('DO %L;', format('BEGIN IF to_regnamespace(%L) IS NULL THEN CREATE SCHEMA %I; END IF; END', quote_ident(nspname), nspname))
+  FROM pg_namespace WHERE oid IN (SELECT relnamespace FROM tree JOIN pg_class USING (oid) UNION SELECT typnamespace FROM enums)`;
+const ENUMS = `SELECT format('DO %L;', format('BEGIN CREATE TYPE %s.%I AS ENUM (%s); EXCEPTION WHEN duplicate_object THEN NULL; END',
+  typnamespace::regnamespace, typname,
+  (SELECT string_agg(quote_literal(enumlabel), ', ' ORDER BY enumsortorder) FROM pg_enum WHERE enumtypid = enums.oid))) FROM enums`;

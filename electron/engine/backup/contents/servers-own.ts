@@ -1,0 +1,44 @@
+/** A script that dumps each database or table of a server also dumps its roles, the databases that every server has, and empty tables. */
+import type { CountedTable, RecognisedBackup } from '../../../contract/prove.ts';
+import type { ProbeResult } from '../../../contract/readiness.ts';
+import { backupName } from '../names/series.ts';
+import { warn, pass } from '../core/outcome.ts';
+
+const ROLES = /globals|roles/iu;
+/** The whole name: "shop-postgres" is the dump of a shop. */
+const MAINTENANCE =
+  /^(?:postgres|template[01]|mysql|sys)(?:\.(?:custom|fc|dir|bin|out|dat|pg|psql|pgsql|pg_dump|mysqldump))?$/iu;
+const OF_MYSQL = ['tables_priv', 'proxies_priv', 'time_zone_name'];
+/** The database mysql has fewer in every version. */
+const MOST_OF_MYSQL = 40;
+
+export const ONLY_SERVERS_OWN = 'It holds only what every server has, and no data of an application.';
+
+export const hasServersOwnName = (name: string): boolean =>
+  ROLES.test(backupName(name)) || MAINTENANCE.test(backupName(name));
+
+/** The dump of a table without rows is smaller. */
+const MOST_EMPTY_BYTES = 8192;
+
+/** It may be sound without rows if data lies beside it, so it is proven after the others. */
+export const mayBeEmpty = ({ name, copies }: Pick<RecognisedBackup, 'name' | 'copies'>): boolean =>
+  hasServersOwnName(name) || (/\.sql\b/iu.test(copies[0]?.name ?? '') && (copies[0]?.size ?? 0) < MOST_EMPTY_BYTES);
+
+export function holdsOnlyServersOwn(tables: readonly CountedTable[], name: string): boolean {
+  if (tables.length === 0) return ROLES.test(name);
+  const isOfMysql = OF_MYSQL.every((one) => tables.some((table) => table.name === one));
+  return isOfMysql && tables.length < MOST_OF_MYSQL && tables.every(({ part }) => part === undefined);
+}
+
+/** For a dump without an application's rows, beside one of the same kind of server that has some. Alone, it is of the wrong database. */
+export function excuseEmptyDump(result: ProbeResult, name: string, tables: readonly CountedTable[]): ProbeResult {
+  const { fault, ...evidence } = result.evidence;
+  const hasNoData = result.outcome === 'warn' || (result.outcome === 'fail' && fault === 'empty');
+  if (hasNoData && hasServersOwnName(name)) return pass(ONLY_SERVERS_OWN, evidence);
+  const table = tables.length === 1 ? (tables[0]?.name.split('.').at(-1) ?? '') : '';
+  if (fault !== 'empty' || table === '' || !backupName(name).endsWith(table)) return result;
+  return warn(
+    `It is the dump of one table, ${table}, which has no rows. Check that the table is empty on the server too.`,
+    evidence,
+  );
+}

@@ -1,0 +1,83 @@
+/** How each database lists its tables and reads its dates. */
+import { mysqlName, sqlName } from '../../../contract/quoting.ts';
+import { MARIADB_CLIENT } from './mariadb/mariadb-client.ts';
+import { POSTGRES_CLIENT } from './postgres/postgres-client.ts';
+import type { ServerClient } from './server-client.ts';
+
+export interface SqlDialect {
+  /** Of its server; SQLite has none. */
+  client?: ServerClient;
+  /** Rows of table, column and type. Names come as JSON, since they can hold a tab or a new line. */
+  columns: string;
+  /** Short enough for a runbook; it finds at least the tables of `columns`. */
+  tableCount: string;
+  quote(name: string): string;
+  /** The column as a point in time; null when its type holds none. */
+  instant(column: string, type: string): string | null;
+  now: string;
+  /** The first characters of a value of any type, as a string of JSON. */
+  json(value: string, characters: number): string;
+  /** Seconds since 1970. */
+  seconds(instant: string): string;
+}
+
+/** Numbers that are a time from 2001 to 2286, in seconds, milliseconds or microseconds. */
+const asSeconds = (column: string): string =>
+  `CASE WHEN ${column} BETWEEN 1e9 AND 1e10 THEN ${column} WHEN ${column} BETWEEN 1e12 AND 1e13 THEN ${column} / 1000 WHEN ${column} BETWEEN 1e15 AND 1e16 THEN ${column} / 1000000 END`;
+
+/** A number or a text is a time only where its name says so; an id can have ten digits too. */
+const isTimeName = (column: string): boolean =>
+  /(?<![a-z])(?:at|on|ts|when|unix|day)\W?$|time|(?<![a-z])date|created|updated|modified|edited|changed|added|placed/iu.test(
+    column.replace(/(?<=[a-z])(?=[A-Z])/gu, '_'),
+  ) && !/(?:by|id)\W?$/iu.test(column);
+
+export const POSTGRES: SqlDialect = {
+  client: POSTGRES_CLIENT,
+  tableCount: `SELECT count(*) FROM pg_class WHERE relkind IN ('r', 'p') AND NOT relispartition AND relnamespace::regnamespace::text !~ '^(pg_|_timescaledb_|information_schema$)'`,
+  columns: `SELECT to_json(c.oid::regclass::text)::text, to_json(quote_ident(a.attname)), t.typname
+    FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+    JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped JOIN pg_type t ON t.oid = a.atttypid
+    WHERE c.relkind IN ('r', 'p') AND n.nspname !~ '^(pg_|_timescaledb_|information_schema$)'
+    AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = c.oid)
+    AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')
+    ORDER BY 1, a.attnum`,
+  quote: (name) => name,
+  instant(column, type) {
+    if (/^(?:date|timestamp|timestamptz)$/u.test(type)) return column;
+    return /^int[48]$/u.test(type) && isTimeName(column) ? `to_timestamp(${asSeconds(column)})` : null;
+  },
+  now: 'now()',
+  json: (value, characters) => `to_json(substr(${value}::text, 1, ${characters}))::text`,
+  seconds: (instant) => `extract(epoch FROM ${instant})`,
+};
+
+export const MYSQL: SqlDialect = {
+  client: MARIADB_CLIENT,
+  tableCount: `SELECT count(*) FROM information_schema.tables WHERE table_schema = database() AND table_type NOT IN ('VIEW', 'SEQUENCE')`,
+  columns: `SELECT json_quote(table_name), json_quote(column_name), data_type FROM information_schema.columns WHERE table_schema = database()
+    AND table_name IN (SELECT table_name FROM information_schema.tables WHERE table_schema = database() AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED'))
+    ORDER BY 1, ordinal_position`,
+  quote: mysqlName,
+  instant(column, type) {
+    if (/^(?:date|datetime|timestamp)$/u.test(type)) return column;
+    return /^(?:big)?int$/u.test(type) && isTimeName(column) ? `from_unixtime(${asSeconds(column)})` : null;
+  },
+  now: 'now()',
+  json: (value, characters) => `json_quote(substr(cast(${value} AS char), 1, ${characters}))`,
+  seconds: (instant) => `unix_timestamp(${instant})`,
+};
+
+export const SQLITE: SqlDialect = {
+  tableCount: `SELECT count(*) FROM pragma_table_list WHERE name NOT GLOB 'sqlite_*' AND type IN ('table', 'virtual')`,
+  columns: `SELECT json_quote(t.name), json_quote(c.name), lower(c.type) FROM pragma_table_list t, pragma_table_info(t.name) c
+    WHERE t.schema = 'main' AND t.name NOT GLOB 'sqlite_*'
+    AND (t.type = 'table' OR t.type = 'shadow' AND t.name GLOB '*_content') ORDER BY 1, c.cid`,
+  quote: sqlName,
+  instant(column, type) {
+    if (!/date|time/u.test(type) && !isTimeName(column)) return null;
+    return `CASE WHEN ${column} LIKE '____-%' THEN datetime(${column}) ELSE datetime(${asSeconds(column)}, 'unixepoch') END`;
+  },
+  now: "datetime('now')",
+  json: (value, characters) => `json_quote(substr(cast(${value} AS text), 1, ${characters}))`,
+  seconds: (instant) => `strftime('%s', ${instant})`,
+};

@@ -1,0 +1,133 @@
+/** Which dated or rotated folders are copies of plain files. A night's folder with only dumps in it is none: there each dump is a backup. */
+import { existsSync, globSync, readdirSync } from 'node:fs';
+import { posix } from 'node:path';
+import { type FoundFile, isFolder, listFiles } from '../../base/files/file-access.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { toSlashes } from '../../base/platform/paths.ts';
+import { detectEngine } from '../formats/formats.ts';
+import { detectCompression } from '../layers/compression.ts';
+import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
+import type { PlacedFile } from '../sources/place.ts';
+import { detectUnopenedKind } from '../formats/unopened-kinds.ts';
+import { ROTATED, timeOfFolder } from './folder-time.ts';
+import { hasBackupName, isDated, isPattern, seriesPattern, untaggedPattern } from '../names/series.ts';
+import { isCompanionFile } from '../../base/files/is-companion-file.ts';
+import { joinFolders } from './join-folders.ts';
+
+/** With fewer files, a dated folder is more likely what a failed job has left. */
+const FEWEST_FILES = 6;
+/** Of the files near the top, the largest are opened to see whether they are backups. */
+const MOST_SNIFFED = 20;
+const NOTES = /\.(?:log|err|out|md5|sha\d+|lock|pid)$|SUMS$/iu;
+
+type Item = PlacedFile & { folder?: unknown };
+
+/**
+ * On this laptop only.
+ * @param at what was named: such a folder, the folder above them, or a pattern @param items what lies there
+ */
+export function findDatedFolders(at: string, items: readonly Item[]): PlacedFile[] {
+  const named = isPattern(at) && !existsSync(at) ? globSync(at).map((path) => toSlashes(path)) : [at, ...foldersIn(at)];
+  const dated = named.filter((path) => isDated(posix.basename(path)) && isFolder(path));
+  const outermost = dated.includes(at) ? [at] : dated;
+  const seriesOf = (path: string): string => seriesPattern(posix.basename(path));
+  return [...Map.groupBy(outermost, seriesOf).values()].flatMap((series) => {
+    const copies = series
+      .map((path) => ({ at: path, mtimeMs: timeOfFolder(path) }))
+      .toSorted((a, b) => b.mtimeMs - a.mtimeMs);
+    // A copy that has lost its files is still one of its series.
+    const all = series.includes(at)
+      ? foldersIn(posix.dirname(at)).filter((path) => seriesOf(path) === seriesOf(at))
+      : series;
+    const judged = [...new Set([...copies.slice(0, 1).map((copy) => copy.at), ...all.slice(0, 1), ...all.slice(-2)])];
+    const isPlain = !judged.some((path) => holdsBackups(path, items)) && judged.some(holdsFiles);
+    if (!isPlain && !areWholeSystems(judged, at, items)) return [];
+    return copies.map((copy, index) => ({
+      ...copy,
+      size: bytesOf(index === 0 ? listFiles(copy.at) : below(copy.at, items)),
+    }));
+  });
+}
+
+/** For a check that names this kind: the folders that its address means, or the copies in it. */
+export function findFoldersOfCheck(at: string): PlacedFile[] {
+  const copies = isDated(posix.basename(at)) ? [] : foldersIn(at);
+  const named = isPattern(at) && !existsSync(at) ? globSync(at).map((path) => toSlashes(path)) : [at];
+  return (copies.length > 0 ? copies : named)
+    .filter((path) => isFolder(path))
+    .map((path) => ({ at: path, size: bytesOf(listFiles(path)), mtimeMs: timeOfFolder(path) }));
+}
+
+/** Plain files are left out by the listing, because a look at each of 10,000 copies takes long. */
+const foldersIn = (folder: string): string[] =>
+  (attempt(() => readdirSync(folder, { withFileTypes: true })) ?? [])
+    .filter((entry) => !entry.isFile() && !entry.name.startsWith('.'))
+    .map(({ name }) => name)
+    .toSorted()
+    .map((name) => `${folder}/${name}`)
+    .filter((path) => isDated(posix.basename(path)) && isFolder(path));
+const below = (folder: string, items: readonly Item[]): Item[] =>
+  items.filter(({ at }) => `${at}/`.startsWith(`${folder}/`));
+const bytesOf = (files: readonly Pick<FoundFile, 'size'>[]): number => files.reduce((sum, { size }) => sum + size, 0);
+
+const isBackup = (item: Item): boolean => item.folder !== undefined || hasBackupName(item.at);
+
+/** Any backup in the two top levels, or more backups than other files. */
+function holdsBackups(folder: string, items: readonly Item[]): boolean {
+  if (items.some((item) => item.folder !== undefined && folder.startsWith(`${item.at}/`))) return true;
+  const inside = below(folder, items).filter(({ at }) => !NOTES.test(at));
+  const near = inside.filter(({ at }) => at.slice(folder.length + 1).split('/').length <= 2);
+  const largest = (inside.length < FEWEST_FILES ? inside : near)
+    .toSorted((a, b) => b.size - a.size)
+    .slice(0, MOST_SNIFFED);
+  return near.some(isBackup) || inside.filter(isBackup).length * 2 > inside.length || largest.some(beginsAsBackup);
+}
+
+/**
+ * A dump with the application's folders beside it: the night's folder is the backup, and the dump is its part.
+ * @param folders the newest first. If it lacks a dump that the others have, the dumps stay backups, so that this is noticed
+ */
+function areWholeSystems(folders: readonly string[], named: string, items: readonly Item[]): boolean {
+  if (items.some((item) => item.folder !== undefined && folders.some((one) => `${one}/`.startsWith(`${item.at}/`))))
+    return false;
+  const nights = folders.map((folder) => {
+    // Where one night is named, the others were not listed.
+    const all = folders.includes(named) && folder !== named ? listNight(folder) : below(folder, items);
+    const inside = all
+      .filter(({ at }) => !NOTES.test(at))
+      .map((item) => ({ name: item.at.slice(folder.length + 1), isBackup: isBackup(item) }));
+    const backups = inside.filter((one) => one.isBackup).map(({ name }) => name);
+    const plain = inside.filter((one) => !one.isBackup && one.name.includes('/') && !isCompanionFile(one.name)).length;
+    const near = backups.filter((name) => name.split('/').length <= 2).map((name) => untaggedPattern(name));
+    return { near, hasFiles: plain >= FEWEST_FILES && plain > backups.length && near.length > 0 };
+  });
+  const newest = new Set(nights[0]?.near);
+  return nights.some(({ hasFiles }) => hasFiles) && nights.every(({ near }) => near.every((name) => newest.has(name)));
+}
+
+function listNight(folder: string): Item[] {
+  const files = attempt(() => listFiles(folder)) ?? [];
+  return joinFolders(
+    files.map(({ path, ...file }) => ({ ...file, at: toSlashes(path) })),
+    folder,
+  );
+}
+
+/** Documents of office programs are zips too. */
+function beginsAsBackup({ at }: Item): boolean {
+  const head = attempt(() => firstBytes(at));
+  if (head === null || detectCompression(head) === 'zip') return false;
+  return (detectCompression(head) ?? detectEngine(head) ?? detectUnopenedKind(head) ?? detectEncryption(at)) !== null;
+}
+
+function holdsFiles(folder: string): boolean {
+  let missing = ROTATED.test(folder) ? 1 : FEWEST_FILES;
+  const folders = [folder];
+  for (const parent of folders)
+    for (const entry of readdirSync(parent, { withFileTypes: true })) {
+      if (entry.isDirectory()) folders.push(`${parent}/${entry.name}`);
+      if (entry.isFile() && !NOTES.test(entry.name) && !hasBackupName(entry.name)) missing -= 1;
+      if (missing === 0) return true;
+    }
+  return false;
+}

@@ -1,0 +1,110 @@
+/** What kind of backup a file is, by its first bytes below any compression. */
+import type { BackupEngine } from '../../../contract/check.ts';
+import { ByteSource } from '../layers/byte-source.ts';
+import { openContent } from '../layers/open-content.ts';
+import { detectEngine, FORMATS } from '../formats/formats.ts';
+import { detectOtherContent } from './detect-other-content.ts';
+import { readOrDescribeFault } from '../layers/read-compressed.ts';
+import type { BackupContext } from '../core/context.ts';
+import { detectCompression } from '../layers/compression.ts';
+import { firstBytes } from '../layers/detect-encryption.ts';
+import { wrapsOneFile } from '../layers/unpack-zip.ts';
+import { BACKUP_SECRET } from '../core/spec.ts';
+import type { FoundFault } from '../core/fault.ts';
+import { detectUnopenedKind, type UnopenedKind } from '../formats/unopened-kinds.ts';
+import { InconclusiveError } from '../core/outcome.ts';
+
+const HEAD_BYTES = 64 * 1024;
+
+export interface DetectedContent {
+  engine: BackupEngine | null;
+  /** "PostgreSQL 16 dump" */
+  title: string;
+  version: string | null;
+  layers: string[];
+  /** By the clock of the machine that made it. */
+  madeMs?: number | undefined;
+  /** Why it is certainly no usable backup. */
+  fault?: FoundFault | undefined;
+  /** For a backup that is known, but not read. */
+  advice?: string;
+  isDatabase?: boolean;
+  needs?: 'passphrase' | 'key';
+}
+
+export const UNKNOWN_CONTENT: DetectedContent = {
+  engine: null,
+  title: 'Not a kind of backup that Blackstart reads',
+  version: null,
+  layers: [],
+};
+
+/** A zip around one dump is its compression. Any other zip is an archive of files, whose parts are found after its restore. */
+export async function detectContent(path: string, context: BackupContext): Promise<DetectedContent> {
+  if (detectCompression(firstBytes(path)) === 'zip' && (await wrapsOneFile(path))) {
+    const inside = await detectByHead(path, context, false).catch((thrown: unknown) => {
+      if (thrown instanceof InconclusiveError && thrown.reason === 'unsupported') return UNKNOWN_CONTENT;
+      throw thrown;
+    });
+    if (inside.engine !== null || inside.fault !== undefined) return inside;
+  }
+  return withPassword(await detectByHead(path, context, true), path, context);
+}
+
+async function withPassword(found: DetectedContent, path: string, context: BackupContext): Promise<DetectedContent> {
+  const format = found.engine === null ? null : FORMATS[found.engine];
+  if (format === null || 'repository' in format || found.layers.length > 0) return found;
+  const fault = await format.tryPassword?.(path, context).catch((thrown: unknown) => {
+    // The proof meets the same lack, and records it.
+    if (thrown instanceof InconclusiveError) return null;
+    throw thrown;
+  });
+  if (fault == null) return found;
+  if (fault.fault !== 'wrong-key') return faultyContent(fault);
+  const isGiven = context.secrets.get(context.passwordSecret ?? BACKUP_SECRET) !== null;
+  return {
+    ...UNKNOWN_CONTENT,
+    title: `Encrypted ${found.title}`,
+    needs: 'passphrase',
+    fault: isGiven ? fault : undefined,
+  };
+}
+
+async function detectByHead(path: string, context: BackupContext, keepsArchive: boolean): Promise<DetectedContent> {
+  const read = await readOrDescribeFault(
+    async () => {
+      const { content, wrapping } = await openContent(path, context, { keepsArchive });
+      const source = new ByteSource(content);
+      const head = await source.peek(HEAD_BYTES).finally(() => source.close());
+      return { head, layers: wrapping === 'none' ? [] : wrapping.split(' and ') };
+    },
+    context.signal,
+    'backup',
+  );
+  if ('fault' in read) return faultyContent(read);
+  const { head, layers } = read;
+  const engine = detectEngine(head);
+  if (engine === null) {
+    const unopened = detectUnopenedKind(head);
+    if (unopened !== undefined) return { ...unopenedContent(unopened), layers };
+    const other = await detectOtherContent(path, 'tar', context);
+    return { ...(other === null || other.fault === 'wrong-key' ? UNKNOWN_CONTENT : faultyContent(other)), layers };
+  }
+  const { server, madeMs } = (await FORMATS[engine].origin?.(head)) ?? { server: '' };
+  const version = /^\d+(?:\.\d+)*/u.exec(server)?.[0] ?? null;
+  return { engine, version, layers, madeMs, title: backupTitle(engine, server) };
+}
+
+export function faultyContent(fault: FoundFault): DetectedContent {
+  return { ...UNKNOWN_CONTENT, title: 'Empty or damaged file', fault };
+}
+
+export function unopenedContent({ title, advice, isDatabase }: UnopenedKind): DetectedContent {
+  return { ...UNKNOWN_CONTENT, title, advice, isDatabase };
+}
+
+/** @param text the server's version as the backup states it, or nothing */
+export function backupTitle(engine: BackupEngine, text = ''): string {
+  const [major = '', series = ''] = [/^(?:\d\.\d+|\d+)/u, /^\d+\.\d+/u].map((part) => part.exec(text)?.[0]);
+  return FORMATS[engine].title({ text, major, series }).replace('  ', ' ').trim();
+}

@@ -1,0 +1,138 @@
+/** What a file holds in place of the backup that was expected, recognised by its first bytes. */
+import type { BackupEngine } from '../../../contract/check.ts';
+import { nonEmptyLines } from '../../base/files/characters.ts';
+import type { BackupContext } from '../core/context.ts';
+import { ContentFault } from '../layers/content-fault.ts';
+import { ByteSource } from '../layers/byte-source.ts';
+import { openContent } from '../layers/open-content.ts';
+import { faultDamaged, faultEmpty, faultQuotingFile, type FoundFault } from '../core/fault.ts';
+
+const HEAD_BYTES = 4096;
+/** Of a message, as much as a summary can take. */
+const MESSAGE = 200;
+
+interface Kind {
+  mark: RegExp; // on the head, as latin1
+  name: string;
+  engines: readonly BackupEngine[];
+}
+
+/** Any of them reads every format of pg_dump. */
+const OF_POSTGRES = ['postgres-custom', 'postgres-plain', 'postgres-dumpall'] as const;
+const KINDS: readonly Kind[] = [
+  { mark: /^PGDMP/u, name: 'a dump of pg_dump in the custom format', engines: OF_POSTGRES },
+  { mark: /^SQLite format 3\0/u, name: 'an SQLite database', engines: ['sqlite'] },
+  {
+    mark: /^--\s+-- PostgreSQL database cluster dump/u,
+    name: 'a dump of pg_dumpall',
+    engines: ['postgres-dumpall', 'postgres-plain', 'postgres-custom'],
+  },
+  {
+    mark: /^--\s+-- PostgreSQL database dump/u,
+    name: 'a dump of pg_dump as SQL text',
+    engines: ['postgres-plain', 'postgres-dumpall', 'postgres-custom'],
+  },
+  { mark: /^(?:\/\*.*\n)?-- (?:MySQL|MariaDB) dump \d/u, name: 'a dump of mysqldump', engines: ['mysqldump'] },
+  { mark: /^\x6d\xe2\x99\x81/u, name: 'an archive of mongodump', engines: ['mongodump'] },
+  { mark: /^[^\0][\s\S]{256}ustar/u, name: 'an archive of tar', engines: ['tar', 'velero', 'vault', ...OF_POSTGRES] },
+];
+const SEALS: readonly [RegExp, string][] = [
+  [/^Salted__/u, 'it is encrypted with openssl: give `cipher` in the check'],
+  [/^age-encryption\.org\//u, 'it is encrypted with age: give `cipher` in the check'],
+  [
+    /^-----BEGIN (?:AGE ENCRYPTED FILE|PGP MESSAGE)-----/u,
+    'it is encrypted: decrypt it first, or give `cipher` in the check',
+  ],
+];
+
+/** Null when nothing can be said, as of a backup of the right kind. */
+export async function detectOtherContent(
+  path: string,
+  engine: BackupEngine,
+  context: BackupContext,
+): Promise<FoundFault | null> {
+  const head = await headOf(path, context);
+  if (head === null) return null;
+  const { bytes, isAll, isWrapped } = head;
+  if (bytes.length === 0)
+    return isWrapped
+      ? faultEmpty(
+          'the file is empty: nothing was compressed into it. This happens when the program before `| gzip` fails',
+        )
+      : null;
+  const encoding = wideText(bytes);
+  if (encoding !== null)
+    return faultDamaged(
+      `the file is text in ${encoding}, which no database can read. PowerShell writes this with \`>\`. Let the program write the file itself (pg_dump -f, mysqldump --result-file)`,
+    );
+  const text = bytes.toString('latin1');
+  const seal = SEALS.find(([mark]) => mark.test(text));
+  if (seal !== undefined) return { fault: 'wrong-key', detail: seal[1] };
+  const kind = KINDS.find(({ mark }) => mark.test(text));
+  if (kind !== undefined)
+    return kind.engines.includes(engine)
+      ? null
+      : faultDamaged(
+          `the file is ${kind.name}: the check needs the engine ${kind.engines[0] ?? engine}, not ${engine}`,
+        );
+  if (!isWrapped && isTextBeforeGzip(path, text))
+    return faultDamaged(
+      'the file is damaged: it begins with text, and not as gzip does. Keep messages out of it: remove `2>&1` from the job',
+    );
+  const message = messageIn(bytes.toString('utf8'), isAll);
+  return message === null
+    ? null
+    : faultQuotingFile('the file contains a message instead of a backup:', message.slice(0, MESSAGE));
+}
+
+/** Null when it cannot be opened so far: that was said already. */
+async function headOf(
+  path: string,
+  context: BackupContext,
+): Promise<{ bytes: Buffer; isAll: boolean; isWrapped: boolean } | null> {
+  try {
+    const { content, wrapping } = await openContent(path, { ...context, progress: () => {} });
+    const source = new ByteSource(content);
+    const bytes = await source.peek(HEAD_BYTES + 1);
+    await source.close();
+    return { bytes: bytes.subarray(0, HEAD_BYTES), isAll: bytes.length <= HEAD_BYTES, isWrapped: wrapping !== 'none' };
+  } catch (thrown) {
+    if (thrown instanceof ContentFault) return null;
+    throw thrown;
+  }
+}
+
+/** As `tar -czvf - … > FILE 2>&1` writes it. */
+function isTextBeforeGzip(path: string, head: string): boolean {
+  const at = head.indexOf('\n\x1f\x8b\x08');
+  return at > 0 && /\.t?gz$/iu.test(path) && !head.slice(0, at).includes('\0');
+}
+
+/** By its mark, or by a NUL beside every letter. */
+function wideText(bytes: Buffer): string | null {
+  const mark = bytes.toString('hex', 0, 2);
+  if (mark === 'fffe' || mark === 'feff') return 'UTF-16';
+  const [even, odd] = [0, 1].map(
+    (first) => bytes.subarray(0, 64).filter((byte, index) => index % 2 === first && byte === 0).length,
+  );
+  return bytes.length >= 64 && ((even === 0 && odd === 32) || (odd === 0 && even === 32)) ? 'UTF-16' : null;
+}
+
+/** A page of a web server, an error of an object store, or what a program printed when it failed. */
+function messageIn(text: string, isAll: boolean): string | null {
+  const clean = (words: string | undefined): string | null =>
+    words
+      ?.replace(/<[^>]*>/gu, ' ')
+      .replace(/\s+/gu, ' ')
+      .trim() || null;
+  if (/^\s*(?:<!doctype html|<html)/iu.test(text))
+    return clean(/<title[^>]*>([\s\S]*?)<\/title>/iu.exec(text)?.[1]) ?? clean(text);
+  if (/^\s*(?:<\?xml[^>]*>\s*)?<Error>/u.test(text))
+    return clean(/<Message>([\s\S]*?)<\/Message>/u.exec(text)?.[1]) ?? clean(text);
+  if (!isAll || text.includes('\0') || text.includes('\ufffd')) return null;
+  const lines = nonEmptyLines(text);
+  const telling = lines.find((line) =>
+    /error|fatal|denied|fail|cannot|could not|unable|not found|no such|refused|usage:/iu.test(line),
+  );
+  return telling !== undefined && !lines.some((line) => /;$/u.test(line)) ? telling : null;
+}

@@ -1,0 +1,124 @@
+/** The one finder: from an address to the copies that lie there, for `prove`, for checks and for the night. Nothing is opened here. */
+import { posix } from 'node:path';
+import type { BackupEngine } from '../../../contract/check.ts';
+import { isCompanionFile } from '../../base/files/is-companion-file.ts';
+import { hasUnfinishedName } from '../../base/files/unfinished.ts';
+import { FORMATS } from '../formats/formats.ts';
+import { DEEPEST, type Place } from '../sources/place.ts';
+import { findDatedFolders, findFoldersOfCheck } from './dated-folders.ts';
+import { type JoinedItem, joinFolders } from './join-folders.ts';
+import { type BackupTime, dateBackup } from '../names/made-at.ts';
+import { isPattern, seriesPattern } from '../names/series.ts';
+import { listBesidePieces } from './split-file.ts';
+
+export interface FoundCopy extends JoinedItem {
+  /** Its path below the place that was named. */
+  name: string;
+  madeMs: number;
+}
+
+export interface PlacedCopy extends FoundCopy {
+  madeAt: BackupTime;
+}
+
+export interface FoundCopies {
+  /** The address, without a slash at its end. */
+  at: string;
+  /** The folder that the names of the copies begin in. */
+  base: string;
+  /** Whether the address is that of one copy. It stands first; the rest lies among its files and does not belong to it. */
+  isNamedAlone: boolean;
+  /** Newest first. */
+  copies: PlacedCopy[];
+  /** By their names, their writers have not finished them. Newest first. */
+  unfinished: PlacedCopy[];
+  /** Checksums, logs, and folders that could not be listed. */
+  others: PlacedCopy[];
+}
+
+/**
+ * @param engine the kind that a check names. All that its address means are copies of one backup then: the files that fit a
+ * pattern or lie in the folder itself, and in an object store all keys with that beginning.
+ */
+export async function findCopies(address: string, place: Place, engine?: BackupEngine): Promise<FoundCopies> {
+  const at = address.replace(/\/+$/u, '');
+  const items = await listItems(address, at, place, engine);
+  const named = items.find((item) => item.at === at && item.closed === undefined);
+  const base = baseOf(at, named === undefined ? items : null);
+  // Of two that are equally new, a check on this laptop has always taken the first name.
+  const tie = engine !== undefined && place.isLocal ? -1 : 1;
+  const all = (named === undefined || engine === undefined ? items : [named])
+    .map((item) => dated(item, base, place, engine))
+    .toSorted((a, b) => b.madeMs - a.madeMs || b.mtimeMs - a.mtimeMs || (a.name < b.name ? tie : -tie))
+    .toSorted((a, b) => Number(b.at === at) - Number(a.at === at));
+  const {
+    copies = [],
+    unfinished = [],
+    others = [],
+  } = Object.groupBy(all, (item) => {
+    if (item.closed !== undefined) return 'others';
+    if (item.at === at) return 'copies';
+    if (isCompanionFile(item.at) && item.folder === undefined) return 'others';
+    return hasUnfinishedName(item.at) ? 'unfinished' : 'copies';
+  });
+  return { at, base, isNamedAlone: named !== undefined, copies, unfinished, others };
+}
+
+async function listItems(address: string, at: string, place: Place, engine?: BackupEngine): Promise<JoinedItem[]> {
+  const plain = place.isLocal && engine === 'folder' ? findFoldersOfCheck(at) : [];
+  if (plain.length > 0) return plain.map(asFolderOfFiles);
+  const marks = engine === undefined ? undefined : FORMATS[engine].marks;
+  const files = await place.list(address, marks && { depth: 1 + (marks.folder ? (marks.depth ?? DEEPEST) : 0) });
+  const beside = place.isLocal ? undefined : await listBesidePieces(files, place);
+  const isNamed = (path: string): boolean => path === at || (isPattern(at) && posix.matchesGlob(path, at));
+  const items = joinFolders(files, at, engine === undefined ? { beside } : { beside, engine, isNamed });
+  if (marks === undefined) return place.isLocal ? joinDatedFolders(items, at) : items;
+  const isFileNamed = files.length === 1 && files[0]?.at === at;
+  // A file such as toc.dat is taken as it was named.
+  if (isFileNamed) return items[0]?.split === undefined ? files : items;
+  if (place.isStore === true) {
+    // Such a kind has no copy that is one file, or has other data beside its folders.
+    const isOnlyFolders = marks.within !== undefined || (marks.bytes === undefined && items.some(isFolderCopy));
+    return items.filter((item) => isFolderCopy(item) || (!isOnlyFolders && (!isPattern(at) || isMeant(item, isNamed))));
+  }
+  const inner = `${at}/${marks.within ?? ''}`;
+  const folder = marks.within !== undefined && files.some((file) => file.at.startsWith(`${inner}/`)) ? inner : at;
+  return items.filter((item) => posix.dirname(item.at) === folder || isMeant(item, isNamed));
+}
+
+const isFolderCopy = ({ folder }: JoinedItem): boolean => folder !== undefined;
+const isMeant = (item: JoinedItem, isNamed: (path: string) => boolean): boolean =>
+  (item.split?.pieces ?? [item]).some(({ at }) => isNamed(at));
+const asFolderOfFiles = (folder: JoinedItem): JoinedItem => ({ ...folder, folder: { engine: 'folder', marks: [] } });
+
+function joinDatedFolders(items: readonly JoinedItem[], at: string): JoinedItem[] {
+  const folders = findDatedFolders(at, items);
+  return [
+    ...items.filter((item) => !folders.some((folder) => item.at.startsWith(`${folder.at}/`))),
+    ...folders.map(asFolderOfFiles),
+  ];
+}
+
+/** @param items null when one copy was named */
+function baseOf(at: string, items: readonly JoinedItem[] | null): string {
+  const parent = posix.dirname(at);
+  if (items === null) return seriesPattern(posix.basename(parent)) === '*' ? posix.dirname(parent) : parent;
+  return items.every((item) => item.at.startsWith(`${at}/`)) ? at : posix.dirname(at.replace(/[*?[{].*$/su, '*'));
+}
+
+function dated(item: JoinedItem, base: string, place: Place, engine?: BackupEngine): PlacedCopy {
+  const name = item.at.slice(base.length).replace(/^\//u, '');
+  const format = place.isLocal && item.folder?.engine != null ? FORMATS[item.folder.engine] : null;
+  const stated = format === null || 'repository' in format ? undefined : format.statedTime?.(item.at);
+  const mtimeMs = stated?.at ?? item.mtimeMs;
+  const telling = engine === undefined ? name.replaceAll('/', '-') : nameForCheck(item, place);
+  const madeAt = dateBackup({ name: telling, fileMs: mtimeMs, stated });
+  return { ...item, name, mtimeMs, madeAt, madeMs: madeAt.at };
+}
+
+/** A check judges the age, so of the folders around a copy it believes only one whose name is nothing but a date. */
+function nameForCheck({ at, folder }: JoinedItem, place: Place): string {
+  const [own, around] = [posix.basename(at), posix.basename(posix.dirname(at))];
+  if (place.isStore === true) return folder === undefined ? own : '';
+  return /\d{4}/u.test(own) || !/^[\d\-_.T:]+$/u.test(around) ? own : around;
+}

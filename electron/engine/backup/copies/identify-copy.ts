@@ -1,0 +1,144 @@
+/** Looks into the beginning of one copy, through its encryption: what it is, and what is missing to open it. */
+import { rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { KnownAnswer } from '../../../contract/known-answer.ts';
+import { detectCompression } from '../layers/compression.ts';
+import { decryptSealedBackup } from '../layers/open-seal.ts';
+import type { BackupContext } from '../core/context.ts';
+import { createPrivateTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
+import {
+  backupTitle,
+  type DetectedContent,
+  detectContent,
+  faultyContent,
+  UNKNOWN_CONTENT,
+  unopenedContent,
+} from './detect-content.ts';
+import type { FoundCopy } from './find-copies.ts';
+import { writeJoined } from './split-file.ts';
+import type { Place } from '../sources/place.ts';
+import { BACKUP_SECRET } from '../core/spec.ts';
+import { faultCutOff, faultEmpty, backupFailed, faultDamaged, describeFault } from '../core/fault.ts';
+import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
+import type { ProbeResult } from '../../../contract/readiness.ts';
+import { KINDS_READ } from '../formats/formats.ts';
+import { SPANNED_ZIP } from '../formats/unopened-kinds.ts';
+import { InconclusiveError, unknown } from '../core/outcome.ts';
+
+/** More than a block of any compression that is read. */
+const BEGINNING_BYTES = 6 * 1024 * 1024;
+
+export interface IdentifiedCopy extends DetectedContent {
+  cipher?: KnownAnswer;
+}
+
+/** @param secret the name of what opens it, if it is encrypted */
+export async function identifyCopy(
+  copy: FoundCopy,
+  place: Place,
+  context: BackupContext,
+  secret: string = context.passwordSecret ?? BACKUP_SECRET,
+): Promise<IdentifiedCopy> {
+  const { folder, ...file } = copy;
+  if (folder !== undefined) {
+    if (folder.engine === null) {
+      if (folder.unopened === undefined) return UNKNOWN_CONTENT;
+      const fault = (await folder.unopened.findFault?.(copy.at, folder.marks, place)) ?? undefined;
+      return { ...unopenedContent(folder.unopened), fault };
+    }
+    const contents = folder.marks.find((mark) => mark.endsWith('/toc.dat'));
+    if (contents !== undefined) return identifyCopy({ ...file, at: contents }, place, context);
+    if (folder.engine === 'postgres-custom')
+      return faultyContent(faultCutOff('the dump is cut off: its table of contents (toc.dat) is missing'));
+    return { ...UNKNOWN_CONTENT, engine: folder.engine, title: backupTitle(folder.engine) };
+  }
+  if (copy.size === 0) return faultyContent(faultEmpty('the file is empty: 0 bytes'));
+  const { split } = copy;
+  if (split?.isSpannedZip === true && split.fault === null) return unopenedContent(SPANNED_ZIP);
+  if (split === undefined) return identifyFile(copy, place, { ...context, passwordSecret: secret }, secret);
+  const joined: Place = {
+    ...place,
+    isLocal: false,
+    copyBeginning: (_at, bytes, to) => writeJoined(split, to, context.signal, bytes, place),
+  };
+  const found =
+    split.fault === null
+      ? await identifyFile(copy, joined, { ...context, passwordSecret: secret }, secret)
+      : faultyContent(split.fault);
+  return { ...found, layers: ['split', ...found.layers] };
+}
+
+async function identifyFile(
+  copy: FoundCopy,
+  place: Place,
+  context: BackupContext,
+  secret: string,
+): Promise<IdentifiedCopy> {
+  if (place.isLocal && detectEncryption(copy.at) === null) return detectContent(copy.at, context);
+  const found = await identifyBeginning(copy, BEGINNING_BYTES, place, context, secret);
+  // a zip and a text form can only be read as a whole
+  const mayNeedAll = found.fault !== undefined && copy.size > BEGINNING_BYTES && found.isWrongKey !== true;
+  return mayNeedAll ? identifyBeginning(copy, copy.size, place, context, secret) : found;
+}
+
+function identifyBeginning(
+  copy: FoundCopy,
+  bytes: number,
+  place: Place,
+  context: BackupContext,
+  secret: string,
+): Promise<IdentifiedCopy & { isWrongKey?: boolean }> {
+  return removeAfter(createPrivateTemporaryFolder(context.scratchDir, bytes), async (folder) => {
+    const [from, to] = [join(folder, 'beginning'), join(folder, 'plain')];
+    await place.copyBeginning(copy.at, bytes, from);
+    const encryption = detectEncryption(from);
+    if (encryption === null) return detectContent(from, context);
+    const { program, needs, answers } = encryption;
+    const closed = { ...UNKNOWN_CONTENT, title: `Backup encrypted with ${program}`, layers: [program], needs };
+    if (context.secrets.get(secret) === null) return closed;
+    for (const answer of answers) {
+      rmSync(to, { force: true });
+      const opened = await decryptSealedBackup({ secret, answer }, from, to, context, true).catch((thrown: unknown) => {
+        if (thrown instanceof InconclusiveError && thrown.reason === 'not-decrypted') return thrown.message;
+        throw thrown;
+      });
+      if (typeof opened === 'string')
+        return { ...UNKNOWN_CONTENT, title: closed.title, layers: [program], advice: opened };
+      const isEmpty = (statSync(to, { throwIfNoEntry: false })?.size ?? 0) === 0;
+      if (isEmpty && opened.ok !== true) continue;
+      const inside = isEmpty
+        ? faultyContent(faultEmpty('the file is empty: nothing was encrypted into it'))
+        : await detectContent(to, context);
+      // with a wrong passphrase or wrong options, openssl gives noise
+      if (program !== 'openssl' || isEmpty || inside.engine !== null || detectCompression(firstBytes(to)) !== null)
+        return { ...inside, layers: [program, ...inside.layers], cipher: answer };
+    }
+    const otherwise = program === 'openssl' ? ' with the usual options of openssl enc' : '';
+    const isText = /^(?:-----|U2Fs)/u.test(firstBytes(from).toString('latin1'));
+    return {
+      ...closed,
+      fault: { fault: 'wrong-key', detail: `the ${needs} does not open it${otherwise}, or the file is damaged` },
+      isWrongKey: !isText,
+    };
+  });
+}
+
+/** Of a copy whose first bytes led to no format. @param isLikeOthers the other copies of its backup have a format */
+export function resultOfUnopened(
+  kind: IdentifiedCopy,
+  copy: Pick<FoundCopy, 'at' | 'size'> & { name: string | null },
+  isLikeOthers = false,
+): ProbeResult {
+  const seen = { path: copy.at, size: copy.size, level: 'seen' };
+  if (kind.needs !== undefined && kind.fault === undefined)
+    return unknown('secret-missing', `${copy.name ?? 'It'} is encrypted, and its ${kind.needs} is missing.`, seen);
+  const isOdd = isLikeOthers && kind.advice === undefined;
+  const found = kind.fault ?? (isOdd ? faultDamaged('it is damaged: it does not begin as the other copies do') : null);
+  if (found === null)
+    return unknown('unsupported', `${copy.name ?? 'It'} was not restored. ${kind.advice ?? KINDS_READ}`, seen);
+  const { fault, detail } = found;
+  return backupFailed(fault, describeFault(copy.name, detail), {
+    ...seen,
+    rungs: [{ level: 'listed', ok: false, by: 'the first bytes', detail }],
+  });
+}

@@ -1,0 +1,118 @@
+/** The files of a folder that is one backup become one item, and so do the pieces of a split file. */
+import { posix } from 'node:path';
+import type { BackupEngine } from '../../../contract/check.ts';
+import type { Marks } from '../formats/format.ts';
+import { ENGINES, FORMATS, repositoryOf } from '../formats/formats.ts';
+import type { PlacedFile } from '../sources/place.ts';
+import { remainsOf, UNOPENED_KINDS, type UnopenedKind } from '../formats/unopened-kinds.ts';
+import { backupTitle } from './detect-content.ts';
+import { hasBackupName } from '../names/series.ts';
+import { type JoinedFile, joinSplitFiles } from './split-file.ts';
+
+export interface JoinedItem extends JoinedFile {
+  /** Of a folder that is one backup as a whole: its kind, and the files that show it. */
+  folder?: { engine: BackupEngine | null; unopened?: UnopenedKind; marks: string[] };
+}
+
+type JoinedFolder = JoinedItem & Required<Pick<JoinedItem, 'folder'>>;
+
+interface JoinOptions {
+  isInsideBackup?: boolean;
+  /** The kind that a check names. Folders of other kinds are not joined. */
+  engine?: BackupEngine | undefined;
+  /** Whether the address, which may be a pattern, means this very path. */
+  isNamed?: (path: string) => boolean;
+  /** As `joinSplitFiles` takes it. */
+  beside?: readonly PlacedFile[] | undefined;
+}
+
+const FOLDER_KINDS = [
+  ...ENGINES.map((engine) => ({ engine, marks: FORMATS[engine].marks })),
+  ...UNOPENED_KINDS.map((unopened) => ({ engine: null, unopened, marks: unopened.marks })),
+].flatMap(({ marks, ...kind }) => (marks.folder === undefined ? [] : [{ kind, mark: marks.folder }]));
+
+const KINDS_INSIDE = ENGINES.flatMap((engine) => {
+  const mark = FORMATS[engine].marks.folderInside;
+  return mark === undefined ? [] : [{ kind: { engine }, mark }];
+});
+
+type FolderKind = Omit<JoinedFolder['folder'], 'marks'>;
+
+const rankOf = ({ engine, unopened }: FolderKind): number =>
+  Number(engine !== null) + Number(unopened?.isLoosePiece === undefined);
+const marksOf = ({ engine, unopened }: FolderKind): Marks =>
+  engine === null ? (unopened?.marks ?? {}) : FORMATS[engine].marks;
+
+/** @param at what was named */
+export function joinFolders(all: readonly PlacedFile[], at: string, options: JoinOptions = {}): JoinedItem[] {
+  const files = joinSplitFiles(all, options.beside);
+  const folders = findMarkedFolders(files, at, options);
+  if (options.isInsideBackup === true) weighLikeness(folders, files, at);
+  const owners = [...folders.values()].filter(({ folder }) => marksOf(folder).ownsInnerFolders === true);
+  for (const root of folders.keys()) if (owners.some((owner) => root.startsWith(`${owner.at}/`))) folders.delete(root);
+  for (const [root, { folder }] of folders) {
+    if (folder.unopened?.isLoosePiece === undefined) continue;
+    const isInside = [...root.matchAll(/\//gu)].some(({ index }) => folders.has(root.slice(0, index)));
+    if (isInside || !folder.unopened.isLoosePiece(folder.marks)) folders.delete(root);
+  }
+  if (folders.size === 0) return [...files];
+  const loose = files.filter((file) => {
+    const around = [...file.at.matchAll(/\//gu)]
+      .flatMap(({ index }) => folders.get(file.at.slice(0, index)) ?? [])
+      .at(-1);
+    if (around === undefined || !isMember(file, around)) return true;
+    around.size += file.size;
+    around.mtimeMs = Math.max(around.mtimeMs, file.mtimeMs);
+    return false;
+  });
+  return [...loose, ...folders.values()];
+}
+
+/** Takes out the folders whose marks are chance, and leaves the doubtful ones unopened. */
+function weighLikeness(folders: Map<string, JoinedFolder>, files: readonly PlacedFile[], at: string): void {
+  for (const [root, item] of folders) {
+    const { engine } = item.folder;
+    const marks = marksOf(item.folder);
+    const prefix = `${root}/`;
+    const likeness = marks.likeness?.(
+      files.filter((file) => file.at.startsWith(prefix)).map((file) => file.at.slice(prefix.length)),
+      prefix.slice(at.length),
+    );
+    if (likeness === 'chance' || !prefix.startsWith(`${at}/`)) folders.delete(root);
+    else if (likeness === 'doubtful' && engine !== null && marks.folder !== undefined)
+      item.folder = { ...item.folder, engine: null, unopened: remainsOf(backupTitle(engine), marks.folder) };
+  }
+}
+
+function findMarkedFolders(
+  files: readonly PlacedFile[],
+  at: string,
+  { engine, isInsideBackup, isNamed = (path) => path === at }: JoinOptions,
+): Map<string, JoinedFolder> {
+  const kinds = FOLDER_KINDS.filter(({ kind }) => engine === undefined || kind.engine === engine).map((one) =>
+    engine === undefined ? one : { ...one, mark: marksOf(one.kind).folderOfCheck ?? one.mark },
+  );
+  if (isInsideBackup === true) kinds.push(...KINDS_INSIDE);
+  const folders = new Map<string, JoinedFolder>();
+  for (const file of files) {
+    const { kind, mark } = kinds.find((one) => one.mark.test(file.at)) ?? {};
+    if (kind === undefined || mark === undefined) continue;
+    const [found, parent] = [file.at.replace(mark, ''), posix.dirname(file.at)];
+    // one database of a mongodump can be named alone
+    const root = marksOf(kind).members !== undefined && isNamed(parent) && !isNamed(found) ? parent : found;
+    // a backup of mariabackup also has the files of a data folder, and the kind that can be opened counts
+    const before = folders.get(root);
+    if (before !== undefined && rankOf(kind) > rankOf(before.folder)) folders.delete(root);
+    const item = folders.get(root) ?? { at: root, size: 0, mtimeMs: 0, folder: { ...kind, marks: [] } };
+    item.folder.marks.push(file.at);
+    folders.set(root, item);
+  }
+  return folders;
+}
+
+/** A dump that lies beside the files of a repository is a backup of its own. */
+function isMember({ at }: PlacedFile, around: JoinedFolder): boolean {
+  const { members } = marksOf(around.folder);
+  if (members !== undefined) return members.test(at);
+  return repositoryOf(around.folder.engine) === null || posix.dirname(at) !== around.at || !hasBackupName(at);
+}

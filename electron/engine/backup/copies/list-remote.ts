@@ -1,0 +1,55 @@
+/** The copies in a repository on a remote, for which only its index is fetched. */
+import { closeSync, ftruncateSync, mkdirSync, openSync } from 'node:fs';
+import { dirname, join, posix } from 'node:path';
+import type { ProbeResult } from '../../../contract/readiness.ts';
+import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
+import type { BackupContext } from '../core/context.ts';
+import type { RepositoryFormat, RepositoryListing } from '../formats/format.ts';
+import { withFreeSpace } from '../core/with-free-space.ts';
+import { RemotePlace } from '../sources/remote/remote-place.ts';
+import { InconclusiveError } from '../core/outcome.ts';
+import type { BackupSpec } from '../core/spec.ts';
+
+export async function listRemoteCopies(
+  spec: BackupSpec,
+  { repository }: RepositoryFormat,
+  context: BackupContext,
+): Promise<RepositoryListing | ProbeResult> {
+  if (repository.readsRemotes === true) return repository.copies(spec, context);
+  const files = await new RemotePlace(spec.credentials, context).list(spec.at);
+  const all = files.map(({ at }) => at);
+  const nameOf = (at: string): string => at.slice(spec.at.length + 1);
+  const listWith = (wanted: ReadonlySet<string>): Promise<RepositoryListing | ProbeResult> =>
+    removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
+      const to = join(folder, posix.basename(spec.at));
+      const bytes = files.reduce((sum, { at, size }) => sum + (wanted.has(at) ? size : 0), 0);
+      await withFreeSpace(context, bytes, (guarded) =>
+        new RemotePlace(spec.credentials, guarded).copyFolder(spec.at, to, [...wanted].map(nameOf)),
+      );
+      // The listing leaves out names that begin with a dot, so none leads out of the folder.
+      for (const { at, size } of files) if (!wanted.has(at)) writeHollowFile(join(to, nameOf(at)), size);
+      return repository.copies({ ...spec, at: to }, context);
+    });
+  const index = new Set(repository.indexOf?.(all) ?? all);
+  const listed = await listWith(index).catch((thrown: unknown) => {
+    if (thrown instanceof InconclusiveError && thrown.reason === 'unsupported') return null;
+    throw thrown;
+  });
+  // After `borg compact`, the list of archives may lie in any segment. Only the whole repository can show damage.
+  if (listed === null || ('outcome' in listed && listed.evidence['fault'] !== 'wrong-key'))
+    return listWith(new Set(all));
+  if ('outcome' in listed || listed.copies[0]?.size !== 0) return listed;
+  const size = files.reduce((sum, file) => sum + file.size, 0);
+  return { ...listed, copies: listed.copies.with(0, { ...listed.copies[0], size }) };
+}
+
+/** It has its size, and takes no room where the file system allows that. */
+function writeHollowFile(path: string, size: number): void {
+  mkdirSync(dirname(path), { recursive: true });
+  const file = openSync(path, 'wx', 0o600);
+  try {
+    ftruncateSync(file, size);
+  } finally {
+    closeSync(file);
+  }
+}

@@ -1,0 +1,79 @@
+/** The backups in a repository and their copies, as its own program lists them. */
+import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
+import type { ProbeResult } from '../../../contract/readiness.ts';
+import type { BackupContext } from '../core/context.ts';
+import { backupFailed } from '../core/fault.ts';
+import type { RepositoryCopy, RepositoryFormat } from '../formats/format.ts';
+import { specFor, type BackupSpec } from '../core/spec.ts';
+import type { Place } from '../sources/place.ts';
+import { listRemoteCopies } from './list-remote.ts';
+import { isRemoteAddress } from '../sources/remote/remote-address.ts';
+import { withStoredCredentials } from '../sources/s3/stored-credentials.ts';
+import { InconclusiveError } from '../core/outcome.ts';
+
+export interface FoundRepository {
+  source: BackupSource;
+  engine: BackupEngine;
+  format: RepositoryFormat;
+  /** The files that showed it. */
+  marks: readonly string[];
+}
+
+export type ListedRepository = {
+  known: Pick<RecognisedBackup, 'source' | 'cipher' | 'other_stanzas'>;
+  /** The check that proves its newest copy, but for the level. */
+  spec: BackupSpec;
+} & (
+  | { state: 'locked'; lack: 'passphrase' | 'key' | 'right-key' }
+  | { state: 'failed'; result: ProbeResult }
+  /** `copies` are those of the newest backup. `stanzas` name it and the others, if there are others. */
+  | { state: 'listed'; copies: RepositoryCopy[]; stanzas: string[]; version: string | null }
+);
+
+/** @param secret the name of what opens it, if it is encrypted @throws InconclusiveError when this laptop is to blame */
+export async function listRepository(
+  { source, engine, format, marks }: FoundRepository,
+  place: Place,
+  context: BackupContext,
+  secret: string,
+): Promise<ListedRepository> {
+  const { isAlwaysEncrypted, look } = format.repository;
+  const known = (await look?.(source, marks, place, context)) ?? { source };
+  const isEncrypted = isAlwaysEncrypted || known.cipher !== undefined;
+  const spec = {
+    ...specFor(known.source, engine),
+    ...(isEncrypted ? { cipher: { secret, answer: known.cipher } } : {}),
+  };
+  const [about, hasSecret] = [{ known, spec }, context.secrets.get(secret) !== null];
+  if (isEncrypted && !hasSecret) return { ...about, state: 'locked', lack: 'passphrase' };
+  const listed = await withStoredCredentials(spec, { ...context, passwordSecret: secret }, (withKeys) =>
+    isRemoteAddress(spec.at) ? listRemoteCopies(spec, format, withKeys) : format.repository.copies(spec, withKeys),
+  ).catch((thrown: unknown) => {
+    // Some repositories show only to their program whether they are encrypted.
+    if (thrown instanceof InconclusiveError && thrown.reason === 'secret-missing') return thrown;
+    throw thrown;
+  });
+  if (listed instanceof InconclusiveError)
+    return { ...about, state: 'locked', lack: listed.evidence['needs'] === 'key' ? 'key' : 'passphrase' };
+  if ('outcome' in listed)
+    return listed.evidence['fault'] === 'wrong-key' && hasSecret
+      ? { ...about, state: 'locked', lack: 'right-key' }
+      : { ...about, state: 'failed', result: { ...listed, summary: context.redactor.text(listed.summary) } };
+  if (listed.copies.length === 0) {
+    const series = spec.stanza === undefined ? '' : ` of ${spec.stanza}`;
+    const result = backupFailed('empty', `The ${format.repository.title} contains no finished backup${series}.`, {});
+    return { ...about, state: 'failed', result };
+  }
+  return { ...about, state: 'listed', ...splitSeries(listed.copies), version: listed.version ?? null };
+}
+
+/** Snapshots of another host or other paths are no older copies. Each series is named by the first word that only it has. */
+function splitSeries(listed: readonly RepositoryCopy[]): { copies: RepositoryCopy[]; stanzas: string[] } {
+  const groups = [...Map.groupBy(listed, ({ series }) => series.join('\n')).values()];
+  const words = groups.map(([newest]) => newest?.series ?? []);
+  const stanzas = words.flatMap(
+    (own) => own.find((word) => words.every((other) => other === own || !other.includes(word))) ?? [],
+  );
+  return { copies: groups[0] ?? [], stanzas: groups.length > 1 ? stanzas : [] };
+}

@@ -1,0 +1,107 @@
+/** The newest copy is the newest that should be there. These are the signs in a place that a newer one is missing. */
+import { posix } from 'node:path';
+import { DAY_MS, pluralize } from '../../../contract/wording.ts';
+import { parseTimeInName } from '../../base/files/date-in-name.ts';
+import { hasUnfinishedName } from '../../base/files/unfinished.ts';
+import { forPeople } from '../contents/count-tables.ts';
+import type { Place } from '../sources/place.ts';
+import type { FoundCopy } from './find-copies.ts';
+import type { CopySeries } from './group-series.ts';
+import { backupName, seriesPattern } from '../names/series.ts';
+import { STALE_DAYS } from '../../../contract/tried-copies.ts';
+
+type Copies = Omit<CopySeries, 'pattern'>;
+
+/**
+ * @param unfinished the unfinished files of this backup @param others the other backups of the place that was named
+ * @returns whole sentences
+ */
+export async function warnOfMissingCopies(
+  series: Copies,
+  unfinished: readonly FoundCopy[],
+  others: readonly CopySeries[],
+  place: Place,
+): Promise<string[]> {
+  return [
+    ...warnOfDanglingLink(series, place),
+    ...warnOfAbandonedCopy(series, unfinished),
+    ...(await warnOfNightsWithout(series, place)),
+    ...warnOfOlderBackups(series, others),
+  ];
+}
+
+/** Of the newest copies, whose distances show how often the job runs. */
+const COPIES_OF_RHYTHM = { fewest: 3, most: 10 };
+
+/** @param copies newest first @returns a sentence if the job has missed three of its turns, and more than a week */
+export function warnOfStoppedJob(copies: readonly { made_at: string }[], now: number): string[] {
+  const times = copies.slice(0, COPIES_OF_RHYTHM.most).map(({ made_at }) => Date.parse(made_at));
+  const [newest = now] = times;
+  const longestGap = Math.max(...times.slice(1).map((time, index) => (times[index] ?? time) - time));
+  // Copies of one day were made by hand, or have all got the time at which they were moved.
+  const hasRhythm = times.length >= COPIES_OF_RHYTHM.fewest && newest - (times.at(-1) ?? newest) > DAY_MS;
+  const days = Math.floor((now - newest) / DAY_MS);
+  if (!hasRhythm || days < STALE_DAYS || now - newest < 3 * longestGap) return [];
+  const gap = pluralize(Math.max(1, Math.round(longestGap / DAY_MS)), 'day', 'days');
+  return [`No copy has come for ${days} days. Before that, they were at most ${gap} apart. Look at the backup job.`];
+}
+
+const placeOf = ({ at, name }: FoundCopy): string => at.slice(0, -name.length - 1);
+const timeOf = (folder: string): number => parseTimeInName(posix.basename(folder))?.from ?? Number.NaN;
+
+function warnOfDanglingLink({ newest }: Copies, place: Place): string[] {
+  const names = newest.name.split('/').map(seriesPattern);
+  const link = place
+    .danglingLinks?.(placeOf(newest))
+    .find(({ target }) => names.includes(seriesPattern(posix.basename(target))));
+  if (link === undefined) return [];
+  return [`The link ${forPeople(link.name)} leads to ${forPeople(link.target)}, which is not there.`];
+}
+
+/** The wall clock of the files decides, not that of the check. */
+function warnOfAbandonedCopy({ newest }: Copies, unfinished: readonly FoundCopy[]): string[] {
+  const left = unfinished.find(({ mtimeMs }) => mtimeMs > newest.mtimeMs && Date.now() - mtimeMs > DAY_MS);
+  if (left === undefined) return [];
+  return [`Nothing was written to the unfinished ${forPeople(left.name)} for over a day. Look at the backup job.`];
+}
+
+/** The folder that is named after the night of a copy: one around it, or the copy itself. */
+function nightOf(copy: FoundCopy | undefined): string | undefined {
+  const folders = copy?.name.split('/').slice(0, copy.folder === undefined ? -1 : undefined) ?? [];
+  const index = folders.findIndex((name) => !Number.isNaN(timeOf(name)));
+  return copy === undefined || index < 0 ? undefined : [placeOf(copy), ...folders.slice(0, index + 1)].join('/');
+}
+
+async function warnOfNightsWithout({ copies }: Copies, place: Place): Promise<string[]> {
+  const [last, before] = [nightOf(copies[0]), nightOf(copies[1])];
+  if (last === undefined) return [];
+  const depth = last.split('/').length;
+  const around = (await place.neighbours(last)).map((path) => path.split('/').slice(0, depth).join('/'));
+  const nights = [...new Set(around)].filter((night) => seriesPattern(night) === seriesPattern(last));
+  // A weekly backup lies in only some of the folders of a nightly one.
+  if (before !== undefined && nights.some((night) => timeOf(night) > timeOf(before) && timeOf(night) < timeOf(last)))
+    return [];
+  const later = nights.filter((night) => timeOf(night) > timeOf(last)).toSorted((a, b) => timeOf(b) - timeOf(a));
+  // A folder that cannot be listed shows no copy either.
+  const inLatest = later[0] === undefined ? [] : await place.list(later[0]).catch(() => []);
+  const isBeingWritten = inLatest.some(({ at, mtimeMs }) => hasUnfinishedName(at) && Date.now() - mtimeMs <= DAY_MS);
+  const [newest, ...more] = later.slice(isBeingWritten ? 1 : 0);
+  if (newest === undefined) return [];
+  const folders = `${forPeople(posix.basename(newest))}${more.length === 0 ? '' : ` and ${more.length} more`}`;
+  return [
+    `This backup is missing from the newer ${more.length === 0 ? 'folder' : 'folders'} ${folders}. Look at the backup job.`,
+  ];
+}
+
+function warnOfOlderBackups({ newest }: Copies, others: readonly CopySeries[]): string[] {
+  const [oldest] = others
+    .map((other) => other.newest)
+    // The files of a repository say little about its newest snapshot.
+    .filter(({ folder }) => folder === undefined)
+    .toSorted((a, b) => a.madeMs - b.madeMs);
+  const days = Math.floor((newest.madeMs - (oldest?.madeMs ?? newest.madeMs)) / DAY_MS);
+  if (oldest === undefined || days < STALE_DAYS) return [];
+  return [
+    `The newest copy of ${forPeople(backupName(oldest.name))} in the same place is ${pluralize(days, 'day', 'days')} older. If both belong to one system, they do not fit together.`,
+  ];
+}

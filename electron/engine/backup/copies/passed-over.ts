@@ -1,0 +1,62 @@
+/** Nothing is passed over in silence: what lies in the named place and is not proven, with the reason. */
+import { posix } from 'node:path';
+import { PassedOver } from '../../../contract/prove.ts';
+import { forPeople } from '../contents/count-tables.ts';
+import type { FoundCopy } from './find-copies.ts';
+import { hasBackupName, isDated, seriesPattern } from '../names/series.ts';
+
+export type PassedFiles = Partial<Record<PassedOver['reason'], readonly FoundCopy[]>>;
+
+const NAMES_SHOWN = 3;
+/** Disk images, and the backups of programs that Blackstart does not know. */
+const FOREIGN_ENDING =
+  /\.(?:vbk|vib|tibx?|qcow2|vmdk|vhdx?|img|wim|bkf|bkp|fbk|trn|bacpac|mdf|aof|ldif|rar|xb|xbstream)$/iu;
+const SILENT_ENDING = /(?:^[^.]*|\.(?:bin|dat|data|raw|\d+))$/iu;
+
+export function listPassedOver(files: PassedFiles): PassedOver[] {
+  return PassedOver.shape.reason.options.flatMap((reason) => {
+    const all = files[reason] ?? [];
+    const names = all.slice(0, NAMES_SHOWN).map(({ name }) => forPeople(name));
+    return all.length === 0 ? [] : [{ reason, names, count: all.length }];
+  });
+}
+
+/** `shop-2026-10-02.sql.gz.part` is one of `shop-2026-10-01.sql.gz`. */
+export function isUnfinishedOf(file: FoundCopy, copy: FoundCopy): boolean {
+  const stemOf = ({ name }: FoundCopy): string => seriesPattern(name).replace(/\.[^/]*$/u, '');
+  return stemOf(file) === stemOf(copy);
+}
+
+/** A folder that may not be read could hold a newer copy. @returns whole sentences */
+export function warnOfUnreadable(files: readonly FoundCopy[]): string[] {
+  const closed = files.filter((file) => file.closed === 'unreadable');
+  if (closed.length === 0) return [];
+  return [`Your account may not read ${nameSome(closed)}, so a newer copy may lie there.`];
+}
+
+/** @param proven the newest copy of each backup that is proven @returns whole sentences */
+export function warnOfUnprovenBackups(files: PassedFiles, proven: readonly FoundCopy[]): string[] {
+  const { unfinished = [], unreadable = [], 'too-many': unseen = [], 'unknown-kind': odd = [] } = files;
+  const suspects = [
+    ...unfinished.filter((file) => beginsWithBackupName(file) && !proven.some((copy) => isUnfinishedOf(file, copy))),
+    ...[...odd, ...unreadable].filter((file) => file.closed === undefined && looksLikeBackup(file)),
+  ];
+  const verbs = suspects.length === 1 ? 'looks like a backup, and is' : 'look like backups, and are';
+  return [
+    ...warnOfUnreadable(unreadable),
+    ...(suspects.length === 0 ? [] : [`${nameSome(suspects)} ${verbs} not proven.`]),
+    ...(unseen.length === 0 ? [] : ['The place has too many files to look into each. Name the folder of each backup.']),
+  ];
+}
+
+export function looksLikeBackup({ name }: FoundCopy): boolean {
+  const own = posix.basename(name);
+  return FOREIGN_ENDING.test(own) || (SILENT_ENDING.test(own) && (isDated(own) || /backup.|dump/iu.test(own)));
+}
+
+const beginsWithBackupName = ({ name }: FoundCopy): boolean =>
+  hasBackupName(name) || hasBackupName(name.replace(/\.[^./]*(?:\.\d+)?$/u, ''));
+
+function nameSome(files: readonly FoundCopy[]): string {
+  return `${forPeople(files[0]?.name ?? '')}${files.length > 1 ? ` and ${files.length - 1} more` : ''}`;
+}

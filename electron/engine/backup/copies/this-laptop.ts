@@ -1,0 +1,64 @@
+/** Backups in a folder of this laptop, or of a share that is mounted here. */
+import {
+  createReadStream,
+  createWriteStream,
+  existsSync,
+  globSync,
+  readdirSync,
+  readlinkSync,
+  realpathSync,
+  statSync,
+} from 'node:fs';
+import { dirname, join, sep } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { namesInFolder } from '../../base/files/file-access.ts';
+import { attempt, errorCode } from '../../base/platform/attempt.ts';
+import { hasBackupName, isPattern } from '../names/series.ts';
+import { DEEPEST, NO_BACKUPS, type Place, type PlacedFile } from '../sources/place.ts';
+import { ENGINES, repositoryOf } from '../formats/formats.ts';
+
+export const THIS_LAPTOP: Place = {
+  isLocal: true,
+  async list(at, scope) {
+    const [depth, isForCheck] = [scope?.depth ?? DEEPEST, scope !== undefined];
+    if (!isPattern(at) || existsSync(at)) return walk(at.replaceAll(sep, '/'), depth, isForCheck);
+    return globSync(at).flatMap((path) => walkInner(path.replaceAll(sep, '/'), depth, isForCheck));
+  },
+  neighbours: async (at) => namesInFolder(dirname(at)).map((name) => `${dirname(at)}/${name}`),
+  danglingLinks: (folder) =>
+    (attempt(() => readdirSync(folder, { withFileTypes: true })) ?? [])
+      .filter((entry) => entry.isSymbolicLink() && !existsSync(join(folder, entry.name)))
+      .map(({ name }) => ({ name, target: readlinkSync(join(folder, name)) })),
+  copyBeginning: (at, bytes, to) =>
+    pipeline(createReadStream(at, { end: bytes - 1 }), createWriteStream(to, { mode: 0o600 })),
+};
+
+function walk(path: string, depth: number, isForCheck: boolean): PlacedFile[] {
+  const state = statSync(path, { throwIfNoEntry: false });
+  if (state?.isFile() === true) return [{ at: path, size: state.size, mtimeMs: state.mtimeMs }];
+  if (state?.isDirectory() !== true) return [];
+  if (depth === 0) return [{ at: path, size: 0, mtimeMs: 0, closed: 'too-deep' }];
+  const marks = isForCheck ? [] : ENGINES.flatMap((engine) => repositoryOf(engine)?.marksIn(path) ?? []);
+  const inside = readdirSync(path, { withFileTypes: true })
+    // Of a repository only its marks are listed, and the dumps that somebody has put beside its files.
+    .filter(({ name }) => !NO_BACKUPS.test(name) && (marks.length === 0 || hasBackupName(name)))
+    .filter((entry) => !entry.isSymbolicLink() || isFollowed(join(path, entry.name), path, isForCheck))
+    .flatMap(({ name }) => walkInner(`${path.replace(/(?<=^[a-z]:)\/$/iu, '')}/${name}`, depth - 1, isForCheck)); // D:/ has its slash
+  return [...marks.flatMap((mark) => walk(mark, 1, false)), ...inside];
+}
+
+function walkInner(path: string, depth: number, isForCheck: boolean): PlacedFile[] {
+  try {
+    return walk(path, depth, isForCheck);
+  } catch (thrown) {
+    // In a folder that may be listed and not entered, no name can even be looked at.
+    if (!['EACCES', 'EPERM'].includes(errorCode(thrown)) || !existsSync(path)) throw thrown;
+    return [{ at: path, size: 0, mtimeMs: 0, closed: 'unreadable' }];
+  }
+}
+
+/** `latest.dump` is a second name of a copy. A check takes it as a copy, since it may not reach the first name. */
+function isFollowed(link: string, folder: string, isForCheck: boolean): boolean {
+  const target = attempt(() => realpathSync(link));
+  return target !== null && (isForCheck || !`${target}${sep}`.startsWith(`${realpathSync(folder)}${sep}`));
+}

@@ -1,0 +1,50 @@
+/** From an address to its place: this laptop, an object store or a remote of rclone. */
+import { resolve, sep } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import type { BackupSource } from '../../../contract/prove.ts';
+import type { BackupContext } from '../core/context.ts';
+import { isS3Address, readS3Address, writeS3Address } from '../sources/s3/s3-address.ts';
+import { NoSuchBucket } from '../sources/s3/s3-faults.ts';
+import { placeInStore } from '../sources/s3/s3-place.ts';
+import { openS3 } from '../sources/s3/s3-store.ts';
+import { withStoredCredentials } from '../sources/s3/stored-credentials.ts';
+import { specFor } from '../core/spec.ts';
+import type { Place } from '../sources/place.ts';
+import { isRemoteAddress } from '../sources/remote/remote-address.ts';
+import { RemotePlace } from '../sources/remote/remote-place.ts';
+import { THIS_LAPTOP } from './this-laptop.ts';
+
+/** Absolute and with slashes. EngineError `refused` for an address that is not read. */
+export function normalizeAddress(at: string): string {
+  if (isS3Address(at)) return writeS3Address(readS3Address(at));
+  if (isRemoteAddress(at)) return at.replace(/\/+$/u, '');
+  const scheme = /^([a-z][a-z0-9+.-]+):\/\//iu.exec(at)?.[1];
+  if (scheme === undefined) return resolve(at).replaceAll(sep, '/');
+  throw new EngineError('refused', `Blackstart cannot read backups at ${scheme}:// addresses.`, {
+    hint: 'Mount the share and name its path, or set it up in rclone and name it as rclone://REMOTE/PATH.',
+  });
+}
+
+export async function withPlace<T>(
+  source: BackupSource,
+  context: BackupContext,
+  work: (place: Place) => Promise<T>,
+): Promise<T> {
+  if (isRemoteAddress(source.at)) return work(new RemotePlace(source.credentials, context));
+  if (!isS3Address(source.at)) return work(THIS_LAPTOP);
+  const { bucket } = readS3Address(source.at);
+  const { endpoint, region, credentials } = source;
+  return withStoredCredentials(specFor(source, 'tar'), context, async (withKeys) => {
+    const store = await openS3({ bucket, endpoint, region, credentials }, withKeys);
+    try {
+      return await work(placeInStore(store, context));
+    } catch (thrown) {
+      if (!(thrown instanceof NoSuchBucket)) throw thrown;
+      throw new EngineError('not-found', `There is no bucket ${bucket}.`, {
+        hint: 'Check the address and the endpoint.',
+      });
+    } finally {
+      store.close();
+    }
+  });
+}

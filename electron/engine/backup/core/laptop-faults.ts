@@ -1,0 +1,64 @@
+/** Failures of a restore that say nothing about the backup: something is missing on this laptop. */
+import { InconclusiveError } from './outcome.ts';
+
+const NO_SPACE = 'The disk of this laptop is full, so the restore stopped. Free some space and check again.';
+const NO_MEMORY = 'This laptop has too little memory for the restore. Close other programs and check again.';
+
+/** @param text what a program said */
+export const saysDiskFull = (text: string): boolean =>
+  /No space left|dis[kc] quota exceeded|Insufficient free space/iu.test(text);
+
+export const diskFull = (): InconclusiveError => new InconclusiveError('no-space', NO_SPACE);
+
+export const serverEnded = (why: string): InconclusiveError =>
+  new InconclusiveError(
+    'server-ended',
+    `The scratch server stopped in the middle of the restore: ${why}. Check again. If it happens again, close other programs first.`,
+  );
+
+/** @param texts what the tool and the server said @returns null when the backup itself is to blame */
+export function postgresLaptopFault(...texts: readonly string[]): InconclusiveError | null {
+  const text = texts.join('\n');
+  if (saysDiskFull(text) || /could not extend file/iu.test(text)) return diskFull();
+  const library =
+    /extension "([^"]+)" is not available|could not open extension control file "[^"]*?([^/"]+)\.control"|could not access file "(\$libdir\/[^"]+)"/u.exec(
+      text,
+    );
+  if (library !== null) {
+    const extension = library[1] ?? library[2] ?? library[3] ?? 'unknown';
+    const message = `The backup needs the PostgreSQL extension ${extension}, which is not installed on this laptop. Install it and check again.`;
+    return new InconclusiveError('extension-missing', message, { extension });
+  }
+  const locale = /invalid (?:LC_COLLATE )?locale name: "([^"]+)"|locale name "([^"]+)"|invalid locale settings/iu.exec(
+    text,
+  );
+  const ofDataFiles = /initialized with LC_\w+ "([^"]+)", +which is not recognized/u.exec(text);
+  if (locale !== null || ofDataFiles !== null)
+    return new InconclusiveError(
+      'locale-missing',
+      `The backup needs the locale ${ofDataFiles?.[1] ?? locale?.[1] ?? locale?.[2] ?? 'of its server'}, which is not installed on this laptop. Install it and check again.`,
+    );
+  const isOutOfMemory = /out of memory|could not resize shared memory segment|Cannot allocate memory/iu.test(text);
+  return isOutOfMemory ? new InconclusiveError('no-memory', NO_MEMORY) : null;
+}
+
+/** @param texts what the client and the server said @returns null when the dump itself is to blame */
+export function mariaDbLaptopFault(...texts: readonly string[]): InconclusiveError | null {
+  const text = texts.join('\n');
+  if (saysDiskFull(text) || /errno: 28\b|Disk full|The table '[^']*' is full/iu.test(text)) return diskFull();
+  const plugin =
+    /Unknown storage engine '([^']+)'|Plugin '([^']+)' is not loaded|Can't open shared library '([^']+)'/iu.exec(text);
+  if (plugin !== null)
+    return new InconclusiveError(
+      'plugin-missing',
+      `The dump needs the MariaDB plugin ${plugin[1] ?? plugin[2] ?? plugin[3] ?? ''}, which this laptop does not have.`,
+    );
+  const denied = /^ERROR 1227 .*$/imu.exec(text);
+  if (denied !== null)
+    return new InconclusiveError(
+      'refused',
+      `The dump contains a statement that changes the server itself, and a check does not run such statements (${denied[0].slice(0, 200)}). Remove it from a copy of the dump, and check the copy.`,
+    );
+  const isOutOfMemory = /Out of memory|Cannot allocate memory|needed \d+ bytes\)/iu.test(text);
+  return isOutOfMemory ? new InconclusiveError('no-memory', NO_MEMORY) : null;
+}

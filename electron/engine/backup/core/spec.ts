@@ -1,0 +1,16 @@
+/** Which backup to open: where it is stored, what decrypts it, and how deep to test it. */
+import type { BackupEngine, ProbeOf } from '../../../contract/check.ts';
+import type { BackupSource } from '../../../contract/prove.ts';
+
+/** It has the fields of a `backup` check, with the format resolved. */
+export type BackupSpec = ProbeOf<'backup'> & { engine: BackupEngine };
+
+/** The name of the passphrase or key that opens the backup. */
+export const BACKUP_SECRET = 'backup_key';
+
+export function specFor(
+  { at, endpoint, region, credentials, database, stanza }: BackupSource,
+  engine: BackupEngine,
+): BackupSpec {
+  return { kind: 'backup', engine, level: 'listed', at, endpoint, region, credentials, database, stanza };
+}

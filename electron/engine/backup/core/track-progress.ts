@@ -1,0 +1,60 @@
+/** Turns what the readers report into the progress of a proof: its level, its tables and the time left of the present stage. */
+import type { ProofProgress } from '../../../contract/prove.ts';
+import type { ProofLevel } from '../../../contract/vocabulary.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import type { BackupContext } from './context.ts';
+
+const EVERY_MS = 100;
+
+export interface ProgressTracker {
+  /** What is reported next belongs to this proof level. */
+  begin: (level: ProofLevel) => void;
+  report: BackupContext['progress'];
+  table(name: string, isDone: boolean, rows?: number): void;
+}
+
+export function trackProgress(
+  clock: Clock,
+  onProgress: ((progress: ProofProgress) => void) | undefined,
+): ProgressTracker {
+  const start = clock.uptime();
+  const tables = new Map<string, ProofProgress['tables'][number]>();
+  let stage: { doing: string; level: ProofLevel; since: number } = { doing: '', level: 'seen', since: start };
+  let level: ProofLevel = 'seen';
+  let bytes: { done: number; total: number } | null = null;
+  let sentAt = -Infinity;
+  const send = (): void => {
+    const now = clock.uptime();
+    if (now - sentAt < EVERY_MS) return;
+    sentAt = now;
+    const passed = now - stage.since;
+    onProgress?.({
+      doing: stage.doing,
+      level: stage.level,
+      done_bytes: bytes?.done ?? null,
+      total_bytes: bytes?.total ?? null,
+      elapsed_ms: Math.round(now - start),
+      // after the last byte indexes are built, and nothing says for how long
+      left_ms:
+        bytes === null || passed < 1000 || bytes.done === 0 || bytes.done >= bytes.total
+          ? null
+          : Math.round((passed / bytes.done) * (bytes.total - bytes.done)),
+      tables: [...tables.values()],
+    });
+  };
+  return {
+    begin: (next) => void (level = next),
+    report(said, done, total, unit) {
+      // a restore reads the file once more
+      const doing = stage.level === 'restored' && unit === 'bytes' ? stage.doing : said;
+      if (doing !== stage.doing || done === total) sentAt = -Infinity;
+      if (doing !== stage.doing) stage = { doing, level, since: clock.uptime() };
+      bytes = unit === 'bytes' && done !== undefined && total !== undefined ? { done, total } : null;
+      send();
+    },
+    table(name, isDone, rows) {
+      tables.set(name, { name, rows: rows ?? null, is_done: isDone });
+      send();
+    },
+  };
+}

@@ -1,0 +1,47 @@
+/** A check must not fill the disk that the record is written to: a recovery may be under way on it. */
+import { formatBytes } from '../../../contract/wording.ts';
+import { freeBytes } from '../../base/files/file-access.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import type { BackupContext } from './context.ts';
+import { InconclusiveError } from './outcome.ts';
+
+/** Bytes that stay free for the journal and its outputs. */
+export const RESERVE = 256 * 1024 * 1024;
+const LOOK_MS = 250;
+
+export const hasRoom = ({ dataDir }: BackupContext, size: number): boolean => freeBytes(dataDir) >= size + RESERVE;
+
+/**
+ * Runs `work` with a signal that also ends it when the data folder's disk runs low.
+ * @param size bytes that the work needs at the very least
+ * @throws InconclusiveError `no-space` before or during the work
+ */
+export async function withFreeSpace<T>(
+  context: BackupContext,
+  size: number,
+  work: (context: BackupContext) => Promise<T>,
+): Promise<T> {
+  const free = freeBytes(context.dataDir);
+  if (free < size + RESERVE)
+    throw new InconclusiveError(
+      'no-space',
+      `The disk of this laptop is too full: the restore needs at least ${formatBytes(size + RESERVE)}, and ${formatBytes(free)} are free. Free some space and check again.`,
+      { free },
+    );
+  const low = new AbortController();
+  const watch = setInterval(() => {
+    // a disk that was pulled out is not full: the work then fails by itself, and says so
+    if ((attempt(() => freeBytes(context.dataDir)) ?? Infinity) < RESERVE) low.abort();
+  }, LOOK_MS);
+  try {
+    return await work({ ...context, signal: AbortSignal.any([context.signal, low.signal]) });
+  } catch (thrown) {
+    if (!low.signal.aborted || context.signal.aborted) throw thrown;
+    throw new InconclusiveError(
+      'no-space',
+      'The disk of this laptop is full. The restore was stopped to leave space for the record. Free some space and check again.',
+    );
+  } finally {
+    clearInterval(watch);
+  }
+}

@@ -1,0 +1,86 @@
+/** The folder of one server, as Barman and barman-cloud lay it out: backups in base/, and WAL in wals/. */
+import { basename, join } from 'node:path';
+import { isFolder, listFiles, namesInFolder, tryReadText } from '../../../base/files/file-access.ts';
+import { segmentOf } from '../../contents/postgres-files/wal-names.ts';
+import { type DataPiece, findTarPieces } from '../postgres-files/data-files.ts';
+
+export interface BarmanBackup {
+  id: string;
+  folder: string;
+  /** As Barman says it: DONE, FAILED, STARTED and others. Empty when backup.info is missing or damaged. */
+  status: string;
+  endedMs: number;
+  size: number;
+  /** Of PostgreSQL; null where backup.info does not say. */
+  major: number | null;
+  wal: { first: string; last: string };
+}
+
+const ID = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)$/u;
+
+/** Later versions of Barman keep this file in meta/. */
+export function infoFilesOf(server: string, id: string): string[] {
+  return [`${server}/meta/${id}-backup.info`, `${server}/base/${id}/backup.info`];
+}
+
+export const listBackupIds = (server: string): string[] =>
+  namesInFolder(join(server, 'base'))
+    .filter((name) => ID.test(name))
+    .toSorted();
+
+/** The newest first. */
+export function listBackups(server: string): BarmanBackup[] {
+  return listBackupIds(server)
+    .toReversed()
+    .map((id) => {
+      const text = infoFilesOf(server, id)
+        .map((path) => tryReadText(path) ?? '')
+        .join('\n');
+      const value = (name: string): string => new RegExp(`^${name}=(.*)$`, 'mu').exec(text)?.[1]?.trim() ?? '';
+      const count = (name: string): number => (/^\d{1,15}$/u.test(value(name)) ? Number(value(name)) : 0);
+      const folder = join(server, 'base', id);
+      return {
+        id,
+        folder,
+        status: value('status'),
+        endedMs: Date.parse(value('end_time')) || Date.parse(id.replace(ID, '$1-$2-$3T$4:$5:$6')),
+        size: count('size'),
+        major: Math.floor(count('version') / 10_000) || null,
+        wal: { first: value('begin_wal'), last: value('end_wal') },
+      };
+    });
+}
+
+/** barman-cloud leaves tar archives in the folder itself; Barman has data/ with files or archives, and a folder for each tablespace. */
+export function findPieces({ folder }: BarmanBackup): DataPiece[] {
+  const data = join(folder, 'data');
+  if (!isFolder(data)) return findTarPieces(folder);
+  const archives = findTarPieces(data);
+  if (archives.length > 0) return archives;
+  const tablespaces = namesInFolder(folder).filter((name) => /^\d+$/u.test(name));
+  return [
+    { path: data, into: '', isTar: false },
+    ...tablespaces.map((oid) => ({ path: join(folder, oid), into: `pg_tblspc/${oid}/`, isTar: false })),
+  ];
+}
+
+export interface BarmanWal {
+  /** Paths of segments and of histories of timelines, by the names that PostgreSQL asks for. */
+  files: Map<string, string>;
+  segments: string[];
+  /** That is there, or that Barman's own list names. */
+  newest: string | null;
+}
+
+export function listWal(server: string): BarmanWal {
+  const folder = join(server, 'wals');
+  const files = new Map(
+    (isFolder(folder) ? listFiles(folder) : []).flatMap(({ path }) => {
+      const name = segmentOf(basename(path)) ?? /^[0-9A-F]{8}\.history/u.exec(basename(path))?.[0];
+      return name === undefined ? [] : [[name, path] as const];
+    }),
+  );
+  const segments = [...files.keys()].filter((name) => segmentOf(name) !== null).toSorted();
+  const listed = tryReadText(join(folder, 'xlog.db'))?.match(/^[0-9A-F]{24}(?=\s)/gmu) ?? [];
+  return { files, segments, newest: [...segments, ...listed].toSorted().at(-1) ?? null };
+}

@@ -1,0 +1,250 @@
+/** `barman`: the backups of one server by Barman or barman-cloud, recovered to the end of their archive. Barman is not needed. */
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { ProbeResult } from '../../../../contract/readiness.ts';
+import { pluralize } from '../../../../contract/wording.ts';
+import { isFile } from '../../../base/files/file-access.ts';
+import { ageSeconds } from '../../core/age.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { POSTGRES_TABLES } from '../../contents/content.ts';
+import {
+  handOver,
+  makeScratchPlace,
+  type ScratchPlace,
+  withPrograms,
+} from '../../contents/postgres-files/cluster-programs.ts';
+import { judgeDataLoss, proveRecovery } from '../../contents/postgres-files/prove-recovery.ts';
+import {
+  startDataFiles,
+  type StartedDataFiles,
+  RECOVERED_FOLDER,
+} from '../../contents/postgres-files/start-data-files.ts';
+import { fetchFromFolder, findLastCommit } from '../../contents/postgres-files/wal-archive.ts';
+import { findWalGap, segmentOf } from '../../contents/postgres-files/wal-names.ts';
+import { makeFolderFor } from '../../contents/postgres/account.ts';
+import { backupFailed, FaultError, faultDamaged, type FoundFault } from '../../core/fault.ts';
+import type { RepositoryFormat, RepositoryListing } from '../format.ts';
+import { readCompressed, readOrDescribeFault } from '../../layers/read-compressed.ts';
+import type { ProofInProgress } from '../../core/judge-restored.ts';
+import { levelProven, nothingProven, ProofLadder } from '../../core/ladder.ts';
+import { withFreeSpace } from '../../core/with-free-space.ts';
+import { isS3Address } from '../../sources/s3/s3-address.ts';
+import { withLocalMirror } from '../../sources/with-local-mirror.ts';
+import { type InspectedDataFiles, inspectDataFiles } from '../postgres-files/inspect-data-files.ts';
+import { restoreDataFiles } from '../postgres-files/restore-data-files.ts';
+import {
+  type BarmanBackup,
+  type BarmanWal,
+  findPieces,
+  infoFilesOf,
+  listBackupIds,
+  listBackups,
+  listWal,
+} from './barman-catalog.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import { RestoreFailed } from '../../core/restored.ts';
+import type { BackupSpec } from '../../core/spec.ts';
+
+const INDEX = /(?:backup\.info|xlog\.db)$/u;
+
+export const barman: RepositoryFormat = {
+  title: ({ major }) => `Barman backup of PostgreSQL ${major}`,
+  marks: { folder: /\/(?:base\/\d{8}T\d{6}\/|meta\/\d{8}T\d{6}-)backup\.info$/u, ownsInnerFolders: true },
+  content: POSTGRES_TABLES,
+  stockCommands: ({ input, copy, folder }) => [
+    { comment: 'Run this where Barman is set up for the repository.' },
+    { run: ['barman', 'recover', input.file.replace(/^.*\//su, ''), copy, folder] },
+    { run: ['pg_ctl', `--pgdata=${folder}`, 'start'] },
+  ],
+  ...RECOVERED_FOLDER,
+  mayHoldDatabases: true,
+  repository: {
+    title: 'Barman repository',
+    isAlwaysEncrypted: false,
+    marksIn: (path) =>
+      listBackupIds(path)
+        .flatMap((id) => infoFilesOf(path, id))
+        .filter((file) => existsSync(file)),
+    indexOf: (paths) => paths.filter((path) => INDEX.test(path)),
+    copies: (spec, context) =>
+      isS3Address(spec.at) ? withLocalMirror(spec, context, INDEX, listServer) : listServer(spec, context),
+    prove: (spec, context) =>
+      isS3Address(spec.at) ? withLocalMirror(spec, context, INDEX, proveServer) : proveServer(spec, context),
+  },
+};
+
+/** The states of a backup that is still being taken. */
+const UNDER_WAY = new Set(['EMPTY', 'STARTED', 'SYNCING']);
+
+interface BarmanProof extends ProofInProgress {
+  backup: BarmanBackup;
+  wal: BarmanWal;
+  isNewest: boolean;
+}
+
+async function listServer(spec: BackupSpec, context: BackupContext): Promise<RepositoryListing> {
+  const backups = listBackups(context.resolve(spec.at)).filter(({ status }) => !UNDER_WAY.has(status));
+  return {
+    copies: backups.map(({ id, size, endedMs }) => ({ name: id, size, madeMs: endedMs, series: [] })),
+    version: backups[0]?.major?.toString(),
+  };
+}
+
+async function proveServer(spec: BackupSpec, context: BackupContext): Promise<ProbeResult> {
+  const path = context.resolve(spec.at);
+  const all = listBackups(path);
+  const backups = all.filter(({ status }) => !UNDER_WAY.has(status));
+  const { set, target = '' } = spec.restore ?? {};
+  const backup = backups.find(({ id, endedMs }) => (set === undefined ? !(endedMs > Date.parse(target)) : id === set));
+  if (backup === undefined)
+    return backupFailed(
+      'missing',
+      `There is no finished backup of Barman that fits at ${path}.`,
+      nothingProven(spec, path),
+    );
+  const wal = listWal(path);
+  const unfinished = all.filter(({ id, status }) => id > backup.id && UNDER_WAY.has(status)).map(({ id }) => id);
+  const evidence = {
+    path,
+    label: backup.id,
+    size: backup.size,
+    backups: backups.length,
+    age_s: ageSeconds(backup.endedMs, context.clock.now()),
+    wal_max: wal.newest,
+    ...(backup.major === null ? {} : { postgres: String(backup.major), dumped_from: `PostgreSQL ${backup.major}` }),
+    ...(unfinished.length === 0 ? {} : { unfinished }),
+  };
+  const ladder = new ProofLadder(spec.level, context);
+  ladder.set('seen', levelProven('backup.info', pluralize(backups.length, 'backup', 'backups')));
+  const proof = { spec, context, ladder, evidence, backup, wal, isNewest: backup === backups[0] };
+  const finding = await judgeDataLoss(proof, {
+    name: `The backup ${backup.id}`,
+    endedMs: backup.endedMs,
+    copies: backups.map(({ endedMs }) => endedMs),
+    replayedMs: ladder.wants('listed') ? await proveLevels(proof) : null,
+    findLastCommit: () => searchNewestSegments(proof),
+  });
+  if (unfinished.length === 0) return finding;
+  return {
+    ...finding,
+    summary: `${finding.summary} Newer, but not finished and not checked: ${unfinished.join(', ')}.`,
+  };
+}
+
+/** @returns as `proveRecovery`; null when the archive was not replayed to its end */
+async function proveLevels(proof: BarmanProof): Promise<number | null> {
+  const { spec, context, ladder, backup, wal, isNewest } = proof;
+  const fault = findCatalogFault(proof);
+  if (fault !== null) {
+    ladder.fail('listed', 'backup.info', fault);
+    return null;
+  }
+  ladder.set('listed', levelProven('backup.info', `backup ${backup.id}, WAL up to ${wal.newest ?? 'none'}`));
+  const found = ladder.wants('intact') ? await proveIntact(proof) : null;
+  if (found === null || !ladder.wants('restored')) return null;
+  const { size, major } = found;
+  const replayedMs = await withFreeSpace(context, size, (guarded) =>
+    proveRecovery(
+      { ...proof, context: guarded },
+      { by: 'restore', size, isNewest, start: () => recover({ ...proof, context: guarded }, major) },
+    ),
+  );
+  return spec.restore?.target === undefined ? replayedMs : null;
+}
+
+function findCatalogFault({ spec, backup, wal, isNewest }: BarmanProof): FoundFault | null {
+  if (backup.status === 'FAILED') return faultDamaged('Barman says that it failed. Look into the log of Barman');
+  if (segmentOf(backup.wal.first) === null || segmentOf(backup.wal.last) === null)
+    return faultDamaged('its file backup.info is missing or damaged');
+  const isToTheEnd = isNewest && spec.restore?.target === undefined;
+  const isEndLost = isToTheEnd && wal.newest !== null && !wal.files.has(wal.newest);
+  return (
+    findWalGap(wal.segments, backup.wal, isToTheEnd) ??
+    (isEndLost ? faultDamaged(`the WAL segment ${wal.newest ?? ''} is missing, although xlog.db lists it`) : null)
+  );
+}
+
+async function proveIntact({ context, ladder, backup, wal }: BarmanProof): Promise<InspectedDataFiles | null> {
+  context.observer?.began?.('intact');
+  const manifest = join(backup.folder, 'data', 'backup_manifest');
+  try {
+    const found = await inspectDataFiles(findPieces(backup), isFile(manifest) ? manifest : null, context);
+    // A restore reads them anyway.
+    if (!ladder.wants('restored')) await readWal(wal, neededWal(wal, backup), context);
+    ladder.set('intact', found.intact);
+    return found;
+  } catch (thrown) {
+    if (!(thrown instanceof FaultError)) throw thrown;
+    ladder.fail('intact', 'reading to the end', { fault: thrown.fault, detail: thrown.detail });
+    return null;
+  }
+}
+
+async function recover({ spec, context, backup, wal }: BarmanProof, major: number): Promise<StartedDataFiles> {
+  const place = makeScratchPlace(context);
+  try {
+    const cluster = withPrograms(place, major, context);
+    await restoreDataFiles(findPieces(backup), place, context);
+    const fetch = await unpackWal(wal, neededWal(wal, backup), place, context);
+    const archive = { fetch, newest: wal.newest, target: spec.restore?.target };
+    return await startDataFiles(context, cluster, { archive, database: spec.database });
+  } catch (thrown) {
+    place.folder.remove();
+    throw thrown;
+  }
+}
+
+async function searchNewestSegments({ context, backup, wal }: BarmanProof): Promise<number | null> {
+  if (backup.major === null) return null;
+  const segments = wal.segments.filter((segment) => segment >= backup.wal.last);
+  const place = makeScratchPlace(context);
+  try {
+    const cluster = withPrograms(place, backup.major, context);
+    return await findLastCommit(context, cluster, segments, async (segment) => wal.files.get(segment) ?? null);
+  } finally {
+    place.folder.remove();
+  }
+}
+
+const neededWal = ({ files }: BarmanWal, { wal }: BarmanBackup): string[] =>
+  [...files.keys()].filter((name) => name.endsWith('.history') || name >= wal.first);
+
+/** The server's account may not be allowed to read the archive itself. @returns the command that fetches one of them */
+async function unpackWal(
+  wal: BarmanWal,
+  names: readonly string[],
+  place: ScratchPlace,
+  context: BackupContext,
+): Promise<string[]> {
+  const folder = makeFolderFor(place.account, join(dirname(place.folder.dataDir), 'archive'));
+  await readWal(wal, names, context, folder);
+  for (const name of names) handOver(place, join(folder, name));
+  return fetchFromFolder(folder);
+}
+
+/** @param into where they are unpacked to, if anywhere @throws RestoreFailed */
+async function readWal(wal: BarmanWal, names: readonly string[], context: BackupContext, into?: string): Promise<void> {
+  for (const [index, name] of names.entries()) {
+    context.progress('reading the write-ahead log', index, names.length, 'items');
+    const path = wal.files.get(name) ?? '';
+    const head: Buffer[] = [];
+    const target = {
+      take: (chunk: Buffer) => void (head.length === 0 && head.push(chunk)),
+      unpackTo: into === undefined ? null : join(into, name),
+    };
+    const quiet = { ...context, progress: () => {} };
+    const read = await readOrDescribeFault(
+      () => readCompressed(path, target, quiet),
+      context.signal,
+      `WAL file ${name}`,
+    );
+    if ('fault' in read) throw new RestoreFailed(read.detail, read.fault);
+    if (head[0] === undefined) throw new RestoreFailed(`the WAL file ${name} is empty`);
+    // The second byte of every version's mark is 0xD0 or 0xD1; zeros are damage, which the recovery finds.
+    if (!name.endsWith('.history') && ![0xd0, 0xd1, 0].includes(head[0][1] ?? 0))
+      throw new InconclusiveError(
+        'unreadable-wal',
+        `The WAL file ${name} is encrypted, damaged, or compressed in a way that Blackstart does not read. Test this backup with: barman recover`,
+      );
+  }
+}

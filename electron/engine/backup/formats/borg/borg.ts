@@ -1,0 +1,136 @@
+/** `borg`: a repository of Borg 1 on this laptop, listed, checked and restored by Borg itself. */
+import { writeFileSync } from 'node:fs';
+import { isAbsolute, join } from 'node:path';
+import { z } from 'zod';
+import type { ProbeResult } from '../../../../contract/readiness.ts';
+import { isFile, isFolder, namesInFolder } from '../../../base/files/file-access.ts';
+import {
+  createPrivateTemporaryFolder,
+  createTemporaryFolder,
+  removeAfter,
+} from '../../../base/tool/temporary-folder.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { FILES } from '../../contents/content.ts';
+import { isDated, seriesPattern } from '../../names/series.ts';
+import { backupFailed, FaultError } from '../../core/fault.ts';
+import type { RepositoryCopy, RepositoryFormat } from '../format.ts';
+import { nothingProven } from '../../core/ladder.ts';
+import {
+  localRepositoryPath,
+  listSnapshots,
+  type OpenedSnapshot,
+  proveSnapshots,
+  type SnapshotWork,
+} from '../read-snapshots.ts';
+import { type BorgRunner, borgRunner, withoutPlaceholders } from './run-borg.ts';
+import { lastTransaction, makeShadowRepository } from './shadow-repository.ts';
+import type { BackupSpec } from '../../core/spec.ts';
+
+const MARK = /\/(?:integrity|hints)\.\d+$/u;
+/** The list of archives is written last, before the segments that commit it. */
+const LAST_SEGMENTS = 3;
+const Archives = z.object({ archives: z.array(z.object({ name: z.string(), start: z.string() })) });
+
+export const borg: RepositoryFormat = {
+  title: () => 'Borg archive of files',
+  marks: {
+    folder: MARK,
+    likeness: (names) => (names.some((name) => /^(?:config|data\/\d+\/\d+)$/u.test(name)) ? 'sure' : 'chance'),
+  },
+  content: FILES,
+  stockCommands: ({ input, copy, folder }) => [
+    { cwd: folder, run: ['borg', 'extract', `${isAbsolute(input.file) ? '' : '../'}${input.file}::${copy}`] },
+  ],
+  mayHavePassword: true,
+  repository: {
+    title: 'Borg repository',
+    isAlwaysEncrypted: false,
+    marksIn: (path) =>
+      isFolder(`${path}/data`) && isFile(`${path}/config`)
+        ? namesInFolder(path)
+            .map((name) => `${path}/${name}`)
+            .filter((file) => MARK.test(file))
+        : [],
+    indexOf(paths) {
+      const segmentOf = (path: string): number => Number(/\/data\/\d+\/(\d+)$/u.exec(path)?.[1] ?? -1);
+      const segments = paths.filter((path) => segmentOf(path) >= 0).toSorted((a, b) => segmentOf(a) - segmentOf(b));
+      return [...paths.filter((path) => segmentOf(path) < 0), ...segments.slice(-LAST_SEGMENTS)];
+    },
+    copies: (spec, context) => withBorg(spec, context, listSnapshots),
+    prove: (spec, context) => withBorg(spec, context, proveSnapshots),
+  },
+};
+
+async function withBorg<T>(spec: BackupSpec, context: BackupContext, work: SnapshotWork<T>): Promise<T | ProbeResult> {
+  const at = localRepositoryPath(spec, 'Borg repository', context);
+  if (!isFile(join(at, 'config')))
+    return backupFailed(
+      'missing',
+      `There is no Borg repository at ${at}: its file config is missing.`,
+      nothingProven(spec, at),
+    );
+  return removeAfter(createPrivateTemporaryFolder(context.scratchDir, 4096), (hidden) =>
+    removeAfter(createTemporaryFolder(context.scratchDir), async (home) => {
+      const shadow = join(home, 'repository');
+      const run = borgRunner(shadow, home, hidden, context);
+      await makeShadowRepository(at, shadow);
+      return work(
+        { ...spec, at },
+        {
+          program: 'borg',
+          noun: 'archive',
+          intact: 'borg check read every segment, and found every chunk of every archive',
+          list: async () => {
+            await run.importPaperKey();
+            return listArchives(run, shadow);
+          },
+          open: ({ name }) => openArchive(run, `::${withoutPlaceholders(name)}`, home),
+          check: async () => void (await run(['check'])),
+        },
+        context,
+      );
+    }),
+  );
+}
+
+async function listArchives(run: BorgRunner, shadow: string): Promise<RepositoryCopy[]> {
+  const indexed = lastTransaction(shadow);
+  const { archives } = Archives.parse(JSON.parse(await run(['list', '--json'])));
+  // Without its last segments, Borg goes back to an earlier state and says nothing.
+  if (lastTransaction(shadow) < indexed)
+    throw new FaultError('it is cut off: the last segments that its index names are missing or incomplete', 'cut-off');
+  return archives.map(({ name, start }) => ({
+    name,
+    size: 0,
+    madeMs: Date.parse(/(?:Z|[+-]\d\d:\d\d)$/u.test(start) ? start : `${start}Z`),
+    series: [isDated(name) ? seriesPattern(name) : name.replace(/\d+$/u, '*')],
+  }));
+}
+
+/** Devices and pipes are left out, and so are flags, ACLs and attributes, with which a file could refuse to be removed. */
+async function openArchive(run: BorgRunner, archive: string, home: string): Promise<OpenedSnapshot> {
+  const listed = await run(['list', '--format', '{type} {size} {health} {path}{NUL}', archive]);
+  const [links, specials] = [new Set<string>(), new Array<string>()];
+  let size = 0;
+  for (const [, type = '', bytes, health, path = ''] of listed.matchAll(/(\S) (\d+) (\w*) ([^\0]*)\0/gu)) {
+    if (health === 'broken') throw new FaultError('it is damaged: a repair has replaced lost data of a file by zeros');
+    if (links.has(path) || [...path.matchAll(/\//gu)].some(({ index }) => links.has(path.slice(0, index))))
+      throw new FaultError('it has a file behind a link, which could be written outside the target folder');
+    if (type === 'l') links.add(path);
+    if ('bcp'.includes(type) && !path.includes('\n')) specials.push(`pf:${path}\n`);
+    size += Number(bytes);
+  }
+  return {
+    size,
+    pass: run.passOver(archive),
+    async restore(target, context) {
+      const leftOut = join(home, 'left-out');
+      writeFileSync(leftOut, specials.join(''));
+      await run(
+        ['extract', '--noflags', '--noacls', '--noxattrs', '--exclude-from', leftOut, archive],
+        context,
+        target,
+      );
+    },
+  };
+}

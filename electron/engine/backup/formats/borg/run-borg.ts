@@ -1,0 +1,137 @@
+/** Runs Borg with a home of its own, and says whose fault an error is. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { findProgramPath } from '../../../base/tool/find-program.ts';
+import { diskFull, saysDiskFull } from '../../core/laptop-faults.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { runProgram } from '../../core/run-program.ts';
+import { FaultError } from '../../core/fault.ts';
+import { BACKUP_SECRET } from '../../core/spec.ts';
+import type { FilePass } from '../../core/file-pass.ts';
+import { passOverPrintedTar } from '../tar/printed-tar.ts';
+import { capitalize } from '../../../../contract/wording.ts';
+import { isBorgPaperKey, openBorgKey } from '../../../escrow/key/borg-key.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+
+/** The list of some million files. */
+const MOST_LISTED_BYTES = 400 * 1024 * 1024;
+const DAMAGE =
+  /integrity ?error|checksum mismatch|mismatch|not found in repository|missing|no manifest|not a valid repository|valid configuration|problems found|errors found|check needed|inconsisten|FileNotFoundError|corrupt/iu;
+
+export interface BorgRunner {
+  /** @returns what it prints @throws FaultError, InconclusiveError */
+  (words: readonly string[], host?: BackupContext, cwd?: string): Promise<string>;
+  passOver(archive: string): FilePass;
+  /** Lets Borg read a secret that is a paper key. It takes the place of a key in the repository, so that the paper is what is tried. */
+  importPaperKey(): Promise<void>;
+}
+
+/** Borg replaces {now} and the like in the names that it is given. */
+export const withoutPlaceholders = (text: string): string => text.replace(/[{}]/gu, '$&$&');
+
+/** The secret is the passphrase, or the key, exported or from paper; then NAME_passphrase is its passphrase. @param hidden a private folder */
+export function borgRunner(repository: string, home: string, hidden: string, context: BackupContext): BorgRunner {
+  const program = findProgramPath('borg', context.env);
+  if (program === null)
+    throw new InconclusiveError(
+      'tool-missing',
+      "The backup is a Borg repository, and this laptop does not have the program borg. Install the package borgbackup, or put borg into the kit's toolbox.",
+    );
+  const name = context.passwordSecret ?? BACKUP_SECRET;
+  const secret = context.secrets.get(name)?.bytes();
+  const paper =
+    secret === undefined ? null : paperKeyAnswers(Buffer.from(secret.buffer, secret.byteOffset, secret.length));
+  const isFile = secret !== undefined && Buffer.from(secret.subarray(0, 9)).toString('latin1') === 'BORG_KEY ';
+  const isKey = isFile || paper !== null;
+  const passphrase = isKey ? context.secrets.get(`${name}_passphrase`)?.bytes() : secret;
+  if (isFile) writeFileSync(join(hidden, 'key'), secret, { mode: 0o600 });
+  writeFileSync(join(hidden, 'passphrase'), passphrase ?? '', { mode: 0o600 });
+  const env = {
+    BORG_REPO: withoutPlaceholders(repository),
+    BORG_BASE_DIR: home,
+    BORG_PASSPHRASE_FD: '0',
+    BORG_UNKNOWN_UNENCRYPTED_REPO_ACCESS_IS_OK: 'yes',
+    ...(isKey ? { BORG_KEY_FILE: join(hidden, 'key') } : {}),
+    TMPDIR: home,
+    TZ: 'UTC',
+    LC_ALL: 'C.UTF-8',
+  };
+  const run = async (words: readonly string[], host = context, cwd = home): Promise<string> => {
+    const { ok, stdout, stderr } = await runProgram(host, {
+      argv: [program, ...words],
+      cwd,
+      env,
+      stdin: { file: join(hidden, 'passphrase') },
+      keepBytes: MOST_LISTED_BYTES,
+    });
+    if (stdout.truncated)
+      throw new InconclusiveError('unsupported', 'The archive has more files than Blackstart can list.');
+    if (ok) return stdout.text;
+    throw errorOfBorg(stderr.text, { name, hasPassphrase: passphrase !== undefined, isKey }, words[0] ?? '');
+  };
+  const passOver = (archive: string): FilePass =>
+    passOverPrintedTar({ program, words: ['export-tar', archive, '-'], cwd: home, env, stdin: passphrase });
+  const importPaperKey = async (): Promise<void> => {
+    if (paper === null) return;
+    writeFileSync(join(hidden, 'paper'), paper, { mode: 0o600 });
+    const argv = [program, 'key', 'import', '--paper'];
+    const { ok, stderr } = await runProgram(context, { argv, cwd: home, env, stdin: { file: join(hidden, 'paper') } });
+    if (!ok) throw errorOfBorg(stderr.text, { name, hasPassphrase: true, isKey }, 'key import');
+  };
+  return Object.assign(run, { passOver, importPaperKey });
+}
+
+/** What a person types when `borg key import --paper` asks: the lines without their numbers. Null for any other secret. */
+function paperKeyAnswers(secret: Buffer): string | null {
+  if (!isBorgPaperKey(secret)) return null;
+  const key = openBorgKey(secret);
+  if (typeof key === 'string') throw new InconclusiveError('secret-missing', `${capitalize(key)}.`);
+  return key.secret.toString('latin1').replace(/^BORG.*\n|^ *\w+: /gmu, '');
+}
+
+/** It names no file: the names of files may be data. */
+function errorOfBorg(
+  text: string,
+  key: { name: string; hasPassphrase: boolean; isKey: boolean },
+  command: string,
+): Error {
+  if (saysDiskFull(text)) return diskFull();
+  if (/passphrase supplied .* is incorrect/iu.test(text))
+    return key.hasPassphrase
+      ? new FaultError('the passphrase does not open it', 'wrong-key')
+      : new InconclusiveError(
+          'secret-missing',
+          `The secret ${key.name} is not available, so the repository cannot be opened.`,
+          { missing_secret: key.name },
+        );
+  if (
+    /No key file for repository|No key entry found|Mismatch between repository and key file|for a different backup repository/iu.test(
+      text,
+    )
+  )
+    return key.isKey
+      ? new FaultError('the key belongs to another repository', 'wrong-key')
+      : new InconclusiveError(
+          'secret-missing',
+          'The key of this repository is kept outside it. Give the file that `borg key export` wrote.',
+          { missing_secret: key.name, needs: 'key' },
+        );
+  if (/PermissionError|Permission denied/u.test(text))
+    return new InconclusiveError(
+      'no-permission',
+      'Your account may not read some files of the repository. Allow it, or check as root.',
+    );
+  if (
+    /version is not supported|unsupported (?:repository|payload|manifest)|newer version|unrecognized arguments/iu.test(
+      text,
+    )
+  )
+    return new InconclusiveError(
+      'unsupported',
+      'The borg on this laptop cannot read this repository. Blackstart needs Borg 1.2 or a later version 1, and a repository of Borg 1.',
+    );
+  const found = DAMAGE.exec(text)?.[0];
+  return found === undefined
+    ? new InconclusiveError('unsupported', `Borg failed on this laptop. To see why, run: borg ${command}`)
+    : new FaultError(`the repository is damaged: borg ${command} reports "${found}"`);
+}

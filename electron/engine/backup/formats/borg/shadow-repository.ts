@@ -1,0 +1,32 @@
+/**
+ * Borg writes into a repository also when it only reads: a lock, its settings during a check, a new index after a crash. So it
+ * gets a folder of our own, with copies of the small files and links to the segments.
+ */
+import { mkdirSync, readdirSync, symlinkSync } from 'node:fs';
+import { chmod, copyFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isFolder } from '../../../base/files/file-access.ts';
+
+const COPIED = /^(?:README|config|nonce|(?:index|hints|integrity)\.\d+)$/u;
+
+export async function makeShadowRepository(source: string, shadow: string): Promise<void> {
+  mkdirSync(join(shadow, 'data'), { recursive: true, mode: 0o700 });
+  // The index first: a backup that runs meanwhile only adds segments.
+  for (const name of readdirSync(source).filter((one) => COPIED.test(one))) {
+    await copyFile(join(source, name), join(shadow, name));
+    await chmod(join(shadow, name), 0o600);
+  }
+  const data = join(source, 'data');
+  for (const folder of isFolder(data) ? numbered(data) : []) {
+    mkdirSync(join(shadow, 'data', folder));
+    for (const segment of numbered(join(data, folder)))
+      symlinkSync(join(data, folder, segment), join(shadow, 'data', folder, segment));
+  }
+}
+
+/** The number of the last transaction that the index knows, or -1. */
+export function lastTransaction(repository: string): number {
+  return Math.max(-1, ...readdirSync(repository).map((name) => Number(/^index\.(\d+)$/u.exec(name)?.[1] ?? -1)));
+}
+
+const numbered = (folder: string): string[] => readdirSync(folder).filter((name) => /^\d+$/u.test(name));

@@ -1,0 +1,80 @@
+/** The backup sets of Duplicity, by the names of their files. Duplicity itself passes over a broken set, and restores an older one. */
+import { statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { namesInFolder } from '../../../base/files/file-access.ts';
+import { FaultError } from '../../core/fault.ts';
+import type { PlacedFile } from '../../sources/place.ts';
+
+const TIME = String.raw`\d{8}T\d{6}Z`;
+const FILE_NAME = new RegExp(
+  String.raw`^duplicity-(?:full(?:-signatures)?|(?:inc|new-signatures)\.(?<from>${TIME})\.to)\.(?<to>${TIME})\.(?:(?<manifest>manifest)|vol(?<volume>\d+)\.difftar|sigtar)(?:\.gz|\.gpg)?$`,
+  'u',
+);
+
+export interface BackupSet {
+  /** When it was made: 20261001T020000Z */
+  name: string;
+  /** The set that an increment builds on. */
+  from: string | undefined;
+  manifest: string | undefined;
+  /** Names of files, by their numbers. */
+  volumes: Map<number, string>;
+  size: number;
+}
+
+export function findBackupSets(folder: string): BackupSet[] {
+  const sets = new Map<string, BackupSet>();
+  // The name of the manifest says what a set builds on. A volume that says otherwise is not of that set.
+  const manifestsFirst = namesInFolder(folder).toSorted(
+    (a, b) => Number(b.includes('.manifest')) - Number(a.includes('.manifest')),
+  );
+  for (const file of manifestsFirst) {
+    const { from, to: name, manifest, volume } = FILE_NAME.exec(file)?.groups ?? {};
+    if (name === undefined) continue;
+    const set = sets.get(name) ?? { name, from, manifest: undefined, volumes: new Map<number, string>(), size: 0 };
+    sets.set(name, set);
+    if (manifest !== undefined) set.manifest = file;
+    if (volume === undefined || from !== set.from) continue;
+    set.volumes.set(Number(volume), file);
+    set.size += statSync(join(folder, file)).size;
+  }
+  return [...sets.values()];
+}
+
+/** Of the files of a chain in any place. The newest set first. */
+export function findManifests(
+  files: readonly PlacedFile[],
+): { name: string; manifest?: PlacedFile | undefined; size?: number; madeMs?: number }[] {
+  const partsOf = ({ at }: PlacedFile) => FILE_NAME.exec(basename(at))?.groups ?? {};
+  return [...Map.groupBy(files, (file) => partsOf(file)['to'] ?? '')]
+    .filter(([name]) => name !== '')
+    .map(([name, own]) => ({
+      name,
+      manifest: own.find((file) => partsOf(file)['manifest'] !== undefined),
+      size: own.reduce((sum, { size }) => sum + size, 0),
+      madeMs: timeOfSet({ name }),
+    }))
+    .toSorted((a, b) => b.madeMs - a.madeMs);
+}
+
+export const timeOfSet = ({ name }: Pick<BackupSet, 'name'>): number =>
+  Date.parse(name.replace(/^(\d{4})(\d\d)(\d\dT\d\d)(\d\d)/u, '$1-$2-$3:$4:'));
+
+/** From the named set back to its full backup. @throws FaultError when one of them is missing or not whole */
+export function chainOf(name: string, sets: readonly BackupSet[]): (BackupSet & { manifest: string })[] {
+  const set = sets.find((one) => one.name === name);
+  if (set === undefined) throw new FaultError(`its chain is broken: the set ${name} is missing`, 'cut-off');
+  const { from, manifest, volumes } = set;
+  if (manifest === undefined)
+    throw new FaultError(
+      `the set ${name} has no manifest: it is still being written, was stopped, or has lost the file`,
+      'cut-off',
+    );
+  if (volumes.size === 0 || [...volumes.keys()].some((number) => number < 1 || number > volumes.size))
+    throw volumeMissing(set);
+  if (from !== undefined && from >= name) throw new FaultError(`the set ${name} builds on one that is not older`);
+  return [{ ...set, manifest }, ...(from === undefined ? [] : chainOf(from, sets))];
+}
+
+export const volumeMissing = ({ name }: BackupSet): FaultError =>
+  new FaultError(`a volume of the set ${name} is missing`, 'cut-off');

@@ -1,0 +1,178 @@
+/** `duplicity`: a full backup with its increments in a folder of this laptop, restored by Duplicity itself. */
+import { mkdirSync, readdirSync, renameSync, statSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ProbeResult } from '../../../../contract/readiness.ts';
+import { isFile, tryReadText } from '../../../base/files/file-access.ts';
+import { findProgramPath } from '../../../base/tool/find-program.ts';
+import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
+import { diskFull, saysDiskFull } from '../../core/laptop-faults.ts';
+import { type BackupContext, requireSecret } from '../../core/context.ts';
+import { runProgram } from '../../core/run-program.ts';
+import { FILES } from '../../contents/content.ts';
+import { backupFailed, FaultError } from '../../core/fault.ts';
+import type { RepositoryFormat } from '../format.ts';
+import { detectEncryption } from '../../layers/detect-encryption.ts';
+import { nothingProven } from '../../core/ladder.ts';
+import {
+  localRepositoryPath,
+  listSnapshots,
+  type OpenedSnapshot,
+  proveSnapshots,
+  type SnapshotWork,
+} from '../read-snapshots.ts';
+import { BACKUP_SECRET, type BackupSpec } from '../../core/spec.ts';
+import { chainOf, findBackupSets, timeOfSet, volumeMissing } from './backup-sets.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+
+type Chain = ReturnType<typeof chainOf>;
+
+export const duplicity: RepositoryFormat = {
+  title: () => 'Duplicity backup of files',
+  marks: {
+    folder: /\/duplicity-(?:full|inc|new)[.-][^/]+$/u,
+    members: /\/duplicity-[^/]+$/u,
+    likeness(names, path) {
+      if (names.some((name) => /\.difftar|\.(?:manifest|sigtar)\.gpg$/u.test(name))) return 'sure';
+      // Its cache has decrypted manifests and no volumes. Only the path tells it from a plain chain that has lost its volumes.
+      if (
+        /\/\.?cache\/(?:duplicity|deja-dup)\/[^/]+\/$/u.test(path) ||
+        !names.some((name) => /\.(?:manifest|sigtar)/u.test(name))
+      )
+        return 'chance';
+      return /cache|\/[0-9a-f]{32}\/|\/duply_/u.test(path) ? 'doubtful' : 'sure';
+    },
+  },
+  content: FILES,
+  stockCommands: ({ input, copy, folder, keyFile }) => [
+    {
+      run: [
+        ...['duplicity', 'restore', ...(keyFile === null ? ['--no-encryption'] : [])],
+        `--time=${copy.replace(/^.*(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z.*$/u, '$1-$2-$3T$4:$5:$6Z')}`,
+        ...[`file://${input.file}`, folder],
+      ],
+    },
+  ],
+  mayHavePassword: true,
+  repository: {
+    title: 'Duplicity chain',
+    isAlwaysEncrypted: false,
+    marksIn: () => [],
+    indexOf: (paths) => paths.filter((path) => path.includes('.manifest')),
+    copies: (spec, context) => withDuplicity(spec, context, listSnapshots),
+    prove: (spec, context) => withDuplicity(spec, context, proveSnapshots),
+  },
+};
+
+async function withDuplicity<T>(
+  spec: BackupSpec,
+  context: BackupContext,
+  work: SnapshotWork<T>,
+): Promise<T | ProbeResult> {
+  const at = localRepositoryPath(spec, 'Duplicity chain', context);
+  const sets = findBackupSets(at);
+  if (sets.length === 0)
+    return backupFailed('missing', `There is no Duplicity chain at ${at}.`, nothingProven(spec, at));
+  return work(
+    { ...spec, at },
+    {
+      program: 'duplicity',
+      noun: 'set',
+      intact: 'every volume of the chain is there, and has the checksum that its manifest gives',
+      list: async () => sets.map((set) => ({ name: set.name, size: set.size, madeMs: timeOfSet(set), series: [] })),
+      open: async ({ name }) => openChain(at, chainOf(name, sets), context),
+    },
+    context,
+  );
+}
+
+function openChain(folder: string, chain: Chain, context: BackupContext): OpenedSnapshot {
+  const files = chain.flatMap(({ manifest, volumes }) => [manifest, ...volumes.values()]);
+  const empty = files.find((file) => statSync(join(folder, file)).size === 0);
+  if (empty !== undefined) throw new FaultError(`its file ${empty} is empty`, 'cut-off');
+  const sealed = files.find((file) => file.endsWith('.gpg'));
+  if (sealed !== undefined && detectEncryption(join(folder, sealed))?.needs === 'key')
+    throw new InconclusiveError(
+      'unsupported',
+      'Blackstart cannot open a Duplicity chain that is encrypted to a public key. Test it with: duplicity verify',
+    );
+  const passphrase =
+    sealed === undefined
+      ? null
+      : requireSecret(context, context.passwordSecret ?? BACKUP_SECRET, 'the chain cannot be opened');
+  return {
+    size: chain.reduce((sum, { size }) => sum + size, 0),
+    restore: (target, guarded) =>
+      removeAfter(createTemporaryFolder(context.scratchDir), async (home) => {
+        // Duplicity sees only this chain, so it can take no other, and write nothing beside it.
+        mkdirSync(join(home, 'chain'));
+        for (const file of files) symlinkSync(join(folder, file), join(home, 'chain', file));
+        const cache = join(home, 'cache', 'chain');
+        await restoreChain(home, passphrase?.bytes(), guarded).catch((thrown: unknown) => {
+          // Where a file reaches into a missing volume, Duplicity stops without saying why.
+          if (thrown instanceof InconclusiveError && thrown.reason === 'unsupported')
+            for (const set of chain) compareWithManifest(set, cache);
+          throw thrown;
+        });
+        for (const set of chain) compareWithManifest(set, cache);
+        const restored = join(home, 'files');
+        if (isFile(restored)) return renameSync(restored, join(target, 'backup'));
+        for (const name of readdirSync(restored)) renameSync(join(restored, name), join(target, name));
+      }),
+  };
+}
+
+async function restoreChain(home: string, passphrase: Uint8Array | undefined, context: BackupContext): Promise<void> {
+  const program = findProgramPath('duplicity', context.env);
+  if (program === null)
+    throw new InconclusiveError(
+      'tool-missing',
+      'The backup is a Duplicity chain, and this laptop does not have the program duplicity. Install the package duplicity.',
+    );
+  const { ok, stdout, stderr } = await runProgram(context, {
+    argv: [
+      program,
+      'restore',
+      '--archive-dir=cache',
+      '--name=chain',
+      '--tempdir=.',
+      '--num-retries=1',
+      passphrase === undefined ? '--no-encryption' : '--gpg-options=--no-autostart --no-symkey-cache',
+      'file://chain',
+      'files',
+    ],
+    cwd: home,
+    // Duplicity takes a passphrase only from a terminal or from its environment.
+    env: { HOME: home, GNUPGHOME: home, LC_ALL: 'C.UTF-8', PASSPHRASE: Buffer.from(passphrase ?? []).toString('utf8') },
+  });
+  const text = `${stderr.text}\n${stdout.text}`;
+  if (saysDiskFull(text)) throw diskFull();
+  // After these it goes on without the file, and ends with 0.
+  if (/^Error '.*' patching /mu.test(text)) throw new FaultError('it is damaged: an increment does not fit its file');
+  if (ok) return;
+  if (/Bad session key/iu.test(text)) throw new FaultError('the passphrase does not open it', 'wrong-key');
+  if (/Permission denied/u.test(text))
+    throw new InconclusiveError(
+      'no-permission',
+      'Your account may not read some files of the chain. Allow it, or check as root.',
+    );
+  const found =
+    /hash mismatch|manipulated|invalid packet|no valid OpenPGP data|decryption failed|ManifestError|VolumeInfoError|No backup chains/iu.exec(
+      text,
+    );
+  throw found === null
+    ? new InconclusiveError('unsupported', 'Duplicity failed on this laptop. To see why, run: duplicity verify')
+    : new FaultError(`it is damaged: Duplicity reports "${found[0]}"`);
+}
+
+/** Duplicity does not miss the last volumes of a set. @param cache where it has put the manifests, decrypted */
+function compareWithManifest(set: Chain[number], cache: string): void {
+  const text = tryReadText(join(cache, set.manifest.replace(/\.(?:gpg|gz)$/u, '')));
+  if (text === null)
+    throw new InconclusiveError(
+      'unsupported',
+      'Duplicity did not show the manifests of the chain on this laptop. To see why, run: duplicity verify',
+    );
+  const listed = text.match(/^Volume \d+:/gmu)?.length ?? 0;
+  if (listed > set.volumes.size) throw volumeMissing(set);
+  if (listed < set.volumes.size) throw new FaultError(`the manifest of the set ${set.name} is cut off`, 'cut-off');
+}

@@ -1,0 +1,74 @@
+/** Every kind of backup that Blackstart opens. A new kind is one file in `formats/`, and one line here. */
+import { BackupEngine } from '../../../contract/check.ts';
+import type { Format, RepositoryFormat } from './format.ts';
+import { barman } from './barman/barman.ts';
+import { mariabackup } from './mariabackup/mariabackup.ts';
+import { mongodump } from './mongodump/mongodump.ts';
+import { mydumper } from './mydumper/mydumper.ts';
+import { mysqldump } from './mysqldump/mysqldump.ts';
+import { pgbackrest } from './pgbackrest/pgbackrest-format.ts';
+import { postgresCustom, postgresDumpall, postgresPlain } from './postgres-dump/postgres-dump.ts';
+import { postgresFiles } from './postgres-files/postgres-files.ts';
+import { restic } from './restic.ts';
+import { etcd } from './etcd/etcd.ts';
+import { litestream } from './litestream/litestream.ts';
+import { redis } from './redis/redis.ts';
+import { vault } from './vault.ts';
+import { sqliteText } from './sqlite/sqlite-text.ts';
+import { sqlite } from './sqlite/sqlite.ts';
+import { tar } from './tar/tar.ts';
+import { sevenZip, zip } from './zip/zip.ts';
+import { borg } from './borg/borg.ts';
+import { duplicity } from './duplicity/duplicity.ts';
+import { gitBare, gitBundle } from './git/git.ts';
+import { folder } from './folder.ts';
+import { velero } from './velero.ts';
+
+/** The first whose mark fits is taken. Binary formats stand first: an archive or a database can hold the text of a dump. */
+export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
+  restic,
+  pgbackrest,
+  barman,
+  'postgres-files': postgresFiles,
+  mariabackup,
+  'postgres-custom': postgresCustom,
+  sqlite,
+  'sqlite-text': sqliteText,
+  litestream,
+  redis,
+  etcd,
+  vault,
+  velero,
+  mongodump,
+  '7z': sevenZip,
+  zip,
+  borg,
+  duplicity,
+  'git-bundle': gitBundle,
+  'git-bare': gitBare,
+  folder,
+  tar,
+  'postgres-dumpall': postgresDumpall,
+  'postgres-plain': postgresPlain,
+  mysqldump,
+  mydumper,
+};
+
+export const KINDS_READ =
+  'Blackstart reads dumps of PostgreSQL, MariaDB, MySQL and MongoDB, data files of PostgreSQL, SQLite, snapshots of Redis, etcd and Vault, archives of tar, zip and 7z, git repositories, dated folders of files, and backups of restic, Litestream, Borg, Duplicity, pgBackRest, Barman, mariabackup and Velero.';
+
+/** In the order of the table. */
+export const ENGINES = Object.keys(FORMATS).map((name) => BackupEngine.parse(name));
+
+export function repositoryOf(engine: BackupEngine | null | undefined): RepositoryFormat['repository'] | null {
+  const format = engine == null ? null : FORMATS[engine];
+  return format !== null && 'repository' in format ? format.repository : null;
+}
+
+/** Which program made a backup, by its first bytes. */
+export function detectEngine(head: Buffer): BackupEngine | null {
+  const text = head.toString('latin1');
+  const find = (mark: 'bytes' | 'weakBytes'): BackupEngine | undefined =>
+    ENGINES.find((engine) => FORMATS[engine].marks[mark]?.test(text));
+  return find('bytes') ?? find('weakBytes') ?? null;
+}

@@ -1,0 +1,100 @@
+/** `git-bundle` and `git-bare`: the history of a repository, restored and checked by git itself. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { isFolder, listFiles, tryReadText } from '../../../base/files/file-access.ts';
+import { copyFiles } from '../../contents/copy-files.ts';
+import type { FileFormat } from '../format.ts';
+import { firstBytes } from '../../layers/detect-encryption.ts';
+import { COMMITS, type GitRunner, isOfWorkingCopy, restoredByGit } from './scratch-repository.ts';
+import { withPlainFile } from '../../stock/stock-command.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import { RestoreFailed } from '../../core/restored.ts';
+
+/** Objects and references only: no configuration, no hooks, and no list of other folders with objects. */
+const DATA =
+  /^(?:packed-refs$|shallow$|refs\/(?!.*\.lock$)|objects\/(?:[0-9a-f]{2}\/[0-9a-f]+|pack\/[^/]+\.(?:pack|idx))$)/u;
+const OBJECT = String.raw`objects/(?:pack/pack-[0-9a-f]{40,64}\.(?:pack|idx)|[0-9a-f]{2}/[0-9a-f]{38})`;
+/** Old programs wrote such commits and trees. They are part of the history, and no damage of its backup. */
+const OLD_MISTAKES = `badDate badDateOverflow badEmail badName badTimezone missingEmail missingNameBeforeEmail
+  missingSpaceBeforeDate missingSpaceBeforeEmail zeroPaddedDate multipleAuthors duplicateEntries treeNotSorted gitmodulesName
+  gitmodulesPath gitmodulesSymlink gitmodulesUrl`.split(/\s+/u);
+
+const create = (git: GitRunner, isSha256: boolean): Promise<string> =>
+  git('init', '--bare', '--template=', ...(isSha256 ? ['--object-format=sha256'] : []));
+
+export const gitBundle: FileFormat = {
+  title: () => 'git bundle',
+  marks: { bytes: /^# v[23] git bundle\n/u },
+  content: COMMITS,
+  stockCommands: (places) =>
+    withPlainFile(places, (file) => [{ run: ['git', 'clone', '--mirror', file, places.folder] }]),
+  needsPlainFile: true,
+  ...restoredByGit(async (path, git) => {
+    const [head = ''] = firstBytes(path).toString('latin1').split('\n\n');
+    if (/^(?:-[0-9a-f]{40}|@filter=)/mu.test(head))
+      throw new InconclusiveError(
+        'unsupported',
+        'The bundle holds only a part of the history, and needs an earlier one. Prove a bundle that `git bundle create FILE --all` made.',
+      );
+    await create(git, head.includes('\n@object-format=sha256'));
+    const hasHead = /^[0-9a-f]+ HEAD$/mu.test(await git('bundle', 'list-heads', path));
+    await git('fetch', '--quiet', path, '+refs/*:refs/*', ...(hasHead ? ['+HEAD:refs/bundle-head'] : []));
+    return null;
+  }),
+};
+
+export const gitBare: FileFormat = {
+  title: () => 'bare git repository',
+  stockCommands: ({ input, folder }) => [{ run: ['git', 'clone', '--mirror', '--no-local', input.file, folder] }],
+  marks: {
+    // Whatever its name, its objects show it.
+    folder: new RegExp(
+      String.raw`(?:(?<=[^/]\.git)/(?:HEAD|config|packed-refs)|/(?=objects/)(?<!/\.git/.*)${OBJECT})$`,
+      'u',
+    ),
+    folderOfCheck: new RegExp(`/(?:HEAD|${OBJECT})$`, 'u'),
+    folderInside: new RegExp(String.raw`(?<=/\.git)/(?:HEAD|${OBJECT})$`, 'u'),
+    ownsInnerFolders: true,
+  },
+  content: COMMITS,
+  ...restoredByGit(async (path, git, folder, { signal }) => {
+    if (!isFolder(path)) throw new RestoreFailed('it is a file, and a bare repository is a folder');
+    const config = tryReadText(join(path, 'config')) ?? '';
+    if (/^\s*(?:refstorage\s*=\s*reftable|partialclone\s*=|promisor\s*=\s*true)/imu.test(config))
+      throw new InconclusiveError(
+        'unsupported',
+        'Blackstart cannot open a partial clone, or a repository with a reftable. Test it with: git fsck',
+      );
+    const head = tryReadText(join(path, 'HEAD')) ?? '';
+    if (!/^(?:ref: refs\/|[0-9a-f]{40})/u.test(head))
+      throw new RestoreFailed('it is damaged: its file HEAD is missing or names no branch');
+    await create(git, /^\s*objectformat\s*=\s*sha256/imu.test(config));
+    await copyFiles(path, folder, signal, DATA);
+    // A working copy may have staged files and no commit, or a commit and no branch.
+    const needsReference = !isOfWorkingCopy(path) && listFiles(join(folder, 'objects')).length > 0;
+    if (needsReference && (await git('for-each-ref', '--count=1')) === '')
+      throw new RestoreFailed('it is damaged: it has objects, but no branch or tag that leads to them');
+    const branch = /^ref: (refs\/\S+)/u.exec(head)?.[1];
+    const isBranchMissing = branch !== undefined && (await git('for-each-ref', '--count=1', branch)) === '';
+    const checked = await git(
+      ...OLD_MISTAKES.flatMap((name) => ['-c', `fsck.${name}=ignore`]),
+      'fsck',
+      '--full',
+      isBranchMissing ? '--dangling' : '--no-dangling',
+    ).catch((thrown: unknown) => {
+      if (!(thrown instanceof RestoreFailed) || !existsSync(join(path, 'objects/info/alternates'))) throw thrown;
+      throw new InconclusiveError(
+        'unsupported',
+        'The repository borrows objects from another one, and is not whole by itself. Back it up as a bundle, or after `git repack -a`.',
+      );
+    });
+    // A sound repository may have either of the two: a default branch that nobody pushed, or commits that were given up.
+    if (isBranchMissing && /^dangling commit /mu.test(checked))
+      return 'Its default branch is missing, and it has commits that no branch leads to. Check that the backup takes packed-refs and all of refs';
+    // Programs are often deployed as shallow clones.
+    const isShallow = !isOfWorkingCopy(path) && (await git('rev-parse', '--is-shallow-repository')) === 'true';
+    return isShallow
+      ? 'It is a shallow clone, so it lacks the older history. Clone with --mirror, and without --depth'
+      : null;
+  }),
+};

@@ -1,0 +1,120 @@
+/** A git repository of our own, into which a backup is restored. No configuration or hook of the backup or of this laptop is used. */
+import { devNull } from 'node:os';
+import { basename } from 'node:path';
+import { countOf } from '../../../../contract/wording.ts';
+import { findProgramPath } from '../../../base/tool/find-program.ts';
+import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
+import { diskFull, saysDiskFull } from '../../core/laptop-faults.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { runProgram } from '../../core/run-program.ts';
+import type { Content } from '../../contents/content.ts';
+import { type BackupInspection, type BackupReader, notListed } from '../format.ts';
+import { levelProven } from '../../core/ladder.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
+
+/** @returns what git prints @throws RestoreFailed, in words that name no file and no branch */
+export type GitRunner = (...words: string[]) => Promise<string>;
+/** @returns a warning, without its last full stop */
+type Fill = (path: string, git: GitRunner, folder: string, context: BackupContext) => Promise<string | null>;
+
+export const COMMITS: Content = {
+  isLoose: true,
+  units: { group: 'repo', item: 'commit' },
+  isFiles: true,
+  isNumerous: true,
+  async count({ query, now }, onCounted) {
+    const rows = Number(await query('commits'));
+    if (rows === 0) return { isEmpty: true, amount: '1 repository with 0 commits' };
+    const newest = Date.parse(await query('newest'));
+    onCounted({
+      name: 'all branches',
+      rows,
+      query: 'commits',
+      newest: newest <= now ? { at: new Date(newest).toISOString(), column: 'committed', query: 'newest' } : null,
+    });
+    return { isEmpty: false, amount: `1 repository with ${countOf(rows, 'commit', 'commits')}` };
+  },
+};
+
+export const isOfWorkingCopy = (path: string): boolean => basename(path) === '.git';
+
+/** git checks every object while `fill` restores it, and nothing short of that can tell whether they are whole. */
+export function restoredByGit(fill: Fill): Pick<BackupReader, 'preview' | 'inspect' | 'restore'> {
+  const whole: BackupInspection = {
+    listed: levelProven('git', 'every branch and tag has its whole history'),
+    intact: levelProven('git', 'every object has the checksum that names it'),
+  };
+  const restore = (path: string, context: BackupContext): Promise<RestoredBackup> => restoreBy(fill, path, context);
+  return {
+    restore,
+    preview: async () => whole,
+    async inspect(path, context) {
+      try {
+        await (await restore(path, context)).stop();
+        return whole;
+      } catch (thrown) {
+        if (!(thrown instanceof RestoreFailed)) throw thrown;
+        return notListed({ fault: thrown.fault, detail: thrown.detail }, 'git');
+      }
+    },
+  };
+}
+
+async function restoreBy(fill: Fill, path: string, context: BackupContext): Promise<RestoredBackup> {
+  const program = findProgramPath('git', context.env);
+  if (program === null)
+    throw new InconclusiveError(
+      'tool-missing',
+      'The backup is a git repository, and this laptop does not have the program git. Install the package git.',
+    );
+  const folder = createTemporaryFolder(context.scratchDir);
+  const stop = (): Promise<void> => removeRestoredFolder(folder);
+  const git: GitRunner = async (...words) => {
+    const { ok, how, stdout, stderr } = await runProgram(context, {
+      argv: [program, `--git-dir=${folder}`, '-c', 'gc.auto=0', '-c', 'maintenance.auto=false', ...words],
+      cwd: folder,
+      env: { GIT_CONFIG_NOSYSTEM: '1', GIT_CONFIG_GLOBAL: devNull, GIT_ALLOW_PROTOCOL: 'file', LC_ALL: 'C' },
+    });
+    if (ok) return stdout.text.trim();
+    throw errorOfGit(`${stderr.text}\n${stdout.text}`, how === 'exited');
+  };
+  try {
+    const warning = await fill(path, git, folder, context);
+    return {
+      stop,
+      ...(warning === null ? {} : { warning }),
+      detail: 'into a new repository',
+      query: (question) => ask(git, question),
+    };
+  } catch (thrown) {
+    await stop();
+    throw thrown;
+  }
+}
+
+function errorOfGit(text: string, hasExited: boolean): Error {
+  if (saysDiskFull(text)) return diskFull();
+  if (!hasExited || /out of memory/iu.test(text))
+    return new InconclusiveError('no-memory', 'git was stopped, perhaps for lack of memory. Check again.');
+  if (/early EOF/u.test(text)) return new RestoreFailed('it is cut off: it ends in the middle', 'cut-off');
+  const found = /missing (?:blob|tree|commit|tag)|corrupt|is empty|invalid sha1 pointer|bad object|mismatch/iu.exec(
+    text,
+  );
+  return new RestoreFailed(`it is damaged: ${found === null ? 'git refuses it' : `git reports "${found[0]}"`}`);
+}
+
+/** `commits` counts, and `newest` gives the time of the last commit; of all branches and tags, or of the one that follows. */
+async function ask(git: GitRunner, question: string): Promise<string> {
+  const [, verb, reference = '--all'] = /^\s*(commits|newest)(?:\s+(\w\S*))?\s*$/u.exec(question) ?? [];
+  if (verb === undefined)
+    throw new QueryFailed(
+      `"${question}" is not a query of a git repository: ask commits or newest, perhaps with a branch`,
+    );
+  const words = verb === 'commits' ? ['rev-list', '--count'] : ['log', '-1', '--format=%cI'];
+  return git(...words, reference, '--').catch((thrown: unknown) => {
+    throw thrown instanceof RestoreFailed
+      ? new QueryFailed(`the repository has no branch or tag ${reference}`)
+      : thrown;
+  });
+}

@@ -1,0 +1,104 @@
+/** `litestream`: the replica of one SQLite database, restored to its last change. */
+import { appendFile, copyFile, mkdir, readFile, rm } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { pluralize } from '../../../../contract/wording.ts';
+import { findProgramPath } from '../../../base/tool/find-program.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { lastErrorLine, runProgram } from '../../core/run-program.ts';
+import { SQLITE_TABLES } from '../../contents/content.ts';
+import { type FileFormat, notListed } from '../format.ts';
+import { detectEncryption } from '../../layers/detect-encryption.ts';
+import { readCompressed, readOrDescribeFault } from '../../layers/read-compressed.ts';
+import { levelProven, levelUnprovable } from '../../core/ladder.ts';
+import { askSqlite, faultText, restoreSqlite } from '../sqlite/ask-sqlite.ts';
+import { findChain, REPLICA_FILE, type ReplicaChain, type ReplicaFile } from './replica-chain.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import { RestoreFailed } from '../../core/restored.ts';
+
+const RESTORE_MS = 6 * 3_600_000;
+
+export const litestream: FileFormat = {
+  title: () => 'Litestream replica of SQLite',
+  marks: { folder: REPLICA_FILE },
+  content: SQLITE_TABLES,
+  stockCommands: ({ input, database }) => [{ run: ['litestream', 'restore', '-o', database, `file://${input.file}`] }],
+  isRestoredFirst: true,
+
+  async inspect(path) {
+    const chain = findChain(path);
+    if ('fault' in chain) return notListed(chain, 'the names of its files');
+    if (chain.files[0] !== undefined && detectEncryption(chain.files[0].path) !== null)
+      throw new InconclusiveError(
+        'encrypted',
+        'The replica is encrypted. Restore it with `litestream restore` and its key, and prove that database.',
+      );
+    return {
+      listed: levelProven('the names of its files', `${pluralize(chain.files.length, 'file', 'files')} without a gap`),
+      intact: levelUnprovable('the format', 'its checksums are tested as it is restored'),
+    };
+  },
+
+  restore: (path, context) =>
+    restoreSqlite(context, 'up to its last change', async (folder) => {
+      const [chain, copy] = [findChain(path), join(folder, 'copy.sqlite')];
+      if ('fault' in chain) throw new RestoreFailed(chain.detail, chain.fault);
+      await (chain.layout === 'wal' ? replayLogs(chain, copy, context) : restoreByProgram(chain.files, copy, context));
+      return { copy };
+    }),
+};
+
+/** The files of 0.3 are SQLite's own, so SQLite restores them. */
+async function replayLogs(
+  { snapshot, logs }: Extract<ReplicaChain, { layout: 'wal' }>,
+  copy: string,
+  context: BackupContext,
+): Promise<void> {
+  await unpack(snapshot.path, copy, 'snapshot', context);
+  const unpacked: string[] = [];
+  for (const [index, segments] of logs.entries()) {
+    // A day has thousands of segments. Joined, they need one program for each WAL.
+    const log = `${copy}.${index}`;
+    for (const { path } of segments) await appendFile(`${log}.lz4`, await readFile(path), { mode: 0o600 });
+    await unpack(`${log}.lz4`, log, 'WAL', context);
+    await rm(`${log}.lz4`);
+    unpacked.push(log);
+  }
+  const answer = await askSqlite({ ask: 'replay', path: copy, logs: unpacked }, context);
+  if (answer.said !== 'replayed') throw new RestoreFailed(faultText(answer));
+  const broken = logs[answer.whole]?.[0];
+  if (broken !== undefined)
+    throw new RestoreFailed(`a segment of the WAL that begins with ${basename(broken.path)} is missing or damaged`);
+}
+
+async function unpack(path: string, unpackTo: string, what: string, context: BackupContext): Promise<void> {
+  const read = await readOrDescribeFault(() => readCompressed(path, { unpackTo }, context), context.signal, what);
+  if ('fault' in read) throw new RestoreFailed(read.detail, read.fault);
+}
+
+/** Litestream gets a copy of just these files: it cannot write to the replica, nor stop early at a gap. */
+async function restoreByProgram(files: readonly ReplicaFile[], copy: string, context: BackupContext): Promise<void> {
+  const program = findProgramPath('litestream', context.env);
+  if (program === null)
+    throw new InconclusiveError(
+      'tool-missing',
+      'Only the names of the files of this Litestream replica were checked. To restore it, install litestream 0.5 or newer.',
+    );
+  const replica = join(dirname(copy), 'replica');
+  for (const { path, level = '0' } of files) {
+    context.signal.throwIfAborted();
+    await mkdir(join(replica, 'ltx', level), { recursive: true });
+    await copyFile(path, join(replica, 'ltx', level, basename(path)));
+  }
+  context.progress('restoring the replica');
+  const argv = [program, 'restore', '-o', copy, pathToFileURL(replica).href];
+  const outcome = await runProgram(context, { argv, cwd: replica, timeoutMs: RESTORE_MS });
+  await rm(replica, { recursive: true });
+  if (outcome.ok) return;
+  if (/checksum|\bEOF\b|lz4|invalid (?:ltx|page|size)|corrupt/iu.test(`${outcome.stderr.text}${outcome.stdout.text}`))
+    throw new RestoreFailed(`Litestream finds a damaged file: ${lastErrorLine(outcome)}`);
+  throw new InconclusiveError(
+    'unsupported',
+    `${program} did not restore the replica: ${lastErrorLine(outcome)}. Check that it is as new as the Litestream that wrote it.`,
+  );
+}

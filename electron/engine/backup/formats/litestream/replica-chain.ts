@@ -1,0 +1,79 @@
+/**
+ * Which files of a replica of Litestream lead to its last change. Only their names are read.
+ *
+ *   0.3   generations/ID/snapshots/INDEX.snapshot.lz4, generations/ID/wal/INDEX_OFFSET.wal.lz4
+ *   0.5   ltx/LEVEL/FIRST-LAST.ltx, in an object store 000LEVEL/FIRST-LAST.ltx; each holds a range of transactions
+ */
+import { basename } from 'node:path';
+import { type FoundFile, listFiles, newestTime } from '../../../base/files/file-access.ts';
+import { toSlashes } from '../../../base/platform/paths.ts';
+import { faultDamaged, faultEmpty, type FoundFault } from '../../core/fault.ts';
+
+const OF_GENERATION = String.raw`generations/(?<generation>[\da-f]{16})/(?:snapshots/[\da-f]{8}\.snapshot|wal/[\da-f]{8}_[\da-f]{8,}\.wal)\.lz4`;
+const OF_LEVEL = String.raw`(?:ltx/|000)(?<level>\d)/[\da-f]{16}-[\da-f]{16}\.ltx`;
+/** The hidden folder beside a live database has the same layout, and is no replica. */
+export const REPLICA_FILE = new RegExp(String.raw`(?<!/\.[^/]+-litestream)/(?:${OF_GENERATION}|${OF_LEVEL})$`, 'u');
+
+export interface ReplicaFile extends FoundFile {
+  generation: string | undefined;
+  level: string | undefined;
+  /** The index of a WAL and the offset in it, or the first and the last transaction. */
+  first: number;
+  second: number;
+}
+
+export type ReplicaChain =
+  | { layout: 'wal'; files: ReplicaFile[]; snapshot: ReplicaFile; logs: ReplicaFile[][] }
+  | { layout: 'ltx'; files: ReplicaFile[] };
+
+function listReplica(folder: string): ReplicaFile[] {
+  return listFiles(folder).flatMap((file) => {
+    const found = REPLICA_FILE.exec(toSlashes(file.path).slice(toSlashes(folder).replace(/\/$/u, '').length));
+    if (found?.index !== 0) return [];
+    const [first = 0, second = 0] = basename(file.path)
+      .split(/[-_.]/u)
+      .map((digits) => Number.parseInt(digits, 16) || 0);
+    return [{ ...file, generation: found.groups?.['generation'], level: found.groups?.['level'], first, second }];
+  });
+}
+
+/** Of the generation or the layout that was written last. An older one is never taken in its place. */
+export function findChain(folder: string): ReplicaChain | FoundFault {
+  const [files] = [...Map.groupBy(listReplica(folder), ({ generation = '' }) => generation).values()].toSorted(
+    (a, b) => newestTime(b) - newestTime(a),
+  );
+  if (files === undefined) return faultEmpty('the replica is empty: it has no file of Litestream');
+  const chain = files[0]?.generation === undefined ? chainOfTransactions(files) : chainOfLogs(files);
+  const empty = 'fault' in chain ? undefined : chain.files.find(({ size }) => size === 0);
+  return empty === undefined ? chain : faultDamaged(`the replica is damaged: ${basename(empty.path)} has 0 bytes`);
+}
+
+const NO_SNAPSHOT = faultDamaged('the replica has no snapshot, so its changes cannot be restored');
+const gapAt = (what: string): FoundFault =>
+  faultDamaged(`the replica has a gap: ${what} is missing, so no later change can be restored`);
+
+function chainOfLogs(all: readonly ReplicaFile[]): ReplicaChain | FoundFault {
+  const sorted = all.toSorted((a, b) => a.first - b.first || a.second - b.second);
+  const snapshot = sorted.findLast(({ path }) => path.endsWith('.snapshot.lz4'));
+  if (snapshot === undefined) return NO_SNAPSHOT;
+  const segments = sorted.filter(({ path, first }) => path.endsWith('.wal.lz4') && first >= snapshot.first);
+  const logs = [...Map.groupBy(segments, ({ first }) => first).values()];
+  const gap = logs.findIndex(([start], index) => start?.first !== snapshot.first + index || start.second !== 0);
+  if (gap >= 0) return gapAt(`the beginning of WAL ${(snapshot.first + gap).toString(16).padStart(8, '0')}`);
+  return { layout: 'wal', files: [snapshot, ...segments], snapshot, logs };
+}
+
+/** Levels repeat each other's transactions. The file that reaches furthest is taken, and of equals the highest level. */
+function chainOfTransactions(all: readonly ReplicaFile[]): ReplicaChain | FoundFault {
+  const files: ReplicaFile[] = [];
+  const furthestFirst = all.toSorted((a, b) => b.second - a.second || Number(b.level) - Number(a.level));
+  for (let reached = 0; reached < (furthestFirst[0]?.second ?? 0);) {
+    const wanted = reached + 1;
+    const next = furthestFirst.find(({ first, second }) => first <= wanted && wanted <= second);
+    if (next === undefined)
+      return reached === 0 ? NO_SNAPSHOT : gapAt(`transaction ${wanted.toString(16).padStart(16, '0')}`);
+    files.push(next);
+    reached = next.second;
+  }
+  return { layout: 'ltx', files };
+}

@@ -1,0 +1,97 @@
+/** The files of a backup of mariabackup, in a folder or in a stream, and what they say of it. */
+import { chownSync, constants, existsSync, openSync, writeSync } from 'node:fs';
+import { copyFile, chmod } from 'node:fs/promises';
+import { dirname, join, relative } from 'node:path';
+import { isFolder, listFiles, namesInFolder, tryReadText, withFile } from '../../../base/files/file-access.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { type MysqlServer, parseServerVersion } from '../../contents/mariadb/mysql-server.ts';
+import { makeFolderFor, type SystemAccount } from '../../contents/postgres/account.ts';
+import { FaultError } from '../../core/fault.ts';
+import { readXbstream } from './read-xbstream.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+
+/** MariaDB 11 has renamed them. The file with `info` is written last. */
+const TELLING_FILE = /^(?:xtrabackup|mariadb_backup)_(checkpoints|info)$/u;
+
+interface BackupFacts {
+  server: MysqlServer;
+  files: number;
+  size: number;
+  /** By the clock of its machine, without a time zone; NaN where it does not say. */
+  endedMs: number;
+}
+
+/** @throws FaultError; InconclusiveError for a backup that cannot be started alone, or not by MariaDB */
+export async function readFacts(path: string, context: BackupContext): Promise<BackupFacts> {
+  const sizes = new Map<string, number>();
+  let text = '';
+  if (isFolder(path)) {
+    for (const file of listFiles(path)) sizes.set(relative(path, file.path), file.size);
+    for (const name of namesInFolder(path)) if (TELLING_FILE.test(name)) text += tryReadText(join(path, name)) ?? '';
+  } else
+    await readXbstream(path, context, (name, _, bytes) => {
+      sizes.set(name, (sizes.get(name) ?? 0) + bytes.length);
+      if (TELLING_FILE.test(name) && text.length < 1_000_000) text += bytes.toString();
+    });
+  const refuse = (message: string): never => {
+    throw new InconclusiveError('unsupported', message);
+  };
+  const names = [...sizes.keys()];
+  if (names.some((name) => /\.(?:qp|xbcrypt|zst|lz4)$/u.test(name)))
+    refuse(
+      'The files of this backup are compressed or encrypted one by one. Run --decompress on a copy, and prove that.',
+    );
+  const value = (name: string): string => new RegExp(`^${name} = (.*)$`, 'mu').exec(text)?.[1]?.trim() ?? '';
+  if (value('server_version') === '' || value('backup_type') === '')
+    throw new FaultError(
+      'the backup did not finish: the files that mariabackup writes at its end are missing',
+      'cut-off',
+    );
+  const server = parseServerVersion(value('server_version'));
+  if (server.kind !== 'MariaDB')
+    refuse('Blackstart cannot start a backup of MySQL by XtraBackup. Test it with: xtrabackup --prepare');
+  if (value('backup_type') === 'incremental')
+    refuse(
+      'This backup is an increment. Apply it to a copy of its full backup (--prepare --incremental-dir), and prove that.',
+    );
+  if (value('partial') === 'Y')
+    refuse(
+      'This backup has only some tables, so no server can start from it. Test it with: mariabackup --prepare --export',
+    );
+  if (names.some((name) => name.endsWith('.isl')))
+    refuse(
+      'A table of this backup has a DATA DIRECTORY of its own, which a server would open on this laptop. Test it with: mariabackup --prepare',
+    );
+  const size = [...sizes.values()].reduce((sum, bytes) => sum + bytes, 0);
+  return { server, files: sizes.size, size, endedMs: Date.parse(value('end_time').replace(' ', 'T')) };
+}
+
+/** Links are left out. @throws FaultError */
+export async function writeFiles(
+  path: string,
+  { dataDir, account }: { dataDir: string; account: SystemAccount | null },
+  context: BackupContext,
+): Promise<void> {
+  const makeFolder = (folder: string): void => {
+    if (existsSync(folder)) return;
+    makeFolder(dirname(folder));
+    makeFolderFor(account, folder);
+  };
+  if (isFolder(path))
+    for (const file of listFiles(path)) {
+      context.signal.throwIfAborted();
+      const to = join(dataDir, relative(path, file.path));
+      makeFolder(dirname(to));
+      await copyFile(file.path, to, constants.COPYFILE_FICLONE);
+      await chmod(to, 0o600);
+    }
+  else
+    await readXbstream(path, context, (name, offset, bytes) => {
+      makeFolder(dirname(join(dataDir, name)));
+      withFile(openSync(join(dataDir, name), constants.O_WRONLY | constants.O_CREAT, 0o600), (file) => {
+        for (let done = 0; done < bytes.length;)
+          done += writeSync(file, bytes, done, bytes.length - done, offset + done);
+      });
+    });
+  if (account !== null) for (const file of listFiles(dataDir)) chownSync(file.path, account.uid, account.gid);
+}

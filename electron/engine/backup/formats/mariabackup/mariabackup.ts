@@ -1,0 +1,209 @@
+/** `mariabackup`: a full backup as a folder or a stream. A copy is prepared by mariabackup, started, and its tables are checked. */
+import { writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { mysqlName } from '../../../../contract/quoting.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+import { countOf, formatBytes } from '../../../../contract/wording.ts';
+import { isFolder, listFiles, tryReadText } from '../../../base/files/file-access.ts';
+import { toSlashes } from '../../../base/platform/paths.ts';
+import { findProgramPath } from '../../../base/tool/find-program.ts';
+import { mariaDbLaptopFault } from '../../core/laptop-faults.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { lastErrorLine, runProgram } from '../../core/run-program.ts';
+import { MYSQL_TABLES } from '../../contents/content.ts';
+import { forPeople } from '../../contents/count-tables.ts';
+import { parseServerVersion, serverSeries } from '../../contents/mariadb/mysql-server.ts';
+import {
+  type FillDataFolder,
+  type ScratchMariaDb,
+  startScratchMariaDb,
+} from '../../contents/mariadb/scratch-mariadb.ts';
+import { findStoredTables } from '../../contents/mariadb/table-files.ts';
+import { listSome } from '../../contents/list-some.ts';
+import { runAsAccount } from '../../contents/postgres/account.ts';
+import { FaultError } from '../../core/fault.ts';
+import { type FileFormat, notListed } from '../format.ts';
+import { levelProven, levelUnprovable } from '../../core/ladder.ts';
+import { chooseDatabase } from '../mysqldump/restore-text.ts';
+import { readFacts, writeFiles } from './backup-files.ts';
+import { XBSTREAM_MARK } from './read-xbstream.ts';
+import { copyFolder, feed } from '../../stock/stock-command.ts';
+import { exportMariaDb } from '../../contents/mariadb/export-mariadb.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
+
+/** Of the backup's own configuration, only what says how its files are laid out is taken, and never a path. */
+const LAYOUT = /^innodb_(?:page_size=\d+|undo_tablespaces=\d+|data_file_path=[\w:;]+)$/u;
+
+/** Not xtrabackup_checkpoints, which `--extra-lsndir` also puts beside a stream. */
+const MARK = /\/backup-my\.cnf(?:\.(?:qp|xbcrypt|zst|lz4))*$/u;
+const TABLES_PER_QUERY = 50;
+
+export const mariabackup: FileFormat = {
+  title: ({ series }) => `mariabackup of MariaDB ${series}`,
+  marks: {
+    bytes: new RegExp(`^${XBSTREAM_MARK}`, 'u'),
+    folder: MARK,
+  },
+  content: MYSQL_TABLES,
+  stockCommands: ({ input, isFolder, folder }) => [
+    isFolder ? copyFolder(input.file, folder) : feed(input, ['mbstream', '--extract', `--directory=${folder}`]),
+    { run: ['mariabackup', '--prepare', `--target-dir=${folder}`] },
+    { comment: 'Give the folder to the account of MariaDB, and start the server with it as its datadir.' },
+  ],
+  async writeOut(path, { folder }, context) {
+    await writeFiles(path, { dataDir: folder, account: null }, context);
+    return null;
+  },
+  noteOnFolder: 'The files are not prepared yet. Run mariabackup --prepare on them before a server starts.',
+  mayHoldDatabases: true,
+
+  async inspect(path, context) {
+    try {
+      const { server, files, size, endedMs } = await readFacts(path, context);
+      return {
+        listed: levelProven(
+          'its own records',
+          `a finished backup: ${countOf(files, 'file', 'files')} with ${formatBytes(size)}`,
+        ),
+        intact: isFolder(path)
+          ? levelUnprovable('the format', 'mariabackup keeps no checksums of the files in a folder; give `sums`')
+          : levelProven('CRC-32', 'the checksum of every chunk is correct'),
+        restoredSize: size,
+        dumpedFrom: { name: 'MariaDB', series: serverSeries(server).slice('MariaDB '.length) },
+        ...(Number.isNaN(endedMs) ? {} : { madeAt: { at: endedMs, by: 'its own records', local: true } }),
+      };
+    } catch (thrown) {
+      if (thrown instanceof FaultError) return notListed(thrown);
+      throw thrown;
+    }
+  },
+
+  async restore(path, context, { database, dumpedFrom }) {
+    const program = await requireMariabackup(`MariaDB ${dumpedFrom?.series ?? ''}`, context);
+    let scratch: ScratchMariaDb | undefined;
+    try {
+      // An added image is passed over: the server has to be the one that came with this mariabackup.
+      const { dataDir: _, ...host } = context;
+      let lost: Pick<RestoredBackup, 'warning'> = {};
+      const fill: FillDataFolder = async (account, folders) => {
+        const options = await prepareCopy(path, program, context)(account, folders);
+        lost = describeLostTables(folders.dataDir);
+        return options;
+      };
+      const server = await startScratchMariaDb(host, context.scratchDir, { fill });
+      scratch = server;
+      const checked = await checkTables(server, context);
+      const inside = await chooseDatabase(server, database, context);
+      return {
+        ...lost,
+        query: (sql) => server.query(sql, inside),
+        stop: () => server.stop(),
+        exported: exportMariaDb(server, context, { database: inside, isNamed: true }),
+        detail: `prepared, and started in a scratch ${serverSeries(server.server)}; CHECK TABLE read ${countOf(checked, 'table', 'tables')}`,
+      };
+    } catch (thrown) {
+      const log = scratch?.log() ?? '';
+      await scratch?.stop();
+      const isRefused =
+        thrown instanceof FaultError ||
+        thrown instanceof QueryFailed ||
+        (thrown instanceof EngineError && thrown.code === 'bad');
+      if (!isRefused) throw thrown;
+      throw (
+        laptopFault(`${thrown.message}\n${log}`) ??
+        (thrown instanceof RestoreFailed ? thrown : new RestoreFailed(thrown.message.replace(/\.$/u, '')))
+      );
+    }
+  },
+};
+
+/** The format of the redo log changes from series to series. */
+async function requireMariabackup(series: string, context: BackupContext): Promise<string> {
+  const program = findProgramPath('mariadb-backup', context.env) ?? findProgramPath('mariabackup', context.env);
+  const advice = `Install the server and mariabackup of ${series} (packages mariadb-server and mariadb-backup).`;
+  if (program === null)
+    throw new InconclusiveError('tool-missing', `mariabackup is not installed on this laptop. ${advice}`);
+  const { stdout, stderr } = await runProgram(context, {
+    argv: [program, '--no-defaults', '--version'],
+    cwd: context.dataDir,
+  });
+  const own = serverSeries(
+    parseServerVersion(/\d+\.\d+\S*/u.exec(`${stdout.text}${stderr.text}`.replace(program, ''))?.[0] ?? ''),
+  );
+  if (own !== series)
+    throw new InconclusiveError('version', `The backup is of ${series}, and this laptop has ${own}. ${advice}`);
+  return program;
+}
+
+const prepareCopy =
+  (path: string, program: string, context: BackupContext): FillDataFolder =>
+  async (account, { dataDir, base }) => {
+    await writeFiles(path, { dataDir, account }, context);
+    const settings = join(dataDir, 'backup-my.cnf');
+    const lines = (tryReadText(settings) ?? '').split(/\r?\n/u);
+    if (lines.some((line) => /^plugin_load=.*key_management/u.test(line))) throw needsPlugin();
+    const layout = lines.filter((line) => LAYOUT.test(line));
+    writeFileSync(settings, ['[mysqld]', ...layout, ''].join('\n'));
+    context.progress('preparing the backup');
+    const argv = [program, `--defaults-file=${settings}`, '--prepare', `--target-dir=${dataDir}`];
+    const outcome = await runProgram(context, {
+      argv: runAsAccount(account, argv),
+      cwd: base,
+      env: { LC_ALL: 'C', HOME: base, TMPDIR: dataDir },
+    });
+    if (!outcome.ok)
+      throw (
+        laptopFault(outcome.stderr.text) ??
+        new RestoreFailed(`mariabackup cannot prepare it: ${lastErrorLine(outcome)}`)
+      );
+    return layout.map((line) => `--${line}`);
+  };
+
+/** The server knows a table only by its .frm file, and says nothing of rows that have none. */
+function describeLostTables(dataDir: string): Pick<RestoredBackup, 'warning'> {
+  const { undescribed } = findStoredTables(listFiles(dataDir).map(({ path }) => toSlashes(relative(dataDir, path))));
+  if (undescribed.length === 0) return {};
+  const names = listSome(undescribed.map((table) => table.replace('/', '.')));
+  return {
+    warning: `${countOf(undescribed.length, 'table has', 'tables have')} a data file and no .frm file, and did not come back: ${names}. Check that all files of the backup are copied`,
+  };
+}
+
+/** @returns how many were checked @throws RestoreFailed */
+async function checkTables(scratch: ScratchMariaDb, context: BackupContext): Promise<number> {
+  const listed = await scratch.query(
+    `SELECT json_quote(table_schema), json_quote(table_name) FROM information_schema.tables
+      WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND table_schema NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys')`,
+    'mysql',
+  );
+  const quote = (json: string): string => mysqlName(String(JSON.parse(json)));
+  const tables = listed
+    .split('\n')
+    .filter((line) => line !== '')
+    .map((line) => line.split('\t').map(quote).join('.'));
+  for (let first = 0; first < tables.length; first += TABLES_PER_QUERY) {
+    context.progress('checking tables and indexes', first, tables.length, 'items');
+    const answer = await scratch.query(
+      `CHECK TABLE ${tables.slice(first, first + TABLES_PER_QUERY).join(', ')}`,
+      'mysql',
+    );
+    // Its messages may quote a row, so only the table is named.
+    const [, table] =
+      /^([^\t\n]+)\tcheck\t(?:error\t|status\t(?!OK$|Table is already up to date))/imu.exec(answer) ?? [];
+    if (table !== undefined)
+      throw laptopFault(answer) ?? new RestoreFailed(`the table ${forPeople(table)} is damaged or missing`);
+  }
+  return tables.length;
+}
+
+function laptopFault(text: string): InconclusiveError | null {
+  return /encryption key|provider (?:plugin )?is not loaded/iu.test(text) ? needsPlugin() : mariaDbLaptopFault(text);
+}
+
+function needsPlugin(): InconclusiveError {
+  return new InconclusiveError(
+    'unsupported',
+    'The tables of this backup are encrypted or compressed by a plugin, which Blackstart does not load. Test it with: mariabackup --prepare',
+  );
+}

@@ -1,0 +1,72 @@
+/**
+ * The stream that mariabackup writes with `--stream=xbstream`: chunks of several files in turn, each with a CRC-32.
+ * A chunk is a mark, flags, a type and a path; one with data goes on with length, offset, checksum and the bytes.
+ */
+import { crc32 } from 'node:zlib';
+import type { BackupContext } from '../../core/context.ts';
+import { FaultError } from '../../core/fault.ts';
+import { ByteSource } from '../../layers/byte-source.ts';
+import { openContent } from '../../layers/open-content.ts';
+import { readOrDescribeFault } from '../../layers/read-compressed.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+
+export const XBSTREAM_MARK = 'XBSTCK01';
+const LONGEST_PATH = 4096;
+/** mariabackup writes at most 10 MiB in one chunk. */
+const LONGEST_CHUNK = 256 * 1024 * 1024;
+
+type ChunkReader = (name: string, offset: number, bytes: Buffer) => void;
+
+/** @param read is given an empty chunk at the end of each file, so also for an empty one @throws FaultError */
+export async function readXbstream(path: string, context: BackupContext, read: ChunkReader): Promise<void> {
+  const fault = await readOrDescribeFault(
+    async () => {
+      const source = new ByteSource((await openContent(path, context)).content);
+      await readChunks(source, read).finally(() => source.close());
+      return null;
+    },
+    context.signal,
+    'stream',
+  );
+  if (fault !== null) throw new FaultError(fault.detail, fault.fault);
+}
+
+async function readChunks(source: ByteSource, read: ChunkReader): Promise<void> {
+  const cutOff = (): FaultError => new FaultError('the stream is cut off: it ends inside a file', 'cut-off');
+  const damaged = (why: string): FaultError => new FaultError(`the stream is damaged: ${why}`);
+  const take = async (count: number, most = count): Promise<Buffer> => {
+    if (count > most) throw damaged('a chunk has an impossible length');
+    const bytes = await source.peek(count);
+    if (!(await source.skip(count))) throw cutOff();
+    return bytes;
+  };
+  /** How many bytes each has so far. */
+  const unfinished = new Map<string, number>();
+  while ((await source.peek(1)).length > 0) {
+    const head = await take(14);
+    if (head.toString('latin1', 0, 8) !== XBSTREAM_MARK) throw damaged('a chunk lacks its mark');
+    const type = head.toString('latin1', 9, 10);
+    const name = (await take(head.readUInt32LE(10), LONGEST_PATH)).toString().replace(/^(?:\.?\/)+/u, '');
+    if (name === '' || name.includes('\0') || name.split(/[/\\]/u).includes('..'))
+      throw damaged('a file would be written outside the target folder');
+    if (type === 'E') {
+      unfinished.delete(name);
+      read(name, 0, Buffer.alloc(0));
+      continue;
+    }
+    if (type !== 'P')
+      throw new InconclusiveError(
+        'unsupported',
+        'The stream has a kind of chunk that Blackstart does not read. Unpack it with mbstream -x, and prove that folder.',
+      );
+    const place = await take(20);
+    const bytes = await take(Number(place.readBigUInt64LE(0)), LONGEST_CHUNK);
+    if (crc32(bytes) !== place.readUInt32LE(16)) throw damaged('the checksum of a chunk is wrong');
+    // The checksum does not cover the offset. mbstream also refuses a chunk that does not follow the one before.
+    const offset = Number(place.readBigUInt64LE(8));
+    if (offset !== (unfinished.get(name) ?? 0)) throw damaged('a chunk of a file is missing or out of order');
+    unfinished.set(name, offset + bytes.length);
+    read(name, offset, bytes);
+  }
+  if (unfinished.size > 0) throw cutOff();
+}

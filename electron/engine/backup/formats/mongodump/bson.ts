@@ -1,0 +1,160 @@
+/** BSON as far as a dump is judged by it: where a document ends, whether its elements are whole, and the plain values at its top. Source: bsonspec.org, version 1.1. */
+import { FaultError } from '../../core/fault.ts';
+
+/** The server's own limit is 16 MiB; entries of the oplog may be larger. */
+const MOST_BYTES = 48 * 1024 * 1024;
+const LEAST_BYTES = 5;
+const MOST_DEPTH = 200;
+
+export class BsonFault extends FaultError {
+  override readonly name = 'BsonFault';
+}
+
+export type BsonValue = string | bigint | boolean | null;
+
+/** @returns the document's length @throws BsonFault when no document can have it */
+export function documentLength(bytes: Buffer, at = 0): number {
+  if (bytes.length < at + 4) throw new BsonFault('a document is cut off', 'cut-off');
+  const length = bytes.readInt32LE(at);
+  if (length < LEAST_BYTES || length > MOST_BYTES) throw new BsonFault(`a document says that it has ${length} bytes`);
+  return length;
+}
+
+/** Walks every element. Strings, integers, booleans are returned; of other types, only that the name is there (null). */
+export function readDocument(bytes: Buffer, depth = 0): Map<string, BsonValue> {
+  if (depth > MOST_DEPTH) throw new BsonFault('its documents are nested too deeply');
+  const end = documentLength(bytes) - 1;
+  if (end + 1 !== bytes.length || bytes[end] !== 0) throw new BsonFault('a document does not end where it says');
+  const found = new Map<string, BsonValue>();
+  for (let at = 4; at < end;) {
+    const stop = bytes.indexOf(0, at + 1);
+    if (stop < 0 || stop >= end) throw new BsonFault('the name of an element has no end');
+    const value = stop + 1;
+    const type = bytes[at] ?? 0;
+    const size = sizeOf(type, bytes, value, end, depth);
+    if (value + size > end) throw new BsonFault('an element is larger than its document');
+    found.set(bytes.toString('utf8', at + 1, stop), plainValue(type, bytes, value, size));
+    at = value + size;
+  }
+  return found;
+}
+
+const FIXED_SIZES = [
+  { size: 0, types: [0x06, 0x0a, 0x7f, 0xff] }, // undefined, null, max key, min key
+  { size: 1, types: [0x08] }, // boolean
+  { size: 4, types: [0x10] }, // int32
+  { size: 8, types: [0x01, 0x09, 0x11, 0x12] }, // double, date, timestamp, int64
+  { size: 12, types: [0x07] }, // object id
+  { size: 16, types: [0x13] }, // decimal128
+];
+const SIZE_OF_TYPE = new Map(FIXED_SIZES.flatMap(({ size, types }) => types.map((type) => [type, size])));
+
+/** Bytes of a value by the type before it. */
+function sizeOf(type: number, bytes: Buffer, at: number, end: number, depth: number): number {
+  const fixed = SIZE_OF_TYPE.get(type);
+  if (fixed !== undefined) return fixed;
+  switch (type) {
+    case 0x02:
+    case 0x0d:
+    case 0x0e:
+      return textSize(bytes, at, end);
+    case 0x0c:
+      return textSize(bytes, at, end) + 12;
+    case 0x05:
+      return 5 + lengthAt(bytes, at, end, 0);
+    case 0x0b:
+      return expressionSize(bytes, at, end);
+    case 0x03:
+    case 0x04:
+      return nested(bytes, at, end, depth);
+    case 0x0f:
+      return lengthAt(bytes, at, end, 14);
+    default:
+      throw new BsonFault(`an element has the type ${type}, which BSON does not know`);
+  }
+}
+
+function lengthAt(bytes: Buffer, at: number, end: number, least: number): number {
+  if (at + 4 > end) throw new BsonFault('an element is cut off', 'cut-off');
+  const length = bytes.readInt32LE(at);
+  if (length < least || at + length > end) throw new BsonFault('an element is larger than its document');
+  return length;
+}
+
+function textSize(bytes: Buffer, at: number, end: number): number {
+  const length = lengthAt(bytes, at, end, 1);
+  if (bytes[at + 3 + length] !== 0) throw new BsonFault('a text has no end');
+  return 4 + length;
+}
+
+/** Two texts up to their NUL: pattern and options. */
+function expressionSize(bytes: Buffer, at: number, end: number): number {
+  const second = bytes.indexOf(0, at) + 1;
+  const after = second === 0 ? 0 : bytes.indexOf(0, second) + 1;
+  if (after === 0 || after > end) throw new BsonFault('a pattern has no end');
+  return after - at;
+}
+
+function nested(bytes: Buffer, at: number, end: number, depth: number): number {
+  const length = lengthAt(bytes, at, end, LEAST_BYTES);
+  readDocument(bytes.subarray(at, at + length), depth + 1);
+  return length;
+}
+
+function plainValue(type: number, bytes: Buffer, at: number, size: number): BsonValue {
+  switch (type) {
+    case 0x02:
+      return bytes.toString('utf8', at + 4, at + size - 1);
+    case 0x08:
+      return bytes[at] === 1;
+    case 0x10:
+      return BigInt(bytes.readInt32LE(at));
+    case 0x12:
+      return bytes.readBigInt64LE(at);
+    default:
+      return null;
+  }
+}
+
+/** Bytes in chunks of any size, given out as documents. `between` is asked where a document could begin; the bytes that it takes are none. */
+export class DocumentStream {
+  /** The beginning of a document, joined only when it is whole: else one of 48 MiB is copied with every chunk. */
+  #rest: Buffer[] = [];
+  #missing = 0;
+  readonly #take: (document: Buffer) => void;
+  readonly #between: (bytes: Buffer) => number;
+
+  constructor(take: (document: Buffer) => void, between: (bytes: Buffer) => number = () => 0) {
+    [this.#take, this.#between] = [take, between];
+  }
+
+  /** @throws BsonFault */
+  push(chunk: Buffer): void {
+    if (chunk.length < this.#missing) {
+      this.#missing -= chunk.length;
+      this.#rest.push(Buffer.from(chunk));
+      return;
+    }
+    const bytes = this.#rest.length === 0 ? chunk : Buffer.concat([...this.#rest, chunk]);
+    this.#missing = 0;
+    let at = 0;
+    while (bytes.length - at >= 4) {
+      const passed = this.#between(bytes.subarray(at));
+      if (passed > 0) {
+        at += passed;
+        continue;
+      }
+      const length = documentLength(bytes, at);
+      this.#missing = Math.max(0, length - (bytes.length - at));
+      if (this.#missing > 0) break;
+      this.#take(bytes.subarray(at, at + length));
+      at += length;
+    }
+    this.#rest = at === bytes.length ? [] : [Buffer.from(bytes.subarray(at))];
+  }
+
+  /** @throws BsonFault when it ended inside a document */
+  end(): void {
+    if (this.#rest.length > 0) throw new BsonFault('it ends inside a document', 'cut-off');
+  }
+}

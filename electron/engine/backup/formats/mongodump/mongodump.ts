@@ -1,0 +1,175 @@
+/**
+ * `mongodump`: an archive, or a folder with a folder for each database, as they are or in gzip. Structure and checksums are
+ * judged here, without a server.
+ */
+import { existsSync, statSync } from 'node:fs';
+import { basename, dirname, join, relative } from 'node:path';
+import type { Evidence } from '../../../../contract/readiness.ts';
+import { pluralize } from '../../../../contract/wording.ts';
+import { listFiles } from '../../../base/files/file-access.ts';
+import {
+  mongoSeries,
+  restoreMongodump,
+  folderOptions,
+  restoreByMongorestore,
+} from '../../contents/mongodb/restore-mongodump.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { BsonFault, DocumentStream, readDocument } from './bson.ts';
+import { levelProven, levelUnprovable } from '../../core/ladder.ts';
+import { type CollectionReading, type MongoReading, MongoArchive } from './read-mongo-archive.ts';
+import { dataFileNames, parseMongoMetadata, type MongoMetadata } from './mongo-metadata.ts';
+import {
+  intactByCompression,
+  readOrDescribeFault,
+  readCompressed,
+  type CompressionFacts,
+} from '../../layers/read-compressed.ts';
+import { type BackupInspection, notListed, type FileFormat, originBy } from '../format.ts';
+import { faultDamaged, faultEmpty, type FoundFault, prefixFault } from '../../core/fault.ts';
+import { MONGO_COLLECTIONS } from '../../contents/content.ts';
+
+const PART = /\.(?:bson|metadata\.json)(?:\.gz)?$/u;
+/** Metadata are a few kilobytes; a file of gigabytes is none. */
+const METADATA_BYTES = 16 * 1024 * 1024;
+/** Written without metadata by mongodump itself. */
+const BARE = /(?:^|\/)(?:oplog|system\.[^/]*|\$admin[^/]*)\.bson/u;
+
+export const mongodump: FileFormat = {
+  title: ({ series }) => `MongoDB ${series} dump`,
+  marks: {
+    bytes: /^\x6d\xe2\x99\x81/u,
+    folder: /\/[^/]+\/[^/]+\.metadata\.json(?:\.gz)?$/u,
+    folderOfCheck: /\/(?:oplog\.bson|[^/]+\/(?!oplog\.bson)[^/]+\.(?:bson|metadata\.json))(?:\.gz)?$/u,
+    members: /\.[bj]son(?:\.gz)?$/u,
+    likeness(names) {
+      if (names.some((name) => /\.bson(?:\.gz)?$/u.test(name))) return 'sure';
+      return names.every((name) => /(?:\.metadata|prelude)\.json(?:\.gz)?$/u.test(name)) ? 'doubtful' : 'chance';
+    },
+  },
+  mayHoldDatabases: true,
+  origin: originBy(/server_version\0.{4}([\w.-]+)/su),
+  content: MONGO_COLLECTIONS,
+  stockCommands: ({ input, isFolder }) => [
+    { comment: 'The dump names its own databases, and adds to what they hold. Use an empty server.' },
+    restoreByMongorestore(input, 'mongodb://localhost:27017', isFolder ? folderOptions(input.file).slice(1) : null),
+  ],
+
+  inspect: (path, context) =>
+    statSync(path).isDirectory() ? inspectFolder(path, context) : inspectArchive(path, context),
+
+  restore: restoreMongodump,
+};
+
+async function inspectArchive(path: string, context: BackupContext): Promise<BackupInspection> {
+  const archive = new MongoArchive();
+  const read = await readDump(async () => {
+    const wrapped = await readCompressed(path, { take: (chunk) => archive.push(chunk) }, context);
+    return { wrapped, reading: archive.end() };
+  }, context);
+  if ('fault' in read) return notListed(read);
+  const { wrapped, reading } = read;
+  return listedOf(reading, () =>
+    reading.checksummed
+      ? levelProven('CRC-64', 'the CRC-64 of every collection is the one that mongodump recorded')
+      : intactByCompression(wrapped, 'this archive has no checksums'),
+  );
+}
+
+async function inspectFolder(path: string, context: BackupContext): Promise<BackupInspection> {
+  const reading: MongoReading = { collections: new Map(), checksummed: true, version: null };
+  const files = listFiles(path).filter((file) => PART.test(file.path));
+  for (const file of files) {
+    const name = relative(path, file.path).replaceAll('\\', '/');
+    if (!/\.bson(?:\.gz)?$/u.test(name)) {
+      const read = await readDump(async () => ({ metadata: await readMetadata(file.path, context) }), context);
+      if ('fault' in read) return notListed(prefixFault(name, read));
+      const collection = basename(name).replace(/\.metadata\.json(?:\.gz)?$/u, '');
+      const places = dataFileNames(collection, read.metadata).flatMap((one) =>
+        ['.bson', '.bson.gz'].map((end) => join(dirname(file.path), `${one}${end}`)),
+      );
+      if (places.length > 0 && !places.some((place) => existsSync(place)))
+        return notListed(
+          faultDamaged(
+            `the dump is incomplete: the documents of ${name.replace(/\.metadata.*$/u, '').replace('/', '.')} are missing`,
+          ),
+          'metadata',
+        );
+      continue;
+    }
+    if (
+      !BARE.test(name) &&
+      !['', '.gz'].some((end) => existsSync(file.path.replace(/\.bson(?:\.gz)?$/u, `.metadata.json${end}`)))
+    )
+      return notListed(faultDamaged(`${name} has no file with its metadata: the dump is incomplete`), 'metadata');
+    const read = await readDump(() => readCollection(file.path, file.size, context), context);
+    if ('fault' in read) return notListed(prefixFault(name, read));
+    reading.collections.set(name.replace(/\.bson(?:\.gz)?$/u, '').replace('/', '.'), read.collection);
+    if (!read.wrapped.checksummed && file.size > 0) reading.checksummed = false;
+  }
+  const bare = levelUnprovable(
+    'the format',
+    'BSON has no checksum, so a changed byte would not be noticed; give `sums`, or dump with --gzip or --archive',
+  );
+  return listedOf(reading, () =>
+    reading.checksummed ? levelProven('gzip checksum', 'the checksum inside every gzip file is correct') : bare,
+  );
+}
+
+function listedOf(reading: MongoReading, intact: () => NonNullable<BackupInspection['intact']>): BackupInspection {
+  const collections = [...reading.collections.values()];
+  const documents = collections.reduce((sum, one) => sum + one.documents, 0);
+  const evidence: Evidence = {
+    collections: collections.length,
+    documents,
+    mongodb: reading.version,
+    judged: 'structure and checksums only',
+  };
+  const counted = pluralize(collections.length, 'collection', 'collections');
+  if (collections.length === 0)
+    return { ...notListed(faultEmpty('the dump is empty: it contains no collection')), evidence };
+  if (documents === 0)
+    return { ...notListed(faultEmpty(`the dump is empty: ${counted} without a document`)), evidence };
+  const listed = levelProven('every document read', `${counted} with ${pluralize(documents, 'document', 'documents')}`);
+  return { listed, intact: intact(), evidence, dumpedFrom: { name: 'MongoDB', series: mongoSeries(reading.version) } };
+}
+
+async function readCollection(
+  path: string,
+  size: number,
+  context: BackupContext,
+): Promise<{ wrapped: CompressionFacts; collection: CollectionReading }> {
+  const collection: CollectionReading = { documents: 0, bytes: 0 };
+  if (size === 0) return { wrapped: { wrapping: 'none', checksummed: false }, collection };
+  const stream = new DocumentStream((document) => {
+    readDocument(document);
+    collection.documents += 1;
+    collection.bytes += document.length;
+  });
+  const wrapped = await readCompressed(path, { take: (chunk) => stream.push(chunk) }, context);
+  stream.end();
+  return { wrapped, collection };
+}
+
+async function readMetadata(path: string, context: BackupContext): Promise<MongoMetadata> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  const take = (chunk: Buffer): void => {
+    size += chunk.length;
+    if (size > METADATA_BYTES) throw new BsonFault('it is too large to be metadata');
+    chunks.push(chunk);
+  };
+  await readCompressed(path, { take }, context);
+  const metadata = parseMongoMetadata(Buffer.concat(chunks).toString('utf8'));
+  if (metadata === null) throw new BsonFault(`${basename(path)} is not valid JSON`);
+  return metadata;
+}
+
+async function readDump<T>(read: () => Promise<T>, context: BackupContext): Promise<T | FoundFault> {
+  try {
+    return await readOrDescribeFault(read, context.signal);
+  } catch (thrown) {
+    if (thrown instanceof BsonFault)
+      return prefixFault(`the dump is ${thrown.fault === 'cut-off' ? 'cut off' : 'damaged'}`, thrown);
+    throw thrown;
+  }
+}

@@ -1,0 +1,81 @@
+/** The files of a mydumper folder as one SQL text. Each must end with a whole statement. */
+import { join } from 'node:path';
+import type { BackupContext } from '../../core/context.ts';
+import { forPeople } from '../../contents/count-tables.ts';
+import { FaultError } from '../../core/fault.ts';
+import { ContentFault } from '../../layers/content-fault.ts';
+import { openContent } from '../../layers/open-content.ts';
+import { describeContentFault } from '../../layers/read-compressed.ts';
+import type { DumpFile } from './dump-folder.ts';
+
+const CREATED_DATABASE = /CREATE DATABASE (?:\/\*.*?\*\/ |IF NOT EXISTS )?(`(?:[^`]|``)+`)/u;
+const TAIL_BYTES = 16;
+
+export class JoinedFiles {
+  /** Files for rows that have no byte. */
+  readonly empty: string[] = [];
+  /** Whether the checksum of a compression covers every file. */
+  isChecksummed = true;
+  readonly #folder: string;
+  readonly #context: BackupContext;
+
+  constructor(folder: string, context: BackupContext) {
+    this.#folder = folder;
+    this.#context = { ...context, progress: () => {} };
+  }
+
+  /** @throws FaultError when a file is cut off, damaged or missing */
+  async *text(files: readonly DumpFile[]): AsyncGenerator<Buffer> {
+    const databases = new Map<string, string>();
+    for (const file of files) {
+      if (file.kind === 'create') {
+        const sql = await this.#readWhole(file);
+        const name = CREATED_DATABASE.exec(sql)?.[1];
+        if (name !== undefined) databases.set(file.database, name);
+        yield Buffer.from(sql, 'latin1');
+        continue;
+      }
+      const database = databases.get(file.database);
+      if (database === undefined)
+        throw new FaultError(
+          `the dump is not whole: no file creates the database of ${forPeople(file.name)}`,
+          'cut-off',
+        );
+      yield Buffer.from(`\nUSE ${database};\n`, 'latin1');
+      if (file.kind !== 'post' && file.kind !== 'triggers') yield* this.#read(file);
+      else {
+        // inside a routine, mydumper puts a space between a semicolon and the end of the line
+        const sql = (await this.#readWhole(file)).replaceAll(';\n', ';;\n');
+        yield Buffer.from(`DELIMITER ;;\n${sql}\nDELIMITER ;\n`, 'latin1');
+      }
+    }
+  }
+
+  async #readWhole(file: DumpFile): Promise<string> {
+    let text = '';
+    for await (const chunk of this.#read(file)) text += chunk.toString('latin1');
+    return text;
+  }
+
+  async *#read({ name, kind }: DumpFile): AsyncGenerator<Buffer> {
+    const shown = forPeople(name);
+    let tail = '';
+    try {
+      const opened = await openContent(join(this.#folder, name), this.#context);
+      const chunks: AsyncIterable<Buffer> = opened.content;
+      for await (const chunk of chunks) {
+        this.#context.signal.throwIfAborted();
+        tail = (tail + chunk.toString('latin1', Math.max(0, chunk.length - TAIL_BYTES))).slice(-TAIL_BYTES);
+        yield chunk;
+      }
+      this.isChecksummed &&= opened.checksummed;
+    } catch (thrown) {
+      if (!(thrown instanceof ContentFault)) throw thrown;
+      const { detail, fault } = describeContentFault(thrown, `file ${shown}`);
+      throw new FaultError(detail, fault);
+    }
+    if (tail === '' && kind === 'rows') this.empty.push(name);
+    else if (!/;\r?\n\s*$/u.test(tail))
+      throw new FaultError(`the dump is cut off: ${shown} does not end with a whole statement`, 'cut-off');
+  }
+}

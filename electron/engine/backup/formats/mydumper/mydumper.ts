@@ -1,0 +1,126 @@
+/** `mydumper`: a folder with files of SQL for each table. They are restored as one text, so myloader is not needed. */
+import { createWriteStream, readdirSync } from 'node:fs';
+import { pipeline } from 'node:stream/promises';
+import { pluralize } from '../../../../contract/wording.ts';
+import { isFolder } from '../../../base/files/file-access.ts';
+import { MYSQL_TABLES } from '../../contents/content.ts';
+import { listSome } from '../../contents/list-some.ts';
+import { faultCutOff, faultDamaged, faultEmpty, FaultError } from '../../core/fault.ts';
+import { type FileFormat, notListed } from '../format.ts';
+import { levelProven, levelUnprovable } from '../../core/ladder.ts';
+import { MysqlNotes } from '../mysqldump/read-mysqldump.ts';
+import { restoreMysqlText } from '../mysqldump/restore-text.ts';
+import { type DumpMetadata, listDumpFiles, readMetadata } from './dump-folder.ts';
+import { JoinedFiles } from './join-files.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import { type RestoredBackup, RestoreFailed } from '../../core/restored.ts';
+
+const CREATES_DATABASE = /\/[^/]+-schema-create\.sql(?:\.(?:gz|zst))?$/u;
+const QUOTED_NAME = "concat('`', table_schema, '`.`', table_name, '`')";
+
+export const mydumper: FileFormat = {
+  title: () => 'mydumper folder of MySQL or MariaDB',
+  marks: {
+    folder: CREATES_DATABASE,
+    likeness: (names) =>
+      names.some((name) => /^(?:metadata(?:\.partial)?$|[^/.]+\.[^/]+-schema\.sql)/u.test(name)) ? 'sure' : 'chance',
+  },
+  mayHoldDatabases: true,
+  content: MYSQL_TABLES,
+  stockCommands: ({ input, connection }) => [{ run: ['myloader', ...connection, `--directory=${input.file}`] }],
+
+  async inspect(path, context) {
+    if (!isFolder(path)) return notListed(faultDamaged('it is a file, and a dump of mydumper is a folder'));
+    const { finishedAt } = readMetadata(path);
+    if (finishedAt === null)
+      return notListed(faultCutOff('the dump is cut off: no file `metadata` says that mydumper has finished'));
+    if (readdirSync(path).some((name) => /\.dat(?:\.(?:gz|zst))?$/u.test(name)))
+      throw new InconclusiveError(
+        'unsupported',
+        'This dump of mydumper has its rows in .dat files (--load-data or --csv), which Blackstart does not load. Test it with myloader.',
+      );
+    const files = listDumpFiles(path);
+    const tables = files.filter(({ kind }) => kind === 'table').length;
+    if (tables === 0) return notListed(faultEmpty('the dump is empty: no file creates a table'));
+    const joined = new JoinedFiles(path, context);
+    let restoredSize = 0;
+    try {
+      for await (const chunk of joined.text(files)) restoredSize += chunk.length;
+    } catch (thrown) {
+      if (thrown instanceof FaultError) return notListed(thrown);
+      throw thrown;
+    }
+    const content = `${pluralize(files.length, 'file', 'files')}, and the line with which mydumper ends a dump`;
+    const warning = `Files for rows are empty: ${listSome(joined.empty)}. mydumper writes such files only with --build-empty-files`;
+    return {
+      listed: { ...levelProven('reading to the end', content), ...(joined.empty.length === 0 ? {} : { warning }) },
+      intact: joined.isChecksummed
+        ? levelProven('the compression', 'the checksum inside every file is correct')
+        : levelUnprovable('the format', 'plain SQL carries no checksum, so a changed byte would not be noticed'),
+      restoredSize,
+      madeAt: { at: finishedAt, by: 'the metadata of the dump', local: true },
+    };
+  },
+
+  async restore(path, context, options) {
+    const restored = await restoreMysqlText(
+      async (file, change) => {
+        const notes = new MysqlNotes();
+        const noted = async function* (): AsyncGenerator<Buffer> {
+          for await (const chunk of new JoinedFiles(path, context).text(listDumpFiles(path))) {
+            notes.take(chunk);
+            yield chunk;
+          }
+        };
+        await pipeline(noted(), change, createWriteStream(file, { mode: 0o600 }), { signal: context.signal });
+        return notes.end();
+      },
+      context,
+      options,
+    );
+    try {
+      const metadata = readMetadata(path);
+      await requireStatedRows(metadata, restored);
+      const lost = metadata.counts.length === 0 ? await findEmptiedTables(restored) : [];
+      if (lost.length === 0) return restored;
+      const warning = `These tables have had rows, and have none now: ${listSome(lost)}. Their files of rows may be missing`;
+      return { ...restored, warning: restored.warning === undefined ? warning : `${restored.warning}. ${warning}` };
+    } catch (thrown) {
+      await restored.stop();
+      throw thrown;
+    }
+  },
+};
+
+/** Older versions state no counts, and write no file for an empty table. Only its counter shows that it was in use. */
+async function findEmptiedTables(restored: RestoredBackup): Promise<string[]> {
+  const answer = await restored.query(
+    `SELECT ${QUOTED_NAME} FROM information_schema.tables WHERE auto_increment > 1 AND table_schema <> 'mysql'`,
+  );
+  const used = answer.split('\n').filter((name) => /^`[\w$-]+`\.`[\w$-]+`$/u.test(name));
+  if (used.length === 0) return [];
+  const empty = await restored.query(
+    used.map((name) => `SELECT '${name}' FROM dual WHERE NOT EXISTS (SELECT 1 FROM ${name})`).join(' UNION ALL '),
+  );
+  return empty.split('\n').filter((name) => name !== '');
+}
+
+/** Only this proves that a file of rows is missing. */
+async function requireStatedRows({ counts }: DumpMetadata, restored: RestoredBackup): Promise<void> {
+  if (counts.length === 0) return;
+  const tables = new Set((await restored.query(`SELECT ${QUOTED_NAME} FROM information_schema.tables`)).split('\n'));
+  const absent = counts.find(({ table }) => !tables.has(table));
+  if (absent !== undefined)
+    throw new RestoreFailed(`its metadata lists the table ${absent.table}, which no file creates`, 'cut-off');
+  const sql = counts.map(({ table }, index) => `SELECT ${index}, count(*) FROM ${table}`).join(' UNION ALL ');
+  const answer = await restored.query(sql);
+  for (const line of answer.split('\n')) {
+    const [index = -1, found = 0] = line.split('\t').map(Number);
+    const stated = counts[index];
+    if (stated !== undefined && found < stated.rows)
+      throw new RestoreFailed(
+        `its metadata states ${stated.rows} rows for ${stated.table}, but its files hold ${found}`,
+        'cut-off',
+      );
+  }
+}

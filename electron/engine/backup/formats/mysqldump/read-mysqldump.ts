@@ -1,0 +1,206 @@
+/** Reads a dump in the SQL of MySQL to its end, and notes what only reading shows. */
+import type { Transform } from 'node:stream';
+import type { BackupContext } from '../../core/context.ts';
+import { MYSQL_8_OR_NEWER, type MysqlServer, parseServerVersion } from '../../contents/mariadb/mysql-server.ts';
+import { INDEX_ON_EXPRESSION } from '../../contents/mariadb/adapt-dump.ts';
+import { type CompressionFacts, readCompressed } from '../../layers/read-compressed.ts';
+import { AdminerExport } from '../adminer-export.ts';
+import { XORM_FIRST_LINE } from '../xorm-text.ts';
+
+/** One run of the program; several may stand in a file one after the other. */
+export interface DumpPart {
+  /** With the comments of mysqldump, which also say when it finished; other programs, and --skip-comments, write none of them. */
+  hasComments: boolean;
+  /** Its end says that the writer finished. */
+  complete: boolean;
+  /** When it finished, in the time zone of the writer, read in this laptop's; null with --skip-dump-date. */
+  finishedAt: number | null;
+}
+
+export type MysqlReading = MysqlText & CompressionFacts;
+
+export interface MysqlText {
+  parts: DumpPart[];
+  adminer: AdminerExport;
+  isOfXorm: boolean;
+  /** Those that it was taken from, as far as it shows. */
+  servers: MysqlServer[];
+  /** A character set that rows were written in: the narrowest, where there are several. */
+  charset: string | null;
+  /** Those that it uses and does not create, quoted. */
+  expectedDatabases: readonly string[];
+  tables: number;
+  indexesOnExpressions: number;
+  /** Tables of which it says that only the rows of a condition were dumped. */
+  filteredTables: number;
+  inserts: number; // statements, each of many rows
+  /** Accounts that views and routines run as, each as it is written there: "`app`@`%`". */
+  definers: readonly string[];
+  /** What the program itself printed into the dump (`2>&1`), with its line. */
+  message: { line: number; text: string } | null;
+  /** Whether the text after the last part breaks off. */
+  endsInside: boolean;
+}
+
+/** Of a line, as much as is looked at: those with rows are megabytes long. */
+const LOOKED_AT = 300;
+
+/** Whole; the time is left out with --skip-dump-date. */
+const LAST_LINE = /^-- Dump completed(?: on \d{4}-\d\d-\d\d +\d{1,2}:\d\d:\d\d)?$/u;
+const DEFINER = /\bDEFINER\s*=\s*((?:`[^`]+`|'[^'\\]+'|"[^"\\]+")@(?:`[^`]+`|'[^'\\]+'|"[^"\\]+"))/gu;
+const DATABASE = /^(?:(USE)|CREATE DATABASE(?: \/\*.*?\*\/| IF NOT EXISTS)?) (`(?:[^`]|``)+`)/u;
+const NAMES = /^(?:\/\*!\d+ )?SET NAMES '?(\w+)/iu;
+const KEPT_SETTING = /\bSET @OLD_(\w+) *=/gu;
+const RETURNED_SETTING = /= *(?:IFNULL\()?@OLD_(\w+)/gu;
+
+/**
+ * @param unpackTo where the unwrapped text goes for the restore, or null @param change what it goes through on the way
+ * @throws ContentFault when the file is damaged or cut off
+ */
+export async function readMysqlDump(
+  path: string,
+  unpackTo: string | null,
+  context: BackupContext,
+  change?: Transform,
+): Promise<MysqlReading> {
+  const notes = new MysqlNotes();
+  const wrapped = await readCompressed(path, { take: (chunk) => notes.take(chunk), unpackTo, change }, context);
+  return { ...wrapped, ...notes.end() };
+}
+
+/** Keeps only the beginning of each line, so that a line of a gigabyte costs no memory. */
+export class MysqlNotes {
+  #line = '';
+  #last = '';
+  #number = 0;
+  /** Between `DELIMITER ;;` and `DELIMITER ;` stands the text of routines, which may hold anything. */
+  #inRoutine = false;
+  #tables = 0;
+  #inserts = 0;
+  #endsInside = false;
+  #message: MysqlReading['message'] = null;
+  #isOfXorm = false;
+  #indexesOnExpressions = 0;
+  #filteredTables = 0;
+  #names: string | null = null;
+  #charset: string | null = null;
+  #hasMysqlCollation = false;
+  readonly #adminer = new AdminerExport();
+  readonly #servers: string[] = [];
+  readonly #used = new Set<string>();
+  readonly #created = new Set<string>();
+  readonly #definers = new Set<string>();
+  readonly #parts: DumpPart[] = [];
+  /** Of the session, as the last part found them; it gives them back at its end. */
+  readonly #keptSettings = new Set<string>();
+
+  take(chunk: Buffer): void {
+    for (let at = 0; at < chunk.length;) {
+      const end = chunk.indexOf(0x0a, at);
+      const stop = end < 0 ? chunk.length : end;
+      const room = LOOKED_AT - this.#line.length;
+      if (room > 0) this.#line += chunk.toString('latin1', at, Math.min(stop, at + room));
+      if (stop > at) this.#last = (this.#last + chunk.toString('latin1', Math.max(at, stop - 2), stop)).slice(-2);
+      if (end >= 0) this.#read();
+      at = stop + 1;
+    }
+  }
+
+  end(): MysqlText {
+    if (this.#line !== '') this.#read();
+    const servers = [...this.#servers, this.#adminer.server].flatMap((words) =>
+      words === null ? [] : parseServerVersion(words),
+    );
+    return {
+      parts: this.#parts,
+      adminer: this.#adminer,
+      isOfXorm: this.#isOfXorm,
+      indexesOnExpressions: this.#indexesOnExpressions,
+      filteredTables: this.#filteredTables,
+      servers: servers.length === 0 && this.#hasMysqlCollation ? [MYSQL_8_OR_NEWER] : servers,
+      // Adminer reads in utf8mb4, and says so before the first table that needs it
+      charset: this.#adminer.isSeen ? null : this.#charset,
+      expectedDatabases: [...this.#used].filter((name) => !this.#created.has(name)),
+      tables: this.#tables,
+      inserts: this.#inserts,
+      definers: [...this.#definers],
+      message: this.#message,
+      endsInside: this.#endsInside,
+    };
+  }
+
+  #read(): void {
+    const [line, last] = [this.#line.trimEnd(), this.#last.trimEnd()];
+    [this.#line, this.#last] = ['', ''];
+    this.#number += 1;
+    if (line === '') return;
+    this.#endsInside = !line.startsWith('--') && !/[;/]$/u.test(last);
+    this.#isOfXorm ||= this.#number === 1 && XORM_FIRST_LINE.test(line);
+    const delimiter = /^DELIMITER (\S+)/u.exec(line)?.[1];
+    if (delimiter !== undefined) this.#inRoutine = delimiter !== ';';
+    if (/^(?:\/\*|CREATE )/u.test(line))
+      for (const [, account = ''] of line.matchAll(DEFINER))
+        this.#definers.add(Buffer.from(account, 'latin1').toString('utf8'));
+    if (!this.#inRoutine) this.#note(line);
+  }
+
+  #note(line: string): void {
+    if (line.startsWith('--')) return this.#noteComment(line);
+    this.#names = NAMES.exec(line)?.[1]?.toLowerCase() ?? this.#names;
+    if (line.startsWith('/*')) return this.#noteSettings(line);
+    const [, isUsed, database] = DATABASE.exec(line) ?? [];
+    if (database !== undefined)
+      (isUsed === undefined ? this.#created : this.#used).add(Buffer.from(database, 'latin1').toString('utf8'));
+    this.#hasMysqlCollation ||= /^(?:\) ENGINE|CREATE ).*COLLATE[= ]utf8mb4_0900_/u.test(line);
+    if (line.startsWith('CREATE TABLE ')) this.#tables += 1;
+    else if (INDEX_ON_EXPRESSION.test(line)) this.#indexesOnExpressions += 1;
+    else if (/^(?:INSERT|REPLACE)\b/u.test(line)) this.#noteRows();
+    else if (/^(?:mysqldump|mariadb-dump)(?:\.exe)?: /u.test(line))
+      this.#message ??= { line: this.#number, text: line };
+  }
+
+  #noteRows(): void {
+    this.#inserts += 1;
+    if (this.#charset === null || this.#charset === 'utf8mb4' || this.#charset === 'binary')
+      this.#charset = this.#names;
+  }
+
+  /** Where nothing else tells, a dump is whole when it has given back every setting that it kept. */
+  #noteSettings(line: string): void {
+    for (const [, name = ''] of line.matchAll(KEPT_SETTING)) {
+      if (this.#keptSettings.has(name) || this.#parts.at(-1)?.complete !== false) this.#beginPart(false);
+      this.#keptSettings.add(name);
+    }
+    const part = this.#parts.at(-1);
+    for (const [, name = ''] of line.matchAll(RETURNED_SETTING)) {
+      if (this.#keptSettings.delete(name) && this.#keptSettings.size === 0 && part?.hasComments === false)
+        part.complete = true;
+    }
+  }
+
+  #beginPart(hasComments: boolean): void {
+    this.#keptSettings.clear();
+    this.#parts.push({ hasComments, complete: false, finishedAt: null });
+  }
+
+  #noteComment(line: string): void {
+    if (/^-- (?:MySQL|MariaDB) dump \d/u.test(line)) this.#beginPart(true);
+    this.#adminer.take(line, this.#number);
+    if (/^-- WHERE: +(?!(?:1|1 ?= ?1|true)$)\S/iu.test(line)) this.#filteredTables += 1;
+    const server = /^-- Server version:?\s+(\S+)/u.exec(line)?.[1];
+    if (server !== undefined) this.#servers.push(server);
+    const part = this.#parts.at(-1);
+    if (part?.hasComments !== true || !LAST_LINE.test(line)) return;
+    part.complete = true;
+    part.finishedAt = timeIn(line);
+  }
+}
+
+/** MySQL writes ` 2:00:01`, MariaDB `02:00:01`. */
+function timeIn(line: string): number | null {
+  const [, year, month, day, hour, minute, second] =
+    /on (\d{4})-(\d\d)-(\d\d) +(\d{1,2}):(\d\d):(\d\d)/u.exec(line) ?? [];
+  return year === undefined
+    ? null
+    : new Date(Number(year), Number(month) - 1, Number(day), Number(hour), Number(minute), Number(second)).getTime();
+}

@@ -1,0 +1,200 @@
+/** SQL text for MySQL or MariaDB, whichever program wrote it, restored into a scratch server. */
+import { createReadStream, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import type { Transform } from 'node:stream';
+import { pluralize } from '../../../../contract/wording.ts';
+import { createTemporaryFolder } from '../../../base/tool/temporary-folder.ts';
+import { mariaDbLaptopFault, serverEnded } from '../../core/laptop-faults.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { mysqlMessageWithoutValues } from '../../core/without-values.ts';
+import { listSome } from '../../contents/list-some.ts';
+import { adaptDump } from '../../contents/mariadb/adapt-dump.ts';
+import { findMariaDbGaps } from '../../contents/mariadb/find-gaps.ts';
+import {
+  canRestoreDumpOf,
+  type MysqlServer,
+  serverSeries,
+  MYSQL_8_OR_NEWER,
+} from '../../contents/mariadb/mysql-server.ts';
+import { mariaDbComplaint, type ScratchMariaDb, startScratchMariaDb } from '../../contents/mariadb/scratch-mariadb.ts';
+import { withLoadProgress } from '../../contents/mariadb/with-load-progress.ts';
+import type { RestoreOptions } from '../format.ts';
+import type { MysqlText } from './read-mysqldump.ts';
+import { exportMariaDb } from '../../contents/mariadb/export-mariadb.ts';
+import { findMySqlFor } from '../../contents/mariadb/find-mariadb.ts';
+import { mySqlAdvice } from '../../servers/install-advice.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import { type RestoredBackup, RestoreFailed } from '../../core/restored.ts';
+
+/** Takes what names no database itself. */
+const OWN_DATABASE = 'blackstart_scratch';
+/** MariaDB ignores the value, and says so. */
+const GENERATED_VALUE = /^Warning \(Code 1906\): .* in table '(.*)' /gmu;
+
+/** Writes the text into a file, through `change`. */
+type TextWriter = (file: string, change: Transform) => Promise<MysqlText>;
+
+/** @throws RestoreFailed when the backup is to blame, InconclusiveError when this laptop is */
+export async function restoreMysqlText(
+  write: TextWriter,
+  context: BackupContext,
+  { database, dumpedFrom }: RestoreOptions,
+): Promise<RestoredBackup> {
+  const folder = createTemporaryFolder(context.scratchDir);
+  let stop = async (): Promise<void> => rmSync(folder, { recursive: true, force: true });
+  try {
+    context.progress('starting a scratch server');
+    const scratch = await startScratchMariaDb(context, context.scratchDir, {
+      mysql: dumpedFrom?.name === 'MySQL' ? findMySqlFor(dumpedFrom.series, context) : null,
+    });
+    const removeFolder = stop;
+    stop = async () => {
+      await scratch.stop();
+      await removeFolder();
+    };
+    const file = join(folder, 'dump.sql');
+    const text = await write(file, adaptDump(scratch.server));
+    const printed = await feed(file, text, scratch, context);
+    const inside = await chooseDatabase(scratch, database, context);
+    const mysql = text.servers.find((one) => one.kind === 'MySQL' && isStandIn(scratch.server, one));
+    const warnings = [
+      ...(mysql === undefined ? [] : findRefusedByMysql(printed)),
+      ...(await findMariaDbGaps(scratch, text.charset)),
+    ];
+    const server = serverSeries(scratch.server);
+    return {
+      query: (sql) => scratch.query(sql, inside),
+      stop,
+      exported: exportMariaDb(scratch, context, { database: inside, isNamed: (await scratch.databases()).length > 1 }),
+      detail: `into a scratch ${server}`,
+      ...(warnings.length === 0 ? {} : { warning: warnings.join('. ') }),
+      ...(mysql === undefined ? {} : { note: describeStandIn(scratch.server, mysql, text) }),
+    };
+  } catch (thrown) {
+    await stop();
+    throw thrown;
+  }
+}
+
+/** @returns what the client printed: the server's warnings, which can quote rows */
+async function feed(file: string, text: MysqlText, scratch: ScratchMariaDb, context: BackupContext): Promise<string> {
+  // a view of a view is refused while the account behind the first one is missing
+  await scratch.provideDefiners(text.definers);
+  const databases = [OWN_DATABASE, ...text.expectedDatabases];
+  await scratch.query(
+    databases.map((name) => `CREATE DATABASE IF NOT EXISTS ${name} DEFAULT CHARACTER SET utf8mb4;`).join('\n'),
+    'mysql',
+  );
+  context.progress('restoring into a scratch server');
+  const outcome = await withLoadProgress(scratch, file, context, scratch.feed({ file }, OWN_DATABASE));
+  if (!outcome.ok)
+    throw (
+      mariaDbLaptopFault(outcome.stderr.text, scratch.log()) ??
+      (await findServerEnded(scratch, context)) ??
+      (await refusal(mysqlMessageWithoutValues(mariaDbComplaint(outcome)), file, text, scratch.server))
+    );
+  rmSync(file);
+  return outcome.stdout.text;
+}
+
+/** The client also fails when its server or its container was killed, which says nothing about the dump. */
+async function findServerEnded(scratch: ScratchMariaDb, { signal }: BackupContext): Promise<InconclusiveError | null> {
+  const answer = await scratch.query('SELECT 1', 'information_schema').catch(() => null);
+  signal.throwIfAborted();
+  return answer === null ? serverEnded('it no longer answers') : null;
+}
+
+const isStandIn = (laptop: MysqlServer, server: MysqlServer): boolean =>
+  laptop.kind !== server.kind || (server !== MYSQL_8_OR_NEWER && laptop.version !== server.version);
+
+function describeStandIn(laptop: MysqlServer, mysql: MysqlServer, { indexesOnExpressions: left }: MysqlText): string {
+  const without =
+    left === 0 || laptop.kind === 'MySQL'
+      ? ''
+      : ` It left out ${pluralize(left, 'index', 'indexes')} on an expression.`;
+  return `${serverSeries(laptop)} stood in for ${serverSeries(mysql)}.${without}`;
+}
+
+function findRefusedByMysql(printed: string): string[] {
+  const tables = new Set([...printed.matchAll(GENERATED_VALUE)].map(([, table = '']) => table));
+  if (tables.size === 0) return [];
+  return [
+    `MySQL refuses this dump (error 3105), because it has values for generated columns of ${listSome([...tables])}. Make it with MySQL's own mysqldump`,
+  ];
+}
+
+/** What a server cannot know, because the dump comes from a newer or another one, says nothing about the dump. Rows are written the same for all. */
+async function refusal(
+  complaint: string,
+  text: string,
+  { servers, tables }: MysqlText,
+  laptop: MysqlServer,
+): Promise<Error> {
+  if (tables === 0 && /^ERROR 1146 /u.test(complaint)) {
+    return new InconclusiveError(
+      'incomplete',
+      `The dump contains only rows, without their tables (${complaint}). It can only be restored together with a dump of the tables. Check a dump that was made without --no-create-info.`,
+    );
+  }
+  const foreign = servers.find((server) => !canRestoreDumpOf(laptop, server));
+  if (foreign === undefined) return new RestoreFailed(complaint);
+  const line = /^ERROR 1064 .*? at line (\d+)/u.exec(complaint)?.[1];
+  if (line !== undefined && /^(?:INSERT|REPLACE)\b/u.test(await lineOf(text, Number(line))))
+    return new RestoreFailed(complaint);
+  const added = foreign.kind === 'MySQL' ? mySqlAdvice(serverSeries(foreign).slice('MySQL '.length)) : null;
+  const advice = `Restore it on a machine with ${serverSeries(foreign)}${foreign.kind === laptop.kind ? ', or install that version here' : ''}.`;
+  return new InconclusiveError(
+    'server-missing',
+    `The dump comes from ${serverSeries(foreign)}, but this laptop only has ${serverSeries(laptop)}, which refused a part of it: ${complaint}. ${added ?? advice}`,
+  );
+}
+
+async function lineOf(path: string, wanted: number): Promise<string> {
+  let number = 0;
+  for await (const line of createInterface({ input: createReadStream(path, 'latin1') })) {
+    number += 1;
+    if (number === wanted) return line.slice(0, 100);
+  }
+  return '';
+}
+
+/** @param wanted the check's `database`; without it the one that the dump made or filled, if there is only one */
+export async function chooseDatabase(
+  scratch: ScratchMariaDb,
+  wanted: string | undefined,
+  { observer }: BackupContext,
+): Promise<string> {
+  const countTables = `SELECT count(*) FROM information_schema.tables WHERE table_schema = '${OWN_DATABASE}'`;
+  const own = Number(await scratch.query(countTables, 'mysql')) > 0;
+  const names = (await scratch.databases()).filter((name) => name !== OWN_DATABASE);
+  if (wanted !== undefined && names.length > 0 && !names.includes(wanted))
+    throw new RestoreFailed(`the dump has no database ${wanted}, only ${names.join(', ')}`);
+  if (own && names.length === 0) return OWN_DATABASE;
+  const databases = (await largestFirst(scratch, own ? [OWN_DATABASE, ...names] : names)).map((name) => ({
+    name,
+    isMaintenance: false,
+    query: (sql: string) => scratch.query(sql, name),
+  }));
+  // the rows that name no database are those that a check without `database` has always meant
+  const chosen = observer?.chooseDatabase?.(databases.toSorted((a, b) => isOwn(b) - isOwn(a))) ?? wanted;
+  if (chosen !== undefined && databases.length > 0) return chosen;
+  if (own) return OWN_DATABASE;
+  if (names.length > 1)
+    throw new InconclusiveError(
+      'refused',
+      `The dump contains several databases (${names.join(', ')}). Name one of them in the check, with \`database\`.`,
+    );
+  const [only] = names;
+  if (only === undefined) throw new RestoreFailed('it created no table and no database', 'empty');
+  return only;
+}
+
+const isOwn = ({ name }: { name: string }): number => Number(name === OWN_DATABASE);
+
+async function largestFirst(scratch: ScratchMariaDb, names: readonly string[]): Promise<string[]> {
+  const sql =
+    'SELECT table_schema FROM information_schema.tables GROUP BY 1 ORDER BY sum(table_rows) DESC, sum(data_length) DESC, 1';
+  const filled = (await scratch.query(sql, 'mysql')).split('\n').filter((name) => names.includes(name));
+  return [...new Set([...filled, ...names])];
+}

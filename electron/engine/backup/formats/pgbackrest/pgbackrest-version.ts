@@ -1,0 +1,41 @@
+/** Whether a newer pgBackRest wrote a repository than the one that examines it: what that one refuses then says nothing of the backup. */
+import { join } from 'node:path';
+import { coerce, gt, type SemVer } from 'semver';
+import { namesInFolder } from '../../../base/files/file-access.ts';
+import type { ToolOutcome } from '../../../base/tool/tool.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+
+export type CallPgBackRest = (
+  command: string,
+  options?: readonly string[],
+  stanza?: string,
+  parameters?: readonly string[],
+) => Promise<ToolOutcome>;
+
+/** @throws InconclusiveError `tool-too-old` */
+export async function requirePgBackRestVersion(path: string, call: CallPgBackRest): Promise<void> {
+  const own = coerce((await call('version')).stdout.text);
+  const wrote = await newestWriter(path, call);
+  if (own === null || wrote === null || !gt(wrote, own)) return;
+  throw new InconclusiveError(
+    'tool-too-old',
+    `The repository was written by pgBackRest ${formatVersion(wrote)}, and this laptop has ${formatVersion(own)}, which cannot read all of it. Put pgBackRest ${formatVersion(wrote)} into the kit's toolbox.`,
+    { written_by: formatVersion(wrote), tool: formatVersion(own) },
+  );
+}
+
+/** Each list of backups names the version that wrote it. pgBackRest prints it, since it may be sealed. */
+async function newestWriter(path: string, call: CallPgBackRest): Promise<SemVer | null> {
+  let newest: SemVer | null = null;
+  for (const stanza of namesInFolder(join(path, 'backup'))) {
+    for (const list of ['backup.info', 'backup.info.copy']) {
+      const printed = await call('repo-get', [], stanza, [`backup/${stanza}/${list}`]);
+      const version = coerce(/^backrest-version="([^"]+)"$/mu.exec(printed.stdout.text)?.[1] ?? '');
+      if (version !== null && (newest === null || gt(version, newest))) newest = version;
+    }
+  }
+  return newest;
+}
+
+/** As pgBackRest writes it: 2.45, 2.55.1. */
+const formatVersion = ({ major, minor, patch }: SemVer): string => `${major}.${minor}${patch === 0 ? '' : `.${patch}`}`;

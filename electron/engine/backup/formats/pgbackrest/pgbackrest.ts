@@ -1,0 +1,280 @@
+/** `pgbackrest`: a repository on this laptop, verified and restored with pgBackRest itself into a scratch server. */
+import { basename, dirname, join, relative } from 'node:path';
+import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
+import { isFolder, listFiles } from '../../../base/files/file-access.ts';
+import { ageSeconds } from '../../core/age.ts';
+import { postgresLaptopFault } from '../../core/laptop-faults.ts';
+import { runAsAccount, makeFolderFor } from '../../contents/postgres/account.ts';
+import { restoreJobs } from '../../contents/postgres/scratch-postgres.ts';
+import { clientEnv } from '../../contents/postgres/server.ts';
+import {
+  makeScratchPlace,
+  runServerProgram,
+  type ScratchPlace,
+  withPrograms,
+  writePrivateFile,
+} from '../../contents/postgres-files/cluster-programs.ts';
+import { judgeDataLoss, proveRecovery } from '../../contents/postgres-files/prove-recovery.ts';
+import { startDataFiles, type StartedDataFiles } from '../../contents/postgres-files/start-data-files.ts';
+import { findLastCommit } from '../../contents/postgres-files/wal-archive.ts';
+import { findWalGap, segmentOf } from '../../contents/postgres-files/wal-names.ts';
+import { type BackupContext, requireSecret } from '../../core/context.ts';
+import type { RepositoryListing } from '../format.ts';
+import { lastErrorLine, runProgram, requireProgram } from '../../core/run-program.ts';
+import { levelFailed, levelProven, ProofLadder, type LevelResult, nothingProven } from '../../core/ladder.ts';
+import type { ProofInProgress } from '../../core/judge-restored.ts';
+import { parsePgBackRestInfo, type RepositoryInfo } from './pgbackrest-info.ts';
+import { requirePgBackRestVersion, type CallPgBackRest } from './pgbackrest-version.ts';
+import { notListable } from '../read-snapshots.ts';
+import { withFreeSpace } from '../../core/with-free-space.ts';
+import { backupFailed, faultDamaged, type FoundFault } from '../../core/fault.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import { RestoreFailed } from '../../core/restored.ts';
+import type { BackupSpec } from '../../core/spec.ts';
+
+/** One repository under examination: how pgBackRest is called on it, and where it may work. */
+interface Repository extends ProofInProgress, ScratchPlace {
+  path: string;
+  /** The program, with the options that every command gets. */
+  program: readonly string[];
+  call: CallPgBackRest;
+}
+
+export const probePgBackRest = (spec: BackupSpec, context: BackupContext): Promise<ProbeResult> =>
+  withRepository(spec, context, proveRepository);
+
+export const listPgBackRest = (spec: BackupSpec, context: BackupContext): Promise<RepositoryListing | ProbeResult> =>
+  withRepository(spec, context, async (repository) => {
+    const info = await askInfo(repository);
+    if (!('fault' in info)) return { copies: info.copies.toReversed(), version: info.version };
+    await requirePgBackRestVersion(repository.path, repository.call);
+    return notListable(spec, info);
+  });
+
+/** Everything that the repository's programs write goes into a scratch folder, which is removed at the end. */
+async function withRepository<T>(
+  spec: BackupSpec,
+  context: BackupContext,
+  work: (repository: Repository) => Promise<T>,
+): Promise<T | ProbeResult> {
+  const path = context.resolve(spec.at);
+  if (!isFolder(path))
+    return backupFailed('missing', `There is no pgBackRest repository at ${path}.`, nothingProven(spec, path));
+  const { account, folder } = makeScratchPlace(context);
+  try {
+    const ladder = new ProofLadder(spec.level, context);
+    return await work(withProgram({ spec, context, ladder, evidence: { path }, path, account, folder }));
+  } finally {
+    folder.remove();
+  }
+}
+
+async function proveRepository(repository: Repository): Promise<ProbeResult> {
+  const { spec, context, path, ladder, evidence } = repository;
+  const info = await askInfo(repository);
+  if ('fault' in info) {
+    ladder.set('seen', levelFailed('pgbackrest info', info));
+    await requirePgBackRestVersion(path, repository.call);
+    return ladder.finding(`The repository ${basename(path)}`, evidence);
+  }
+  Object.assign(evidence, evidenceOf(info, context.clock.now()), { dumped_from: `PostgreSQL ${info.major}` });
+  ladder.set('seen', levelProven('pgbackrest info', `${info.backups} backups, newest ${info.label}`));
+  const detail = `${info.type} backup ${info.label} of PostgreSQL ${info.version}, WAL up to ${info.walMax ?? 'none'}`;
+  ladder.set('listed', levelProven('pgbackrest info', detail));
+  let replayedMs: number | null = null;
+  if (ladder.wants('intact') && ladder.set('intact', await verify(repository, info)) && ladder.wants('restored')) {
+    replayedMs = await withFreeSpace(context, info.size, (guarded) => {
+      const inner = withProgram({ ...repository, context: guarded });
+      return proveRecovery(inner, {
+        by: 'pgbackrest restore',
+        size: info.size,
+        isNewest: info.isNewest,
+        start: () => restore(inner, info),
+      });
+    });
+  }
+  if (ladder.isBroken && !ladder.holds('restored')) await requirePgBackRestVersion(path, repository.call);
+  return judgeDataLoss(repository, {
+    name: `The ${info.type} backup ${info.label}`,
+    endedMs: info.stopMs,
+    copies: info.copies.map(({ madeMs }) => madeMs),
+    replayedMs: spec.restore?.target === undefined ? replayedMs : null,
+    findLastCommit: () => searchNewestSegments(repository, info),
+  });
+}
+
+/** The paths of its files, by segment. */
+function listSegments({ path }: Repository, { stanza, archiveId }: RepositoryInfo): Map<string, string> {
+  const archive = join(path, 'archive', stanza, archiveId);
+  const files = isFolder(archive) ? listFiles(archive) : [];
+  return new Map(
+    files.flatMap((file) => {
+      const segment = segmentOf(basename(file.path));
+      return segment === null ? [] : [[segment, file.path] as const];
+    }),
+  );
+}
+
+/** In a scratch folder of its own, since a restore has removed the repository's. */
+async function searchNewestSegments(repository: Repository, info: RepositoryInfo): Promise<number | null> {
+  const { context } = repository;
+  const place = makeScratchPlace(context);
+  try {
+    const cluster = withPrograms(place, info.major, context);
+    const { program } = withProgram({ ...repository, ...place });
+    const files = listSegments(repository, info);
+    const segments = [...files.keys()].filter((segment) => segment >= (info.wal?.last ?? ''));
+    // `archive-get` needs a data folder. `repo-get` decrypts a file, and leaves it compressed.
+    return await findLastCommit(context, cluster, segments, async (segment) => {
+      const decrypted = join(place.folder.socketDir, 'decrypted');
+      const get = [
+        ...program,
+        `--stanza=${info.stanza}`,
+        'repo-get',
+        relative(repository.path, files.get(segment) ?? ''),
+      ];
+      const outcome = await runServerProgram(context, cluster, ['/bin/sh', '-c', 'exec "$@" >"$0"', decrypted, ...get]);
+      return outcome.ok ? decrypted : null;
+    });
+  } finally {
+    place.folder.remove();
+  }
+}
+
+/** @throws InconclusiveError when this account may not read it */
+async function askInfo({ call, spec, account }: Repository): Promise<RepositoryInfo | FoundFault> {
+  const outcome = await call('info', ['--output=json'], spec.stanza);
+  // `info` ends with 0 then, and gives the error as the status of the stanza.
+  if (/Permission denied/u.test(`${outcome.stderr.text}${outcome.stdout.text}`)) {
+    throw new InconclusiveError(
+      'no-permission',
+      `The repository cannot be read${account === null ? '' : ` by the account ${account.name}, under which PostgreSQL's programs run here`}: ${lastErrorLine(outcome)}.`,
+    );
+  }
+  if (!outcome.ok) return faultDamaged(`the repository cannot be read: ${lastErrorLine(outcome)}`);
+  return parsePgBackRestInfo(outcome.stdout.text, spec);
+}
+
+/** The command reports its findings as text and ends with 0 either way. It does not mind a gap in the archive. */
+async function verify(repository: Repository, info: RepositoryInfo): Promise<LevelResult> {
+  const { call, context, spec } = repository;
+  context.observer?.began?.('intact');
+  const isToTheEnd = info.isNewest && spec.restore?.target === undefined;
+  const segments = listSegments(repository, info);
+  // With a configuration of the check, the repository may not be this folder.
+  const isElsewhere = spec.restore?.config !== undefined && segments.size === 0;
+  const gap = info.wal === null || isElsewhere ? null : findWalGap(segments.keys(), info.wal, isToTheEnd);
+  if (gap !== null) return levelFailed('the names in the archive', gap);
+  context.progress('verifying every file of the repository');
+  const outcome = await call('verify', ['--output=text', '--verbose'], info.stanza);
+  if (!outcome.ok)
+    return levelFailed(
+      'pgbackrest verify',
+      faultDamaged(`the repository cannot be verified: ${lastErrorLine(outcome)}`),
+    );
+  const text = outcome.stdout.text;
+  if (/^status: ok$/mu.test(text) && /total valid files: [1-9]/u.test(text))
+    return levelProven('pgbackrest verify', 'the checksum of every file and WAL segment is correct');
+  const faults = [...text.matchAll(/(missing|checksum invalid|size invalid|other): ([1-9]\d*)/gu)].map(
+    (match) => `${match[2] ?? ''} ${match[1] ?? ''}`,
+  );
+  return levelFailed(
+    'pgbackrest verify',
+    faultDamaged(
+      `the repository is damaged: ${faults.length === 0 ? 'verify does not call it ok' : `files ${faults.join(', ')}`}`,
+    ),
+  );
+}
+
+async function restore(repository: Repository, info: RepositoryInfo): Promise<StartedDataFiles> {
+  const { spec, context, account, folder, program, call } = repository;
+  const cluster = withPrograms(repository, info.major, context);
+  const target = spec.restore?.target;
+  context.progress('restoring into a scratch server');
+  const outcome = await call(
+    'restore',
+    [
+      `--pg1-path=${folder.dataDir}`,
+      // without a folder of their own, tablespaces would be restored to the paths that they had on the lost server
+      `--tablespace-map-all=${makeFolderFor(account, join(dirname(folder.dataDir), 'tablespaces'))}`,
+      '--archive-mode=off',
+      `--process-max=${restoreJobs()}`,
+      ...(spec.restore?.set === undefined ? [] : [`--set=${spec.restore.set}`]),
+      ...(target === undefined ? [] : ['--type=time', `--target=${target}`, '--target-action=promote']),
+    ],
+    info.stanza,
+  );
+  if (!outcome.ok) throw postgresLaptopFault(outcome.stderr.text) ?? new RestoreFailed(lastErrorLine(outcome));
+  const archive = {
+    fetch: [...program, `--stanza=${info.stanza}`, `--pg1-path=${folder.dataDir}`, '--no-archive-async', 'archive-get'],
+    newest: info.walMax,
+    target,
+    needsNetwork: spec.restore?.config !== undefined,
+  };
+  return startDataFiles(context, cluster, {
+    archive: info.wal === null ? undefined : archive,
+    database: spec.database,
+  });
+}
+
+/** The repository's place always wins over the configuration's, so that the copy on this laptop is the one that is examined. */
+function withProgram(repository: Omit<Repository, 'program' | 'call'>): Repository {
+  const { spec, context, path, account, folder } = repository;
+  // the passphrase of an encrypted repository goes into this file, never into an argument
+  const config =
+    spec.restore?.config === undefined
+      ? writePrivateFile(repository, 'pgbackrest.conf', `[global]\nrepo1-path=${path}\n${cipherLines(spec, context)}`)
+      : context.resolve(spec.restore.config);
+  const program = [
+    requireProgram('pgbackrest', context),
+    `--config=${config}`,
+    `--repo1-path=${path}`,
+    '--log-level-file=off',
+    '--log-level-console=error',
+    '--log-level-stderr=error',
+  ];
+  const call: CallPgBackRest = (command, options = [], stanza, parameters = []) =>
+    runProgram(context, {
+      argv: runAsAccount(account, [
+        ...program,
+        ...(stanza === undefined ? [] : [`--stanza=${stanza}`]),
+        ...options,
+        command,
+        ...parameters,
+      ]),
+      cwd: folder.base,
+      // as variables, since not every command knows these as options
+      env: {
+        ...clientEnv(folder),
+        PGBACKREST_LOCK_PATH: join(folder.socketDir, 'lock'),
+        PGBACKREST_SPOOL_PATH: join(folder.socketDir, 'spool'),
+      },
+    });
+  return { ...repository, program, call };
+}
+
+/** pgBackRest knows one cipher, with a passphrase; its own file format is not read here. */
+function cipherLines(spec: BackupSpec, context: BackupContext): string {
+  if (spec.cipher === undefined) return '';
+  if (spec.cipher.answer?.kind !== 'openssl-enc')
+    throw new InconclusiveError(
+      'refused',
+      'The check names a wrong cipher. A pgBackRest repository is encrypted with openssl-enc (aes-256-cbc).',
+    );
+  const secret = requireSecret(context, spec.cipher.secret, 'the encrypted repository cannot be opened');
+  return `repo1-cipher-type=${spec.cipher.answer.cipher}\nrepo1-cipher-pass=${Buffer.from(secret.bytes()).toString('utf8')}\n`;
+}
+
+function evidenceOf(info: RepositoryInfo, now: number): Evidence {
+  return {
+    stanza: info.stanza,
+    label: info.label,
+    type: info.type,
+    postgres: info.version,
+    sha256: null,
+    size: info.size,
+    backups: info.backups,
+    age_s: ageSeconds(info.stopMs, now),
+    wal_max: info.walMax,
+  };
+}

@@ -1,0 +1,207 @@
+/** The data in an archive of pg_dump, in the order in which they lie there: one kind of place for each of its formats. */
+import { createReadStream, openSync, statSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { extract } from 'tar-stream';
+import { readAt, withFile } from '../../../base/files/file-access.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
+import type { BackupContext } from '../../core/context.ts';
+import type { ArchiveBytes } from './archive-bytes.ts';
+import type { ArchiveEntry } from './archive-contents.ts';
+import type { ArchiveHead, BlockCompression } from './archive-head.ts';
+import { DumpDamaged } from './dump-item.ts';
+import { unpackBlock } from './unpack-block.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+
+export interface ArchiveBlock {
+  entry: ArchiveEntry;
+  /** Number of the large object that the data are of, or null for rows. */
+  oid: number | null;
+  /** Unpacked; to be read to its end before the next block. */
+  data: AsyncIterable<Buffer>;
+  /** In place of reading `data`, where the next block lies behind it. */
+  skip?: () => Promise<void>;
+}
+
+const ROWS = 1;
+const LARGE_OBJECTS = 3;
+
+/** Source of the format: pg_backup_custom.c. */
+export async function* customBlocks(
+  bytes: ArchiveBytes,
+  head: ArchiveHead,
+  entries: readonly ArchiveEntry[],
+  context: BackupContext,
+): AsyncGenerator<ArchiveBlock> {
+  const byId = new Map(entries.map((entry) => [entry.id, entry]));
+  const skip = (): Promise<void> => bytes.skipBlock();
+  while ((await bytes.peek(1)).length > 0) {
+    if ((await bytes.peek(5)).toString('latin1') === 'PGDMP') throw secondDump();
+    const kind = await bytes.takeByte();
+    const entry = kind === ROWS || kind === LARGE_OBJECTS ? byId.get(await bytes.takeInt()) : undefined;
+    if (entry === undefined)
+      throw new DumpDamaged('the dump cannot be read to its end: there are extra bytes after its last table');
+    if (kind === ROWS) {
+      yield {
+        entry,
+        oid: null,
+        skip,
+        data: unpackBlock(bytes.takeBlock(), head.compression, `the data of ${entry.name}`, context),
+      };
+      continue;
+    }
+    for (let oid = await bytes.takeInt(); oid !== 0; oid = await bytes.takeInt()) {
+      yield {
+        entry,
+        oid,
+        skip,
+        data: unpackBlock(bytes.takeBlock(), head.compression, `the large object ${oid}`, context),
+      };
+    }
+  }
+}
+
+const ENDINGS: readonly [string, BlockCompression | 'gzip'][] = [
+  ['', 'none'],
+  ['.gz', 'gzip'],
+  ['.lz4', 'lz4'],
+  ['.zst', 'zstd'],
+];
+
+/** Source of the format: pg_backup_directory.c. */
+export async function* folderBlocks(
+  folder: string,
+  head: ArchiveHead,
+  entries: readonly ArchiveEntry[],
+  context: BackupContext,
+): AsyncGenerator<ArchiveBlock> {
+  const opened = new Set<string>();
+  /** A damaged name must not lead out of the folder, or to the rows of another table. */
+  const isOwnFile = (name: string): boolean =>
+    !/[/\\\0]/u.test(name) && !opened.has(name) && attempt(() => statSync(join(folder, name)).isFile()) === true;
+  const open = async function* (name: string, of: string, isCopy = false): AsyncGenerator<Buffer> {
+    const found = ENDINGS.find(([ending]) => isOwnFile(`${name}${ending}`));
+    if (found === undefined) throw new DumpDamaged(`the dump is incomplete: its file ${name} with ${of} is missing`);
+    const [ending, compression] = found;
+    const path = join(folder, `${name}${ending}`);
+    opened.add(`${name}${ending}`);
+    if (endsEarly(path, compression, isCopy))
+      throw new DumpDamaged(`the dump is cut off: its file ${name}${ending} with ${of} has no end`, 'cut-off');
+    yield* unpackBlock(buffersOf(createReadStream(path, { highWaterMark: 256 * 1024 })), compression, of, context);
+  };
+  for (const entry of entries) {
+    if (!entry.hasData || entry.file === null) continue;
+    if (entry.type !== 'BLOBS') {
+      yield { entry, oid: null, data: open(entry.file, `the data of ${entry.name}`, entry.copy.length > 0) };
+      continue;
+    }
+    const list = head.version < 16 ? 'blobs.toc' : entry.file;
+    if (!isOwnFile(list)) throw new DumpDamaged(`the dump is incomplete: its file ${list} is missing`);
+    for (const { oid, file } of readObjectList(await readFile(join(folder, list), 'utf8')))
+      yield { entry, oid, data: open(file, `the large object ${oid}`) };
+  }
+}
+
+/** What no decompression would notice: a file without a byte, and plain rows without the line `\.` that ends them. */
+function endsEarly(path: string, compression: BlockCompression | 'gzip', isCopy: boolean): boolean {
+  const { size } = statSync(path);
+  // An empty large object has a header only in gzip.
+  if (size === 0) return isCopy || compression === 'gzip';
+  if (compression !== 'none' || !isCopy) return false;
+  const tail = withFile(openSync(path, 'r'), (file) => readAt(file, Math.max(0, size - 16), 16));
+  return !/(?:^|\n)\\\.\s*$/u.test(tail.toString('latin1'));
+}
+
+/** Source of the format: pg_backup_tar.c. Its data are never compressed. @param content of the whole tar, of which `toc.dat` comes first */
+export async function* tarBlocks(...parts: Parameters<typeof readTar>): AsyncGenerator<ArchiveBlock> {
+  for await (const { data, ...block } of tellTarDamage(readTar(...parts)))
+    yield { ...block, data: tellTarDamage(data) };
+}
+
+const secondDump = (): DumpDamaged =>
+  new DumpDamaged(
+    'the file contains two dumps, and pg_restore reads only the first one: keep each in a file of its own',
+  );
+
+/** The errors of tar-stream have neither a class nor a code. */
+async function* tellTarDamage<T>(read: AsyncIterable<T>): AsyncGenerator<T> {
+  try {
+    yield* read;
+  } catch (thrown) {
+    if (!(thrown instanceof Error) || thrown.constructor !== Error || 'code' in thrown) throw thrown;
+    throw /end of data/iu.test(thrown.message)
+      ? new DumpDamaged('the dump is cut off: it ends in the middle of a file', 'cut-off')
+      : new DumpDamaged('the dump cannot be read to its end: the tar around its files is damaged');
+  }
+}
+
+async function* readTar(
+  content: AsyncIterable<Buffer>,
+  readContents: (toc: AsyncIterable<Buffer>) => Promise<readonly ArchiveEntry[]>,
+): AsyncGenerator<ArchiveBlock> {
+  const members = extract();
+  const fed = Readable.from(content, { objectMode: false })
+    .on('error', (error) => {
+      members.destroy(error);
+    })
+    .pipe(members);
+  const [listed, seen] = [new Set<string>(), new Set<string>()];
+  let entries: readonly ArchiveEntry[] | null = null;
+  for await (const member of fed) {
+    const { name } = member.header;
+    if (name === 'toc.dat' && seen.has(name)) throw secondDump();
+    seen.add(name);
+    if (entries === null) {
+      if (/(?:^|\/)(?:toc|\d+|blob_\d+)\.dat(?:\.\w+)?$/u.test(name) && name !== 'toc.dat')
+        throw new InconclusiveError(
+          'unsupported',
+          'The file is a tar archive of a dump in directory format (`pg_dump -Fd`). Unpack it, and name the folder with toc.dat in the check.',
+        );
+      if (member.header.type === 'directory') {
+        member.resume();
+        continue;
+      }
+      if (name !== 'toc.dat')
+        throw new DumpDamaged('the file is a tar archive, but not a dump of pg_dump: it does not begin with toc.dat');
+      entries = await readContents(buffersOf(member));
+    } else if (/^blobs.*\.toc$/u.test(name)) {
+      for (const { file } of readObjectList(await textOf(buffersOf(member)))) listed.add(file);
+    } else {
+      const oid = /^blob_(\d+)\.dat$/u.exec(name)?.[1];
+      const entry =
+        oid === undefined
+          ? entries.find(({ file }) => file === name)
+          : entries.findLast(({ type }) => type === 'BLOBS');
+      if (entry !== undefined) yield { entry, oid: oid === undefined ? null : Number(oid), data: buffersOf(member) };
+    }
+    member.resume();
+  }
+  const missing = [...listed].find((name) => !seen.has(name));
+  // pg_dump writes the script for psql last
+  if (missing !== undefined || !seen.has('restore.sql'))
+    throw new DumpDamaged(`the dump is cut off: ${missing ?? 'its last file, restore.sql,'} is missing`, 'cut-off');
+}
+
+/** One line a large object: its number and its file. */
+function readObjectList(text: string): { oid: number; file: string }[] {
+  return text
+    .split('\n')
+    .filter((line) => line !== '')
+    .map((line) => {
+      const match = /^(\d+) (blob_\d+\.dat)$/u.exec(line);
+      if (match?.[1] === undefined || match[2] === undefined)
+        throw new DumpDamaged('the list of large objects is damaged');
+      return { oid: Number(match[1]), file: match[2] };
+    });
+}
+
+async function* buffersOf(stream: AsyncIterable<unknown>): AsyncGenerator<Buffer> {
+  for await (const chunk of stream) if (Buffer.isBuffer(chunk)) yield chunk;
+}
+
+async function textOf(chunks: AsyncIterable<Buffer>): Promise<string> {
+  const held: Buffer[] = [];
+  for await (const chunk of chunks) held.push(chunk);
+  return Buffer.concat(held).toString();
+}

@@ -1,0 +1,74 @@
+/** The header of an archive of pg_dump. Source of the format: pg_backup_archiver.c, ReadHead. */
+import type { ArchiveBytes } from './archive-bytes.ts';
+import { DumpDamaged } from './dump-item.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+
+export type BlockCompression = 'none' | 'zlib' | 'lz4' | 'zstd';
+
+export interface ArchiveHead {
+  /** Of 1.VERSION: 10 was written by PostgreSQL 8, 16 by PostgreSQL 17. */
+  version: number;
+  /** Bytes of a place in the file. */
+  offsetSize: number;
+  kind: 'custom' | 'files';
+  compression: BlockCompression;
+  /** What the clock of the dumping machine showed; its time zone is not written down. */
+  madeAt: Date | null;
+  /** Of the server that was dumped. */
+  server: string | null;
+  /** Of pg_dump. */
+  writer: string | null;
+}
+
+export const OLDEST_ARCHIVE_MINOR = 10;
+export const NEWEST_ARCHIVE_MINOR = 16;
+const COMPRESSIONS = ['none', 'zlib', 'lz4', 'zstd'] as const;
+
+/** @param layout of another version than the archive states @returns null when it is no archive of pg_dump @throws InconclusiveError for a version that is not read here */
+export async function readArchiveHead(bytes: ArchiveBytes, layout?: number): Promise<ArchiveHead | null> {
+  if ((await bytes.peek(5)).toString('latin1') !== 'PGDMP') return null;
+  await bytes.take(5);
+  const [major, stated] = [await bytes.takeByte(), await bytes.takeByte()];
+  if (major !== 1 || stated > NEWEST_ARCHIVE_MINOR)
+    throw new InconclusiveError(
+      'unsupported',
+      `This version of Blackstart cannot read dumps of such a new pg_dump (archive version ${major}.${stated}). Use a newer version of Blackstart, or restore the dump with its own pg_restore.`,
+    );
+  if (stated < OLDEST_ARCHIVE_MINOR)
+    throw new InconclusiveError(
+      'unsupported',
+      `Blackstart cannot read dumps from before 2005 (archive version ${major}.${stated}). Restore it with pg_restore.`,
+    );
+  const version = layout ?? stated;
+  await bytes.takeByte(); // revision
+  bytes.intSize = await bytes.takeByte();
+  const offsetSize = await bytes.takeByte();
+  const format = await bytes.takeByte();
+  if (![4, 8].includes(bytes.intSize) || ![4, 8].includes(offsetSize) || ![1, 3, 5].includes(format))
+    throw new DumpDamaged('the header of the dump is damaged');
+  const compression =
+    version >= 15 ? COMPRESSIONS[await bytes.takeByte()] : (await bytes.takeInt()) === 0 ? 'none' : 'zlib';
+  if (compression === undefined)
+    throw new DumpDamaged('the header of the dump is damaged: it names no known compression');
+  const madeAt = await readLocalTime(bytes);
+  await bytes.takeText(); // the database's name
+  const [server, writer] = [await bytes.takeText(), await bytes.takeText()];
+  return {
+    version,
+    offsetSize,
+    kind: format === 1 ? 'custom' : 'files',
+    compression,
+    madeAt,
+    server: server?.toString() ?? null,
+    writer: writer?.toString() ?? null,
+  };
+}
+
+/** As C's `struct tm`: the year counts from 1900, the month from 0; the last says whether it was summer time. */
+async function readLocalTime(bytes: ArchiveBytes): Promise<Date | null> {
+  const fields: number[] = [];
+  for (let count = 0; count < 7; count += 1) fields.push(await bytes.takeInt());
+  const [second = 0, minute = 0, hour = 0, day = 0, month = 0, year = 0] = fields;
+  const at = new Date(1900 + year, month, day, hour, minute, second);
+  return year < 100 || Number.isNaN(at.getTime()) || at.getDate() !== day ? null : at;
+}

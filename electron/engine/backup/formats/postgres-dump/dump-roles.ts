@@ -1,0 +1,57 @@
+/** What the statements of one database in a dump say of its roles and its encoding. */
+import type { OwnedDump } from '../format.ts';
+import { isOwnerChange, rolesNamedBy } from './named-objects.ts';
+import type { Statement } from './statement.ts';
+
+const unquoted = (role: string): string =>
+  role.startsWith('"') ? role.slice(1, -1).replaceAll('""', '"') : role.replace(/[A-Z]/gu, (one) => one.toLowerCase());
+
+export class DumpRoles {
+  hasTables = false;
+  #encoding: string | null = null;
+  readonly #named = new Set<string>();
+  readonly #tablesOf = new Map<string, number>();
+  /** Of a dump of a whole server. */
+  readonly logins = new Map<string, string>();
+
+  take({ head, words }: Statement): void {
+    const isOfRights = /^(?:grant|revoke|alter default privileges|create policy|set session authorization) /u.test(
+      head,
+    );
+    const roles = rolesNamedBy(head, words).map(unquoted);
+    // The superuser of a container may have another name.
+    const hasPostgres = (isOfRights ? words : isOwnerChange(words) ? words.slice(-1) : []).some(
+      ({ value }) => value === 'postgres',
+    );
+    for (const role of hasPostgres ? [...roles, 'postgres'] : roles) this.#named.add(role);
+    const owner = roles[0] ?? (hasPostgres ? 'postgres' : undefined);
+    const givesTable =
+      (head.startsWith('alter table ') && isOwnerChange(words)) || head.startsWith('set session authorization ');
+    if (owner !== undefined && givesTable) this.own(owner, true);
+    if (head.startsWith('set client_encoding ')) this.#encoding ??= words.at(-1)?.value ?? null;
+    if (/^create (?:unlogged )?table /u.test(head)) this.hasTables = true;
+    if (owner !== undefined && /^(?:alter|create) role /u.test(head)) this.#takeLogin(owner, words);
+  }
+
+  own(role: string, isTable: boolean): void {
+    if (!role.startsWith('pg_')) this.#named.add(role);
+    if (isTable) this.#tablesOf.set(role, (this.#tablesOf.get(role) ?? 0) + 1);
+  }
+
+  #takeLogin(role: string, words: Statement['words']): void {
+    const find = (word: string): number =>
+      words.findIndex(({ kind, value }, at) => at > 2 && kind === 'word' && value === word);
+    if (find('login') < 0) return;
+    const password = find('password') < 0 ? undefined : words[find('password') + 1];
+    this.logins.set(role, password?.kind === 'text' ? `LOGIN PASSWORD ${password.raw}` : 'LOGIN');
+  }
+
+  describe(logins: ReadonlyMap<string, string>): Pick<OwnedDump, 'encoding' | 'roles' | 'mainOwner'> {
+    const [most] = [...this.#tablesOf].toSorted(([, a], [, b]) => b - a);
+    return {
+      encoding: this.#encoding,
+      roles: new Map([...this.#named].map((role) => [role, logins.get(role) ?? ''])),
+      mainOwner: most?.[0] ?? null,
+    };
+  }
+}

@@ -1,0 +1,95 @@
+/** What it means that the server refused a statement of a dump: this laptop's fault, or the backup's. Decided by SQLSTATE and versions. */
+import type { DatabaseError } from 'pg';
+import { installPostgresAdvice, postgresAdvice, postgresImageAdvice } from '../../servers/install-advice.ts';
+import { postgresMessageWithoutValues } from '../../core/without-values.ts';
+import { STAND_IN_CALLED } from './stand-ins.ts';
+import { NOT_SUPPORTED } from './statement-rules.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import { RestoreFailed } from '../../core/restored.ts';
+
+export interface StatementRefusal {
+  fault: DatabaseError;
+  /** A line of the text, or an object of the archive. */
+  at: string | number;
+  head: string;
+  /** Of the server that was dumped, as far as the dump says. */
+  writtenBy: number | null;
+  server: number;
+  /** A locale that this laptop lacks, in whose place the plain order of characters stands. */
+  missingLocale: string | null;
+  /** An extension that this laptop lacks, if that can be the cause. */
+  missingExtension: string | null;
+  /** Something that the statement names and the dump does not hold, as a dump of single tables leaves it out. */
+  leftOut: string | null;
+}
+
+/** The statement was not understood, or asks for something that is built into other versions. */
+const OTHER_VERSION = new Set(['42601', NOT_SUPPORTED, '42883', '42704', '42P13', '22023', '42P17', '42809']);
+
+export function explainRefusal(refusal: StatementRefusal): InconclusiveError | RestoreFailed {
+  const { fault, at, writtenBy, server, missingLocale, missingExtension, leftOut } = refusal;
+  const code = fault.code ?? '';
+  const place = formatDumpPosition(at);
+  const message = code === STAND_IN_CALLED ? fault.message : postgresMessageWithoutValues(fault);
+  if (code.startsWith('53') || code === '58030') return noRoom(code, message);
+  if (code === STAND_IN_CALLED)
+    return new InconclusiveError(
+      'extension-missing',
+      `The restore needs ${message}, which a check does not run (${place}). To prove the dump, restore it on a separate server.`,
+    );
+  if (code === '42501')
+    return new InconclusiveError(
+      'refused',
+      `The dump tries to do something that a check does not allow, such as reading files or running programs (${place}: ${message}). Look at that place in the dump, and restore it yourself on a separate machine.`,
+    );
+  if (missingExtension !== null)
+    return new InconclusiveError(
+      'extension-missing',
+      `The backup needs the PostgreSQL extension ${missingExtension}, which is not installed on this laptop (${place}: ${message}). Install it and check again.${postgresImageAdvice(writtenBy ?? server)}`,
+      { extension: missingExtension },
+    );
+  if (missingLocale !== null && /^23|^22P/u.test(code))
+    return new InconclusiveError(
+      'locale-missing',
+      `The backup needs the locale ${missingLocale}, which is not installed on this laptop (${place}: ${message}). Install it and check again.`,
+      { locale: missingLocale },
+    );
+  if (leftOut !== null)
+    return new InconclusiveError(
+      'incomplete',
+      `The dump needs ${leftOut}, which it does not contain (${place}). A dump of some tables, or only of rows, cannot be restored alone. Check a dump of the whole database.`,
+    );
+  if (writtenBy !== null && writtenBy !== server && OTHER_VERSION.has(code)) {
+    return new InconclusiveError(
+      'version',
+      `The dump comes from PostgreSQL ${writtenBy}, but this laptop has PostgreSQL ${server}, which refuses ${place}: ${message}. ${postgresAdvice(writtenBy)} Then check again.`,
+      { postgres: writtenBy },
+    );
+  }
+  if (code === NOT_SUPPORTED)
+    return new InconclusiveError(
+      'version',
+      `The PostgreSQL ${server} of this laptop lacks a feature that the dump needs (${place}: ${message}). Another build may have it. ${installPostgresAdvice(server)} Then check again.`,
+      { postgres: server },
+    );
+  return new RestoreFailed(`PostgreSQL refuses ${place}: ${message}`);
+}
+
+export const formatDumpPosition = (at: string | number): string => (typeof at === 'number' ? `line ${at}` : at);
+
+function noRoom(code: string, message: string): InconclusiveError {
+  if (code === '53200')
+    return new InconclusiveError(
+      'no-memory',
+      'This laptop has too little memory for the restore. Close other programs and check again.',
+    );
+  if (code === '53100' || code === '58030')
+    return new InconclusiveError(
+      'no-space',
+      'The disk of this laptop is full, so the restore stopped. Free some space and check again.',
+    );
+  return new InconclusiveError(
+    'no-room',
+    `The scratch server ran out of resources: ${message}. Close other programs and check again.`,
+  );
+}

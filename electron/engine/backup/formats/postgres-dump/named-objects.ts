@@ -1,0 +1,85 @@
+/** Which roles and tablespaces a statement names: a restore has to make them first. */
+import { sqlName } from '../../../../contract/quoting.ts';
+import type { SqlWord } from './sql-words.ts';
+
+/** Words that stand where a role does and are none, or are there in every server. */
+const NO_ROLES = new Set([
+  'public',
+  'current_user',
+  'session_user',
+  'current_role',
+  'default',
+  'none',
+  'group',
+  'postgres',
+]);
+
+/** Roles that the statement needs, as they are written there. */
+export function rolesNamedBy(head: string, words: readonly SqlWord[]): string[] {
+  const found: SqlWord[] = [];
+  if (/^(?:create|alter|drop|comment on) (?:role|user|group) (?!mapping )/u.test(head))
+    found.push(...listFrom(words, words[0]?.value === 'comment' ? 3 : 2).slice(0, 1));
+  if (/^(?:create|alter|drop) user mapping/u.test(head)) found.push(...listAfter(words, ['for']));
+  if (/^(?:grant|revoke) /u.test(head))
+    found.push(...listAfter(words, [head.startsWith('grant') ? 'to' : 'from'], 'last'));
+  if (/^(?:create|alter) policy /u.test(head)) found.push(...listAfter(words, ['to']));
+  if (head.startsWith('alter default privileges'))
+    found.push(...listAfter(words, ['role', 'user']), ...listAfter(words, ['to', 'from'], 'last'));
+  if (/^set (?:session |local )?(?:role|session authorization) /u.test(head))
+    found.push(...listAfter(words, ['role', 'authorization']));
+  if (/^create schema /u.test(head)) found.push(...listAfter(words, ['authorization']));
+  if (isOwnerChange(words)) found.push(...listAfter(words, ['to'], 'last'));
+  return [...new Set(found.map(asRole))].filter(
+    (role) => !NO_ROLES.has(role.toLowerCase()) && !/^"?pg_/u.test(role) && role !== '"postgres"',
+  );
+}
+
+/** `ALTER … OWNER TO role`. */
+export function isOwnerChange(words: readonly SqlWord[]): boolean {
+  return words[0]?.value === 'alter' && words.at(-3)?.value === 'owner' && words.at(-2)?.value === 'to';
+}
+
+/** Tablespaces in a clause or a setting; the empty one is the database's own. */
+export function tablespacesNamedBy(words: readonly SqlWord[]): string[] {
+  return words.flatMap((word, place) => {
+    if (word.kind !== 'word' || (word.value !== 'tablespace' && word.value !== 'default_tablespace')) return [];
+    const next = words[place + 1];
+    const named = next?.value === '=' || next?.value === 'to' ? words[place + 2] : next;
+    return named === undefined ||
+      named.kind === 'sign' ||
+      named.value === '' ||
+      named.value === 'pg_default' ||
+      named.value === 'default'
+      ? []
+      : [asRole(named)];
+  });
+}
+
+/** The list of names after the first (or last) of these words that is no name itself. */
+function listAfter(words: readonly SqlWord[], after: readonly string[], which: 'first' | 'last' = 'first'): SqlWord[] {
+  const fits = (word: SqlWord): boolean => word.kind === 'word' && after.includes(word.value);
+  const place = which === 'first' ? words.findIndex(fits) : words.findLastIndex(fits);
+  return place < 0 ? [] : listFrom(words, place + 1);
+}
+
+function listFrom(words: readonly SqlWord[], from: number): SqlWord[] {
+  const found: SqlWord[] = [];
+  for (let place = from; place < words.length; place += 2) {
+    let word = words[place];
+    if (word?.value === 'group' && word.kind === 'word') word = words[(place += 1)];
+    if (word === undefined || word.kind === 'sign') break;
+    found.push(word);
+    if (words[place + 1]?.value !== ',') break;
+  }
+  return found;
+}
+
+/** `SET SESSION AUTHORIZATION 'name'` writes a name as a text. */
+function asRole({ kind, raw, value }: SqlWord): string {
+  return kind === 'text' ? sqlName(value) : raw;
+}
+
+/** @param words of a CREATE EXTENSION */
+export function extensionCreatedBy(words: readonly SqlWord[]): SqlWord | undefined {
+  return words.slice(2).find(({ value }) => !['if', 'not', 'exists'].includes(value));
+}

@@ -1,0 +1,314 @@
+/** An archive of pg_dump (`-Fc`, `-Fd`, `-Ft`) as one order of statements and rows, as pg_restore would run them. */
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { sqlName } from '../../../../contract/quoting.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { ArchiveBytes } from './archive-bytes.ts';
+import { customBlocks, folderBlocks, tarBlocks, type ArchiveBlock } from './archive-blocks.ts';
+import { readArchiveContents, type ArchiveEntry } from './archive-contents.ts';
+import { NEWEST_ARCHIVE_MINOR, OLDEST_ARCHIVE_MINOR, readArchiveHead, type ArchiveHead } from './archive-head.ts';
+import { DumpDamaged, majorVersion, type DumpItem, type DumpItems } from './dump-item.ts';
+import { SharedTables } from './shared-tables.ts';
+import { SqlSplitter } from './split-sql.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+
+export interface Archive {
+  format: 'custom' | 'directory' | 'tar';
+  head: ArchiveHead;
+  entries: readonly ArchiveEntry[];
+  /** Reads every block to its end; what is missing or damaged is thrown as DumpDamaged. */
+  items: DumpItems;
+}
+
+/** What pg_restore sets before it begins. */
+const SETTINGS = [
+  'check_function_bodies = false',
+  'xmloption = content',
+  'client_min_messages = warning',
+  'row_security = off',
+];
+/** Of the database as a whole, which the scratch server has already. */
+const OF_DATABASE = /^DATABASE\b/u;
+/** These ask for rights and rows of everything else, so pg_restore runs them last. */
+const LAST = new Set(['MATERIALIZED VIEW DATA', 'EVENT TRIGGER']);
+
+/** @param content of a file, already unpacked; null for a folder @param jobs how many may read at once; 1 unless `content` is the file as it is @returns null when it is no archive of pg_dump */
+export async function openArchive(
+  path: string,
+  content: AsyncIterable<Buffer> | null,
+  context: BackupContext,
+  jobs = 1,
+): Promise<Archive | null> {
+  if (content === null) return openFolder(path, context, jobs);
+  const bytes = new ArchiveBytes(content);
+  const found = await readContents(bytes);
+  if (found !== null) {
+    const { head, entries } = found;
+    return {
+      format: 'custom',
+      head,
+      entries,
+      items: readItems(
+        head,
+        entries,
+        customBlocks(bytes, head, entries, context),
+        Array.from({ length: jobs - 1 }, () => readBlocksAgain(path, context)),
+      ),
+    };
+  }
+  return (await bytes.peek(262)).toString('latin1', 257) === 'ustar' ? openTar(bytes) : null;
+}
+
+async function* readBlocksAgain(path: string, context: BackupContext): AsyncGenerator<ArchiveBlock> {
+  const file = createReadStream(path, { highWaterMark: 1024 * 1024, signal: context.signal });
+  try {
+    const bytes = new ArchiveBytes(file);
+    const found = await readContents(bytes);
+    if (found !== null) yield* customBlocks(bytes, found.head, found.entries, context);
+  } finally {
+    file.destroy();
+  }
+}
+
+async function openFolder(path: string, context: BackupContext, jobs: number): Promise<Archive | null> {
+  const toc = join(path, 'toc.dat');
+  if ((await stat(toc).catch(() => null))?.isFile() !== true) return null;
+  const found = await readContentsFile(createReadStream(toc));
+  if (found === null) return null;
+  const { head, entries } = found;
+  const blocks = (): AsyncIterable<ArchiveBlock> => folderBlocks(path, head, entries, context);
+  return {
+    format: 'directory',
+    head,
+    entries,
+    items: readItems(head, entries, blocks(), Array.from({ length: jobs - 1 }, blocks)),
+  };
+}
+
+/** The table of contents is the first file in it, so that one reading does for all. */
+async function openTar(bytes: ArchiveBytes): Promise<Archive | null> {
+  const found: { head: ArchiveHead; entries: ArchiveEntry[] }[] = [];
+  const blocks = tarBlocks(bytes.rest(), async (toc) => {
+    const contents = await readContentsFile(toc);
+    if (contents === null)
+      throw new DumpDamaged(
+        'the file is a tar archive, but not a dump of pg_dump: its toc.dat does not begin with PGDMP',
+      );
+    found.push(contents);
+    return contents.entries;
+  });
+  const first = await blocks.next();
+  return found[0] === undefined ? null : tarArchive(found[0], first, blocks);
+}
+
+function tarArchive(
+  { head, entries }: { head: ArchiveHead; entries: ArchiveEntry[] },
+  first: IteratorResult<ArchiveBlock, void>,
+  rest: AsyncGenerator<ArchiveBlock>,
+): Archive {
+  const blocks = async function* (): AsyncGenerator<ArchiveBlock> {
+    if (first.done !== true) yield first.value;
+    yield* rest;
+  };
+  return { format: 'tar', head, entries, items: readItems(head, entries, blocks()) };
+}
+
+async function readContentsFile(
+  chunks: AsyncIterable<Buffer>,
+): Promise<{ head: ArchiveHead; entries: ArchiveEntry[] } | null> {
+  return readContents(new ArchiveBytes(chunks));
+}
+
+/** @throws InconclusiveError when the archive is whole, but laid out as another version than it states: who knows which pg_restore takes it */
+async function readContents(bytes: ArchiveBytes): Promise<{ head: ArchiveHead; entries: ArchiveEntry[] } | null> {
+  try {
+    const head = await readArchiveHead(bytes);
+    const found = head === null ? null : { head, entries: await readArchiveContents(bytes, head) };
+    bytes.forget();
+    return found;
+  } catch (thrown) {
+    if (!(thrown instanceof DumpDamaged)) throw thrown;
+    for (
+      let layout = NEWEST_ARCHIVE_MINOR, next = bytes.again();
+      layout >= OLDEST_ARCHIVE_MINOR;
+      layout -= 1, next = next.again()
+    ) {
+      if (await isLaidOutAs(next, layout))
+        throw new InconclusiveError(
+          'unsupported',
+          'The dump names a version that does not fit its table of contents. Restore it with the pg_restore of the PostgreSQL that wrote it.',
+        );
+    }
+    throw thrown;
+  }
+}
+
+async function isLaidOutAs(bytes: ArchiveBytes, layout: number): Promise<boolean> {
+  try {
+    const head = await readArchiveHead(bytes, layout);
+    return head !== null && head.madeAt !== null && (await readArchiveContents(bytes, head)).length > 0;
+  } catch (thrown) {
+    if (thrown instanceof DumpDamaged) return false;
+    throw thrown;
+  }
+}
+
+/** Statements keep the order of the table of contents; data come when they are met, after all that stands before them. */
+async function* readItems(
+  head: ArchiveHead,
+  entries: readonly ArchiveEntry[],
+  blocks: AsyncIterable<ArchiveBlock>,
+  furtherPasses: AsyncIterable<ArchiveBlock>[] = [],
+): AsyncGenerator<readonly DumpItem[]> {
+  const major = majorVersion(head.server ?? '');
+  if (major !== null) yield [{ type: 'written-by', major }];
+  yield SETTINGS.map((setting) => ({ type: 'statement', sql: Buffer.from(`SET ${setting}`), at: 'the header' }));
+  const statements = new ArchiveStatements(head, entries);
+  const places = new Map(entries.map((entry, place) => [entry, place]));
+  const open = new Set(entries.filter(({ hasData }) => hasData));
+  const openObjects = largeObjectsOf(entries);
+  const shared = new SharedTables(furtherPasses.length === 0 ? [] : entries);
+  let passed = 0;
+  for await (const block of blocks) {
+    yield* statements.upTo(places.get(block.entry) ?? 0);
+    open.delete(block.entry);
+    if (block.oid !== null) openObjects.delete(block.oid);
+    passed += 1;
+    const isOwn = !shared.has(block) || shared.take(passed);
+    if (shared.has(block) && furtherPasses.length > 0)
+      yield [{ type: 'readers', readers: furtherPasses.splice(0).map((pass) => readTables(shared.takeFrom(pass))) }];
+    if (isOwn) yield* readBlock(block, statements);
+    else await block.skip?.();
+  }
+  const [missing] = [...open].filter(({ type }) => type !== 'BLOBS');
+  if (missing !== undefined)
+    throw new DumpDamaged(`the dump is cut off: the data of ${missing.name} are missing`, 'cut-off');
+  const [oid] = openObjects;
+  if (oid !== undefined) throw new DumpDamaged(`the dump is cut off: the large object ${oid} is missing`, 'cut-off');
+  yield* statements.upTo(entries.length);
+  yield* statements.last();
+}
+
+/** The large objects whose data must come. Old archives name none, and those of `pg_upgrade` hold no data. */
+function largeObjectsOf(entries: readonly ArchiveEntry[]): Set<number> {
+  if (!entries.some(({ type, hasData }) => type === 'BLOBS' && hasData)) return new Set();
+  const lists = entries.map(({ type, name, sql }) =>
+    type === 'BLOB' ? name : type === 'BLOB METADATA' ? sql.toString() : '',
+  );
+  return new Set(lists.flatMap((list) => list.match(/\d+/gu) ?? []).map(Number));
+}
+
+async function* readTables(blocks: AsyncIterable<ArchiveBlock>): DumpItems {
+  for await (const { entry, data } of blocks) {
+    yield [{ type: 'copy', sql: entry.copy, at: placeOf(entry) }];
+    for await (const bytes of data) yield [{ type: 'rows', bytes }];
+    yield [{ type: 'rows-end' }];
+  }
+}
+
+async function* readBlock(
+  { entry, oid, data }: ArchiveBlock,
+  statements: ArchiveStatements,
+): AsyncGenerator<readonly DumpItem[]> {
+  if (oid === null && entry.copy.length === 0) {
+    // written with --inserts
+    const splitter = new SqlSplitter({ escapes: statements.escapes });
+    for await (const chunk of data) yield asItems(splitter.push(chunk), entry);
+    yield asItems(splitter.end(), entry);
+    return;
+  }
+  const at = placeOf(entry);
+  yield statements.settingsOf(entry);
+  yield [
+    oid === null
+      ? { type: 'copy', sql: entry.copy, at }
+      : { type: 'large-object', oid, create: statements.makesObjectsWithData, at },
+  ];
+  for await (const bytes of data) yield [{ type: 'rows', bytes }];
+  yield [{ type: 'rows-end' }];
+}
+
+function asItems(pieces: ReturnType<SqlSplitter['push']>, entry: ArchiveEntry): DumpItem[] {
+  return pieces.flatMap((piece) =>
+    piece.type === 'statement' ? [{ type: 'statement', sql: piece.sql, at: placeOf(entry) }] : [],
+  );
+}
+
+class ArchiveStatements {
+  /** Whether texts in the statements have escapes, as old servers wrote them. */
+  escapes = false;
+  /** Archives before version 12 have no entries for single large objects. */
+  readonly makesObjectsWithData: boolean;
+  readonly #entries: readonly ArchiveEntry[];
+  readonly #last: DumpItem[] = [];
+  /** Old archives name things without their schema. */
+  readonly #needsSchema: boolean;
+  readonly #set = new Map<string, string>();
+  #next = 0;
+
+  constructor(head: ArchiveHead, entries: readonly ArchiveEntry[]) {
+    this.#entries = entries;
+    this.makesObjectsWithData = head.version < 12 && !entries.some(({ type }) => type === 'BLOB');
+    this.#needsSchema = !entries.some(({ type }) => type === 'SEARCHPATH') && head.version < 14;
+  }
+
+  *upTo(place: number): Generator<readonly DumpItem[]> {
+    for (; this.#next < place; this.#next += 1) {
+      const entry = this.#entries[this.#next];
+      if (
+        entry === undefined ||
+        OF_DATABASE.test(entry.type) ||
+        (OF_DATABASE.test(entry.name) && ['COMMENT', 'ACL', 'SECURITY LABEL'].includes(entry.type))
+      )
+        continue;
+      const items = [...this.settingsOf(entry), ...this.#statementsOf(entry)];
+      if (LAST.has(entry.type)) this.#last.push(...items);
+      else yield items;
+    }
+  }
+
+  *last(): Generator<readonly DumpItem[]> {
+    yield this.#last;
+  }
+
+  settingsOf(entry: ArchiveEntry): DumpItem[] {
+    const at = placeOf(entry);
+    return [
+      ...(this.#needsSchema && (entry.schema ?? '') !== ''
+        ? this.#change('search_path', `${sqlName(entry.schema ?? '')}, pg_catalog`, at)
+        : []),
+      ...(entry.tablespace === null
+        ? []
+        : this.#change('default_tablespace', entry.tablespace === '' ? "''" : sqlName(entry.tablespace), at)),
+      ...((entry.accessMethod ?? '') === ''
+        ? []
+        : this.#change('default_table_access_method', sqlName(entry.accessMethod ?? ''), at)),
+    ];
+  }
+
+  #change(name: string, value: string, at: string): DumpItem[] {
+    const before = this.#set.get(name) ?? (name === 'default_tablespace' ? "''" : '"heap"');
+    this.#set.set(name, value);
+    return before === value ? [] : [{ type: 'statement', sql: Buffer.from(`SET ${name} = ${value}`, 'latin1'), at }];
+  }
+
+  #statementsOf(entry: ArchiveEntry): DumpItem[] {
+    if (entry.type === 'BLOB METADATA')
+      return [{ type: 'statement', sql: Buffer.from(makeObjects(entry.sql.toString())), at: placeOf(entry) }];
+    if (entry.type === 'STDSTRINGS') this.escapes = entry.sql.includes("'off'");
+    if (entry.sql.length === 0) return [];
+    const splitter = new SqlSplitter({ escapes: this.escapes });
+    return [...asItems(splitter.push(entry.sql), entry), ...asItems(splitter.end(), entry)];
+  }
+}
+
+/** "the table data pages" */
+function placeOf({ type, name }: ArchiveEntry): string {
+  return `the ${type.toLowerCase()} ${name}`;
+}
+
+/** The entry lists the numbers of large objects, one a line. */
+function makeObjects(list: string): string {
+  return `SELECT pg_catalog.count(pg_catalog.lo_create(oid)) FROM pg_catalog.unnest('{${list.trim().split(/\s+/u).join(',')}}'::pg_catalog.oid[]) AS listed(oid)`;
+}

@@ -1,0 +1,243 @@
+/** Runs a dump, of whatever kind, on a scratch server: statement by statement, with one judgement for what the server refuses. */
+import type { ScratchPostgres } from '../../contents/postgres/scratch-postgres.ts';
+import { isDatabaseError } from '../../contents/postgres/sql-session.ts';
+import type { DumpItem, DumpItems } from './dump-item.ts';
+import { fastestCopy, loadTables, parallelKind, runInParallel } from './parallel-restore.ts';
+import type { RowSpool } from './row-spool.ts';
+import { SpooledTables } from './spooled-tables.ts';
+import { ScratchCluster } from './scratch-cluster.ts';
+import type { MissingExtensions } from './missing-extensions.ts';
+import { isInsert } from './statement.ts';
+import { StatementRunner } from './run-statement.ts';
+import { RestoreFailed } from '../../core/restored.ts';
+
+export interface RestoredDump {
+  /** Databases in which it made something. */
+  filled: readonly string[];
+  /** What was not restored since it reaches outside, for people. */
+  leftOut: readonly string[];
+  missingExtensions: MissingExtensions;
+  hasTimescale: boolean;
+  /** In its place stands the plain order of characters. */
+  missingLocale: string | null;
+  /** Whether it says that row security was on while it was made. */
+  hidesRows: boolean;
+}
+
+type Statement = Extract<DumpItem, { type: 'statement' }>;
+
+/** Statements of one kind that go in one message: a dump written with --inserts has millions. */
+const BATCH_BYTES = 128 * 1024;
+
+/** @param isText it has no further readers, so its tables load side by side through a spool @throws RestoreFailed when the dump is to blame, InconclusiveError when this laptop is */
+export async function restoreDump(
+  items: DumpItems,
+  server: ScratchPostgres,
+  signal: AbortSignal,
+  jobs = 1,
+  isText = false,
+): Promise<RestoredDump> {
+  const cluster = await ScratchCluster.open(server, signal);
+  let restore: DumpRestore | undefined;
+  try {
+    restore = new DumpRestore(cluster, jobs, isText);
+    for await (const group of items) {
+      for (const item of group) {
+        const waiting = restore.take(item);
+        if (waiting !== null) await waiting;
+      }
+      signal.throwIfAborted();
+    }
+    const restored = await restore.end();
+    await cluster.openForQueries();
+    return restored;
+  } finally {
+    restore?.close();
+    await cluster.close();
+  }
+}
+
+class DumpRestore {
+  readonly #cluster: ScratchCluster;
+  readonly #runner: StatementRunner;
+  readonly #jobs: number;
+  readonly #spooled: SpooledTables | null;
+  /** Tables that other sessions are loading. */
+  #loading: Promise<unknown> | null = null;
+  /** Indexes or foreign keys that wait to be made together. */
+  #keys: Statement[] = [];
+  #batch: Statement[] = [];
+  #batchBytes = 0;
+  /** Where rows go now; `nowhere` after a COPY that was left out. */
+  #rows:
+    | { to: 'copy'; sql: Buffer; at: string | number }
+    | { to: 'large-object'; oid: number; at: string | number; offset: number }
+    | { to: 'spool'; spool: RowSpool }
+    | { to: 'nowhere' } = { to: 'nowhere' };
+
+  constructor(cluster: ScratchCluster, jobs: number, isText: boolean) {
+    this.#jobs = jobs;
+    this.#cluster = cluster;
+    this.#runner = new StatementRunner(cluster);
+    this.#spooled = isText && jobs > 1 ? new SpooledTables(cluster, this.#runner, jobs) : null;
+  }
+
+  close(): void {
+    this.#spooled?.close();
+  }
+
+  /** @returns null when there is nothing to wait for, which is so for most of ten million rows */
+  take(item: DumpItem): Promise<void> | null {
+    if (item.type === 'rows' && this.#rows.to === 'copy') return this.#cluster.session.sendRows(item.bytes);
+    if (item.type === 'rows' && this.#rows.to === 'spool')
+      return this.#spooled?.write(this.#rows.spool, item.bytes) ?? null;
+    if (item.type === 'statement' && item.sql.length < BATCH_BYTES && isInsert(item.sql)) {
+      this.#batch.push(item);
+      this.#batchBytes += item.sql.length;
+      return this.#batchBytes < BATCH_BYTES ? null : this.#flush();
+    }
+    return this.#takeOther(item);
+  }
+
+  async end(): Promise<RestoredDump> {
+    await this.#flush();
+    await this.#finishParallelWork();
+    if (this.#cluster.session.isInTransaction)
+      throw new RestoreFailed('the dump is cut off: it begins a transaction and never ends it', 'cut-off');
+    const { filled, leftOut, missingExtensions, hidesRows, timescale } = this.#runner;
+    await timescale.end({ hasAllTables: missingExtensions.isEmpty });
+    return {
+      filled: [...filled],
+      leftOut,
+      missingExtensions,
+      hidesRows,
+      hasTimescale: timescale.isUsed,
+      missingLocale: this.#cluster.missingLocale,
+    };
+  }
+
+  async #takeOther(item: DumpItem): Promise<void> {
+    await this.#flush();
+    if (item.type === 'statement' && (await this.#holdKey(item))) return;
+    if (this.#keys.length > 0 || !['copy', 'rows-end'].includes(item.type)) await this.#finishParallelWork();
+    await this.#runItem(item);
+  }
+
+  async #runItem(item: DumpItem): Promise<void> {
+    switch (item.type) {
+      case 'readers':
+        return this.#startLoading(item.readers);
+      case 'written-by':
+        this.#runner.writtenBy = Math.max(item.major, this.#runner.writtenBy ?? 0);
+        return;
+      case 'connect':
+        await this.#connect(item.database);
+        return;
+      case 'statement':
+        this.#spooled?.noteStatement(item.sql);
+        await this.#runner.run(item.sql, item.at);
+        return;
+      case 'copy':
+        return this.#startCopy(item);
+      case 'large-object':
+        if (item.create) await this.#runner.run(Buffer.from(`SELECT pg_catalog.lo_create(${item.oid})`), item.at);
+        this.#rows = { to: 'large-object', oid: item.oid, at: item.at, offset: 0 };
+        return;
+      case 'rows':
+        await this.#writeObject(item.bytes);
+        return;
+      case 'rows-end':
+        await this.#endRows();
+    }
+  }
+
+  async #startCopy(copy: Extract<DumpItem, { type: 'copy' }>): Promise<void> {
+    const spool = (await this.#spooled?.begin(copy)) ?? null;
+    if (spool !== null) {
+      this.#rows = { to: 'spool', spool };
+      return;
+    }
+    await this.#spooled?.finish();
+    const { sql, at } = copy;
+    const statement = this.#jobs === 1 ? sql : await fastestCopy(this.#cluster.session, sql);
+    this.#rows = (await this.#runner.startCopy(statement, at)) ? { to: 'copy', sql, at } : { to: 'nowhere' };
+  }
+
+  async #startLoading(readers: readonly DumpItems[]): Promise<void> {
+    // other sessions would not see its tables; readers that never start take none
+    if (this.#cluster.session.isInTransaction) return;
+    const sessions = await this.#cluster.openMoreSessions(readers.length);
+    this.#loading = Promise.all(
+      readers.flatMap((reader) => sessions.splice(0, 1).map((session) => loadTables(reader, session, this.#runner))),
+    );
+    this.#loading.catch(() => {}); // it is looked at before the next statement
+  }
+
+  /** @returns whether it was kept for later */
+  async #holdKey(statement: Statement): Promise<boolean> {
+    const kind = this.#jobs === 1 || this.#cluster.session.isInTransaction ? null : parallelKind(statement.sql);
+    if (kind === null) return false;
+    if (this.#keys[0] !== undefined && parallelKind(this.#keys[0].sql) !== kind) await this.#finishParallelWork();
+    this.#keys.push(statement);
+    return true;
+  }
+
+  async #finishParallelWork(): Promise<void> {
+    await this.#spooled?.finish();
+    await this.#loading;
+    this.#loading = null;
+    await this.#cluster.closeMoreSessions();
+    const keys = this.#keys.splice(0);
+    const left = keys.length > 1 ? await runInParallel(keys, this.#cluster, this.#jobs) : keys;
+    for (const { sql, at } of left) await this.#runner.run(sql, at);
+  }
+
+  async #connect(database: string): Promise<void> {
+    try {
+      await this.#cluster.connect(database);
+    } catch (thrown) {
+      if (isDatabaseError(thrown) && thrown.code === '3D000')
+        throw new RestoreFailed(`it connects to the database ${database}, which it does not create`);
+      throw thrown;
+    }
+  }
+
+  /** All rows in one message; when one is refused, each for itself, to find it. */
+  async #flush(): Promise<void> {
+    const batch = this.#batch;
+    if (batch.length === 0) return;
+    await this.#finishParallelWork();
+    [this.#batch, this.#batchBytes] = [[], 0];
+    if (batch.length > 1 && !this.#cluster.session.isInTransaction) {
+      const { fault } = await this.#cluster.session.run(Buffer.concat(batch.flatMap(({ sql }) => [sql, SEPARATOR])));
+      if (fault === null) return;
+    }
+    for (const { sql, at } of batch) await this.#runner.run(sql, at);
+  }
+
+  async #writeObject(bytes: Buffer): Promise<void> {
+    const rows = this.#rows;
+    if (rows.to !== 'large-object') return;
+    for (let from = 0; from < bytes.length; from += BATCH_BYTES) {
+      const part = bytes.subarray(from, from + BATCH_BYTES);
+      await this.#runner.run(
+        Buffer.from(
+          `SELECT pg_catalog.lo_put(${rows.oid}, ${rows.offset}, pg_catalog.decode('${part.toString('hex')}', 'hex'))`,
+        ),
+        rows.at,
+      );
+      rows.offset += part.length;
+    }
+  }
+
+  async #endRows(): Promise<void> {
+    const rows = this.#rows;
+    this.#rows = { to: 'nowhere' };
+    if (rows.to === 'spool') rows.spool.end();
+    if (rows.to !== 'copy') return;
+    const fault = await this.#cluster.session.endCopy();
+    if (fault !== null) throw this.#runner.judge(fault, rows.sql, rows.at);
+  }
+}
+
+const SEPARATOR = Buffer.from(';\n');

@@ -1,0 +1,317 @@
+/**
+ * One statement of a dump on the scratch server. What this laptop lacks is provided and the statement tried again; what
+ * PostgreSQL's documentation calls harmless is ignored; the rest is judged.
+ */
+import type { DatabaseError } from 'pg';
+import { sqlText } from '../../../../contract/quoting.ts';
+import { explainRefusal, formatDumpPosition } from './judge-refusal.ts';
+import { MissingExtensions } from './missing-extensions.ts';
+import { extensionCreatedBy, isOwnerChange, rolesNamedBy, tablespacesNamedBy } from './named-objects.ts';
+import type { ScratchCluster } from './scratch-cluster.ts';
+import type { SqlWord } from './sql-words.ts';
+import {
+  isLanguageExtension,
+  isWrapperExtension,
+  languageOf,
+  isNetworkExtension,
+  STAND_IN_CALLED,
+  standInFunction,
+  standInWrapper,
+} from './stand-ins.ts';
+import { readStatement, type Statement } from './statement.ts';
+import { isDuplicate, isIgnorable, isLeftOut, isMissing, mayHaveAllRights, nameOfLeftOut } from './statement-rules.ts';
+import { TimescaleRestore } from './timescale-restore.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import { RestoreFailed } from '../../core/restored.ts';
+
+export class StatementRunner {
+  writtenBy: number | null = null;
+  /** Whether the dump says that row security was on while it was made. */
+  hidesRows = false;
+  readonly leftOut: string[] = [];
+  readonly missingExtensions = new MissingExtensions();
+  readonly timescale: TimescaleRestore;
+  /** Databases in which something was made. */
+  readonly filled = new Set<string>();
+  readonly #cluster: ScratchCluster;
+  #languages: ReadonlySet<string> = new Set();
+
+  constructor(cluster: ScratchCluster) {
+    this.#cluster = cluster;
+    this.timescale = new TimescaleRestore(cluster);
+  }
+
+  async run(sql: Buffer, at: string | number): Promise<void> {
+    const statement = readStatement(sql, at);
+    const { head, words } = statement;
+    for (const role of rolesNamedBy(head, words)) await this.#cluster.ensureRole(role);
+    if (isLeftOut(statement) || isOwnerChange(words)) {
+      const name = nameOfLeftOut(statement);
+      if (name !== null) this.leftOut.push(name);
+      return;
+    }
+    if (/^(?:create|alter|set|drop) /u.test(head))
+      for (const name of tablespacesNamedBy(words)) await this.#cluster.ensureTablespace(name);
+    await this.#execute(statement);
+  }
+
+  /** @returns whether the server waits for rows */
+  async startCopy(sql: Buffer, at: string | number): Promise<boolean> {
+    const fault = await this.#cluster.session.startCopy(sql);
+    if (fault === null) this.filled.add(this.#cluster.session.database);
+    else if (!this.leaveOutCopy(fault, sql, at)) throw this.judge(fault, sql, at);
+    return fault === null;
+  }
+
+  /** @returns whether its table is absent for lack of an extension */
+  leaveOutCopy(fault: DatabaseError, sql: Buffer, at: string | number): boolean {
+    return this.#leaveOut(fault, readStatement(sql, at));
+  }
+
+  #leaveOut(fault: DatabaseError, statement: Statement): boolean {
+    return this.missingExtensions.leaveOut(fault, statement, this.#cluster.session.database);
+  }
+
+  judge(fault: DatabaseError, sql: Buffer, at: string | number): InconclusiveError | RestoreFailed {
+    const { head } = readStatement(sql.subarray(0, 10_000), at);
+    const onlyRows =
+      this.filled.size === 0 &&
+      isMissing(fault) &&
+      /^(?:copy|insert|alter table|create (?:unique )?index|select pg_catalog \. setval)/u.test(head);
+    return this.#judge(fault, head, at, onlyRows ? 'tables' : null);
+  }
+
+  #judge(
+    fault: DatabaseError,
+    head: string,
+    at: string | number,
+    leftOut: string | null,
+  ): InconclusiveError | RestoreFailed {
+    const { missingLocale, major: server, session } = this.#cluster;
+    const missingExtension = this.missingExtensions.causeOf(fault, session.database);
+    const refusal = explainRefusal({
+      fault,
+      at,
+      head,
+      writtenBy: this.writtenBy,
+      server,
+      missingLocale,
+      missingExtension,
+      leftOut,
+    });
+    const blamesDump = !(refusal instanceof InconclusiveError) || refusal.reason === 'incomplete';
+    return (blamesDump ? this.timescale.explain(fault, head, formatDumpPosition(at)) : null) ?? refusal;
+  }
+
+  async #execute(statement: Statement): Promise<void> {
+    const { head, sql, words } = statement;
+    if (head.startsWith('create extension')) return this.#createExtension(statement);
+    if (head.startsWith('create foreign data wrapper')) return this.#createWrapper(words[4]?.raw ?? '', statement);
+    if (head.startsWith('create database')) return this.#createDatabase(statement);
+    if (head.startsWith('create tablespace')) return; // made already, since it is named
+    if (/^create (?:role|user|group) /u.test(head)) return;
+    if (head.startsWith('drop database')) return this.#dropDatabase(statement);
+    if (/^create (?:or replace )?(?:function|procedure) /u.test(head)) return this.#createFunction(statement);
+    if (/^create schema /u.test(head)) return this.#createSchema(statement);
+    if (head.startsWith('set client_encoding ')) await this.#fitEncoding(words.at(-1)?.value.toUpperCase() ?? '');
+    if (head === 'set row_security = on') this.hidesRows = true;
+    const fault = await this.#attempt(sql);
+    if (fault !== null) await this.#handleRefusal(fault, statement);
+    else if (/^create (?:(?:unlogged|foreign|materialized) )*(?:table|view|type|domain|sequence) /u.test(head))
+      this.filled.add(this.#cluster.session.database);
+  }
+
+  /** Bytes without a known encoding fit only into a database that has none either. */
+  async #fitEncoding(encoding: string): Promise<void> {
+    const { session, server } = this.#cluster;
+    const isOwnAndEmpty = this.filled.size === 0 && session.database === server.database;
+    if (encoding === 'SQL_ASCII' && isOwnAndEmpty) await this.#cluster.recreateOwnDatabase('SQL_ASCII');
+  }
+
+  /** In a transaction a refused statement would take all others with it. */
+  async #attempt(sql: Buffer): Promise<DatabaseError | null> {
+    const { session } = this.#cluster;
+    if (!session.isInTransaction) return (await session.run(sql)).fault;
+    await session.run('SAVEPOINT blackstart');
+    const { fault } = await session.run(sql);
+    if (fault !== null) await session.run('ROLLBACK TO SAVEPOINT blackstart');
+    else if (session.isInTransaction) await session.run('RELEASE SAVEPOINT blackstart');
+    return fault;
+  }
+
+  /** Ignores what is harmless, provides what is missing, and judges the rest. */
+  async #handleRefusal(fault: DatabaseError, statement: Statement): Promise<void> {
+    const { head, at, words } = statement;
+    if (isIgnorable(fault, statement)) return;
+    if (head.startsWith('refresh materialized view') && needsOtherServers(fault)) {
+      const view = words.slice(3).map(({ value }) => value);
+      this.leftOut.push(`the rows of the materialized view ${view.join('')}, which come from elsewhere`);
+      return;
+    }
+    if (head.startsWith('create collation')) return this.#replaceCollation(words, fault, at);
+    const remaining = await this.#retry(fault, statement);
+    if (remaining === null || this.#leaveOut(remaining, statement)) return;
+    throw this.#judge(remaining, head, at, await this.#findLeftOut(remaining, statement));
+  }
+
+  /** @returns what is refused still */
+  async #retry(fault: DatabaseError, statement: Statement): Promise<DatabaseError | null> {
+    if (await this.#provideMissing(fault, statement)) return this.#attempt(statement.sql);
+    const isForbidden = fault.code === '42501';
+    return isForbidden && mayHaveAllRights(statement)
+      ? (await this.#cluster.runWithAllRights(statement.sql)).fault
+      : fault;
+  }
+
+  /** @returns whether something was made that the statement may have lacked */
+  async #provideMissing({ code }: DatabaseError, { head, words }: Statement): Promise<boolean> {
+    if (code === '3F000' && head.startsWith('create ')) {
+      // a dump of single tables does not make their schema
+      const dot = words.findIndex(({ value, kind }) => kind === 'sign' && value === '.');
+      const schema = words[dot - 1];
+      return (
+        schema !== undefined && (await this.#attempt(Buffer.from(`CREATE SCHEMA ${schema.raw}`, 'latin1'))) === null
+      );
+    }
+    if (code !== '42704') return false;
+    let made = false;
+    for (const [place, { kind, value }] of words.entries()) {
+      if (kind !== 'word' || value !== 'collate') continue;
+      const name = words[place + 2]?.value === '.' ? words[place + 3] : words[place + 1];
+      if (name !== undefined) made = (await this.#copyCollation(`pg_catalog.${name.raw}`, name.value)) || made;
+    }
+    return made;
+  }
+
+  async #replaceCollation(words: readonly SqlWord[], fault: DatabaseError, at: string | number): Promise<void> {
+    const open = words.findIndex(({ value }) => value === '(' || value === 'from');
+    const name = words.slice(2, open).filter(({ value }) => !['if', 'not', 'exists'].includes(value));
+    if (!(await this.#copyCollation(name.map(({ raw }) => raw).join(''), name.at(-1)?.value ?? '')))
+      throw this.#judge(fault, 'create collation', at, null);
+  }
+
+  /** The order of characters stands in its place; rows and rules are the same. */
+  async #copyCollation(name: string, locale: string): Promise<boolean> {
+    const { fault } = await this.#cluster.runWithAllRights(
+      Buffer.from(`CREATE COLLATION ${name} FROM pg_catalog."C"`, 'latin1'),
+    );
+    if (fault === null) this.#cluster.missingLocale ??= locale;
+    return fault === null;
+  }
+
+  async #createExtension(statement: Statement): Promise<void> {
+    const { sql, words } = statement;
+    const name = extensionCreatedBy(words);
+    if (name === undefined) return;
+    if (isWrapperExtension(name.value)) return this.#createWrapper(name.raw, statement);
+    if (isLanguageExtension(name.value)) {
+      await this.#attempt(sql); // trusted languages install without special rights, and functions in the others get stand-ins
+      return;
+    }
+    const { fault } = await this.#cluster.runWithAllRights(sql);
+    if (fault !== null && !isDuplicate(fault)) this.missingExtensions.add(name.value, this.#cluster.session.database);
+    else if (isNetworkExtension(name.value)) await this.#cluster.forbidExtension(name.value);
+    else if (name.value === 'timescaledb') await this.timescale.begin();
+  }
+
+  async #createWrapper(name: string, { head, at }: Statement): Promise<void> {
+    const { fault } = await this.#cluster.runWithAllRights(Buffer.from(standInWrapper(name), 'latin1'));
+    if (fault !== null && !isDuplicate(fault)) throw this.#judge(fault, head, at, null);
+  }
+
+  async #createDatabase({ sql, words, head, at }: Statement): Promise<void> {
+    const valueOf = (...names: string[]): string | null => {
+      const place = words.findIndex(({ kind, value }) => kind === 'word' && names.includes(value));
+      const value = place < 0 ? undefined : words[words[place + 1]?.value === '=' ? place + 2 : place + 1];
+      return value?.value ?? null;
+    };
+    const fault = await this.#cluster.createDatabase(
+      sql,
+      words[2]?.raw ?? '',
+      valueOf('encoding'),
+      valueOf('locale', 'lc_collate', 'icu_locale', 'builtin_locale'),
+    );
+    if (fault !== null) throw this.#judge(fault, head, at, null);
+  }
+
+  /** Dumps with --clean remove first what they make. What a new server has stays. */
+  async #dropDatabase({ sql, words }: Statement): Promise<void> {
+    const name = words.at(-1)?.value ?? '';
+    if (!['postgres', 'template0', 'template1', this.#cluster.session.database].includes(name))
+      await this.#cluster.runWithAllRights(sql);
+  }
+
+  async #createSchema(statement: Statement): Promise<void> {
+    const { words, text, head, at } = statement;
+    const place = words.findIndex(({ kind, value }) => kind === 'word' && value === 'authorization');
+    const owner = words[place + 1];
+    // its owner is a role that the dump cannot act as here
+    const sql =
+      place < 0 || owner === undefined
+        ? statement.sql
+        : Buffer.from(
+            text.slice(0, words[place]?.start) + (place === 2 ? owner.raw : '') + text.slice(owner.end),
+            'latin1',
+          );
+    const fault = await this.#attempt(sql);
+    if (fault !== null && !isDuplicate(fault)) throw this.#judge(fault, head, at, null);
+  }
+
+  async #createFunction(statement: Statement): Promise<void> {
+    const { sql, text, words, at } = statement;
+    const language = languageOf(words)?.value ?? 'sql';
+    const stands = !(await this.#isTrusted(language));
+    const fault = await this.#attempt(stands ? Buffer.from(standInFunction(text, words), 'latin1') : sql);
+    if (fault === null || (stands && this.#leaveOut(fault, statement))) return;
+    if (stands)
+      throw new InconclusiveError(
+        'extension-missing',
+        `The dump creates functions in the language ${language}, which this laptop does not have (${formatDumpPosition(at)}: ${fault.message}). To prove the dump, restore it on a separate server.`,
+      );
+    await this.#handleRefusal(fault, statement);
+  }
+
+  /** Languages that can only reach the database itself. */
+  async #isTrusted(language: string): Promise<boolean> {
+    if (!this.#languages.has(language)) {
+      const trusted = "SELECT lanname FROM pg_catalog.pg_language WHERE lanpltrusted OR lanname = 'internal'";
+      const { text } = await this.#cluster.session.run(trusted);
+      this.#languages = new Set([...text.split('\n'), 'sql']);
+    }
+    return this.#languages.has(language);
+  }
+
+  /** A thing with its schema before it that the statement needs and the dump never made: left out by a dump of parts. */
+  async #findLeftOut(fault: DatabaseError, { head, words }: Statement): Promise<string | null> {
+    if (!isMissing(fault) || !/^(?:create|alter table) /u.test(head)) return null;
+    const names = namesWithSchema(words);
+    // the first is what the statement makes, or changes
+    for (const name of this.filled.size === 0 && head.startsWith('alter') ? names : names.slice(1)) {
+      if (!(await this.#exists(name))) return name;
+    }
+    return null;
+  }
+
+  /** A table, an index, a view, a type or a function. */
+  async #exists(name: string): Promise<boolean> {
+    const literal = sqlText(name);
+    const lookups = ['to_regclass', 'to_regtype', 'to_regproc'].map((find) => `pg_catalog.${find}(${literal}) IS NULL`);
+    const { text } = await this.#cluster.session.run(Buffer.from(`SELECT ${lookups.join(' AND ')}`, 'latin1'));
+    return text !== 't';
+  }
+}
+
+/** The rows come through a foreign table, or from a function that a check does not run. */
+function needsOtherServers({ code = '' }: DatabaseError): boolean {
+  return ['55000', '42501', STAND_IN_CALLED].includes(code) || code.startsWith('HV');
+}
+
+/** As they are written, `schema.name`; those of PostgreSQL itself are in every server. */
+function namesWithSchema(words: readonly SqlWord[]): string[] {
+  return words.flatMap(({ kind, value, raw }, place) => {
+    const [dot, name] = words.slice(place + 1, place + 3);
+    return dot?.value !== '.' || name === undefined || kind === 'sign' || value === 'pg_catalog'
+      ? []
+      : [`${raw}.${name.raw}`];
+  });
+}

@@ -1,0 +1,208 @@
+/**
+ * The scratch server as a dump meets it. What the dump brings runs as an ordinary role named postgres, which can read no files,
+ * run no programs and load no code. Only single statements that cannot do so either are run with all rights.
+ */
+import type { DatabaseError } from 'pg';
+import { sqlName, sqlText } from '../../../../contract/quoting.ts';
+import type { ScratchPostgres } from '../../contents/postgres/scratch-postgres.ts';
+import { SqlSession, type SqlResult } from '../../contents/postgres/sql-session.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+
+/** As most dumps call the role that owns things. */
+const ROLE = 'postgres';
+const THERE_ALREADY = new Set(['42710', '42P04', '42P06']);
+
+export class ScratchCluster {
+  /** The locale that was asked for in vain, where another stands in its place. */
+  missingLocale: string | null = null;
+  /** Major version of the server. */
+  readonly major: number;
+  readonly server: ScratchPostgres;
+  readonly #signal: AbortSignal;
+  readonly #admin: SqlSession;
+  readonly #roles = new Set<string>();
+  readonly #tablespaces = new Set<string>();
+  readonly #prepared = new Set<string>();
+  readonly #more: SqlSession[] = [];
+  #session: SqlSession;
+
+  private constructor(
+    server: ScratchPostgres,
+    major: number,
+    signal: AbortSignal,
+    sessions: { admin: SqlSession; dump: SqlSession },
+  ) {
+    this.server = server;
+    this.major = major;
+    this.#signal = signal;
+    this.#admin = sessions.admin;
+    this.#session = sessions.dump;
+  }
+
+  static async open(server: ScratchPostgres, signal: AbortSignal): Promise<ScratchCluster> {
+    const admin = await SqlSession.open(
+      { ...server, database: 'postgres', settings: ['search_path=pg_catalog'] },
+      signal,
+    );
+    orThrow(await admin.run(`CREATE ROLE ${ROLE} LOGIN BYPASSRLS`));
+    const major = Math.floor(Number((await admin.run('SHOW server_version_num')).text) / 10_000);
+    const cluster = new ScratchCluster(server, major, signal, { admin, dump: admin });
+    await cluster.#prepare(server.database);
+    cluster.#session = await SqlSession.open({ ...server, user: ROLE, database: server.database }, signal);
+    return cluster;
+  }
+
+  /** As the dump sees the server: in its database, with its settings, without special rights. */
+  get session(): SqlSession {
+    return this.#session;
+  }
+
+  /** @returns null when there is no such database */
+  async connect(database: string): Promise<void> {
+    await this.#session.close();
+    await this.#prepare(database);
+    this.#session = await SqlSession.open({ ...this.server, user: ROLE, database }, this.#signal);
+  }
+
+  /** Further sessions with the settings that the dump has made in its own. */
+  async openMoreSessions(count: number): Promise<SqlSession[]> {
+    const call = "pg_catalog.format('SELECT pg_catalog.set_config(%L, %L, false);', name, setting)";
+    const settings = await this.#session.run(
+      `SELECT ${call} FROM pg_catalog.pg_settings WHERE source = 'session' AND context = 'user' AND name !~ '^transaction_'`,
+    );
+    orThrow(settings);
+    while (this.#more.length < count) {
+      const session = await SqlSession.open(
+        { ...this.server, user: ROLE, database: this.#session.database },
+        this.#signal,
+      );
+      this.#more.push(session);
+      orThrow(await session.run(settings.text));
+    }
+    return [...this.#more];
+  }
+
+  async closeMoreSessions(): Promise<void> {
+    await Promise.all(this.#more.splice(0).map((session) => session.close()));
+  }
+
+  /** One statement that is harmless whatever it says, with all rights. In a transaction it stands for itself. */
+  async runWithAllRights(sql: Buffer | string): Promise<SqlResult> {
+    const isInside = this.#session.isInTransaction;
+    if (isInside) await this.#session.run('COMMIT');
+    orThrow(await this.#admin.run(`ALTER ROLE ${ROLE} SUPERUSER`));
+    try {
+      return await this.#session.runSingle(sql);
+    } finally {
+      orThrow(await this.#admin.run(`ALTER ROLE ${ROLE} NOSUPERUSER`));
+      if (isInside) await this.#session.run('BEGIN');
+    }
+  }
+
+  /** For the dump's session and all later ones in its database. @param assignment our own text, such as `name = on` */
+  async setInDatabase(assignment: string): Promise<void> {
+    orThrow(await this.runWithAllRights(`SET ${assignment}`));
+    orThrow(await this.#admin.run(`ALTER DATABASE ${sqlName(this.#session.database)} SET ${assignment}`));
+  }
+
+  /** @param role as the dump writes it, quoted where it must be */
+  async ensureRole(role: string): Promise<void> {
+    if (this.#roles.has(role)) return;
+    this.#roles.add(role);
+    await this.#ensure(Buffer.from(`CREATE ROLE ${role}`, 'latin1'));
+  }
+
+  /** Wherever it lay on its server, here it lies in the scratch folder. */
+  async ensureTablespace(name: string): Promise<void> {
+    if (this.#tablespaces.has(name)) return;
+    this.#tablespaces.add(name);
+    const folder = this.server.makeFolder(`tablespace-${this.#tablespaces.size}`);
+    await this.#ensure(
+      Buffer.from(`CREATE TABLESPACE ${name} LOCATION ${sqlText(folder.replaceAll('\\', '/'))}`, 'latin1'),
+    );
+    await this.#ensure(Buffer.from(`GRANT CREATE ON TABLESPACE ${name} TO PUBLIC`, 'latin1'));
+  }
+
+  /** As the dump wants it, else with the plain order of characters. */
+  async createDatabase(
+    sql: Buffer,
+    name: string,
+    encoding: string | null,
+    locale: string | null,
+  ): Promise<DatabaseError | null> {
+    const first = (await this.runWithAllRights(sql)).fault;
+    if (first === null || THERE_ALREADY.has(first.code ?? '')) return null;
+    const second = await this.runWithAllRights(
+      Buffer.from(
+        `CREATE DATABASE ${name} TEMPLATE template0 LC_COLLATE 'C' LC_CTYPE 'C'${encoding === null ? '' : ` ENCODING '${encoding}'`}`,
+        'latin1',
+      ),
+    );
+    if (second.fault === null) this.missingLocale = locale ?? 'of its server';
+    return second.fault;
+  }
+
+  /** The database that was made for the dump, again and in another encoding, while nothing is in it. */
+  async recreateOwnDatabase(encoding: string): Promise<void> {
+    const name = sqlName(this.server.database);
+    await this.#session.close();
+    orThrow(await this.#admin.run(`DROP DATABASE ${name}`));
+    orThrow(
+      await this.#admin.run(
+        `CREATE DATABASE ${name} TEMPLATE template0 ENCODING '${encoding}' LC_COLLATE 'C' LC_CTYPE 'C'`,
+      ),
+    );
+    this.#prepared.delete(this.server.database);
+    await this.connect(this.server.database);
+  }
+
+  /** Installed, so that views may name its functions; but nobody calls them. */
+  async forbidExtension(name: string): Promise<void> {
+    const admin = await this.#openAdmin(this.#session.database);
+    try {
+      const functions = `SELECT p.oid::regprocedure AS called FROM pg_proc p JOIN pg_depend d ON d.objid = p.oid AND d.classid = 'pg_proc'::regclass AND d.deptype = 'e' JOIN pg_extension e ON e.oid = d.refobjid AND d.refclassid = 'pg_extension'::regclass WHERE e.extname = ${sqlText(name)}`;
+      const calls = `FOR f IN ${functions} LOOP EXECUTE format('ALTER FUNCTION %s OWNER TO CURRENT_USER', f.called); EXECUTE format('REVOKE ALL ON FUNCTION %s FROM PUBLIC, ${ROLE}', f.called); END LOOP`;
+      orThrow(await admin.run(`DO $blackstart$ DECLARE f record; BEGIN ${calls}; END $blackstart$`));
+    } finally {
+      await admin.close();
+    }
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.#session.close(), this.#admin.close(), this.closeMoreSessions()]);
+  }
+
+  /** What a query of the check may read: everything, but nothing outside the server. */
+  async openForQueries(): Promise<void> {
+    // older servers know only some of these; then the role reads what it owns
+    for (const role of ['pg_read_all_data', 'pg_read_all_settings', 'pg_read_all_stats'])
+      await this.#admin.run(`GRANT ${role} TO ${ROLE}`);
+  }
+
+  #openAdmin(database: string): Promise<SqlSession> {
+    return SqlSession.open({ ...this.server, database, settings: ['search_path=pg_catalog'] }, this.#signal);
+  }
+
+  /** What is there already serves as well; other refusals show in the statement that needed it. */
+  async #ensure(sql: Buffer): Promise<void> {
+    await this.runWithAllRights(sql);
+  }
+
+  /** The dump's role owns its database and the schema public, as the superuser did on its server. */
+  async #prepare(database: string): Promise<void> {
+    if (this.#prepared.has(database)) return;
+    const admin = await this.#openAdmin(database);
+    try {
+      await admin.run(`ALTER DATABASE ${sqlName(database)} OWNER TO ${ROLE}`);
+      await admin.run(`ALTER SCHEMA public OWNER TO ${ROLE}`);
+    } finally {
+      await admin.close();
+    }
+    this.#prepared.add(database);
+  }
+}
+
+function orThrow({ fault }: SqlResult): void {
+  if (fault !== null)
+    throw new EngineError('bad', `The scratch PostgreSQL server could not be prepared: ${fault.message}.`);
+}

@@ -1,0 +1,90 @@
+/**
+ * TimescaleDB takes a dump only in its restoring mode, and only in the version that made it. The mode is set here directly:
+ * timescaledb_pre_restore() and timescaledb_post_restore() need all rights, and a dump could have replaced them.
+ */
+import type { DatabaseError } from 'pg';
+import { pluralize } from '../../../../contract/wording.ts';
+import { postgresMessageWithoutValues } from '../../core/without-values.ts';
+import { postgresImageAdvice } from '../../servers/install-advice.ts';
+import type { ScratchCluster } from './scratch-cluster.ts';
+import { isMissing } from './statement-rules.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import { RestoreFailed } from '../../core/restored.ts';
+
+export const TIMESCALE_NOTE =
+  'On a real server, create the extension timescaledb in the same version and call timescaledb_pre_restore() before the restore, and timescaledb_post_restore() after it.';
+
+const OTHER_VERSION = `SELECT value, extversion FROM _timescaledb_catalog.metadata, pg_catalog.pg_extension
+  WHERE key = 'timescaledb_version' AND extname = 'timescaledb' AND value <> extversion AND value ~ '^[0-9a-z.-]{1,20}$'`;
+
+/** The columns of the catalog differ between versions, so its rows are read as JSON. A dropped chunk can keep its row. */
+const MISSING_CHUNKS = `SELECT count(*) FROM _timescaledb_catalog.chunk c, to_jsonb(c) j
+  WHERE j ? 'table_name' AND j->>'dropped' IS DISTINCT FROM 'true' AND NOT EXISTS (SELECT FROM pg_class t
+    JOIN pg_namespace n ON n.oid = t.relnamespace WHERE n.nspname = (j->>'schema_name')::name AND t.relname = (j->>'table_name')::name)`;
+const CATALOG_IS_MISSING = `SELECT NOT EXISTS (SELECT FROM _timescaledb_catalog.hypertable) AND EXISTS (SELECT FROM pg_inherits
+  JOIN pg_class c ON c.oid = inhrelid WHERE c.relnamespace = to_regnamespace('_timescaledb_internal') AND c.relname ~ '^_hyper_')`;
+
+export class TimescaleRestore {
+  readonly #cluster: ScratchCluster;
+  readonly #databases = new Set<string>();
+
+  constructor(cluster: ScratchCluster) {
+    this.#cluster = cluster;
+  }
+
+  get isUsed(): boolean {
+    return this.#databases.size > 0;
+  }
+
+  /** In the database in which the extension was just created. */
+  async begin(): Promise<void> {
+    this.#databases.add(this.#cluster.session.database);
+    await this.#cluster.setInDatabase('timescaledb.restoring = on');
+  }
+
+  /**
+   * In the restoring mode, queries would not see compressed rows.
+   * @param hasAllTables false where this laptop may have left out chunks, because another extension is missing
+   */
+  async end({ hasAllTables }: { hasAllTables: boolean }): Promise<void> {
+    for (const database of this.#databases) {
+      await this.#cluster.connect(database);
+      const [dumped, here] = (await this.#cluster.session.run(OTHER_VERSION)).text.split('\t');
+      if (here !== undefined)
+        throw this.#otherVersion(
+          `The dump comes from TimescaleDB ${dumped ?? ''}, but the scratch server has ${here}.`,
+        );
+      if (hasAllTables) await this.#requireWholeHypertables();
+      await this.#cluster.setInDatabase('timescaledb.restoring = off');
+    }
+  }
+
+  /** A dump of some schemas or tables restores without an error, although its hypertables are broken. */
+  async #requireWholeHypertables(): Promise<void> {
+    const { session } = this.#cluster;
+    const missing = Number((await session.run(MISSING_CHUNKS)).text);
+    if (missing > 0)
+      throw new RestoreFailed(
+        `it lacks ${pluralize(missing, 'chunk', 'chunks')} in which TimescaleDB keeps the rows of hypertables. Dump the whole database`,
+      );
+    if ((await session.run(CATALOG_IS_MISSING)).text === 't')
+      throw new InconclusiveError(
+        'incomplete',
+        'The dump has chunks of TimescaleDB, but not the catalog that makes hypertables of them. Check a dump of the whole database.',
+      );
+  }
+
+  /** Its own tables and functions change between versions. @returns null where that cannot be the cause */
+  explain(fault: DatabaseError, head: string, place: string): InconclusiveError | null {
+    const mayBeCause = isMissing(fault) || /^(?:copy|insert into) "?_timescaledb_(?:catalog|config)\b/u.test(head);
+    if (!mayBeCause || !this.#databases.has(this.#cluster.session.database)) return null;
+    return this.#otherVersion(
+      `The dump may come from another version of TimescaleDB (${place}: ${postgresMessageWithoutValues(fault)}).`,
+    );
+  }
+
+  #otherVersion(problem: string): InconclusiveError {
+    const advice = postgresImageAdvice(this.#cluster.major);
+    return new InconclusiveError('extension-missing', `${problem}${advice}`, { extension: 'timescaledb' });
+  }
+}

@@ -1,0 +1,70 @@
+/** The data of one table or large object, as pg_dump compressed it. */
+import { Readable, type Duplex } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { createGunzip, createInflate, createZstdDecompress } from 'node:zlib';
+import { errorCode } from '../../../base/platform/attempt.ts';
+import { ByteSource } from '../../layers/byte-source.ts';
+import { ContentFault } from '../../layers/content-fault.ts';
+import { unpackByProgram } from '../../layers/unpack-by-program.ts';
+import type { BackupContext } from '../../core/context.ts';
+import type { BlockCompression } from './archive-head.ts';
+import { DumpDamaged } from './dump-item.ts';
+
+/** Each piece is a call to another thread; with the usual 16 KiB the calls cost more than the unpacking. */
+const PIECES = { chunkSize: 512 * 1024 };
+
+/** @param of what the data belong to, for the message @throws DumpDamaged when they cannot be unpacked to their end */
+export async function* unpackBlock(
+  chunks: AsyncIterable<Buffer>,
+  compression: BlockCompression | 'gzip',
+  of: string,
+  context: BackupContext,
+): AsyncGenerator<Buffer> {
+  if (compression === 'none') {
+    yield* chunks;
+    return;
+  }
+  const first = await firstOf(chunks);
+  if (first === null) return; // an empty large object is written as nothing at all
+  try {
+    if (compression === 'lz4') yield* unpackByProgram(new ByteSource(first), 'lz4', context);
+    else
+      yield* throughStream(
+        first,
+        compression === 'zstd'
+          ? createZstdDecompress(PIECES)
+          : compression === 'gzip'
+            ? createGunzip(PIECES)
+            : createInflate(PIECES),
+      );
+  } catch (thrown) {
+    context.signal.throwIfAborted();
+    throw asDamage(thrown, of);
+  }
+}
+
+async function firstOf(chunks: AsyncIterable<Buffer>): Promise<AsyncIterable<Buffer> | null> {
+  const rest = chunks[Symbol.asyncIterator]();
+  const first = await rest.next();
+  if (first.done === true) return null;
+  return (async function* () {
+    yield first.value;
+    for (let next = await rest.next(); next.done !== true; next = await rest.next()) yield next.value;
+  })();
+}
+
+async function* throughStream(chunks: AsyncIterable<Buffer>, stream: Duplex): AsyncGenerator<Buffer> {
+  const fed = pipeline(Readable.from(chunks, { objectMode: false }), stream);
+  fed.catch(() => {}); // the stream itself tells it to its reader
+  for await (const chunk of stream) if (Buffer.isBuffer(chunk)) yield chunk;
+  await fed;
+}
+
+function asDamage(thrown: unknown, of: string): unknown {
+  const code = errorCode(thrown);
+  if (code === 'Z_BUF_ERROR' || (thrown instanceof ContentFault && thrown.kind === 'cut-off'))
+    return new DumpDamaged(`the dump cannot be read to its end: ${of} ends in the middle`, 'cut-off');
+  if (code.startsWith('Z_') || code.startsWith('ZSTD_') || thrown instanceof ContentFault)
+    return new DumpDamaged(`the dump cannot be read to its end: ${of} is damaged`);
+  return thrown;
+}

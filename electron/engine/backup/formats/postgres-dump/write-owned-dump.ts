@@ -1,0 +1,138 @@
+/** One database of a dump, with its owners and rights, as a file that loads into a new database of any name and touches no other. */
+import { createWriteStream } from 'node:fs';
+import { dirname } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { PG_RESTORE } from '../../../runbooks/format/system/restore/load-commands.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { lastErrorLine, requireProgram, runProgram } from '../../core/run-program.ts';
+import { POSTGRES_CLIENT } from '../../contents/postgres/postgres-client.ts';
+import type { FoundFault } from '../../core/fault.ts';
+import type { OwnedDump } from '../format.ts';
+import { readCompressed } from '../../layers/read-compressed.ts';
+import { type DumpItem, type DumpItems, readToEnd } from './dump-item.ts';
+import { DumpRoles } from './dump-roles.ts';
+import type { Archive } from './read-archive.ts';
+import { SqlSplitter } from './split-sql.ts';
+import { isInsert, readStatement } from './statement.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import { RestoreFailed } from '../../core/restored.ts';
+
+interface Dump {
+  path: string;
+  open(): Promise<{ archive: Archive } | { items: DumpItems } | FoundFault>;
+}
+
+/** They act on the server or on a database by its name. An older server lacks the one setting, and another machine the tablespaces. */
+const NOT_OF_THIS_DATABASE = new RegExp(
+  `^(?:${[
+    '(?:create|alter|drop|comment on) (?:database|role|user(?! mapping)|group|tablespace)',
+    '(?:grant|revoke|security label) .*on (?:database|tablespace|parameter)',
+    'alter system',
+    'set (?:transaction_timeout|default_tablespace)',
+  ].join('|')}) `,
+  'u',
+);
+const FIRST_SECTION = '';
+
+export async function writeOwnedDump(
+  dump: Dump,
+  wanted: readonly string[],
+  file: string,
+  context: BackupContext,
+): Promise<OwnedDump | null> {
+  const opened = await open(dump);
+  if ('archive' in opened) return writeArchive(opened.archive, dump.path, file, context);
+  const sections = await readSections(opened.items);
+  const filled = [...sections].filter(([, { hasTables }]) => hasTables).map(([name]) => name);
+  if (filled.length === 0) throw new RestoreFailed('it has no table', 'empty');
+  const name = wanted.find((one) => filled.includes(one)) ?? (filled.length === 1 ? filled[0] : undefined);
+  const roles = name === undefined ? undefined : sections.get(name);
+  const again = roles === undefined ? null : await open(dump);
+  if (name === undefined || roles === undefined || again === null || 'archive' in again) return null;
+  await pipeline(textOf(again.items, name), createWriteStream(file, { mode: 0o600 }), { signal: context.signal });
+  const logins = sections.get(FIRST_SECTION)?.logins ?? new Map<string, string>();
+  return { form: 'sql', database: name === FIRST_SECTION ? null : name, ...roles.describe(logins) };
+}
+
+async function open(dump: Dump): Promise<{ archive: Archive } | { items: DumpItems }> {
+  const opened = await dump.open();
+  if ('fault' in opened) throw new RestoreFailed(opened.detail, opened.fault);
+  return opened;
+}
+
+/** A folder cannot go through a pipe, so pg_restore makes SQL of it here. */
+async function writeArchive(archive: Archive, path: string, file: string, context: BackupContext): Promise<OwnedDump> {
+  const roles = new DumpRoles();
+  for (const { type, owner, sql } of archive.entries) {
+    if (owner !== null && owner !== '') roles.own(owner, type === 'TABLE');
+    const splitter = new SqlSplitter();
+    for (const piece of [...splitter.push(sql), ...splitter.end()])
+      if (piece.type === 'statement') roles.take(readStatement(piece.sql, type));
+  }
+  const about = { database: null, ...roles.describe(new Map()) };
+  if (archive.format !== 'directory') {
+    await readToEnd(archive.items); // this closes its file
+    await readCompressed(path, { unpackTo: file }, context);
+    return { form: 'archive', ...about };
+  }
+  const [name = '', ...options] = PG_RESTORE;
+  const program = POSTGRES_CLIENT.find(name, context.env) ?? requireProgram(name, context);
+  const argv = [program, ...options, '--no-tablespaces', `--file=${file}`, path];
+  const outcome = await runProgram(context, { argv, cwd: dirname(file) });
+  if (outcome.ok) return { form: 'sql', ...about };
+  throw new InconclusiveError('not-exported', `pg_restore failed on this laptop: ${lastErrorLine(outcome)}.`);
+}
+
+/** By the database that the dump connects to. */
+async function readSections(items: DumpItems): Promise<Map<string, DumpRoles>> {
+  let roles = new DumpRoles();
+  const sections = new Map([[FIRST_SECTION, roles]]);
+  for await (const group of items)
+    for (const item of group) {
+      if (item.type === 'statement' && !isInsert(item.sql)) roles.take(readStatement(item.sql, item.at));
+      if (item.type !== 'connect') continue;
+      roles = sections.get(item.database) ?? new DumpRoles();
+      sections.set(item.database, roles);
+    }
+  return sections;
+}
+
+async function* textOf(items: DumpItems, database: string): AsyncGenerator<Buffer> {
+  const section = new SectionText(database);
+  for await (const group of items) yield Buffer.concat(group.flatMap((item) => section.take(item)));
+}
+
+const END_OF_STATEMENT = Buffer.from('\n;\n');
+
+class SectionText {
+  readonly #database: string;
+  #isInside: boolean;
+  #hasCreated = false;
+  #endOfRows = '\\.\n';
+
+  constructor(database: string) {
+    this.#database = database;
+    this.#isInside = database === FIRST_SECTION;
+  }
+
+  take(item: DumpItem): Buffer[] {
+    if (item.type === 'connect') this.#isInside = item.database === this.#database;
+    if (!this.#isInside) return [];
+    if (item.type === 'statement') return isInsert(item.sql) ? [item.sql, END_OF_STATEMENT] : this.#statement(item);
+    if (item.type === 'copy') return [item.sql, END_OF_STATEMENT];
+    if (item.type === 'rows-end') return [Buffer.from(this.#endOfRows)];
+    if (item.type !== 'rows') return [];
+    if (item.bytes.length > 1) this.#endOfRows = item.bytes.at(-2) === 0x0d ? '\\.\r\n' : '\\.\n';
+    return [item.bytes];
+  }
+
+  /** A new database has nothing that the dump could remove first, but it has the schema public. */
+  #statement({ sql, at }: Extract<DumpItem, { type: 'statement' }>): Buffer[] {
+    const { head, words } = readStatement(sql, at);
+    const isPublic = head.startsWith('create schema ') && words.length === 3 && words[2]?.value === 'public';
+    if (isPublic || NOT_OF_THIS_DATABASE.test(head)) return [];
+    this.#hasCreated ||= head.startsWith('create ');
+    const removes = words.some(({ kind, value }) => kind === 'word' && (value === 'drop' || value === 'lo_unlink'));
+    return removes && !this.#hasCreated ? [] : [sql, END_OF_STATEMENT];
+  }
+}

@@ -1,0 +1,114 @@
+/** What a copy of data files says of itself without a server, and whether it is whole. */
+import { countOf, formatBytes } from '../../../../contract/wording.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { FaultError } from '../../core/fault.ts';
+import { levelProven, type LevelResult, levelUnprovable } from '../../core/ladder.ts';
+import { ManifestCheck } from './backup-manifest.ts';
+import { type DataFileReader, type DataPiece, readDataFiles } from './data-files.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+
+const CONTROL_FILE = 'global/pg_control';
+const TELLING_FILES = new Set(['PG_VERSION', 'backup_label', CONTROL_FILE]);
+const CONTROL_BYTES = 8192;
+/** `DBState` of pg_control.h. */
+const [SHUT_DOWN, SHUT_DOWN_AS_STANDBY, IN_PRODUCTION] = [1, 2, 6];
+
+export interface DataFolderFacts {
+  major: number;
+  /** The folder that each tablespace has for this version. */
+  tablespaceFolder: string;
+  /** The segment at which the recovery of a base backup starts; null for a plain copy of the folder. */
+  firstSegment: string | null;
+  /** Copied while the server ran, and without telling it. */
+  isUnannounced: boolean;
+  /** Of the checkpoint at which the backup began or the server stopped; null where it may be much older than the copy. */
+  madeMs: number | null;
+}
+
+export interface InspectedDataFiles extends DataFolderFacts {
+  size: number;
+  ownSegments: string[];
+  detail: string;
+  intact: LevelResult;
+}
+
+/** Keeps the few small files that describe a data folder, while all are read. */
+export class TellingFiles {
+  readonly #chunks = new Map<string, Buffer[]>();
+
+  /** @returns a reader that also gives every file to `next` */
+  before(next: DataFileReader): DataFileReader {
+    return (name, size) => {
+      const take = next(name, size);
+      if (!TELLING_FILES.has(name) || size > CONTROL_BYTES) return take;
+      const chunks: Buffer[] = [];
+      this.#chunks.set(name, chunks);
+      return (chunk) => {
+        chunks.push(Buffer.from(chunk));
+        take?.(chunk);
+      };
+    };
+  }
+
+  /** @throws FaultError; InconclusiveError for an increment */
+  facts(): DataFolderFacts {
+    const [version, label, control] = [...TELLING_FILES].map((name) => Buffer.concat(this.#chunks.get(name) ?? []));
+    const major = Number(/^(\d{1,2})(?:\.\d)?\s*$/u.exec(version?.toString() ?? '')?.[1]);
+    if (Number.isNaN(major)) throw new FaultError('its file PG_VERSION is missing or damaged');
+    if (control?.length !== CONTROL_BYTES) throw new FaultError(`its file ${CONTROL_FILE} is missing or damaged`);
+    const labelText = label?.toString() ?? '';
+    if (labelText.includes('\nINCREMENTAL FROM LSN:'))
+      throw new InconclusiveError(
+        'unsupported',
+        'This is an incremental backup of PostgreSQL. Join it with the backups before it (pg_combinebackup), and prove the result.',
+      );
+    const firstSegment = /^START WAL LOCATION: \S+ \(file ([0-9A-F]{24})\)/u.exec(labelText)?.[1] ?? null;
+    if (firstSegment === null && this.#chunks.has('backup_label'))
+      throw new FaultError('its file backup_label is damaged');
+    // These fields have kept their places in pg_control since PostgreSQL 9.
+    const [catalog, state, seconds] = [control.readUInt32LE(12), control.readUInt32LE(16), control.readUInt32LE(24)];
+    const isDated = state === SHUT_DOWN || (state === IN_PRODUCTION && firstSegment !== null);
+    return {
+      major,
+      tablespaceFolder: `PG_${major}_${catalog}`,
+      firstSegment,
+      isUnannounced: firstSegment === null && state !== SHUT_DOWN && state !== SHUT_DOWN_AS_STANDBY,
+      madeMs: isDated ? seconds * 1000 : null,
+    };
+  }
+}
+
+/** @param manifestPath null when the backup has none @throws FaultError */
+export async function inspectDataFiles(
+  pieces: readonly DataPiece[],
+  manifestPath: string | null,
+  context: BackupContext,
+): Promise<InspectedDataFiles> {
+  const manifest = manifestPath === null ? null : new ManifestCheck(manifestPath);
+  const telling = new TellingFiles();
+  const ownSegments: string[] = [];
+  let [files, size] = [0, 0];
+  const isChecksummed = await readDataFiles(
+    pieces,
+    context,
+    telling.before((name, bytes) => {
+      [files, size] = [files + 1, size + bytes];
+      if (name.startsWith('pg_wal/')) ownSegments.push(name.slice('pg_wal/'.length));
+      return manifest?.read(name, bytes) ?? null;
+    }),
+  );
+  const facts = telling.facts();
+  manifest?.finish();
+  return {
+    ...facts,
+    size,
+    ownSegments,
+    detail: `${countOf(files, 'data file', 'data files')} of PostgreSQL ${facts.major} with ${formatBytes(size)}`,
+    intact:
+      manifest?.hasChecksums === true
+        ? levelProven('backup_manifest', `the checksums of all ${manifest.count} files are correct`)
+        : isChecksummed
+          ? levelProven('the compression', 'the checksum inside each compressed archive is correct')
+          : levelUnprovable('the format', 'no manifest has checksums of its files; give `sums`'),
+  };
+}

@@ -1,0 +1,24 @@
+/** How stock programs make a data folder of PostgreSQL's files. */
+import { existsSync } from 'node:fs';
+import { copyFolder, type StockCommand, type StockPlaces } from '../../stock/stock-command.ts';
+import { namesInFolder } from '../../../base/files/file-access.ts';
+
+export function postgresFilesCommands({ input, folder }: StockPlaces): StockCommand[] {
+  const start = { run: ['pg_ctl', `--pgdata=${folder}`, 'start'] };
+  if (!namesInFolder(input.file).some((name) => name.startsWith('base.tar'))) {
+    const advice = { comment: 'If the folder holds base.tar, unpack that in its place, and pg_wal.tar into pg_wal.' };
+    const copy = [copyFolder(input.file, folder), { run: ['chmod', '700', folder] }, start];
+    // A folder inside an archive or on another machine cannot be looked at here.
+    return existsSync(input.file) ? copy : [advice, ...copy];
+  }
+  const unpack = (name: string, into: string): StockCommand => {
+    const file = namesInFolder(input.file).find((one) => one.startsWith(name)) ?? name;
+    return { run: ['tar', '--extract', `--file=${input.file}/${file}`, `--directory=${into}`] };
+  };
+  return [
+    unpack('base.tar', folder),
+    unpack('pg_wal.tar', `${folder}/pg_wal`),
+    { comment: 'Unpack each further tar, if there is one, where the file tablespace_map says.' },
+    start,
+  ];
+}

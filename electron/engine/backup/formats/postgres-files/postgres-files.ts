@@ -1,0 +1,97 @@
+/** `postgres-files`: a backup of pg_basebackup, plain or as tar archives, or a copied data folder. It brings its own WAL. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { isFile, namesInFolder } from '../../../base/files/file-access.ts';
+import { pathBelow } from '../../../base/platform/paths.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { POSTGRES_TABLES } from '../../contents/content.ts';
+import { makeScratchPlace, withPrograms } from '../../contents/postgres-files/cluster-programs.ts';
+import { startDataFiles, RECOVERED_FOLDER } from '../../contents/postgres-files/start-data-files.ts';
+import { FaultError, faultDamaged } from '../../core/fault.ts';
+import { type BackupInspection, type FileFormat, notListed } from '../format.ts';
+import { levelProven } from '../../core/ladder.ts';
+import { type DataPiece, findLinkedPieces, findTarPieces } from './data-files.ts';
+import { inspectDataFiles } from './inspect-data-files.ts';
+import { restoreDataFiles } from './restore-data-files.ts';
+import { postgresFilesCommands } from './postgres-files-commands.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+
+/** Several, so that a backup which has lost one of them is still known, and fails. */
+const MARK = /\/(?:global\/pg_(?:control|filenode\.map)|backup_manifest|pg_wal\.tar(?:\.\w+)*)$/u;
+
+const UNANNOUNCED =
+  'this data folder was copied while its server ran. That is safe only with an atomic snapshot: rows may be missing although it starts. Use pg_basebackup or pg_dump';
+
+export const postgresFiles: FileFormat = {
+  title: ({ major }) => `PostgreSQL ${major} data files`,
+  marks: { folder: MARK },
+  content: POSTGRES_TABLES,
+  stockCommands: postgresFilesCommands,
+  ...RECOVERED_FOLDER,
+  mayHoldDatabases: true,
+
+  async inspect(path, context): Promise<BackupInspection> {
+    try {
+      const found = await inspectDataFiles(findPieces(path, context), manifestIn(path), context);
+      const { firstSegment, madeMs } = found;
+      if (firstSegment !== null && !found.ownSegments.includes(firstSegment))
+        return notListed(
+          faultDamaged(
+            `PostgreSQL cannot start from it: the WAL segment ${firstSegment} is not with it. If pg_wal.tar lies beside it, name their folder; else run pg_basebackup with -X stream`,
+          ),
+        );
+      return {
+        listed: levelProven('reading the data files', found.detail),
+        intact: found.intact,
+        restoredSize: found.size,
+        evidence: { data_files: true },
+        dumpedFrom: { name: 'PostgreSQL', series: String(found.major) },
+        ...(madeMs === null ? {} : { madeAt: { at: madeMs, by: 'its file pg_control' } }),
+      };
+    } catch (thrown) {
+      if (thrown instanceof FaultError) return notListed(thrown);
+      throw thrown;
+    }
+  },
+
+  async restore(path, context, { database, dumpedFrom }) {
+    const place = makeScratchPlace(context);
+    try {
+      const cluster = withPrograms(place, Number(dumpedFrom?.series), context);
+      const { isUnannounced } = await restoreDataFiles(findPieces(path, context), place, context);
+      const started = await startDataFiles(context, cluster, { database });
+      return isUnannounced ? { ...started, warning: started.warning ?? UNANNOUNCED } : started;
+    } catch (thrown) {
+      place.folder.remove();
+      throw thrown;
+    }
+  },
+};
+
+function manifestIn(folder: string): string | null {
+  return isFile(join(folder, 'backup_manifest')) ? join(folder, 'backup_manifest') : null;
+}
+
+/** @throws FaultError */
+function findPieces(folder: string, { scratchDir }: BackupContext): DataPiece[] {
+  if (isFile(folder))
+    throw new InconclusiveError(
+      'refused',
+      'Data files of PostgreSQL are proven as a folder. Name the folder around this file.',
+    );
+  if (['global', 'PG_VERSION'].some((name) => existsSync(join(folder, name)))) {
+    // What came out of an archive cannot own files of this laptop.
+    const mayFollow = manifestIn(folder) !== null && pathBelow(scratchDir, folder) === null;
+    return [{ path: folder, into: '', isTar: false }, ...findLinkedPieces(folder, mayFollow)];
+  }
+  const pieces = findTarPieces(folder);
+  if (pieces.some(({ into }) => into === '')) return pieces;
+  const renamed = namesInFolder(folder).find(
+    (name) => /\.t(?:ar|gz)\b/u.test(name) && !/^(?:pg_wal|\d+)\.tar/u.test(name),
+  );
+  if (renamed === undefined) throw new FaultError('its data is missing: there is no base.tar');
+  throw new InconclusiveError(
+    'unsupported',
+    `There is no base.tar beside ${renamed}. Keep the names that pg_basebackup gave, with one folder for each backup.`,
+  );
+}

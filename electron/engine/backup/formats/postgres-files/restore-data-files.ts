@@ -1,0 +1,65 @@
+/** Writes data files into a scratch data folder. No link of the backup is made, so nothing can be written elsewhere. */
+import { closeSync, existsSync, openSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { namesInFolder } from '../../../base/files/file-access.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { handOver, type ScratchPlace } from '../../contents/postgres-files/cluster-programs.ts';
+import { makeFolderFor } from '../../contents/postgres/account.ts';
+import { FaultError } from '../../core/fault.ts';
+import { type DataPiece, readDataFiles } from './data-files.ts';
+import { type DataFolderFacts, TellingFiles } from './inspect-data-files.ts';
+import { RestoreFailed } from '../../core/restored.ts';
+
+/** A server needs them although they may be empty, and object stores and zip files do not keep empty folders. */
+const FOLDERS = [
+  ...['pg_commit_ts', 'pg_dynshmem', 'pg_logical/mappings', 'pg_logical/snapshots', 'pg_multixact/members'],
+  ...['pg_multixact/offsets', 'pg_notify', 'pg_replslot', 'pg_serial', 'pg_snapshots', 'pg_stat', 'pg_stat_tmp'],
+  ...['pg_subtrans', 'pg_tblspc', 'pg_twophase', 'pg_wal/archive_status', 'pg_xact'],
+];
+
+/** @throws RestoreFailed */
+export async function restoreDataFiles(
+  pieces: readonly DataPiece[],
+  place: ScratchPlace,
+  context: BackupContext,
+): Promise<DataFolderFacts> {
+  const { dataDir } = place.folder;
+  const tablespaces = join(dirname(dataDir), 'tablespaces');
+  const makeFolder = (path: string): void => {
+    if (existsSync(path)) return;
+    makeFolder(dirname(path));
+    makeFolderFor(place.account, path);
+  };
+  const telling = new TellingFiles();
+  let open: number | null = null;
+  const close = (): void => {
+    if (open !== null) closeSync(open);
+    open = null;
+  };
+  const write = telling.before((name) => {
+    close();
+    const path = name.startsWith('pg_tblspc/')
+      ? join(tablespaces, name.slice('pg_tblspc/'.length))
+      : join(dataDir, name);
+    makeFolder(dirname(path));
+    const file = openSync(path, 'w', 0o600);
+    open = file;
+    handOver(place, path);
+    return (chunk) => writeFileSync(file, chunk);
+  });
+  try {
+    await readDataFiles(pieces, context, write);
+    const facts = telling.facts();
+    for (const name of FOLDERS) makeFolder(join(dataDir, name));
+    const named = pieces.flatMap(({ into }) => /^pg_tblspc\/(\d+)/u.exec(into)?.[1] ?? []);
+    for (const oid of new Set([...named, ...namesInFolder(tablespaces).filter((name) => /^\d+$/u.test(name))])) {
+      makeFolder(join(tablespaces, oid, facts.tablespaceFolder));
+      symlinkSync(join(tablespaces, oid), join(dataDir, 'pg_tblspc', oid));
+    }
+    return facts;
+  } catch (thrown) {
+    throw thrown instanceof FaultError ? new RestoreFailed(thrown.detail, thrown.fault) : thrown;
+  } finally {
+    close();
+  }
+}

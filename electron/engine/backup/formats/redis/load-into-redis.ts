@@ -1,0 +1,93 @@
+/** A Redis server of our own loads a snapshot and says what it holds: a private socket, no TCP, gone afterwards. */
+import { chmodSync } from 'node:fs';
+import { copyFile } from 'node:fs/promises';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { EngineError } from '../../../../contract/errors.ts';
+import { findProgramPath } from '../../../base/tool/find-program.ts';
+import type { BackupContext } from '../../core/context.ts';
+import type { KeyCounts } from '../../contents/keys.ts';
+import { runAsAccount, serverAccount } from '../../contents/postgres/account.ts';
+import { makeScratchFolder, removeLeftoverScratchFolders } from '../../contents/postgres/scratch-folder.ts';
+import { readServerLog, startScratchServer } from '../../contents/scratch-server.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import { RestoreFailed } from '../../core/restored.ts';
+
+const LOAD_MS = 30 * 60_000;
+const ANSWER_MS = 60_000;
+/** A server has 16 unless it is told otherwise, and refuses a snapshot with more. */
+const DATABASES = 4096;
+
+export async function loadIntoRedis(
+  path: string,
+  isOfValkey: boolean,
+  context: BackupContext,
+): Promise<{ counts: KeyCounts; expired: number }> {
+  const names = isOfValkey ? ['valkey-server', 'redis-server'] : ['redis-server', 'valkey-server'];
+  const [program] = names.flatMap((name) => findProgramPath(name, context.env) ?? []);
+  if (program === undefined || process.platform === 'win32')
+    throw new InconclusiveError(
+      'server-missing',
+      'Only the end and the checksum of the Redis snapshot were checked. To restore it, install redis-server or valkey-server, on Linux or macOS.',
+    );
+  const account = serverAccount('Redis', ['nobody']);
+  removeLeftoverScratchFolders(context.scratchDir);
+  const folder = makeScratchFolder(account, context.scratchDir, 'bs-re');
+  const [socket, copy] = [join(folder.socketDir, 'r.sock'), join(folder.dataDir, 'dump.rdb')];
+  const options = { port: '0', unixsocket: socket, dir: folder.dataDir, save: '', databases: String(DATABASES) };
+  const argv = [program, ...Object.entries(options).flatMap(([name, value]) => [`--${name}`, value])];
+  try {
+    await copyFile(path, copy);
+    chmodSync(copy, 0o444); // its folder is private
+    context.progress('loading the snapshot into a temporary server');
+    const server = await startScratchServer({
+      clock: context.clock,
+      signal: context.signal,
+      name: 'Redis',
+      argv: runAsAccount(account, argv, { dieWithParent: true }),
+      env: { LC_ALL: 'C' },
+      cwd: folder.base,
+      log: folder.log,
+      isReady: () => /ready to accept connections/iu.test(readServerLog(folder.log)),
+      withinMs: LOAD_MS,
+      stopWith: 'SIGKILL',
+    }).catch((thrown: unknown) => {
+      throw thrown instanceof EngineError ? explainRefusal(readServerLog(folder.log), program) : thrown;
+    });
+    const info = await askInfo(socket, context.signal).finally(() => server.stop());
+    const databases = [...info.matchAll(/^(db\d+):keys=(\d+)/gmu)];
+    return {
+      counts: new Map(databases.map(([, name = '', keys]) => [name, Number(keys)])),
+      expired: Number(/^rdb_last_load_keys_expired:(\d+)/mu.exec(info)?.[1] ?? 0),
+    };
+  } finally {
+    folder.remove();
+  }
+}
+
+function askInfo(path: string, signal: AbortSignal): Promise<string> {
+  const socket = connect({ path, signal: AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS)]) });
+  socket.write('INFO\r\nQUIT\r\n');
+  return text(socket);
+}
+
+/** The log is never quoted, since it can name a key. */
+function explainRefusal(log: string, program: string): Error {
+  if (/Can't handle RDB format version|Wrong signature/u.test(log))
+    return new InconclusiveError(
+      'unsupported',
+      `${program} is too old for this snapshot. Install the version of Redis or Valkey that wrote it.`,
+    );
+  if (/RDB file contains (?:AUX )?module data/u.test(log))
+    return new InconclusiveError(
+      'unsupported',
+      'The snapshot holds data of a module, such as RedisJSON. Only a server with that module can test it.',
+    );
+  if (/Internal error in RDB reading|Wrong RDB checksum|Unexpected EOF reading RDB/u.test(log))
+    return new RestoreFailed('Redis finds it damaged. For details, run: redis-check-rdb FILE');
+  return new InconclusiveError(
+    'server-failed',
+    `${program} ended or took too long before it had loaded the snapshot. It may lack memory. Test the file with: redis-check-rdb FILE`,
+  );
+}

@@ -1,0 +1,473 @@
+/** `restic`: a repository on this laptop, in an object store or on a remote, read, checked and restored with restic itself. */
+import { mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { z } from 'zod';
+import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
+import { pluralize, formatBytes } from '../../../contract/wording.ts';
+import { nonEmptyLines } from '../../base/files/characters.ts';
+import { isDated, seriesPattern } from '../names/series.ts';
+import { ageSeconds } from '../core/age.ts';
+import { type BackupContext, requireSecret } from '../core/context.ts';
+import { diskFull, saysDiskFull } from '../core/laptop-faults.ts';
+import { lastErrorLine, runProgram, requireProgram } from '../core/run-program.ts';
+import { isRemoteAddress, readRemoteAddress } from '../sources/remote/remote-address.ts';
+import { isS3Address, readS3Address } from '../sources/s3/s3-address.ts';
+import type { S3Store } from '../sources/s3/s3-store.ts';
+import { withS3 } from '../sources/s3/with-s3.ts';
+import {
+  makeAccessibleToOwner,
+  createPrivateTemporaryFolder,
+  removeRestoredFolder,
+  createTemporaryFolder,
+} from '../../base/tool/temporary-folder.ts';
+import type { ToolOutcome } from '../../base/tool/tool.ts';
+import { queryFolder } from '../contents/folder-query.ts';
+import { applyMaxAge, judgeRestored, recordRestoreRate, type ProofInProgress } from '../core/judge-restored.ts';
+import {
+  levelFailed,
+  levelProven,
+  ProofLadder,
+  type LevelResult,
+  nothingProven,
+  type FailedLevel,
+} from '../core/ladder.ts';
+import { judgeStreamed, shouldStream, withStreamedFiles } from '../streamed/read-streamed.ts';
+import type { FilePass } from '../core/file-pass.ts';
+import { passOverPrintedTar } from './tar/printed-tar.ts';
+import { notListable } from './read-snapshots.ts';
+import { withFreeSpace } from '../core/with-free-space.ts';
+import { fileSystemLimit } from '../core/system-limits.ts';
+import { backupFailed, faultDamaged, faultEmpty, prefixFault } from '../core/fault.ts';
+import type { RepositoryCopy, RepositoryFormat, RepositoryListing } from './format.ts';
+import { isRoot, ownersInPass, ownersOnDisk } from '../streamed/file-owners.ts';
+import { FILES } from '../contents/content.ts';
+import { isFile, isFolder } from '../../base/files/file-access.ts';
+import { filesInFolder, type RestoredFiles } from '../core/restored-files.ts';
+import { resticRestore } from './restic-commands.ts';
+import { InconclusiveError } from '../core/outcome.ts';
+import type { BackupSpec } from '../core/spec.ts';
+
+const Snapshots = z
+  .array(
+    z.object({
+      time: z.iso.datetime({ offset: true }),
+      id: z.string(),
+      paths: z.array(z.string()),
+      hostname: z.string().default(''),
+      tags: z.array(z.string()).nullish(),
+      summary: z.object({ total_bytes_processed: z.int().optional() }).nullish(),
+    }),
+  )
+  .nullable();
+type Snapshot = NonNullable<z.infer<typeof Snapshots>>[number];
+const Stats = z.object({ total_size: z.int(), total_file_count: z.int() });
+
+const ASK_EVERY_MS = 60_000;
+
+interface Repository extends ProofInProgress {
+  call(host: BackupContext, ...args: string[]): Promise<ToolOutcome>;
+  passOver(snapshot: Snapshot): FilePass;
+  scratch: string;
+}
+
+type Work<T> = (repository: Repository) => Promise<T>;
+
+export const restic: RepositoryFormat = {
+  title: () => 'restic snapshot of files',
+  marks: {
+    folder: /\/keys\/[0-9a-f]{64}$/u,
+    likeness(names) {
+      if (names.some((name) => /^(?:snapshots|index|data\/\w\w)\/[0-9a-f]{64}$/u.test(name))) return 'sure';
+      return names.includes('config') ? 'doubtful' : 'chance';
+    },
+  },
+  content: FILES,
+  stockCommands: ({ input, keyFile, ...places }) => [
+    { run: resticRestore({ ...places, at: input.file, keyFile: keyFile ?? 'PASSPHRASE_FILE' }) },
+  ],
+  repository: {
+    title: 'restic repository',
+    isAlwaysEncrypted: true,
+    readsRemotes: true,
+    marksIn: (path) =>
+      isFolder(`${path}/keys`) && isFolder(`${path}/data`) && isFile(`${path}/config`) ? [`${path}/keys`] : [],
+    copies: (spec, context) => withRestic(spec, context, listRepository),
+    prove: (spec, context) => withRestic(spec, context, proveRepository),
+  },
+};
+
+/** `cipher.secret` is the password; `stanza` names a tag, a host, a path or HOST:PATH where a repository has several series; `restore.set` one snapshot. */
+async function withRestic<T>(spec: BackupSpec, context: BackupContext, work: Work<T>): Promise<T | ProbeResult> {
+  if (spec.sums !== undefined || spec.sha256 !== undefined)
+    throw new InconclusiveError(
+      'refused',
+      'A restic repository has its own checksums. Remove `sums` and `sha256` from the check.',
+    );
+  if (isRemoteAddress(spec.at)) {
+    const { target, env } = readRemoteAddress(spec.at, spec.credentials, context);
+    return withUnlocked(spec, context, { repository: `rclone:${target}`, env, options: [] }, work);
+  }
+  if (!isS3Address(spec.at)) return withLocalRestic(spec, context, work);
+  const address = readS3Address(spec.at);
+  const evidence = nothingProven(spec);
+  return withS3<T>(spec, address, context, evidence, async (store) => {
+    const prefix = address.key.replace(/\/+$/u, '');
+    const askConfig = (): Promise<unknown> => store.head(prefix === '' ? 'config' : `${prefix}/config`);
+    if ((await askConfig()) === null)
+      return backupFailed('missing', `There is no restic repository at ${spec.at}.`, evidence);
+    const place = {
+      repository: `s3:${store.endpoint ?? 'https://s3.amazonaws.com'}/${store.bucket}${prefix === '' ? '' : `/${prefix}`}`,
+      env: storeEnv(store),
+      options: storeOptions(store, context),
+      evidence: { endpoint: store.endpoint, credentials: store.source },
+    };
+    return whileStoreAnswers(askConfig, context, (watched) => withUnlocked(spec, watched, place, work));
+  });
+}
+
+/** Older versions of restic wait without end for a store that falls silent. So the store is asked every minute while restic runs. */
+async function whileStoreAnswers<T>(
+  ask: () => Promise<unknown>,
+  context: BackupContext,
+  work: (context: BackupContext) => Promise<T>,
+): Promise<T> {
+  const [silent, done] = [new AbortController(), new AbortController()];
+  const watch = async (): Promise<void> => {
+    for (;;) {
+      await context.clock.sleep(ASK_EVERY_MS, done.signal);
+      if (done.signal.aborted) return;
+      await ask();
+    }
+  };
+  watch().catch((thrown: unknown) => silent.abort(thrown));
+  try {
+    return await work({ ...context, signal: AbortSignal.any([context.signal, silent.signal]) });
+  } finally {
+    done.abort();
+  }
+}
+
+async function withLocalRestic<T>(spec: BackupSpec, context: BackupContext, work: Work<T>): Promise<T | ProbeResult> {
+  const path = context.resolve(spec.at);
+  const config = statSync(join(path, 'config'), { throwIfNoEntry: false });
+  if (config === undefined)
+    return backupFailed('missing', `There is no restic repository at ${path}.`, nothingProven(spec, path));
+  if (config.size === 0)
+    return backupFailed(
+      'damaged',
+      `The restic repository at ${path} is damaged: its file config is empty.`,
+      nothingProven(spec, path),
+    );
+  return withUnlocked({ ...spec, at: path }, context, { repository: path, env: {}, options: [] }, work);
+}
+
+interface Place {
+  repository: string;
+  env: Readonly<Record<string, string>>;
+  options: readonly string[];
+  evidence?: Evidence;
+}
+
+function storeEnv({ access, region }: S3Store): Record<string, string> {
+  const keys = access.credentials;
+  return {
+    AWS_DEFAULT_REGION: region,
+    ...(keys === null
+      ? {}
+      : {
+          AWS_ACCESS_KEY_ID: keys.accessKeyId,
+          AWS_SECRET_ACCESS_KEY: keys.secretAccessKey,
+          ...(keys.sessionToken === undefined ? {} : { AWS_SESSION_TOKEN: keys.sessionToken }),
+        }),
+  };
+}
+
+function storeOptions({ endpoint }: S3Store, context: BackupContext): string[] {
+  const authority = (context.credentialsEnv ?? context.env)['AWS_CA_BUNDLE'];
+  return [
+    ...(endpoint === null ? [] : ['-o', 's3.bucket-lookup=path']),
+    ...(authority === undefined || authority === '' ? [] : ['--cacert', authority]),
+  ];
+}
+
+/** The password lies in a 0600 file, in memory where it can, and is removed afterwards. */
+async function withUnlocked<T>(spec: BackupSpec, context: BackupContext, place: Place, work: Work<T>): Promise<T> {
+  const program = requireProgram('restic', context);
+  if (spec.cipher === undefined)
+    throw new InconclusiveError(
+      'refused',
+      'A restic repository is encrypted with a password. Give `cipher: {secret: NAME}` in the check.',
+    );
+  const missing = { path: spec.at, key_missing: spec.cipher.secret };
+  const secret = requireSecret(context, spec.cipher.secret, 'the repository cannot be opened', missing);
+  const hidden = createPrivateTemporaryFolder(context.scratchDir, secret.bytes().length);
+  const scratch = createTemporaryFolder(context.scratchDir);
+  try {
+    const password = join(hidden, 'password');
+    writeFileSync(password, secret.bytes(), { mode: 0o600 });
+    const always = ['--repo', place.repository, '--password-file', password, '--no-lock', '--no-cache'];
+    const env = { ...place.env, TMPDIR: scratch, LC_ALL: 'C' };
+    const call: Repository['call'] = (host, ...args) =>
+      runProgram(host, { argv: [program, ...always, ...place.options, ...args], cwd: scratch, env });
+    const passOver: Repository['passOver'] = ({ id }) =>
+      passOverPrintedTar({
+        program,
+        words: [...always, ...place.options, 'dump', '--archive', 'tar', id, '/'],
+        cwd: scratch,
+        env,
+      });
+    const ladder = new ProofLadder(spec.level, context);
+    return await work({
+      spec,
+      context,
+      ladder,
+      evidence: { path: spec.at, ...place.evidence },
+      scratch,
+      call,
+      passOver,
+    });
+  } finally {
+    rmSync(hidden, { recursive: true, force: true });
+    await removeRestoredFolder(scratch);
+  }
+}
+
+async function listRepository(repository: Repository): Promise<RepositoryListing | ProbeResult> {
+  const snapshots = await askSnapshots(repository);
+  if (!Array.isArray(snapshots)) return notListable(repository.spec, snapshots);
+  const copies = snapshots.map(toRepositoryCopy);
+  // Before restic 0.17, a snapshot does not say its size.
+  if (snapshots[0] !== undefined && copies[0]?.size === 0) {
+    const stats = await askStats(repository, snapshots[0]);
+    if (!('ok' in stats)) copies[0].size = stats.total_size;
+  }
+  return { copies };
+}
+
+async function proveRepository(repository: Repository): Promise<ProbeResult> {
+  const { spec, context, ladder, evidence } = repository;
+  const endWith = (listed: LevelResult): ProbeResult => {
+    ladder.set('listed', listed);
+    return ladder.finding(`The restic repository ${basename(spec.at)}`, evidence);
+  };
+  ladder.set('seen', levelProven('config', 'a repository is there'));
+  const snapshots = await askSnapshots(repository);
+  if (!Array.isArray(snapshots)) return endWith(snapshots);
+  const [newest] = snapshots;
+  const series = spec.stanza === undefined ? '' : ` of ${spec.stanza}`;
+  if (newest === undefined)
+    return endWith(levelFailed('restic snapshots', faultEmpty(`the repository contains no snapshot${series}`)));
+  const unlisted = await proveSnapshot(repository, newest, snapshots);
+  if (unlisted !== null) return endWith(unlisted);
+  return applyMaxAge(ladder.finding(`The snapshot ${newest.id.slice(0, 8)}`, evidence), {
+    spec,
+    outageMs: context.outageMs,
+    name: `The snapshot ${newest.id.slice(0, 8)}`,
+    mtimeMs: Date.parse(newest.time),
+    copies: snapshots.map(({ time }) => Date.parse(time)),
+    now: context.clock.now(),
+  });
+}
+
+/** A streamed proof checks the packs while it reads the files, which also tell the size. @returns why it cannot be listed */
+async function proveSnapshot(
+  repository: Repository,
+  newest: Snapshot,
+  snapshots: readonly Snapshot[],
+): Promise<LevelResult | null> {
+  const { context, ladder, evidence } = repository;
+  let checking: Promise<LevelResult> | null = null;
+  const isIntact = async (size: number): Promise<boolean> => {
+    Object.assign(evidence, evidenceOf(newest, snapshots, size, context.clock.now()));
+    const detail = `snapshot ${newest.id.slice(0, 8)} of ${newest.hostname}, ${formatBytes(size)}`;
+    if (size === 0) ladder.fail('listed', 'restic stats', faultEmpty('the snapshot is empty: it has 0 bytes'));
+    else ladder.set('listed', levelProven('restic snapshots', detail));
+    return !ladder.isBroken && ladder.wants('intact') && ladder.set('intact', await (checking ?? check(repository)));
+  };
+  try {
+    if (shouldStream(repository)) {
+      checking = check(repository);
+      checking.catch(() => {}); // it is awaited below
+      const sizeOf = ({ list }: RestoredFiles): number => list.reduce((sum, { size }) => sum + size, 0);
+      if (await proveStreamed(repository, newest, (files) => isIntact(sizeOf(files)))) return null;
+    }
+    const stats = await askStats(repository, newest);
+    if ('ok' in stats) return stats;
+    if (!(await isIntact(stats.total_size)) || !ladder.wants('restored')) return null;
+    const isTooLarge = checking === null && shouldStream(repository, stats.total_size);
+    if (isTooLarge && (await proveStreamed(repository, newest, async () => true))) return null;
+    await withFreeSpace(context, stats.total_size, (guarded) =>
+      restoreAndJudge({ ...repository, context: guarded }, newest),
+    );
+    return null;
+  } finally {
+    await Promise.allSettled([checking]);
+  }
+}
+
+/** @returns false if the snapshot has to be restored after all */
+function proveStreamed(
+  repository: Repository,
+  newest: Snapshot,
+  goesOn: (files: RestoredFiles) => Promise<boolean>,
+): Promise<boolean> {
+  repository.context.observer?.began?.('restored');
+  return withStreamedFiles(repository.passOver(newest), repository.context, async (files) => {
+    if (await goesOn(files)) await judgeStreamed(repository, files, 'restic dump');
+  });
+}
+
+/** As restic groups snapshots: by host and paths. */
+function seriesOf({ hostname, paths }: Snapshot): string[] {
+  return [paths.join(','), hostname, `${hostname}:${paths.join(',')}`];
+}
+
+/** Snapshots of /db-DATE.sql are copies of one backup, as files of such names are. */
+function undatedSeriesOf(snapshot: Snapshot): string[] {
+  return seriesOf({ ...snapshot, paths: snapshot.paths.map((path) => (isDated(path) ? seriesPattern(path) : path)) });
+}
+
+function toRepositoryCopy(snapshot: Snapshot): RepositoryCopy {
+  const { id, time, summary } = snapshot;
+  return {
+    name: id.slice(0, 8),
+    size: summary?.total_bytes_processed ?? 0,
+    madeMs: Date.parse(time),
+    series: undatedSeriesOf(snapshot),
+  };
+}
+
+function evidenceOf(newest: Snapshot, snapshots: readonly Snapshot[], size: number, now: number): Evidence {
+  return {
+    snapshot: newest.id,
+    host: newest.hostname,
+    paths: newest.paths,
+    tags: newest.tags ?? [],
+    size,
+    snapshots: snapshots.length,
+    age_s: ageSeconds(Date.parse(newest.time), now),
+  };
+}
+
+/** Newest first, of the series and the snapshot that the check names. */
+async function askSnapshots({ call, spec, context }: Repository): Promise<Snapshot[] | FailedLevel> {
+  context.observer?.began?.('listed');
+  context.progress('opening the repository');
+  const outcome = await call(context, 'snapshots', '--json');
+  if (!outcome.ok)
+    return refused(spec, outcome, `the password in the secret ${spec.cipher?.secret ?? ''} does not open it`);
+  const read = Snapshots.safeParse(JSON.parse(outcome.stdout.text));
+  if (!read.success)
+    throw new InconclusiveError(
+      'not-understood',
+      'Blackstart cannot read the list of snapshots that this version of restic writes. Put another version of restic into the toolbox of the kit.',
+    );
+  const { stanza, restore } = spec;
+  return (read.data ?? [])
+    .filter(
+      (one) =>
+        stanza === undefined || [...seriesOf(one), ...undatedSeriesOf(one), ...(one.tags ?? [])].includes(stanza),
+    )
+    .filter(({ id }) => restore?.set === undefined || id.startsWith(restore.set))
+    .toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time));
+}
+
+async function askStats(
+  { call, spec, context }: Repository,
+  { id }: Snapshot,
+): Promise<z.infer<typeof Stats> | LevelResult> {
+  const outcome = await call(context, 'stats', '--json', '--mode', 'restore-size', id);
+  if (!outcome.ok) return refused(spec, outcome, 'it cannot be opened');
+  return Stats.parse(JSON.parse(outcome.stdout.text));
+}
+
+/** Reads and authenticates every byte of every pack. */
+async function check({ call, spec, context }: Repository): Promise<LevelResult> {
+  context.observer?.began?.('intact');
+  context.progress('reading every pack of the repository');
+  const outcome = await call(context, 'check', '--read-data');
+  return outcome.ok
+    ? levelProven('restic check --read-data', 'every pack was read, and its checksum is correct')
+    : refused(spec, outcome, 'it cannot be opened', 'restic check --read-data');
+}
+
+/** What restic refuses is the repository's fault, unless the network, the disk or an account of this laptop is to blame. */
+function refused({ at }: BackupSpec, outcome: ToolOutcome, wrongPassword: string, by = 'restic'): FailedLevel {
+  const text = `${outcome.stderr.text}\n${outcome.stdout.text}`;
+  if (/wrong password|no key found/iu.test(text)) return levelFailed(by, { fault: 'wrong-key', detail: wrongPassword });
+  if (saysDiskFull(text)) throw diskFull();
+  // A pack that is cut off also ends with EOF.
+  const mayBeNetwork = (isS3Address(at) || isRemoteAddress(at)) && !/unexpected file size/iu.test(text);
+  if (
+    mayBeNetwork &&
+    /connection refused|no such host|i\/o timeout|network is unreachable|TLS handshake|connection (?:lost|reset)|couldn't connect|500 Internal Server Error|error talking HTTP to rclone|EOF$/imu.test(
+      text,
+    )
+  )
+    throw new InconclusiveError('unreachable', `The repository cannot be reached: ${lastErrorLine(outcome)}.`);
+  if (/unsupported repository version/iu.test(text))
+    throw new InconclusiveError(
+      'unsupported',
+      "The restic on this laptop is too old for this repository. Put the version that writes the repository into the kit's toolbox.",
+    );
+  if (/\bopen \S+: permission denied/iu.test(text))
+    throw new InconclusiveError(
+      'no-permission',
+      'Your account may not read some files of the repository, because they belong to another account. Allow it (chmod -R a+rX), or check as root.',
+    );
+  if (/access denied|permission denied|SignatureDoesNotMatch|InvalidAccessKeyId/iu.test(text))
+    throw new InconclusiveError(
+      'denied',
+      `The repository cannot be read, because access is denied: ${lastErrorLine(outcome)}.`,
+    );
+  return levelFailed(by, faultDamaged(`the repository is damaged: ${faultLine(outcome)}`));
+}
+
+function faultLine(outcome: ToolOutcome): string {
+  const telling = outcome.stderr.text
+    .split('\n')
+    .find((line) => /does not match|ciphertext|invalid|not found|does not exist|unexpected|wrong/iu.test(line));
+  return (telling ?? lastErrorLine(outcome)).trim().slice(0, 200);
+}
+
+/** What only root may make: devices, owners, some attributes. @returns null when anything else went wrong */
+function forbiddenPaths({ stderr }: ToolOutcome): string[] | null {
+  const faults = nonEmptyLines(stderr.text).filter((line) => !/^Fatal: There were \d+ errors$/u.test(line));
+  const paths = faults.map((line) => /^ignoring error for (.+?): (?:.*: )?operation not permitted$/u.exec(line)?.[1]);
+  return process.getuid?.() === 0 || stderr.truncated || paths.length === 0 || paths.includes(undefined)
+    ? null
+    : paths.flatMap((path) => path ?? []);
+}
+
+/** What restic says when the fault is in the repository, not in the folder that it writes to. */
+const DAMAGED_DATA =
+  /ciphertext verification failed|(?:invalid|wrong) data returned|not found in (?:repository|index)/iu;
+
+async function restoreAndJudge(repository: Repository, newest: Snapshot): Promise<void> {
+  const { spec, ladder, evidence, context, call, scratch } = repository;
+  const target = join(scratch, 'restored');
+  mkdirSync(target, { mode: 0o700 });
+  context.observer?.began?.('restored');
+  context.progress('restoring into a folder');
+  const start = context.clock.uptime();
+  const outcome = await call(context, 'restore', newest.id, '--target', target, '--verify');
+  const forbidden = outcome.ok ? [] : forbiddenPaths(outcome);
+  if (forbidden === null) {
+    const found = refused(spec, outcome, 'it cannot be opened');
+    const limit = DAMAGED_DATA.test(outcome.stderr.text) ? null : fileSystemLimit(faultLine(outcome));
+    if (limit !== null) throw limit;
+    return ladder.fail('restored', 'restic restore', prefixFault('it cannot be restored', found));
+  }
+  if (process.getuid?.() !== 0 && context.keepsFiles !== true) makeAccessibleToOwner(target);
+  const owners = async () => (isRoot() ? ownersOnDisk(target) : ownersInPass(repository.passOver(newest), context));
+  const files = { ...filesInFolder(target), owners };
+  recordRestoreRate(repository, start, Number(evidence['size']));
+  if (files.list.length === 0)
+    return ladder.fail('restored', 'restic restore', faultEmpty('the snapshot is empty: it contains no file'));
+  const detail = `${pluralize(files.list.length, 'file', 'files')} into a folder, each compared with the repository`;
+  const result = levelProven('restic restore --verify', detail);
+  if (forbidden[0] !== undefined)
+    result.warning = `Only root can restore ${forbidden[0]}${forbidden.length === 1 ? '' : ` and ${forbidden.length - 1} more`}, such as devices. Check as root to try them`;
+  ladder.set('restored', result);
+  await judgeRestored(repository, (question) => queryFolder(files, question), files);
+}

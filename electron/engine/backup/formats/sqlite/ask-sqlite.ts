@@ -1,0 +1,107 @@
+/** Puts questions to the database child, and makes a restored backup of a private SQLite file. */
+import { rmSync } from 'node:fs';
+import { copyFile } from 'node:fs/promises';
+import { fileURLToPath } from 'node:url';
+import { EngineError } from '../../../../contract/errors.ts';
+import { capitalize } from '../../../../contract/wording.ts';
+import { createTemporaryFolder } from '../../../base/tool/temporary-folder.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { lastErrorLine, runProgram } from '../../core/run-program.ts';
+import { type SqliteQuestion, SqliteAnswer } from './sqlite-protocol.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
+
+/** An integrity check reads the whole database. */
+const CHILD_MS = 30 * 60_000;
+/** Source in a checkout, a bundle in the package. */
+const CHILD = fileURLToPath(new URL('./sqlite-child.ts', import.meta.url));
+
+interface MadeDatabase {
+  copy: string;
+  /** What a person should know of it. */
+  notes?: readonly string[];
+  /** What to do if it is damaged. */
+  advice?: string;
+}
+
+/** @param how it was restored: "as a copy" @param make writes the database into a new folder */
+export async function restoreSqlite(
+  context: BackupContext,
+  how: string,
+  make: (folder: string) => Promise<MadeDatabase>,
+): Promise<RestoredBackup> {
+  const folder = createTemporaryFolder(context.scratchDir);
+  const stop = async (): Promise<void> => rmSync(folder, { recursive: true, force: true });
+  try {
+    const { copy, notes: earlier = [], advice } = await make(folder);
+    context.progress('checking the integrity of the database');
+    const answer = await askSqlite({ ask: 'integrity', path: copy }, context);
+    if (answer.said !== 'integrity') throw new RestoreFailed(faultText(answer));
+    if (answer.problems[0] !== undefined)
+      throw new RestoreFailed(
+        `the integrity check found: ${answer.problems[0]}${advice === undefined ? '' : `. ${advice}`}`,
+      );
+    const notes = [...earlier, ...answer.notes];
+    return {
+      query: (sql) => rowsOf(copy, sql, context),
+      stop,
+      exported: { database: 'main', isNamed: false, write: (file, _, table) => writeCopy(copy, file, table, context) },
+      detail: `${how}, and SQLite finds no damage in it`,
+      ...(notes.length === 0 ? {} : { warning: spokenNotes(notes) }),
+    };
+  } catch (thrown) {
+    await stop();
+    throw thrown;
+  }
+}
+
+/** The integrity check has written the log into the copy, so the one file is whole. */
+async function writeCopy(path: string, into: string, table: string | null, context: BackupContext): Promise<void> {
+  if (table === null) return copyFile(path, into);
+  const answer = await askSqlite({ ask: 'table', path, table, into }, context);
+  if (answer.said !== 'rows')
+    throw new InconclusiveError(
+      'unsupported',
+      `The table cannot be copied alone (${faultText(answer)}). Restore the whole database.`,
+    );
+}
+
+function spokenNotes([first = '', ...others]: readonly string[]): string {
+  return `${capitalize(first)}${others.length === 0 ? '' : ` (and ${others.length} more of this kind)`}`;
+}
+
+/** QueryFailed with SQLite's words. */
+async function rowsOf(path: string, sql: string, context: BackupContext): Promise<string> {
+  const answer = await askSqlite({ ask: 'query', path, sql }, context);
+  if (answer.said === 'rows') return answer.text;
+  if (answer.said === 'fault' && answer.missing)
+    throw new InconclusiveError(
+      'unsupported',
+      `The query needs a function that only the application has (${answer.message}). Use a query that SQLite itself can answer.`,
+    );
+  throw new QueryFailed(faultText(answer));
+}
+
+/** One child a question: a file that brings the library down takes only its own answer with it. */
+export async function askSqlite(question: SqliteQuestion, context: BackupContext): Promise<SqliteAnswer> {
+  const outcome = await runProgram(context, {
+    argv: [context.nodePath, '--disable-warning=ExperimentalWarning', CHILD],
+    cwd: context.scratchDir,
+    env: { SQLITE_TMPDIR: context.scratchDir },
+    timeoutMs: CHILD_MS,
+    keepBytes: 40 * 1024 * 1024,
+    stdin: { bytes: Buffer.from(JSON.stringify(question), 'utf8') },
+  });
+  if (!outcome.ok)
+    throw new EngineError(
+      'internal',
+      `The program that reads the database ended without an answer: ${lastErrorLine(outcome)}.`,
+    );
+  return SqliteAnswer.parse(JSON.parse(outcome.stdout.text));
+}
+
+export function faultText(answer: SqliteAnswer): string {
+  return answer.said === 'fault'
+    ? answer.message
+    : 'the program that reads the database gave an answer to another question';
+}

@@ -1,0 +1,80 @@
+/** The statements of SQL text for SQLite, one after the other, in flat memory. Source: SQLite, "Tokenizer Requirements". */
+import { isUtf8 } from 'node:buffer';
+import { readChunks } from '../../../base/files/file-access.ts';
+
+export interface TextStatement {
+  /** The comments and blanks before it. */
+  before: string;
+  /** From its first word on. Empty where nothing follows the last comments. */
+  sql: string;
+  /** Whether a semicolon ends it. */
+  isWhole: boolean;
+  isUtf8: boolean;
+  line: number;
+}
+
+/** A string of JavaScript cannot be much longer. */
+const LONGEST_BYTES = 500 * 1024 * 1024;
+
+/** `.recover` begins with the one command of the shell that is passed over. */
+const BLANK = /\s+|--[^\n]*|\/\*.*?\*\/|\.dbconfig defensive off\r?\n/suy;
+const TRIGGER = /^CREATE\s+(?:TEMP(?:ORARY)?\s+)?TRIGGER\b/iu;
+
+export function* splitSqliteText(path: string): Generator<TextStatement> {
+  let trigger: TextStatement | null = null;
+  for (const piece of splitAtSemicolons(path)) {
+    if (trigger === null && !TRIGGER.test(piece.sql)) yield piece;
+    else if (trigger === null) trigger = { ...piece, isWhole: false };
+    else {
+      trigger.sql += `${piece.before}${piece.sql}`;
+      // The body of a trigger has semicolons of its own.
+      if (!piece.isWhole || !/^END\b/iu.test(piece.sql)) continue;
+      yield { ...trigger, isWhole: true };
+      trigger = null;
+    }
+  }
+  if (trigger !== null) yield trigger;
+}
+
+const codeOf = (character: string): number => character.charCodeAt(0);
+const [NEW_LINE, SEMICOLON, DASH, SLASH, STAR] = [codeOf('\n'), codeOf(';'), codeOf('-'), codeOf('/'), codeOf('*')];
+/** By the byte that opens a quoted text, the byte that closes it. A doubled quote closes it and opens it again. */
+const CLOSERS = new Uint8Array(256);
+for (const [opens = '', closes = ''] of ["''", '""', '``', '[]']) CLOSERS[codeOf(opens)] = codeOf(closes);
+
+/** The last piece is what follows the last semicolon. */
+function* splitAtSemicolons(path: string): Generator<TextStatement> {
+  let held: Buffer[] = [];
+  /** The byte that ends the quoted text or the comment; 0 outside. */
+  let closer = 0;
+  let [heldBytes, previous, line, firstLine] = [0, 0, 1, 1];
+  for (const chunk of readChunks(path)) {
+    let from = 0;
+    for (let at = 0; at < chunk.length; at += 1) {
+      const [byte, last] = [chunk[at] ?? 0, previous];
+      previous = byte;
+      if (byte === NEW_LINE) line += 1;
+      if (closer !== 0) {
+        if (byte === closer && (closer !== SLASH || last === STAR)) closer = previous = 0;
+      } else if (byte === DASH && last === DASH) closer = NEW_LINE;
+      else if (byte === STAR && last === SLASH) [closer, previous] = [SLASH, 0];
+      else if (byte === SEMICOLON) {
+        yield toStatement(Buffer.concat([...held, chunk.subarray(from, at + 1)]), firstLine, true);
+        [held, heldBytes, from, firstLine] = [[], 0, at + 1, line];
+      } else closer = CLOSERS[byte] ?? 0;
+    }
+    held.push(Buffer.from(chunk.subarray(from)));
+    heldBytes += chunk.length - from;
+    if (heldBytes > LONGEST_BYTES) throw new RangeError(`the statement after line ${firstLine} has more than 500 MiB`);
+  }
+  yield toStatement(Buffer.concat(held), firstLine, false);
+}
+
+function toStatement(bytes: Buffer, firstLine: number, isWhole: boolean): TextStatement {
+  const text = bytes.toString('utf8');
+  let start = 0;
+  for (BLANK.lastIndex = 0; BLANK.test(text);) start = BLANK.lastIndex;
+  const before = text.slice(0, start);
+  const line = firstLine + before.split('\n').length - 1;
+  return { before, sql: text.slice(start), isWhole, isUtf8: isUtf8(bytes), line };
+}

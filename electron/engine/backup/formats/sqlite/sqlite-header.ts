@@ -1,0 +1,68 @@
+/** What the first page of an SQLite file says before it is opened. Source: SQLite, "Database File Format", 1.3. */
+import { existsSync, fstatSync, openSync, readSync } from 'node:fs';
+import { withFile } from '../../../base/files/file-access.ts';
+import { faultCutOff, faultDamaged, type FoundFault } from '../../core/fault.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+
+const MAGIC = 'SQLite format 3\0';
+const HEADER_BYTES = 100;
+/** What the first page is in a tree; a cipher that leaves the header readable changes it. */
+const ROOT_PAGES: ReadonlySet<number> = new Set([2, 5, 10, 13]);
+const ENCRYPTED =
+  'The file is encrypted, so it was not checked. If the application encrypts it, for example with SQLCipher, make the backup with "sqlcipher_export". If nobody encrypted it on purpose, this may be the work of an attacker.';
+/** Bytes that are looked at to tell a cipher from damage. */
+const SAMPLE_BYTES = 16 * 1024;
+/** Above 2 the file is written by a branch of SQLite with formats of its own. */
+const NEWEST_READ_VERSION = 2;
+
+/**
+ * @returns why it is no whole database, or null
+ * @throws InconclusiveError `encrypted` or `unsupported` when this laptop cannot read it, whole or not
+ */
+export function checkSqliteHeader(path: string): FoundFault | null {
+  const { bytes, size } = firstBytes(path);
+  const isSqlite = bytes.toString('latin1', 0, MAGIC.length) === MAGIC;
+  if (bytes.every((byte) => byte === 0))
+    return faultDamaged('the file contains only zeros: it was created, but never written');
+  if (!(isSqlite && ROOT_PAGES.has(bytes[HEADER_BYTES] ?? 0)) && looksEncrypted(bytes.subarray(HEADER_BYTES), size))
+    throw new InconclusiveError('encrypted', ENCRYPTED);
+  if (!isSqlite) return faultDamaged('the file is not an SQLite database: it does not begin with "SQLite format 3"');
+  if ((bytes[19] ?? 0) > NEWEST_READ_VERSION)
+    throw new InconclusiveError(
+      'unsupported',
+      'Blackstart cannot read the newer file format of this SQLite database. Make the backup as text (".dump").',
+    );
+  return existsSync(`${path}-wal`) || existsSync(`${path}-journal`) ? null : missingPages(bytes, size);
+}
+
+/** In this mode, the newest changes lie in the file `-wal` for as long as a program has the database open. */
+export const usesWriteAheadLog = (path: string): boolean => firstBytes(path).bytes[18] === 2;
+
+/** The count in the header is valid only if the last writer knew it: then two counters are the same. */
+function missingPages(header: Buffer, size: number): FoundFault | null {
+  const written = header.readUInt16BE(16);
+  const pageSize = written === 1 ? 65_536 : written;
+  const pages = header.readUInt32BE(24) === header.readUInt32BE(92) ? header.readUInt32BE(28) : 0;
+  return size >= pages * pageSize
+    ? null
+    : faultCutOff(`the file is cut off: it has ${Math.floor(size / pageSize)} of ${pages} database pages`);
+}
+
+/** Ciphers leave whole pages in which every byte is equally frequent (chi-squared, 255 degrees of freedom; 400 is beyond chance). */
+function looksEncrypted(bytes: Buffer, size: number): boolean {
+  if (size % 512 !== 0 || bytes.length < 400) return false;
+  const counts = new Array<number>(256).fill(0);
+  for (const byte of bytes) counts[byte] = (counts[byte] ?? 0) + 1;
+  const expected = bytes.length / 256;
+  return counts.reduce((sum, count) => sum + (count - expected) ** 2 / expected, 0) < 400;
+}
+
+/** Filled up with zeros when the file is shorter. */
+function firstBytes(path: string): { bytes: Buffer; size: number } {
+  return withFile(openSync(path, 'r'), (file) => {
+    const { size } = fstatSync(file);
+    const bytes = Buffer.alloc(Math.max(HEADER_BYTES + 1, Math.min(size, SAMPLE_BYTES)));
+    readSync(file, bytes, 0, bytes.length, 0);
+    return { bytes, size };
+  });
+}

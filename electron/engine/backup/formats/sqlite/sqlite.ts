@@ -1,0 +1,72 @@
+/** `sqlite`: a database file, examined as a copy in a child process of its own. */
+import { existsSync } from 'node:fs';
+import { pluralize } from '../../../../contract/wording.ts';
+import { notListed, type FileFormat } from '../format.ts';
+import { levelProven, levelUnprovable } from '../../core/ladder.ts';
+import { askSqlite, faultText, restoreSqlite } from './ask-sqlite.ts';
+import { copySqliteFiles } from './sqlite-copy.ts';
+import { checkSqliteHeader, usesWriteAheadLog } from './sqlite-header.ts';
+import { hasLostCommits } from './sqlite-log.ts';
+import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
+import { faultDamaged, faultEmpty } from '../../core/fault.ts';
+import { SQLITE_TABLES } from '../../contents/content.ts';
+import { writePlain } from '../../stock/stock-command.ts';
+import type { RestoredBackup } from '../../core/restored.ts';
+
+const COPY_SAFELY =
+  'If it was copied while the application was running, copy its -wal and -journal files with it, or make the copy with: sqlite3 FILE ".backup COPY"';
+
+export const sqlite: FileFormat = {
+  title: () => 'SQLite database',
+  marks: { bytes: /^SQLite format 3\0/u },
+  content: SQLITE_TABLES,
+  stockCommands: ({ input, database }) => [
+    writePlain(input, database),
+    { comment: 'If a file with -wal or -journal behind its name lies beside the backup, copy that one too.' },
+    { run: ['sqlite3', database, 'PRAGMA integrity_check'] },
+  ],
+  isRestoredFirst: true,
+  needsPlainFile: true,
+  beside: ['-wal', '-journal', '-shm'],
+
+  async inspect(path, context) {
+    const fault = checkSqliteHeader(path);
+    if (fault !== null) return notListed(fault, 'header');
+    return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
+      const answer = await askSqlite({ ask: 'list', path: copySqliteFiles(path, folder) }, context);
+      if (answer.said !== 'list')
+        return notListed(faultDamaged(`its schema cannot be read: ${faultText(answer)}`), 'schema');
+      if (answer.tables === 0) return notListed(faultEmpty('the database is empty: it has no table'), 'schema');
+      return {
+        listed: levelProven('schema and page count', pluralize(answer.tables, 'table', 'tables')),
+        intact: levelUnprovable('the format', 'not tested: no checksum was saved with this backup'),
+      };
+    });
+  },
+
+  restore: async (path, context) => ({
+    ...(existsSync(`${path}-wal`) ? await describeLog(path, context.signal) : describeMissingLog(path)),
+    ...(await restoreSqlite(context, 'as a copy', async (folder) => ({
+      copy: copySqliteFiles(path, folder),
+      advice: COPY_SAFELY,
+    }))),
+  }),
+};
+
+async function describeLog(path: string, signal: AbortSignal): Promise<Pick<RestoredBackup, 'warning'>> {
+  if (!(await hasLostCommits(`${path}-wal`, signal))) return {};
+  return {
+    warning:
+      'Its -wal file is damaged, so SQLite has left out the changes after the damage. Make the copy with: sqlite3 FILE ".backup COPY"',
+  };
+}
+
+/** A copy by `.backup` looks the same as one that was copied without its log. Only a file `-shm` shows that the database was open. */
+function describeMissingLog(path: string): Pick<RestoredBackup, 'warning' | 'note'> {
+  if (!usesWriteAheadLog(path)) return {};
+  return existsSync(`${path}-shm`)
+    ? { warning: `Its -shm file is there, but the -wal file with the newest changes is missing. ${COPY_SAFELY}` }
+    : {
+        note: 'If it was copied as a file while the application ran, the newest changes stayed behind in its -wal file.',
+      };
+}

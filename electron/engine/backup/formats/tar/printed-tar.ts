@@ -1,0 +1,33 @@
+/** A pass over the files of a repository whose own program prints them as a tar archive, and checks them as it does so. */
+import { Readable } from 'node:stream';
+import { pipeThroughProgram } from '../../../base/tool/pipe-through.ts';
+import { ByteSource } from '../../layers/byte-source.ts';
+import { NotStreamable } from '../../streamed/entry-tree.ts';
+import type { FilePass } from '../../core/file-pass.ts';
+import { readMembers } from './tar-members.ts';
+
+interface TarPrinter {
+  /** An absolute path. */
+  program: string;
+  words: readonly string[];
+  cwd: string;
+  env: Readonly<Record<string, string>>;
+  stdin?: Uint8Array | undefined;
+}
+
+export function passOverPrintedTar({ program, words, cwd, env, stdin }: TarPrinter): FilePass {
+  return async (visit, context) => {
+    async function* printed(): AsyncGenerator<Buffer> {
+      const input = new ByteSource(Readable.from(stdin === undefined ? [] : [stdin]));
+      const { exitCode } = yield* pipeThroughProgram(input, program, words, { cwd, env, host: context });
+      if (exitCode !== 0) throw new NotStreamable('The program did not print every file.');
+    }
+    context.progress('reading every file');
+    const source = new ByteSource(printed());
+    try {
+      if (!(await readMembers(source, visit)).ended) throw new NotStreamable('The printed archive has no end.');
+    } finally {
+      await source.close();
+    }
+  };
+}

@@ -1,0 +1,108 @@
+/** Reads a tar archive to its end, through its compression, and notes what only reading shows. */
+import { posix } from 'node:path';
+import type { BackupContext } from '../../core/context.ts';
+import { ByteSource } from '../../layers/byte-source.ts';
+import { openContent } from '../../layers/open-content.ts';
+import type { CompressionFacts } from '../../layers/read-compressed.ts';
+import type { EntryVisitor } from '../../core/file-pass.ts';
+import { type Member, readMembers } from './tar-members.ts';
+
+export interface TarReading extends CompressionFacts {
+  members: number;
+  /** Of regular files: paths without a leading slash, and sizes; the last of a name wins, as at a restore. */
+  files: Map<string, number>;
+  /** Bytes of sparse files that take no room on a disk. */
+  holes: number;
+  /** Files that an incremental archive lists and does not hold. */
+  notPacked: number;
+  /** When the newest file was changed; the archive is not older. */
+  newestMs: number | null;
+  /** Devices and pipes, which no restore of a check makes. */
+  specials: string[];
+  /** A member that would land outside the folder it is restored into; tar writes none. */
+  unsafe: string | null;
+  /** Whether the two empty blocks with which an archive ends are there. */
+  ended: boolean;
+}
+
+/** Takes the content of chosen members; @returns null to pass one over */
+export type MemberReader = (name: string, size: number) => ((chunk: Buffer) => void) | null;
+
+/** @param visit is given every member, in place of `read` @throws TarFault, or ContentFault when its compression is damaged or cut off */
+export async function readTar(
+  path: string,
+  context: BackupContext,
+  read: MemberReader = () => null,
+  visit?: EntryVisitor,
+): Promise<TarReading> {
+  const opened = await openContent(path, context);
+  const source = new ByteSource(opened.content);
+  const reading: TarReading = {
+    wrapping: opened.wrapping,
+    checksummed: false,
+    members: 0,
+    files: new Map(),
+    holes: 0,
+    notPacked: 0,
+    newestMs: null,
+    specials: [],
+    unsafe: null,
+    ended: false,
+  };
+  const links = new Set<string>();
+  try {
+    const { ended } = await readMembers(source, (member) => {
+      note(reading, member, links);
+      if (member.type === 'folder') {
+        visit?.(member);
+        const count = countNotPacked(reading);
+        count(Buffer.from(member.listing ?? ''));
+        return count;
+      }
+      if (visit !== undefined) return visit(member);
+      return member.type === 'file' && !member.isSparse ? read(plainName(member.name), member.size) : null;
+    });
+    return { ...reading, checksummed: opened.checksummed, ended };
+  } finally {
+    await source.close();
+  }
+}
+
+/** @param links those so far that lead out of the archive */
+function note(reading: TarReading, { name, type, size, stored, target, mtimeMs }: Member, links: Set<string>): void {
+  reading.members += 1;
+  const plain = plainName(name).replace(/\/+$/u, '');
+  const isBelowLink =
+    links.size > 0 &&
+    plain.split('/').some((_, index, parts) => index > 0 && links.has(parts.slice(0, index).join('/')));
+  if (isOutside(name) || (type === 'link' && isOutside(target)) || isBelowLink) reading.unsafe ??= name;
+  if (type === 'symlink' && (posix.isAbsolute(target) || posix.join(posix.dirname(plain), target).startsWith('..')))
+    links.add(plain);
+  else links.delete(plain);
+  reading.files.delete(plain); // the last of a name wins
+  if (type === 'special') reading.specials.push(name);
+  if (type !== 'file') return;
+  reading.files.set(plain, size);
+  reading.holes += Math.max(0, size - stored);
+  if (Number.isFinite(mtimeMs)) reading.newestMs = Math.max(reading.newestMs ?? 0, mtimeMs);
+}
+
+/** Each entry of a folder's listing ends in a zero, and begins with N if the file was left out. */
+function countNotPacked(reading: TarReading): (chunk: Buffer) => void {
+  let last = 0;
+  return (chunk) => {
+    for (const byte of chunk) {
+      if (last === 0 && byte === 0x4e) reading.notPacked += 1;
+      last = byte;
+    }
+  };
+}
+
+/** A leading slash is dropped at a restore, by every tar; `..` is not. */
+function isOutside(name: string): boolean {
+  return /(?:^|[/\\])\.\.(?:[/\\]|$)|\0/u.test(name);
+}
+
+function plainName(name: string): string {
+  return name.replace(/^(?:\.?\/)+/u, '');
+}

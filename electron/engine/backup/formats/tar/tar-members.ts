@@ -1,0 +1,226 @@
+/**
+ * The members of a tar archive, of every writer: ustar, pax, GNU with long names and sparse files, and the plain old format.
+ * Sources: POSIX.1-2017 "pax Interchange Format", GNU tar manual "Storing Sparse Files" and "Basic Tar Format".
+ */
+import type { ByteSource } from '../../layers/byte-source.ts';
+import type { ContentSink, PassedEntry } from '../../core/file-pass.ts';
+import { placeSparseContent } from './sparse-content.ts';
+import { TarFault } from './tar-fault.ts';
+
+const BLOCK = 512;
+const EMPTY_BLOCK = Buffer.alloc(BLOCK);
+/** Long names and pax records are kilobytes. */
+const MOST_HEADER = 16 * 1024 * 1024;
+
+const cutOff = (): TarFault => new TarFault('it ends inside a member', 'cut-off');
+
+export interface Member extends PassedEntry {
+  isSparse: boolean;
+  /** Of a folder in an incremental archive of pax: its entries. GNU's own format has them as content. */
+  listing?: string | undefined;
+}
+
+export interface TarEnd {
+  /** Whether the two empty blocks with which an archive ends are there. */
+  ended: boolean;
+}
+
+type Records = ReadonlyMap<string, string>;
+const NO_RECORDS: Records = new Map();
+const SPARSE_MAP = 'GNU.sparse.map';
+
+/** @param visit is given each member, and may take its bytes as they come @throws TarFault */
+export async function readMembers(source: ByteSource, visit: (member: Member) => ContentSink | null): Promise<TarEnd> {
+  let [empty, global, records] = [0, NO_RECORDS, NO_RECORDS];
+  for (let block = await takeBlock(source); block !== null; block = await takeBlock(source)) {
+    if (block.equals(EMPTY_BLOCK)) {
+      empty += 1;
+      continue;
+    }
+    empty = 0;
+    const header = readHeader(block);
+    switch (header.flag) {
+      case 'g':
+        global = new Map([...global, ...paxRecords(await takeContent(source, header.size))]);
+        continue;
+      case 'x':
+      case 'X':
+        records = new Map([...records, ...paxRecords(await takeContent(source, header.size))]);
+        continue;
+      case 'L':
+        records = new Map([...records, ['path', untilZero(await takeContent(source, header.size))]]);
+        continue;
+      case 'K':
+        records = new Map([...records, ['linkpath', untilZero(await takeContent(source, header.size))]]);
+        continue;
+      default:
+    }
+    const map = header.flag === 'S' ? await takeOldMap(source, block) : records.get(SPARSE_MAP)?.split(',').map(Number);
+    const member = describe(header, block, global.size === 0 ? records : new Map([...global, ...records]));
+    records = NO_RECORDS;
+    const sink = visit(member);
+    const take = sink !== null && member.isSparse ? placeSparseContent(map ?? null, member.size, sink) : sink;
+    await passContent(source, member.stored, take);
+  }
+  return { ended: empty >= 2 };
+}
+
+interface Header {
+  name: string;
+  flag: string;
+  size: number;
+  mtime: number;
+  target: string;
+}
+
+function readHeader(block: Buffer): Header {
+  const said = numberIn(block, 148, 8);
+  let sum = 0;
+  for (let index = 0; index < BLOCK; index++) sum += index >= 148 && index < 156 ? 0x20 : (block[index] ?? 0);
+  if (sum !== said) throw new TarFault('the checksum of a header is wrong');
+  const name = untilZero(block, 0, 100);
+  const prefix = block.toString('latin1', 257, 263) === 'ustar\0' ? untilZero(block, 345, 500) : '';
+  return {
+    name: prefix === '' ? name : `${prefix}/${name}`,
+    flag: String.fromCharCode(block[156] ?? 0),
+    size: numberIn(block, 124, 12),
+    mtime: numberIn(block, 136, 12),
+    target: untilZero(block, 157, 257),
+  };
+}
+
+function describe(header: Header, block: Buffer, records: Records): Member {
+  const { flag } = header;
+  const name = records.get('GNU.sparse.name') ?? records.get('path') ?? header.name;
+  const type = typeOf(flag, name);
+  // what is no file has no content, whatever its size says
+  const stored = type === 'file' || type === 'other' || flag === 'D' ? Number(records.get('size') ?? header.size) : 0;
+  const real = records.get('GNU.sparse.realsize') ?? records.get('GNU.sparse.size');
+  const isSparse = flag === 'S' || real !== undefined;
+  const size = flag === 'S' ? numberIn(block, 483, 12) : Number(real ?? stored);
+  if (!Number.isSafeInteger(stored) || !Number.isSafeInteger(size) || stored < 0 || size < 0)
+    throw new TarFault(`${name} has no size`);
+  return {
+    name,
+    type,
+    target: records.get('linkpath') ?? header.target,
+    size,
+    mtimeMs: Number(records.get('mtime') ?? header.mtime) * 1000,
+    stored,
+    owner: {
+      uid: Number(records.get('uid') ?? numberIn(block, 108, 8)),
+      gid: Number(records.get('gid') ?? numberIn(block, 116, 8)),
+      mode: numberIn(block, 100, 8) & 0o7777,
+    },
+    isSparse,
+    listing: records.get('GNU.dumpdir'),
+  };
+}
+
+function typeOf(flag: string, name: string): Member['type'] {
+  switch (flag) {
+    case '0':
+    case '\0':
+    case '7':
+    case 'S':
+      return name.endsWith('/') ? 'folder' : 'file';
+    case '1':
+      return 'link';
+    case '2':
+      return 'symlink';
+    case '3':
+    case '4':
+    case '6':
+      return 'special';
+    case '5':
+    case 'D':
+      return 'folder';
+    case 'M':
+      throw new TarFault('it is not the first of several volumes: join them first');
+    default:
+      return 'other';
+  }
+}
+
+/** GNU's old sparse files have the rest of their map in blocks of their own, each of which says whether another follows. */
+async function takeOldMap(source: ByteSource, header: Buffer): Promise<number[]> {
+  const numbersIn = (block: Buffer, at: number, count: number): number[] =>
+    Array.from({ length: count }, (_, index) => numberIn(block, at + 12 * index, 12));
+  const map = numbersIn(header, 386, 8);
+  for (let more = header[482] !== 0; more;) {
+    const block = await takeBlock(source);
+    if (block === null) throw cutOff();
+    map.push(...numbersIn(block, 0, 42));
+    more = block[504] !== 0;
+  }
+  return map;
+}
+
+async function passContent(source: ByteSource, size: number, take: ContentSink | null): Promise<void> {
+  const padded = Math.ceil(size / BLOCK) * BLOCK;
+  for (let at = 0; at < padded;) {
+    const chunk = await source.next();
+    if (chunk === null) throw cutOff();
+    if (at < size) take?.(chunk.subarray(0, size - at), at);
+    source.giveBack(chunk.subarray(padded - at));
+    at += chunk.length;
+  }
+}
+
+async function takeContent(source: ByteSource, size: number): Promise<Buffer> {
+  if (size > MOST_HEADER) throw new TarFault('a header is larger than any');
+  const chunks: Buffer[] = [];
+  await passContent(source, size, (chunk) => void chunks.push(Buffer.from(chunk)));
+  return Buffer.concat(chunks);
+}
+
+async function takeBlock(source: ByteSource): Promise<Buffer | null> {
+  const chunk = await source.next();
+  if (chunk !== null && chunk.length >= BLOCK) {
+    source.giveBack(chunk.subarray(BLOCK));
+    return chunk.subarray(0, BLOCK);
+  }
+  if (chunk !== null) source.giveBack(chunk);
+  const block = await source.peek(BLOCK);
+  if (block.length === 0) return null;
+  if (block.length < BLOCK) throw cutOff();
+  await source.skip(BLOCK);
+  return block;
+}
+
+/** Octal digits, or bytes of a large number where the first bit is set. */
+function numberIn(block: Buffer, at: number, length: number): number {
+  if (((block[at] ?? 0) & 0x80) === 0) return Number.parseInt(untilZero(block, at, at + length).trim() || '0', 8);
+  const field = block.subarray(at, at + length);
+  return field
+    .subarray(1)
+    .reduce((value, byte) => value * 256 + byte, (field[0] ?? 0) & 0x40 ? 0 : (field[0] ?? 0) & 0x3f);
+}
+
+function untilZero(bytes: Buffer, from = 0, to = bytes.length): string {
+  let end = from;
+  while (end < to && bytes[end] !== 0) end += 1;
+  return bytes.toString('utf8', from, end);
+}
+
+/** `LENGTH KEY=VALUE\n`, where the length counts the whole record in bytes. */
+function paxRecords(bytes: Buffer): Map<string, string> {
+  const records = new Map<string, string>();
+  for (let at = 0; at < bytes.length && bytes[at] !== 0;) {
+    const space = bytes.indexOf(0x20, at);
+    const length = Number(bytes.toString('latin1', at, space));
+    const equals = bytes.indexOf(0x3d, at);
+    if (space < 0 || !Number.isInteger(length) || length < 5 || at + length > bytes.length || equals < 0)
+      throw new TarFault('a pax record has no end');
+    const [key, value] = [
+      bytes.toString('utf8', space + 1, equals),
+      bytes.toString('utf8', equals + 1, at + length - 1),
+    ];
+    // The first version of sparse files repeats two keys, where the next has one list.
+    if (key === 'GNU.sparse.offset' || key === 'GNU.sparse.numbytes')
+      records.set(SPARSE_MAP, records.has(SPARSE_MAP) ? `${records.get(SPARSE_MAP)},${value}` : value);
+    else records.set(key, value);
+    at += length;
+  }
+  return records;
+}

@@ -1,0 +1,121 @@
+/**
+ * `vault`: what `vault operator raft snapshot save` writes, a tar archive in gzip of
+ *
+ *   meta.json           with the size of the state
+ *   state.bin           the entries: their keys are readable, their values are sealed
+ *   SHA256SUMS          of those two
+ *   SHA256SUMS.sealed   the same, sealed; Vault restores no snapshot without it
+ */
+import { createGzip } from 'node:zlib';
+import { createHash, type Hash } from 'node:crypto';
+import { z } from 'zod';
+import { countOf } from '../../../contract/wording.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
+import type { BackupContext } from '../core/context.ts';
+import { countByPrefix, keyContent, queryKeyCounts } from '../contents/keys.ts';
+import { faultDamaged, type FoundFault } from '../core/fault.ts';
+import { type FileFormat, notListed } from './format.ts';
+import { levelProven } from '../core/ladder.ts';
+import { readDelimited, readEntryKey } from './protobuf.ts';
+import { describeTarFault, readTarOrFault } from './tar/tar.ts';
+import { withPlainFile } from '../stock/stock-command.ts';
+import { readCompressed } from '../layers/read-compressed.ts';
+import { RestoreFailed } from '../core/restored.ts';
+
+const SUMMED = ['meta.json', 'state.bin'] as const;
+const MEMBERS = [...SUMMED, 'SHA256SUMS', 'SHA256SUMS.sealed'];
+/** Far more than Vault allows for an entry, and than the small members have. */
+const LARGEST_BYTES = 64 * 1024 * 1024;
+const Meta = z.looseObject({ Size: z.int() });
+
+const SEALED = {
+  reason: 'sealed',
+  message:
+    'The snapshot is whole and matches its own checksums. Its values were not opened, because that needs a Vault and its unseal keys, which are not in the snapshot.',
+};
+
+export const vault: FileFormat = {
+  title: () => 'Vault snapshot',
+  marks: { bytes: /^meta\.json\0.{502}\{"Version":\d+,"ID":"bolt-snapshot"/su },
+  content: keyContent({ group: 'path', item: 'sealed value' }),
+  stockCommands: (places) => [
+    { comment: 'This replaces all data of the Vault in VAULT_ADDR. Afterwards it needs the old unseal keys.' },
+    ...withPlainFile(places, (file) => [{ run: ['vault', 'operator', 'raft', 'snapshot', 'restore', '-force', file] }]),
+  ],
+  ownLayer: 'gzip',
+  async writeOut(path, { folder, name }, context) {
+    await readCompressed(path, { unpackTo: `${folder}/${name}`, change: createGzip() }, context);
+    return name;
+  },
+
+  async inspect(path, context) {
+    const state = await readSnapshot(path, context);
+    if ('fault' in state) return notListed(state);
+    const entries = [...state.counts.values()].reduce((sum, count) => sum + count, 0);
+    return {
+      listed: levelProven('reading to the end', countOf(entries, 'sealed value', 'sealed values')),
+      intact: levelProven('SHA256SUMS', 'the checksums inside the snapshot are correct'),
+    };
+  },
+
+  async restore(path, context) {
+    const state = await readSnapshot(path, context);
+    if ('fault' in state) throw new RestoreFailed(state.detail, state.fault);
+    const detail = 'its entries were counted, but not restored into a Vault';
+    return { query: queryKeyCounts(state.counts), stop: async () => {}, detail, unproven: SEALED };
+  },
+};
+
+async function readSnapshot(path: string, context: BackupContext): Promise<State | FoundFault> {
+  const state = new State();
+  const read = new Map<string, { hash: Hash; chunks: Buffer[] }>();
+  const reading = await readTarOrFault(path, context, (name, size) => {
+    if (!MEMBERS.includes(name)) return null;
+    const member = { hash: createHash('sha256'), chunks: new Array<Buffer>() };
+    read.set(name, member);
+    return (chunk) => {
+      member.hash.update(chunk);
+      if (name === 'state.bin') state.take(chunk);
+      else if (size <= LARGEST_BYTES) member.chunks.push(chunk);
+    };
+  });
+  if ('fault' in reading) return reading;
+  const fault = describeTarFault(reading);
+  if (fault !== null) return fault;
+  const missing = MEMBERS.find((name) => (reading.files.get(name) ?? 0) === 0);
+  if (missing !== undefined) return faultDamaged(`the snapshot has no ${missing}, so Vault will not restore it`);
+  const textOf = (name: string): string => Buffer.concat(read.get(name)?.chunks ?? []).toString('utf8');
+  const sums = textOf('SHA256SUMS').split('\n');
+  const changed = SUMMED.find((name) => !sums.includes(`${read.get(name)?.hash.digest('hex') ?? ''}  ${name}`));
+  if (changed !== undefined)
+    return faultDamaged(`the snapshot is damaged: ${changed} does not match its checksum in SHA256SUMS`);
+  if (Meta.safeParse(parseJson(textOf('meta.json'))).data?.Size !== reading.files.get('state.bin') || !state.isWhole)
+    return faultDamaged('the snapshot is damaged: state.bin is not the whole state that meta.json describes');
+  return state.hasKeyring ? state : faultDamaged('the snapshot has no keyring (core/keyring), so nothing can open it');
+}
+
+/** Counts the entries of state.bin as they come. */
+class State {
+  readonly counts = new Map<string, number>();
+  hasKeyring = false;
+  #pending: Buffer = Buffer.alloc(0);
+  #isBroken = false;
+
+  get isWhole(): boolean {
+    return !this.#isBroken && this.#pending.length === 0;
+  }
+
+  take(chunk: Buffer): void {
+    if (this.#isBroken) return;
+    let bytes = Buffer.concat([this.#pending, chunk]);
+    for (let at = readDelimited(bytes, 0); at !== null && at.end <= bytes.length; at = readDelimited(bytes, 0)) {
+      const key = readEntryKey(bytes.subarray(at.start, at.end))?.toString('utf8');
+      if (key === undefined) this.#isBroken = true;
+      else countByPrefix(this.counts, key);
+      this.hasKeyring ||= key === 'core/keyring';
+      bytes = bytes.subarray(at.end);
+    }
+    this.#pending = bytes;
+    this.#isBroken ||= bytes.length > LARGEST_BYTES;
+  }
+}

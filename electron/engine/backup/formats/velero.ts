@@ -1,0 +1,252 @@
+/**
+ * `velero`: a backup in the layout that Velero writes into its store, or its tarball alone.
+ *
+ *   backups/NAME/velero-backup.json            the Backup object with its phase and times
+ *   backups/NAME/NAME.tar.gz                   resources/RESOURCE/(cluster|namespaces/NAMESPACE)/NAME.json
+ *   backups/NAME/NAME-resource-list.json.gz    what it says that it holds
+ *   backups/NAME/NAME-….gz                     logs, volumes, results
+ *
+ * Source: Velero documentation, "Output file format".
+ */
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { z } from 'zod';
+import { SIZE_LIMITS } from '../../../contract/limits.ts';
+import type { Evidence } from '../../../contract/readiness.ts';
+import { readNamedFile } from '../../base/files/read-text-file.ts';
+import { parseJson, attempt } from '../../base/platform/attempt.ts';
+import type { BackupContext } from '../core/context.ts';
+import { levelFailed, levelProven } from '../core/ladder.ts';
+import type { TarReading } from './tar/read-tar.ts';
+import { readCompressed, readOrDescribeFault } from '../layers/read-compressed.ts';
+import { type BackupInspection, notListed, type FileFormat } from './format.ts';
+import { readTarOrFault, tar, describeTarFault } from './tar/tar.ts';
+import { faultDamaged, faultEmpty, type FoundFault, prefixFault } from '../core/fault.ts';
+import { FILES } from '../contents/content.ts';
+import { extractTar } from './tar/tar-commands.ts';
+import { InconclusiveError } from '../core/outcome.ts';
+import type { RestoredBackup } from '../core/restored.ts';
+
+const RECORD = 'velero-backup.json';
+/** One object of Kubernetes; etcd itself takes no more than 1.5 MiB. */
+const OBJECT_BYTES = 8 * 1024 * 1024;
+/** Names of a million objects. */
+const LIST_BYTES = 128 * 1024 * 1024;
+
+const Time = z.iso.datetime({ offset: true }).nullish();
+const Backup = z.looseObject({
+  metadata: z.looseObject({ name: z.string() }),
+  status: z
+    .looseObject({
+      phase: z.string().optional(),
+      errors: z.int().optional(),
+      warnings: z.int().optional(),
+      startTimestamp: Time,
+      completionTimestamp: Time,
+      expiration: Time,
+      failureReason: z.string().optional(),
+    })
+    .default({}),
+});
+type Backup = z.infer<typeof Backup>;
+const KubernetesObject = z.looseObject({
+  apiVersion: z.string(),
+  kind: z.string(),
+  metadata: z.looseObject({ name: z.string(), namespace: z.string().optional() }),
+});
+const ResourceList = z.record(z.string(), z.array(z.string()));
+
+const NO_CLUSTER = {
+  reason: 'cluster-missing',
+  message:
+    'Only the content of the backup was checked. To restore it, Velero needs a Kubernetes cluster, and this laptop has none.',
+};
+
+export const velero: FileFormat = {
+  title: () => 'Velero backup',
+  marks: { bytes: /^metadata\/version\0.{240}ustar/su, folder: /\/velero-backup\.json$/u, depth: 2, within: 'backups' },
+  content: FILES,
+  stockCommands: ({ input, isFolder, folder }) => [
+    isFolder
+      ? { run: ['tar', '--extract', `--file=${tarballIn(input.file)}`, `--directory=${folder}`] }
+      : extractTar(input, folder),
+    { comment: 'To bring the objects back into a cluster: velero restore create --from-backup NAME' },
+  ],
+  statedTime(path) {
+    const { completionTimestamp, startTimestamp } = recordOf(path)?.status ?? {};
+    const time = completionTimestamp ?? startTimestamp;
+    return time == null ? undefined : { at: Date.parse(time), by: RECORD };
+  },
+  inspect: (path, context) =>
+    statSync(path).isDirectory() ? inspectFolder(path, context) : inspectTarball(path, null, context),
+
+  async restore(path, context, options): Promise<RestoredBackup> {
+    const restored = await tar.restore(statSync(path).isDirectory() ? tarballIn(path) : path, context, options);
+    return { ...restored, unproven: NO_CLUSTER, detail: 'its objects were unpacked, but not restored into a cluster' };
+  },
+};
+
+async function inspectFolder(path: string, context: BackupContext): Promise<BackupInspection> {
+  const record = recordOf(path);
+  if (record === null)
+    return notListed(faultDamaged(`${RECORD} is damaged: it is not a Backup object of Velero`), RECORD);
+  const fault =
+    phaseFault(record) ??
+    (existsSync(tarballIn(path)) ? null : faultDamaged(`the tarball ${basename(tarballIn(path))} is missing`));
+  if (fault !== null) return { ...notListed(fault, RECORD), evidence: evidenceOf(record) };
+  const damaged = await damagedFile(path, context);
+  if (damaged !== null) return { ...notListed(damaged), evidence: evidenceOf(record) };
+  const inspection = await inspectTarball(tarballIn(path), resourceList(path), context);
+  return { ...inspection, evidence: { ...inspection.evidence, ...evidenceOf(record), volumes: volumesIn(path) } };
+}
+
+/** @param promised keys as `objectKey` makes them, or null when there is no list */
+async function inspectTarball(
+  path: string,
+  promised: Set<string> | FoundFault | null,
+  context: BackupContext,
+): Promise<BackupInspection> {
+  if (promised !== null && 'fault' in promised) return notListed(promised, 'resource list');
+  const objects = new Objects();
+  const reading = await readTarOrFault(path, context, (name, size) => objects.member(name, size));
+  if ('fault' in reading) return notListed(reading);
+  const fault = describeTarFault(reading) ?? objects.end() ?? shortfall(objects, promised);
+  if (fault !== null) return notListed(fault);
+  const list = promised === null ? '' : ', among them all that its resource list names';
+  return {
+    listed: levelProven('every object read', `${objects.keys.size} objects of Kubernetes${list}`),
+    intact: sealed(reading)
+      ? levelProven('gzip checksum', 'the checksum inside every gzip file is correct')
+      : levelFailed(
+          'gzip checksum',
+          faultDamaged('the tarball is not compressed, unlike those of Velero, so it has no checksum'),
+        ),
+    restoredSize: [...reading.files.values()].reduce((sum, size) => sum + size, 0),
+    evidence: { objects: objects.keys.size, namespaces: objects.namespaces.size },
+  };
+}
+
+const sealed = ({ wrapping, checksummed }: TarReading): boolean => wrapping === 'gzip' && checksummed;
+
+/** Every object of the tarball is parsed once, as its last byte has come. */
+class Objects {
+  readonly keys = new Set<string>();
+  readonly namespaces = new Set<string>();
+  #open: { name: string; chunks: Buffer[] } | null = null;
+  #fault: FoundFault | null = null;
+
+  member(name: string, size: number): ((chunk: Buffer) => void) | null {
+    this.#close();
+    if (!/^resources\/.+\.json$/u.test(name)) return null;
+    if (size > OBJECT_BYTES) {
+      this.#fault ??= faultDamaged(`${name} is too large for an object of Kubernetes`);
+      return null;
+    }
+    const open = { name, chunks: new Array<Buffer>() };
+    this.#open = open;
+    return (chunk) => open.chunks.push(chunk);
+  }
+
+  /** @returns what is wrong with the first object that is none */
+  end(): FoundFault | null {
+    this.#close();
+    return this.#fault ?? (this.keys.size === 0 ? faultEmpty('the backup is empty: it contains no object') : null);
+  }
+
+  #close(): void {
+    if (this.#open === null) return;
+    const { name, chunks } = this.#open;
+    this.#open = null;
+    const object = KubernetesObject.safeParse(parseJson(Buffer.concat(chunks).toString('utf8')));
+    if (!object.success) this.#fault ??= faultDamaged(`${name} is damaged: it is not a Kubernetes object`);
+    else {
+      const { apiVersion, kind, metadata } = object.data;
+      const prefix = metadata.namespace === undefined ? '' : `${metadata.namespace}/`;
+      this.keys.add(objectKey(`${apiVersion}/${kind}`, `${prefix}${metadata.name}`));
+      if (metadata.namespace !== undefined) this.namespaces.add(metadata.namespace);
+    }
+  }
+}
+
+const objectKey = (type: string, name: string): string => `${type} ${name}`;
+
+function shortfall({ keys }: Objects, promised: Set<string> | null): FoundFault | null {
+  const missing = [...(promised ?? [])].filter((key) => !keys.has(key));
+  return missing[0] === undefined
+    ? null
+    : faultDamaged(
+        `${missing[0]} is in the resource list, but not in the tarball${missing.length === 1 ? '' : ` (and ${missing.length - 1} more)`}`,
+      );
+}
+
+/** Null when Velero wrote none (before version 1.1). */
+function resourceList(path: string): Set<string> | FoundFault | null {
+  const file = join(path, `${basename(tarballIn(path), '.tar.gz')}-resource-list.json.gz`);
+  if (!existsSync(file)) return null;
+  const list = ResourceList.safeParse(parseJson(unpacked(file)));
+  if (!list.success) return faultDamaged(`${basename(file)} is damaged: it is not a list of resources`);
+  return new Set(Object.entries(list.data).flatMap(([type, names]) => names.map((name) => objectKey(type, name))));
+}
+
+async function damagedFile(path: string, context: BackupContext): Promise<FoundFault | null> {
+  for (const name of readdirSync(path).filter((one) => one.endsWith('.gz') && join(path, one) !== tarballIn(path))) {
+    const read = await readOrDescribeFault(() => readCompressed(join(path, name), {}, context), context.signal, 'file');
+    if ('fault' in read) return prefixFault(name, read);
+    if (read.wrapping !== 'gzip') return faultDamaged(`${name} is damaged: it is not a gzip file`);
+  }
+  return null;
+}
+
+function phaseFault({ status }: Backup): FoundFault | null {
+  if (status.phase === 'Completed') return null;
+  const errors = status.errors === undefined ? '' : `, with ${status.errors} errors`;
+  return faultDamaged(
+    `Velero did not complete it: its phase is ${status.phase ?? 'not set'}${errors}${status.failureReason === undefined ? '' : ` (${status.failureReason.slice(0, 100)})`}`,
+  );
+}
+
+function evidenceOf({ metadata, status }: Backup): Evidence {
+  return {
+    backup: metadata.name,
+    phase: status.phase ?? null,
+    warnings: status.warnings ?? 0,
+    errors: status.errors ?? 0,
+    expires: status.expiration ?? null,
+  };
+}
+
+/** Volumes whose data lie elsewhere: in a repository of files, or as snapshots of the provider. */
+function volumesIn(path: string): number {
+  const lists = readdirSync(path).filter((name) =>
+    /-(?:podvolumebackups|volumesnapshots|csi-volumesnapshots)\.json\.gz$/u.test(name),
+  );
+  return lists.reduce((sum, name) => {
+    const list = parseJson(unpacked(join(path, name)));
+    return sum + (Array.isArray(list) ? list.length : 0);
+  }, 0);
+}
+
+/** Named after the backup, as its folder is; a folder that was renamed holds only one. */
+function tarballIn(path: string): string {
+  const named = join(path, `${recordOf(path)?.metadata.name ?? basename(path)}.tar.gz`);
+  if (existsSync(named)) return named;
+  const only = readdirSync(path).filter((name) => name.endsWith('.tar.gz'));
+  if (only.length > 1)
+    throw new InconclusiveError(
+      'refused',
+      `${path} contains several tarballs, and none has the name of the backup. Keep each backup in a folder of its own.`,
+    );
+  return join(path, only[0] ?? basename(named));
+}
+
+/** Empty when it is larger than any list of a cluster, as a bomb is. */
+function unpacked(path: string): string {
+  return (
+    attempt(() => gunzipSync(readNamedFile(path, LIST_BYTES), { maxOutputLength: LIST_BYTES }).toString('utf8')) ?? ''
+  );
+}
+
+function recordOf(path: string): Backup | null {
+  return Backup.safeParse(parseJson(readNamedFile(join(path, RECORD), SIZE_LIMITS.document).toString())).data ?? null;
+}

@@ -1,0 +1,40 @@
+/** 7-Zip checks the files of an archive and prints them one after the other. Its list says where each of them ends. */
+import { Readable } from 'node:stream';
+import { pipeThroughProgram } from '../../../base/tool/pipe-through.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { ByteSource } from '../../layers/byte-source.ts';
+import { NotStreamable } from '../../streamed/entry-tree.ts';
+import type { EntryVisitor, PassedEntry } from '../../core/file-pass.ts';
+import { type Archive, sevenZipCall } from './seven-zip.ts';
+
+export async function passOverPrintedFiles(
+  archive: Archive,
+  entries: readonly PassedEntry[],
+  visit: EntryVisitor,
+  context: BackupContext,
+): Promise<void> {
+  const { program, words, line, ...place } = sevenZipCall(archive, ['x', '-so'], context);
+  async function* printed(): AsyncGenerator<Buffer> {
+    const input = new ByteSource(Readable.from([line]));
+    const { exitCode } = yield* pipeThroughProgram(input, program, words, { ...place, host: context });
+    if (exitCode !== 0) throw new NotStreamable('7-Zip did not print every file.');
+  }
+  context.progress('reading every file');
+  const source = new ByteSource(printed());
+  try {
+    for (const entry of entries) {
+      const sink = visit(entry);
+      for (let at = 0; at < entry.size;) {
+        const chunk = await source.next();
+        if (chunk === null) throw new NotStreamable('7-Zip printed less than it listed.');
+        sink?.(chunk.subarray(0, entry.size - at), at);
+        source.giveBack(chunk.subarray(entry.size - at));
+        at += chunk.length;
+      }
+    }
+    if ((await source.next()) !== null) throw new NotStreamable('7-Zip printed more than it listed.');
+  } finally {
+    await source.close();
+    line.fill(0);
+  }
+}

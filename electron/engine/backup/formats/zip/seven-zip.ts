@@ -1,0 +1,135 @@
+/** Asks 7-Zip about an archive. The password goes to its standard input, never into its arguments. */
+import { toSlashes } from '../../../base/platform/paths.ts';
+import { findProgramPath } from '../../../base/tool/find-program.ts';
+import type { ToolOutcome } from '../../../base/tool/tool.ts';
+import { diskFull, saysDiskFull } from '../../core/laptop-faults.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { type ProgramRequest, runProgram } from '../../core/run-program.ts';
+import { faultCutOff, faultDamaged, type FoundFault } from '../../core/fault.ts';
+import type { PassedEntry } from '../../core/file-pass.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+
+/** On Windows, 7-Zip would read the passphrase and print names in the code page of the console. */
+const IN_UTF8 = process.platform === 'win32' ? ['-sccUTF-8'] : [];
+const PROGRAMS = ['7zz', '7z', '7za'];
+const HOW_TO_INSTALL =
+  process.platform === 'win32'
+    ? 'Install 7-Zip, and add its folder to the PATH.'
+    : "Install the package 7zip, or put 7zz into the kit's toolbox.";
+/** The list of a million files. */
+const MOST_LISTED_BYTES = 400 * 1024 * 1024;
+
+export interface Archive {
+  type: 'zip' | '7z';
+  path: string;
+  password: Uint8Array | undefined;
+}
+
+export interface ArchiveListing {
+  files: number;
+  bytes: number;
+  /** The first file that has a password and any content. */
+  firstLocked: string | null;
+  /** In the order of the archive. */
+  entries: PassedEntry[];
+}
+
+/** @param command with its switches @param members all, if none are named */
+export function runSevenZip(
+  archive: Archive,
+  command: readonly string[],
+  context: BackupContext,
+  { members = [], ...limits }: Pick<ProgramRequest, 'timeoutMs' | 'keepBytes'> & { members?: string[] } = {},
+): Promise<ToolOutcome> {
+  const { program, words, line, ...place } = sevenZipCall(archive, command, context);
+  return runProgram(context, {
+    argv: [program, ...words, ...members],
+    ...place,
+    stdin: { bytes: line },
+    ...limits,
+  }).finally(() => line.fill(0));
+}
+
+/** `line` is its standard input, and holds the password. */
+export function sevenZipCall(
+  { type, path, password }: Archive,
+  command: readonly string[],
+  context: BackupContext,
+): { program: string; words: string[]; cwd: string; env: Record<string, string>; line: Buffer } {
+  const program = PROGRAMS.map((name) => findProgramPath(name, context.env)).find((found) => found !== null);
+  if (program === undefined)
+    throw new InconclusiveError(
+      'tool-missing',
+      `The backup is a ${type} archive, and this laptop does not have 7-Zip. ${HOW_TO_INSTALL}`,
+    );
+  return {
+    program,
+    // -spd: no name is a pattern
+    words: [...command, `-t${type}`, '-y', '-bd', '-spd', ...IN_UTF8, '--', path],
+    cwd: context.dataDir,
+    env: { LC_ALL: 'C.UTF-8' },
+    line: Buffer.concat([password ?? Buffer.alloc(0), Buffer.from('\n')]),
+  };
+}
+
+export async function listArchive(archive: Archive, context: BackupContext): Promise<ArchiveListing | FoundFault> {
+  const outcome = await runSevenZip(archive, ['l', '-slt'], context, { keepBytes: MOST_LISTED_BYTES });
+  if (!outcome.ok) return faultOfSevenZip(outcome);
+  if (outcome.stdout.truncated)
+    throw new InconclusiveError(
+      'unsupported',
+      'The archive has more files than Blackstart can list. Test it with: 7zz t',
+    );
+  const text = outcome.stdout.text.replaceAll('\r\n', '\n');
+  const listing: ArchiveListing = { files: 0, bytes: 0, firstLocked: null, entries: [] };
+  // A name may hold other signs that end a line, such as a carriage return.
+  for (const [member] of text.slice(text.indexOf('\n----------\n')).matchAll(/(?<=\n)Path = [^\n]*(?:\n[^\n]+)*/gu)) {
+    const entry = readEntry(member);
+    const { type, size, name } = entry;
+    listing.entries.push(entry);
+    if (type !== 'file') continue;
+    listing.files += 1;
+    listing.bytes += size;
+    if (size > 0 && /\nEncrypted = \+/u.test(member)) listing.firstLocked ??= name;
+  }
+  return listing;
+}
+
+/** Links count as devices do: a restore leaves them out. */
+function readEntry(member: string): PassedEntry {
+  const isFolder = /\n(?:Folder = \+|Attributes = [A-Z]*D)/u.test(member);
+  // Some writers, such as Python's, give a file permissions and no type.
+  const isSpecial = /\nAttributes = .* [lbcps][-r][-w].{7}$/mu.test(member);
+  const size = Number(/\nSize = (\d+)/u.exec(member)?.[1] ?? 0);
+  const [, day, time] = /\nModified = (\S+) (\S+)/u.exec(member) ?? [];
+  return {
+    name: toSlashes(/^Path = ([^\n]*)/u.exec(member)?.[1] ?? ''),
+    type: isFolder ? 'folder' : isSpecial ? 'special' : 'file',
+    target: '',
+    size,
+    stored: size,
+    // 7-Zip prints every time with the offset that this laptop has today.
+    mtimeMs: Date.parse(`${day}T${time}Z`) + new Date().getTimezoneOffset() * 60_000,
+  };
+}
+
+/** It names no file: the names of files may be data. @throws InconclusiveError when this laptop is to blame */
+export function faultOfSevenZip({ stdout, stderr, stages, how }: ToolOutcome): FoundFault {
+  const text = `${stderr.text}\n${/^ERRORS:\s+.*/mu.exec(stdout.text)?.[0] ?? ''}`;
+  if (saysDiskFull(text)) throw diskFull();
+  if (/Permission denied/iu.test(text))
+    throw new InconclusiveError('no-permission', 'Your account may not read the archive. Allow it, or check as root.');
+  if (how !== 'exited' || stages[0]?.exitCode === 8 || /Can't allocate/iu.test(text))
+    throw new InconclusiveError('no-memory', '7-Zip was stopped, perhaps for lack of memory. Check again.');
+  if (/Wrong password/iu.test(text))
+    return { fault: 'wrong-key', detail: 'the passphrase does not open it, or the archive is damaged' };
+  if (/Unexpected end/iu.test(text)) return faultCutOff('the archive is cut off: it ends in the middle');
+  const found = /CRC Failed|Data Error|Headers Error|Cannot open the file as|Can ?not open the file as/iu.exec(text);
+  if (found !== null) return faultDamaged(`the archive is damaged: 7-Zip says "${found[0].replace(/ as$/u, '')}"`);
+  throw new InconclusiveError(
+    'unsupported',
+    /Unsupported Method/iu.test(text)
+      ? 'The archive is compressed in a way that this 7-Zip does not know. Unpack it with the program that wrote it.'
+      : '7-Zip could not unpack the archive on this laptop. To see why, run: 7zz x ARCHIVE',
+  );
+}

@@ -1,0 +1,95 @@
+/** The backups in a place, for the question whether a key opens them. Nothing is decrypted here. */
+import type { BackupEngine } from '../../../contract/check.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import type { BackupInSet } from '../../../contract/escrow-register.ts';
+import type { BackupPlace } from '../../escrow/register/backup-access.ts';
+import type { BackupContext } from '../core/context.ts';
+import { findCopies, type FoundCopy } from '../copies/find-copies.ts';
+import { type CopySeries, groupSeries } from '../copies/group-series.ts';
+import { warnOfMissingCopies } from '../copies/missing-copies.ts';
+import { isUnfinishedOf } from '../copies/passed-over.ts';
+import { hasBackupName } from '../names/series.ts';
+import type { RepositoryFormat } from '../formats/format.ts';
+import { FORMATS } from '../formats/formats.ts';
+import { withoutGrowingCopies } from '../recognise/recognise.ts';
+import type { Place } from '../sources/place.ts';
+import { nameEncryption } from './try-file.ts';
+
+const MOST_BACKUPS = 20;
+const MOST_LOOKED_AT = 500;
+
+export interface FoundBackup extends CopySeries {
+  oldest: FoundCopy;
+  encryption: string | null;
+  repository: { engine: BackupEngine; format: RepositoryFormat } | null;
+}
+
+export interface FoundBackups {
+  backups: FoundBackup[];
+  /** Why these may not be all, as sentences without their full stop. */
+  obstacles: string[];
+  /** Signs that a newer copy is missing. */
+  warnings: string[];
+}
+
+/** Notes and scripts are passed over. @throws EngineError `not-found` when there is no backup */
+export async function findBackups(
+  { at, isOneBackup }: BackupPlace,
+  place: Place,
+  context: BackupContext,
+): Promise<FoundBackups> {
+  const found = await withoutGrowingCopies(await findCopies(at, place), place);
+  const [newest] = found.copies;
+  const all =
+    isOneBackup === true && newest !== undefined && !found.isNamedAlone
+      ? [{ pattern: at, newest, copies: found.copies }]
+      : await groupSeries(found, place);
+  const closed = found.others.filter((file) => file.closed !== undefined).map(({ name }) => name);
+  const obstacles = closed.length === 0 ? [] : [`Blackstart could not look into ${closed.slice(0, 3).join(', ')}`];
+  const [backups, warnings] = [new Array<FoundBackup>(), new Array<string>()];
+  for (const [index, series] of (found.isNamedAlone ? all.slice(0, 1) : all).entries()) {
+    if (backups.length === MOST_BACKUPS || index === MOST_LOOKED_AT) {
+      obstacles.push(`There are too many different backups at ${at}. Name one by a pattern, such as 'shop-*'`);
+      break;
+    }
+    const backup = await lookAtSeries(series, place, context);
+    if (!found.isNamedAlone && isOneBackup !== true && !isBackup(backup)) continue;
+    backups.push(backup);
+    const unfinished = found.unfinished.filter((file) => isUnfinishedOf(file, series.newest));
+    if (!found.isNamedAlone) warnings.push(...(await warnOfMissingCopies(series, unfinished, [], place)));
+  }
+  if (backups.length === 0 && obstacles.length === 0)
+    throw new EngineError('not-found', `There is no backup at ${at}.`, {
+      hint: 'Check the path, and that the disk or share is mounted.',
+    });
+  return { backups, obstacles, warnings };
+}
+
+const isBackup = ({ encryption, newest, copies }: FoundBackup): boolean =>
+  encryption !== null || newest.folder !== undefined || copies.length > 1 || hasBackupName(newest.name);
+
+async function lookAtSeries(series: CopySeries, place: Place, context: BackupContext): Promise<FoundBackup> {
+  const { newest, copies } = series;
+  const oldest = copies.at(-1) ?? newest;
+  const engine = newest.folder?.engine ?? null;
+  const format = engine === null ? null : FORMATS[engine];
+  if (engine !== null && format !== null && 'repository' in format)
+    return { ...series, oldest, encryption: format.repository.title, repository: { engine, format } };
+  return { ...series, oldest, encryption: await nameEncryption(newest, place, context), repository: null };
+}
+
+export function viewBackup({ encryption, repository, copies, oldest, newest }: FoundBackup): BackupInSet {
+  const view = ({ name, at, size, madeMs }: FoundCopy): BackupInSet['newest'] => ({
+    name,
+    at,
+    size,
+    made_at: new Date(madeMs).toISOString(),
+  });
+  return {
+    encryption,
+    is_repository: repository !== null,
+    copies: copies.length,
+    oldest: view(oldest),
+    newest: view(newest),
+  };
+}

@@ -1,0 +1,126 @@
+/** Encrypted files that are no backups of data, each opened by its maker's program: LUKS, Ansible Vault and SOPS. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { devNull } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { KnownAnswer } from '../../../contract/known-answer.ts';
+import { findProgramPath } from '../../base/tool/find-program.ts';
+import { sampleOpened, sampleRefused, sampleUndecided, type SampleVerdict } from '../../escrow/proof/judge-plain.ts';
+import { COMMAND_MS, UTF8_LOCALE } from '../../escrow/proof/prove-command.ts';
+import { type BackupContext, requireSecret } from '../core/context.ts';
+import { mostTellingLine, runProgram } from '../core/run-program.ts';
+import { decryptSealedBackup } from '../layers/open-seal.ts';
+import type { SealedFile, SealedKind } from './sealed-kind.ts';
+import { InconclusiveError } from '../core/outcome.ts';
+
+const MIB = 1024 * 1024;
+
+/** @param head the first bytes, as latin1 */
+export function detectProgramKind(head: string): SealedKind | null {
+  // The key slots of LUKS end at 16 MiB, unless more room was asked for.
+  if (head.startsWith('LUKS\xba\xbe')) return { name: 'LUKS', bytes: 32 * MIB, tryKey: tryLuks };
+  if (head.startsWith('$ANSIBLE_VAULT;')) return { name: 'Ansible Vault', bytes: Infinity, tryKey: tryAnsibleVault };
+  const isSops = /[:=#;] ?"?ENC\[AES256_GCM,data:/u.test(head) && !head.includes('\0');
+  return isSops ? { name: 'SOPS', bytes: Infinity, tryKey: trySops } : null;
+}
+
+function requireMakersProgram(name: string, install: string, { env }: BackupContext): string {
+  // The PATH of an ordinary account has no sbin.
+  const path = findProgramPath(name, { ...env, PATH: [env['PATH'] ?? '', '/usr/sbin', '/sbin'].join(delimiter) });
+  if (path !== null) return path;
+  throw new InconclusiveError('tool-missing', `This laptop does not have the program ${name}. Install ${install}.`);
+}
+
+const bytesOf = (secret: string, context: BackupContext): Uint8Array =>
+  requireSecret(context, secret, 'the file cannot be opened').bytes();
+
+const programFailed = (name: string, stderr: string): SampleVerdict =>
+  sampleUndecided(`${name} failed: ${mostTellingLine(stderr) ?? 'it gave no reason'}`);
+
+async function tryLuks({ path, folder }: SealedFile, secret: string, context: BackupContext): Promise<SampleVerdict> {
+  const program = requireMakersProgram('cryptsetup', 'the package cryptsetup-bin', context);
+  const { ok, stages, stderr } = await runProgram(context, {
+    argv: [program, 'open', '--test-passphrase', '--disable-locks', '--key-file=-', path],
+    cwd: folder,
+    env: { LC_ALL: 'C' },
+    stdin: { bytes: bytesOf(secret, context) },
+    timeoutMs: COMMAND_MS,
+  });
+  if (ok) return sampleOpened('authenticated', 'cryptsetup unlocks a key slot with it');
+  return stages[0]?.exitCode === 2
+    ? sampleRefused('no key slot has this passphrase')
+    : programFailed('cryptsetup', stderr.text);
+}
+
+function writeKeyFile(folder: string, secret: string, context: BackupContext): string {
+  const file = join(folder, 'key');
+  writeFileSync(file, bytesOf(secret, context), { mode: 0o600 });
+  return file;
+}
+
+async function tryAnsibleVault(
+  { path, folder }: SealedFile,
+  secret: string,
+  context: BackupContext,
+): Promise<SampleVerdict> {
+  const program = requireMakersProgram('ansible-vault', 'the package ansible-core', context);
+  const { ok, stderr } = await runProgram(context, {
+    argv: [program, 'decrypt', '--vault-password-file', writeKeyFile(folder, secret, context), '--output=-', path],
+    cwd: folder,
+    env: { ...UTF8_LOCALE, HOME: folder },
+    timeoutMs: COMMAND_MS,
+  });
+  if (ok) return sampleOpened('authenticated', 'ansible-vault decrypts the whole file');
+  return /Decryption failed/iu.test(stderr.text)
+    ? sampleRefused('it was encrypted with another passphrase, or the file is damaged')
+    : programFailed('ansible-vault', stderr.text);
+}
+
+const WRAPPED_KEY = /-----BEGIN (AGE ENCRYPTED FILE|PGP MESSAGE)-----.*?-----END \1-----/gsu;
+
+/**
+ * With a key that does not fit, sops goes on to the key services that the file names, and these might open it. So the key
+ * is first tried on the file's data key, and sops is asked only when it needs no service.
+ */
+async function trySops(file: SealedFile, secret: string, context: BackupContext): Promise<SampleVerdict> {
+  const text = readFileSync(file.path, 'utf8');
+  const wrapped = [...text.matchAll(WRAPPED_KEY)].map(([armor]) => armor);
+  if (wrapped.length === 0) return sampleUndecided('only a key service can open this SOPS file');
+  if (/^\W*(?:sops_)?shamir_threshold\W+(?:[2-9]|\d\d)/mu.test(text))
+    return sampleUndecided('this SOPS file needs the keys of several groups together');
+  for (const armor of wrapped) {
+    const kind = armor.includes('PGP MESSAGE') ? 'openpgp' : 'age';
+    const from = join(file.folder, 'wrapped');
+    writeFileSync(from, `${armor.replace(/(?:\\r)?\\n|\r?\n[ \t]*/gu, '\n')}\n`, { mode: 0o600 });
+    const cipher = { secret, answer: KnownAnswer.parse({ kind }) };
+    if ((await decryptSealedBackup(cipher, from, join(file.folder, 'plain'), context)).ok !== true) continue;
+    return kind === 'age'
+      ? askSops(file, typeOfSops(text), secret, context)
+      : sampleOpened('authenticated', 'gpg decrypts the data key of the SOPS file');
+  }
+  return sampleRefused('the SOPS file was encrypted for other keys');
+}
+
+function typeOfSops(text: string): string {
+  if (/^\s*\{/u.test(text)) return 'json';
+  if (/^sops_mac=/mu.test(text)) return 'dotenv';
+  return /^\[sops\]/mu.test(text) ? 'ini' : 'yaml';
+}
+
+async function askSops(
+  { path, folder }: SealedFile,
+  type: string,
+  secret: string,
+  context: BackupContext,
+): Promise<SampleVerdict> {
+  const program = requireMakersProgram('sops', 'sops from getsops.io or conda-forge', context);
+  const { ok, stderr } = await runProgram(context, {
+    argv: [program, '--decrypt', '--input-type', type, '--output-type', type, '--output', devNull, path],
+    cwd: folder,
+    env: { HOME: folder, SOPS_AGE_KEY_FILE: writeKeyFile(folder, secret, context), SOPS_DECRYPTION_ORDER: 'age' },
+    timeoutMs: COMMAND_MS,
+  });
+  if (ok) return sampleOpened('authenticated', 'sops decrypts the whole file');
+  return /MAC mismatch|authentication failed/iu.test(stderr.text)
+    ? sampleRefused('the key fits, but the file was changed or is damaged')
+    : programFailed('sops', stderr.text);
+}

@@ -1,0 +1,106 @@
+/** Tries a key on the encryption of age, gpg or `openssl enc`, and on the password of a zip or 7z archive. */
+import { openSync, rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { KnownAnswer } from '../../../contract/known-answer.ts';
+import { readAt, withFile } from '../../base/files/file-access.ts';
+import {
+  judgePlaintext,
+  sampleOpened,
+  sampleRefused,
+  sampleUndecided,
+  type SampleVerdict,
+} from '../../escrow/proof/judge-plain.ts';
+import type { BackupContext } from '../core/context.ts';
+import { detectEngine } from '../formats/formats.ts';
+import { type Archive, faultOfSevenZip, listArchive, runSevenZip } from '../formats/zip/seven-zip.ts';
+import { detectCompression } from '../layers/compression.ts';
+import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
+import { decryptSealedBackup } from '../layers/open-seal.ts';
+import { NOT_ENCRYPTED, type SealedFile, type SealedKind } from './sealed-kind.ts';
+
+const BEGINNING_BYTES = 4 * 1024 * 1024;
+
+/** @param head a file with the first bytes of the copy */
+export function detectLayer(head: string): SealedKind | null {
+  const bytes = firstBytes(head);
+  const type = detectCompression(bytes);
+  if (type === 'zip' || type === '7z')
+    return { name: type, bytes: Infinity, tryKey: (file, secret, context) => tryArchive(type, file, secret, context) };
+  const encryption = detectEncryption(head);
+  if (encryption === null) return null;
+  const { program, needs, answers } = encryption;
+  return {
+    name: program,
+    // A text form can only be read as a whole.
+    bytes: /^(?:-----BEGIN AGE|U2Fs)/u.test(bytes.toString('latin1')) ? Infinity : BEGINNING_BYTES,
+    async tryKey(file, secret, context) {
+      if (program === 'openssl') return tryOpenssl(answers, file, secret, context);
+      const { isClean, plain } = await decrypt(answers[0], file, secret, context);
+      if (isClean) return sampleOpened('authenticated', `${program} decrypts the whole file`);
+      if (plain.length === 0)
+        return sampleRefused(`it was encrypted with ${program} for another ${needs}, or the file is damaged`);
+      if (file.isWhole) return sampleRefused('the key fits, but the file is damaged or cut off');
+      // gpg checks the integrity code only at the end of the message.
+      return sampleOpened(program === 'age' ? 'authenticated' : 'structural', `${program} decrypts its beginning`);
+    },
+  };
+}
+
+async function decrypt(
+  answer: KnownAnswer | undefined,
+  { path, folder }: SealedFile,
+  secret: string,
+  context: BackupContext,
+): Promise<{ isClean: boolean; plain: Buffer }> {
+  const to = join(folder, 'plain');
+  rmSync(to, { force: true });
+  const { ok } = await decryptSealedBackup({ secret, answer }, path, to, context, true);
+  const isEmpty = (statSync(to, { throwIfNoEntry: false })?.size ?? 0) === 0;
+  const plain = isEmpty ? Buffer.alloc(0) : withFile(openSync(to, 'r'), (file) => readAt(file, 0, 4096));
+  return { isClean: ok === true, plain };
+}
+
+/** Nothing in the file says whether the passphrase is right, so what comes out has to make sense. */
+async function tryOpenssl(
+  answers: readonly KnownAnswer[],
+  file: SealedFile,
+  secret: string,
+  context: BackupContext,
+): Promise<SampleVerdict> {
+  let hadPadding = false;
+  for (const answer of answers) {
+    const { isClean, plain } = await decrypt(answer, file, secret, context);
+    hadPadding ||= isClean && file.isWhole;
+    if (!makesSense(plain)) continue;
+    return file.isWhole && !isClean
+      ? sampleRefused('the passphrase fits, but the file is damaged or cut off')
+      : sampleOpened('structural', 'what openssl enc decrypts is readable');
+  }
+  return hadPadding
+    ? sampleUndecided('nothing in the decrypted file can be recognised, so a wrong passphrase would look the same')
+    : sampleRefused('the passphrase does not open it with the usual options of openssl enc, or the file is damaged');
+}
+
+/** In noise, 256 bytes have about 162 different values. */
+function makesSense(plain: Buffer): boolean {
+  const isRegular = plain.length >= 256 && new Set(plain.subarray(0, 256)).size < 110;
+  const isKnown =
+    plain.length > 0 && (detectEngine(plain) !== null || judgePlaintext(plain, {}, false, 0).opens === true);
+  return isRegular || isKnown || ['zip', '7z', 'lz4'].includes(detectCompression(plain) ?? '');
+}
+
+async function tryArchive(
+  type: Archive['type'],
+  { path }: SealedFile,
+  secret: string,
+  context: BackupContext,
+): Promise<SampleVerdict> {
+  const archive = { type, path, password: context.secrets.get(secret)?.bytes() };
+  const listing = await listArchive(archive, context);
+  if ('fault' in listing) return sampleRefused(listing.detail);
+  if (listing.firstLocked === null) return NOT_ENCRYPTED;
+  const outcome = await runSevenZip(archive, ['t'], context, { members: [listing.firstLocked] });
+  return outcome.ok
+    ? sampleOpened('authenticated', '7-Zip decrypts its first file, and the checksum is correct')
+    : sampleRefused(faultOfSevenZip(outcome).detail);
+}

@@ -1,0 +1,92 @@
+/** Tries a key on a repository. Its own program needs the key to list the copies. */
+import { posix } from 'node:path';
+import { sampleOpened, sampleRefused, sampleUndecided, type SampleVerdict } from '../../escrow/proof/judge-plain.ts';
+import type { CopyPosition } from '../../escrow/register/backup-access.ts';
+import type { BackupContext } from '../core/context.ts';
+import { type FoundRepository, listRepository } from '../copies/list-repository.ts';
+import type { RepositoryCopy } from '../formats/format.ts';
+import { findManifests } from '../formats/duplicity/backup-sets.ts';
+import type { Place } from '../sources/place.ts';
+import { NOT_ENCRYPTED } from './sealed-kind.ts';
+import { tryKeyOnFile } from './try-file.ts';
+import { trySpellings } from './try-spellings.ts';
+
+/** No secret has this name. */
+const NO_SECRET = 'no key';
+
+export interface CopyVerdict extends SampleVerdict {
+  which: CopyPosition;
+  name: string;
+  size?: number | undefined;
+  madeMs?: number | undefined;
+}
+
+interface RepositoryTrial {
+  place: Place;
+  positions: readonly CopyPosition[];
+  secrets: readonly string[];
+  context: BackupContext;
+}
+
+/** The stanzas of pgBackRest may have different passphrases, so each is tried. */
+export async function tryKeyOnRepository(repository: FoundRepository, trial: RepositoryTrial): Promise<CopyVerdict[]> {
+  if (repository.engine === 'duplicity') return tryManifests(repository.source.at, trial);
+  const closed = await listRepository(repository, trial.place, trial.context, NO_SECRET);
+  const { source, other_stanzas: others = [] } = closed.known;
+  const verdict: SampleVerdict & { copies?: readonly RepositoryCopy[] } =
+    closed.state === 'locked'
+      ? await trySpellings(trial.secrets, trial.context, (secret) => listWithKey(repository, secret, trial))
+      : closed.state === 'listed'
+        ? NOT_ENCRYPTED
+        : sampleUndecided(closed.result.summary.replace(/\.$/u, ''));
+  const { copies = [] } = verdict;
+  const name = [posix.basename(source.at), ...(source.stanza === undefined ? [] : [source.stanza])].join(', ');
+  const verdicts = trial.positions.map((which): CopyVerdict => {
+    const copy = copies.at(which === 'newest' ? 0 : -1);
+    if (copy === undefined) return { ...verdict, which, name };
+    const size = copy.size === 0 ? undefined : copy.size;
+    return { ...verdict, which, name: `${copy.name} in ${name}`, size, madeMs: copy.madeMs };
+  });
+  for (const stanza of others)
+    verdicts.push(...(await tryKeyOnRepository({ ...repository, source: { ...source, stanza } }, trial)));
+  return verdicts;
+}
+
+async function listWithKey(
+  repository: FoundRepository,
+  secret: string,
+  { place, context }: RepositoryTrial,
+): Promise<SampleVerdict & { copies: RepositoryCopy[] }> {
+  const listed = await listRepository(repository, place, context, secret);
+  const { title } = repository.format.repository;
+  if (listed.state === 'listed')
+    return {
+      ...sampleOpened('authenticated', `the key opens the ${title}, which lists this copy`),
+      copies: listed.copies,
+    };
+  if (listed.state === 'failed') return { ...sampleUndecided(listed.result.summary.replace(/\.$/u, '')), copies: [] };
+  const verdict = {
+    'right-key': sampleRefused(`the ${title} has another passphrase or key`),
+    key: sampleUndecided(`the ${title} also needs its key file, which is kept outside it`),
+    passphrase: sampleUndecided(`the key of the ${title} is locked, and its passphrase is missing`),
+  }[listed.lack];
+  return { ...verdict, copies: [] };
+}
+
+/** Duplicity lists its sets by their names alone, and encrypts each by itself with gpg. */
+async function tryManifests(
+  at: string,
+  { place, positions, secrets, context }: RepositoryTrial,
+): Promise<CopyVerdict[]> {
+  const sets = findManifests((await place.list(at)).filter((file) => posix.dirname(file.at) === at));
+  const verdicts: CopyVerdict[] = [];
+  for (const which of positions) {
+    const { name, manifest, size, madeMs } = sets.at(which === 'newest' ? 0 : -1) ?? { name: 'no set' };
+    const verdict =
+      manifest === undefined
+        ? sampleUndecided('the set has no manifest: it is still being written, or was stopped')
+        : await tryKeyOnFile(manifest, place, secrets, context);
+    verdicts.push({ ...verdict, which, name: `${name} in ${posix.basename(at)}`, size, madeMs });
+  }
+  return verdicts;
+}

@@ -1,0 +1,69 @@
+/** Opens a sealed backup with the key that its check names. */
+import type { ProbeOf } from '../../../contract/check.ts';
+import { decryptBackupFile } from '../../escrow/proof/known-answer.ts';
+import type { DecryptionFault } from '../../escrow/proof/known-answer-protocol.ts';
+import { type BackupContext, requireSecret } from '../core/context.ts';
+import type { SecretHandle } from '../../base/secrets/secret.ts';
+import { tryGpg } from '../core/prove-by-gpg.ts';
+import { requireProgram } from '../core/run-program.ts';
+import { levelFailed, levelProven, type LevelResult } from '../core/ladder.ts';
+import { BACKUP_SECRET } from '../core/spec.ts';
+import { InconclusiveError } from '../core/outcome.ts';
+
+type Cipher = NonNullable<ProbeOf<'backup'>['cipher']>;
+
+/** @param to a path in a private folder, which the caller removes @param isBeginning `from` is cut off on purpose */
+export async function decryptSealedBackup(
+  cipher: Cipher,
+  from: string,
+  to: string,
+  context: BackupContext,
+  isBeginning = false,
+): Promise<LevelResult> {
+  const { secret: name, answer } = cipher;
+  if (answer === undefined)
+    throw new InconclusiveError(
+      'refused',
+      `The check names the secret ${name} of the encrypted backup, but not how it was encrypted. Give \`cipher.answer\`.`,
+    );
+  const secret = requireSecret(context, name, 'the encrypted backup cannot be opened');
+  context.progress('decrypting the backup');
+  const fault =
+    answer.kind === 'openpgp'
+      ? await decryptByGpg(secret, from, to, context)
+      : await decryptBackupFile(
+          { answer, secret: secret.bytes(), from, to, isBeginning },
+          { nodePath: context.nodePath, signal: context.signal },
+        );
+  if (fault !== null && typeof fault !== 'string')
+    throw new InconclusiveError(
+      'not-decrypted',
+      `The decryption gave no result: ${fault.undecided}. The key and the backup may both be good.`,
+    );
+  // A person who gave the key to a command has never seen the name that it has here.
+  const tried = name === BACKUP_SECRET ? '' : ` (tried with the secret ${name})`;
+  return fault === null
+    ? levelProven(answer.kind, 'opened')
+    : levelFailed(answer.kind, { fault: 'wrong-key', detail: `${fault}${tried}` });
+}
+
+/** A private key NAME that has a passphrase takes it from the secret NAME_passphrase. @returns why it did not open, or null */
+async function decryptByGpg(
+  secret: SecretHandle,
+  from: string,
+  to: string,
+  context: BackupContext,
+): Promise<DecryptionFault | null> {
+  requireProgram('gpg', context);
+  const passphrase = context.secrets.get(`${secret.name}_passphrase`)?.bytes();
+  const { opens, detail } = await tryGpg(secret.bytes(), from, context, { to, passphrase });
+  if (opens === null) return { undecided: detail };
+  return opens ? null : 'the key does not open the backup, or the backup is damaged or cut off';
+}
+
+/** age, OpenPGP and AEAD authenticate every byte; `openssl enc` proves nothing about the bytes. */
+export function proofBySeal({ answer }: Cipher): LevelResult | null {
+  return answer?.kind === 'age' || answer?.kind === 'openpgp' || answer?.kind === 'aead'
+    ? levelProven(answer.kind, 'the encryption authenticates every byte')
+    : null;
+}

@@ -1,0 +1,103 @@
+/**
+ * gzip and zstd to their very end. Both may be many members or frames, one after the other (pigz, pzstd, `cat a.gz b.gz`), and
+ * Node's own stream stops after the first one of zstd.
+ */
+import { constants, createGunzip, createZstdDecompress, type Gunzip, type ZstdDecompress } from 'node:zlib';
+import type { ByteSource } from './byte-source.ts';
+import { detectCompression, hasChecksum, COMPRESSION_HEAD_BYTES, skippableFrameLength } from './compression.ts';
+import { ContentFault } from './content-fault.ts';
+import { InconclusiveError } from '../core/outcome.ts';
+
+const CHUNK = 256 * 1024;
+
+/** gzip's own padding, as tapes and block devices leave it, is zeros. */
+export async function* unpackGzip(source: ByteSource): AsyncGenerator<Buffer> {
+  yield* unpackOne(source, createGunzip({ chunkSize: CHUNK }));
+  for (let chunk = await source.next(); chunk !== null; chunk = await source.next()) {
+    if (chunk.some((byte) => byte !== 0)) throw new ContentFault('followed');
+  }
+}
+
+/** @param onUnchecked called for a frame without a checksum of its content */
+export async function* unpackZstd(source: ByteSource, onUnchecked: () => void): AsyncGenerator<Buffer> {
+  for (;;) {
+    await skipSkippableFrames(source);
+    const head = await source.peek(COMPRESSION_HEAD_BYTES);
+    if (head.length === 0) return;
+    if (detectCompression(head) !== 'zstd') throw new ContentFault('followed');
+    if (!hasChecksum('zstd', head)) onUnchecked();
+    yield* unpackOne(
+      source,
+      createZstdDecompress({ chunkSize: CHUNK, params: { [constants.ZSTD_d_windowLogMax]: 31 } }),
+    ); // --long=31 is the widest
+  }
+}
+
+export async function skipSkippableFrames(source: ByteSource): Promise<void> {
+  for (
+    let length = skippableFrameLength(await source.peek(8));
+    length > 0;
+    length = skippableFrameLength(await source.peek(8))
+  ) {
+    if (!(await source.skip(length))) throw new ContentFault('cut-off');
+  }
+}
+
+/** One stream of Node's; what it leaves of the bytes goes back to the source. */
+async function* unpackOne(source: ByteSource, stream: Gunzip | ZstdDecompress): AsyncGenerator<Buffer> {
+  const fed = feed(source, stream).catch(
+    (thrown: unknown) => void stream.destroy(thrown instanceof Error ? thrown : new Error(String(thrown))),
+  );
+  try {
+    for await (const chunk of stream) if (Buffer.isBuffer(chunk)) yield chunk;
+    await fed;
+  } catch (thrown) {
+    throw asContentFault(thrown);
+  } finally {
+    stream.destroy();
+  }
+}
+
+async function feed(source: ByteSource, stream: Gunzip | ZstdDecompress): Promise<void> {
+  let goOn = (): void => {};
+  for (const event of ['end', 'close'] as const)
+    stream.once(event, () => {
+      goOn();
+    });
+  let given = 0;
+  for (let chunk = await source.next(); chunk !== null; chunk = await source.next()) {
+    if (stream.destroyed) return;
+    const bytes = chunk;
+    await new Promise<void>((resolve) => {
+      goOn = resolve;
+      stream.write(bytes, () => {
+        resolve();
+      });
+    });
+    given += bytes.length;
+    if (stream.bytesWritten < given)
+      return source.giveBack(bytes.subarray(bytes.length - (given - stream.bytesWritten)));
+  }
+  stream.end();
+}
+
+/** Errors of zlib and zstd carry a code; every other error is passed on as it is. */
+function asContentFault(thrown: unknown): unknown {
+  if (!(thrown instanceof Error) || !('code' in thrown)) return thrown;
+  const code = String(thrown.code);
+  if (code === 'Z_BUF_ERROR') return new ContentFault('cut-off');
+  // only the beginning of a later member can lack the mark: that of the first was looked at
+  if (thrown.message === 'incorrect header check' || code === 'ZSTD_error_prefix_unknown')
+    return new ContentFault('followed');
+  if (code === 'Z_MEM_ERROR' || code === 'ZSTD_error_memory_allocation')
+    return new InconclusiveError(
+      'no-memory',
+      'This laptop has too little memory to unpack the backup. Close other programs and check again.',
+    );
+  if (code === 'ZSTD_error_dictionary_wrong')
+    return new InconclusiveError(
+      'unsupported',
+      'The backup was compressed with a dictionary of its own. Unpack it with `zstd -d -D DICTIONARY`, and check the unpacked file.',
+    );
+  return code.startsWith('Z_') || code.startsWith('ZSTD_') ? new ContentFault('damaged', thrown.message) : thrown;
+}

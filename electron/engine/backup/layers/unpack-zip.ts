@@ -1,0 +1,129 @@
+/** The one backup in a zip, and what belongs to it. */
+import { createWriteStream } from 'node:fs';
+import { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { crc32 } from 'node:zlib';
+import { openPromise, type Entry, type ZipFile } from 'yauzl';
+import { errorMessage } from '../../base/platform/attempt.ts';
+import { isCompanionFile } from '../../base/files/is-companion-file.ts';
+import { mayBeSettings } from '../names/settings-files.ts';
+import { ContentFault } from './content-fault.ts';
+import { InconclusiveError } from '../core/outcome.ts';
+
+/** Of the names in a zip with several, as many as a line can say. */
+const MOST_NAMED = 4;
+/** With more entries, those beside the backup are data too. */
+const MOST_WRAPPED = 16;
+/** 0 is stored, 8 is deflate; others need the program that wrote them. */
+const METHODS = [0, 8];
+
+/** @throws InconclusiveError when there are several, or it has a password */
+export async function* unpackZip(path: string): AsyncGenerator<Buffer> {
+  const zip = await openOrFault(path);
+  try {
+    yield* readEntry(zip, onlyBackup(await filesIn(zip)));
+  } catch (thrown) {
+    throw asContentFault(thrown);
+  } finally {
+    zip.close();
+  }
+}
+
+/** Whether the zip is only the compression of one file, with a few notes and no settings beside it. One that is cut off counts as such. */
+export async function wrapsOneFile(path: string): Promise<boolean> {
+  let zip: ZipFile | undefined;
+  try {
+    zip = await openOrFault(path);
+    if (zip.entryCount > MOST_WRAPPED) return false;
+    const files = await filesIn(zip);
+    onlyBackup(files);
+    return !files.some(({ fileName, uncompressedSize }) => mayBeSettings({ name: fileName, size: uncompressedSize }));
+  } catch (thrown) {
+    return thrown instanceof ContentFault && thrown.kind === 'cut-off';
+  } finally {
+    zip?.close();
+  }
+}
+
+/** A file under the backup's name with `suffix` after it, such as the log of a database, goes to `target`; without one nothing is written. */
+export async function unpackBesideInZip(path: string, suffix: string, target: string): Promise<void> {
+  const zip = await openOrFault(path);
+  try {
+    const files = await filesIn(zip);
+    const wanted = `${onlyBackup(files).fileName}${suffix}`;
+    const entry = files.find(({ fileName }) => fileName === wanted);
+    if (entry !== undefined)
+      await pipeline(Readable.from(readEntry(zip, entry)), createWriteStream(target, { mode: 0o600 }));
+  } catch (thrown) {
+    throw asContentFault(thrown);
+  } finally {
+    zip.close();
+  }
+}
+
+async function* readEntry(zip: ZipFile, entry: Entry): AsyncGenerator<Buffer> {
+  let [sum, length] = [0, 0];
+  for await (const chunk of await zip.openReadStreamPromise(entry)) {
+    if (!Buffer.isBuffer(chunk)) continue;
+    [sum, length] = [crc32(chunk, sum), length + chunk.length];
+    yield chunk;
+  }
+  if (sum !== entry.crc32 || length !== entry.uncompressedSize)
+    throw new ContentFault('damaged', 'its CRC-32 is not the recorded one');
+}
+
+function asContentFault(thrown: unknown): Error {
+  if (thrown instanceof InconclusiveError || thrown instanceof ContentFault) return thrown;
+  return new ContentFault('damaged', errorMessage(thrown));
+}
+
+/** The list of its files stands at the end, so that a zip without it is cut off. */
+async function openOrFault(path: string): Promise<ZipFile> {
+  try {
+    return await openPromise(path, {
+      autoClose: false,
+      lazyEntries: true,
+      validateEntrySizes: true,
+      strictFileNames: false,
+    });
+  } catch (thrown) {
+    const message = errorMessage(thrown);
+    throw /central directory/iu.test(message) ? new ContentFault('cut-off') : new ContentFault('damaged', message);
+  }
+}
+
+async function filesIn(zip: ZipFile): Promise<Entry[]> {
+  const files: Entry[] = [];
+  for await (const entry of zip.eachEntry()) if (!/\/$|^__MACOSX\//u.test(entry.fileName)) files.push(entry);
+  return files;
+}
+
+function onlyBackup(files: readonly Entry[]): Entry {
+  const backups = files.filter(({ fileName }) => !isCompanionFile(fileName));
+  const candidates = backups.length === 0 ? files : backups;
+  const [only] = candidates;
+  if (only === undefined) throw new ContentFault('empty', 'the zip is empty: it contains no file');
+  if (candidates.length > 1)
+    throw new InconclusiveError(
+      'refused',
+      `The zip contains several files (${spoken(candidates)}). Give \`engine: zip\` in the check.`,
+    );
+  if (only.isEncrypted())
+    throw new InconclusiveError(
+      'refused',
+      'The zip has a password. Give `engine: zip` and `cipher: {secret: NAME}` in the check.',
+    );
+  if (!METHODS.includes(only.compressionMethod))
+    throw new InconclusiveError(
+      'unsupported',
+      `The zip is compressed in a way that Blackstart cannot open (method ${only.compressionMethod}). Give \`engine: zip\` in the check.`,
+    );
+  return only;
+}
+
+function spoken(entries: readonly Entry[]): string {
+  const more = entries.length - MOST_NAMED;
+  return [...entries.slice(0, MOST_NAMED).map(({ fileName }) => fileName), ...(more > 0 ? [`${more} more`] : [])].join(
+    ', ',
+  );
+}

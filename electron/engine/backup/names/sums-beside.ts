@@ -1,0 +1,56 @@
+/** What a backup says about itself is held against it: the checksums that its job has written beside it, though no check names them. */
+import { existsSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { countOf } from '../../../contract/wording.ts';
+import { namesInFolder } from '../../base/files/file-access.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import type { BackupContext } from '../core/context.ts';
+import { findChecksum, formatAlgorithm, matchesChecksum, readChecksumFile } from '../core/sums.ts';
+import { isDated } from './series.ts';
+import { faultDamaged } from '../core/fault.ts';
+import { levelFailed, levelProven, levelUnprovable, type LevelResult } from '../core/ladder.ts';
+
+const ENDING = /\.(?:sha(?:1|224|256|384|512)|md5|b2)(?:sums?)?(?:\.txt)?$/iu;
+const LIST = /^(?:(?:sha\d+|md5|b2)sums?|checksums?)(?:\.(?:txt|sha\d+|md5))?$/iu;
+/** A checksum that is so much older than the file may be that of the file before. */
+const SAME_JOB_MS = 3_600_000;
+
+export const isChecksumList = (path: string): boolean => LIST.test(basename(path));
+
+/** Its own file of checksums has its name, perhaps without some endings. A file that cannot be read says nothing. @returns null without one */
+export async function judgeSumsBeside(
+  path: string,
+  sha256: string,
+  { signal }: BackupContext,
+): Promise<LevelResult | null> {
+  const [folder, own] = [dirname(path), basename(path)];
+  const names = namesInFolder(folder);
+  const sidecars = names.filter((name) => ENDING.test(name) && `${own}.`.startsWith(`${name.replace(ENDING, '')}.`));
+  for (const name of new Set([...sidecars, ...names.filter(isChecksumList)])) {
+    const entries = attempt(() => readChecksumFile(join(folder, name))) ?? [];
+    const listed = attempt(() => findChecksum(entries, path, sha256));
+    if (listed === null) continue;
+    const [by, algorithm] = [`sums ${name}`, formatAlgorithm(listed)];
+    if (await matchesChecksum(listed, path, { signal, known: sha256 })) {
+      // Elsewhere a list also names the copies that were deleted in their time.
+      const absent = isDated(basename(folder))
+        ? entries.filter((one) => !names.includes(basename(one.name)) && one.path !== null && !existsSync(one.path))
+        : [];
+      const warning = `${name} lists ${countOf(absent.length, 'file', 'files')} that this night's folder does not have`;
+      return {
+        ...levelProven(by, `its ${algorithm} is the one in ${name}`),
+        ...(absent.length === 0 ? {} : { warning }),
+      };
+    }
+    const differs = `its ${algorithm} is not the one in ${name}`;
+    const isOlder = statSync(path).mtimeMs - statSync(join(folder, name)).mtimeMs > SAME_JOB_MS;
+    // A line without a name may be of the dump before it was compressed.
+    if (!isOlder && listed.path !== null)
+      return levelFailed(by, faultDamaged(`the backup was changed or is damaged: ${differs}`));
+    return {
+      ...levelUnprovable(by, differs),
+      warning: `It may be damaged: ${differs}. If that checksum is of another file, remove it`,
+    };
+  }
+  return null;
+}

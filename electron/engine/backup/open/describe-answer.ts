@@ -1,0 +1,24 @@
+/** What a proof may say about the answer to a query. The query decides: a salary looks like a count, a birthday like an age. */
+import type { QueryAssertion } from '../../../contract/assertion.ts';
+import { parseStoredTime } from '../../base/assertion/stored-time.ts';
+import type { BackupFault } from '../../../contract/readiness.ts';
+import { isNoSuchObject } from '../core/without-values.ts';
+import { QueryFailed } from '../core/restored.ts';
+
+/** Of files or documents, or SQL that selects one count and nothing else. */
+const COUNT_QUERY =
+  /^\s*(?:(?:count|size)\s|select\s+count\s*\((?:[^()]|\([^()]*\))*\)(?:::\w+)?(?:\s+as\s+\w+)?\s+from\b(?!.*(?:\bunion\b|;\s*\S)))/isu;
+
+export function describeAnswer({ query, max_age: maxAge }: QueryAssertion, answer: string, ok: boolean): string {
+  if (answer === '' || answer === '\\N') return 'nothing';
+  const isCount = COUNT_QUERY.test(query) && /^\d+$/u.test(answer);
+  const isAge = (maxAge !== undefined || /^\s*newest\s/u.test(query)) && parseStoredTime(answer) !== null;
+  if (isCount || isAge) return answer;
+  return ok ? 'the expected value' : 'another value';
+}
+
+/** Of an answer that is not the expected one: `empty` for a copy without a row, or without the table that is asked for. */
+export function faultOfAnswer(answer: string | QueryFailed): BackupFault {
+  const isNothing = typeof answer === 'string' ? ['', '0', '\\N'].includes(answer) : isNoSuchObject(answer);
+  return isNothing ? 'empty' : 'wrong-content';
+}

@@ -1,0 +1,97 @@
+/** Restored is not yet usable: what the files of a backup show to be missing. Of single files, only their number leaves here. */
+import { join, posix } from 'node:path';
+import { countOf } from '../../../contract/wording.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import type { BackupContext } from '../core/context.ts';
+import { MOST_SAMPLED, type RestoredFile, type RestoredFiles, commonFolder } from '../core/restored-files.ts';
+import { matchesChecksum, readChecksumFile } from '../core/sums.ts';
+import { isBlank } from '../core/looks-like-noise.ts';
+import { isChecksumList } from '../names/sums-beside.ts';
+import { forPeople } from '../contents/count-tables.ts';
+import { listSome } from '../contents/list-some.ts';
+
+/** No such file is ever empty. */
+const DOCUMENT = /\.(?:pdf|jpe?g|png|gif|webp|heic|docx?|xlsx?|pptx?|od[tsp]|mp[34]|mov)$/iu;
+const FEWEST_EMPTY = 3;
+const DATA_FOLDER =
+  /(?:^|\/)(?:uploads?|attachments?|filestore|media|documents|storage|files|data|wp-content|photos)$/iu;
+const DEEPEST_LINK = 4;
+/** A stream has to write what it checks against a list. */
+const MOST_CHECKED_BYTES = 256 * 1024 * 1024;
+
+/** @returns warnings, each without its last full stop */
+export async function findGapsInFiles(files: RestoredFiles, context: BackupContext): Promise<string[]> {
+  const common = commonFolder(files.list);
+  const documents = files.list.filter(({ name }) => DOCUMENT.test(name));
+  return [
+    ...findEmptyDocuments(documents),
+    ...findBlankDocuments(documents, files),
+    ...findLinksOut(files, common),
+    ...(await holdAgainstLists(files, common, context)),
+  ];
+}
+
+const isMost = (count: number, all: number): boolean => count >= FEWEST_EMPTY && count * 2 > all;
+
+function findEmptyDocuments(documents: readonly RestoredFile[]): string[] {
+  const empty = documents.filter(({ size }) => size === 0).length;
+  if (!isMost(empty, documents.length)) return [];
+  return [
+    `Of its ${countOf(documents.length, 'document or picture', 'documents and pictures')}, ${empty.toLocaleString('en-US')} are empty`,
+  ];
+}
+
+/** A broken disk or mount gives files of their full size that hold only zeros. A stream keeps the beginnings of the largest. */
+function findBlankDocuments(documents: readonly RestoredFile[], files: RestoredFiles): string[] {
+  const heads = documents
+    .filter(({ size }) => size > 0)
+    .sort((a, b) => b.size - a.size)
+    .slice(0, MOST_SAMPLED)
+    .flatMap(({ name }) => files.head(name) ?? []);
+  const blank = heads.filter(isBlank).length;
+  if (!isMost(blank, heads.length)) return [];
+  return [`Of its ${heads.length} largest documents and pictures, ${blank} begin with nothing but zeros`];
+}
+
+/** Most programs pack a link, and not what it leads to. */
+function findLinksOut(files: RestoredFiles, common: string): string[] {
+  const isHeld = (name: string, target: string): boolean => {
+    if (!posix.isAbsolute(target)) return !posix.join(posix.dirname(name), target).startsWith('..');
+    // The folders at the beginning of a whole path need not be in the backup.
+    const end = `/${target.split('/').filter(Boolean).slice(-2).join('/')}`;
+    return files.list.some((file) => `/${file.name}/`.includes(`${end}/`));
+  };
+  const names = [...files.links()]
+    .filter(([name]) => DATA_FOLDER.test(name) && name.slice(common.length).split('/').length <= DEEPEST_LINK)
+    .filter(([name, target]) => !isHeld(name, target))
+    .map(([name]) => forPeople(name));
+  if (names.length === 0) return [];
+  return [`It holds only a link, and not the files, for ${listSome(names)}. Back up the folder that the link leads to`];
+}
+
+/** A list at the top was written by the backup's job. One that names none of its files is of something else. */
+async function holdAgainstLists(files: RestoredFiles, common: string, { signal }: BackupContext): Promise<string[]> {
+  const lists = files.list.filter(({ name }) => !name.includes('/', common.length) && isChecksumList(name));
+  if (lists.length === 0) return [];
+  const folder = await files.onDisk(lists.map(({ name }) => name));
+  const byName = new Map(files.list.map((file) => [file.name, file]));
+  const warnings: string[] = [];
+  for (const { name } of lists) {
+    const entries = (attempt(() => readChecksumFile(join(folder, name))) ?? []).filter(({ path }) => path !== null);
+    const held = entries.flatMap((entry) => {
+      const file = byName.get(posix.join(common, entry.name)) ?? byName.get(`${common}${posix.basename(entry.name)}`);
+      return file === undefined ? [] : [{ entry, file }];
+    });
+    if (held.length === 0) continue;
+    const others = held.filter(({ file }) => file.name !== name);
+    const checked = others.reduce((sum, { file }) => sum + file.size, 0) <= MOST_CHECKED_BYTES ? others : [];
+    await files.onDisk(checked.map(({ file }) => file.name));
+    let differing = 0;
+    for (const { entry, file } of checked)
+      if (!(await matchesChecksum(entry, join(folder, file.name), { signal, size: file.size }))) differing += 1;
+    const [list, absent] = [forPeople(name), entries.length - held.length];
+    if (absent > 0) warnings.push(`It lacks ${countOf(absent, 'file', 'files')} that its own ${list} lists`);
+    if (differing > 0) warnings.push(`Its own ${list} has another checksum for ${countOf(differing, 'file', 'files')}`);
+  }
+  return warnings;
+}

@@ -1,0 +1,52 @@
+/** A backup that is one file, against the checksums that its check gives. */
+import { basename } from 'node:path';
+import type { ProbeOf } from '../../../contract/check.ts';
+import type { Evidence } from '../../../contract/readiness.ts';
+import type { BackupContext } from '../core/context.ts';
+import { hashWithProgress } from '../core/hash-with-progress.ts';
+import {
+  normalizeDigest,
+  matchesChecksum,
+  readChecksumFile,
+  formatAlgorithm,
+  findChecksum,
+  describeWeakness,
+} from '../core/sums.ts';
+import type { FetchedBackup } from './taken-copy.ts';
+import { levelFailed, levelProven, type LevelResult } from '../core/ladder.ts';
+import { faultDamaged, faultUnproven } from '../core/fault.ts';
+import { judgeSumsBeside } from '../names/sums-beside.ts';
+
+type Sums = Pick<ProbeOf<'backup'>, 'sums' | 'sha256'>;
+
+/** Null when no checksum was given or lies beside it. The file's own SHA-256 goes into the evidence either way. */
+export async function judgeFileSums(
+  spec: Sums,
+  fetched: FetchedBackup,
+  evidence: Evidence,
+  context: BackupContext,
+): Promise<LevelResult | null> {
+  const sha256 = fetched.sha256 ?? (await hashWithProgress(fetched.path, context));
+  evidence['sha256'] = sha256;
+  if (spec.sha256 !== undefined && normalizeDigest(spec.sha256) !== sha256)
+    return levelFailed(
+      'sha256',
+      faultDamaged('the backup was changed or is damaged: its SHA-256 is not the recorded one'),
+    );
+  if (spec.sums === undefined)
+    return spec.sha256 === undefined
+      ? judgeSumsBeside(fetched.path, sha256, context)
+      : levelProven('sha256', 'its SHA-256 is the recorded one');
+  const sums = basename(spec.sums);
+  const by = `sums ${sums}`;
+  const listed = findChecksum(readChecksumFile(context.resolve(spec.sums)), fetched.path, sha256);
+  if (listed === null) return levelFailed(by, faultUnproven(`${sums} has no checksum for ${basename(fetched.path)}`)); // a fault, not a gap
+  const algorithm = formatAlgorithm(listed);
+  if (!(await matchesChecksum(listed, fetched.path, { signal: context.signal, known: sha256 })))
+    return levelFailed(
+      by,
+      faultDamaged(`the backup was changed or is damaged: its ${algorithm} is not the one in ${sums}`),
+    );
+  const weakness = spec.sha256 === undefined ? describeWeakness(listed) : null;
+  return { ...levelProven(by, `its ${algorithm} is the recorded one`), warning: weakness ?? undefined };
+}

@@ -1,0 +1,50 @@
+/** A backup that is a folder, against a file of checksums that lists every file of it. */
+import { basename, relative } from 'node:path';
+import type { ProbeOf } from '../../../contract/check.ts';
+import { listFiles } from '../../base/files/file-access.ts';
+import type { BackupContext } from '../core/context.ts';
+import { matchesChecksum, readChecksumFile, formatAlgorithm, reportChecking } from '../core/sums.ts';
+import { levelFailed, levelProven, type LevelResult } from '../core/ladder.ts';
+import { pathBelow } from '../../base/platform/paths.ts';
+import { faultDamaged, faultUnproven } from '../core/fault.ts';
+import { InconclusiveError } from '../core/outcome.ts';
+
+/** Null when no checksum was given. The sums may lie in the folder itself or beside it; a file that they do not list is a fault. */
+export async function judgeFolderSums(
+  spec: Pick<ProbeOf<'backup'>, 'sums' | 'sha256'>,
+  folder: string,
+  context: BackupContext,
+): Promise<LevelResult | null> {
+  if (spec.sha256 !== undefined)
+    throw new InconclusiveError(
+      'refused',
+      'A folder has no SHA-256 of its own. Give `sums` in the check: a file with a checksum for each file.',
+    );
+  if (spec.sums === undefined) return null;
+  const sums = context.resolve(spec.sums);
+  const by = `sums ${basename(sums)}`;
+  const entries = readChecksumFile(sums);
+  const listed = new Map(entries.flatMap((entry) => (entry.path === null ? [] : [[entry.path, entry] as const])));
+  const files = listFiles(folder).filter((file) => file.path !== sums);
+  for (const [index, file] of files.entries()) {
+    const name = relative(folder, file.path);
+    reportChecking(context, { name, size: file.size }, index, files.length);
+    const wanted = listed.get(file.path);
+    if (wanted === undefined) return levelFailed(by, faultUnproven(`${basename(sums)} has no checksum for ${name}`));
+    if (!(await matchesChecksum(wanted, file.path, { signal: context.signal, size: file.size })))
+      return levelFailed(
+        by,
+        faultDamaged(
+          `${name} was changed or is damaged: its ${formatAlgorithm(wanted)} is not the one in ${basename(sums)}`,
+        ),
+      );
+    listed.delete(file.path);
+  }
+  const missing = [...listed.keys()].find((path) => pathBelow(folder, path) !== null);
+  if (missing !== undefined)
+    return levelFailed(
+      by,
+      faultDamaged(`${relative(folder, missing)} is missing, although ${basename(sums)} lists it`),
+    );
+  return levelProven(by, `the SHA-256 of all ${files.length} files is the recorded one`);
+}

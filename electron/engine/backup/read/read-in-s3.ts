@@ -1,0 +1,158 @@
+/** A backup in an object store: its newest copy is fetched when it is to be read, and compared with the store's checksums. */
+import { mkdirSync } from 'node:fs';
+import { basename, dirname, join, posix } from 'node:path';
+import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
+import { isCompanionFile } from '../../base/files/is-companion-file.ts';
+import { hasUnfinishedName } from '../../base/files/unfinished.ts';
+import type { BackupContext } from '../core/context.ts';
+import { requireStorableName } from '../core/system-limits.ts';
+import { companionNames } from '../copies/companion-files.ts';
+import { findCopies, type FoundCopy } from '../copies/find-copies.ts';
+import { backupFailed } from '../core/fault.ts';
+import type { FileFormat, Marks } from '../formats/format.ts';
+import { nothingProven } from '../core/ladder.ts';
+import { proveNewestBackup } from './read-newest.ts';
+import { joinPieces, type TakenCopy } from './taken-copy.ts';
+import { type S3Address, readS3Address, writeS3Address } from '../sources/s3/s3-address.ts';
+import { archiveStateNow, describeArchived, findArchived } from '../sources/s3/s3-archive.ts';
+import { compareWithStore } from '../sources/s3/s3-checksum.ts';
+import { fetchObject } from '../sources/s3/s3-fetch.ts';
+import { listDeletedObjects } from '../sources/s3/s3-listing.ts';
+import { listObjectsBelow, mirrorObjects } from '../sources/s3/s3-mirror.ts';
+import { placeInStore } from '../sources/s3/s3-place.ts';
+import type { S3Store } from '../sources/s3/s3-store.ts';
+import { withS3 } from '../sources/s3/with-s3.ts';
+import type { BackupSpec } from '../core/spec.ts';
+
+interface Taking {
+  store: S3Store;
+  /** Of a copy that cannot be taken. */
+  unproven: Evidence;
+  context: BackupContext;
+}
+
+export async function proveS3Backup(
+  spec: BackupSpec,
+  format: FileFormat,
+  context: BackupContext,
+): Promise<ProbeResult> {
+  const address = readS3Address(spec.at);
+  const unproven = nothingProven(spec);
+  return withS3(spec, address, context, unproven, async (store) => {
+    const place = placeInStore(store, context);
+    const found = await findCopies(writeS3Address(address), place, spec.engine);
+    const gone = await deletedSince(store, address, found.copies[0], format.marks);
+    if (gone !== null) return backupFailed('deleted', gone, unproven);
+    const taking = { store, unproven, context };
+    const take = (copy: FoundCopy): Promise<TakenCopy | ProbeResult> =>
+      (copy.folder ?? copy.split) === undefined
+        ? takeObject(copy, format.beside ?? [], taking)
+        : takeObjects(copy, taking);
+    const finding = await proveNewestBackup(spec, { place, found, take }, format, context);
+    return { ...finding, evidence: { ...finding.evidence, endpoint: store.endpoint, credentials: store.source } };
+  });
+}
+
+/** Retention removes the oldest. A newer backup under a delete marker was removed by somebody, and can be brought back. */
+async function deletedSince(
+  store: S3Store,
+  address: S3Address,
+  newest: FoundCopy | undefined,
+  marks: Marks,
+): Promise<string | null> {
+  const mark = marks.folderOfCheck ?? marks.folder;
+  const isOfCopy = (key: string): boolean =>
+    mark?.test(`/${key}`) === true || (marks.within === undefined && !isCompanionFile(key) && !hasUnfinishedName(key));
+  const deleted = (await listDeletedObjects(store, address, isOfCopy))?.newest ?? null;
+  if (deleted === null || (newest !== undefined && newest.mtimeMs >= deleted.writtenMs)) return null;
+  const name = basename(mark === undefined ? deleted.key : `/${store.bucket}/${deleted.key}`.replace(mark, ''));
+  const what = `${name} was deleted on ${new Date(deleted.deletedMs).toISOString().slice(0, 10)}; the store still has it under a delete marker`;
+  return newest === undefined
+    ? `There is no backup at ${writeS3Address(address)}: ${what}.`
+    : `${basename(newest.at)} is not the newest backup. A newer one is gone: ${what}.`;
+}
+
+async function takeObject(
+  { at }: FoundCopy,
+  beside: readonly string[],
+  { store, unproven, context }: Taking,
+): Promise<TakenCopy | ProbeResult> {
+  const head = await store.head(readS3Address(at).key);
+  if (head === null) return backupFailed('missing', `There is no backup at ${at}.`, unproven);
+  const archived = archiveStateNow(head, context.clock.now());
+  if (archived !== null)
+    return backupFailed(
+      'archived',
+      describeArchived(basename(head.key), archived, { bucket: store.bucket, key: head.key }),
+      { ...unproven, level: 'seen', archive: archived.tier, storage_class: head.storageClass },
+    );
+  const { size, etag, versionId, storageClass } = head;
+  const evidence: Evidence = { path: at, size, etag, version_id: versionId, storage_class: storageClass };
+  return {
+    evidence,
+    toFetch: size,
+    fetch: async (folder, guarded) => {
+      const path = join(folder, 'fetched', requireStorableName(basename(head.key))); // under its own name, since sums list names
+      mkdirSync(dirname(path), { mode: 0o700 });
+      const { bytes, resumedAt, milliseconds } = await fetchObject(store, head, path, guarded);
+      noteFetch(evidence, bytes - resumedAt, milliseconds);
+      if (resumedAt > 0) evidence['resumed_at'] = resumedAt;
+      const { proof, sha256 } = await compareWithStore(path, head, store, guarded);
+      for (const suffix of beside) await fetchCompanion(store, head.key, suffix, dirname(path), guarded);
+      return { path, folder: false, proof, sha256 };
+    },
+  };
+}
+
+async function fetchCompanion(
+  store: S3Store,
+  key: string,
+  suffix: string,
+  folder: string,
+  context: BackupContext,
+): Promise<void> {
+  for (const name of companionNames(basename(key), suffix)) {
+    const head = await store.head(posix.join(posix.dirname(key), name));
+    if (head === null) continue;
+    await fetchObject(store, head, join(folder, name), context);
+    return;
+  }
+}
+
+/** A folder, or the pieces of a split file. */
+async function takeObjects(
+  { at, split }: FoundCopy,
+  { store, unproven, context }: Taking,
+): Promise<TakenCopy | ProbeResult> {
+  const prefix = readS3Address(split === undefined ? at : posix.dirname(at)).key;
+  const pieces = new Set(split?.pieces.map((piece) => readS3Address(piece.at).key));
+  const objects = (await listObjectsBelow(store, prefix, context)).filter(({ key }) => !split || pieces.has(key));
+  const found = await findArchived(store, objects, context.clock.now());
+  if (found !== null)
+    return backupFailed(
+      'archived',
+      describeArchived(basename(at), found.archived, { bucket: store.bucket, key: found.key }),
+      { ...unproven, level: 'seen', archive: found.archived.tier },
+    );
+  const size = objects.reduce((sum, object) => sum + object.size, 0);
+  const evidence: Evidence = { path: at, size, objects: objects.length };
+  return {
+    evidence,
+    toFetch: split === undefined ? size : 2 * size,
+    fetch: async (folder, guarded) => {
+      const path = join(folder, basename(at));
+      mkdirSync(path, { mode: 0o700 });
+      const start = context.clock.uptime();
+      const proof = await mirrorObjects(store, prefix, objects, path, guarded, { open: false, choose: () => 'fetch' });
+      noteFetch(evidence, size, context.clock.uptime() - start);
+      if (split === undefined || proof.ok === false) return { path, folder: true, proof, sha256: null };
+      // The checksums of the pieces do not show that the last one is there.
+      return joinPieces(split, folder, guarded.signal, path);
+    },
+  };
+}
+
+function noteFetch(evidence: Evidence, bytes: number, milliseconds: number): void {
+  const took = Math.max(1, Math.round(milliseconds));
+  Object.assign(evidence, { fetch_ms: took, fetch_rate: Math.round((bytes / took) * 1000) });
+}

@@ -1,0 +1,59 @@
+/** From a recognised backup to the check that proves one of its copies. */
+import type { BackupEngine } from '../../../contract/check.ts';
+import type { DatedCopy, RecognisedBackup } from '../../../contract/prove.ts';
+import type { ProbeResult } from '../../../contract/readiness.ts';
+import type { BackupContext } from '../core/context.ts';
+import { findCopies } from '../copies/find-copies.ts';
+import { identifyCopy, resultOfUnopened } from '../copies/identify-copy.ts';
+import { backupFailed } from '../core/fault.ts';
+import { repositoryOf } from '../formats/formats.ts';
+import { BACKUP_SECRET, specFor, type BackupSpec } from '../core/spec.ts';
+import { withPlace } from '../copies/with-place.ts';
+
+export interface SpecRequest {
+  backup: RecognisedBackup;
+  /** Its secret is among those of the context. */
+  key?: BackupSpec['key'];
+  /** More of a runbook's check. Paths in it are absolute. */
+  check?:
+    | Partial<
+        Pick<BackupSpec, 'max_age' | 'rpo' | 'sums' | 'sha256' | 'restore' | 'cipher' | 'rows' | 'holds' | 'only'>
+      >
+    | undefined;
+  /** Of the production backup, where this is a sample: bytes, or "300GB". */
+  fullSize?: number | string | undefined;
+}
+
+/** An older copy may be of another kind than the newest. @returns a result where there is nothing to restore */
+export async function buildSpec(
+  request: SpecRequest,
+  copy: DatedCopy,
+  context: BackupContext,
+): Promise<BackupSpec | ProbeResult> {
+  const { backup, key, fullSize, check } = request;
+  const probeOf = (engine: BackupEngine, at: string, answer: RecognisedBackup['cipher']): BackupSpec => ({
+    ...specFor({ ...backup.source, at }, engine),
+    ...check,
+    level: key === undefined ? 'restored' : 'key-proven',
+    key,
+    full_size: typeof fullSize === 'number' ? `${fullSize}B` : fullSize,
+    cipher:
+      check?.cipher ??
+      (answer === undefined && repositoryOf(engine)?.isAlwaysEncrypted !== true
+        ? undefined
+        : { secret: context.passwordSecret ?? BACKUP_SECRET, answer }),
+  });
+  if (backup.engine !== null && repositoryOf(backup.engine) !== null)
+    return { ...probeOf(backup.engine, backup.pattern, backup.cipher), restore: { ...check?.restore, set: copy.name } };
+  const at = copy.at ?? backup.source.at;
+  // Plain files have no first bytes that could say what they are.
+  const isKnown = check?.cipher !== undefined || backup.engine === 'folder';
+  if (isKnown && backup.engine !== null) return probeOf(backup.engine, at, undefined);
+  const kind = await withPlace(backup.source, context, async (place) => {
+    const [found] = (await findCopies(at, place)).copies;
+    return found === undefined ? null : identifyCopy(found, place, context);
+  });
+  if (kind === null) return backupFailed('missing', `There is no backup at ${at}.`, { path: at, level: null });
+  if (kind.engine !== null) return probeOf(kind.engine, at, kind.cipher);
+  return resultOfUnopened(kind, { ...copy, at }, backup.engine !== null);
+}

@@ -1,0 +1,39 @@
+/** The check of a backup that is recognised by its content, as `prove` does it. */
+import { isProven } from '../../../contract/nightly.ts';
+import type { ProbeResult } from '../../../contract/readiness.ts';
+import { findingOf } from '../core/guard-probe.ts';
+import type { BackupContext } from '../core/context.ts';
+import type { Counting } from '../open/open-backup.ts';
+import { withStoredCredentials } from '../sources/s3/stored-credentials.ts';
+import { buildSpec } from './build-spec.ts';
+import { gaveNoCopy, type NamedBackup, NO_SOURCE, recogniseNamed, sourcesOf } from './recognise-named.ts';
+import type { BackupSpec } from '../core/spec.ts';
+
+type Prove = (spec: BackupSpec, context: BackupContext, counting: Counting | null) => Promise<ProbeResult>;
+
+export async function proveNamedBackup(named: NamedBackup, given: BackupContext, prove: Prove): Promise<ProbeResult> {
+  const context = { ...given, passwordSecret: named.cipher?.secret, hidesData: named.assert === undefined };
+  const proveAt = (source: NamedBackup): Promise<ProbeResult> =>
+    proveSource(source, context, prove).catch((thrown: unknown) => findingOf(thrown, context.signal));
+  const [source, other] = sourcesOf(named);
+  const first = source === undefined ? NO_SOURCE : await proveAt(source);
+  if (other === undefined || !gaveNoCopy(first)) return first;
+  const second = await proveAt(other);
+  const summary = `${first.summary} At ${other.at}: ${second.summary}`;
+  if (gaveNoCopy(second)) return { ...first, summary };
+  return { ...second, summary, outcome: isProven(second.outcome) ? 'warn' : second.outcome };
+}
+
+async function proveSource(named: NamedBackup, context: BackupContext, prove: Prove): Promise<ProbeResult> {
+  const backup = await recogniseNamed(named, context);
+  if ('outcome' in backup) return backup;
+  const [copy] = backup.copies;
+  if (copy === undefined) throw new Error('a backup was recognised without a copy');
+  const found = await buildSpec({ backup }, copy, context);
+  if ('outcome' in found) return found;
+  // The schedule is judged on all copies, unless one file was named.
+  const at = copy.at === backup.source.at ? copy.at : backup.pattern;
+  const spec: BackupSpec = { ...named, at, engine: found.engine, cipher: found.cipher };
+  const counting = spec.rows === undefined ? null : { name: copy.name, madeMs: Date.parse(copy.made_at) };
+  return withStoredCredentials(spec, context, (withKeys) => prove(spec, withKeys, counting));
+}

@@ -1,0 +1,99 @@
+/** The one backup that a system file names, at its first place or else at its second. */
+import { posix } from 'node:path';
+import type { ProbeOf } from '../../../contract/check.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
+import type { ProbeResult } from '../../../contract/readiness.ts';
+import { toSentence } from '../../../contract/wording.ts';
+import { findingOf } from '../core/guard-probe.ts';
+import type { BackupContext } from '../core/context.ts';
+import { listSome } from '../contents/list-some.ts';
+import { seriesPattern } from '../names/series.ts';
+import { backupFailed } from '../core/fault.ts';
+import { recogniseBackup } from './recognise.ts';
+import { InconclusiveError, unknown } from '../core/outcome.ts';
+
+export type NamedBackup = ProbeOf<'backup'>;
+
+/** As every backup of a system file is. */
+export const isRecognisedByContent = ({ engine, or_at: other, rows }: NamedBackup): boolean =>
+  engine === undefined || (other ?? rows) !== undefined;
+
+const given = (text: string | undefined): string | undefined => (text === '' ? undefined : text);
+
+/** One for each place. A value that is empty counts as not given. */
+export function sourcesOf({ or_at: other, ...backup }: NamedBackup): NamedBackup[] {
+  return [backup, ...(other === undefined ? [] : [{ ...backup, ...other }])]
+    .filter(({ at }) => at !== '')
+    .map((one) => ({
+      ...one,
+      endpoint: given(one.endpoint),
+      region: given(one.region),
+      credentials: given(one.credentials),
+      database: given(one.database),
+      stanza: given(one.stanza),
+      only: given(one.only),
+      rows: one.rows?.filter(({ table }) => table !== ''),
+      holds: one.holds?.filter((path) => path !== ''),
+    }));
+}
+
+export const NO_SOURCE = unknown('refused', 'The address of the backup is empty. Give its value.');
+
+/** Whether another place may do better: this one gave no copy to judge. */
+export function gaveNoCopy({ outcome, evidence }: ProbeResult): boolean {
+  if (outcome === 'fail') return evidence['fault'] === 'missing';
+  const { reason } = evidence;
+  return outcome === 'unknown' && typeof reason === 'string' && NOT_REACHED.test(reason);
+}
+
+const NOT_REACHED =
+  /^(?:unreachable|not-found|tls|clock|credentials(?:-missing)?|login|denied|no-permission|server-error|tool-missing|archived)$/u;
+
+/** @param context with the secret that opens it as `passwordSecret` @returns a result where it has no copy that can be opened */
+export async function recogniseNamed(
+  named: NamedBackup,
+  context: BackupContext,
+): Promise<RecognisedBackup | ProbeResult> {
+  const { endpoint, region, credentials, database, stanza, engine } = named;
+  const at = named.at.includes('://') ? named.at : context.resolve(named.at);
+  const source: BackupSource = { at, endpoint, region, credentials, database, stanza };
+  try {
+    const backup = await recogniseBackup(source, context, engine);
+    return whyClosed(backup, named, context) ?? whyAmbiguous(backup, named) ?? backup;
+  } catch (thrown) {
+    if (!(thrown instanceof EngineError)) return findingOf(thrown, context.signal);
+    if (thrown.cause instanceof InconclusiveError) return findingOf(thrown.cause, context.signal);
+    if (thrown.code === 'not-found') return backupFailed('missing', thrown.message, { path: at, level: null });
+    if (thrown.code === 'bad') return backupFailed('damaged', thrown.message, { path: at, level: 'seen' });
+    return findingOf(thrown, context.signal);
+  }
+}
+
+function whyClosed({ needs, summary }: RecognisedBackup, { cipher }: NamedBackup, { secrets }: BackupContext) {
+  if (needs === null) return null;
+  if (needs === 'store-keys') return unknown('credentials-missing', toSentence(summary));
+  if (cipher === undefined)
+    return unknown('secret-missing', `The backup is encrypted. Name the secret with its ${needs} in the field key.`);
+  if (secrets.get(cipher.secret) !== null) return backupFailed('wrong-key', toSentence(summary), { level: 'seen' });
+  return unknown('secret-missing', `The secret ${cipher.secret} is not available, so the backup cannot be opened.`, {
+    missing_secret: cipher.secret,
+  });
+}
+
+/** The newest copy of another database would restore without a fault. */
+function whyAmbiguous(backup: RecognisedBackup, { stanza }: NamedBackup): ProbeResult | null {
+  const { source, copies, pattern, others, other_stanzas: stanzas = [] } = backup;
+  if (stanza === undefined && stanzas.length > 0)
+    return unknown(
+      'ambiguous',
+      `The repository holds several backups: ${listSome([source.stanza ?? '', ...stanzas])}. Name one in the field stanza.`,
+    );
+  const newest = copies[0]?.at ?? source.at;
+  const isMeant = newest === source.at || posix.basename(source.at) === seriesPattern(posix.basename(newest));
+  if (others.length === 0 || isMeant) return null;
+  return unknown(
+    'ambiguous',
+    `There are several backups at ${source.at}: ${listSome([pattern, ...others])}. Write one of them in the field at.`,
+  );
+}

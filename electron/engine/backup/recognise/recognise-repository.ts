@@ -1,0 +1,63 @@
+/** A repository, listed by its own program. */
+import { EngineError } from '../../../contract/errors.ts';
+import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
+import { type BackupContext } from '../core/context.ts';
+import { describeBackup, traitsOf } from './describe-backup.ts';
+import { backupTitle } from '../copies/detect-content.ts';
+import type { FoundCopy } from '../copies/find-copies.ts';
+import { listRepository } from '../copies/list-repository.ts';
+import type { Place } from '../sources/place.ts';
+import { BACKUP_SECRET } from '../core/spec.ts';
+import { backupName } from '../names/series.ts';
+import type { BackupEngine } from '../../../contract/check.ts';
+import type { RepositoryFormat } from '../formats/format.ts';
+
+export async function recogniseRepository(
+  given: BackupSource,
+  repository: FoundCopy,
+  { engine, format }: { engine: BackupEngine; format: RepositoryFormat },
+  place: Place,
+  context: BackupContext,
+): Promise<RecognisedBackup> {
+  const { at, folder } = repository;
+  const found = { source: { ...given, at }, engine, format, marks: folder?.marks ?? [] };
+  const listed = await listRepository(found, place, context, context.passwordSecret ?? BACKUP_SECRET);
+  const [{ known }, { title }] = [listed, format.repository];
+  const closed: RecognisedBackup = {
+    name: backupName(known.source.stanza?.replaceAll('*', '') ?? at),
+    summary: `${title}, encrypted`,
+    engine: null,
+    version: null,
+    layers: [],
+    pattern: at,
+    copies: [],
+    others: [],
+    needs: 'passphrase',
+    ...known,
+  };
+  if (listed.state === 'failed')
+    throw new EngineError('bad', listed.result.summary, { hint: 'Look at the job that writes this backup.' });
+  if (listed.state === 'locked') {
+    if (listed.lack === 'key') return { ...closed, summary: `${title}, whose key is kept outside it`, needs: 'key' };
+    return listed.lack === 'passphrase' ? closed : { ...closed, summary: `${title}: the passphrase does not open it` };
+  }
+  const copies = listed.copies.map(({ name, size, madeMs }) => ({
+    name,
+    size,
+    made_at: new Date(madeMs).toISOString(),
+  }));
+  const { version } = listed;
+  const [stanza = '', ...others] = listed.stanzas;
+  return {
+    ...closed,
+    engine,
+    ...traitsOf(engine, closed.cipher),
+    version,
+    copies,
+    needs: null,
+    summary: describeBackup(backupTitle(engine, version ?? ''), copies, context.clock.now()),
+    ...(others.length === 0
+      ? {}
+      : { name: backupName(stanza.replaceAll('*', '')), source: { ...closed.source, stanza }, other_stanzas: others }),
+  };
+}

@@ -1,0 +1,241 @@
+/** What lies at an address. Of ten thousand copies, only the beginning of the newest is read. */
+import type { BackupEngine } from '../../../contract/check.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import {
+  type BackupSource,
+  describePassedOver,
+  type PassedOver,
+  type RecognisedBackup,
+} from '../../../contract/prove.ts';
+import { errorCode, errorMessage } from '../../base/platform/attempt.ts';
+import { dateBackup } from '../names/made-at.ts';
+import type { BackupContext } from '../core/context.ts';
+import { describeBackup, traitsOf } from './describe-backup.ts';
+import { findCopies, type FoundCopies, type FoundCopy } from '../copies/find-copies.ts';
+import { type CopySeries, groupSeries } from '../copies/group-series.ts';
+import {
+  isUnfinishedOf,
+  listPassedOver,
+  looksLikeBackup,
+  type PassedFiles,
+  warnOfUnprovenBackups,
+} from '../copies/passed-over.ts';
+import { isGrowing } from '../../base/files/unfinished.ts';
+import { identifyCopy } from '../copies/identify-copy.ts';
+import type { Place } from '../sources/place.ts';
+import { withPlace, normalizeAddress } from '../copies/with-place.ts';
+import { recogniseRepository } from './recognise-repository.ts';
+import { backupName, hasBackupName } from '../names/series.ts';
+import { FORMATS, KINDS_READ } from '../formats/formats.ts';
+import { warnOfMissingCopies, warnOfStoppedJob } from '../copies/missing-copies.ts';
+import { InconclusiveError } from '../core/outcome.ts';
+
+/** Of files whose names say nothing, only so many are opened. */
+const MOST_OPENED = 500;
+
+/** @param engine the kind that a check names */
+export async function recogniseBackup(
+  given: BackupSource,
+  context: BackupContext,
+  engine?: BackupEngine,
+): Promise<RecognisedBackup> {
+  try {
+    const source = { ...given, at: normalizeAddress(given.at) };
+    return await withPlace(source, context, (place) => recogniseAt(source, place, context, engine));
+  } catch (cause) {
+    if (['EACCES', 'EPERM'].includes(errorCode(cause)))
+      throw new EngineError('refused', `Your account may not read the backup (${errorMessage(cause)}).`, {
+        hint: 'Give your account the permission, or prove a copy.',
+        cause,
+      });
+    if (!(cause instanceof InconclusiveError)) throw cause;
+    const summary = context.redactor.text(cause.message);
+    if (cause.reason !== 'credentials-missing')
+      throw new EngineError(/missing|unreachable/u.test(cause.reason) ? 'not-found' : 'refused', summary, {
+        hint: 'Correct this, then prove the backup again.',
+        cause,
+      });
+    return {
+      source: given,
+      name: backupName(given.at),
+      summary,
+      engine: null,
+      version: null,
+      layers: [],
+      pattern: given.at,
+      copies: [],
+      others: [],
+      needs: 'store-keys',
+    };
+  }
+}
+
+async function recogniseAt(
+  source: BackupSource,
+  place: Place,
+  context: BackupContext,
+  engine: BackupEngine | undefined,
+): Promise<RecognisedBackup> {
+  const found = await withoutGrowingCopies(await findCopies(source.at, place, engine), place);
+  const all = await groupSeries(found, place);
+  const { backups, passed } = await onlyBackups(all, found, place, context);
+  // One that cannot be opened is named among the others, and says why when its turn comes.
+  const errors: unknown[] = [];
+  for (const series of backups) {
+    const backup = await recogniseOne(source, series, place, context).catch(
+      (thrown: unknown) => void errors.push(thrown),
+    );
+    context.signal.throwIfAborted();
+    // The place itself has no turn of its own.
+    if (backup === undefined && found.isNamedAlone) break;
+    if (backup === undefined) continue;
+    const rest = backups.filter((other) => other !== series);
+    const unfinished = found.unfinished.filter((file) => isUnfinishedOf(file, series.newest));
+    const warnings = [
+      ...(found.isNamedAlone ? [] : await warnOfMissingCopies(series, unfinished, rest, place)),
+      ...warnOfStoppedJob(backup.copies, context.clock.now()),
+      ...warnOfUnprovenBackups(
+        passed,
+        backups.map(({ newest }) => newest),
+      ),
+    ];
+    const passedOver = listPassedOver(passed);
+    const closed = found.others.filter((file) => file.closed === 'unreadable');
+    return {
+      ...backup,
+      others: [...rest.map(({ pattern }) => pattern), ...closed.map(({ at }) => at)],
+      ...(warnings.length === 0 ? {} : { warnings }),
+      ...(passedOver.length === 0 ? {} : { passed_over: passedOver }),
+    };
+  }
+  if (errors.length > 0) throw errors[0];
+  throw errorOfNoBackup(source.at, passed);
+}
+
+function errorOfNoBackup(at: string, passed: PassedFiles): EngineError {
+  const line = describePassedOver({ passed_over: listPassedOver(passed) });
+  if (line === null)
+    return new EngineError('not-found', `There is no backup at ${at}.`, {
+      hint: 'The place is empty or missing. Check the path, and that the disk or share is mounted.',
+    });
+  const { unreadable = [], 'too-many': unseen = [] } = passed;
+  if (unreadable.length > 0)
+    return new EngineError('refused', `Your account may not read all that lies at ${at}. ${line}`, {
+      hint: 'Give your account the permission, or prove a copy.',
+    });
+  return new EngineError(unseen.length > 0 ? 'refused' : 'not-found', `There is no backup at ${at}. ${line}`, {
+    hint: unseen.length > 0 ? "Name the backup itself, its own folder, or a pattern such as 'shop-*'." : KINDS_READ,
+  });
+}
+
+function recogniseOne(
+  source: BackupSource,
+  series: CopySeries,
+  place: Place,
+  context: BackupContext,
+): Promise<Omit<RecognisedBackup, 'others'>> {
+  const engine = series.newest.folder?.engine ?? null;
+  const format = engine === null ? null : FORMATS[engine];
+  return engine !== null && format !== null && 'repository' in format
+    ? recogniseRepository(source, series.newest, { engine, format }, place, context)
+    : recogniseSeries(source, series, place, context);
+}
+
+/** A script may write to the final name of a copy. */
+export async function withoutGrowingCopies(found: FoundCopies, place: Place): Promise<FoundCopies> {
+  if (!place.isLocal || found.copies.length < 2) return found;
+  const files = found.copies.filter(({ folder, split }) => (folder ?? split) === undefined);
+  const answers = await Promise.all(files.map((copy) => isGrowing(copy.at, copy)));
+  const growing = files.filter((_, index) => answers[index]);
+  return {
+    ...found,
+    copies: found.copies.filter((copy) => !growing.includes(copy)),
+    unfinished: [...growing, ...found.unfinished],
+  };
+}
+
+/** Scripts and notes are passed over. What is named like a backup stays, so that a broken one is reported. */
+async function onlyBackups(
+  all: readonly CopySeries[],
+  { at, unfinished, others }: FoundCopies,
+  place: Place,
+  context: BackupContext,
+): Promise<{ backups: CopySeries[]; passed: PassedFiles }> {
+  const likelihood = ({ newest }: CopySeries): number => Number(looksLikeBackup(newest));
+  const doubtful = all
+    .filter(
+      ({ newest }) =>
+        newest.at !== at && newest.folder === undefined && !hasBackupName(newest.split?.name ?? newest.name),
+    )
+    .toSorted((a, b) => likelihood(b) - likelihood(a) || b.newest.size - a.newest.size);
+  const reasons = new Map<CopySeries, PassedOver['reason']>();
+  for (const [index, series] of doubtful.entries()) {
+    const reason = index < MOST_OPENED ? await whyNoBackup(series, place, context) : 'too-many';
+    if (reason !== null) reasons.set(series, reason);
+  }
+  const files = [
+    ...unfinished.map((file) => ({ file, reason: 'unfinished' as const })),
+    ...others.map((file) => ({ file, reason: file.closed ?? ('note' as const) })),
+    ...[...reasons].flatMap(([{ copies }, reason]) => copies.map((file) => ({ file, reason }))),
+  ];
+  const passed: Partial<Record<PassedOver['reason'], FoundCopy[]>> = {};
+  for (const { file, reason } of files) (passed[reason] ??= []).push(file);
+  return { backups: all.filter((series) => !reasons.has(series)), passed };
+}
+
+/** @returns null for a backup */
+async function whyNoBackup(
+  series: CopySeries,
+  place: Place,
+  context: BackupContext,
+): Promise<PassedOver['reason'] | null> {
+  try {
+    for (const copy of new Set([series.newest, ...series.copies.slice(-1)])) {
+      const { engine, layers, advice } = await identifyCopy(copy, place, context);
+      if (engine !== null || layers.length > 0 || advice !== undefined) return null;
+    }
+    return 'unknown-kind';
+  } catch (thrown) {
+    context.signal.throwIfAborted();
+    // It began as a backup does, or the place fell silent: its own proof says which.
+    return thrown instanceof InconclusiveError ? null : 'unreadable';
+  }
+}
+
+async function recogniseSeries(
+  source: BackupSource,
+  series: CopySeries,
+  place: Place,
+  context: BackupContext,
+): Promise<Omit<RecognisedBackup, 'others'>> {
+  const { newest, pattern } = series;
+  const own = await identifyCopy(newest, place, context);
+  // a broken newest copy stays the newest; an older one says what it should have been
+  let kind = own;
+  for (const older of new Set([...series.copies.slice(1, 2), ...series.copies.slice(1).slice(-1)]))
+    if (kind.engine === null && kind.needs === undefined) kind = await identifyCopy(older, place, context);
+  const stated = own.madeMs === undefined ? undefined : { at: own.madeMs, by: 'the dump', local: true };
+  const newestMs =
+    stated === undefined ? newest.madeMs : dateBackup({ name: newest.name, fileMs: newest.mtimeMs, stated }).at;
+  const copies = series.copies.map(({ name, at, size, madeMs }, index) => ({
+    name,
+    at,
+    size,
+    made_at: new Date(index === 0 ? newestMs : madeMs).toISOString(),
+  }));
+  const { engine, version, layers, cipher, needs = null, fault } = kind;
+  const line = describeBackup(own.title, copies, context.clock.now());
+  return {
+    source,
+    name: backupName(newest.at),
+    summary: needs !== null && fault !== undefined ? `${line}: ${fault.detail}` : line,
+    engine,
+    ...(engine === null ? {} : traitsOf(engine, cipher)),
+    version,
+    layers,
+    ...(cipher === undefined ? {} : { cipher }),
+    pattern,
+    copies,
+    needs,
+  };
+}

@@ -1,0 +1,84 @@
+/** What a person is told of a restore. */
+import { EngineError } from '../../../contract/errors.ts';
+import type { BackupRestore } from '../../../contract/restore.ts';
+import { countOf, formatBytes } from '../../../contract/wording.ts';
+import { summarizeTables } from '../contents/content.ts';
+import { FORMATS } from '../formats/formats.ts';
+import type { Delivery } from './deliver.ts';
+import type { LevelFinding, Staging } from './stage-backup.ts';
+import { partOf, type RestoreOrder, type Staged } from './staged.ts';
+
+export type RestoreResult = Omit<BackupRestore, 'id' | 'name' | 'copy' | 'to' | 'only' | 'commands'>;
+
+export const describeFinding = ({ part, summary }: LevelFinding): string =>
+  part === '' ? summary : `In ${part}: ${summary}`;
+
+export function nothingWritten(outcome: 'fail' | 'unknown', why: string, notes: string[] = []): RestoreResult {
+  const summary = `${why} Nothing was written.`;
+  return { outcome, written: 'nothing', summary, parts: [], files: null, tables: [], notes };
+}
+
+/** @throws EngineError `not-found` when the backup is sound, and does not have what is asked for */
+export function explainNothingStaged(findings: readonly LevelFinding[], { only, target }: RestoreOrder): RestoreResult {
+  for (const outcome of ['fail', 'unknown'] as const) {
+    const found = findings.filter((one) => one.outcome === outcome);
+    if (found.length > 0) return nothingWritten(outcome, found.map(describeFinding).join(' '));
+  }
+  const what =
+    target.kind === 'folder'
+      ? `no file, folder or table ${only ?? ''}`
+      : `no database of ${target.dialect.client?.title ?? 'SQLite'}${only === null ? '' : ` with the table or the path ${only}`}`;
+  throw new EngineError('not-found', `The backup has ${what}.`, {
+    hint: 'To see what it has, run: blackstart prove BACKUP',
+  });
+}
+
+export function concludeRestore(
+  { staged, findings }: Staging,
+  delivery: Delivery,
+  { target }: RestoreOrder,
+  files: BackupRestore['files'],
+): RestoreResult {
+  if (delivery.written === 'nothing') return nothingWritten('unknown', delivery.fault ?? '', delivery.notes);
+  const tables = staged.flatMap((one) => (one.kind === 'database' ? one.tables : []));
+  const counted = summarizeTables(tables, { group: 'table', item: 'row' });
+  const amount =
+    files === null || tables.length > 0
+      ? counted.amount
+      : `${countOf(files.count, 'file', 'files')} with ${formatBytes(files.bytes)}`;
+  const damaged = findings.filter(({ outcome }) => outcome === 'fail').map(describeFinding);
+  const warnings = [
+    ...findings.filter(({ outcome }) => outcome === 'warn' || outcome === 'unknown').map(describeFinding),
+    ...(tables.length > 0 && counted.isEmpty ? ['There are no rows. Check that this is the right copy.'] : []),
+  ];
+  const done = `${amount} went into ${target.at}.`;
+  const sound = warnings.length > 0 ? 'warn' : 'pass';
+  return {
+    outcome: damaged.length > 0 ? 'fail' : delivery.fault === null ? sound : 'unknown',
+    written: delivery.written,
+    summary: [delivery.fault ?? done, ...(damaged.length > 0 ? ['But the backup is damaged.', ...damaged] : [])].join(
+      ' ',
+    ),
+    parts: staged.map(({ way }) => partOf(way)).filter((part) => part !== ''),
+    files,
+    tables: tables.map(({ name, rows }) => ({ name, rows })),
+    notes: [...new Set([...warnings, ...delivery.notes, ...staged.flatMap(notesOn)])],
+  };
+}
+
+function notesOn(staged: Staged): string[] {
+  const level = staged.way.at(-1);
+  if (level === undefined) return [];
+  const format = FORMATS[level.engine];
+  if (staged.kind !== 'database') return format.noteOnFolder === undefined ? [] : [format.noteOnFolder];
+  const { note } = level.evidence;
+  const isCopied = !staged.isOriginal && format.content.dialect?.client !== undefined;
+  const losesOwners = isCopied || format.loadOriginal?.keepsOwners === false;
+  return [
+    ...(isCopied && typeof note === 'string' ? [note] : []),
+    ...(staged.table === null
+      ? []
+      : ['The table comes without its triggers, and without the tables that it refers to.']),
+    ...(losesOwners ? ['Owners and rights are not taken over. Give your application its rights.'] : []),
+  ];
+}

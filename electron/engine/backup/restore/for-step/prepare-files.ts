@@ -1,0 +1,102 @@
+/** Staged files become one archive with the content of the folder, and with the owners that the backup records. */
+import { lstatSync, readdirSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { EngineError } from '../../../../contract/errors.ts';
+import type { StageOrder } from '../../../../contract/stage-order.ts';
+import { countOf, formatBytes } from '../../../../contract/wording.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
+import type { FileOwner, FileOwners } from '../../core/restored-files.ts';
+import { listSome } from '../../contents/list-some.ts';
+import { parentOf, plainPath } from '../../streamed/entry-tree.ts';
+import type { Staged } from '../staged.ts';
+import { DATA_FILE, type PreparedInput } from './prepared-input.ts';
+import { writeTar } from './write-tar.ts';
+
+interface Content {
+  /** Inside the backup. */
+  top: string;
+  /** Null where the whole folder is replaced. */
+  names: string[] | null;
+}
+
+export async function prepareFiles(
+  staged: Staged,
+  order: StageOrder,
+  into: string,
+  signal: AbortSignal,
+): Promise<PreparedInput> {
+  const { top, names } = chooseContent(staged, order);
+  const owners: FileOwners = (staged.kind === 'files' ? staged.owners : undefined) ?? new Map();
+  const main = mainOwnerOf(owners, top);
+  const ownerOf = (name: string, mode: number): FileOwner => {
+    const own = owners.get(name === '' ? top : posix.join(top, name)) ?? { uid: 0, gid: 0, ...main, mode };
+    // The new files must be moved out of it.
+    return name === '' ? { ...own, mode: own.mode | 0o700 } : own;
+  };
+  const { files, bytes } = await writeTar(
+    { top: join(staged.folder, top), names, ownerOf },
+    join(into, DATA_FILE),
+    signal,
+  );
+  const what =
+    names === null ? `The folder gets the content of /${top}` : `The folder gets only ${listSome(names)} of /${top}`;
+  return {
+    facts: {
+      form: names === null ? 'folder' : 'files',
+      amount: `${countOf(files, 'file', 'files')} with ${formatBytes(bytes)}`,
+      files: String(files),
+      mode: owners.get(top)?.mode.toString(8) ?? '',
+      main_owner: String(main?.uid ?? 0),
+      owners: order.owner === '' ? (main === undefined ? 'present' : 'backup') : 'place',
+    },
+    notes: [`${what} in the copy.`, ...(main === undefined ? ['The backup does not say who owned the files.'] : [])],
+  };
+}
+
+function mainOwnerOf(owners: FileOwners, top: string): FileOwner | undefined {
+  const inside = [...owners].filter(([name]) => top === '' || name.startsWith(`${top}/`)).map(([, owner]) => owner);
+  const groups = [...Map.groupBy(inside, ({ uid }) => uid).values()];
+  return groups.toSorted((a, b) => b.length - a.length)[0]?.[0];
+}
+
+/** A link is never followed: it could lead to a folder of this laptop. */
+function isFolderIn(folder: string, path: string): boolean {
+  const isOne = attempt(() => lstatSync(join(folder, path)).isDirectory()) === true;
+  return isOne && (path === '' || isFolderIn(folder, parentOf(path)));
+}
+
+function chooseContent(staged: Staged, { backup: { only }, known_as: path }: StageOrder): Content {
+  if (staged.kind !== 'files') return { top: '', names: staged.file === null ? null : [staged.file] };
+  if (staged.paths === null)
+    return { top: only === '.' ? '' : findFolderOfPlace(staged, plainPath(path) ?? ''), names: null };
+  const depthOf = (one: string): number => one.split('/').length;
+  const least = staged.paths.reduce((depth, one) => Math.min(depth, depthOf(one)), Infinity);
+  const paths = staged.paths.filter((one) => depthOf(one) === least);
+  const [first = ''] = paths;
+  if (paths.length === 1 && isFolderIn(staged.folder, first)) return { top: first, names: null };
+  if (paths.some((one) => parentOf(one) !== parentOf(first)))
+    throw new EngineError('usage', `Several paths of the backup fit ${only ?? ''}: ${listSome(paths)}.`);
+  return { top: parentOf(first), names: paths.map((one) => posix.basename(one)) };
+}
+
+/** Backups are made with whole paths, from the folder above, or from the folder itself. */
+function findFolderOfPlace({ folder, way }: Staged, path: string): string {
+  const chain: string[] = [];
+  for (let at = ''; ;) {
+    const [name, ...others] = readdirSync(join(folder, at));
+    at = posix.join(at, name ?? '');
+    if (name === undefined || others.length > 0 || !isFolderIn(folder, at)) break;
+    chain.push(at);
+  }
+  if (path.includes('/') && isFolderIn(folder, path)) return path;
+  const named = chain.filter((one) => `/${path}`.endsWith(`/${one}`));
+  const [saved, ...more] = [way.at(-1)?.evidence['paths']].flat();
+  const ofSnapshot = (one: string): boolean =>
+    more.length === 0 && typeof saved === 'string' && saved.endsWith(`/${one}`);
+  return (
+    named.at(-1) ??
+    chain.findLast(ofSnapshot) ??
+    chain.findLast((one) => posix.basename(one) === posix.basename(path)) ??
+    ''
+  );
+}

@@ -1,0 +1,175 @@
+/** Reads one copy to its end through all layers, judges it, and prepares the files that the stock commands read. */
+import { EngineError } from '../../../../contract/errors.ts';
+import type { DatedCopy, RecognisedBackup } from '../../../../contract/prove.ts';
+import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
+import type { StageOrder } from '../../../../contract/stage-order.ts';
+import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { FILES, summarizeTables } from '../../contents/content.ts';
+import { MYSQL, POSTGRES, SQLITE } from '../../contents/sql-dialects.ts';
+import { backupTitle } from '../../copies/detect-content.ts';
+import { BY_FILE_TIME } from '../../names/made-at.ts';
+import { backupFailed } from '../../core/fault.ts';
+import { FORMATS } from '../../formats/formats.ts';
+import { describeFewRows, WantedPaths } from '../../judge/judge-demands.ts';
+import { buildSpec } from '../../recognise/build-spec.ts';
+import { withStoredCredentials } from '../../sources/s3/stored-credentials.ts';
+import { severalDatabases } from '../choose-parts.ts';
+import { describeFinding, explainNothingStaged } from '../conclude-restore.ts';
+import { describeWay } from '../describe-way.ts';
+import type { RestoreTarget } from '../restore-target.ts';
+import { type LevelFinding, stageBackup, type Staging } from '../stage-backup.ts';
+import { levelOfCopy, partOf, type RestoreOrder, type Staged } from '../staged.ts';
+import { prepareDatabase } from './prepare-database.ts';
+import { prepareFiles } from './prepare-files.ts';
+import type { PreparedInput } from './prepared-input.ts';
+import { unknown } from '../../core/outcome.ts';
+import type { BackupSpec } from '../../core/spec.ts';
+
+interface Choice {
+  order: StageOrder;
+  backup: RecognisedBackup;
+  copy: DatedCopy;
+}
+
+const DIALECTS = { postgres: POSTGRES, mysql: MYSQL, sqlite: SQLITE };
+
+function targetOf({ into, known_as: at }: StageOrder): RestoreTarget {
+  if (into === 'folder') return { kind: 'folder', at };
+  if (into === 'sqlite') return { kind: 'file', at, dialect: SQLITE };
+  const address = { user: null, host: null, port: null, database: at, settings: {} };
+  return { kind: 'server', at, dialect: DIALECTS[into], address };
+}
+
+/** @throws EngineError when the backup does not have what the step asks for, or has it several times */
+export async function stageCopy(choice: Choice, context: BackupContext): Promise<PreparedInput | ProbeResult> {
+  const { order, backup, copy } = choice;
+  const spec = await buildSpec({ backup }, copy, context);
+  if ('outcome' in spec) return spec;
+  const { only = '.', database, holds } = order.backup;
+  const target = targetOf(order);
+  const mismatch = findMismatch(spec, target);
+  if (mismatch !== null) return mismatch;
+  const wanted = new WantedPaths(holds);
+  const step = { newest: order.newest, wanted };
+  const asked: RestoreOrder = { target, only: only === '.' ? null : only, database, isTargetEmpty: true, step };
+  const level = levelOfCopy(backup, copy, spec.engine);
+  const scratchDir = createTemporaryFolder(context.scratchDir);
+  try {
+    const staging = await withStoredCredentials(spec, { ...context, scratchDir }, (withKeys) =>
+      stageBackup(spec, level, asked, withKeys),
+    );
+    context.signal.throwIfAborted();
+    const staged = chooseStaged(staging, asked);
+    if ('outcome' in staged) return staged;
+    const missing = findMissing(staged, order, staging.archivesLeft > 0 ? null : wanted);
+    if (missing !== null)
+      return backupFailed('wrong-content', `${copy.name} is not as the system file demands. ${missing}`, {});
+    const input =
+      staged.kind === 'database' && target.kind !== 'folder'
+        ? await prepareDatabase(staged, { order, dialect: target.dialect }, context)
+        : await prepareFiles(staged, order, context.scratchDir, context.signal);
+    return describeInput(input, choice, { staged, findings: staging.findings, at: spec.at }, context.clock.now());
+  } finally {
+    await removeRestoredFolder(scratchDir);
+  }
+}
+
+function findMismatch({ engine }: BackupSpec, target: RestoreTarget): ProbeResult | null {
+  const { content } = FORMATS[engine];
+  if (content === FILES || target.kind === 'folder' || content.dialect === target.dialect) return null;
+  const place = target.dialect.client?.title ?? 'SQLite';
+  return unknown('refused', `This backup (${backupTitle(engine)}) cannot go into ${place}. Correct the step.`);
+}
+
+/** Unlike the command, the step replaces what is there. So it takes nothing out of a copy that is damaged in what it needs. */
+function chooseStaged({ staged, findings }: Staging, order: RestoreOrder): Staged | ProbeResult {
+  const [first, ...more] = staged;
+  const worst = (first === undefined ? ['fail', 'unknown'] : ['fail']).flatMap((outcome) =>
+    findings.filter((one) => one.outcome === outcome),
+  );
+  if (worst[0] !== undefined) return { ...worst[0], summary: worst.map(describeFinding).join(' ') };
+  if (first === undefined) return unknown('refused', explainNothingStaged(findings, order).summary);
+  if (more.length > 0) throw severalDatabases(staged.map(({ way }) => partOf(way)));
+  if (first.kind === 'database' && (first.table !== null || order.target.kind === 'folder'))
+    throw new EngineError(
+      'usage',
+      `${order.only ?? ''} is a table, and the step restores only whole databases and files.`,
+    );
+  return first;
+}
+
+/** @param wanted null where they may lie in an archive that was not opened */
+function findMissing(staged: Staged, { backup }: StageOrder, wanted: WantedPaths | null): string | null {
+  const missing = wanted?.describeMissing() ?? null;
+  if (missing !== null || staged.kind !== 'database' || staged.tables.length === 0) return missing;
+  if ((backup.rows ?? []).length > 0) return describeFewRows(backup, staged.tables);
+  const { isEmpty, amount } = summarizeTables(staged.tables, { group: 'table', item: 'row' });
+  return isEmpty ? `It is empty: ${amount}.` : null;
+}
+
+interface Reading {
+  staged: Staged;
+  findings: readonly LevelFinding[];
+  at: string;
+}
+
+const textIn = (evidence: Evidence, name: string): string | null => {
+  const value = evidence[name];
+  return typeof value === 'string' || typeof value === 'number' ? String(value) : null;
+};
+
+function describeInput(
+  input: PreparedInput,
+  { order, backup, copy }: Choice,
+  reading: Reading,
+  now: number,
+): PreparedInput {
+  const { staged, findings, at } = reading;
+  const evidence = staged.way[0]?.evidence ?? {};
+  const madeAt = (evidence['dated_by'] === BY_FILE_TIME ? null : textIn(evidence, 'made_at')) ?? copy.made_at;
+  const newest = newestOf(staged, order, now);
+  const way = describeWay({
+    ...{ at, source: backup.source, hasPassphrase: order.backup.cipher !== undefined, isTargetPresent: false },
+    target: { kind: 'folder', at: 'restored' },
+    way: staged.way,
+    content: null,
+    isOnlyOpened: true,
+  });
+  return {
+    facts: {
+      ...input.facts,
+      copy: copy.name,
+      source: at,
+      made_at: madeAt,
+      bytes: textIn(evidence, 'size') ?? String(copy.size),
+      sha256: textIn(evidence, 'sha256') ?? '',
+      newest_at: newest.at ?? madeAt,
+      newest_of: newest.at === null ? 'copy' : 'row',
+    },
+    notes: [
+      ...(copy === backup.copies[0] ? (backup.warnings ?? []) : []),
+      ...findings.filter(({ outcome }) => outcome !== 'pass').map(describeFinding),
+      ...(staged.kind === 'database' && !staged.isOriginal
+        ? [textIn(staged.way.at(-1)?.evidence ?? {}, 'note') ?? []].flat()
+        : []),
+      ...input.notes,
+      ...newest.notes,
+      ['Stock programs open this copy in this way:', ...way].join('\n  '),
+    ],
+  };
+}
+
+function newestOf(staged: Staged, { newest: query }: StageOrder, now: number): { at: string | null; notes: string[] } {
+  const byCopy = 'The data lost is counted from the time of the copy';
+  if (staged.kind !== 'database' || query.trim() === '') return { at: null, notes: [`${byCopy}.`] };
+  const { newest = { problem: 'this laptop could not restore the dump to ask it' } } = staged;
+  if ('problem' in newest || Date.parse(newest.at) > now) {
+    const why = 'problem' in newest ? newest.problem : 'its answer lies in the future';
+    return { at: null, notes: [`${byCopy}, and not by the query newest: ${why}.`] };
+  }
+  return {
+    at: newest.at,
+    notes: newest.hasZone ? [] : ['The time of the newest row has no zone, and is read as UTC.'],
+  };
+}

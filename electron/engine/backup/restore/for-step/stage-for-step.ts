@@ -1,0 +1,106 @@
+/** The first action of a `restore` step: it chooses a copy and stages it, as the command `restore` does. The place is not touched. */
+import { isAbsolute } from 'node:path';
+import { EngineError } from '../../../../contract/errors.ts';
+import type { DatedCopy, RecognisedBackup } from '../../../../contract/prove.ts';
+import type { ProbeResult } from '../../../../contract/readiness.ts';
+import type { StageOrder } from '../../../../contract/stage-order.ts';
+import { formatUtcDateTime } from '../../../../contract/wording.ts';
+import { parseCapturedValue } from '../../../base/assertion/capture.ts';
+import { findingOf } from '../../core/guard-probe.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { backupFailed } from '../../core/fault.ts';
+import { gaveNoCopy, type NamedBackup, NO_SOURCE, recogniseNamed, sourcesOf } from '../../recognise/recognise-named.ts';
+import type { PreparedInput } from './prepared-input.ts';
+import { stageCopy } from './stage-copy.ts';
+import { unknown } from '../../core/outcome.ts';
+
+/**
+ * The files lie in `context.scratchDir`, which the caller removes.
+ * @param order with its values filled in @param isFirstDown a service that `at` depends on is down
+ * @returns a result that says why, where nothing can be restored
+ */
+export async function stageForStep(
+  asked: StageOrder,
+  isFirstDown: boolean,
+  given: BackupContext,
+): Promise<PreparedInput | ProbeResult> {
+  const context = { ...given, hidesData: true, passwordSecret: asked.backup.cipher?.secret };
+  const order = isFirstDown ? asked : await withNameForPath(asked, context);
+  const before = order.before === '' ? { text: null } : parseCapturedValue(order.before, 'datetime');
+  if ('problem' in before) return unknown('refused', `The field before is invalid: ${before.problem}`);
+  const stageAt = (source: NamedBackup): Promise<PreparedInput | ProbeResult> =>
+    stageSource({ ...order, backup: source }, before.text, context).catch((thrown: unknown) =>
+      explain(thrown, context),
+    );
+  const [source, other] = sourcesOf(
+    isPath(order.copy) ? { ...order.backup, at: order.copy ?? '', or_at: undefined } : order.backup,
+  );
+  if (source === undefined) return NO_SOURCE;
+  const first =
+    isFirstDown && other !== undefined
+      ? unknown('unreachable', `${source.at} is marked as down.`)
+      : await stageAt(source);
+  if (other === undefined || !('outcome' in first) || !gaveNoCopy(first)) return first;
+  const second = await stageAt(other);
+  if ('outcome' in second) return { ...second, summary: `${first.summary} At ${other.at}: ${second.summary}` };
+  return { ...second, notes: [`${first.summary} So the copy comes from ${other.at}.`, ...second.notes] };
+}
+
+/** The name of a copy in a dated folder has a slash too. */
+const isPath = (copy = ''): boolean => isAbsolute(copy) || /^\.\.?[/\\]|:\/\//u.test(copy);
+
+/** One of the backup's own copies is known by its name, so that the step sees whether it is the newest. */
+async function withNameForPath(order: StageOrder, context: BackupContext): Promise<StageOrder> {
+  const [source] = sourcesOf(order.backup);
+  if (source === undefined || !isPath(order.copy)) return order;
+  const backup = await recogniseNamed(source, context);
+  const found = 'outcome' in backup ? undefined : backup.copies.find(({ at }) => at === order.copy);
+  return found === undefined ? order : { ...order, copy: found.name };
+}
+
+/** restic's snapshots go by the first characters of their ids. */
+function isMeant({ name }: DatedCopy, { copy = '' }: StageOrder): boolean {
+  return (
+    ['', 'latest', name].includes(copy) || isPath(copy) || (/^[\da-f]{8,64}$/u.test(copy) && copy.slice(0, 8) === name)
+  );
+}
+
+/** The hints of a refusal name options of the command. */
+function explain(thrown: unknown, { signal }: BackupContext): ProbeResult {
+  if (!(thrown instanceof EngineError) || !['usage', 'not-found'].includes(thrown.code))
+    return findingOf(thrown, signal);
+  return unknown('refused', `${thrown.message} Say what is meant with only or database, in the system file.`);
+}
+
+async function stageSource(
+  order: StageOrder,
+  before: string | null,
+  context: BackupContext,
+): Promise<PreparedInput | ProbeResult> {
+  const backup = await recogniseNamed(order.backup, context);
+  if ('outcome' in backup) return backup;
+  const isEarly = (time: string | undefined): boolean => before === null || Date.parse(time ?? '') < Date.parse(before);
+  const named = backup.copies.filter((copy) => isMeant(copy, order));
+  if (named.length === 0) return unknown('refused', `The backup ${order.name} has no copy ${order.copy ?? ''}.`);
+  for (const copy of named.filter(({ made_at }) => isEarly(made_at))) {
+    const input = await stageCopy({ order: demandsOn(copy, backup, order), backup, copy }, context);
+    // Reading it all may have shown that it is younger than its name.
+    if ('outcome' in input || isEarly(input.facts.made_at)) return input;
+  }
+  if (!['', 'latest'].includes(order.copy ?? ''))
+    return unknown(
+      'refused',
+      `The copy ${order.copy ?? ''} was not made before ${formatUtcDateTime(before ?? '')}. Take another copy.`,
+    );
+  const oldest = formatUtcDateTime(backup.copies.at(-1)?.made_at ?? '');
+  return backupFailed(
+    'missing',
+    `No copy was made before ${formatUtcDateTime(before ?? '')}. The oldest is of ${oldest}.`,
+    {},
+  );
+}
+
+/** `rows` and `holds` describe the newest copy. An older one may be from before a table or a file existed. */
+function demandsOn(copy: DatedCopy, { copies }: RecognisedBackup, order: StageOrder): StageOrder {
+  return copy === copies[0] ? order : { ...order, backup: { ...order.backup, rows: [], holds: [] } };
+}

@@ -1,0 +1,125 @@
+/** Packs a folder as a tar archive with the owners that the caller gives. GNU's long names keep every byte, and BusyBox reads them. */
+import {
+  chmodSync,
+  createReadStream,
+  createWriteStream,
+  lstatSync,
+  readdirSync,
+  readlinkSync,
+  type Stats,
+} from 'node:fs';
+import { pipeline } from 'node:stream/promises';
+import type { FileOwner } from '../../core/restored-files.ts';
+
+const BLOCK = 512;
+const NAME_BYTES = 100;
+const SLASH = Buffer.from('/');
+
+export interface Packing {
+  top: string;
+  /** The entries of `top` that are packed; null for all. */
+  names: readonly string[] | null;
+  /** @param name below `top`, which itself has an empty one */
+  ownerOf(name: string, mode: number): FileOwner;
+}
+
+interface Entry extends FileOwner {
+  name: Buffer;
+  flag: string;
+  size: number;
+  mtime: number;
+  target: Buffer;
+}
+
+/** Devices and pipes are left out. @returns how many regular files it holds, and their bytes */
+export async function writeTar(
+  packing: Packing,
+  file: string,
+  signal: AbortSignal,
+): Promise<{ files: number; bytes: number }> {
+  const total = { files: 0, bytes: 0 };
+  const firstNames = new Map<number, Buffer>();
+  async function* pack(name: Buffer): AsyncGenerator<Buffer, void, void> {
+    const path = Buffer.concat([Buffer.from(packing.top), SLASH, name]);
+    const state = lstatSync(path);
+    const entry = describe(name, state, packing);
+    if (state.isSymbolicLink()) return yield headers({ ...entry, flag: '2', target: readlinkSync(path, 'buffer') });
+    if (!state.isFile() && !state.isDirectory()) return;
+    const readable = state.mode | (state.isFile() ? 0o400 : 0o700);
+    if (readable !== state.mode) chmodSync(path, readable);
+    if (state.isDirectory()) {
+      yield headers({ ...entry, flag: '5', name: Buffer.concat([name, SLASH]) });
+      const named = name.length === 1 ? packing.names?.map((one) => Buffer.from(one)) : undefined;
+      for (const inner of named ?? readdirSync(path, 'buffer')) yield* pack(Buffer.concat([name, SLASH, inner]));
+      return;
+    }
+    total.files += 1;
+    total.bytes += state.size;
+    const first = firstNames.get(state.ino);
+    if (first !== undefined) return yield headers({ ...entry, flag: '1', target: first });
+    if (state.nlink > 1) firstNames.set(state.ino, name);
+    yield headers({ ...entry, size: state.size });
+    const content: AsyncIterable<Buffer> = createReadStream(path, { highWaterMark: Math.min(state.size + 1, 1 << 20) });
+    yield* content;
+    yield padding(state.size);
+  }
+  async function* whole(): AsyncGenerator<Buffer, void, void> {
+    yield* pack(Buffer.from('.'));
+    yield Buffer.alloc(2 * BLOCK);
+  }
+  await pipeline(whole, createWriteStream(file, { mode: 0o600 }), { signal });
+  return total;
+}
+
+function describe(name: Buffer, state: Stats, packing: Packing): Entry {
+  const owner = packing.ownerOf(name.toString().slice(2), state.mode & 0o7777);
+  return {
+    ...owner,
+    name,
+    flag: '0',
+    size: 0,
+    mtime: Math.max(0, Math.floor(state.mtimeMs / 1000)),
+    target: Buffer.alloc(0),
+  };
+}
+
+const padding = (size: number): Buffer => Buffer.alloc((BLOCK - (size % BLOCK)) % BLOCK);
+
+function headers(entry: Entry): Buffer {
+  const long = (flag: string, text: Buffer): Buffer[] => {
+    if (text.length < NAME_BYTES) return [];
+    const size = text.length + 1;
+    const name = Buffer.from('././@LongLink');
+    return [header({ ...entry, name, flag, size, target: Buffer.alloc(0) }), text, Buffer.alloc(1), padding(size)];
+  };
+  return Buffer.concat([...long('K', entry.target), ...long('L', entry.name), header(entry)]);
+}
+
+function header({ name, mode, uid, gid, size, mtime, flag, target }: Entry): Buffer {
+  const block = Buffer.alloc(BLOCK);
+  name.copy(block, 0, 0, NAME_BYTES - 1);
+  for (const [value, at, length] of [
+    [mode, 100, 8],
+    [uid, 108, 8],
+    [gid, 116, 8],
+    [size, 124, 12],
+    [mtime, 136, 12],
+  ] as const)
+    writeNumber(block.subarray(at, at + length), value);
+  block.write(`        ${flag}`, 148);
+  target.copy(block, 157, 0, NAME_BYTES - 1);
+  block.write('ustar  ', 257);
+  writeNumber(
+    block.subarray(148, 155),
+    block.reduce((sum, byte) => sum + byte, 0),
+  );
+  return block;
+}
+
+/** Octal digits, or the bytes of a number that is too large for them. */
+function writeNumber(field: Buffer, value: number): void {
+  const digits = value.toString(8).padStart(field.length - 1, '0');
+  if (digits.length < field.length) return void field.write(`${digits}\0`);
+  field[0] = 0x80;
+  field.writeUIntBE(value, field.length - 6, 6);
+}

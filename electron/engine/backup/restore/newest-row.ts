@@ -1,0 +1,29 @@
+/** The time of the newest row of a scratch copy. An answer that is no time may be data, so it is never passed on. */
+import { parseCapturedValue } from '../../base/assertion/capture.ts';
+import { queryFaultWithoutValues } from '../core/without-values.ts';
+import type { RestoredQuery } from '../contents/count-tables.ts';
+import { QueryFailed } from '../core/restored.ts';
+
+export type NewestRow = { at: string; hasZone: boolean } | { problem: string };
+
+export async function askNewestRow(query: RestoredQuery, sql = ''): Promise<NewestRow | undefined> {
+  if (sql.trim() === '') return undefined;
+  try {
+    return readTime((await query(sql)).trim());
+  } catch (thrown) {
+    if (!(thrown instanceof QueryFailed)) throw thrown;
+    return { problem: `it failed: ${queryFaultWithoutValues(thrown)}` };
+  }
+}
+
+function readTime(answer: string): NewestRow {
+  if (/^\d{10}(?:\.\d+|\d{3})?$/u.test(answer)) {
+    const number = Number(answer);
+    return { at: new Date(number > 1e12 ? number : number * 1000).toISOString(), hasZone: true };
+  }
+  for (const added of ['', 'Z', 'T00:00:00Z']) {
+    const read = parseCapturedValue(`${answer}${added}`, 'datetime');
+    if (!('problem' in read)) return { at: read.text, hasZone: added === '' };
+  }
+  return { problem: 'its answer is not one time' };
+}

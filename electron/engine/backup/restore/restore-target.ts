@@ -1,0 +1,94 @@
+/** Where a restore goes, and whether that place is free. */
+import { lstatSync, readdirSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, sep } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import { isFolder } from '../../base/files/file-access.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import type { ServerAddress } from '../contents/server-client.ts';
+import { MYSQL, POSTGRES, SQLITE, type SqlDialect } from '../contents/sql-dialects.ts';
+
+export type RestoreTarget =
+  | { kind: 'folder'; at: string }
+  | { kind: 'file'; at: string; dialect: SqlDialect }
+  | { kind: 'server'; at: string; dialect: SqlDialect; address: ServerAddress };
+
+/** Inside a folder that is being restored. If a restore is killed, this name says so. */
+export const UNFINISHED = '.blackstart-unfinished';
+
+const SCHEMES = new Map([
+  ['postgres', POSTGRES],
+  ['postgresql', POSTGRES],
+  ['mysql', MYSQL],
+  ['mariadb', MYSQL],
+]);
+const FORMS = 'Write postgres://USER@HOST/NAME or mysql://USER@HOST/NAME, or name a folder or a new file NAME.sqlite.';
+
+/** @param resolve makes a path absolute @throws EngineError `usage`, which never quotes an address */
+export function parseTarget(text: string, resolve: (path: string) => string): RestoreTarget {
+  if (text === '') throw new EngineError('usage', 'No place to restore into was named.', { hint: FORMS });
+  if (text.includes('://')) return parseAddress(text);
+  const at = resolve(text);
+  const isFile = /\.(?:db3?|sqlite3?)$/iu.test(text) && !isFolder(at);
+  return isFile ? { kind: 'file', at, dialect: SQLITE } : { kind: 'folder', at };
+}
+
+function parseAddress(text: string): RestoreTarget {
+  // URL refuses a user without a host, which is how a socket is named.
+  const [, scheme = '', login, host = '', port, name = '', query = ''] =
+    /^(\w+):\/\/(?:(.*)@)?(\[[\da-f:]+\]|[^/:?]*)(?::(\d+))?(?:\/([^?]*))?(?:\?(.*))?$/isu.exec(text) ?? [];
+  const dialect = SCHEMES.get(scheme.toLowerCase());
+  if (dialect?.client === undefined)
+    throw new EngineError('usage', 'Blackstart cannot restore to this kind of address.', { hint: FORMS });
+  const { client } = dialect;
+  const settings = Object.fromEntries(new URLSearchParams(query));
+  if (login?.includes(':') === true || 'password' in settings)
+    throw new EngineError('usage', 'The address holds a password, which other users of this laptop could see.', {
+      hint: `Leave it out. Blackstart takes it from the variable ${client.passwordVariable} or from ${client.passwordFile}, or asks for it.`,
+    });
+  if (Object.keys(settings).some((one) => !client.settings.includes(one)))
+    throw new EngineError('usage', 'The address has a setting that Blackstart does not know.', {
+      hint: `After the question mark, give only these: ${client.settings.join(', ')}.`,
+    });
+  // This keeps out what SQL or a connection string would read as more than a name.
+  if (!/^\w[\w$-]*$/u.test(name))
+    throw new EngineError('usage', 'The address does not end in the name of a database.', {
+      hint: 'End it with /NAME, in letters, digits, _ and -.',
+    });
+  const decode = (part = ''): string | null => (attempt(() => decodeURIComponent(part)) ?? part) || null;
+  const address = { user: decode(login), host: decode(host.replace(/^\[|\]$/gu, '')), port: port ?? null };
+  return { kind: 'server', at: text, dialect, address: { ...address, database: name, settings } };
+}
+
+/** @param backup where the backup lies @throws EngineError `refused` */
+export function requireFreePath({ kind, at }: RestoreTarget, backup: string): void {
+  if (isFolder(backup) && `${realPath(at)}${sep}`.startsWith(join(realPath(backup), sep)))
+    throw new EngineError('refused', `${at} lies inside the backup, which Blackstart never changes.`, {
+      hint: 'Name a place outside it.',
+    });
+  if (kind === 'folder' && isFolder(at)) return requireEmpty(at);
+  const taken = [at, ...(kind === 'file' ? [`${at}-wal`, `${at}-journal`] : [])].find(
+    (path) => attempt(() => lstatSync(path)) !== null,
+  );
+  if (taken !== undefined)
+    throw new EngineError('refused', `${taken} exists already, and a restore never replaces what is there.`, {
+      hint: 'Choose another name.',
+    });
+}
+
+function requireEmpty(folder: string): void {
+  const names = readdirSync(folder).filter((name) => name !== 'lost+found');
+  if (names.includes(UNFINISHED))
+    throw new EngineError('refused', `Another restore into ${folder} is running, or did not end.`, {
+      hint: 'If none is running, delete the folder and start again.',
+    });
+  if (names.length > 0)
+    throw new EngineError('refused', `The folder ${folder} is not empty, and a restore never replaces what is there.`, {
+      hint: 'Name a new or an empty folder.',
+    });
+}
+
+/** Also of a path that does not exist yet. */
+function realPath(path: string): string {
+  if (dirname(path) === path) return path;
+  return attempt(() => realpathSync(path)) ?? join(realPath(dirname(path)), basename(path));
+}

@@ -1,0 +1,173 @@
+/** What a sheet of an escrow says about restoring with stock programs, years later: so it names no single copy. */
+import { posix } from 'node:path';
+import type { BackupEngine } from '../../../contract/check.ts';
+import type { NewKeyKind } from '../../../contract/escrow-sheets.ts';
+import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
+import { KEY_FILE, type StockRestore } from '../../escrow/sheet/sheet-content.ts';
+import { ENGINES, repositoryOf } from '../formats/formats.ts';
+import { fetchCommands } from '../stock/fetch-commands.ts';
+import { throughLayer } from '../stock/layer-commands.ts';
+import { formatStockCommand, type StockInput } from '../stock/stock-command.ts';
+import { describeWay } from './describe-way.ts';
+import { KnownAnswer } from '../../../contract/known-answer.ts';
+import { resticRestore } from '../formats/restic-commands.ts';
+
+export type KeyKind = NewKeyKind | 'openpgp';
+
+const TARGET = 'restored';
+const NEWEST = 'NEWEST';
+
+/** Debian's package of each program that a system may not have. */
+const PACKAGES: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(
+    'age openssl restic duplicity pgbackrest barman rclone zstd bzip2 lz4 lzip unzip sqlite3 git'
+      .split(' ')
+      .map((name) => [name, name]),
+  ),
+  gpg: 'gnupg',
+  borg: 'borgbackup',
+  xz: 'xz-utils',
+  lzma: 'xz-utils',
+  funzip: 'unzip',
+  '7zz': '7zip',
+  aws: 'awscli',
+  scp: 'openssh-client',
+  pg_ctl: 'postgresql',
+  mariabackup: 'mariadb-backup',
+  mbstream: 'mariadb-backup',
+};
+
+/** What a repository's program takes for its newest copy. */
+const NEWEST_COPY: Partial<Record<BackupEngine, string>> = { restic: 'latest', duplicity: 'now' };
+
+/** @param backup null while nothing at the place can be recognised @param kind what the key looks like */
+export function describeStockRestore(
+  source: BackupSource | null,
+  backup: RecognisedBackup | null,
+  kind: KeyKind,
+): StockRestore {
+  const engine = backup?.engine ?? (source === null ? undefined : lockedRepositoryAt(source.at));
+  const { advice, commands } =
+    source !== null && engine !== undefined && repositoryOf(engine) !== null
+      ? ofRepository(backup?.source ?? source, engine)
+      : backup !== null && (backup.engine !== null || backup.layers.length > 0)
+        ? ofFiles(backup, kind)
+        : ofUnknown(source, kind);
+  const programs = commands.flatMap((line) => [...line.matchAll(/(?:^|\| |&& )(\w+) /gu)].map(([, name = '']) => name));
+  const isRemote = source !== null && /^\w+:\/\//u.test(source.at);
+  const helpers =
+    source?.at.startsWith('rclone://') === true ? ['rclone'] : source?.at.startsWith('sftp://') === true ? ['scp'] : [];
+  return {
+    place: backup?.pattern ?? source?.at ?? null,
+    packages: [...new Set([...programs, ...helpers].flatMap((name) => PACKAGES[name] ?? []))],
+    advice: isRemote ? `You also need the login to that place, which is not on this sheet. ${advice}` : advice,
+    commands,
+  };
+}
+
+/** A repository that the key does not open yet is known by its files. */
+function lockedRepositoryAt(at: string): BackupEngine | undefined {
+  return ENGINES.find((engine) => (repositoryOf(engine)?.marksIn(at).length ?? 0) > 0);
+}
+
+type Way = Pick<StockRestore, 'advice' | 'commands'>;
+
+function wayTo(
+  at: string,
+  source: BackupSource,
+  level: Parameters<typeof describeWay>[0]['way'][number],
+  isPrivateKey = false,
+): string[] {
+  const { endpoint, region, stanza } = source;
+  return describeWay({
+    at,
+    source: {
+      at,
+      endpoint,
+      region,
+      stanza,
+      ...(isPrivateKey ? { key_file: KEY_FILE } : { passphrase_file: KEY_FILE }),
+    },
+    hasPassphrase: true,
+    target: { kind: 'folder', at: TARGET },
+    isTargetPresent: false,
+    way: [level],
+    content: null,
+    isOnlyOpened: true,
+  });
+}
+
+function ofRepository(source: BackupSource, engine: BackupEngine): Way {
+  const name = NEWEST_COPY[engine] ?? NEWEST;
+  const commands = wayTo(source.at, source, {
+    engine,
+    name,
+    isFolder: true,
+    layers: [],
+    cipher: undefined,
+    evidence: {},
+  });
+  const title = repositoryOf(engine)?.title ?? 'repository';
+  const restores = `It is a ${title}. This restores the newest backup into the folder “${TARGET}”`;
+  if (engine === 'restic') {
+    const list = commands.at(-1)?.replace(/ restore latest .*$/u, ' snapshots') ?? '';
+    return {
+      advice: `It is a ${title}. List its snapshots, and restore the latest into the folder “${TARGET}”:`,
+      commands: [list, ...commands],
+    };
+  }
+  const fetches = commands.findIndex((line) => line.startsWith('mkdir '));
+  const list =
+    engine === 'borg'
+      ? [formatStockCommand({ run: ['borg', 'list', fetchCommands(source.at, true, source).file] })]
+      : [];
+  return {
+    advice: `${restores}. ${name === NEWEST ? `For ${NEWEST} write its name. ` : ''}The key is its passphrase:`,
+    commands: commands.toSpliced(Math.max(0, fetches), 0, ...list),
+  };
+}
+
+function ofFiles({ source, pattern, engine, layers, cipher, copies, needs }: RecognisedBackup, kind: KeyKind): Way {
+  const [newest] = copies;
+  const isSeries = pattern.includes('*');
+  const at = isSeries ? `${pattern.slice(0, pattern.lastIndexOf('/', pattern.indexOf('*')))}/${NEWEST}` : pattern;
+  const example = newest?.at?.slice(at.length - NEWEST.length) ?? newest?.name ?? '';
+  const named = isSeries ? `For ${NEWEST} write the name of the newest copy, such as ${example}. ` : '';
+  if (engine !== null) {
+    const name = posix.basename(pattern).replaceAll('*', 'backup');
+    const isPrivateKey = kind === 'openpgp';
+    const commands = wayTo(at, source, { engine, name, isFolder: false, layers, cipher, evidence: {} }, isPrivateKey);
+    return { advice: `${named}This opens it into the folder “${TARGET}”:`, commands };
+  }
+  const fetched = fetchCommands(at, false, source);
+  const answer = cipher ?? (layers[0] === 'age' && needs === 'key' ? AGE_IDENTITY : undefined);
+  const { stages } = layers.reduce<StockInput>((input, layer) => throughLayer(input, layer, answer, KEY_FILE), {
+    file: fetched.file,
+    stages: [],
+  });
+  return {
+    advice: `${named}This decrypts it into the file “${TARGET}”:`,
+    commands: [...fetched.commands, { pipe: stages, stdout: TARGET }].map(formatStockCommand),
+  };
+}
+
+const AGE_IDENTITY = KnownAnswer.parse({ kind: 'age', identity: 'identity' });
+
+function ofUnknown(source: BackupSource | null, kind: KeyKind): Way {
+  if (kind === 'age')
+    return { advice: 'For FILE write the newest backup:', commands: [`age --decrypt -i ${KEY_FILE} FILE > ${TARGET}`] };
+  const restic = resticRestore({
+    at: source?.at ?? 'FOLDER',
+    source: source ?? {},
+    keyFile: KEY_FILE,
+    copy: 'latest',
+    folder: TARGET,
+  });
+  return {
+    advice: 'Give the key to the program that made the backups. For example, with restic or with gpg:',
+    commands: [
+      formatStockCommand({ run: restic }),
+      `gpg --batch --pinentry-mode=loopback --passphrase-file=${KEY_FILE} --decrypt FILE > ${TARGET}`,
+    ],
+  };
+}

@@ -1,0 +1,113 @@
+/** A database on a server that stays, reached through the stock client. The password goes only into the client's environment. */
+import { EngineError } from '../../../contract/errors.ts';
+import type { BackupContext } from '../core/context.ts';
+import { runProgram } from '../core/run-program.ts';
+import type { ServerAddress, ServerClient } from '../contents/server-client.ts';
+import type { StockProgram } from '../stock/stock-command.ts';
+
+const QUESTION_MS = 60_000;
+
+export interface ServerLogin {
+  /** The operator's own. */
+  env: Readonly<Record<string, string | undefined>>;
+  password: Uint8Array | undefined;
+}
+
+/** The server or its client did not do it. The message is the complaint, without values of rows. */
+export class ServerRefused extends Error {
+  override readonly name = 'ServerRefused';
+  readonly isPassword: boolean;
+
+  constructor(complaint: string, isPassword: boolean) {
+    super(complaint.replace(/\.$/u, ''));
+    this.isPassword = isPassword;
+  }
+}
+
+export class TargetServer {
+  readonly client: ServerClient;
+  readonly database: string;
+  readonly options: string[];
+  readonly #env: Record<string, string>;
+  readonly #context: BackupContext;
+
+  constructor(client: ServerClient, address: ServerAddress, { env, password }: ServerLogin, context: BackupContext) {
+    const { options, variables } = client.connect(address);
+    const own = Object.entries(env).flatMap(([name, value]) =>
+      value !== undefined && client.ownVariables.test(name) ? [[name, value] as const] : [],
+    );
+    const typed = password === undefined ? {} : { [client.passwordVariable]: Buffer.from(password).toString('utf8') };
+    this.client = client;
+    this.database = address.database;
+    this.options = options;
+    this.#env = { ...Object.fromEntries(own), ...variables, ...typed, LC_ALL: 'C' };
+    this.#context = context;
+  }
+
+  /** @returns null when the database is absent @throws EngineError, with the reason `password-needed` where one would help */
+  async listNames(): Promise<string[] | null> {
+    try {
+      return await this.ask(this.client.names, { timeoutMs: QUESTION_MS });
+    } catch (thrown) {
+      if (!(thrown instanceof ServerRefused)) throw thrown;
+      if (!thrown.isPassword && (await this.#isAbsent())) return null;
+      throw this.#notReached(thrown);
+    }
+  }
+
+  async #isAbsent(): Promise<boolean> {
+    const sql = this.client.countDatabases(this.database);
+    const [count] = await this.ask(sql, { database: null, timeoutMs: QUESTION_MS }).catch(() => []);
+    return count === '0';
+  }
+
+  #notReached({ message, isPassword }: ServerRefused): EngineError {
+    const { passwordVariable, passwordFile } = this.client;
+    if (!isPassword)
+      return new EngineError('not-found', `The database ${this.database} cannot be reached: ${message}.`, {
+        hint: 'Check the address, the rights of the user, and that the server runs.',
+      });
+    return new EngineError('waiting', `The server needs the right password: ${message}.`, {
+      reason: 'password-needed',
+      hint: `Give it in the variable ${passwordVariable} or in ${passwordFile}, or run the command in a terminal.`,
+    });
+  }
+
+  /** @returns the rows @throws ServerRefused */
+  async ask(
+    sql: string,
+    { database = this.database, ...limits }: { database?: string | null; timeoutMs?: number } = {},
+  ): Promise<string[]> {
+    const run = this.client.ask(this.options, database);
+    const text = await this.run({ run }, { ...limits, stdin: { bytes: Buffer.from(sql, 'utf8') } });
+    return text.split('\n').filter((row) => row !== '');
+  }
+
+  /** @param isCleanup it also runs after the restore was stopped @throws ServerRefused */
+  async run(
+    { run = [], pipe = [run], stdin }: StockProgram,
+    { isCleanup = false, ...more }: { isCleanup?: boolean; timeoutMs?: number; stdin?: { bytes: Buffer } } = {},
+  ): Promise<string> {
+    const stages = pipe.map(([program = '', ...words]) => [this.#find(program), ...words]);
+    const host = isCleanup ? { ...this.#context, signal: AbortSignal.timeout(QUESTION_MS) } : this.#context;
+    const outcome = await runProgram(host, {
+      before: stages.slice(0, -1),
+      argv: stages.at(-1) ?? [],
+      cwd: this.#context.dataDir,
+      env: this.#env,
+      ...(stdin === undefined ? {} : { stdin }),
+      ...more,
+    });
+    if (outcome.ok) return outcome.stdout.text;
+    const printed = outcome.stderr.text.trim() === '' ? (outcome.reason ?? '') : outcome.stderr.text;
+    throw new ServerRefused(this.client.complaint(printed), this.client.passwordRefused.test(printed));
+  }
+
+  #find(program: string): string {
+    const path = this.client.find(program, this.#context.env);
+    if (path !== null) return path;
+    throw new EngineError('not-found', `The program ${program} is not installed on this laptop.`, {
+      hint: this.client.installAdvice(),
+    });
+  }
+}

@@ -1,0 +1,124 @@
+/** Backups on an SFTP server or another remote. rclone lists and fetches them, and is never told to write there. */
+import { createWriteStream } from 'node:fs';
+import { posix } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { aborted } from 'node:util';
+import { z } from 'zod';
+import { findProgramPath } from '../../../base/tool/find-program.ts';
+import { pipeThroughProgram } from '../../../base/tool/pipe-through.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { mostTellingLine, runProgram } from '../../core/run-program.ts';
+import { isPattern } from '../../names/series.ts';
+import { type Place, type PlacedFile, NO_BACKUPS, DEEPEST } from '../place.ts';
+import { readRemoteAddress } from './remote-address.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+
+const Entry = z.object({ Path: z.string(), Size: z.int(), ModTime: z.string(), IsDir: z.boolean() });
+const LISTING_BYTES = 256 * 1024 * 1024;
+/** The exit statuses of rclone for a folder and a file that are not there. */
+const NOT_THERE = [3, 4];
+
+export class RemotePlace implements Place {
+  readonly isLocal = false;
+  readonly #credentials: string | undefined;
+  readonly #context: BackupContext;
+  readonly #program: string;
+
+  constructor(credentials: string | undefined, context: BackupContext) {
+    const program = findProgramPath('rclone', context.env);
+    if (program === null)
+      throw new InconclusiveError(
+        'tool-missing',
+        "To read a backup over SFTP or from another remote, install rclone, or put it into the kit's toolbox.",
+      );
+    [this.#credentials, this.#context, this.#program] = [credentials, context, program];
+  }
+
+  async list(address: string, { depth } = { depth: DEEPEST }): Promise<PlacedFile[]> {
+    const at = address.replace(/\/+$/u, '');
+    if (isPattern(at)) {
+      const base = posix.dirname(at.replace(/[*?[{].*$/su, '*'));
+      const pattern = at.slice(base.length + 1);
+      return (await this.#below(base, depth + pattern.split('/').length)).filter((file) =>
+        [pattern, `${pattern}/**`].some((one) => posix.matchesGlob(file.at.slice(base.length + 1), one)),
+      );
+    }
+    const answer = await this.#run('lsjson', at, ['--stat', '--no-mimetype']);
+    if (answer === null) return [];
+    const entry = Entry.parse(JSON.parse(answer));
+    return entry.IsDir ? this.#below(at, depth) : [toPlaced(at, entry)];
+  }
+
+  async neighbours(at: string): Promise<string[]> {
+    const folder = posix.dirname(at);
+    const names = await this.#run('lsf', folder, ['--dir-slash=false']);
+    return (names ?? '').split('\n').flatMap((name) => (name === '' ? [] : [`${folder}/${name}`]));
+  }
+
+  async copyBeginning(at: string, bytes: number, to: string): Promise<void> {
+    const [program, context] = [this.#program, this.#context];
+    const { target, env } = readRemoteAddress(at, this.#credentials, context);
+    const [words, run] = [['cat', `--head=${bytes}`, target], { cwd: context.scratchDir, env, host: context }];
+    async function* read(): AsyncGenerator<Buffer> {
+      const end = yield* pipeThroughProgram({ next: async () => null }, program, words, run);
+      if (end.exitCode !== 0) throw explain(end.words);
+    }
+    const copied = pipeline(read, createWriteStream(to, { mode: 0o600 }));
+    // A cancelled proof does not wait for a server that is silent; rclone ends at its own limit.
+    await Promise.race([copied, aborted(context.signal, copied)]);
+    context.signal.throwIfAborted();
+  }
+
+  /** With the times of the files. @param names only these files of the folder; default all that is below it */
+  async copyFolder(at: string, to: string, names?: readonly string[]): Promise<void> {
+    const only = names === undefined ? ['--create-empty-src-dirs'] : ['--files-from-raw=-'];
+    if ((await this.#run('copy', at, [to, ...only], names?.join('\n'))) === null)
+      throw new InconclusiveError('changed', `${at} was changed while it was fetched. Check again.`);
+  }
+
+  async #below(folder: string, depth: number): Promise<PlacedFile[]> {
+    const answer = await this.#run('lsjson', folder, ['-R', `--max-depth=${depth}`, '--files-only', '--no-mimetype']);
+    return z
+      .array(Entry)
+      .parse(JSON.parse(answer ?? '[]'))
+      .filter(({ Path }) => !Path.split('/').some((name) => NO_BACKUPS.test(name)))
+      .map((entry) => toPlaced(`${folder}/${entry.Path}`, entry));
+  }
+
+  /** @returns what it prints; null when the path is not there */
+  async #run(command: string, at: string, words: readonly string[], input = ''): Promise<string | null> {
+    const { target, env } = readRemoteAddress(at, this.#credentials, this.#context);
+    const outcome = await runProgram(this.#context, {
+      argv: [this.#program, command, target, ...words],
+      cwd: this.#context.scratchDir,
+      env,
+      stdin: { bytes: Buffer.from(input) },
+      keepBytes: LISTING_BYTES,
+    });
+    if (outcome.stdout.truncated)
+      throw new InconclusiveError('refused', `${at} holds too many files. Name the folder of the backup itself.`);
+    if (outcome.ok) return outcome.stdout.text;
+    if (NOT_THERE.includes(outcome.stages[0]?.exitCode ?? 0)) return null;
+    throw explain(outcome.stderr.text);
+  }
+}
+
+function toPlaced(at: string, { Size, ModTime }: z.infer<typeof Entry>): PlacedFile {
+  return { at, size: Size, mtimeMs: Date.parse(ModTime) || 0 };
+}
+
+/** Whatever rclone cannot do says nothing of the backup. */
+function explain(log: string): InconclusiveError {
+  if (/knownhosts|known_hosts/u.test(log))
+    return new InconclusiveError(
+      'denied',
+      "The server's key is not in ~/.ssh/known_hosts, or it has changed. Compare the fingerprints, then add all keys of the server with ssh-keyscan.",
+    );
+  if (/unable to authenticate|ssh.agent|private key/iu.test(log))
+    return new InconclusiveError(
+      'credentials',
+      'The server accepts no SSH key of this laptop. Name a key without a passphrase with --credentials, or load it into ssh-agent.',
+    );
+  const line = mostTellingLine(log)?.replace(/^[\d/: ]+/u, '') ?? 'no message';
+  return new InconclusiveError('unreachable', `rclone cannot read the backup: ${line}.`);
+}

@@ -1,0 +1,63 @@
+/** A pair of keys to an object store, in whatever way it was saved: settings, JSON, the table that the console of AWS gives, or `ID:SECRET`. */
+import { parseSettings } from '../../../base/files/read-settings.ts';
+
+export interface KeyPair {
+  accessKeyId: string;
+  secretAccessKey: string;
+  sessionToken?: string;
+}
+
+const ID = /access_?key(?:_?id)?$/u;
+const SECRET = /secret(?:_?access)?_?key$/u;
+const TOKEN = /(?:session|security)_?token$/u;
+
+/** Null when no whole pair is in the text. Comments are not read: a key that was replaced may still stand in one. */
+export function findKeyPair(text: string): KeyPair | null {
+  const values = namedValues(text);
+  const valueOf = (name: RegExp, not?: RegExp): string | undefined =>
+    values.findLast(([key, value]) => value !== '' && name.test(key) && not?.test(key) !== true)?.[1];
+  const [accessKeyId, secretAccessKey, sessionToken] = [valueOf(ID, SECRET), valueOf(SECRET), valueOf(TOKEN)];
+  if (accessKeyId !== undefined && secretAccessKey !== undefined)
+    return { accessKeyId, secretAccessKey, ...(sessionToken === undefined ? {} : { sessionToken }) };
+  const bare = text.split('\n').filter((line) => line.trim() !== '' && !/^\s*[#;]/u.test(line));
+  const [, id, secret] = bare.length === 1 ? (/^\s*([^\s:=]+):(\S+)\s*$/u.exec(bare[0] ?? '') ?? []) : [];
+  return id === undefined || secret === undefined ? null : { accessKeyId: id, secretAccessKey: secret };
+}
+
+/** Names in lower case, with "_" for what divides their words. */
+function namedValues(text: string): [name: string, value: string][] {
+  const found = /^\s*[{[]/u.test(text) ? jsonValues(text) : (tableValues(text) ?? [...parseSettings(text)]);
+  return found.map(([name, value]) => [
+    name
+      .trim()
+      .replace(/[\s.-]+/gu, '_')
+      .toLowerCase(),
+    value,
+  ]);
+}
+
+/** Strings at any depth: the tools of AWS and MinIO wrap the pair in objects of their own. */
+function jsonValues(text: string): [string, string][] {
+  const found: [string, string][] = [];
+  try {
+    JSON.parse(text, (name, value: unknown) => {
+      if (typeof value === 'string') found.push([name, value]);
+      return value;
+    });
+  } catch {
+    // A torn file still says its pairs.
+    for (const [, name = '', value = ''] of text.matchAll(/"([^"]+)"\s*:\s*"([^"]*)"/gu)) found.push([name, value]);
+  }
+  return found;
+}
+
+/** `Access key ID,Secret access key` and the keys in the line below. */
+function tableValues(text: string): [string, string][] | null {
+  const [head = '', row = ''] = text.split('\n').filter((line) => line.trim() !== '');
+  const divider = head.includes(',') ? ',' : ';';
+  const cells = (line: string): string[] => line.split(divider).map((cell) => cell.trim().replace(/^"(.*)"$/u, '$1'));
+  const names = cells(head);
+  return names.length > 1 && names.some((name) => /^access key id$/iu.test(name))
+    ? names.map((name, index) => [name, cells(row)[index] ?? ''])
+    : null;
+}

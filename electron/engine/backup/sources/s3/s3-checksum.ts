@@ -1,0 +1,107 @@
+/** Whether a fetched file is what the object store recorded of its object. */
+import { Worker } from 'node:worker_threads';
+import { awaitDigest } from '../../../base/files/hash-file.ts';
+import { levelFailed, levelProven, levelUnprovable, type LevelResult } from '../../core/ladder.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { computeS3Digests } from './s3-digest.ts';
+import { type Digests, type DigestQuestion, DigestMessage } from './s3-digest-protocol.ts';
+import type { ObjectHead, S3Store } from './s3-store.ts';
+import { faultDamaged } from '../../core/fault.ts';
+
+const MIB = 1024 * 1024;
+/** Below this, starting a thread takes longer than reading. */
+const IN_PLACE_BYTES = MIB;
+/** In which tools store parts when they are not told otherwise, in MiB. */
+const USUAL_PARTS = [5, 6, 8, 10, 15, 16, 20, 25, 32, 50, 64, 100, 128, 200, 256, 512, 1024];
+
+/** @returns what the store's record proves of the file, and its SHA-256 in hex */
+export async function compareWithStore(
+  path: string,
+  head: ObjectHead,
+  store: S3Store,
+  context: BackupContext,
+): Promise<{ proof: LevelResult; sha256: string }> {
+  const multipart = /^[0-9a-f]{32}-(\d+)$/iu.exec(head.etag);
+  const parts = multipart === null ? null : await partSizes(head, Number(multipart[1]), store);
+  const recorded = head.checksums.map(({ algorithm }) => algorithm).filter((one) => one !== 'SHA256');
+  const question: DigestQuestion = { path, algorithms: ['SHA256', 'MD5', ...recorded], parts: parts?.sizes ?? [] };
+  const digests = await digest(question, head.size, context);
+  return { proof: judge(head, digests, parts?.certain ?? false), sha256: digests.whole['SHA256'] ?? '' };
+}
+
+function judge(head: ObjectHead, digests: Digests, certain: boolean): LevelResult {
+  if (digests.size !== head.size)
+    return levelFailed('size', faultDamaged(`${digests.size} bytes were fetched of an object of ${head.size}`));
+  const [first] = head.checksums;
+  if (first !== undefined) {
+    const wrong = head.checksums.find(
+      ({ algorithm, value }) =>
+        (algorithm === 'SHA256'
+          ? Buffer.from(digests.whole['SHA256'] ?? '', 'hex').toString('base64')
+          : digests.whole[algorithm]) !== value,
+    );
+    return wrong === undefined
+      ? levelProven(`S3 ${first.algorithm}`, 'it is what the store recorded when the object was written')
+      : levelFailed(
+          `S3 ${wrong.algorithm}`,
+          faultDamaged(`the object is damaged: its ${wrong.algorithm} is not the one that the store recorded`),
+        );
+  }
+  return judgeEtag(head, digests, certain);
+}
+
+/** An etag is the MD5 of the content only where the store does not encrypt with keys of its own. */
+function judgeEtag(head: ObjectHead, digests: Digests, certain: boolean): LevelResult {
+  const etag = head.etag.toLowerCase();
+  const mismatch = (why: string): LevelResult => levelUnprovable('S3 etag', why);
+  if (head.encryption !== null && head.encryption !== 'AES256')
+    return mismatch(`the store keeps no checksum of the content (encryption ${head.encryption})`);
+  if (etag.includes('-')) {
+    if (digests.etags.some((one) => one.etag === etag))
+      return levelProven('S3 etag', 'the MD5 of its parts is what the store recorded');
+    return certain && head.encryption === null
+      ? levelFailed(
+          'S3 etag',
+          faultDamaged('the object is damaged: the MD5 of its parts is not the one that the store recorded'),
+        )
+      : mismatch('the store has only a checksum of parts, and does not say how large they are');
+  }
+  if (!/^[0-9a-f]{32}$/u.test(etag)) return mismatch('the store keeps no checksum of the content');
+  if (digests.whole['MD5'] === etag)
+    return levelProven('S3 etag (MD5)', 'it is what the store recorded when the object was written');
+  return head.encryption === null
+    ? levelFailed(
+        'S3 etag (MD5)',
+        faultDamaged('the object is damaged: its MD5 is not the one that the store recorded'),
+      )
+    : mismatch('the etag is not the MD5 of the content, which is normal with encryption');
+}
+
+/** `certain` when the store itself told the sizes; else those that tools use and that give so many parts. */
+async function partSizes(
+  head: ObjectHead,
+  count: number,
+  store: S3Store,
+): Promise<{ sizes: number[]; certain: boolean }> {
+  const listed = await store.parts(head.key, count);
+  if (listed !== null && listed.first > 0 && listed.first * (count - 1) + listed.last === head.size)
+    return { sizes: [listed.first], certain: true };
+  return {
+    sizes: USUAL_PARTS.map((mib) => mib * MIB)
+      .filter((size) => Math.ceil(head.size / size) === count)
+      .slice(0, 4),
+    certain: false,
+  };
+}
+
+async function digest(question: DigestQuestion, total: number, context: BackupContext): Promise<Digests> {
+  if (total <= IN_PLACE_BYTES) return computeS3Digests(question, () => {});
+  context.signal.throwIfAborted();
+  const worker = new Worker(new URL('./s3-digest-worker.ts', import.meta.url), { workerData: question });
+  return awaitDigest(worker, context.signal, (value) => {
+    const message = DigestMessage.parse(value);
+    if ('whole' in message) return message;
+    context.progress("comparing with the store's checksum", message.done, total, 'bytes');
+    return null;
+  });
+}

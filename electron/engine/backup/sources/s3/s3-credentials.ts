@@ -1,0 +1,227 @@
+/**
+ * Where the keys to an object store come from. What a check names as `credentials` is asked alone: a secret of the runbook
+ * (which has sources of its own), `keychain:SERVICE/ACCOUNT`, a file as the AWS tools write it, or a profile in theirs. Where it
+ * names nothing: the environment, then the keyring and the credential file (`blackstart-s3/BUCKET`, `blackstart-s3/default`), then the
+ * profile, which may name a login, a helper program or a role instead. Values go to the S3 client and nowhere else.
+ */
+import { join } from 'node:path';
+import { SIZE_LIMITS } from '../../../../contract/limits.ts';
+import { decodeText } from '../../../base/files/decode-text.ts';
+import { isFile } from '../../../base/files/file-access.ts';
+import { readNamedFile } from '../../../base/files/read-text-file.ts';
+import { awsKeyOrigin, awsLoginAdvice, parseIniSection } from '../../core/aws-profile.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { findKeyPair, type KeyPair } from './key-pair.ts';
+import type { S3Login } from './s3-login.ts';
+import { parseKeychainEntry } from './stored-credentials.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+
+export interface S3Access {
+  /** Null: requests are not signed, unless `login` gives the keys. */
+  credentials: KeyPair | null;
+  login?: S3Login;
+  /** Where they came from, for the record: "profile drill". */
+  source: string;
+  region: string | null;
+  endpoint: string | null;
+  /** Where a profile says whether the bucket stands in the host's name or in the path. */
+  addressing?: 'path' | 'virtual';
+}
+
+type Env = Readonly<Record<string, string | undefined>>;
+type AsksStore = Pick<BackupContext, 'env' | 'credentialsEnv' | 'stored' | 'secrets' | 'resolve'>;
+
+/**
+ * @param named `credentials` of the check: `env` (the default), `none`, a secret's name, `keychain:SERVICE/ACCOUNT`, the path of
+ *   a file, or a profile
+ * @throws InconclusiveError `credentials-missing` when nothing is there, `unsupported` for a form that is not known
+ */
+export function findS3Access(named: string | undefined, context: AsksStore): S3Access {
+  const env: Env = context.credentialsEnv ?? context.env;
+  if (named === undefined || named === 'env') return fromEnvironment(env, context);
+  if (named === 'none') return withKeys(null, 'none', env);
+  if (parseKeychainEntry(named) !== null) return fromStored(context, env);
+  if (/^(?:vault|age):/u.test(named)) {
+    throw new InconclusiveError(
+      'unsupported',
+      `Credentials named as "${named.split(':')[0] ?? ''}:…" are not supported. Write keychain:SERVICE/ACCOUNT, which asks the credential store of this laptop, or name a secret of the runbook.`,
+    );
+  }
+  const name = named.replace(/^secret:/u, '');
+  const secret = context.secrets.get(name);
+  if (secret !== null)
+    return withKeys(pairIn(textOfSecret(secret.bytes()), `the secret ${name}`), `secret ${name}`, env);
+  if (name !== named) throw noCredentials(`The secret ${name} is not available, so the object store cannot be asked.`);
+  if (/[/\\]/u.test(named) || isFile(context.resolve(named))) return fromFile(context.resolve(named), env);
+  return fromProfile(named, env);
+}
+
+/** @throws InconclusiveError `credentials-missing` with the reason that the keyring or the credential file gave */
+function fromStored({ stored = [], secrets }: AsksStore, env: Env): S3Access {
+  for (const answer of stored) {
+    const secret = 'handle' in answer ? secrets.get(answer.handle) : null;
+    if (secret !== null)
+      return withKeys(pairIn(textOfSecret(secret.bytes()), `The entry ${answer.entry}`), secret.source, env);
+  }
+  const [why] = stored.flatMap((answer) => ('why' in answer ? `${answer.entry}: ${answer.why}` : []));
+  throw noCredentials(
+    `The credentials of the object store are not available. ${why ?? 'No credential store can be read here'}.`,
+  );
+}
+
+function fromEnvironment(env: Env, context: AsksStore): S3Access {
+  const pair = pairOf((name) => env[name.toUpperCase()]);
+  if (pair !== null) return withKeys(pair, 'environment', env);
+  const { stored = [] } = context;
+  if (stored.some((answer) => 'handle' in answer)) return fromStored(context, env);
+  const profile = env['AWS_PROFILE'] ?? 'default';
+  const [tokenFile, roleArn] = [env['AWS_WEB_IDENTITY_TOKEN_FILE'], env['AWS_ROLE_ARN']];
+  if (env['AWS_PROFILE'] === undefined && isSet(tokenFile) && isSet(roleArn)) {
+    const login: S3Login = {
+      by: 'token',
+      webIdentityTokenFile: tokenFile,
+      roleArn,
+      roleSessionName: env['AWS_ROLE_SESSION_NAME'],
+      whose: 'AWS_WEB_IDENTITY_TOKEN_FILE',
+      advice: `Renew the token in ${tokenFile}`,
+    };
+    return { ...withKeys(null, 'web identity', env), login };
+  }
+  if (profileValues(profile, env) !== null) return fromProfile(profile, env);
+  if (isSet(env['AWS_CONTAINER_CREDENTIALS_FULL_URI']) || isSet(env['AWS_CONTAINER_CREDENTIALS_RELATIVE_URI'])) {
+    const advice = 'Start the program again that set AWS_CONTAINER_CREDENTIALS_FULL_URI';
+    return { ...withKeys(null, 'container', env), login: { by: 'container', env, whose: 'The container', advice } };
+  }
+  const [closed] = stored.flatMap((answer) => ('why' in answer && !answer.absent ? answer.why : []));
+  throw noCredentials(
+    `There are no credentials for the object store${closed === undefined ? '' : ` (${closed})`}. To store them on this laptop, run: blackstart vault set blackstart-s3/default. Or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a secret, a file or a profile as \`credentials\` in the check.`,
+  );
+}
+
+/** `[default]`, or the profile that AWS_PROFILE names, or a pair without any section. */
+function fromFile(path: string, env: Env): S3Access {
+  const text = readText(path);
+  if (text === null)
+    throw noCredentials(`The credentials file ${path} cannot be read, so the object store cannot be asked.`);
+  const section = parseIniSection(text, env['AWS_PROFILE'] ?? 'default') ?? parseIniSection(text, 'default');
+  const profile =
+    parseIniSection(text, env['AWS_PROFILE'] ?? 'default') === null ? 'default' : (env['AWS_PROFILE'] ?? 'default');
+  const keys =
+    section === null
+      ? { credentials: pairIn(text, path) }
+      : keysOf(section, path, { profile, filepath: path, configFilepath: path });
+  return { ...ofEnvironment(env), ...keys, source: `file ${path}`, ...ofSection(section, env) };
+}
+
+function fromProfile(profile: string, env: Env): S3Access {
+  const values = profileValues(profile, env);
+  if (values === null)
+    throw noCredentials(`There is no secret and no AWS profile "${profile}", so the object store cannot be asked.`);
+  const [configFilepath, filepath] = profileFiles(env);
+  return {
+    ...keysOf(values, `The profile ${profile}`, { profile, filepath, configFilepath }),
+    source: `profile ${profile}`,
+    ...ofSection(values, env),
+  };
+}
+
+/** Both files of the AWS tools; keys stand in the one, region and endpoint in the other. Null when neither knows the profile. */
+function profileValues(profile: string, env: Env): Map<string, string> | null {
+  const found = profileFiles(env).flatMap((file) => parseIniSection(readText(file) ?? '', profile) ?? []);
+  if (found.length === 0) return null;
+  const values = new Map(found.flatMap((section) => [...section]));
+  const services = values.get('services');
+  const own =
+    services === undefined
+      ? undefined
+      : profileFiles(env)
+          .map((file) => parseIniSection(readText(file) ?? '', `services ${services}`)?.get('s3.endpoint_url'))
+          .find(isSet);
+  return own === undefined ? values : values.set('s3.endpoint_url', own);
+}
+
+/** Configuration, then credentials. */
+function profileFiles(env: Env): [config: string, credentials: string] {
+  const home = env['HOME'] ?? env['USERPROFILE'] ?? '/';
+  return [
+    env['AWS_CONFIG_FILE'] ?? join(home, '.aws', 'config'),
+    env['AWS_SHARED_CREDENTIALS_FILE'] ?? join(home, '.aws', 'credentials'),
+  ];
+}
+
+/** A pair that stands in the profile, or how to get one. */
+function keysOf(
+  values: ReadonlyMap<string, string>,
+  whose: string,
+  place: { profile: string; filepath: string; configFilepath: string },
+): Pick<S3Access, 'credentials' | 'login'> {
+  const origin = awsKeyOrigin(values);
+  const advice = awsLoginAdvice(origin, place.profile, values);
+  if (origin !== 'pair' && origin !== 'none')
+    return { credentials: null, login: { by: 'profile', ...place, whose, advice } };
+  const credentials = pairOf((name) => values.get(name));
+  if (credentials !== null) return { credentials };
+  throw noCredentials(`${whose} has no complete pair of keys (aws_access_key_id, aws_secret_access_key).`);
+}
+
+function pairOf(valueOf: (name: string) => string | undefined): KeyPair | null {
+  const [id, secret, token] = ['aws_access_key_id', 'aws_secret_access_key', 'aws_session_token'].map(valueOf);
+  if (!isSet(id) || !isSet(secret)) return null;
+  return { accessKeyId: id, secretAccessKey: secret, ...(isSet(token) ? { sessionToken: token } : {}) };
+}
+
+function withKeys(credentials: KeyPair | null, source: string, env: Env): S3Access {
+  return { credentials, source, ...ofEnvironment(env) };
+}
+
+/** A secret that is no text has no pair in it. */
+function textOfSecret(bytes: Uint8Array): string {
+  const decoded = decodeText(bytes);
+  return decoded.ok ? decoded.text : '';
+}
+
+function pairIn(text: string, whose: string): KeyPair {
+  const pair = findKeyPair(text);
+  if (pair === null)
+    throw noCredentials(
+      `${whose} contains no pair of keys. Write aws_access_key_id and aws_secret_access_key, or ID:SECRET.`,
+    );
+  return pair;
+}
+
+function ofEnvironment(env: Env): Pick<S3Access, 'region' | 'endpoint'> {
+  return {
+    region: env['AWS_REGION'] ?? env['AWS_DEFAULT_REGION'] ?? null,
+    endpoint: env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL'] ?? null,
+  };
+}
+
+function ofSection(
+  section: ReadonlyMap<string, string> | null,
+  env: Env,
+): Pick<S3Access, 'region' | 'endpoint' | 'addressing'> {
+  const { region, endpoint } = ofEnvironment(env);
+  const addressing = section?.get('s3.addressing_style');
+  return {
+    region: region ?? section?.get('region') ?? null,
+    endpoint: endpoint ?? section?.get('s3.endpoint_url') ?? section?.get('endpoint_url') ?? null,
+    ...(addressing === 'path' || addressing === 'virtual' ? { addressing } : {}),
+  };
+}
+
+/** Keys are ASCII, so that a comment in an old encoding does no harm. */
+function readText(path: string): string | null {
+  try {
+    const bytes = readNamedFile(path, SIZE_LIMITS.text);
+    const decoded = decodeText(bytes);
+    return decoded.ok ? decoded.text : bytes.toString('latin1');
+  } catch {
+    return null;
+  }
+}
+
+function isSet(value: string | undefined): value is string {
+  return value !== undefined && value !== '';
+}
+
+const noCredentials = (message: string): InconclusiveError => new InconclusiveError('credentials-missing', message);

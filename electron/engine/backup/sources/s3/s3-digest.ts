@@ -1,0 +1,85 @@
+/** Computes every digest that a store may have recorded of a file, in one reading. */
+import { createHash } from 'node:crypto';
+import { crc32 } from 'node:zlib';
+import { readChunks } from '../../../base/files/file-access.ts';
+import { checksumToBase64, Crc32c, Crc64, CRC64_NVME_POLYNOMIAL } from './s3-crc.ts';
+import type { DigestQuestion, Digests } from './s3-digest-protocol.ts';
+
+const TELL_BYTES = 64 * 1024 * 1024;
+
+interface Digest {
+  update(bytes: Uint8Array): void;
+  end(): string;
+}
+
+const DIGESTS: Readonly<Record<DigestQuestion['algorithms'][number], () => Digest>> = {
+  SHA256: () => ofNode('sha256', 'hex'),
+  SHA1: () => ofNode('sha1', 'base64'),
+  MD5: () => ofNode('md5', 'hex'),
+  CRC32: ofCrc32,
+  CRC32C: () => ofCrc(new Crc32c()),
+  CRC64NVME: () => ofCrc(new Crc64(CRC64_NVME_POLYNOMIAL)),
+};
+
+function ofCrc(crc: Crc32c | Crc64): Digest {
+  return { update: (bytes) => crc.update(bytes), end: () => crc.base64() };
+}
+
+function ofNode(name: string, encoding: 'hex' | 'base64'): Digest {
+  const hash = createHash(name);
+  return { update: (bytes) => hash.update(bytes), end: () => hash.digest(encoding) };
+}
+
+function ofCrc32(): Digest {
+  let value = 0;
+  return {
+    update: (bytes) => {
+      value = crc32(bytes, value);
+    },
+    end: () => checksumToBase64(value),
+  };
+}
+
+/** MD5 of the MD5s of the parts, and how many there were. */
+function ofParts(size: number): Digest {
+  const parts: Buffer[] = [];
+  let [hash, filled] = [createHash('md5'), 0];
+  const close = (): void => {
+    parts.push(hash.digest());
+    [hash, filled] = [createHash('md5'), 0];
+  };
+  return {
+    update(bytes) {
+      for (let at = 0; at < bytes.length;) {
+        const taken = Math.min(bytes.length - at, size - filled);
+        hash.update(bytes.subarray(at, at + taken));
+        [at, filled] = [at + taken, filled + taken];
+        if (filled === size) close();
+      }
+    },
+    end() {
+      if (filled > 0) close();
+      return `${createHash('md5').update(Buffer.concat(parts)).digest('hex')}-${parts.length}`;
+    },
+  };
+}
+
+/** Blocks its thread. @param tell bytes read so far */
+export function computeS3Digests(question: DigestQuestion, tell: (done: number) => void): Digests {
+  const whole = question.algorithms.map((algorithm) => ({ algorithm, digest: DIGESTS[algorithm]() }));
+  const parts = question.parts.map((size) => ({ size, digest: ofParts(size) }));
+  let [done, reportedAt] = [0, 0];
+  for (const bytes of readChunks(question.path)) {
+    for (const { digest } of [...whole, ...parts]) digest.update(bytes);
+    done += bytes.length;
+    if (done - reportedAt >= TELL_BYTES) {
+      reportedAt = done;
+      tell(done);
+    }
+  }
+  return {
+    size: done,
+    whole: Object.fromEntries(whole.map(({ algorithm, digest }) => [algorithm, digest.end()])),
+    etags: parts.map(({ size, digest }) => ({ size, etag: digest.end() })),
+  };
+}

@@ -1,0 +1,92 @@
+/** What an object store's refusals mean, in words. Only what the object itself is to blame for is left to the spec. */
+import { z } from 'zod';
+import { InconclusiveError } from '../../core/outcome.ts';
+
+/** As the S3 client throws them; network faults have a `code` instead of `$metadata`. */
+const Fault = z.looseObject({
+  name: z.string().default('Error'),
+  message: z.string().default(''),
+  code: z.unknown().optional(),
+  $metadata: z.looseObject({ httpStatusCode: z.number().optional() }).optional(),
+});
+
+const UNREACHABLE =
+  /^(?:ECONNREFUSED|ECONNRESET|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|ETIMEDOUT|EPIPE|EHOSTDOWN|ENETDOWN|EADDRNOTAVAIL|ECONNABORTED|ERR_PROXY_TUNNEL|UND_ERR_.*)$/u;
+export const UNTRUSTED = /CERT|SSL|TLS|SELF_SIGNED|UNABLE_TO|ALTNAME|DEPTH_ZERO/u;
+const CREDENTIALS =
+  /^(?:InvalidAccessKeyId|SignatureDoesNotMatch|ExpiredToken|InvalidToken|TokenRefreshRequired|AuthFailure|InvalidSecurity|ExpiredTokenException)$/u;
+
+/** "No such bucket" is an answer about the backup. */
+export class NoSuchBucket extends Error {
+  override readonly name = 'NoSuchBucket';
+}
+
+/** @returns the store's own word for the fault and its HTTP status, where it gave any */
+export function toS3Fault(thrown: unknown): { name: string; status: number | null; code: string; message: string } {
+  const inner: unknown = thrown instanceof AggregateError ? thrown.errors[0] : thrown;
+  const parsed = Fault.safeParse(inner);
+  const fault = parsed.success ? parsed.data : { name: 'Error', message: String(thrown) };
+  const cause =
+    inner instanceof Error && inner.cause !== undefined && inner.cause !== inner ? toS3Fault(inner.cause).code : '';
+  const code = 'code' in fault && typeof fault.code === 'string' ? fault.code : cause;
+  return {
+    name: inner instanceof Error ? inner.name : fault.name,
+    status: ('$metadata' in fault ? fault.$metadata?.httpStatusCode : undefined) ?? null,
+    code,
+    message: inner instanceof Error ? inner.message : fault.message,
+  };
+}
+
+/** The connection was not made, or it broke off: nothing is known of the service. */
+export function isUnreachable(code: string): boolean {
+  return UNREACHABLE.test(code);
+}
+
+/** Whether nothing came back, so that another try may. */
+export function isBrokenConnection(thrown: unknown): boolean {
+  const { name, code, status } = toS3Fault(thrown);
+  return (
+    UNREACHABLE.test(code) ||
+    /^(?:TimeoutError|RequestTimeout)$/u.test(name) ||
+    (status === null &&
+      /socket hang up|aborted|premature close|ERR_STREAM_PREMATURE_CLOSE/iu.test(
+        `${code} ${thrown instanceof Error ? thrown.message : ''}`,
+      )) ||
+    (status !== null && status >= 500)
+  );
+}
+
+/** Throws what the fault means. @param where the store as people know it @param what was asked of it, for the message */
+export function throwS3Fault(thrown: unknown, where: string, what: string): never {
+  if (thrown instanceof InconclusiveError || thrown instanceof NoSuchBucket) throw thrown;
+  const { name, status, code, message } = toS3Fault(thrown);
+  if (name === 'NoSuchBucket') throw new NoSuchBucket(message);
+  if (UNTRUSTED.test(code))
+    throw new InconclusiveError(
+      'tls',
+      `There is no secure connection to ${where}: ${message}. If the certificate of the store comes from your own authority, name that authority in AWS_CA_BUNDLE.`,
+      { code },
+    );
+  if (UNREACHABLE.test(code))
+    throw new InconclusiveError('unreachable', `${where} cannot be reached (${code}).`, { code });
+  const fault = (reason: string, summary: string) => new InconclusiveError(reason, summary, { code: name });
+  if (name === 'TimeoutError' || (status === null && /socket hang up|premature close/iu.test(message)))
+    throw fault('unreachable', `${where} did not answer in time.`);
+  if (CREDENTIALS.test(name))
+    throw fault('credentials', `${where} does not accept the credentials (${name}). Check or renew them.`);
+  if (name === 'AuthorizationHeaderMalformed')
+    throw fault(
+      'region',
+      `${where} expects another region (${message.slice(0, 200)}). Name it with --region, as \`region\` in the check, or in AWS_REGION.`,
+    );
+  if (name === 'RequestTimeTooSkewed')
+    throw fault('clock', `${where} refuses the request because this laptop's clock is wrong.`);
+  if (name === 'InvalidObjectState')
+    throw fault('archived', `${what} is in an archive and must be retrieved first, which takes hours.`);
+  if (status === 403 || status === 401 || name === 'AccessDenied')
+    throw fault('denied', `${where} does not allow this: ${what} (${name}). The credentials lack a permission.`);
+  if (status !== null && status >= 500)
+    throw fault('server-error', `${where} has a problem of its own (${status} ${name}). Check again later.`);
+  const answer = `${status === null ? '' : `${status} `}${name}: ${message.slice(0, 200)}`;
+  throw fault('not-understood', `${where} gave an answer to "${what}" that cannot be used (${answer}).`);
+}

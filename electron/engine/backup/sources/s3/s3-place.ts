@@ -1,0 +1,54 @@
+/** A bucket as a place in which backups are found. */
+import { createWriteStream } from 'node:fs';
+import { pipeline } from 'node:stream/promises';
+import { EngineError } from '../../../../contract/errors.ts';
+import type { BackupContext } from '../../core/context.ts';
+import type { Place, PlacedFile } from '../place.ts';
+import { listedPrefix, matchesAddress, readS3Address, writeS3Address } from './s3-address.ts';
+import type { S3Store } from './s3-store.ts';
+
+export function placeInStore(store: S3Store, context: BackupContext): Place {
+  /** @param alone a key with which the listing ends, since only it is meant */
+  const below = async (prefix: string, alone?: string): Promise<(PlacedFile & { key: string })[]> => {
+    const files = [];
+    for await (const { key, size, modifiedMs } of store.list(prefix)) {
+      if (key.endsWith('/')) continue;
+      const file = { key, at: writeS3Address({ bucket: store.bucket, key }), size, mtimeMs: modifiedMs };
+      if (key === alone) return [file];
+      files.push(file);
+      context.progress('listing the object store', files.length, undefined, 'items');
+    }
+    return files;
+  };
+  return {
+    isLocal: false,
+    isStore: true,
+    async list(at, scope) {
+      const address = readS3Address(at);
+      const all = await below(listedPrefix(address.key), address.key);
+      const exact = all.filter(({ key }) => key === address.key || key.startsWith(`${address.key}/`));
+      if (exact.length > 0 && scope === undefined) return exact;
+      return all.filter(
+        ({ key }) => matchesAddress(address, key) || matchesAddress({ ...address, key: `${address.key}/**` }, key),
+      );
+    },
+    neighbours: async (at) => (await below(readS3Address(at).key.replace(/\d[^/]*$/u, ''))).map((file) => file.at),
+    async copyBeginning(at, bytes, to) {
+      const head = await store.head(readS3Address(at).key);
+      if (head === null)
+        throw new EngineError('not-found', `There is no backup at ${at}.`, { hint: 'Check the address.' });
+      const body: AsyncIterable<Buffer> = await store.read(head, 0, context.signal);
+      await pipeline(
+        async function* () {
+          let taken = 0;
+          for await (const chunk of body) {
+            yield chunk;
+            taken += chunk.length;
+            if (taken >= bytes) return;
+          }
+        },
+        createWriteStream(to, { mode: 0o600 }),
+      );
+    },
+  };
+}

@@ -1,0 +1,129 @@
+/** A repository of PostgreSQL's backups in an object store: what the level needs is fetched, then judged as if it lay here. */
+import { chmodSync, chownSync, mkdirSync, readdirSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, posix, sep } from 'node:path';
+import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
+import { copyFiles } from '../contents/copy-files.ts';
+import { serverAccount } from '../contents/postgres/account.ts';
+import type { BackupContext } from '../core/context.ts';
+import { readS3Address } from './s3/s3-address.ts';
+import { findArchived, describeArchived } from './s3/s3-archive.ts';
+import { listObjectsBelow, mirrorObjects } from './s3/s3-mirror.ts';
+import type { S3Store } from './s3/s3-store.ts';
+import { withS3 } from './s3/with-s3.ts';
+import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
+import { PROOF_LEVELS, nothingProven } from '../core/ladder.ts';
+import { SEGMENTS_SEARCHED } from '../contents/postgres-files/wal-archive.ts';
+import { segmentOf } from '../contents/postgres-files/wal-names.ts';
+import { withFreeSpace } from '../core/with-free-space.ts';
+import { backupFailed } from '../core/fault.ts';
+import type { BackupSpec } from '../core/spec.ts';
+
+type WorkHere<T> = (spec: BackupSpec, context: BackupContext) => Promise<T | ProbeResult>;
+
+const isResult = (answer: object): answer is ProbeResult => 'outcome' in answer;
+
+/** @param index the keys that are enough up to `listed`; of the rest only the names are needed then */
+export async function withLocalMirror<T extends object>(
+  spec: BackupSpec,
+  context: BackupContext,
+  index: RegExp,
+  work: WorkHere<T>,
+): Promise<T | ProbeResult> {
+  const address = readS3Address(spec.at);
+  const evidence = nothingProven(spec);
+  return withS3<T>(spec, address, context, evidence, (store) =>
+    judgeMirrored(store, address.key, spec, context, { index, work }),
+  );
+}
+
+/** The finding names the address, not the folder that goes with the check. PostgreSQL's account has to be able to read it. */
+async function judgeMirrored<T extends object>(
+  store: S3Store,
+  prefix: string,
+  spec: BackupSpec,
+  context: BackupContext,
+  { index, work }: { index: RegExp; work: WorkHere<T> },
+): Promise<T | ProbeResult> {
+  const place: Evidence = { path: spec.at, endpoint: store.endpoint, credentials: store.source };
+  const objects = await listObjectsBelow(store, prefix, context);
+  if (objects.length === 0)
+    return backupFailed('missing', `There is no backup at ${spec.at}.`, { ...place, ...nothingProven(spec) });
+  const found = await findArchived(store, objects, context.clock.now());
+  if (found !== null)
+    return backupFailed(
+      'archived',
+      describeArchived(`The backup at ${spec.at}`, found.archived, { bucket: store.bucket, key: found.key }),
+      { ...place, ...nothingProven(spec), level: 'seen', archive: found.archived.tier },
+    );
+  const shallow = PROOF_LEVELS.indexOf(spec.level) <= PROOF_LEVELS.indexOf('listed');
+  // `rpo` counts from the last commit, which is in the newest WAL.
+  const segmentIn = (key: string): string => segmentOf(posix.basename(key)) ?? '';
+  const newestWal = [
+    ...Map.groupBy(
+      objects.map(({ key }) => key).filter((key) => spec.rpo !== undefined && segmentIn(key) !== ''),
+      (key) => posix.dirname(posix.dirname(key)),
+    ).values(),
+  ].flatMap((keys) => keys.toSorted().slice(-SEGMENTS_SEARCHED));
+  const choose = (key: string): 'fetch' | 'name' =>
+    !shallow || index.test(key) || newestWal.includes(key) ? 'fetch' : 'name';
+  const size = objects.reduce((sum, object) => sum + (choose(object.key) === 'fetch' ? object.size : 0), 0);
+  const open = process.getuid?.() === 0;
+  return withServersFolder(context, async (to) => {
+    const start = context.clock.uptime();
+    const proof = await withFreeSpace(context, size, (guarded) =>
+      mirrorObjects(store, prefix, objects, to, guarded, { open, choose }),
+    );
+    const fetched: Evidence = {
+      fetched_bytes: size,
+      fetch_ms: Math.max(1, Math.round(context.clock.uptime() - start)),
+      store_checksums: proof.detail,
+    };
+    if (proof.ok === false)
+      return backupFailed(proof.fault, `The backup at ${spec.at}: ${proof.detail}.`, {
+        ...place,
+        ...fetched,
+        level: 'seen',
+        wanted: spec.level,
+        rungs: [{ level: 'intact', ok: false, by: proof.by, detail: proof.detail.slice(0, 300) }],
+      });
+    const finding = await work({ ...spec, at: to }, context);
+    if (!isResult(finding)) return finding;
+    return {
+      ...finding,
+      summary: finding.summary.replaceAll(to, spec.at),
+      evidence: { ...finding.evidence, ...place, ...fetched },
+    };
+  });
+}
+
+/** Root runs PostgreSQL's programs under another account, which may not enter our scratch folders. It gets a copy of a repository there. */
+export function withReadableRepository<T>(
+  spec: BackupSpec,
+  context: BackupContext,
+  work: WorkHere<T>,
+): Promise<T | ProbeResult> {
+  const path = context.resolve(spec.at);
+  const account = path.startsWith(join(context.scratchDir, sep)) ? serverAccount() : null;
+  if (account === null) return work(spec, context);
+  return withServersFolder(context, async (to) => {
+    await copyFiles(path, to, context.signal);
+    for (const name of readdirSync(to, { recursive: true, encoding: 'utf8' }))
+      chownSync(join(to, name), account.uid, account.gid);
+    return work({ ...spec, at: to }, context);
+  });
+}
+
+/** An empty folder that only we and PostgreSQL's account can enter. */
+function withServersFolder<T>(context: BackupContext, work: (folder: string) => Promise<T>): Promise<T> {
+  const account = serverAccount();
+  return removeAfter(createTemporaryFolder(account === null ? context.scratchDir : tmpdir()), (folder) => {
+    if (account !== null) {
+      chownSync(folder, 0, account.gid);
+      chmodSync(folder, 0o710);
+    }
+    const to = join(folder, 'fetched');
+    mkdirSync(to, { mode: account === null ? 0o700 : 0o755 });
+    return work(to);
+  });
+}

@@ -1,0 +1,38 @@
+/** The stock programs that decrypt and unpack a file. Pipes keep the plain content off the disk. */
+import type { KnownAnswer } from '../../../contract/known-answer.ts';
+import type { StockInput } from './stock-command.ts';
+
+export const gpgUnlock = (file: string): string[] => ['--pinentry-mode=loopback', `--passphrase-file=${file}`];
+
+/** @param flag what stands before the name of the file */
+export function through<T extends StockInput>(input: T, argv: string[], ...flag: string[]): T {
+  return { ...input, stages: [...input.stages, input.stages.length === 0 ? [...argv, ...flag, input.file] : argv] };
+}
+
+/** @param keyFile holds the passphrase or the identity; age asks a person for a passphrase */
+export function throughLayer<T extends StockInput>(
+  input: T,
+  layer: string,
+  cipher: KnownAnswer | undefined,
+  keyFile: string,
+): T {
+  if (layer === 'gpg')
+    return through(input, ['gpg', '--batch', '--no-keyring', '--no-symkey-cache', ...gpgUnlock(keyFile), '--decrypt']);
+  if (layer === 'openssl' && cipher?.kind === 'openssl-enc')
+    return through(input, opensslCommand(cipher, keyFile), '-in');
+  if (layer === 'zip') return through(input, input.stages.length === 0 ? ['unzip', '-p'] : ['funzip']);
+  if (layer !== 'age') return through(input, [layer, '-dc']);
+  return through(input, ['age', '--decrypt', ...(hasAgeIdentity(cipher) ? ['-i', keyFile] : [])]);
+}
+
+export const hasAgeIdentity = (cipher: KnownAnswer | undefined): boolean =>
+  cipher?.kind === 'age' && cipher.identity === 'identity';
+
+function opensslCommand(
+  { cipher, kdf, digest, iterations, encoding }: Extract<KnownAnswer, { kind: 'openssl-enc' }>,
+  keyFile: string,
+): string[] {
+  const derivation = kdf === 'pbkdf2' ? ['-pbkdf2', '-iter', String(iterations ?? 10_000)] : [];
+  const base64 = encoding === 'base64' ? ['-a'] : [];
+  return ['openssl', 'enc', '-d', `-${cipher}`, '-md', digest, ...derivation, ...base64, '-pass', `file:${keyFile}`];
+}

@@ -1,0 +1,81 @@
+/** What a restore would leave in its folder: the last entry of a name wins, and a hard link is the file that it names. */
+import { posix } from 'node:path';
+import type { RestoredFile } from '../core/restored-files.ts';
+import type { PassedEntry } from '../core/file-pass.ts';
+
+/** Of one part of a path, on the usual file systems. */
+const LONGEST_NAME_BYTES = 255;
+
+export interface StreamedFile extends RestoredFile {
+  /** Of the entry with its content, counted in the pass. */
+  place: number;
+  stored: number;
+}
+
+/** Only a real restore can tell what becomes of this backup. */
+export class NotStreamable extends Error {
+  override readonly name = 'NotStreamable';
+}
+
+export class EntryTree {
+  readonly files = new Map<string, StreamedFile>();
+  /** With their targets. */
+  readonly symlinks = new Map<string, string>();
+  readonly folders = new Set<string>();
+  #isOdd = false;
+
+  /** @returns its name in the folder; null where it would lie outside */
+  add({ name: given, type, target, size, stored, mtimeMs }: PassedEntry, place: number): string | null {
+    const name = plainPath(given);
+    const linked = type === 'link' ? (plainPath(target) ?? '') : '';
+    if (name === null || (name === '' && type !== 'folder')) {
+      this.#isOdd = true;
+      return null;
+    }
+    if (type === 'special' || type === 'other') return name;
+    const [file, symlink] = [this.files.get(linked), this.symlinks.get(linked)];
+    this.files.delete(name);
+    this.symlinks.delete(name);
+    this.folders.delete(name);
+    if (type === 'file') this.files.set(name, { name, size, mtimeMs, place, stored });
+    else if (type === 'folder') this.folders.add(name);
+    else if (type === 'symlink') this.symlinks.set(name, target);
+    else if (file !== undefined) this.files.set(name, { ...file, name });
+    else if (symlink === undefined) this.#isOdd = true;
+    else this.symlinks.set(name, symlink);
+    if (hasTooLongPart(name) || (type === 'file' && Number.isNaN(new Date(mtimeMs).getTime()))) this.#isOdd = true;
+    return name;
+  }
+
+  /** @throws NotStreamable for a name that leads outside or is too long, a file without a time, a hard link to nothing, or an entry below a file or a link */
+  requirePlain(): void {
+    const parents = foldersAround([this.files.keys(), this.symlinks.keys(), this.folders]);
+    if (this.#isOdd || [...parents].some((parent) => this.files.has(parent) || this.symlinks.has(parent)))
+      throw new NotStreamable('Its entries do not form a plain tree.');
+  }
+}
+
+/** @returns nothing for the top folder */
+export const parentOf = (name: string): string => name.slice(0, Math.max(0, name.lastIndexOf('/')));
+
+/** Up to the top folder, whose name is empty. */
+export function foldersAround(lists: readonly Iterable<string>[]): Set<string> {
+  const folders = new Set<string>();
+  for (const names of lists)
+    for (const name of names) for (let at = parentOf(name); !folders.has(at); at = parentOf(at)) folders.add(at);
+  return folders;
+}
+
+/** Without slashes at its ends, and without `.`. @returns null if it has `..` */
+export function plainPath(name: string): string | null {
+  if (/(?:^|[/\\])\.\.(?:[/\\]|$)|\0/u.test(name)) return null;
+  const relative = name.replace(/^(?:\.?\/)+/u, '');
+  if (!/\/\/|(?:^|\/)\.(?:\/|$)|\/$/u.test(relative)) return relative;
+  return posix.normalize(`/${relative}/`).slice(1, -1);
+}
+
+function hasTooLongPart(name: string): boolean {
+  return (
+    name.length * 3 > LONGEST_NAME_BYTES && name.split('/').some((part) => Buffer.byteLength(part) > LONGEST_NAME_BYTES)
+  );
+}

@@ -1,0 +1,38 @@
+/** Only root can restore files with their owners. So these are read from the backup, and travel beside the files. */
+import { lstatSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { BackupContext } from '../core/context.ts';
+import type { FileOwner, FileOwners } from '../core/restored-files.ts';
+import { plainPath } from './entry-tree.ts';
+import type { FilePass } from '../core/file-pass.ts';
+
+export async function ownersInPass(pass: FilePass<unknown>, context: BackupContext): Promise<FileOwners> {
+  const owners = new Map<string, FileOwner>();
+  await pass(
+    ({ name, owner }) => {
+      const path = plainPath(name);
+      if (path !== null && owner !== undefined) owners.set(path, owner);
+      return null;
+    },
+    context,
+    true,
+  );
+  return owners;
+}
+
+/** Of what lies below `top`. */
+export function ownersOnDisk(top: string): Map<string, FileOwner> {
+  const owners = new Map<string, FileOwner>();
+  const visit = (above: string): void => {
+    for (const name of readdirSync(join(top, above))) {
+      const state = lstatSync(join(top, above, name), { throwIfNoEntry: false });
+      if (state === undefined) continue;
+      owners.set(`${above}${name}`, { uid: state.uid, gid: state.gid, mode: state.mode & 0o7777 });
+      if (state.isDirectory()) visit(`${above}${name}/`);
+    }
+  };
+  visit('');
+  return owners;
+}
+
+export const isRoot = (): boolean => process.getuid?.() === 0;

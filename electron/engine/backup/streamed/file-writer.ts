@@ -1,0 +1,60 @@
+/** Writes chosen files of a pass into a private folder, one after the other. */
+import { closeSync, ftruncateSync, futimesSync, mkdirSync, openSync, rmSync, writeSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { requireStorableName } from '../core/system-limits.ts';
+import type { ContentSink, PassedEntry } from '../core/file-pass.ts';
+
+interface OpenFile {
+  name: string;
+  handle: number;
+  entry: PassedEntry;
+}
+
+export class FileWriter {
+  /** Names of the files that are whole. */
+  readonly written = new Set<string>();
+  readonly #folder: string;
+  #open: OpenFile[] = [];
+
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  /** No file is replaced, so two names that this file system takes for one are noticed. @param names all get this content */
+  begin(names: readonly string[], entry: PassedEntry): ContentSink {
+    for (const name of names) {
+      const path = join(this.#folder, requireStorableName(name));
+      mkdirSync(dirname(path), { recursive: true });
+      this.#open.push({ name, handle: openSync(path, 'wx', 0o600), entry });
+    }
+    return (chunk, at) => {
+      for (const { handle } of this.#open)
+        for (let done = 0; done < chunk.length;) done += writeSync(handle, chunk, done, chunk.length - done, at + done);
+    };
+  }
+
+  /** All content of the last entry has come. */
+  finish(): void {
+    for (let file = this.#open.at(-1); file !== undefined; file = this.#open.at(-1)) {
+      const { name, handle, entry } = file;
+      ftruncateSync(handle, entry.size);
+      if (Number.isFinite(entry.mtimeMs)) futimesSync(handle, entry.mtimeMs / 1000, entry.mtimeMs / 1000);
+      this.#open.pop();
+      closeSync(handle);
+      this.written.add(name);
+    }
+  }
+
+  /** Removes what was begun and not finished. */
+  abandon(): void {
+    for (const { name, handle } of this.#open.splice(0)) {
+      closeSync(handle);
+      rmSync(join(this.#folder, name), { force: true });
+    }
+  }
+
+  /** A later entry has taken this name. */
+  remove(name: string): void {
+    if (this.written.delete(name)) rmSync(join(this.#folder, name), { force: true });
+  }
+}

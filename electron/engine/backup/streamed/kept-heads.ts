@@ -1,0 +1,63 @@
+/** The first bytes of those files that somebody may ask for. Their number does not grow with the backup. */
+import { HEAD_BYTES, MOST_SAMPLED, SMALLEST_SAMPLED } from '../core/restored-files.ts';
+
+/** Far more than the search for parts looks at. */
+const MOST_LARGEST = 2000;
+
+interface Head {
+  place: number;
+  size: number;
+  bytes: Buffer;
+}
+
+class LargestFiles {
+  heads: Head[] = [];
+  #smallest = 0;
+
+  wants(size: number): boolean {
+    return size > this.#smallest;
+  }
+
+  add(head: Head): void {
+    if (this.heads.push(head) < 2 * MOST_LARGEST) return;
+    this.heads = this.heads.toSorted((a, b) => b.size - a.size).slice(0, MOST_LARGEST);
+    this.#smallest = this.heads.at(-1)?.size ?? 0;
+  }
+}
+
+export class KeptHeads {
+  readonly #any = new LargestFiles();
+  readonly #named = new LargestFiles();
+  #sample: Head[] = [];
+  /** Files that are large enough for the sample; each `#step`th of them is in it. */
+  #seen = 0;
+  #step = 1;
+
+  /** @param place of the file in the pass @param isNamed its name suggests a part @returns what to fill, if its head is kept */
+  offer(place: number, size: number, isNamed: boolean): Buffer | null {
+    const largest = isNamed ? this.#named : this.#any;
+    const isSampled = size >= SMALLEST_SAMPLED && this.#takesSample();
+    if (!isSampled && !largest.wants(size)) return null;
+    const head = { place, size, bytes: Buffer.alloc(Math.min(size, HEAD_BYTES)) };
+    if (isSampled) this.#sample.push(head);
+    if (largest.wants(size)) largest.add(head);
+    return head.bytes;
+  }
+
+  byPlace(): Map<number, Buffer> {
+    return new Map([...this.#any.heads, ...this.#named.heads].map(({ place, bytes }) => [place, bytes]));
+  }
+
+  sample(): Buffer[] {
+    return this.#sample.map(({ bytes }) => bytes);
+  }
+
+  #takesSample(): boolean {
+    const index = this.#seen++;
+    if (index % this.#step !== 0) return false;
+    if (this.#sample.length < MOST_SAMPLED) return true;
+    this.#sample = this.#sample.filter((_, kept) => kept % 2 === 0);
+    this.#step *= 2;
+    return index % this.#step === 0;
+  }
+}

@@ -1,0 +1,71 @@
+/** Fills the inventory of one backup while its content is restored. */
+import type { ProofNode } from '../../../contract/proof-tree.ts';
+import type { CountedTable } from '../../../contract/prove.ts';
+import type { RestoredFiles } from '../core/restored-files.ts';
+import { findLayouts, type FoundLayout } from '../applications/find-layouts.ts';
+import { findCutInDump, recogniseDatabase } from '../applications/recognise-database.ts';
+import type { Content } from '../contents/content.ts';
+import type { RestoredQuery } from '../contents/count-tables.ts';
+import { levelFailed, type LevelResult } from '../core/ladder.ts';
+import type { OpenedPart } from '../judge/judge-parts.ts';
+import { Inventory } from './inventory.ts';
+import { readDatabase } from './read-database.ts';
+import { readSettingsKeys } from './settings-key.ts';
+import type { RestoredDatabase } from '../core/restored.ts';
+
+/** Of one server, the largest. */
+const MOST_DATABASES = 10;
+
+export class InventoryTaker {
+  readonly inventory = new Inventory();
+  /** Of a server with several. */
+  databases: readonly RestoredDatabase[] = [];
+  readonly #copy: string;
+  readonly #isAlone: boolean;
+
+  /** @param isAlone it is no part of a backup, and no other is proven beside it */
+  constructor(copy: string, isAlone: boolean) {
+    this.#copy = copy;
+    this.#isAlone = isAlone;
+  }
+
+  /** @returns a failed proof level if its application shows that the dump is not whole */
+  async takeDatabase(
+    { dialect }: Content,
+    query: RestoredQuery,
+    tables: readonly CountedTable[],
+  ): Promise<LevelResult | null> {
+    if (dialect === undefined) return null;
+    const cut = findCutInDump(tables, this.#copy);
+    if (cut !== null) return levelFailed('the layout of its application', cut);
+    if (this.#isAlone) {
+      const known = recogniseDatabase(
+        tables.map(({ name }) => name),
+        this.#copy,
+      );
+      this.inventory.databases.push({ at: '', application: known?.application ?? null });
+      return null;
+    }
+    const queries = this.databases.length > 1 ? this.databases.map((one) => one.query) : [query];
+    for (const one of queries.slice(0, MOST_DATABASES)) await readDatabase(this.inventory, dialect, one, this.#copy);
+    return null;
+  }
+
+  async takeFiles(files: RestoredFiles, signal: AbortSignal): Promise<FoundLayout[]> {
+    const layouts = await findLayouts(files, this.#copy, signal);
+    this.inventory.fileLists.push(files.list);
+    this.inventory.layouts.push(...layouts);
+    return layouts;
+  }
+
+  async takeParts(files: RestoredFiles, parts: readonly OpenedPart[], nodes: readonly ProofNode[]): Promise<void> {
+    const { inventory } = this;
+    for (const { found, name, isDatabase } of parts) {
+      const outcome = nodes.find((node) => node.name === name)?.outcome;
+      if (!found.isOwn || (outcome !== 'fail' && outcome !== 'unknown')) continue;
+      inventory.unproven.push({ at: found.name, outcome, isDatabase });
+      inventory.hasUnlistedFiles ||= !isDatabase;
+    }
+    if (!this.#isAlone || inventory.tokens.length > 0) inventory.keys.push(...(await readSettingsKeys(files)));
+  }
+}

@@ -1,0 +1,151 @@
+/** What the parts of a system say of each other: nodes for the tree of a proof, and what they mean for its outcome. */
+import { type ProofNode, type ProofOutcome, WORST_FIRST } from '../../../contract/proof-tree.ts';
+import type { ProbeResult } from '../../../contract/readiness.ts';
+import type { BackupContext } from '../core/context.ts';
+import type { Application } from '../applications/application.ts';
+import { APPLICATIONS } from '../applications/applications.ts';
+import { atAnyLevel, type Finding, type FoundLayout } from '../applications/find-layouts.ts';
+import { forPeople } from '../contents/count-tables.ts';
+import { backupFailed } from '../core/fault.ts';
+import type { Inventory } from './inventory.ts';
+import { findMissingFiles, type JudgedRows } from './missing-files.ts';
+import { trySettingsKeys } from './settings-key.ts';
+
+export interface Judged {
+  node: ProofNode;
+  /** Those that are not `pass`. */
+  problems: Finding[];
+}
+
+export type JudgingContext = Pick<BackupContext, 'clock' | 'nodePath' | 'signal'>;
+
+const note = (text: string): Finding => ({ outcome: 'pass', text });
+
+/** @param beside the other backups of the same place */
+export async function judgeTogether(
+  own: Inventory,
+  beside: readonly Inventory[],
+  context: JudgingContext,
+): Promise<Judged[]> {
+  const rows = findMissingFiles(own, beside);
+  const applications = APPLICATIONS.filter((one) =>
+    [...own.layouts, ...own.databases].some(({ application }) => application === one),
+  );
+  const otherRows = rows.filter((one) => one.rows.known === null);
+  const compared = otherRows.filter(({ isCompared }) => isCompared).map(({ finding }) => finding);
+  const unseen = otherRows.filter(({ isCompared }) => !isCompared).map(({ finding }) => finding);
+  const keys = own.keys.length > 0 ? own.keys : beside.flatMap((one) => one.keys);
+  const key = await trySettingsKeys(keys, own.tokens, context);
+  return [
+    ...applications.map((one) => judgeApplication(one, own, beside, rows)),
+    ...(compared.length === 0 ? [] : [toJudged('Rows and files', 'compared', compared)]),
+    ...(unseen.length === 0 ? [] : [toJudged('Files that rows name', 'not compared', unseen, ['unknown'])]),
+    ...(key === null ? [] : [toJudged('Key and database', 'compared', [key])]),
+  ];
+}
+
+/** The problems that no other backup can mend, for a proof that is judged with others later. */
+export function judgeLayouts({ layouts }: Inventory): Judged[] {
+  return [...Map.groupBy(layouts, ({ application }) => application.name)]
+    .map(([name, all]) => toJudged(name, 'application', findingsOf(all)))
+    .filter(({ problems }) => problems.length > 0);
+}
+
+function findingsOf(layouts: readonly FoundLayout[]): Finding[] {
+  return layouts.flatMap((layout) =>
+    layout.findings.map((one) => ({ ...located(one, layout, layouts), isOfLayout: true })),
+  );
+}
+
+function located(finding: Finding, { root }: FoundLayout, all: readonly FoundLayout[]): Finding {
+  if (all.length === 1 || finding.outcome === 'pass') return finding;
+  return { ...finding, text: `In ${forPeople(root) || './'}: ${finding.text}` };
+}
+
+/** A backup that fails already keeps its own reason. */
+export function withProblems(result: ProbeResult, problems: readonly Finding[]): ProbeResult {
+  if (problems.length === 0 || result.outcome === 'fail') return result;
+  const text = [...new Set([...problems.map((one) => one.text), ...problems.flatMap((one) => one.advice ?? [])])].join(
+    ' ',
+  );
+  const failed = problems.find((one) => one.outcome === 'fail');
+  if (failed === undefined)
+    return {
+      ...result,
+      outcome: result.outcome === 'pass' ? 'warn' : result.outcome,
+      summary: `${result.summary} ${text}`,
+    };
+  const { reason: _reason, ...evidence } = result.evidence;
+  return backupFailed(failed.fault, `The files came back, but the backup is not complete. ${text}`, evidence);
+}
+
+/** @param ofParts what became of the things that it speaks of; this shows in the node, and is no further problem of the proof */
+function toJudged(name: string, title: string, findings: readonly Finding[], ofParts: ProofOutcome[] = []): Judged {
+  const sorted = findings.toSorted((a, b) => WORST_FIRST.indexOf(a.outcome) - WORST_FIRST.indexOf(b.outcome));
+  const outcome = WORST_FIRST.find((one) => ofParts.includes(one) || sorted[0]?.outcome === one) ?? 'pass';
+  return {
+    node: { name, title, outcome, summary: [...new Set(sorted.map(({ text }) => text))].join(' '), parts: [] },
+    problems: sorted.filter((one) => one.outcome !== 'pass'),
+  };
+}
+
+function judgeApplication(
+  application: Application,
+  own: Inventory,
+  beside: readonly Inventory[],
+  allRows: readonly JudgedRows[],
+): Judged {
+  const layouts = own.layouts.filter((one) => one.application === application);
+  const rows = allRows.filter((one) => one.rows.known?.application === application);
+  const unproven = own.unproven.filter(({ at }) => layouts.some(({ root }) => at.startsWith(root)));
+  const lacking = layouts.filter((layout) => isDatabaseMissing(layout, own, beside));
+  const isDatabaseOnly = layouts.length === 0 && !rows.some(({ isCompared }) => isCompared);
+  const findings = [
+    ...(unproven.length === 0 ? [] : [note('Not all of its parts are proven.')]),
+    ...findingsOf(layouts),
+    ...lacking.map((layout) => located(describeNoDatabase(layout), layout, layouts)),
+    ...(isDatabaseOnly && rows.length === 0 ? [note('Its files were not looked at.')] : []),
+    ...rows.map(({ finding }) => finding),
+    ...describeKey(application, [own, ...beside]),
+  ];
+  const title = isDatabaseOnly ? 'its database only' : lacking.length > 0 ? 'its files only' : 'application';
+  const said = findings.length > 0 ? findings : [note('Nothing that its layout needs is missing.')];
+  return toJudged(
+    application.name,
+    title,
+    said,
+    unproven.map(({ outcome }) => outcome),
+  );
+}
+
+/** One that lies in its folder is taken for its own, whatever tables it has. One that stayed closed may be its own. */
+function isDatabaseMissing({ application, root }: FoundLayout, own: Inventory, beside: readonly Inventory[]): boolean {
+  if (application.database === undefined || own.unproven.some(({ isDatabase }) => isDatabase)) return false;
+  if (own.databases.some(({ at }) => at.startsWith(root))) return false;
+  // A database in the folder of another copy belongs to that copy.
+  return ![own, ...beside].some(({ databases, layouts }) =>
+    databases.some(
+      (one) =>
+        one.application === application &&
+        !layouts.some(
+          (other) =>
+            other.application === application && other.withoutDatabase !== undefined && one.at.startsWith(other.root),
+        ),
+    ),
+  );
+}
+
+function describeNoDatabase({ application: { name }, withoutDatabase: outcome }: FoundLayout): Finding {
+  const text = `No database of ${name} came back. If it has a backup of its own, prove both with one command.`;
+  return outcome === 'fail' ? { outcome, fault: 'missing', text } : { outcome: outcome ?? 'pass', text };
+}
+
+function describeKey({ key }: Application, system: readonly Inventory[]): Finding[] {
+  if (key === undefined) return [];
+  const pattern = atAnyLevel(key.file);
+  const hasKey = ({ fileLists }: Inventory): boolean =>
+    fileLists.some((list) => list.some(({ name, size }) => size > 0 && pattern.test(name)));
+  const holder = system.findIndex(hasKey);
+  if (holder < 0) return [note(`Its key, ${key.called}, is not in this backup. ${key.ifAbsent}`)];
+  return [note(`Its key, ${key.called}, is in ${holder === 0 ? 'this backup' : 'a backup beside this one'}.`)];
+}

@@ -1,0 +1,71 @@
+/** Rows that name files which no backup of the system has. Only their number leaves this file. */
+import { countOf } from '../../../contract/wording.ts';
+import { comparable, type Finding } from '../applications/find-layouts.ts';
+import type { Inventory, NamedFiles } from './inventory.ts';
+
+export interface JudgedRows {
+  rows: NamedFiles;
+  finding: Finding;
+  isCompared: boolean;
+}
+
+/** One file that is found may be chance. */
+const FEWEST_FOUND = 2;
+/** In a column that is named like files, so many of its values are no chance. A greater loss must not look better than a small one. */
+const FEWEST_OF_NAMED = { count: 3, share: 0.2 };
+const NAMES_FILES = /\.\w*(?:file|path)\w*$/iu;
+
+/** @param beside the other backups of the same place */
+export function findMissingFiles(own: Inventory, beside: readonly Inventory[]): JudgedRows[] {
+  const all = [...own.namedFiles.values()].filter(({ paths }) => paths.length > 0);
+  if (all.length === 0) return [];
+  const wanted = new Set(all.flatMap(({ paths }) => paths));
+  const foundIn = new Map([own, ...beside].map((one) => [one, findEndings(one, wanted)]));
+  const judged = all.flatMap((rows) => {
+    // A backup with the same table is another copy of the system, and its files are its own.
+    const system = [own, ...beside.filter(({ namedFiles }) => !namedFiles.has(rows.label))];
+    const { paths, known } = rows;
+    const countIn = (some: readonly Inventory[]): number =>
+      paths.filter((path) => some.some((one) => foundIn.get(one)?.has(path))).length;
+    const holdsThem = (some: readonly Inventory[]): boolean =>
+      (countIn(some) * 2 > paths.length && countIn(some) >= (known === null ? FEWEST_FOUND : 1)) ||
+      (NAMES_FILES.test(rows.label) &&
+        countIn(some) >= Math.max(FEWEST_OF_NAMED.count, FEWEST_OF_NAMED.share * paths.length)) ||
+      some.some(({ layouts }) => layouts.some(({ application }) => application === known?.application));
+    const missing = paths.length - countIn(system);
+    const mayLieElsewhere = (holdsThem([own]) ? [own] : system).some(({ hasUnlistedFiles }) => hasUnlistedFiles);
+    const isCompared = holdsThem(system) && (missing === 0 || !mayLieElsewhere);
+    // Such files may be kept in an object store, so it is said that they were not seen, and that is no warning.
+    const isWorthNaming = known !== null || (NAMES_FILES.test(rows.label) && paths.length >= FEWEST_OF_NAMED.count);
+    return isCompared || isWorthNaming ? [{ rows, missing, isCompared }] : [];
+  });
+  // A table often has both the name that a file was uploaded with and the name that it is stored under.
+  const best = [...Map.groupBy(judged, ({ rows }) => rows.table).values()].flatMap((columns) =>
+    columns.toSorted((a, b) => Number(b.isCompared) - Number(a.isCompared) || a.missing - b.missing).slice(0, 1),
+  );
+  return best.map(({ rows, missing, isCompared }) => ({
+    rows,
+    isCompared,
+    finding: describe(rows, isCompared ? missing : null),
+  }));
+}
+
+function findEndings({ fileLists }: Inventory, wanted: ReadonlySet<string>): Set<string> {
+  const found = new Set<string>();
+  for (const list of fileLists)
+    for (const { name } of list)
+      for (let ending = comparable(name); ; ending = ending.slice(ending.indexOf('/') + 1)) {
+        if (wanted.has(ending)) found.add(ending);
+        if (!ending.includes('/')) break;
+      }
+  return found;
+}
+
+function describe({ known, label, paths, isPartial }: NamedFiles, missing: number | null): Finding {
+  const [one, many] = known?.called ?? [`entry of ${label}`, `entries of ${label}`];
+  const all = `${isPartial ? 'the first ' : ''}${countOf(paths.length, one, many)}`;
+  if (missing === null) return { outcome: 'pass', text: `The files for ${all} are not among those that were opened.` };
+  if (missing === 0) return { outcome: 'pass', text: `No file is missing for ${all}.` };
+  const text = `${countOf(missing, `${one} has`, `${many} have`)} a row and no file, of ${isPartial ? 'the first ' : ''}${paths.length.toLocaleString('en-US')}.`;
+  return { outcome: 'warn', text, advice: 'Check that all files are backed up, right after the database.' };
+}

@@ -1,0 +1,185 @@
+/** Asks a restored database which files its rows name, and whether it has encrypted values. */
+import { parseJson } from '../../base/platform/attempt.ts';
+import type { FileRows } from '../applications/application.ts';
+import { comparable } from '../applications/find-layouts.ts';
+import { recogniseDatabase, type RecognisedDatabase } from '../applications/recognise-database.ts';
+import { forPeople, listColumns, type RestoredQuery } from '../contents/count-tables.ts';
+import type { SqlDialect } from '../contents/sql-dialects.ts';
+import type { Inventory, NamedFiles } from './inventory.ts';
+import { QueryFailed } from '../core/restored.ts';
+
+/** Of one column. With their length, they stay below the largest answer that a query may have. */
+const MOST_VALUES = 50_000;
+const LONGEST_PATH = 300;
+const LONGEST_TOKEN = 4_000;
+const MOST_TOKENS = 20;
+/** Some values are looked at of so many columns, and all values are read of so many. */
+const MOST_SAMPLED = 300;
+const MOST_READ = 10;
+const COLUMNS_PER_QUERY = 100;
+
+const TEXT = /char|text|string|uuid|^$/u;
+const SOUNDS_LIKE_FILES = /file|path|attach|upload|blob|image|photo|picture|document|media|stor|asset/iu;
+const SOUNDS_SECRET = /secret|passw|token|crypt|key|val|extra/iu;
+/** These remember files that are gone. */
+const RECORDS_THE_PAST =
+  /(?<![a-z])(?:logs?|audits?|history|events?|activity|caches?|queues?|sessions?|jobs?|tasks?|trash|deleted|migrations?|revisions?|versions?|imports?|exports?|te?mp)(?![a-z])/iu;
+const IS_REMOVED = /^\W?(?:deleted|removed|purged|trashed)_?(?:at|on)\W?$/iu;
+const FILE_NAME = /^(?![a-z]+:\/\/|\/\/)[^\n@<>{}]*\.(?=\d?[a-z])[a-z\d]{1,5}$/iu;
+const STORED_NAME = /^(?:[\w.-]*\/)*[\w-]{16,}$/u;
+const FERNET_TOKEN = /^gAAAAA[\w-]{90,}=*$/u;
+
+type Ask = (sql: string) => Promise<string[][] | null>;
+type Column = ReturnType<typeof chooseColumns>[number];
+
+/** A query that fails says nothing of the backup: another version of the application has other columns. */
+export async function readDatabase(
+  into: Inventory,
+  dialect: SqlDialect,
+  query: RestoredQuery,
+  copy: string,
+): Promise<void> {
+  const ask: Ask = (sql) => query(sql).then(parseRows, unlessQueryFailed);
+  const tables = (await listColumns(dialect, query).catch(unlessQueryFailed)) ?? new Map<string, never[]>();
+  if (tables.size === 0) return;
+  const known = recogniseDatabase([...tables.keys()].map(forPeople), copy);
+  into.databases.push({ at: '', application: known?.application ?? null });
+  const named: NamedFiles[] = [];
+  if (known !== null)
+    for (const rows of known.application.database?.files ?? [])
+      named.push(...(await readKnownRows(rows, known, dialect, ask)));
+  if (named.length === 0) {
+    const samples = await sampleColumns(chooseColumns(tables, dialect), dialect, ask);
+    for (const column of samples.filter(mayNameFiles).slice(0, MOST_READ))
+      named.push(await readColumn(column, dialect, ask));
+    for (const { from, quoted } of samples.filter(hasTokens).slice(0, MOST_READ)) {
+      const sql = `SELECT ${dialect.json(quoted, LONGEST_TOKEN)} FROM ${from} WHERE ${quoted} LIKE 'gAAAAA%' AND length(${quoted}) < ${LONGEST_TOKEN} LIMIT ${MOST_TOKENS}`;
+      into.tokens.push(...((await ask(sql)) ?? []).flat().filter((value) => FERNET_TOKEN.test(value)));
+    }
+  }
+  for (const one of named) if (!into.namedFiles.has(one.label)) into.namedFiles.set(one.label, one);
+}
+
+function unlessQueryFailed(thrown: unknown): null {
+  if (thrown instanceof QueryFailed) return null;
+  throw thrown;
+}
+
+/** Without the rows that lack a value. */
+function parseRows(answer: string): string[][] {
+  return answer
+    .split('\n')
+    .map((line) => line.split('\t').map((cell) => parseJson(cell)))
+    .filter((cells): cells is string[] => cells.every((cell) => typeof cell === 'string' && cell !== ''));
+}
+
+const levelsOf = (path: string): string[] =>
+  comparable(path)
+    .split('/')
+    .filter((level) => level !== '' && level !== '.');
+
+async function readKnownRows(
+  { called, from, where = '1 = 1', onlyIf, path, levels }: FileRows,
+  { application, prefix }: RecognisedDatabase,
+  dialect: SqlDialect,
+  ask: Ask,
+): Promise<NamedFiles[]> {
+  const field = /\{([^}:]+)(?::(\d+))?\}/gu;
+  const columns = [...path.matchAll(field)].map(([, column = '']) => column);
+  const select = `SELECT ${columns.map((one) => dialect.json(one, LONGEST_PATH)).join(', ')} FROM ${from.replaceAll('%', prefix)} WHERE ${where} AND ${columns[0]} IS NOT NULL`;
+  const rows =
+    (onlyIf === undefined ? null : await ask(`${select} AND ${onlyIf} LIMIT ${MOST_VALUES}`)) ??
+    (await ask(`${select} LIMIT ${MOST_VALUES}`));
+  if (rows === null) return [];
+  const paths = rows
+    .filter((cells) => cells.every(({ length }) => length < LONGEST_PATH))
+    .map((cells) =>
+      path.replace(
+        field,
+        (_all, column: string, skip?: string) => cells[columns.indexOf(column)]?.slice(Number(skip ?? 0)) ?? '',
+      ),
+    )
+    .map((whole) =>
+      levelsOf(whole)
+        .slice(-(levels ?? Infinity))
+        .join('/'),
+    );
+  const label = `${application.name} ${called[1]}`;
+  return [
+    {
+      table: label,
+      label,
+      known: { application, called },
+      paths: [...new Set(paths)],
+      isPartial: rows.length === MOST_VALUES,
+    },
+  ];
+}
+
+/** Those of text, the likely ones first. */
+function chooseColumns(tables: Awaited<ReturnType<typeof listColumns>>, dialect: SqlDialect) {
+  return [...tables]
+    .filter(([table]) => !RECORDS_THE_PAST.test(table))
+    .flatMap(([table, columns]) => {
+      const removed = columns.find(({ name }) => IS_REMOVED.test(name));
+      const where = removed === undefined ? '' : ` AND ${dialect.quote(removed.name)} IS NULL`;
+      return columns
+        .filter(({ type }) => TEXT.test(type))
+        .map(({ name }) => ({
+          table: forPeople(table),
+          label: forPeople(`${table}.${name}`),
+          from: dialect.quote(table),
+          quoted: dialect.quote(name),
+          where,
+          rank:
+            2 * Number(SOUNDS_LIKE_FILES.test(name)) +
+            Number(SOUNDS_LIKE_FILES.test(table) || SOUNDS_SECRET.test(name)),
+        }));
+    })
+    .toSorted((a, b) => b.rank - a.rank)
+    .slice(0, MOST_SAMPLED);
+}
+
+type Sampled = Column & { values: string[] };
+
+async function sampleColumns(columns: readonly Column[], dialect: SqlDialect, ask: Ask): Promise<Sampled[]> {
+  const sampled = columns.map((column): Sampled => ({ ...column, values: [] }));
+  const selects = columns.map(
+    ({ from, quoted }, index) =>
+      `SELECT '"${index}"', v FROM (SELECT v FROM (SELECT ${dialect.json(quoted, LONGEST_PATH)} AS v FROM ${from} LIMIT 500) a WHERE length(v) > 4 LIMIT 10) b`,
+  );
+  for (let first = 0; first < selects.length; first += COLUMNS_PER_QUERY)
+    for (const [index, value = ''] of (await ask(
+      selects.slice(first, first + COLUMNS_PER_QUERY).join(' UNION ALL '),
+    )) ?? [])
+      sampled[Number(index)]?.values.push(value);
+  return sampled;
+}
+
+/** A long id counts only where a name speaks of files: the ids of users are also the names of some pictures. */
+const isPath = ({ label }: Column, value: string): boolean =>
+  value.length < LONGEST_PATH && (FILE_NAME.test(value) || (SOUNDS_LIKE_FILES.test(label) && STORED_NAME.test(value)));
+const mayNameFiles = (column: Sampled): boolean =>
+  column.values.filter((value) => isPath(column, value)).length * 2 > column.values.length;
+const hasTokens = ({ values }: Sampled): boolean => values.some((value) => FERNET_TOKEN.test(value));
+
+async function readColumn(column: Column, dialect: SqlDialect, ask: Ask): Promise<NamedFiles> {
+  const { table, label, from, quoted, where } = column;
+  const sql = `SELECT ${dialect.json(quoted, LONGEST_PATH)} FROM ${from} WHERE ${quoted} IS NOT NULL${where} LIMIT ${MOST_VALUES}`;
+  const values = ((await ask(sql)) ?? []).flat();
+  const paths = [...new Set(values.filter((value) => isPath(column, value)))].map(levelsOf);
+  return { table, label, known: null, paths: shortestEndings(paths), isPartial: values.length === MOST_VALUES };
+}
+
+/** The folders above the files have other names in a backup, so each path keeps only the levels that tell it from the others. */
+function shortestEndings(paths: readonly string[][]): string[] {
+  const endings: string[] = [];
+  for (let [open, levels] = [paths, 1]; open.length > 0; levels += 1) {
+    const groups = [...Map.groupBy(open, (path) => path.slice(-levels).join('/'))];
+    const isSettled = (same: readonly string[][]): boolean =>
+      same.length === 1 || same.some(({ length }) => length <= levels);
+    for (const [ending, same] of groups) if (isSettled(same)) endings.push(ending);
+    open = groups.flatMap(([, same]) => (isSettled(same) ? [] : same));
+  }
+  return endings;
+}

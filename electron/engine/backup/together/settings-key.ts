@@ -1,0 +1,61 @@
+/**
+ * Whether the key in the restored settings opens the restored database. Only Fernet is judged: its values and its keys show
+ * what they are. Of other ciphers, a wrong key cannot be told from an unknown way to derive it.
+ */
+import { join } from 'node:path';
+import { KnownAnswer } from '../../../contract/known-answer.ts';
+import { tryReadText } from '../../base/files/file-access.ts';
+import { proveKnownAnswer, toSample } from '../../escrow/proof/known-answer.ts';
+import type { BackupContext } from '../core/context.ts';
+import type { RestoredFiles } from '../core/restored-files.ts';
+import type { Finding } from '../applications/find-layouts.ts';
+import { findSettingsFiles } from '../names/settings-files.ts';
+
+const FERNET_SETTING = /^[^#;\n]{0,200}?fernet_?keys?\b(.*)$/gimu;
+const FERNET_KEY = /(?<![\w+/-])[\w+/-]{43}=/gu;
+const MOST_KEYS = 20;
+const MOST_TOKENS = 200;
+
+export async function readSettingsKeys(files: RestoredFiles): Promise<string[]> {
+  const names = findSettingsFiles(files.list).map(({ name }) => name);
+  if (names.length === 0) return [];
+  const folder = await files.onDisk(names);
+  const keys = names
+    .flatMap((name) => [...(tryReadText(join(folder, name)) ?? '').matchAll(FERNET_SETTING)])
+    .flatMap(([, value = '']) => value.match(FERNET_KEY) ?? [])
+    .map((key) => key.replaceAll('+', '-').replaceAll('/', '_'));
+  return [...new Set(keys)].slice(0, MOST_KEYS);
+}
+
+export async function trySettingsKeys(
+  keys: readonly string[],
+  tokens: readonly string[],
+  { clock, nodePath, signal }: Pick<BackupContext, 'clock' | 'nodePath' | 'signal'>,
+): Promise<Finding | null> {
+  if (keys.length === 0 || tokens.length === 0) return null;
+  const proof = await proveKnownAnswer(
+    {
+      answer: KnownAnswer.parse({ kind: 'fernet' }),
+      secret: Buffer.from(keys.join(',')),
+      samples: tokens.slice(0, MOST_TOKENS).map((token) => toSample(Buffer.from(token))),
+      now: clock.now(),
+    },
+    { nodePath, signal },
+  ).catch(() => null);
+  if (proof === null || proof.verdict === 'cannot-tell')
+    return {
+      outcome: 'warn',
+      text: 'The Fernet key in the settings could not be tried on the database. Prove the backup again.',
+    };
+  const { opened, samples } = proof;
+  // Values from before a change of the key may stay in a sound database.
+  if (opened > 0)
+    return {
+      outcome: 'pass',
+      text: `The Fernet key in the settings opens ${opened} of the ${samples} values that were tried.`,
+    };
+  return {
+    outcome: 'warn',
+    text: 'The Fernet key in the restored settings does not open the encrypted values of the database. Find the key that the application runs with, and back it up.',
+  };
+}

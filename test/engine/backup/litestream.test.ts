@@ -1,0 +1,69 @@
+/** The replica of 0.5 was written by Litestream 0.5.10. That of 0.3 is laid out by our code, from files that SQLite writes. */
+import { cpSync, readdirSync, rmSync, truncateSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { findProgramPath } from '../../../electron/engine/base/tool/find-program.ts';
+import { GENERATION, writeLitestreamReplica } from '../../support/litestream-replica.ts';
+import { makeBench } from '../../support/probe.ts';
+import { type FileProof, proveAs } from '../../support/prove-file.ts';
+
+const bench = makeBench();
+const at = (...names: string[]): string => join(bench.folder, ...names);
+afterAll(() => bench.remove());
+
+function proveChanged(name: string, change: (folder: string) => void): Promise<FileProof> {
+  rmSync(at('changed'), { recursive: true, force: true });
+  cpSync(at(name), at('changed'), { recursive: true });
+  change(at('changed'));
+  return proveAs(bench, 'litestream', 'changed');
+}
+
+describe('a replica of Litestream 0.3', () => {
+  /** Three of each of two WALs. */
+  let segments: string[];
+  beforeAll(() => {
+    segments = writeLitestreamReplica(at('old'), bench.folder, 3);
+  });
+  const removing =
+    (...indexes: number[]) =>
+    (folder: string) =>
+      indexes.forEach((index) => rmSync(join(folder, segments[index] ?? '')));
+
+  it('comes back up to its last change, and leaves nothing', async () => {
+    expect(await proveAs(bench, 'litestream', 'old')).toMatchObject({ outcome: 'pass', rows: { lamps: 6 } });
+    expect(readdirSync(at('data', 'scratch'))).toEqual([]);
+  });
+
+  it.each([
+    ['without a WAL', removing(0, 1, 2)],
+    ['without a segment inside a WAL', removing(4)],
+    ['without its snapshot', (folder: string) => rmSync(join(folder, GENERATION, 'snapshots'), { recursive: true })],
+    ['with a segment that is cut', (folder: string) => truncateSync(join(folder, segments[5] ?? ''), 30)],
+  ])('fails %s', async (_, change) => {
+    expect((await proveChanged('old', change)).outcome).toBe('fail');
+  });
+});
+
+describe('a replica of Litestream 0.5', () => {
+  const THIRD = 'ltx/0/0000000000000003-0000000000000003.ltx';
+  beforeAll(() => {
+    const made = fileURLToPath(new URL('../../../fixtures/litestream-replica', import.meta.url));
+    cpSync(made, at('new'), { recursive: true });
+  });
+
+  it('fails for a gap, and is unknown without its program', async () => {
+    expect((await proveChanged('new', (folder) => rmSync(join(folder, THIRD)))).outcome).toBe('fail');
+    expect(await proveAs(bench, 'litestream', 'new', { env: { PATH: at('nowhere') } })).toMatchObject({
+      outcome: 'unknown',
+      evidence: { reason: 'tool-missing', level: 'listed' },
+    });
+  });
+
+  // Debian has no package of it.
+  it.runIf(findProgramPath('litestream', bench.context().env) !== null)('is restored by its program', async () => {
+    expect(await proveAs(bench, 'litestream', 'new')).toMatchObject({ outcome: 'pass', rows: { t: 4 } });
+    for (const size of [50, 150, 210])
+      expect((await proveChanged('new', (folder) => truncateSync(join(folder, THIRD), size))).outcome).toBe('fail');
+  });
+});

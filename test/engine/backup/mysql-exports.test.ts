@@ -1,0 +1,143 @@
+import { execFileSync } from 'node:child_process';
+import {
+  appendFileSync,
+  cpSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { type MariaDbSource, startMariaDbSource } from '../../support/mariadb.ts';
+import { type Bench, makeBench } from '../../support/probe.ts';
+import { proveCounting } from '../../support/prove-counting.ts';
+
+const HARBOUR = `
+  CREATE DATABASE harbour CHARACTER SET utf8mb4; CREATE DATABASE quay; USE harbour;
+  CREATE TABLE lamps (id int PRIMARY KEY, name text);
+  INSERT INTO lamps SELECT seq, concat('lamp 🏮;\\n', seq) FROM seq_1_to_300;
+  CREATE TABLE sums (net int, gross int AS (net * 2) STORED, note text); INSERT INTO sums (net, note) VALUES (1, 'plain');
+  CREATE TABLE quay.ships (id int AUTO_INCREMENT PRIMARY KEY); INSERT INTO quay.ships VALUES (1), (2);
+  CREATE PROCEDURE note_change() DO 1; CREATE FUNCTION tidy(a text) RETURNS text DETERMINISTIC RETURN trim(a);
+  CREATE VIEW first_lamps AS SELECT id FROM lamps WHERE id < 3;
+DELIMITER ;;
+  CREATE TRIGGER changed BEFORE INSERT ON lamps FOR EACH ROW BEGIN
+    CALL note_change();
+    IF NOT(NEW.id IN(1, 2)) THEN SET NEW.name = tidy(concat(now(), 'call nobody()')); END IF;
+    INSERT INTO sums (net) VALUES(1);
+  END;;`;
+
+let bench: Bench;
+let source: MariaDbSource;
+const at = (name: string): string => join(bench.folder, name);
+
+beforeAll(async () => {
+  bench = makeBench();
+  source = await startMariaDbSource();
+  source.sql(HARBOUR);
+  const options = ['-S', source.socket, '-u', 'root', '--triggers', '--routines', '--regex', '^(harbour|quay)'];
+  execFileSync('mydumper', [...options, '-o', at('plain')]);
+  execFileSync('mydumper', [...options, '-o', at('packed'), '--compress', '--rows', '100']);
+});
+afterAll(async () => {
+  await source.stop();
+  bench.remove();
+});
+
+describe('a restored dump of mariadb-dump', () => {
+  it('warns of lost text, absent routines, and values that MySQL refuses', async () => {
+    const text = source.dump(['--default-character-set=utf8', 'harbour']).toString();
+    writeFileSync(at('a.sql'), text.replace(/^-- Server version.*$/mu, '-- Server version\t8.4.2'));
+    const { outcome, summary } = await proveCounting(bench, 'mysqldump', 'a.sql');
+    expect(summary).toContain('there are question marks in lamps.');
+    expect(summary).toContain('fail when they run: note_change, tidy.');
+    expect(summary).toContain('generated columns of sums.');
+    expect(outcome).toBe('warn');
+  });
+
+  it('warns of rows and tables that its options have left out', async () => {
+    source.sql(`CREATE DATABASE dock; USE dock; CREATE TABLE owners (id int PRIMARY KEY); INSERT INTO owners VALUES (1);
+      CREATE TABLE boats (owner int, FOREIGN KEY (owner) REFERENCES owners (id)); INSERT INTO boats VALUES (1), (1)`);
+    writeFileSync(at('b.sql'), source.dump(['--ignore-table=dock.owners', '--where=1 limit 1', 'dock']));
+    const { outcome, summary } = await proveCounting(bench, 'mysqldump', 'b.sql');
+    expect(summary).toContain('only some of the rows of 1 table.');
+    expect(summary).toContain('tables that were not restored: owners.');
+    expect(outcome).toBe('warn');
+  });
+
+  it('warns of rows whose parent came too late for it, and of bytes that were taken for text', async () => {
+    source.sql(`CREATE DATABASE pier; USE pier; CREATE TABLE crews (a int, b int, token blob, PRIMARY KEY (a, b));
+      INSERT INTO crews SELECT seq, 1, unhex(sha2(seq, 256)) FROM seq_1_to_20;
+      CREATE TABLE shifts (a int, b int, note blob, FOREIGN KEY (a, b) REFERENCES crews (a, b));
+      INSERT INTO shifts VALUES (1, 1, 'calm'), (NULL, 7, 'wind')`);
+    writeFileSync(at('d.sql'), source.dump(['pier']));
+    expect(await proveCounting(bench, 'mysqldump', 'd.sql')).toMatchObject({ outcome: 'pass' });
+    const crews = source.dump(['pier', 'crews']);
+    source.sql(`USE pier; INSERT INTO crews VALUES (1, 2, ''); INSERT INTO shifts VALUES (1, 2, ''), (1, 2, '')`);
+    const asText = crews.toString('utf8');
+    writeFileSync(at('d.sql'), asText + source.dump(['pier', 'shifts']).toString());
+    const { outcome, summary } = await proveCounting(bench, 'mysqldump', 'd.sql');
+    expect(summary).toContain('2 rows of shifts without one in crews.');
+    expect(summary).toContain('spoiled in crews.token:');
+    expect(outcome).toBe('warn');
+  });
+
+  it('of the database mysql alone has no data of an application', async () => {
+    writeFileSync(at('c.sql'), source.dump(['mysql']));
+    expect(await proveCounting(bench, 'mysqldump', 'c.sql')).toMatchObject({ outcome: 'warn', hasRows: false });
+  });
+});
+
+describe('a folder of mydumper', () => {
+  const changed = (from: string, change: () => void): string => {
+    rmSync(at('changed'), { recursive: true, force: true });
+    cpSync(at(from), at('changed'), { recursive: true });
+    change();
+    return 'changed';
+  };
+  const listed = (name: string) => bench.probe({ kind: 'backup', engine: 'mydumper', at: name, level: 'listed' });
+
+  it('comes back with all databases, views and routines, and its triggers do not run', async () => {
+    const assert = [{ query: "SELECT count(*) FROM first_lamps WHERE tidy(' a') = 'a'", number: { equals: 2 } }];
+    const found = await proveCounting(bench, 'mydumper', 'packed', { assert });
+    expect(found.summary).toMatch(/as expected\. 3 tables with 303 rows/u);
+    expect(found).toMatchObject({ outcome: 'pass', rows: { lamps: 300, sums: 1, 'quay/ships': 2 } });
+  });
+
+  it.each(['plain', 'packed'])('is no longer a pass when any file is cut or emptied: %s', async (from) => {
+    expect((await listed(from)).outcome).toBe('pass');
+    for (const name of readdirSync(at(from))) {
+      const { size } = statSync(at(`${from}/${name}`));
+      const cutTo = (bytes: number) => listed(changed(from, () => truncateSync(at(`changed/${name}`), bytes)));
+      expect([name, (await cutTo(size - 5)).outcome]).toEqual([name, 'fail']);
+      expect([name, (await cutTo(0)).outcome]).not.toEqual([name, 'pass']);
+    }
+  });
+
+  it('fails when mydumper has not finished, or a database lacks its file', async () => {
+    for (const change of [
+      () => renameSync(at('changed/metadata'), at('changed/metadata.partial')),
+      () => rmSync(at('changed/quay-schema-create.sql')),
+    ])
+      expect((await listed(changed('plain', change))).evidence['fault']).toBe('cut-off');
+  });
+
+  it('warns when the file of rows is gone from a table that has had rows', async () => {
+    const name = changed('plain', () => rmSync(at('changed/quay.ships.sql')));
+    const found = await proveCounting(bench, 'mydumper', name);
+    expect([found.outcome, found.summary]).toEqual(['warn', expect.stringContaining('none now: `quay`.`ships`.')]);
+  });
+
+  it('fails with fewer rows than the metadata of a newer version states', async () => {
+    const name = changed('plain', () => {
+      appendFileSync(at('changed/metadata'), '\n[`quay`.`ships`]\nreal_table_name=ships\nrows = 2\n');
+      rmSync(at('changed/quay.ships.sql'));
+    });
+    const found = await proveCounting(bench, 'mydumper', name);
+    expect(found.summary).toContain('states 2 rows for `quay`.`ships`, but its files hold 0');
+    expect(found.outcome).toBe('fail');
+  });
+});

@@ -1,0 +1,26 @@
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { trackProgress } from '../../../electron/engine/backup/core/track-progress.ts';
+import { proveBackup } from '../../../electron/engine/backup/open/open-backup.ts';
+import { makeBench } from '../../support/probe.ts';
+
+it('the progress of a proof goes up its levels, also when the restore reads the file again', async () => {
+  const bench = makeBench();
+  onTestFinished(() => bench.remove());
+  writeFileSync(join(bench.folder, 'a'), 'a');
+  execFileSync('tar', ['-czf', 'a.tar.gz', 'a'], { cwd: bench.folder });
+  const context = bench.context();
+  const levels: string[] = [];
+  const progress = trackProgress(context.clock, ({ level }) => {
+    if (levels.at(-1) !== level) levels.push(level);
+  });
+  const assert = [{ query: 'count *', number: { min: 1 } }];
+  await proveBackup(
+    { kind: 'backup', engine: 'tar', at: 'a.tar.gz', level: 'restored' },
+    { ...context, progress: progress.report },
+    { name: 'a.tar.gz', madeMs: context.clock.now(), assert, progress },
+  );
+  expect(levels).toEqual(['seen', 'listed', 'restored', 'asserted']);
+});
