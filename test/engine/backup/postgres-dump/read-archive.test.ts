@@ -81,7 +81,7 @@ describe('an archive of pg_dump', () => {
   afterAll(() => bench.remove());
   const rows = `${'a lamp by the quay\n'.repeat(20_000)}\\.\n\n\n`;
 
-  async function read(bytes: Buffer): Promise<{ madeAt: Date | null; statements: string[]; rows: string }> {
+  async function read(bytes: Buffer) {
     const found = await openArchive(
       '',
       (async function* () {
@@ -100,6 +100,7 @@ describe('an archive of pg_dump', () => {
       madeAt: found?.head.madeAt ?? null,
       statements: statements.slice(-2),
       rows: Buffer.concat(taken).toString(),
+      extraBytes: found?.extraBytes,
     };
   }
 
@@ -118,9 +119,10 @@ describe('an archive of pg_dump', () => {
     expect(found.madeAt).toEqual(new Date(2026, 1, 9, 14, 30, 5));
   });
 
-  it('that lacks its data, or has bytes behind them, is damaged', async () => {
+  it('that lacks its data, or is followed by another one, is damaged', async () => {
     const whole = archive(16, 'gzip', rows);
-    await expect(read(Buffer.concat([whole, Buffer.from('more')]))).rejects.toThrow('extra bytes after its last table');
+    expect(await read(Buffer.concat([whole, Buffer.from('more')]))).toMatchObject({ extraBytes: 4 });
+    await expect(read(Buffer.concat([whole, Buffer.from('done\n'), whole]))).rejects.toThrow('two dumps');
     await expect(read(Buffer.concat([whole, whole]))).rejects.toThrow('two dumps');
     await expect(read(whole.subarray(0, whole.length - 7))).rejects.toThrow(/in the middle/u);
   });

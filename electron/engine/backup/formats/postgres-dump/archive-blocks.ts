@@ -10,6 +10,7 @@ import type { BackupContext } from '../../core/context.ts';
 import type { ArchiveBytes } from './archive-bytes.ts';
 import type { ArchiveEntry } from './archive-contents.ts';
 import type { ArchiveHead, BlockCompression } from './archive-head.ts';
+import { secondDump } from './archive-tail.ts';
 import { DumpDamaged } from './dump-item.ts';
 import { unpackBlock } from './unpack-block.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
@@ -27,21 +28,22 @@ export interface ArchiveBlock {
 const ROWS = 1;
 const LARGE_OBJECTS = 3;
 
-/** Source of the format: pg_backup_custom.c. */
+/** Ends after the last block that the table of contents lists. Source of the format: pg_backup_custom.c. */
 export async function* customBlocks(
   bytes: ArchiveBytes,
   head: ArchiveHead,
   entries: readonly ArchiveEntry[],
   context: BackupContext,
 ): AsyncGenerator<ArchiveBlock> {
-  const byId = new Map(entries.map((entry) => [entry.id, entry]));
+  const pending = new Map(entries.filter(({ hasData }) => hasData).map((entry) => [entry.id, entry]));
   const skip = (): Promise<void> => bytes.skipBlock();
-  while ((await bytes.peek(1)).length > 0) {
+  while (pending.size > 0 && (await bytes.peek(1)).length > 0) {
     if ((await bytes.peek(5)).toString('latin1') === 'PGDMP') throw secondDump();
     const kind = await bytes.takeByte();
-    const entry = kind === ROWS || kind === LARGE_OBJECTS ? byId.get(await bytes.takeInt()) : undefined;
+    const entry = kind === ROWS || kind === LARGE_OBJECTS ? pending.get(await bytes.takeInt()) : undefined;
     if (entry === undefined)
-      throw new DumpDamaged('the dump cannot be read to its end: there are extra bytes after its last table');
+      throw new DumpDamaged('the dump cannot be read to its end: the header of a data block is damaged');
+    pending.delete(entry.id);
     if (kind === ROWS) {
       yield {
         entry,
@@ -118,11 +120,6 @@ export async function* tarBlocks(...parts: Parameters<typeof readTar>): AsyncGen
   for await (const { data, ...block } of tellTarDamage(readTar(...parts)))
     yield { ...block, data: tellTarDamage(data) };
 }
-
-const secondDump = (): DumpDamaged =>
-  new DumpDamaged(
-    'the file contains two dumps, and pg_restore reads only the first one: keep each in a file of its own',
-  );
 
 /** The errors of tar-stream have neither a class nor a code. */
 async function* tellTarDamage<T>(read: AsyncIterable<T>): AsyncGenerator<T> {

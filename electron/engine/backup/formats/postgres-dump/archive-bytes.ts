@@ -12,9 +12,15 @@ export class ArchiveBytes {
   #read: Buffer[] | null = [];
   #bytes: Buffer = Buffer.alloc(0);
   #at = 0;
+  #received = 0;
 
   constructor(chunks: AsyncIterable<Buffer>) {
     this.#chunks = chunks[Symbol.asyncIterator]();
+  }
+
+  /** The number of bytes that were taken. */
+  get position(): number {
+    return this.#received - (this.#bytes.length - this.#at);
   }
 
   /** @returns fewer only at the end of the archive */
@@ -36,6 +42,10 @@ export class ArchiveBytes {
 
   async takeInt(): Promise<number> {
     return toInt(await this.take(1 + this.intSize));
+  }
+
+  async peekInt(): Promise<number> {
+    return toInt(await this.peek(1 + this.intSize));
   }
 
   /** Null is written as a length below zero. */
@@ -117,6 +127,7 @@ export class ArchiveBytes {
       held.push(next.value);
       this.#read?.push(next.value);
       size += next.value.length;
+      this.#received += next.value.length;
     }
     if (held.length > 1) {
       this.#bytes = Buffer.concat(held);

@@ -1,6 +1,7 @@
 /** Dumps of pg_dump and pg_dumpall in every format, read here and restored over PostgreSQL's protocol: no psql, no pg_restore. */
 import { createReadStream, openSync, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
+import { pluralize } from '../../../../contract/wording.ts';
 import { listFiles, readAt, withFile } from '../../../base/files/file-access.ts';
 import { postgresLaptopFault, serverEnded } from '../../core/laptop-faults.ts';
 import { chooseRestoredDatabase } from '../../contents/postgres/choose-restored-database.ts';
@@ -329,7 +330,7 @@ export async function restoreAnyDump(
         findMissing: (name) => findStandIns(scratch, name, restored),
       }),
       detail: `into a scratch PostgreSQL ${scratch.programs.major}${image === undefined ? '' : ` in the image ${image.image}`}${leftOut}`,
-      ...(await judgeUsable(scratch, restored, major, image)),
+      ...(await judgeUsable(scratch, restored, major, image, warningsOf(opened))),
     };
   } catch (thrown) {
     const log = scratch.log();
@@ -345,6 +346,14 @@ export async function restoreAnyDump(
     if (thrown instanceof ConnectionLost) throw postgresLaptopFault(log) ?? serverEnded(thrown.message);
     throw thrown;
   }
+}
+
+function warningsOf(opened: Exclude<Opened, FoundFault>): string[] {
+  const extra = 'archive' in opened ? (opened.archive.extraBytes ?? 0) : 0;
+  if (extra === 0) return [];
+  return [
+    `The dump is complete, but the file ends with ${pluralize(extra, 'unexpected byte', 'unexpected bytes')}, which pg_restore ignores. Check that the backup job neither appends to the file nor truncates it`,
+  ];
 }
 
 /** A scratch server runs nothing foreign and reaches nothing outside, so it may hold less than the dump. */
@@ -365,8 +374,10 @@ async function judgeUsable(
   { filled, missingExtensions, missingLocale, hidesRows, hasTimescale }: RestoredDump,
   major: number | undefined,
   image: PostgresImage | undefined,
+  ofFile: readonly string[],
 ): Promise<Pick<RestoredBackup, 'warning' | 'note' | 'unproven'>> {
   const { warnings, ...unproven } = missingExtensions.judge(major ?? scratch.programs.major, image?.image);
+  warnings.push(...ofFile);
   for (const database of filled) {
     const gaps = await findPostgresGaps((sql) => scratch.query(sql, database, DUMP_ROLE), { hidesRows });
     warnings.push(...gaps.map((gap) => (filled.length > 1 ? `Database ${forPeople(database)}: ${gap}` : gap)));

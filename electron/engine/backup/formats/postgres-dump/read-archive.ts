@@ -8,6 +8,7 @@ import { ArchiveBytes } from './archive-bytes.ts';
 import { customBlocks, folderBlocks, tarBlocks, type ArchiveBlock } from './archive-blocks.ts';
 import { readArchiveContents, type ArchiveEntry } from './archive-contents.ts';
 import { NEWEST_ARCHIVE_MINOR, OLDEST_ARCHIVE_MINOR, readArchiveHead, type ArchiveHead } from './archive-head.ts';
+import { readArchiveTail } from './archive-tail.ts';
 import { DumpDamaged, majorVersion, type DumpItem, type DumpItems } from './dump-item.ts';
 import { SharedTables } from './shared-tables.ts';
 import { SqlSplitter } from './split-sql.ts';
@@ -19,6 +20,15 @@ export interface Archive {
   entries: readonly ArchiveEntry[];
   /** Reads every block to its end; what is missing or damaged is thrown as DumpDamaged. */
   items: DumpItems;
+  /** Bytes after the last block that do not belong to the archive. It is set when `items` has ended. */
+  extraBytes?: number;
+}
+
+interface Contents {
+  head: ArchiveHead;
+  entries: ArchiveEntry[];
+  /** The length of the table of contents. */
+  length: number;
 }
 
 /** What pg_restore sets before it begins. */
@@ -43,21 +53,20 @@ export async function openArchive(
   if (content === null) return openFolder(path, context, jobs);
   const bytes = new ArchiveBytes(content);
   const found = await readContents(bytes);
-  if (found !== null) {
-    const { head, entries } = found;
-    return {
-      format: 'custom',
-      head,
-      entries,
-      items: readItems(
-        head,
-        entries,
-        customBlocks(bytes, head, entries, context),
-        Array.from({ length: jobs - 1 }, () => readBlocksAgain(path, context)),
-      ),
-    };
-  }
-  return (await bytes.peek(262)).toString('latin1', 257) === 'ustar' ? openTar(bytes) : null;
+  if (found === null) return (await bytes.peek(262)).toString('latin1', 257) === 'ustar' ? openTar(bytes) : null;
+  const { head, entries, length } = found;
+  const blocks = async function* (): AsyncGenerator<ArchiveBlock> {
+    yield* customBlocks(bytes, head, entries, context);
+    archive.extraBytes = await readArchiveTail(bytes, entries, length);
+  };
+  const furtherPasses = Array.from({ length: jobs - 1 }, () => readBlocksAgain(path, context));
+  const archive: Archive = {
+    format: 'custom',
+    head,
+    entries,
+    items: readItems(head, entries, blocks(), furtherPasses),
+  };
+  return archive;
 }
 
 async function* readBlocksAgain(path: string, context: BackupContext): AsyncGenerator<ArchiveBlock> {
@@ -88,7 +97,7 @@ async function openFolder(path: string, context: BackupContext, jobs: number): P
 
 /** The table of contents is the first file in it, so that one reading does for all. */
 async function openTar(bytes: ArchiveBytes): Promise<Archive | null> {
-  const found: { head: ArchiveHead; entries: ArchiveEntry[] }[] = [];
+  const found: Contents[] = [];
   const blocks = tarBlocks(bytes.rest(), async (toc) => {
     const contents = await readContentsFile(toc);
     if (contents === null)
@@ -103,7 +112,7 @@ async function openTar(bytes: ArchiveBytes): Promise<Archive | null> {
 }
 
 function tarArchive(
-  { head, entries }: { head: ArchiveHead; entries: ArchiveEntry[] },
+  { head, entries }: Contents,
   first: IteratorResult<ArchiveBlock, void>,
   rest: AsyncGenerator<ArchiveBlock>,
 ): Archive {
@@ -114,17 +123,17 @@ function tarArchive(
   return { format: 'tar', head, entries, items: readItems(head, entries, blocks()) };
 }
 
-async function readContentsFile(
-  chunks: AsyncIterable<Buffer>,
-): Promise<{ head: ArchiveHead; entries: ArchiveEntry[] } | null> {
+async function readContentsFile(chunks: AsyncIterable<Buffer>): Promise<Contents | null> {
   return readContents(new ArchiveBytes(chunks));
 }
 
 /** @throws InconclusiveError when the archive is whole, but laid out as another version than it states: who knows which pg_restore takes it */
-async function readContents(bytes: ArchiveBytes): Promise<{ head: ArchiveHead; entries: ArchiveEntry[] } | null> {
+async function readContents(bytes: ArchiveBytes): Promise<Contents | null> {
   try {
     const head = await readArchiveHead(bytes);
-    const found = head === null ? null : { head, entries: await readArchiveContents(bytes, head) };
+    const start = bytes.position;
+    const found =
+      head === null ? null : { head, entries: await readArchiveContents(bytes, head), length: bytes.position - start };
     bytes.forget();
     return found;
   } catch (thrown) {
