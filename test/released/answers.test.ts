@@ -16,7 +16,7 @@ const NEWLY_ASKED: Readonly<Record<string, readonly string[]>> = {
   'kredete-full-recovery': ['protect-mongo-backups: confirmation', 'restore-other-stores: confirmation evidence=note'],
 };
 
-/** The same for the answers of every release. */
+/** The same for the answers of f91b718 and 85f2703. */
 const ASKED_SINCE: Readonly<Record<string, readonly string[]>> = {
   // Only when the primary's node is down, where the run could not go on before.
   'veza-database-failover': ['node-is-off: confirmation'],
@@ -57,6 +57,7 @@ describe.each(released)('answers of %s for %s', (release, id, steps) => {
       const asked = questionsOf(plan, step).filter((word) => !word.startsWith('option=') && !given.includes(word));
       return asked.length === 0 ? [] : [`${step.path}: ${asked.join(' ')}`];
     });
-    expect(open).toEqual([...(release === 'f91b718' ? (NEWLY_ASKED[id] ?? []) : []), ...(ASKED_SINCE[id] ?? [])]);
+    const known = { f91b718: [NEWLY_ASKED, ASKED_SINCE], '85f2703': [ASKED_SINCE] }[release] ?? [];
+    expect(open).toEqual(known.flatMap((asked) => asked[id] ?? []));
   });
 });

@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { Report } from '../../electron/contract/report.ts';
@@ -17,8 +17,8 @@ const installed = ROOT.replace(/\/$/u, '');
 const inHome = (name: string): string => join(PROOFS_HOME, name);
 const call = (...argv: string[]) => callCommand({ env: PROOFS_ENV, cwd: PROOFS_HOME }, ...argv);
 
-it('has a release with proofs', () => {
-  expect(RELEASES).toContain('85f2703');
+it('has releases with proofs', () => {
+  expect(RELEASES).toEqual(expect.arrayContaining(['85f2703', 'f909ba3']));
 });
 
 describe.each(RELEASES)('proofs of release %s', (release) => {
@@ -65,22 +65,25 @@ describe.each(RELEASES)('proofs of release %s', (release) => {
   });
 
   it('the report of a live run of its saved runbook describes the copy that was restored, and the data lost', async () => {
-    const older = inHome('backups/till-2026-12-25T0933Z.sqlite');
+    const [older = ''] = globSync(inHome('backups/till-*.sqlite')).sort();
+    const madeAt = Date.parse(basename(older).replace(/^till-(.*T\d\d)(\d\d)Z.*/u, '$1:$2Z'));
+    const outageAt = new Date(madeAt + 86_400_000).toISOString();
     const enrolled = await callCommand(
       { env: { ...PROOFS_ENV, KIM: 'kim opens the till' }, cwd: PROOFS_HOME },
       ...['people', 'enroll', 'Kim Lee', '--role', 'operator', '--passphrase-env', 'KIM'],
     );
     expect(enrolled.status, enrolled.stderr).toBe(0);
     const run = await call(
-      ...['run', 'till-restore', '--mode', 'live', '--operator', 'Kim Lee', '--outage-at', '2026-12-26T09:33:00Z'],
+      ...['run', 'till-restore', '--mode', 'live', '--operator', 'Kim Lee', '--outage-at', outageAt],
       ...['--param', `backup=${older}`, '--param', `folder=${inHome('till-restored')}`],
       ...['--proceed-not-ready', 'The newest copy is of no use', '--acknowledge-unsigned', 'A draft'],
     );
     expect(run.status, run.stderr).toBe(0);
     await call('report', 'last', '--format', 'json', '-o', 'night.json');
-    const { data, outage } = Report.parse(JSON.parse(readFileSync(inHome('night.json'), 'utf8')));
+    const { data, execution, outage } = Report.parse(JSON.parse(readFileSync(inHome('night.json'), 'utf8')));
     const sha256 = hash('sha256', readFileSync(older));
-    expect(data.backups).toMatchObject([{ location: older, sha256, restored_by: 2 }]);
+    const step = execution.find(({ id }) => id === 'restore')?.number;
+    expect(data.backups).toMatchObject([{ location: older, sha256, restored_by: step }]);
     expect(outage?.systems).toMatchObject([{ lost_s: 86_400, is_by_copy: true }]);
   });
 

@@ -11,7 +11,7 @@ import { z } from 'zod';
 import { ROOT } from '../../scripts/places.mjs';
 import { callCommand, type Said } from '../support/call-command.ts';
 import { CommandShape, describeCommands } from './describe-commands.ts';
-import { readFormerChecks, readGaps, readShown, Shipped } from './shipped.ts';
+import { missingIn, readFormerChecks, readGaps, readShown, Shipped } from './shipped.ts';
 import { HARBOUR, VIEWS } from './views.ts';
 import { whatIsGone } from './what-is-gone.ts';
 
@@ -252,21 +252,6 @@ function brokenBy(then: CommandShape, now: CommandShape | undefined): string[] {
       ];
     }),
   ];
-}
-
-function missingIn(then: Shipped, now: Shipped): string[] {
-  const ids = (part: 'secrets' | 'checks' | 'injects'): string[] =>
-    then[part].filter((id) => !now[part].includes(id)).map((id) => `${then.id} ${part} ${id}`);
-  const params = Object.entries(then.params)
-    .filter(
-      ([name, { type, values }]) =>
-        now.params[name]?.type !== type || values.some((value) => now.params[name]?.values.includes(value) !== true),
-    )
-    .map(([name]) => `${then.id} parameter ${name}`);
-  const asked = Object.entries(now.params)
-    .filter(([name, { needed }]) => needed && then.params[name]?.needed !== true)
-    .map(([name]) => `${then.id} asks for ${name} now`);
-  return [...ids('secrets'), ...ids('checks'), ...ids('injects'), ...params, ...asked];
 }
 
 /** Names every step: an answers file with a name that is unknown is refused. */

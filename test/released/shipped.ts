@@ -86,3 +86,19 @@ export function readShown(document: string): Shipped {
     ),
   };
 }
+
+/** What a command line or an answers file could name then and cannot name now. */
+export function missingIn(then: Shipped, now: Shipped): string[] {
+  const ids = (part: 'secrets' | 'checks' | 'injects'): string[] =>
+    then[part].filter((id) => !now[part].includes(id)).map((id) => `${then.id} ${part} ${id}`);
+  const params = Object.entries(then.params)
+    .filter(
+      ([name, { type, values }]) =>
+        now.params[name]?.type !== type || values.some((value) => now.params[name]?.values.includes(value) !== true),
+    )
+    .map(([name]) => `${then.id} parameter ${name}`);
+  const asked = Object.entries(now.params)
+    .filter(([name, { needed }]) => needed && then.params[name]?.needed !== true)
+    .map(([name]) => `${then.id} asks for ${name} now`);
+  return [...ids('secrets'), ...ids('checks'), ...ids('injects'), ...params, ...asked];
+}

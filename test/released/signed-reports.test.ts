@@ -9,7 +9,7 @@ import { commandFolder } from '../support/command-folder.ts';
 
 const Runs = z.object({ identity: z.object({ run: z.string() }) });
 
-describe.each(['f91b718', '85f2703'])('a report of %s', (release) => {
+describe.each(['f91b718', '85f2703', 'f909ba3'])('a report of %s', (release) => {
   const here = commandFolder();
   const read = (name: string): string => readFileSync(join(here.folder, name), 'utf8');
   const problemsOf = async (text: string): Promise<string[]> => {
@@ -28,7 +28,7 @@ describe.each(['f91b718', '85f2703'])('a report of %s', (release) => {
   it.each([
     ['html', 'Mara Lind', 'file.changed'],
     ['json', 'Mara Lind', 'signature.other'],
-    ['json', '  "generated_at"', 'file.changed'],
+    ['json', '  "generated_at"', release === 'f909ba3' ? 'file.unsigned' : 'file.changed'],
     ['md', 'Mara Lind', 'report.shape'],
     ['csv', 'succeeded', 'report.shape'],
   ])('verifies as %s, but not with a change at %s', async (format, place, kind) => {

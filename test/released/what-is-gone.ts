@@ -28,6 +28,12 @@ const areNear = (then: unknown, now: unknown): boolean =>
   /^\d{4}-\d\d-\d\dT/u.test(then) &&
   Math.abs(Date.parse(then) - Date.parse(now)) < NEAR_MS;
 
+const isForecast = (key: string, then: unknown, now: unknown): boolean =>
+  ['forecast_s', 'slack_s'].includes(key) &&
+  typeof then === 'number' &&
+  typeof now === 'number' &&
+  Math.abs(then - now) * 1000 < NEAR_MS;
+
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
@@ -43,6 +49,7 @@ export function whatIsGone(then: unknown, now: unknown, at = ''): string[] {
     return Object.entries(then).flatMap(([key, value]) => {
       const place = `${at}.${key}`;
       if (!Object.hasOwn(now, key)) return [`${place}: gone`];
+      if (isForecast(key, value, now[key])) return [];
       return PROSE.has(key) && typeof value === 'string' && typeof now[key] === 'string'
         ? []
         : whatIsGone(value, now[key], place);

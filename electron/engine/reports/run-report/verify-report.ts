@@ -106,7 +106,7 @@ function broken(value: unknown, message: string): ReportVerification {
 
 /** Markdown or CSV whose digest is not in the record: only a file of an earlier release can still be genuine. */
 function ofOtherFormat(text: string, known: LocalKnowledge): ReportVerification {
-  const isMarkdown = /^# (?:After-action report: |.*\n\n\*\*(?:Met|Not met|Not judged)\. )/u.test(text);
+  const isMarkdown = /^# (?:After-action report: |[^]*\n[^\n]+, run \d{8}-\d{6}-[0-9a-f]+\n)/u.test(text);
   const isCsv = text.startsWith('number,id,title,phase,kind,state,verdict,');
   if (!isMarkdown && !isCsv)
     throw new EngineError('refused', 'The file is not a Blackstart report.', {
