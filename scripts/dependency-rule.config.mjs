@@ -6,7 +6,10 @@ const ROOMS = {
   record: 'verify journal people credentials outage witnesses action-items',
   runbooks: 'format kit own-runbooks authoring starters',
   escrow: '',
-  backup: '',
+  backup: [
+    'servers core names stock layers contents sources streamed formats copies recognise applications parts together',
+    'comparison tree read judge open verify restore key-trial',
+  ].join(' '),
   proof: 'readiness prove application',
   recovery: 'incident comms copies tabletop run/rules run/steps run/unplanned run/manager',
   reports: 'signed-pages run-report imported-runs replicate',

@@ -15,7 +15,7 @@ const READ_FOREIGN_MESSAGES = [
   'electron/engine/base/{files/durable-file,files/explain-yaml,files/validate,secrets/keychain}.ts',
   'electron/engine/{escrow/key/pkcs12,backup/servers/fetch-package}.ts',
   'electron/engine/{backup/core/without-values,proof/readiness/probes/tls}.ts',
-  'electron/engine/backup/{layers/unpack-*,sources/s3/s3-faults,contents/mongodb/restore-mongodump}.ts',
+  'electron/engine/backup/{layers/unpack-*,sources/s3/s3-faults,formats/mongodump/restore-mongodump}.ts',
   'electron/engine/backup/formats/*/{archive-blocks,pgbackrest-info,sqlite-child,tar}.ts',
   'electron/engine/runbooks/format/{expression,rules/text-rules}.ts',
 ];

@@ -29,44 +29,6 @@ export const BackupFault = z.enum([
 ]);
 export type BackupFault = z.infer<typeof BackupFault>;
 
-/**
- * What a `backup` check leaves in its evidence, as far as it came; times in milliseconds, sizes in bytes. For a screen that
- * shows it: what is missing was not reached.
- */
-export const BackupEvidence = z.looseObject({
-  level: z.string().nullable().optional(), // highest proof level that holds
-  wanted: z.string().optional(), // by the check
-  /** `ok` null: could not be proven here. `ms`: from the proof level before to this one, so they add up to the climb without the fetching of what came first. */
-  rungs: z
-    .array(
-      z.object({
-        level: z.string(),
-        ok: z.boolean().nullable(),
-        by: z.string(),
-        detail: z.string(),
-        ms: z.int().optional(),
-      }),
-    )
-    .optional(),
-  size: z.int().optional(), // of the backup as it lies there
-  fetch_ms: z.int().optional(), // from an object store, with `fetch_rate` in bytes a second
-  fetch_rate: z.int().optional(),
-  /** The files were read in full and counted, but not written. There is no time of a restore then. */
-  streamed: z.boolean().optional(),
-  restored_bytes: z.int().optional(), // what the restore wrote, where the format tells it; else `size`
-  files_bytes: z.int().optional(), // the room that the restored files take, in blocks of 4 KiB
-  database_bytes: z.int().optional(), // the room that a restored database of PostgreSQL or SQLite took
-  restore_ms: z.int().optional(), // of the restore alone
-  restore_rate: z.int().optional(), // `restored_bytes` a second
-  /** Size of the production backup: the check's `full_size`, else `size`, since the whole was restored. In the same measure as `size`. */
-  full_size: z.int().optional(),
-  /** What fetching and restoring `full_size` takes at the measured rates. */
-  projected_ms: z.int().optional(),
-  /** What a failed backup suffers from; it orders the suspects. */
-  fault: BackupFault.optional(),
-});
-export type BackupEvidence = z.infer<typeof BackupEvidence>;
-
 /** What one probe found; a check adds its identity and its age. */
 export const ProbeResult = z.object({
   outcome: z.enum(['pass', 'warn', 'fail', 'unknown']),

@@ -2,9 +2,9 @@
 import { join } from 'node:path';
 import type { BackupEngine } from '../../electron/contract/check.ts';
 import { detectContent } from '../../electron/engine/backup/copies/detect-content.ts';
-import { type BackupResult, proveBackup } from '../../electron/engine/backup/open/open-backup.ts';
 import type { Bench } from './probe.ts';
 import type { ProbeContext } from '../../electron/engine/proof/readiness/probe.ts';
+import { verifyBackup, type BackupResult } from '../../electron/engine/backup/verify/verify-backup.ts';
 
 export type FileProof = BackupResult & { rows: Record<string, number> };
 
@@ -15,7 +15,7 @@ export async function proveAs(
   more: Partial<ProbeContext> = {},
 ): Promise<FileProof> {
   const probe = { kind: 'backup', engine, level: 'restored', at: join(bench.folder, name) } as const;
-  const result = await proveBackup(probe, bench.context(more), { name, madeMs: Date.now() });
+  const result = await verifyBackup(probe, bench.context(more), { name, against: 'nothing' });
   return { ...result, rows: Object.fromEntries(result.tables.map((table) => [table.name, table.rows])) };
 }
 

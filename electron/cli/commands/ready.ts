@@ -1,4 +1,4 @@
-import { BackupEvidence, type CheckResult, type ReadinessReport } from '../../contract/readiness.ts';
+import type { CheckResult, ReadinessReport } from '../../contract/readiness.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { formatElapsed, formatEstimate, pluralize, formatBytes } from '../../contract/wording.ts';
 import { valuesFor, runReadinessChecks } from '../../engine/console/data-folder/run-readiness-checks.ts';
@@ -31,6 +31,7 @@ import {
 import { withCurrentCheckIds } from '../../contract/current-check-id.ts';
 import { acceptNamedKeys, readNamedKeys } from '../accept-host-keys.ts';
 import { HostKey, hostKeyAdvice } from '../../contract/host-key.ts';
+import { factsOf } from '../../contract/backup-facts.ts';
 
 interface Options {
   param?: Record<string, string>;
@@ -208,7 +209,7 @@ const STATE: Readonly<Record<ReadinessState, readonly [string, Colour]>> = {
 
 /** How long this laptop would take for the whole backup, where a restore was measured. */
 function fullSizeWords({ evidence }: CheckResult): string | null {
-  const { projected_ms: time, full_size: size } = BackupEvidence.safeParse(evidence).data ?? {};
+  const { projected_ms: time, full_size: size } = factsOf(evidence);
   return time === undefined
     ? null
     : `Restoring the full size${size === undefined ? '' : ` (${formatBytes(size)})`} would take ${formatEstimate(time)} on this laptop.`;

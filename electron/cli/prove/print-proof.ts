@@ -7,7 +7,6 @@ import {
   findNewestEntry,
   titleOfGroup,
 } from '../../contract/prove.ts';
-import { BackupEvidence } from '../../contract/readiness.ts';
 import {
   formatEstimate,
   formatAgo,
@@ -29,6 +28,7 @@ import {
   howToAccept,
   needsAccepting,
 } from '../../contract/comparison.ts';
+import { factsOf } from '../../contract/backup-facts.ts';
 
 const TABLES_SHOWN = 20;
 const GROUPS_SHOWN = 4;
@@ -99,12 +99,7 @@ export function printProof(terminal: Terminal, proof: BackupProof): void {
   const ended = Date.parse(proof.ended_at);
   if (newest !== undefined)
     terminal.line(`  Newest entry: ${formatAgo(newest.at, ended)} (${nameForPeople(newest.name)}, ${newest.column}).`);
-  const {
-    size = 0,
-    restore_ms: took,
-    full_size: full = size,
-    projected_ms: projected = 0,
-  } = BackupEvidence.parse(proof.evidence);
+  const { size = 0, restore_ms: took, full_size: full = size, projected_ms: projected = 0 } = factsOf(proof.evidence);
   if (took !== undefined) {
     terminal.line(
       `  Restoring ${full === size ? 'the full ' : ''}${formatBytes(size)} took ${formatElapsed(took)}; the whole proof took ${formatElapsed(ended - Date.parse(proof.started_at))}.`,

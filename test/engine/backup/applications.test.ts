@@ -40,7 +40,7 @@ const nodeOf = ({ parts }: FileProof, name: string) => parts.find((part) => part
 const ANY_DATABASE = sqlite('CREATE TABLE lamps(id); INSERT INTO lamps VALUES (1)');
 
 it('the manual says of each application whether its layout was seen or only read', () => {
-  const manual = readFileSync(join(import.meta.dirname, '../../../../docs/backup-kinds.md'), 'utf8');
+  const manual = readFileSync(join(import.meta.dirname, '../../../docs/backup-kinds.md'), 'utf8');
   for (const { name, source } of APPLICATIONS) expect(manual).toContain(`| ${name} | ${source} |`);
 });
 

@@ -48,7 +48,7 @@ describe('a replica of Litestream 0.3', () => {
 describe('a replica of Litestream 0.5', () => {
   const THIRD = 'ltx/0/0000000000000003-0000000000000003.ltx';
   beforeAll(() => {
-    const made = fileURLToPath(new URL('../../../fixtures/litestream-replica', import.meta.url));
+    const made = fileURLToPath(new URL('../../fixtures/litestream-replica', import.meta.url));
     cpSync(made, at('new'), { recursive: true });
   });
 

@@ -3,11 +3,11 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFi
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { BackupEvidence } from '../../../electron/contract/readiness.ts';
 import { listFiles } from '../../../electron/engine/base/files/file-access.ts';
 import { flipped } from '../../support/damage.ts';
 import { clockAhead, makeBench, type Bench } from '../../support/probe.ts';
 import { ANSWER, KEY, SEALED } from '../../support/sealed-canary.ts';
+import { factsOf } from '../../../electron/contract/backup-facts.ts';
 
 const PASSWORD = 'the lamp is lit at nine';
 const PROOF = {
@@ -95,7 +95,7 @@ describe('a restic repository', () => {
       restored_bytes: restored,
       restore_ms: took = 0,
       projected_ms: projected,
-    } = BackupEvidence.parse(found.evidence);
+    } = factsOf(found.evidence);
     expect(rungs.map(({ level, ok, by }) => [level, ok, by])).toEqual([
       ['seen', true, 'config'],
       ['listed', true, 'restic snapshots'],
@@ -170,7 +170,7 @@ describe('a restic repository', () => {
     });
     expect(found.summary).toContain('the repository is damaged');
     expect(found).toMatchObject({ outcome: 'fail', evidence: { fault: 'damaged' } });
-    expect(BackupEvidence.parse(found.evidence).rungs?.find(({ ok }) => ok === false)?.level).toBe(rung);
+    expect(factsOf(found.evidence).rungs?.find(({ ok }) => ok === false)?.level).toBe(rung);
   });
 
   // restic asks for the lost bytes again and again, for most of a minute

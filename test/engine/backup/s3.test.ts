@@ -11,7 +11,6 @@ import {
   PutObjectCommand,
 } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { BackupEvidence } from '../../../electron/contract/readiness.ts';
 import { listFiles } from '../../../electron/engine/base/files/file-access.ts';
 import { serverAccount, runAsAccount } from '../../../electron/engine/backup/contents/postgres/account.ts';
 import { flipped } from '../../support/damage.ts';
@@ -31,6 +30,7 @@ import { ANSWER, KEY, SEALED } from '../../support/sealed-canary.ts';
 import { writeVeleroBackup } from '../../support/velero-backup.ts';
 import { TEXTS } from '../../support/texts.ts';
 import { isLongRun } from '../../support/property-seed.ts';
+import { factsOf } from '../../../electron/contract/backup-facts.ts';
 
 const missing = missingForObjectStore();
 const PASSWORD = 'the lamp is lit at nine';
@@ -117,7 +117,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
       size = 0,
       projected_ms: projected,
       rungs = [],
-    } = BackupEvidence.parse(found.evidence);
+    } = factsOf(found.evidence);
     expect(rungs[2]).toMatchObject({ level: 'intact', ok: true, by: 'S3 etag (MD5)' });
     expect(projected).toBe(Math.round(((fetched + restored) * 30 * 2 ** 30) / size));
   });

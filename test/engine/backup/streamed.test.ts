@@ -8,7 +8,6 @@ import { type Header, pack } from 'tar-stream';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { BackupToProve } from '../../../electron/contract/check.ts';
 import { listFiles } from '../../../electron/engine/base/files/file-access.ts';
-import { type BackupResult, proveBackup } from '../../../electron/engine/backup/open/open-backup.ts';
 import type { BackupContext } from '../../../electron/engine/backup/core/context.ts';
 import type { RestoredFiles } from '../../../electron/engine/backup/core/restored-files.ts';
 import { commandFolder } from '../../support/command-folder.ts';
@@ -17,6 +16,7 @@ import { type Bench, makeBench } from '../../support/probe.ts';
 import { proveIn } from '../../support/prove.ts';
 import { mayMount, mountSmallDisk } from '../../support/small-disk.ts';
 import { backUpWithRestic, commitDocuments, ITEMS, LAMPS_SQL, noise, PASSPHRASE, runIn } from './conformance/sample.ts';
+import { verifyBackup, type BackupResult } from '../../../electron/engine/backup/verify/verify-backup.ts';
 
 let bench: Bench;
 const at = (name: string): string => join(bench.folder, name);
@@ -34,9 +34,9 @@ function prove(
   look: (files: RestoredFiles) => Promise<void> = async () => {},
 ): Promise<BackupResult> {
   const { engine = 'tar', ...probe } = BackupToProve.parse({ kind: 'backup', level: 'restored', ...given });
-  return proveBackup({ ...probe, engine }, bench.context({ passwordSecret: 'key', ...more }), {
+  return verifyBackup({ ...probe, engine }, bench.context({ passwordSecret: 'key', ...more }), {
     name: 'site',
-    madeMs: Date.now(),
+    against: 'nothing',
     whileRestored: async (_query, _tables, files) => (files === undefined ? undefined : look(files)),
   });
 }

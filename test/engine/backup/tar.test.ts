@@ -15,11 +15,11 @@ import {
 import { join } from 'node:path';
 import { pack } from 'tar-stream';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { BackupEvidence } from '../../../electron/contract/readiness.ts';
 import { flipped } from '../../support/damage.ts';
 import { clockAhead, makeBench, type Bench } from '../../support/probe.ts';
 import { ANSWER, KEY, SEALED } from '../../support/sealed-canary.ts';
 import { TEXTS } from '../../support/texts.ts';
+import { factsOf } from '../../../electron/contract/backup-facts.ts';
 
 const PROOF = {
   secret: 'master_key',
@@ -89,7 +89,7 @@ describe('an archive of tar', () => {
   });
 
   it('says what its restore took, and what that of the whole would take', async () => {
-    const { rungs = [], ...measured } = BackupEvidence.parse(
+    const { rungs = [], ...measured } = factsOf(
       (await bench.probe({ ...probe, at: 'a.tar.gz', level: 'restored', full_size: '10GiB' })).evidence,
     );
     const bytes = execFileSync('sh', ['-c', 'cat data/tenants/*.json etc/canary etc/version | wc -c'], {
@@ -108,7 +108,7 @@ describe('an archive of tar', () => {
       ['intact', 'number'],
       ['restored', 'number'],
     ]);
-    const whole = BackupEvidence.parse((await bench.probe({ ...probe, at: 'a.tar.gz', level: 'restored' })).evidence);
+    const whole = factsOf((await bench.probe({ ...probe, at: 'a.tar.gz', level: 'restored' })).evidence);
     expect(whole).toMatchObject({ full_size: read('a.tar.gz').length, projected_ms: whole.restore_ms });
   });
 

@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { trackProgress } from '../../../electron/engine/backup/core/track-progress.ts';
-import { proveBackup } from '../../../electron/engine/backup/open/open-backup.ts';
 import { makeBench } from '../../support/probe.ts';
+import { verifyBackup } from '../../../electron/engine/backup/verify/verify-backup.ts';
 
 it('the progress of a proof goes up its levels, also when the restore reads the file again', async () => {
   const bench = makeBench();
@@ -17,10 +17,10 @@ it('the progress of a proof goes up its levels, also when the restore reads the 
     if (levels.at(-1) !== level) levels.push(level);
   });
   const assert = [{ query: 'count *', number: { min: 1 } }];
-  await proveBackup(
+  await verifyBackup(
     { kind: 'backup', engine: 'tar', at: 'a.tar.gz', level: 'restored' },
-    { ...context, progress: progress.report },
-    { name: 'a.tar.gz', madeMs: context.clock.now(), assert, progress },
+    { ...context, progress: progress.report, tracker: progress },
+    { name: 'a.tar.gz', assert },
   );
   expect(levels).toEqual(['seen', 'listed', 'restored', 'asserted']);
 });

@@ -2,27 +2,27 @@
 import { posix } from 'node:path';
 import { CHANGES_SHOWN, type Comparison, type CopyChange, describeChange } from '../../../contract/comparison.ts';
 import type { ProofNode } from '../../../contract/proof-tree.ts';
-import type { Evidence } from '../../../contract/readiness.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { isDated, seriesPattern, untaggedPattern } from '../names/series.ts';
 import { compareCopies } from './compare-copies.ts';
 import type { CountedCopy } from './counts.ts';
 import { isTrusted, type KeptCounts } from './kept-counts.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 /** A check knows the time of a snapshot only to the second. */
 const SAME_TIME_MS = 1000;
 
 /** The same for all copies of a backup, whether `prove` or a check finds them. @param at its pattern or its repository */
-export function identifyBackup(at: string, stanza: string | undefined, evidence: Evidence): string {
+export function identifyBackup(at: string, stanza: string | undefined, evidence: BackupFacts): string {
   const { host, paths } = evidence;
   if (Array.isArray(paths)) return JSON.stringify([at, host, seriesPattern(JSON.stringify(paths))]);
   const name = nameOfCopy(evidence);
   const series = isDated(name) ? untaggedPattern(name) : name.replace(/\d+/gu, '*');
-  return JSON.stringify([at, evidence['stanza'] ?? [stanza, series]]);
+  return JSON.stringify([at, evidence.stanza ?? [stanza, series]]);
 }
 
-export function nameOfCopy({ snapshot, label, path }: Evidence): string {
+export function nameOfCopy({ snapshot, label, path }: BackupFacts): string {
   const name = [snapshot, label, path].find((one) => typeof one === 'string') ?? '';
   return posix.basename(name.replaceAll('\\', '/')).replace(/^([\da-f]{8})[\da-f]{56}$/u, '$1');
 }

@@ -1,8 +1,8 @@
 /** How many rows a proven copy had, from the counts that were kept of it. Pure. */
-import type { Evidence } from '../../../contract/readiness.ts';
 import { totalRows } from './changes-of-tables.ts';
 import type { CountedCopy, Counts, DatabaseCounts } from './counts.ts';
 import { nameOfCopy } from './hold-against-before.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 const databasesIn = ({ database, parts }: Counts): DatabaseCounts[] => [
   ...(database === undefined || database.isLoose ? [] : [database]),
@@ -12,7 +12,7 @@ const databasesIn = ({ database, parts }: Counts): DatabaseCounts[] => [
 /** @returns null where the copy has no database, or where the kept counts do not say which copy it is */
 export function findRowsOfCopy(
   kept: readonly CountedCopy[],
-  evidence: Evidence,
+  evidence: BackupFacts,
 ): { count: number; item: string } | null {
   const { made_at: madeAt, size = 0 } = evidence;
   const name = nameOfCopy(evidence);

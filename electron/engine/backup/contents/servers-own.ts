@@ -1,8 +1,7 @@
 /** A script that dumps each database or table of a server also dumps its roles, the databases that every server has, and empty tables. */
 import type { CountedTable, RecognisedBackup } from '../../../contract/prove.ts';
-import type { ProbeResult } from '../../../contract/readiness.ts';
 import { backupName } from '../names/series.ts';
-import { warn, pass } from '../core/outcome.ts';
+import { warn, pass, type Verdict } from '../core/outcome.ts';
 
 const ROLES = /globals|roles/iu;
 /** The whole name: "shop-postgres" is the dump of a shop. */
@@ -31,7 +30,7 @@ export function holdsOnlyServersOwn(tables: readonly CountedTable[], name: strin
 }
 
 /** For a dump without an application's rows, beside one of the same kind of server that has some. Alone, it is of the wrong database. */
-export function excuseEmptyDump(result: ProbeResult, name: string, tables: readonly CountedTable[]): ProbeResult {
+export function excuseEmptyDump(result: Verdict, name: string, tables: readonly CountedTable[]): Verdict {
   const { fault, ...evidence } = result.evidence;
   const hasNoData = result.outcome === 'warn' || (result.outcome === 'fail' && fault === 'empty');
   if (hasNoData && hasServersOwnName(name)) return pass(ONLY_SERVERS_OWN, evidence);

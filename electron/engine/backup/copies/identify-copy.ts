@@ -20,10 +20,10 @@ import type { Place } from '../sources/place.ts';
 import { BACKUP_SECRET } from '../core/spec.ts';
 import { faultCutOff, faultEmpty, backupFailed, faultDamaged, describeFault } from '../core/fault.ts';
 import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
-import type { ProbeResult } from '../../../contract/readiness.ts';
 import { KINDS_READ } from '../formats/formats.ts';
 import { SPANNED_ZIP } from '../formats/unopened-kinds.ts';
-import { InconclusiveError, unknown } from '../core/outcome.ts';
+import { InconclusiveError, unknown, type Verdict } from '../core/outcome.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 /** More than a block of any compression that is read. */
 const BEGINNING_BYTES = 6 * 1024 * 1024;
@@ -128,8 +128,8 @@ export function resultOfUnopened(
   kind: IdentifiedCopy,
   copy: Pick<FoundCopy, 'at' | 'size'> & { name: string | null },
   isLikeOthers = false,
-): ProbeResult {
-  const seen = { path: copy.at, size: copy.size, level: 'seen' };
+): Verdict {
+  const seen: BackupFacts = { path: copy.at, size: copy.size, level: 'seen' };
   if (kind.needs !== undefined && kind.fault === undefined)
     return unknown('secret-missing', `${copy.name ?? 'It'} is encrypted, and its ${kind.needs} is missing.`, seen);
   const isOdd = isLikeOthers && kind.advice === undefined;

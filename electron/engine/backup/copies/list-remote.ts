@@ -1,25 +1,24 @@
 /** The copies in a repository on a remote, for which only its index is fetched. */
 import { closeSync, ftruncateSync, mkdirSync, openSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
-import type { ProbeResult } from '../../../contract/readiness.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { RepositoryFormat, RepositoryListing } from '../formats/format.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { RemotePlace } from '../sources/remote/remote-place.ts';
-import { InconclusiveError } from '../core/outcome.ts';
+import { InconclusiveError, type Verdict } from '../core/outcome.ts';
 import type { BackupSpec } from '../core/spec.ts';
 
 export async function listRemoteCopies(
   spec: BackupSpec,
   { repository }: RepositoryFormat,
   context: BackupContext,
-): Promise<RepositoryListing | ProbeResult> {
+): Promise<RepositoryListing | Verdict> {
   if (repository.readsRemotes === true) return repository.copies(spec, context);
   const files = await new RemotePlace(spec.credentials, context).list(spec.at);
   const all = files.map(({ at }) => at);
   const nameOf = (at: string): string => at.slice(spec.at.length + 1);
-  const listWith = (wanted: ReadonlySet<string>): Promise<RepositoryListing | ProbeResult> =>
+  const listWith = (wanted: ReadonlySet<string>): Promise<RepositoryListing | Verdict> =>
     removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
       const to = join(folder, posix.basename(spec.at));
       const bytes = files.reduce((sum, { at, size }) => sum + (wanted.has(at) ? size : 0), 0);
@@ -36,8 +35,7 @@ export async function listRemoteCopies(
     throw thrown;
   });
   // After `borg compact`, the list of archives may lie in any segment. Only the whole repository can show damage.
-  if (listed === null || ('outcome' in listed && listed.evidence['fault'] !== 'wrong-key'))
-    return listWith(new Set(all));
+  if (listed === null || ('outcome' in listed && listed.evidence.fault !== 'wrong-key')) return listWith(new Set(all));
   if ('outcome' in listed || listed.copies[0]?.size !== 0) return listed;
   const size = files.reduce((sum, file) => sum + file.size, 0);
   return { ...listed, copies: listed.copies.with(0, { ...listed.copies[0], size }) };

@@ -1,7 +1,6 @@
 /** The backups in a repository and their copies, as its own program lists them. */
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
-import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { BackupContext } from '../core/context.ts';
 import { backupFailed } from '../core/fault.ts';
 import type { RepositoryCopy, RepositoryFormat } from '../formats/format.ts';
@@ -10,7 +9,7 @@ import type { Place } from '../sources/place.ts';
 import { listRemoteCopies } from './list-remote.ts';
 import { isRemoteAddress } from '../sources/remote/remote-address.ts';
 import { withStoredCredentials } from '../sources/s3/stored-credentials.ts';
-import { InconclusiveError } from '../core/outcome.ts';
+import { InconclusiveError, type Verdict } from '../core/outcome.ts';
 
 export interface FoundRepository {
   source: BackupSource;
@@ -26,7 +25,7 @@ export type ListedRepository = {
   spec: BackupSpec;
 } & (
   | { state: 'locked'; lack: 'passphrase' | 'key' | 'right-key' }
-  | { state: 'failed'; result: ProbeResult }
+  | { state: 'failed'; result: Verdict }
   /** `copies` are those of the newest backup. `stanzas` name it and the others, if there are others. */
   | { state: 'listed'; copies: RepositoryCopy[]; stanzas: string[]; version: string | null }
 );
@@ -55,9 +54,9 @@ export async function listRepository(
     throw thrown;
   });
   if (listed instanceof InconclusiveError)
-    return { ...about, state: 'locked', lack: listed.evidence['needs'] === 'key' ? 'key' : 'passphrase' };
+    return { ...about, state: 'locked', lack: listed.evidence.needs === 'key' ? 'key' : 'passphrase' };
   if ('outcome' in listed)
-    return listed.evidence['fault'] === 'wrong-key' && hasSecret
+    return listed.evidence.fault === 'wrong-key' && hasSecret
       ? { ...about, state: 'locked', lack: 'right-key' }
       : { ...about, state: 'failed', result: { ...listed, summary: context.redactor.text(listed.summary) } };
   if (listed.copies.length === 0) {

@@ -1,8 +1,8 @@
 /** How old something is, and how far the clocks can be trusted in saying so. */
-import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { durationSeconds, addPeriod } from '../../../contract/scalars.ts';
 import { formatDuration } from '../../../contract/wording.ts';
-import { fail, unknown } from './outcome.ts';
+import { fail, unknown, type Verdict } from './outcome.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 /** A file may be this much ahead of the clock, for coarse timestamps and small drifts. */
 const AHEAD_S = 120;
@@ -40,6 +40,6 @@ export function formatPeriod(period: string): string {
 }
 
 /** A date in the future may be the fault of this laptop's clock, so it is no failure. */
-export function ageFault({ reason, summary }: AgeJudgement & { ok: false }, evidence: Evidence): ProbeResult {
+export function ageFault({ reason, summary }: AgeJudgement & { ok: false }, evidence: BackupFacts): Verdict {
   return reason === 'too-old' ? fail(summary, evidence) : unknown('clock', summary, evidence);
 }

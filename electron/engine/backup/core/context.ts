@@ -1,52 +1,15 @@
 /** What reading a backup needs from this laptop: programs, secrets, temporary space and the clock. */
-import type { BackupFault, Evidence } from '../../../contract/readiness.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { Keychain } from '../../base/secrets/keychain.ts';
 import type { SecretStore, SecretHandle } from '../../base/secrets/secret.ts';
 import type { Redactor } from '../../base/secrets/redactor.ts';
 import type { RunTool } from '../../base/tool/tool.ts';
 import type { StoredCredentials } from './credential-lookup.ts';
-import type { ProofLevel } from '../../../contract/vocabulary.ts';
-import type { RestoredFiles } from './restored-files.ts';
-import type { LevelResult } from './ladder.ts';
 import { InconclusiveError } from './outcome.ts';
-import type { RestoredDatabase, DatabaseExport } from './restored.ts';
-
-/** What the dumps, databases and archives inside a backup mean for it. `notRestored` counts the databases that stayed closed. */
-export type PartsVerdict =
-  | { outcome: 'pass' }
-  | { outcome: 'warn' | 'unknown' | 'fail'; text: string; fault: BackupFault; reason: string; notRestored: number };
-
-/** For a caller that wants to know more of a backup than the result of its check. */
-export interface BackupObserver {
-  /** The backup lies inside another. */
-  isPart?: boolean;
-  /** The caller shows each proof level, so the summary need not say which could not be proven. */
-  showsLevels?: boolean;
-  /** The work on this proof level begins. */
-  began?(level: ProofLevel): void;
-  /** The rows of a table begin to load, or are loaded. */
-  loading?(table: string, isDone: boolean): void;
-  /** @param databases all that were restored, the largest first @returns the one that takes the queries */
-  chooseDatabase?(databases: readonly RestoredDatabase[]): string | undefined;
-  /**
-   * Judges the restored copy, in place of the check's `assert`.
-   * @returns the proof level `asserted`, or null when nothing was asked
-   */
-  judge?(query: (sql: string) => Promise<string>, files: RestoredFiles | undefined): Promise<LevelResult | null>;
-  /** What will probably be asked of a file that streams by: all of it, its first bytes, or nothing. */
-  foresee?(name: string): 'content' | 'head' | null;
-  /** The decrypted backup has been read without a fault. It stays at this path until its proof ends. */
-  inspected?(path: string): Promise<void>;
-  /** PostgreSQL has replayed its log and has been shut down. Nothing else has been changed in these files yet. */
-  recovered?(dataDir: string): Promise<void>;
-  restored?(exported: DatabaseExport, query: (sql: string) => Promise<string>): Promise<void>;
-  /** Proves the backups that lie among restored files. */
-  openParts?(files: RestoredFiles): Promise<PartsVerdict>;
-}
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import type { ProgressTracker } from './track-progress.ts';
 
 export interface BackupContext {
-  observer?: BackupObserver;
   clock: Clock;
   /** In a run: when the outage began. */
   outageMs?: number;
@@ -66,6 +29,8 @@ export interface BackupContext {
   streamsFiles?: boolean | undefined;
   /** Restored files are going to stay, so they keep their modes and links, and under root their owners. */
   keepsFiles?: boolean;
+  /** A recovered PostgreSQL data folder is copied to this path before the temporary server changes it. */
+  dataFolderTo?: string | undefined;
   /** Whole environment of a tool; its PATH already begins with the kit's toolbox. */
   env: Readonly<Record<string, string>>;
   /** Where keys of an object store may stand (AWS_…, HOME): the engine's own environment; default `env`. */
@@ -78,16 +43,18 @@ export interface BackupContext {
   nodePath: string;
   /** Found again in the environment of a tool that outlives us. */
   marker: string;
-  progress(doing: string, done?: number, total?: number, unit?: 'bytes' | 'items'): void;
+  progress: ProgressTracker['report'];
+  /** For a caller that also shows the level and the tables. */
+  tracker?: ProgressTracker | undefined;
   signal: AbortSignal;
 }
 
 /** @param so what follows when it is missing: "the repository cannot be opened" */
-export function requireSecret({ secrets }: BackupContext, name: string, so: string, evidence?: Evidence): SecretHandle {
+export function requireSecret({ secrets }: BackupContext, name: string, so: string, facts?: BackupFacts): SecretHandle {
   const secret = secrets.get(name);
   if (secret !== null) return secret;
   throw new InconclusiveError('secret-missing', `The secret ${name} is not available, so ${so}.`, {
-    ...evidence,
+    ...facts,
     missing_secret: name,
   });
 }

@@ -1,7 +1,8 @@
 /** What is wrong with a backup. The code that finds a fault gives it its code; nothing reads the words afterwards. */
-import type { BackupFault, Evidence, ProbeResult } from '../../../contract/readiness.ts';
+import type { BackupFault } from '../../../contract/readiness.ts';
 import { toSentence } from '../../../contract/wording.ts';
-import { fail } from './outcome.ts';
+import { fail, type Verdict } from './outcome.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 export interface FoundFault {
   fault: BackupFault;
@@ -47,6 +48,6 @@ export class FaultError extends Error implements FoundFault {
 export const describeFault = (name: string | null, detail: string): string =>
   name === null ? toSentence(detail) : `${name}: ${toSentence(detail)}`;
 
-export function backupFailed(fault: BackupFault, summary: string, evidence: Evidence): ProbeResult {
+export function backupFailed(fault: BackupFault, summary: string, evidence: BackupFacts): Verdict {
   return fail(summary, { ...evidence, fault });
 }

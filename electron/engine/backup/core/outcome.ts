@@ -1,38 +1,57 @@
 /** The four outcomes of a test or a check. */
-import { ProbeResult, Evidence } from '../../../contract/readiness.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
+import { toSentence } from '../../../contract/wording.ts';
 
-type FindingOf<O extends ProbeResult['outcome']> = (
-  summary: string,
-  evidence?: Evidence,
-) => ProbeResult & { outcome: O };
+export interface Verdict<Facts extends Evidence = BackupFacts> {
+  outcome: ProbeResult['outcome'];
+  summary: string;
+  evidence: Facts;
+}
 
-export const pass: FindingOf<'pass'> = (summary, evidence = {}) => ({ outcome: 'pass', summary, evidence });
-export const warn: FindingOf<'warn'> = (summary, evidence = {}) => ({ outcome: 'warn', summary, evidence });
-export const fail: FindingOf<'fail'> = (summary, evidence = {}) => ({ outcome: 'fail', summary, evidence });
-/** @param reason a word for machines: unreachable, tool-missing, no-space, cancelled, unsupported, … */
-export const unknown = (reason: string, summary: string, evidence: Evidence = {}): ProbeResult => ({
-  outcome: 'unknown',
-  summary,
-  evidence: { ...evidence, reason },
-});
+interface VerdictOf<Outcome extends Verdict['outcome']> {
+  (summary: string, evidence?: BackupFacts): Verdict & { outcome: Outcome };
+  (summary: string, evidence: Evidence): ProbeResult & { outcome: Outcome };
+}
 
-/** Thrown where a probe cannot tell: the scheduler turns it into `unknown` with this reason. */
+export const pass: VerdictOf<'pass'> = (summary: string, evidence = {}) => ({ outcome: 'pass', summary, evidence });
+export const warn: VerdictOf<'warn'> = (summary: string, evidence = {}) => ({ outcome: 'warn', summary, evidence });
+export const fail: VerdictOf<'fail'> = (summary: string, evidence = {}) => ({ outcome: 'fail', summary, evidence });
+
+/** @param reason a code: unreachable, tool-missing, no-space, cancelled, unsupported, … */
+export function unknown(reason: string, summary: string, evidence?: BackupFacts): Verdict;
+export function unknown(reason: string, summary: string, evidence: Evidence): ProbeResult;
+export function unknown(reason: string, summary: string, evidence: Evidence = {}): ProbeResult {
+  return { outcome: 'unknown', summary, evidence: { ...evidence, reason } };
+}
+
+/** Thrown where the outcome cannot be determined. It becomes `unknown` with this reason. */
 export class InconclusiveError extends Error {
   override readonly name = 'InconclusiveError';
   readonly reason: string;
-  readonly evidence: Evidence;
+  readonly evidence: BackupFacts;
 
-  constructor(reason: string, message: string, evidence: Evidence = {}) {
+  constructor(reason: string, message: string, evidence: BackupFacts = {}) {
     super(message);
     this.reason = reason;
     this.evidence = evidence;
   }
 }
 
-/** Reasons that lie with this laptop, its network, its credentials or this version of Blackstart. */
+/** Causes on this laptop: its programs, network or credentials, or this version of Blackstart. */
 const NOT_THE_BACKUP =
   /^(?:\w+-missing|no-\w+|not-found|unreachable|tls|clock|credentials|login|denied|server-\w+|unsupported|tool-too-old|version)$/u;
 
 export function isNotTheBackupsFault(kind: string, { reason }: Evidence): boolean {
   return kind === 'backup' && typeof reason === 'string' && NOT_THE_BACKUP.test(reason);
+}
+
+/** Adds a sentence that says whether the backup is to blame. */
+export function withBlame(verdict: Verdict): Verdict {
+  if (!isNotTheBackupsFault('backup', verdict.evidence)) return verdict;
+  const meaning =
+    verdict.evidence.reason === 'unsupported'
+      ? 'It is not known whether the backup is sound.'
+      : 'This is not a fault of the backup.';
+  return { ...verdict, summary: `${toSentence(verdict.summary)} ${meaning}` };
 }

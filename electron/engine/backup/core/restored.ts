@@ -1,7 +1,7 @@
 /** A backup that is restored into a temporary server or folder, and the errors of restoring and querying it. */
-import { Evidence } from '../../../contract/readiness.ts';
 import { FaultError } from './fault.ts';
 import type { RestoredFiles } from './restored-files.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 export interface ServerVersion {
   name: 'PostgreSQL' | 'MariaDB' | 'MySQL' | 'MongoDB';
@@ -12,8 +12,8 @@ export interface ServerVersion {
 /** One of the databases of a restored server. */
 export interface RestoredDatabase {
   name: string;
-  /** Every server of its kind has it. */
-  isMaintenance: boolean;
+  /** `maintenance`: every server has it. `default`: it has the rows of a dump that name no database. */
+  role: 'application' | 'maintenance' | 'default';
   query: (sql: string) => Promise<string>;
 }
 
@@ -29,26 +29,32 @@ export interface DatabaseExport {
   write(file: string, database: string, table: string | null): Promise<void>;
 }
 
-/** A restored copy that takes queries; `stop` removes it without a trace. */
-export interface RestoredBackup {
-  /** Rows LF, columns TAB, NULL `\N`. */
-  query(sql: string): Promise<string>;
-  stop(): Promise<void>;
-  detail: string;
+/** A restored backup that takes queries. */
+export interface RestoredContent {
+  /** Rows end with LF, columns are separated by TAB, and NULL is `\N`. */
+  query: (sql: string) => Promise<string>;
+  /** Of a server whose databases the backup names, the largest first. */
+  databases?: readonly RestoredDatabase[];
   files?: RestoredFiles;
   exported?: DatabaseExport;
-  /** What a person should know although it is restored, as a sentence without its full stop. */
-  warning?: string;
-  /** What the proof cannot tell, or how this laptop differs from the real server, as whole sentences. It is no warning. */
-  note?: string;
-  /** Why this is no restore, where only its content could be laid open: it is asked all the same, and the finding is unknown at best. */
+  /** Why this is not a full restore. The content is still queried, but the outcome is `unknown` at best. */
   unproven?: {
     reason: string;
     message: string;
-    evidence?: Evidence;
-    /** This laptop could not restore some of the content, so a check that fails says nothing of the backup. */
+    facts?: BackupFacts;
+    /** This laptop could not restore some of the content, so a failed query says nothing about the backup. */
     isPartial?: boolean;
   };
+}
+
+export interface RestoredBackup extends RestoredContent {
+  /** Stops the server and removes all restored data. */
+  stop: () => Promise<void>;
+  detail: string;
+  /** A sentence without its full stop. */
+  warning?: string;
+  /** Sentences on the limits of the test, or on how this laptop differs from the real server. They are not a warning. */
+  note?: string;
 }
 
 export class RestoreFailed extends FaultError {

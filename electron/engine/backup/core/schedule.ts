@@ -1,17 +1,17 @@
 /** When copies should come and how long they should be kept: `schedule` and `keeps` of a check, judged on the copies available. */
 import type { ProbeOf } from '../../../contract/check.ts';
-import type { Evidence } from '../../../contract/readiness.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import { parseSchedule } from '../../../contract/schedule.ts';
 import { DAY_S, formatDuration } from '../../../contract/wording.ts';
 import { formatPeriod } from './age.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 type Keeps = NonNullable<ProbeOf<'backup'>['keeps']>;
 /** A copy may come late by its own run time: a quarter of the interval, at least ten minutes. */
 const lateness = (interval: number): number => Math.max(600, interval / 4);
 
 export interface CopyScheduleResult {
-  evidence: Evidence;
+  evidence: BackupFacts;
   /** What the operator should know, in whole sentences about the backup; empty when schedule and keeping hold or cannot be judged. */
   warnings: string[];
 }
@@ -23,26 +23,26 @@ export function judgeCopySchedule(
   now: number,
 ): CopyScheduleResult {
   const warnings: string[] = [];
-  const evidence: Evidence = {};
+  const evidence: BackupFacts = {};
   const newest = copies.reduce((a, b) => Math.max(a, b), -Infinity);
   if (wanted.schedule !== undefined) {
     const read = parseSchedule(wanted.schedule);
     const interval = read.kind === 'every' ? read.seconds : null;
-    evidence['schedule'] = wanted.schedule;
+    evidence.schedule = wanted.schedule;
     if (read.kind === 'not-understood')
       warnings.push(
         `Its schedule (${wanted.schedule}) is not understood, so Blackstart cannot tell whether it is late.`,
       );
-    if (interval !== null) evidence['schedule_s'] = interval;
+    if (interval !== null) evidence.schedule_s = interval;
     const age = (now - newest) / 1000;
     if (interval !== null && age > interval + lateness(interval))
       warnings.push(`It is behind its schedule (${wanted.schedule}): the newest copy is ${formatDuration(age)} old.`);
   }
   if (wanted.keeps !== undefined) {
-    evidence['keeps'] = Object.entries(wanted.keeps)
+    evidence.keeps = Object.entries(wanted.keeps)
       .map(([unit, count]) => `${unit} ${count}`)
       .join(', ');
-    evidence['copies'] = copies.length;
+    evidence.copies = copies.length;
     if (copies.length > 1) warnings.push(...judgeKeeping(wanted.keeps, copies, now));
   }
   return { evidence, warnings };

@@ -2,14 +2,13 @@
 import type { ProofProgress } from '../../../contract/prove.ts';
 import type { ProofLevel } from '../../../contract/vocabulary.ts';
 import type { Clock } from '../../base/platform/clock.ts';
-import type { BackupContext } from './context.ts';
 
 const EVERY_MS = 100;
 
 export interface ProgressTracker {
   /** What is reported next belongs to this proof level. */
   begin: (level: ProofLevel) => void;
-  report: BackupContext['progress'];
+  report: (doing: string, done?: number, total?: number, unit?: 'bytes' | 'items') => void;
   table(name: string, isDone: boolean, rows?: number): void;
 }
 

@@ -48,7 +48,7 @@ function inspectFiles(files: readonly FoundFile[]): BackupInspection {
       'the format',
       'plain files have no checksums, so a changed or missing file would not be noticed; give `sums`',
     ),
-    evidence: { files: files.length },
+    facts: { files: files.length },
   };
 }
 

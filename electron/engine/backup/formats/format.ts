@@ -1,5 +1,4 @@
 /** What a kind of backup says of itself: how it is recognised, inspected, restored and counted. */
-import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import type { BackupContext } from '../core/context.ts';
 import { type LevelResult, levelFailed } from '../core/ladder.ts';
 import type { StatedBackupTime } from '../names/made-at.ts';
@@ -11,6 +10,9 @@ import type { FilePass } from '../core/file-pass.ts';
 import type { StockCommand, StockInput, StockPlaces, StockProgram } from '../stock/stock-command.ts';
 import type { ServerVersion, RestoredBackup } from '../core/restored.ts';
 import type { BackupSpec } from '../core/spec.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import type { Verdict } from '../core/outcome.ts';
+import type { ReadTask } from '../core/reading.ts';
 
 export interface RestoreOptions {
   database?: string | undefined;
@@ -21,7 +23,7 @@ export interface BackupInspection {
   listed: LevelResult;
   /** What the format itself says of its bytes; null when listing failed already. */
   intact: LevelResult | null;
-  evidence?: Evidence;
+  facts?: BackupFacts;
   /** The server that it was made of, as far as it says. */
   dumpedFrom?: ServerVersion;
   /** Bytes that a restore writes, where they are more than the backup has. */
@@ -115,7 +117,7 @@ interface About {
   /** Of a dump that can go into an empty database as it is. Any other is written again by the scratch server. */
   loadOriginal?: {
     keepsOwners: boolean;
-    program(input: StockInput, database: string, evidence: Evidence): StockProgram;
+    program(input: StockInput, database: string, evidence: BackupFacts): StockProgram;
   };
   /** Of a dump with owners and rights: writes one database of it so that it loads under any name. @returns null if it has several, and none that is wanted */
   writeWithOwners?(
@@ -178,9 +180,9 @@ export interface RepositoryFormat extends About {
       context: BackupContext,
     ): Promise<Pick<RecognisedBackup, 'source' | 'cipher' | 'other_stanzas'>>;
     /** Those of `stanza`, or all. @returns a result that says why, where they cannot be listed */
-    copies(spec: BackupSpec, context: BackupContext): Promise<RepositoryListing | ProbeResult>;
-    /** Proves the newest, or the one that `restore.set` names. */
-    prove(spec: BackupSpec, context: BackupContext): Promise<ProbeResult>;
+    copies(spec: BackupSpec, context: BackupContext): Promise<RepositoryListing | Verdict>;
+    /** Reads the latest backup, or the one that `restore.set` names. @returns why there is nothing to read, if so */
+    read(task: ReadTask): Promise<Verdict | null>;
   };
 }
 

@@ -1,6 +1,5 @@
-/** The proof levels of a repository of files: its snapshots are listed, it is checked, and the newest is restored. */
+/** Reads a repository of files: lists its snapshots, checks it, and restores the latest. */
 import { basename } from 'node:path';
-import type { ProbeResult } from '../../../contract/readiness.ts';
 import { formatBytes, toSentence } from '../../../contract/wording.ts';
 import { ageSeconds } from '../core/age.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -8,14 +7,14 @@ import type { RepositoryCopy, RepositoryListing } from './format.ts';
 import { restoreIntoFolder } from '../contents/restore-into-folder.ts';
 import { backupFailed, FaultError, faultEmpty, type FoundFault } from '../core/fault.ts';
 import { isS3Address } from '../sources/s3/s3-address.ts';
-import { applyMaxAge, judgeRestored, type ProofInProgress, recordRestoreRate } from '../core/judge-restored.ts';
-import { levelProven, PROOF_LEVELS, ProofLadder } from '../core/ladder.ts';
-import { judgeStreamed, shouldStream, withStreamedFiles } from '../streamed/read-streamed.ts';
+import { levelProven, PROOF_LEVELS } from '../core/ladder.ts';
+import { shouldStream, withStreamedFiles, useStreamed } from '../streamed/read-streamed.ts';
 import type { FilePass } from '../core/file-pass.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { isRoot, ownersInPass, ownersOnDisk } from '../streamed/file-owners.ts';
-import { InconclusiveError } from '../core/outcome.ts';
+import { InconclusiveError, type Verdict } from '../core/outcome.ts';
 import type { BackupSpec } from '../core/spec.ts';
+import { type ReadTask, exactTiming } from '../core/reading.ts';
 
 /** Each step throws FaultError when the backup is to blame, and InconclusiveError when this laptop is. */
 export interface SnapshotReader {
@@ -30,7 +29,7 @@ export interface SnapshotReader {
   check?(): Promise<void>;
 }
 
-export type SnapshotWork<T> = (spec: BackupSpec, reader: SnapshotReader, context: BackupContext) => Promise<T>;
+export type SnapshotWork<T> = (spec: BackupSpec, reader: SnapshotReader) => Promise<T>;
 
 export interface OpenedSnapshot {
   /** Bytes that a restore writes at the least. */
@@ -64,10 +63,7 @@ async function chooseSnapshots(spec: BackupSpec, reader: SnapshotReader): Promis
     .reverse();
 }
 
-export async function listSnapshots(
-  spec: BackupSpec,
-  reader: SnapshotReader,
-): Promise<RepositoryListing | ProbeResult> {
+export async function listSnapshots(spec: BackupSpec, reader: SnapshotReader): Promise<RepositoryListing | Verdict> {
   try {
     const [newest, ...older] = await chooseSnapshots(spec, reader);
     if (newest === undefined) return { copies: [] };
@@ -83,47 +79,27 @@ export async function listSnapshots(
   }
 }
 
-export const notListable = ({ at }: BackupSpec, { fault, detail }: FoundFault): ProbeResult =>
+export const notListable = ({ at }: BackupSpec, { fault, detail }: FoundFault): Verdict =>
   backupFailed(fault, `The repository ${basename(at)}: ${toSentence(detail)}`, {});
 
-export async function proveSnapshots(
-  spec: BackupSpec,
-  reader: SnapshotReader,
-  context: BackupContext,
-): Promise<ProbeResult> {
-  const ladder = new ProofLadder(spec.level, context);
-  const proof: ProofInProgress = { spec, context, ladder, evidence: { path: spec.at } };
-  let snapshots: RepositoryCopy[] = [];
-  ladder.set('seen', levelProven('its files', 'a repository is there'));
+export async function readSnapshots(task: ReadTask, reader: SnapshotReader): Promise<null> {
+  const { spec, context, reading } = task;
+  reading.label = `The repository ${basename(spec.at)}`;
+  reading.facts.path ??= spec.at;
+  reading.set('seen', levelProven('its files', 'a repository is there'));
   try {
-    context.observer?.began?.('listed');
+    reading.begin('listed');
     context.progress('opening the repository');
-    snapshots = await chooseSnapshots(spec, reader);
-    await proveNewest(proof, reader, snapshots);
+    await readLatest(task, reader, await chooseSnapshots(spec, reader));
   } catch (thrown) {
     if (!(thrown instanceof FaultError)) throw thrown;
-    const { fault, detail } = thrown;
-    ladder.fail(PROOF_LEVELS.find((level) => !ladder.holds(level)) ?? 'restored', reader.program, { fault, detail });
+    reading.fail(PROOF_LEVELS.find((level) => !reading.holds(level)) ?? 'restored', reader.program, thrown);
   }
-  const [newest] = snapshots;
-  if (newest === undefined) return ladder.finding(`The repository ${basename(spec.at)}`, proof.evidence);
-  const name = `The ${reader.noun} ${newest.name}`;
-  return applyMaxAge(ladder.finding(name, proof.evidence), {
-    spec,
-    name,
-    outageMs: context.outageMs,
-    mtimeMs: newest.madeMs,
-    copies: snapshots.map(({ madeMs }) => madeMs),
-    now: context.clock.now(),
-  });
+  return null;
 }
 
-async function proveNewest(
-  proof: ProofInProgress,
-  reader: SnapshotReader,
-  snapshots: readonly RepositoryCopy[],
-): Promise<void> {
-  const { spec, context, ladder, evidence } = proof;
+async function readLatest(task: ReadTask, reader: SnapshotReader, snapshots: readonly RepositoryCopy[]): Promise<void> {
+  const { spec, context, reading } = task;
   const [newest] = snapshots;
   if (newest === undefined)
     throw new FaultError(
@@ -131,23 +107,28 @@ async function proveNewest(
       'empty',
     );
   const age = ageSeconds(newest.madeMs, context.clock.now());
-  Object.assign(evidence, { snapshot: newest.name, snapshots: snapshots.length, age_s: age });
+  reading.label = `The ${reader.noun} ${newest.name}`;
+  reading.timing = exactTiming(
+    newest.madeMs,
+    snapshots.map(({ madeMs }) => madeMs),
+  );
+  reading.note({ snapshot: newest.name, snapshots: snapshots.length, age_s: age });
   const { size, ...opened } = await reader.open(newest);
-  evidence['size'] = size;
-  if (size === 0) return ladder.fail('listed', reader.program, faultEmpty('it is empty: it has 0 bytes'));
-  ladder.set('listed', levelProven(reader.program, `${reader.noun} ${newest.name}, ${formatBytes(size)}`));
-  if (!ladder.wants('intact')) return;
+  reading.note({ size });
+  if (size === 0) return reading.fail('listed', reader.program, faultEmpty('it is empty: it has 0 bytes'));
+  reading.set('listed', levelProven(reader.program, `${reader.noun} ${newest.name}, ${formatBytes(size)}`));
+  if (!reading.wants('intact')) return;
   const intact = levelProven(reader.program, reader.intact);
   if (reader.check !== undefined) {
-    context.observer?.began?.('intact');
+    reading.begin('intact');
     context.progress('reading the whole repository');
     await reader.check();
-    ladder.set('intact', intact);
-    if (!ladder.wants('restored')) return;
+    reading.set('intact', intact);
+    if (!reading.wants('restored')) return;
   }
-  context.observer?.began?.('restored');
-  if (opened.pass !== undefined && shouldStream(proof, size)) {
-    if (await withStreamedFiles(opened.pass, context, (files) => judgeStreamed(proof, files, reader.program))) return;
+  reading.begin('restored');
+  if (opened.pass !== undefined && shouldStream(task, size)) {
+    if (await withStreamedFiles(opened.pass, task, (files) => useStreamed(task, files, reader.program))) return;
   }
   await withFreeSpace(context, size, async (guarded) => {
     const start = context.clock.uptime();
@@ -159,10 +140,10 @@ async function proveNewest(
         pass === undefined ? (isRoot() ? ownersOnDisk(target) : new Map()) : ownersInPass(pass, guarded),
     );
     try {
-      recordRestoreRate(proof, start, size);
-      ladder.set('restored', levelProven(reader.program, restored.detail));
-      if (!ladder.holds('intact')) ladder.set('intact', intact);
-      await judgeRestored({ ...proof, context: guarded }, restored.query, restored.files);
+      reading.noteRestoreRate(start, size);
+      reading.set('restored', levelProven(reader.program, restored.detail));
+      if (!reading.holds('intact')) reading.set('intact', intact);
+      await task.use({ path: null, restored });
     } finally {
       await restored.stop();
     }

@@ -2,7 +2,6 @@
 import { mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { z } from 'zod';
-import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { pluralize, formatBytes } from '../../../contract/wording.ts';
 import { nonEmptyLines } from '../../base/files/characters.ts';
 import { isDated, seriesPattern } from '../names/series.ts';
@@ -22,16 +21,8 @@ import {
 } from '../../base/tool/temporary-folder.ts';
 import type { ToolOutcome } from '../../base/tool/tool.ts';
 import { queryFolder } from '../contents/folder-query.ts';
-import { applyMaxAge, judgeRestored, recordRestoreRate, type ProofInProgress } from '../core/judge-restored.ts';
-import {
-  levelFailed,
-  levelProven,
-  ProofLadder,
-  type LevelResult,
-  nothingProven,
-  type FailedLevel,
-} from '../core/ladder.ts';
-import { judgeStreamed, shouldStream, withStreamedFiles } from '../streamed/read-streamed.ts';
+import { levelFailed, levelProven, type LevelResult, type FailedLevel } from '../core/ladder.ts';
+import { useStreamed, shouldStream, withStreamedFiles } from '../streamed/read-streamed.ts';
 import type { FilePass } from '../core/file-pass.ts';
 import { passOverPrintedTar } from './tar/printed-tar.ts';
 import { notListable } from './read-snapshots.ts';
@@ -44,8 +35,10 @@ import { FILES } from '../contents/content.ts';
 import { isFile, isFolder } from '../../base/files/file-access.ts';
 import { filesInFolder, type RestoredFiles } from '../core/restored-files.ts';
 import { resticRestore } from './restic-commands.ts';
-import { InconclusiveError } from '../core/outcome.ts';
-import type { BackupSpec } from '../core/spec.ts';
+import { InconclusiveError, type Verdict } from '../core/outcome.ts';
+import { type BackupSpec, nothingProven } from '../core/spec.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import { type ReadTask, exactTiming } from '../core/reading.ts';
 
 const Snapshots = z
   .array(
@@ -64,12 +57,17 @@ const Stats = z.object({ total_size: z.int(), total_file_count: z.int() });
 
 const ASK_EVERY_MS = 60_000;
 
-interface Repository extends ProofInProgress {
+interface Repository {
+  spec: BackupSpec;
+  context: BackupContext;
+  /** Of its location. */
+  facts: BackupFacts;
   call(host: BackupContext, ...args: string[]): Promise<ToolOutcome>;
   passOver(snapshot: Snapshot): FilePass;
   scratch: string;
 }
 
+type RepositoryTask = Repository & ReadTask;
 type Work<T> = (repository: Repository) => Promise<T>;
 
 export const restic: RepositoryFormat = {
@@ -92,12 +90,12 @@ export const restic: RepositoryFormat = {
     marksIn: (path) =>
       isFolder(`${path}/keys`) && isFolder(`${path}/data`) && isFile(`${path}/config`) ? [`${path}/keys`] : [],
     copies: (spec, context) => withRestic(spec, context, listRepository),
-    prove: (spec, context) => withRestic(spec, context, proveRepository),
+    read: (task) => withRestic(task.spec, task.context, (repository) => readRepository({ ...task, ...repository })),
   },
 };
 
 /** `cipher.secret` is the password; `stanza` names a tag, a host, a path or HOST:PATH where a repository has several series; `restore.set` one snapshot. */
-async function withRestic<T>(spec: BackupSpec, context: BackupContext, work: Work<T>): Promise<T | ProbeResult> {
+async function withRestic<T>(spec: BackupSpec, context: BackupContext, work: Work<T>): Promise<T | Verdict> {
   if (spec.sums !== undefined || spec.sha256 !== undefined)
     throw new InconclusiveError(
       'refused',
@@ -109,17 +107,17 @@ async function withRestic<T>(spec: BackupSpec, context: BackupContext, work: Wor
   }
   if (!isS3Address(spec.at)) return withLocalRestic(spec, context, work);
   const address = readS3Address(spec.at);
-  const evidence = nothingProven(spec);
-  return withS3<T>(spec, address, context, evidence, async (store) => {
+  const facts = nothingProven(spec);
+  return withS3<T>(spec, address, context, facts, async (store) => {
     const prefix = address.key.replace(/\/+$/u, '');
     const askConfig = (): Promise<unknown> => store.head(prefix === '' ? 'config' : `${prefix}/config`);
     if ((await askConfig()) === null)
-      return backupFailed('missing', `There is no restic repository at ${spec.at}.`, evidence);
+      return backupFailed('missing', `There is no restic repository at ${spec.at}.`, facts);
     const place = {
       repository: `s3:${store.endpoint ?? 'https://s3.amazonaws.com'}/${store.bucket}${prefix === '' ? '' : `/${prefix}`}`,
       env: storeEnv(store),
       options: storeOptions(store, context),
-      evidence: { endpoint: store.endpoint, credentials: store.source },
+      facts: { endpoint: store.endpoint, credentials: store.source },
     };
     return whileStoreAnswers(askConfig, context, (watched) => withUnlocked(spec, watched, place, work));
   });
@@ -147,7 +145,7 @@ async function whileStoreAnswers<T>(
   }
 }
 
-async function withLocalRestic<T>(spec: BackupSpec, context: BackupContext, work: Work<T>): Promise<T | ProbeResult> {
+async function withLocalRestic<T>(spec: BackupSpec, context: BackupContext, work: Work<T>): Promise<T | Verdict> {
   const path = context.resolve(spec.at);
   const config = statSync(join(path, 'config'), { throwIfNoEntry: false });
   if (config === undefined)
@@ -165,7 +163,7 @@ interface Place {
   repository: string;
   env: Readonly<Record<string, string>>;
   options: readonly string[];
-  evidence?: Evidence;
+  facts?: BackupFacts;
 }
 
 function storeEnv({ access, region }: S3Store): Record<string, string> {
@@ -216,23 +214,14 @@ async function withUnlocked<T>(spec: BackupSpec, context: BackupContext, place: 
         cwd: scratch,
         env,
       });
-    const ladder = new ProofLadder(spec.level, context);
-    return await work({
-      spec,
-      context,
-      ladder,
-      evidence: { path: spec.at, ...place.evidence },
-      scratch,
-      call,
-      passOver,
-    });
+    return await work({ spec, context, facts: { path: spec.at, ...place.facts }, scratch, call, passOver });
   } finally {
     rmSync(hidden, { recursive: true, force: true });
     await removeRestoredFolder(scratch);
   }
 }
 
-async function listRepository(repository: Repository): Promise<RepositoryListing | ProbeResult> {
+async function listRepository(repository: Repository): Promise<RepositoryListing | Verdict> {
   const snapshots = await askSnapshots(repository);
   if (!Array.isArray(snapshots)) return notListable(repository.spec, snapshots);
   const copies = snapshots.map(toRepositoryCopy);
@@ -244,60 +233,58 @@ async function listRepository(repository: Repository): Promise<RepositoryListing
   return { copies };
 }
 
-async function proveRepository(repository: Repository): Promise<ProbeResult> {
-  const { spec, context, ladder, evidence } = repository;
-  const endWith = (listed: LevelResult): ProbeResult => {
-    ladder.set('listed', listed);
-    return ladder.finding(`The restic repository ${basename(spec.at)}`, evidence);
-  };
-  ladder.set('seen', levelProven('config', 'a repository is there'));
-  const snapshots = await askSnapshots(repository);
-  if (!Array.isArray(snapshots)) return endWith(snapshots);
-  const [newest] = snapshots;
+async function readRepository(task: RepositoryTask): Promise<null> {
+  const { spec, reading } = task;
+  reading.label = `The restic repository ${basename(spec.at)}`;
+  reading.note(task.facts);
+  reading.set('seen', levelProven('config', 'a repository is there'));
+  reading.begin('listed');
+  const snapshots = await askSnapshots(task);
   const series = spec.stanza === undefined ? '' : ` of ${spec.stanza}`;
-  if (newest === undefined)
-    return endWith(levelFailed('restic snapshots', faultEmpty(`the repository contains no snapshot${series}`)));
-  const unlisted = await proveSnapshot(repository, newest, snapshots);
-  if (unlisted !== null) return endWith(unlisted);
-  return applyMaxAge(ladder.finding(`The snapshot ${newest.id.slice(0, 8)}`, evidence), {
-    spec,
-    outageMs: context.outageMs,
-    name: `The snapshot ${newest.id.slice(0, 8)}`,
-    mtimeMs: Date.parse(newest.time),
-    copies: snapshots.map(({ time }) => Date.parse(time)),
-    now: context.clock.now(),
-  });
+  if (!Array.isArray(snapshots)) reading.set('listed', snapshots);
+  else if (snapshots[0] === undefined)
+    reading.fail('listed', 'restic snapshots', faultEmpty(`the repository contains no snapshot${series}`));
+  else {
+    const unlisted = await readSnapshot(task, snapshots[0], snapshots);
+    if (unlisted !== null) reading.set('listed', unlisted);
+  }
+  return null;
 }
 
-/** A streamed proof checks the packs while it reads the files, which also tell the size. @returns why it cannot be listed */
-async function proveSnapshot(
-  repository: Repository,
+/** A streamed test checks the packs while it reads the files, which also tell the size. @returns why it cannot be listed */
+async function readSnapshot(
+  repository: RepositoryTask,
   newest: Snapshot,
   snapshots: readonly Snapshot[],
 ): Promise<LevelResult | null> {
-  const { context, ladder, evidence } = repository;
+  const { context, reading } = repository;
   let checking: Promise<LevelResult> | null = null;
   const isIntact = async (size: number): Promise<boolean> => {
-    Object.assign(evidence, evidenceOf(newest, snapshots, size, context.clock.now()));
+    reading.label = `The snapshot ${newest.id.slice(0, 8)}`;
+    reading.timing = exactTiming(
+      Date.parse(newest.time),
+      snapshots.map(({ time }) => Date.parse(time)),
+    );
+    reading.note(factsOfSnapshot(newest, snapshots, size, context.clock.now()));
     const detail = `snapshot ${newest.id.slice(0, 8)} of ${newest.hostname}, ${formatBytes(size)}`;
-    if (size === 0) ladder.fail('listed', 'restic stats', faultEmpty('the snapshot is empty: it has 0 bytes'));
-    else ladder.set('listed', levelProven('restic snapshots', detail));
-    return !ladder.isBroken && ladder.wants('intact') && ladder.set('intact', await (checking ?? check(repository)));
+    if (size === 0) reading.fail('listed', 'restic stats', faultEmpty('the snapshot is empty: it has 0 bytes'));
+    else reading.set('listed', levelProven('restic snapshots', detail));
+    return !reading.isBroken && reading.wants('intact') && reading.set('intact', await (checking ?? check(repository)));
   };
   try {
     if (shouldStream(repository)) {
       checking = check(repository);
       checking.catch(() => {}); // it is awaited below
       const sizeOf = ({ list }: RestoredFiles): number => list.reduce((sum, { size }) => sum + size, 0);
-      if (await proveStreamed(repository, newest, (files) => isIntact(sizeOf(files)))) return null;
+      if (await stream(repository, newest, (files) => isIntact(sizeOf(files)))) return null;
     }
     const stats = await askStats(repository, newest);
     if ('ok' in stats) return stats;
-    if (!(await isIntact(stats.total_size)) || !ladder.wants('restored')) return null;
+    if (!(await isIntact(stats.total_size)) || !reading.wants('restored')) return null;
     const isTooLarge = checking === null && shouldStream(repository, stats.total_size);
-    if (isTooLarge && (await proveStreamed(repository, newest, async () => true))) return null;
+    if (isTooLarge && (await stream(repository, newest, async () => true))) return null;
     await withFreeSpace(context, stats.total_size, (guarded) =>
-      restoreAndJudge({ ...repository, context: guarded }, newest),
+      restoreSnapshot({ ...repository, context: guarded }, newest),
     );
     return null;
   } finally {
@@ -306,14 +293,14 @@ async function proveSnapshot(
 }
 
 /** @returns false if the snapshot has to be restored after all */
-function proveStreamed(
-  repository: Repository,
+function stream(
+  repository: RepositoryTask,
   newest: Snapshot,
   goesOn: (files: RestoredFiles) => Promise<boolean>,
 ): Promise<boolean> {
-  repository.context.observer?.began?.('restored');
-  return withStreamedFiles(repository.passOver(newest), repository.context, async (files) => {
-    if (await goesOn(files)) await judgeStreamed(repository, files, 'restic dump');
+  repository.reading.begin('restored');
+  return withStreamedFiles(repository.passOver(newest), repository, async (files) => {
+    if (await goesOn(files)) await useStreamed(repository, files, 'restic dump');
   });
 }
 
@@ -337,7 +324,7 @@ function toRepositoryCopy(snapshot: Snapshot): RepositoryCopy {
   };
 }
 
-function evidenceOf(newest: Snapshot, snapshots: readonly Snapshot[], size: number, now: number): Evidence {
+function factsOfSnapshot(newest: Snapshot, snapshots: readonly Snapshot[], size: number, now: number): BackupFacts {
   return {
     snapshot: newest.id,
     host: newest.hostname,
@@ -351,7 +338,6 @@ function evidenceOf(newest: Snapshot, snapshots: readonly Snapshot[], size: numb
 
 /** Newest first, of the series and the snapshot that the check names. */
 async function askSnapshots({ call, spec, context }: Repository): Promise<Snapshot[] | FailedLevel> {
-  context.observer?.began?.('listed');
   context.progress('opening the repository');
   const outcome = await call(context, 'snapshots', '--json');
   if (!outcome.ok)
@@ -382,8 +368,8 @@ async function askStats(
 }
 
 /** Reads and authenticates every byte of every pack. */
-async function check({ call, spec, context }: Repository): Promise<LevelResult> {
-  context.observer?.began?.('intact');
+async function check({ call, spec, context, reading }: RepositoryTask): Promise<LevelResult> {
+  reading.begin('intact');
   context.progress('reading every pack of the repository');
   const outcome = await call(context, 'check', '--read-data');
   return outcome.ok
@@ -443,11 +429,11 @@ function forbiddenPaths({ stderr }: ToolOutcome): string[] | null {
 const DAMAGED_DATA =
   /ciphertext verification failed|(?:invalid|wrong) data returned|not found in (?:repository|index)/iu;
 
-async function restoreAndJudge(repository: Repository, newest: Snapshot): Promise<void> {
-  const { spec, ladder, evidence, context, call, scratch } = repository;
+async function restoreSnapshot(repository: RepositoryTask, newest: Snapshot): Promise<void> {
+  const { spec, reading, context, call, scratch } = repository;
   const target = join(scratch, 'restored');
   mkdirSync(target, { mode: 0o700 });
-  context.observer?.began?.('restored');
+  reading.begin('restored');
   context.progress('restoring into a folder');
   const start = context.clock.uptime();
   const outcome = await call(context, 'restore', newest.id, '--target', target, '--verify');
@@ -456,18 +442,18 @@ async function restoreAndJudge(repository: Repository, newest: Snapshot): Promis
     const found = refused(spec, outcome, 'it cannot be opened');
     const limit = DAMAGED_DATA.test(outcome.stderr.text) ? null : fileSystemLimit(faultLine(outcome));
     if (limit !== null) throw limit;
-    return ladder.fail('restored', 'restic restore', prefixFault('it cannot be restored', found));
+    return reading.fail('restored', 'restic restore', prefixFault('it cannot be restored', found));
   }
   if (process.getuid?.() !== 0 && context.keepsFiles !== true) makeAccessibleToOwner(target);
   const owners = async () => (isRoot() ? ownersOnDisk(target) : ownersInPass(repository.passOver(newest), context));
   const files = { ...filesInFolder(target), owners };
-  recordRestoreRate(repository, start, Number(evidence['size']));
+  reading.noteRestoreRate(start, reading.facts.size ?? 0);
   if (files.list.length === 0)
-    return ladder.fail('restored', 'restic restore', faultEmpty('the snapshot is empty: it contains no file'));
+    return reading.fail('restored', 'restic restore', faultEmpty('the snapshot is empty: it contains no file'));
   const detail = `${pluralize(files.list.length, 'file', 'files')} into a folder, each compared with the repository`;
   const result = levelProven('restic restore --verify', detail);
   if (forbidden[0] !== undefined)
     result.warning = `Only root can restore ${forbidden[0]}${forbidden.length === 1 ? '' : ` and ${forbidden.length - 1} more`}, such as devices. Check as root to try them`;
-  ladder.set('restored', result);
-  await judgeRestored(repository, (question) => queryFolder(files, question), files);
+  reading.set('restored', result);
+  await repository.use({ path: null, restored: { query: (question) => queryFolder(files, question), files } });
 }

@@ -13,7 +13,6 @@ import { basename, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { z } from 'zod';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
-import type { Evidence } from '../../../contract/readiness.ts';
 import { readNamedFile } from '../../base/files/read-text-file.ts';
 import { parseJson, attempt } from '../../base/platform/attempt.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -27,6 +26,7 @@ import { FILES } from '../contents/content.ts';
 import { extractTar } from './tar/tar-commands.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 import type { RestoredBackup } from '../core/restored.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 const RECORD = 'velero-backup.json';
 /** One object of Kubernetes; etcd itself takes no more than 1.5 MiB. */
@@ -94,11 +94,11 @@ async function inspectFolder(path: string, context: BackupContext): Promise<Back
   const fault =
     phaseFault(record) ??
     (existsSync(tarballIn(path)) ? null : faultDamaged(`the tarball ${basename(tarballIn(path))} is missing`));
-  if (fault !== null) return { ...notListed(fault, RECORD), evidence: evidenceOf(record) };
+  if (fault !== null) return { ...notListed(fault, RECORD), facts: factsOfRecord(record) };
   const damaged = await damagedFile(path, context);
-  if (damaged !== null) return { ...notListed(damaged), evidence: evidenceOf(record) };
+  if (damaged !== null) return { ...notListed(damaged), facts: factsOfRecord(record) };
   const inspection = await inspectTarball(tarballIn(path), resourceList(path), context);
-  return { ...inspection, evidence: { ...inspection.evidence, ...evidenceOf(record), volumes: volumesIn(path) } };
+  return { ...inspection, facts: { ...inspection.facts, ...factsOfRecord(record), volumes: volumesIn(path) } };
 }
 
 /** @param promised keys as `objectKey` makes them, or null when there is no list */
@@ -123,7 +123,7 @@ async function inspectTarball(
           faultDamaged('the tarball is not compressed, unlike those of Velero, so it has no checksum'),
         ),
     restoredSize: [...reading.files.values()].reduce((sum, size) => sum + size, 0),
-    evidence: { objects: objects.keys.size, namespaces: objects.namespaces.size },
+    facts: { objects: objects.keys.size, namespaces: objects.namespaces.size },
   };
 }
 
@@ -206,7 +206,7 @@ function phaseFault({ status }: Backup): FoundFault | null {
   );
 }
 
-function evidenceOf({ metadata, status }: Backup): Evidence {
+function factsOfRecord({ metadata, status }: Backup): BackupFacts {
   return {
     backup: metadata.name,
     phase: status.phase ?? null,

@@ -2,79 +2,92 @@
 import { posix } from 'node:path';
 import type { ProofNode, ProofOutcome } from '../../../contract/proof-tree.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
-import { BackupFault, type ProbeResult } from '../../../contract/readiness.ts';
+import type { BackupFault } from '../../../contract/readiness.ts';
 import { capitalize, DAY_MS, pluralize, toSentence } from '../../../contract/wording.ts';
-import type { PartsVerdict } from '../core/context.ts';
-import { repositoryOf } from '../formats/formats.ts';
-import type { FoundPart } from '../parts/find-parts.ts';
+import { repositoryOf, FORMATS } from '../formats/formats.ts';
 import { STALE_DAYS } from '../../../contract/tried-copies.ts';
 import { excuseEmptyDump } from '../contents/servers-own.ts';
 import { isPassingTable } from '../names/comes-and-goes.ts';
 import type { Content } from '../contents/content.ts';
-import type { BackupEngine } from '../../../contract/check.ts';
+import type { PartNode, BackupNode } from '../tree/node.ts';
+import type { NodeVerdict } from './node-verdict.ts';
 
-export interface OpenedPart {
-  found: FoundPart;
-  /** As it is shown. */
-  name: string;
-  title: string;
-  engine?: BackupEngine;
-  /** Null when its bytes are of no format that is opened. */
+export interface JudgedPart extends PartNode {
+  /** Null if it was not opened. */
   content: Content | null;
   isDatabase: boolean;
-  result: ProbeResult;
-  /** Of its own summary: "2 tables with 320 rows". */
-  amount: string;
-  /** Whether it is a database with rows, or holds one. */
-  hasRows: boolean;
-  tables: CountedTable[];
-  parts: ProofNode[];
+  result: NodeVerdict;
 }
 
-/** @returns a node for each part that is worth showing, and what the ladder is told */
-export function judgeParts(opened: readonly OpenedPart[]): { nodes: ProofNode[]; verdict: PartsVerdict } {
-  const hasData = opened.some(({ hasRows }) => hasRows);
-  const judged = opened.flatMap((part) => {
-    const node = toNode(excused(part, opened), hasData);
-    return node === null ? [] : [{ part, node, means: meaningOf(part, node, hasData) }];
+/** What the parts mean for the backup around them. `notRestored` counts the databases that stayed closed. */
+export interface PartsVerdict {
+  outcome: 'warn' | 'unknown' | 'fail';
+  text: string;
+  fault: BackupFault;
+  reason: string;
+  notRestored: number;
+}
+
+export interface JudgedParts extends Pick<NodeVerdict, 'tables' | 'hasRows'> {
+  /** Those that are worth showing. */
+  listed: (JudgedPart & { shown: ProofNode })[];
+  /** Null if they are all sound. */
+  verdict: PartsVerdict | null;
+}
+
+export function judgeParts(parts: readonly PartNode[], judgeNode: (node: BackupNode) => NodeVerdict): JudgedParts {
+  const all = parts.map((part) => withResult(part, judgeNode(part.node)));
+  const hasRows = all.some(({ result }) => result.hasRows);
+  const listed = all.flatMap((part) => {
+    const shown = toNode(excused(part, all), hasRows);
+    return shown === null ? [] : [{ ...part, shown }];
   });
-  const nodes = judged.map(({ node }) => node);
-  const notRestored = judged.filter(({ part, node }) => part.isDatabase && node.outcome === 'unknown').length;
+  const tables = all.flatMap(tablesOf);
+  return { listed, tables, hasRows, verdict: findWorst(listed, hasRows) ?? judgeLag(all) };
+}
+
+function withResult(part: PartNode, result: NodeVerdict): JudgedPart {
+  const content = part.node.state === 'opened' ? FORMATS[part.node.engine].content : null;
+  const isDatabase = part.looksLikeDatabase || (result.evidence.databases_not_restored ?? 0) > 0;
+  return { ...part, content, isDatabase, result };
+}
+
+function tablesOf({ name, content, result }: JudgedPart): CountedTable[] {
+  return result.tables.map((table) => ({
+    ...table,
+    part: table.part === undefined ? name : `${name}/${table.part}`,
+    units: table.units ?? content?.units,
+  }));
+}
+
+function findWorst(listed: JudgedParts['listed'], hasData: boolean): PartsVerdict | null {
+  const notRestored = listed.filter(({ isDatabase, shown }) => isDatabase && shown.outcome === 'unknown').length;
   for (const outcome of ['fail', 'unknown', 'warn'] as const) {
-    const [worst, ...more] = judged.filter(({ means }) => means === outcome);
+    const [worst, ...more] = listed.filter((part) => meaningOf(part, part.shown, hasData) === outcome);
     if (worst === undefined) continue;
-    const { fault, reason } = worst.part.result.evidence;
+    const { fault = 'damaged', reason = 'unsupported' } = worst.result.evidence;
     const others = more.length === 0 ? '' : ` The same holds for ${pluralize(more.length, 'more part', 'more parts')}.`;
-    return {
-      nodes,
-      verdict: {
-        outcome,
-        notRestored,
-        fault: BackupFault.safeParse(fault).data ?? 'damaged',
-        reason: typeof reason === 'string' ? reason : 'unsupported',
-        text: `${describePart(worst.node)}${others}`,
-      },
-    };
+    return { outcome, notRestored, fault, reason, text: `${describePart(worst.shown)}${others}` };
   }
-  return { nodes, verdict: judgeAge(opened) };
+  return null;
 }
 
 /** The job that packs the files may go on long after the one that dumps the database has stopped. */
-function judgeAge(opened: readonly OpenedPart[]): PartsVerdict {
+function judgeLag(opened: readonly JudgedPart[]): PartsVerdict | null {
   const [freshest] = opened
-    .filter(({ hasRows }) => hasRows)
+    .filter(({ result }) => result.hasRows)
     .toSorted((a, b) => (a.found.lagMs ?? 0) - (b.found.lagMs ?? 0));
   const days = Math.floor((freshest?.found.lagMs ?? 0) / DAY_MS);
-  if (freshest === undefined || days < STALE_DAYS) return { outcome: 'pass' };
+  if (freshest === undefined || days < STALE_DAYS) return null;
   const text = `Its newest dump, ${freshest.name}, is ${days} days older than its newest file. Check the job that dumps the database.`;
   return { outcome: 'warn', text, fault: 'too-old', reason: 'unsupported', notRestored: 0 };
 }
 
-function excused(part: OpenedPart, all: readonly OpenedPart[]): OpenedPart {
-  const isBesideData = all.some(({ content, hasRows }) => hasRows && content === part.content);
-  if (part.hasRows || part.content?.dialect === undefined || !isBesideData) return part;
-  const result = excuseEmptyDump(part.result, part.name, part.tables);
-  return result === part.result ? part : { ...part, result, amount: '' };
+function excused(part: JudgedPart, all: readonly JudgedPart[]): JudgedPart {
+  const isBesideData = all.some(({ content, result }) => result.hasRows && content === part.content);
+  if (part.result.hasRows || part.content?.dialect === undefined || !isBesideData) return part;
+  const result = excuseEmptyDump(part.result, part.name, part.result.tables);
+  return result === part.result ? part : { ...part, result: { ...part.result, ...result, amount: '' } };
 }
 
 function describePart({ name, outcome, summary }: ProofNode): string {
@@ -83,24 +96,22 @@ function describePart({ name, outcome, summary }: ProofNode): string {
 }
 
 /** @param hasData whether some database of the backup has rows */
-function toNode(part: OpenedPart, hasData: boolean): ProofNode | null {
-  const { found, name, title, engine, content, result, amount, parts } = part;
+function toNode(part: JudgedPart, hasData: boolean): ProofNode | null {
+  const { found, name, title, content, result } = part;
+  const { amount, parts } = result;
   const node = (outcome: ProofOutcome, text: string): ProofNode => ({
     name,
     title,
-    ...(engine === undefined ? {} : { engine }),
+    ...(part.node.state === 'opened' ? { engine: part.node.engine } : {}),
     outcome,
     summary: text.startsWith(posix.basename(name)) ? text : capitalize(text),
     parts,
   });
-  const isEmpty = result.evidence['fault'] === 'empty' && !parts.some(({ outcome }) => outcome === 'fail');
+  const isEmpty = result.evidence.fault === 'empty' && !parts.some(({ outcome }) => outcome === 'fail');
   const holds = content === null ? null : content.isFiles === true ? 'files' : 'database';
   const { note } = result.evidence;
   if (result.outcome === 'pass')
-    return node(
-      'pass',
-      amount === '' ? result.summary : `${amount} came back.${typeof note === 'string' ? ` ${note}` : ''}`,
-    );
+    return node('pass', amount === '' ? result.summary : `${amount} came back.${note === undefined ? '' : ` ${note}`}`);
   if (!isEmpty) return node(result.outcome, result.summary);
   // Far from the top, a database without rows may be a program's template. A dump without any text is a job that failed.
   if (!found.isOwn) return content === null && found.named === 'dump' ? node('fail', result.summary) : null;
@@ -117,7 +128,7 @@ function toNode(part: OpenedPart, hasData: boolean): ProofNode | null {
 }
 
 /** The main content decides the whole; of a side part it is enough to warn. */
-function meaningOf({ found, isDatabase }: OpenedPart, { outcome }: ProofNode, hasData: boolean): ProofOutcome {
+function meaningOf({ found, isDatabase }: JudgedPart, { outcome }: ProofNode, hasData: boolean): ProofOutcome {
   if (outcome === 'pass' || outcome === 'warn') return outcome;
   const isMain = found.share > 0.5 || found.layout?.isLocked === true || (isDatabase && !hasData);
   return found.isOwn && found.isSuperseded !== true && (outcome === 'fail' || isMain) ? outcome : 'warn';

@@ -1,6 +1,6 @@
 /** One answer from the ways to write a key. What goes wrong on this laptop never counts as a wrong key. */
 import { sampleUndecided, type SampleVerdict } from '../../escrow/proof/judge-plain.ts';
-import { findingOf } from '../core/guard-probe.ts';
+import { findingOf } from '../core/finding-of.ts';
 import type { BackupContext } from '../core/context.ts';
 
 /** As part of a longer sentence. */

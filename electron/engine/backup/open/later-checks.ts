@@ -1,9 +1,7 @@
 /** A copy that is older than a check may lack the table or the planted value that it asks for, and still be sound. */
 import type { QueryAssertion } from '../../../contract/assertion.ts';
-import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { RestoredQuery } from '../contents/count-tables.ts';
 import { isNoSuchObject } from '../core/without-values.ts';
-import { warn } from '../core/outcome.ts';
 import { QueryFailed, NoSuchFile } from '../core/restored.ts';
 
 /** Of a folder, a collection or one value. An SQL table that is there and empty is a fault on any day. */
@@ -19,13 +17,4 @@ export async function isSubjectAbsent({ query, number, stdout }: QueryAssertion,
     if (thrown instanceof QueryFailed) return thrown instanceof NoSuchFile || isNoSuchObject(thrown);
     throw thrown;
   }
-}
-
-export function warnOfLeftOut(result: ProbeResult, leftOut: readonly QueryAssertion[]): ProbeResult {
-  if (leftOut.length === 0 || result.outcome === 'fail' || result.outcome === 'unknown') return result;
-  const titles = leftOut.map(({ query, title = query }) => title);
-  return warn(
-    `${result.summary} This copy is older than the runbook and lacks what these checks ask for: "${titles.join('", "')}". Check that this data was added later.`,
-    { ...result.evidence, checks_left_out: titles },
-  );
 }

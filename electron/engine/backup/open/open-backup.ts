@@ -1,255 +1,169 @@
-/** The one way to prove a backup, which each archive also takes for its parts. */
-import { basename } from 'node:path';
+/** Opens a backup and every backup inside it, once, into a tree. It counts and asks; `judge` decides what the results mean. */
 import type { QueryAssertion } from '../../../contract/assertion.ts';
-import type { ProofNode } from '../../../contract/proof-tree.ts';
-import type { BackupProof } from '../../../contract/prove.ts';
-import type { ProbeResult } from '../../../contract/readiness.ts';
-import { toSlashes } from '../../base/platform/paths.ts';
-import { guardProbe } from '../core/guard-probe.ts';
-import type { BackupObserver, BackupContext } from '../core/context.ts';
-import { forPeople } from '../contents/count-tables.ts';
-import { RestoredContent, type RestoredQuestions } from './examine-restored.ts';
-import { fileReadBy } from '../contents/folder-query.ts';
-import { isSubjectAbsent, warnOfLeftOut } from './later-checks.ts';
-import { findCopies } from '../copies/find-copies.ts';
-import { isProven } from '../../../contract/nightly.ts';
-import { backupFailed } from '../core/fault.ts';
-import { describeFewRows, WantedPaths } from '../judge/judge-demands.ts';
-import { FORMATS } from '../formats/formats.ts';
-import { proveBackupFile } from '../read/read-file.ts';
-import { proveNewestBackup } from '../read/read-newest.ts';
-import { foreseePart } from '../parts/find-parts.ts';
-import { judgeParts } from '../judge/judge-parts.ts';
-import { openParts, type PartOpener } from './open-parts.ts';
-import { proveRemoteBackup } from '../read/read-remote.ts';
-import { isRemoteAddress } from '../sources/remote/remote-address.ts';
-import { proveS3Backup } from '../read/read-in-s3.ts';
-import { isS3Address } from '../sources/s3/s3-address.ts';
-import { takeLocalCopy } from '../read/taken-copy.ts';
-import { THIS_LAPTOP } from '../copies/this-laptop.ts';
-import type { Inventory } from '../together/inventory.ts';
-import { InventoryTaker } from '../together/inventory-taker.ts';
-import { type Judged, judgeLayouts, judgeTogether, withProblems } from '../together/judge-together.ts';
-import type { ProgressTracker } from '../core/track-progress.ts';
+import type { CountedTable } from '../../../contract/prove.ts';
 import type { Tally } from '../comparison/tally.ts';
-import type { Content } from '../contents/content.ts';
-import { ONLY_SERVERS_OWN } from '../contents/servers-own.ts';
-import { unknown } from '../core/outcome.ts';
+import { forPeople } from '../contents/count-tables.ts';
+import { fileReadBy } from '../contents/folder-query.ts';
+import type { BackupContext } from '../core/context.ts';
+import { isAtLeast } from '../core/ladder.ts';
+import type { RestoredFiles } from '../core/restored-files.ts';
+import type { RestoredContent } from '../core/restored.ts';
 import type { BackupSpec } from '../core/spec.ts';
+import { FORMATS } from '../formats/formats.ts';
+import { judgeParts } from '../judge/judge-parts.ts';
+import { judgeNode } from '../judge/judge-node.ts';
+import type { WantedPaths } from '../judge/judge-demands.ts';
+import { findGapsInFiles } from '../parts/gaps-in-files.ts';
+import { readCopy } from '../read/read-copy.ts';
+import { InventoryTaker } from '../together/inventory-taker.ts';
+import type { Inventory } from '../together/inventory.ts';
+import type { BackupNode, NodeContent, PartNode, QueryAnswer, QueryResult } from '../tree/node.ts';
+import { askQuery } from './ask-queries.ts';
+import { chooseDatabase } from './choose-database.ts';
+import { countContent } from './count-content.ts';
+import { isSubjectAbsent } from './later-checks.ts';
+import { openParts, type PartOpener } from './open-parts.ts';
+import { tryKey } from './try-key.ts';
 
-/** For a proof that counts what came back. A runbook's check asks only its own queries, and counts only the parts. */
-export interface Counting extends RestoredQuestions {
-  name: string;
-  madeMs: number;
-  /** Those of `assert` that are newer than the copy. Where it lacks their subject, that is a warning. */
+const BLOCK_BYTES = 4096;
+
+export interface RestoredQuestions {
+  /** Default: those of the specification, if its level asks for them. */
+  assert?: readonly QueryAssertion[] | undefined;
+  /** Those of `assert` that are newer than the backup. They are left out if it lacks their subject. */
   laterChecks?: readonly QueryAssertion[] | undefined;
-  progress?: ProgressTracker | undefined;
-  /** For a caller that judges it together with other backups, or other parts. */
-  onInventory?: ((inventory: Inventory) => void) | undefined;
+  /** Runs while the backup takes queries. Its results count like those of `assert`. */
+  whileRestored?:
+    | ((
+        query: RestoredContent['query'],
+        tables: readonly CountedTable[],
+        files?: RestoredFiles,
+      ) => Promise<readonly QueryResult[] | void>)
+    | undefined;
 }
 
-export interface BackupResult extends ProbeResult, Pick<BackupProof, 'tables' | 'checks'> {
-  /** "3 tables with 1,204 rows" */
-  amount: string;
-  /** Whether it is a database with rows, or holds one. */
-  hasRows: boolean;
-  parts: ProofNode[];
-  /** That was counted, where the backup names it. */
-  database: string | undefined;
-}
-
-type Nesting = Pick<PartOpener, 'depth' | 'opened'> & {
+export interface OpenRequest extends RestoredQuestions {
+  /** The name of the backup as the user knows it. Default: its address. */
+  name?: string | undefined;
+  /** A runbook's check must name the database if the backup has several. */
+  isCheck?: boolean | undefined;
+  /** Other backups are tested beside it, so the inventory needs the file names and keys in its rows. */
+  isOneOfSeveral?: boolean | undefined;
+  /** Collects the counts for the comparison with the previous backup. */
   tally?: Tally | undefined;
-  /** With the path of this part, and its slash. */
-  wanted?: { paths: WantedPaths; above: string };
-};
+  /** Is told of every file path at every depth. */
+  wantedPaths?: WantedPaths | undefined;
+}
 
-/** Never throws: what cannot be told is `unknown`. */
-export async function proveBackup(
+export interface OpenedBackup {
+  tree: BackupNode;
+  /** It holds file names, values and keys, so it must stay in memory. */
+  inventory: Inventory;
+}
+
+interface Nesting extends Pick<PartOpener, 'depth' | 'opened'> {
+  /** The path of this part in the whole, with its slash. */
+  above: string;
+  /** The time of the outermost backup. */
+  madeMs?: number;
+}
+
+interface Opening extends Nesting {
+  spec: BackupSpec;
+  context: BackupContext;
+  request: OpenRequest;
+  assertions: readonly QueryAssertion[];
+  taker: InventoryTaker;
+  madeMs: number;
+}
+
+/** Never throws: what goes wrong is recorded in the tree. */
+export async function openBackup(
   spec: BackupSpec,
-  context: BackupContext,
-  counting: Counting | null,
-  {
-    depth,
-    opened,
-    tally,
-    wanted = { paths: new WantedPaths([...(spec.holds ?? []), spec.only]), above: '' },
-  }: Nesting = { depth: 1, opened: { count: 0 } },
-): Promise<BackupResult> {
-  const progress = counting?.progress;
-  const content = new RestoredContent(context, progress);
-  const leftOut: QueryAssertion[] = [];
-  const inside: Pick<BackupResult, 'parts' | 'tables' | 'hasRows'> = { parts: [], tables: [], hasRows: false };
-  const passwordSecret = spec.cipher?.secret ?? context.passwordSecret;
-  const taker = new InventoryTaker(counting?.name ?? spec.at, counting?.onInventory === undefined);
-  const opener: PartOpener = {
-    depth,
-    opened,
-    secret: passwordSecret,
-    prove: (inner, { name, madeMs, mtimeMs }) =>
-      proveBackup(
-        inner,
-        { ...context, passwordSecret, hidesData: true, streamsFiles: true },
-        {
-          name,
-          madeMs: counting?.madeMs ?? madeMs,
-          progress,
-          onInventory: (part) => taker.inventory.addPart(part, name, mtimeMs),
-        },
-        {
-          depth: depth + 1,
-          opened,
-          tally: tally?.part(context.redactor.text(forPeople(name))),
-          wanted: { ...wanted, above: `${wanted.above}${name}/` },
-        },
-      ),
-  };
-  const questions = [...(counting?.assert ?? spec.assert ?? []), ...(spec.key === undefined ? [] : [spec.key])];
-  const asked = new Set(questions.map(({ query }) => fileReadBy(query)));
-  const observer: BackupObserver = {
-    isPart: depth > 1,
-    ...(counting === null
-      ? tallyOnly(tally, FORMATS[spec.engine].content, context)
-      : {
-          showsLevels: true,
-          began: (level) => progress?.begin(level),
-          loading: (table, isDone) => progress?.table(forPeople(table), isDone),
-          chooseDatabase: (databases) => {
-            taker.databases = databases;
-            return content.chooseDatabase(databases, spec.database, (counting.assert ?? []).length > 0);
-          },
-          async judge(query, files) {
-            for (const one of counting.laterChecks ?? []) if (await isSubjectAbsent(one, query)) leftOut.push(one);
-            const assert = counting.assert?.filter((one) => !leftOut.includes(one));
-            const format = FORMATS[spec.engine];
-            const asserted = await content.examine(format, { ...counting, query, files }, { ...counting, assert });
-            if (files === undefined) tally?.noteTables(format.content, content.tables, content.databases[0]);
-            if (asserted?.ok === false) return asserted;
-            return (await taker.takeDatabase(format.content, query, content.tables)) ?? asserted;
-          },
-        }),
-    foresee: (name) => (asked.has(name) ? 'content' : foreseePart(name)),
-    async openParts(files) {
-      wanted.paths.see(files.list, wanted.above);
-      const parts = await openParts(files, await taker.takeFiles(files, context.signal), opener, context);
-      const { nodes, verdict } = judgeParts(parts);
-      inside.parts = nodes;
-      inside.tables = parts.flatMap(({ tables }) => tables);
-      inside.hasRows = parts.some(({ hasRows }) => hasRows);
-      await tally?.noteFiles(
-        files,
-        nodes.map(({ name }) => name),
-      );
-      await taker.takeParts(files, parts, nodes);
-      return verdict;
+  given: BackupContext,
+  request: OpenRequest = {},
+  nesting: Nesting = { depth: 1, opened: { count: 0 }, above: '' },
+): Promise<OpenedBackup> {
+  const context = { ...given, passwordSecret: spec.cipher?.secret ?? given.passwordSecret };
+  const assertions = request.assert ?? (isAtLeast(spec.level, 'asserted') ? spec.assert : undefined) ?? [];
+  const taker = new InventoryTaker(request.name ?? spec.at, request.isOneOfSeveral !== true);
+  let content: NodeContent | null = null;
+  const node = await readCopy({
+    spec,
+    context,
+    isPart: nesting.depth > 1,
+    wantedFiles: new Set([...assertions, spec.key ?? []].flat().map(({ query }) => fileReadBy(query))),
+    async use({ restored }, reading) {
+      if (restored === null) return;
+      const madeMs = nesting.madeMs ?? reading.timing?.at ?? context.clock.now();
+      if (restored.files !== undefined) reading.note({ files_bytes: diskSpaceOf(restored.files) });
+      content = await examine({ ...nesting, spec, context, request, assertions, taker, madeMs }, restored);
     },
-  };
-  const found = await guardProbe(spec, context, () =>
-    proveByFormat(spec, { ...context, passwordSecret, observer }, depth > 1),
-  );
-  counting?.onInventory?.(taker.inventory);
-  const judged = depth > 1 ? [] : await judgeInventory(taker.inventory, counting, context);
-  const counted = counting === null ? found : warnOfLeftOut(withCounts(found, content), leftOut);
-  const tables = [...content.tables, ...inside.tables];
-  return {
-    ...withProblems(
-      depth > 1 ? counted : withMissing(counted, [describeFewRows(spec, tables), wanted.paths.describeMissing()]),
-      judged.flatMap(({ problems }) => problems),
-    ),
-    amount: content.amount,
-    tables,
-    hasRows:
-      FORMATS[spec.engine].content.isFiles === true
-        ? inside.hasRows
-        : !content.isOnlyRoles && content.tables.some(({ rows }) => rows > 0),
-    checks: content.checks,
-    parts: [...inside.parts, ...judged.map(({ node }) => node)],
-    database: content.databases[0],
-  };
+  });
+  const isComplete = node.state === 'opened' && node.levels.restored !== undefined;
+  return { tree: isComplete ? { ...node, content } : node, inventory: taker.inventory };
 }
 
-/** What seems to be missing may lie in a part that this laptop could not open. */
-function withMissing(found: ProbeResult, missing: readonly (string | null)[]): ProbeResult {
-  const sentences = missing.filter((one) => one !== null);
-  if (sentences.length === 0 || !isProven(found.outcome)) return found;
-  const summary = [found.summary, 'But it is not as its check demands.', ...sentences].join(' ');
-  return 'databases_not_restored' in found.evidence
-    ? unknown('part-not-opened', summary, found.evidence)
-    : backupFailed('wrong-content', summary, found.evidence);
+const diskSpaceOf = ({ list }: RestoredFiles): number =>
+  list.reduce((sum, { size }) => sum + Math.ceil(size / BLOCK_BYTES) * BLOCK_BYTES, 0);
+
+async function examine(opening: Opening, whole: RestoredContent): Promise<NodeContent> {
+  const { spec, context, request, assertions, taker, madeMs } = opening;
+  const { content } = FORMATS[spec.engine];
+  const { files, databases = [], unproven } = whole;
+  const start = context.clock.uptime();
+  context.tracker?.begin('asserted');
+  const choice = { wanted: spec.database, hasQueries: assertions.length > 0, mustBeClear: request.isCheck === true };
+  const name = chooseDatabase(databases, choice);
+  const { query } = databases.find((one) => one.name === name) ?? whole;
+  const chosen = name === undefined ? null : { name, isNamed: spec.database !== undefined };
+  const counts = await countContent({ content, restored: { ...whole, query }, chosen, madeMs }, context);
+  const tables = 'error' in counts ? [] : counts.tables;
+  if (files === undefined && !('error' in counts)) request.tally?.noteTables(content, tables, name);
+  const { answers, leftOut } = await askQueries(opening, query);
+  answers.push(...((await request.whileRestored?.(query, tables, files)) ?? []));
+  const cut = await taker.takeDatabase(content, { query, databases }, tables);
+  const parts = files === undefined ? [] : await openInner(opening, files);
+  const gaps = files === undefined ? [] : await findGapsInFiles(files, context);
+  const ms = Math.round(context.clock.uptime() - start);
+  const mayTryKey = isAtLeast(spec.level, 'asserted') && answers.every(({ ok }) => ok);
+  const key = spec.key !== undefined && mayTryKey ? await tryKey(spec.key, query, context) : null;
+  return { name: request.name ?? spec.at, counts, answers, leftOut, cut, key, gaps, parts, unproven, ms };
 }
 
-/** A runbook's check chooses its database by itself, and its rows are counted only for the comparison. */
-function tallyOnly(tally: Tally | undefined, content: Content, { clock }: BackupContext): BackupObserver {
-  if (tally === undefined) return {};
-  return {
-    chooseDatabase: (databases) => void tally.noteDatabases(databases),
-    async judge(query, files) {
-      if (files === undefined) await tally.countTables(content, { query, files, madeMs: 0, now: clock.now() });
-      return null;
-    },
-  };
+async function askQueries(
+  { context, request, assertions, madeMs }: Opening,
+  query: RestoredContent['query'],
+): Promise<Pick<NodeContent, 'answers' | 'leftOut'>> {
+  const answers: QueryAnswer[] = [];
+  const leftOut: string[] = [];
+  for (const [index, assertion] of assertions.entries()) {
+    context.progress('checking the restored data', index, assertions.length, 'items');
+    if (request.laterChecks?.includes(assertion) === true && (await isSubjectAbsent(assertion, query)))
+      leftOut.push(assertion.title ?? assertion.query);
+    else answers.push(await askQuery(assertion, query, madeMs, context));
+  }
+  return { answers, leftOut };
 }
 
-async function judgeInventory(
-  inventory: Inventory,
-  counting: Counting | null,
-  context: BackupContext,
-): Promise<Judged[]> {
-  if (context.signal.aborted) return [];
-  return counting?.onInventory === undefined ? judgeTogether(inventory, [], context) : judgeLayouts(inventory);
-}
-
-/** Refuses what makes no sense or is not supported before anything is read; everything else is said by the ladder. */
-export async function proveByFormat(spec: BackupSpec, context: BackupContext, isPart: boolean): Promise<ProbeResult> {
-  const senseless = senselessLevel(spec);
-  if (senseless !== null) return unknown('refused', senseless);
-  const format = FORMATS[spec.engine];
-  if (isRemoteAddress(spec.at)) return proveRemoteBackup(spec, format, context);
-  const scheme = /^([a-z][a-z0-9+.-]+):\/\//iu.exec(spec.at)?.[1];
-  if (scheme !== undefined && !isS3Address(spec.at))
-    return unknown(
-      'unsupported',
-      `Blackstart cannot read backups at ${scheme}:// addresses. Copy the backup to this laptop first.`,
+async function openInner(opening: Opening, files: RestoredFiles): Promise<PartNode[]> {
+  const { context, request, taker, depth, opened, above, madeMs } = opening;
+  const { tally, wantedPaths } = request;
+  wantedPaths?.see(files.list, above);
+  const open: PartOpener['open'] = async (spec, { name, mtimeMs }) => {
+    const { tree, inventory } = await openBackup(
+      spec,
+      { ...context, hidesData: true, streamsFiles: true },
+      { name, isOneOfSeveral: true, tally: tally?.part(context.redactor.text(forPeople(name))), wantedPaths },
+      { depth: depth + 1, opened, above: `${above}${name}/`, madeMs },
     );
-  if ('repository' in format) return format.repository.prove(spec, context);
-  if (isS3Address(spec.at)) return proveS3Backup(spec, format, context);
-  const found = await findCopies(toSlashes(context.resolve(spec.at)), THIS_LAPTOP, spec.engine);
-  // A part has no other copies, and nobody is still writing it.
-  const [part] = isPart ? found.copies : [];
-  if (part === undefined)
-    return proveNewestBackup(spec, { place: THIS_LAPTOP, found, take: takeLocalCopy }, format, context);
-  const taken = { ...part, ...takeLocalCopy(part), name: basename(part.at), others: [] };
-  return (await proveBackupFile(spec, taken, format, context)).finding;
-}
-
-/** Passing a level that nothing was asked for would prove nothing. */
-function senselessLevel(spec: BackupSpec): string | null {
-  if (spec.level === 'asserted' && spec.assert === undefined)
-    return 'The check asks for the proof level "asserted", but gives no queries. Add `assert`.';
-  if (spec.level === 'key-proven' && spec.key === undefined)
-    return 'The check asks for the proof level "key-proven", but names no key. Add `key`.';
-  return null;
-}
-
-function withCounts(
-  found: ProbeResult,
-  { amount, isOnlyRoles, databases, roots, amountsByDatabase }: RestoredContent,
-): ProbeResult {
-  if (found.evidence['reason'] === 'cancelled') return { ...found, summary: 'The proof was cancelled.' };
-  if (found.outcome === 'unknown') return found;
-  const sentences = [
-    found.summary,
-    ...(found.outcome === 'fail' ? [] : [`${amount} came back.`]),
-    ...(isOnlyRoles ? [ONLY_SERVERS_OWN] : []),
-    ...(amountsByDatabase === '' ? [] : [amountsByDatabase]),
-  ];
-  return {
-    outcome: isOnlyRoles && found.outcome === 'pass' ? 'warn' : found.outcome,
-    summary: sentences.join(' '),
-    evidence: {
-      ...found.evidence,
-      ...(databases.length <= 1 ? {} : { databases: [...databases] }),
-      ...(roots.length === 0 ? {} : { roots: [...roots] }),
-    },
+    taker.inventory.addPart(inventory, name, mtimeMs);
+    return tree;
   };
+  const parts = await openParts(files, await taker.takeFiles(files, context.signal), { depth, opened, open }, context);
+  const { listed } = judgeParts(parts, judgeNode);
+  const names = listed.map(({ shown }) => shown.name);
+  await tally?.noteFiles(files, names);
+  await taker.takeParts(files, listed);
+  return parts;
 }

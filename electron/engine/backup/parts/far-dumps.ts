@@ -3,8 +3,8 @@ import { posix } from 'node:path';
 import { type RestoredFiles, commonFolder } from '../core/restored-files.ts';
 import type { JoinedItem } from '../copies/join-folders.ts';
 import { detectEngine } from '../formats/formats.ts';
+import { WRAPPING } from '../names/part-names.ts';
 
-export const WRAPPING = String.raw`\.(?:gz|zst|xz|bz2|lz4|lz|zip|7z|age|gpg|pgp|enc)`;
 /** Its first bytes do not show what it holds. */
 const WRAPPED = new RegExp(String.raw`\.(?:sql|dump|pgdump|rdb|sqlite3?|db)(?:${WRAPPING})+$`, 'iu');
 const PLAIN = /\.(?:sql|dump|pgdump)$/iu;

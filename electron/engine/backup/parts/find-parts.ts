@@ -16,8 +16,9 @@ import { detectCompression } from '../layers/compression.ts';
 import { detectUnopenedKind } from '../formats/unopened-kinds.ts';
 import { type RestoredFiles, commonFolder } from '../core/restored-files.ts';
 import { isChecksumList } from '../names/sums-beside.ts';
-import { findFarDumps, WRAPPING } from './far-dumps.ts';
+import { findFarDumps } from './far-dumps.ts';
 import { isOfWorkingCopy } from '../formats/git/scratch-repository.ts';
+import { BACKUP_WORD, MAY_BE_PART, isSourceCode, NAMES } from '../names/part-names.ts';
 
 export interface FoundPart extends FoundCopy {
   /** If it is broken, the backup fails. Any other part can only bring a warning. */
@@ -42,19 +43,6 @@ const MOST_AT_TOP = 50;
 const MOST_SNIFFED = 200;
 /** A dump with this share of all bytes is the backup's own, however deep it lies. */
 const REAL_SHARE = 0.1;
-
-const WRAPPINGS = `(?:${WRAPPING})*$`;
-const NAMES = [
-  ['dump', new RegExp(String.raw`\.(?:sql|dump|pgdump|rdb)${WRAPPINGS}`, 'iu')],
-  ['database', new RegExp(String.raw`\.sqlite3?${WRAPPINGS}`, 'iu')],
-  ['archive', new RegExp(String.raw`\.(?:tar|tgz|zip|7z|bundle)${WRAPPINGS}`, 'iu')],
-] as const;
-/** SQL that comes with a program, and is no backup. */
-const SOURCE_CODE =
-  /(?:^|[\d._-])(?:init|schema|structure|setup|seed|install|upgrade|update|create|migrat)[^/]*\.sql$/iu;
-const BACKUP_WORD = /backup|dump|_databases\//iu;
-/** One quick look, which most names fail. */
-const MAY_BE_PART = /backup|dump|_databases\/|stdin|\.(?:sql|rdb|db|snap|tar|tgz|zip|7z|bundle)/iu;
 
 type Item = ReturnType<typeof joinFolders>[number] & { name: string };
 
@@ -85,17 +73,6 @@ function withTimes(parts: readonly FoundPart[], { list }: RestoredFiles): FoundP
       (!part.name.includes('/', common.length) || BACKUP_WORD.test(part.name.slice(common.length)));
     return { ...part, isSuperseded, lagMs: isOfJob && part.mtimeMs > 0 ? newestMs - part.mtimeMs : 0 };
   });
-}
-
-/** By its name alone, while an archive streams: a file that is plainly a part is written at once, which saves a second pass. */
-export function foreseePart(name: string): 'content' | 'head' | null {
-  if (!MAY_BE_PART.test(name)) return null;
-  const ending = NAMES.find(([, pattern]) => pattern.test(name))?.[0];
-  const isPlain =
-    ending === 'archive'
-      ? name.split('/').length <= 2 || BACKUP_WORD.test(name)
-      : ending !== undefined || /(?:^|\/)stdin$|_databases\/|(?<!thumbs)\.db$|-(?:wal|shm)$|\.sha256$/iu.test(name);
-  return isPlain && !USERS_FOLDERS.test(name) && !isSourceCode(name) ? 'content' : 'head';
 }
 
 /** A part has its own file, those below it if it is a folder, and those beside it such as `-wal` and `.sha256`. */
@@ -172,8 +149,6 @@ function nameSays({ name, size, folder, split }: Item, files: RestoredFiles): Fo
   if (size === 0 && /(?<!thumbs)\.db$/iu.test(base)) return 'database';
   return isSourceCode(name) ? null : (NAMES.find(([, ending]) => ending.test(base))?.[0] ?? null);
 }
-
-const isSourceCode = (name: string): boolean => SOURCE_CODE.test(posix.basename(name)) && !BACKUP_WORD.test(name);
 
 function looksLikeDatabase({ name, folder }: Item, files: RestoredFiles): boolean {
   if (folder !== undefined)

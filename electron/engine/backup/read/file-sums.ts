@@ -1,7 +1,6 @@
 /** A backup that is one file, against the checksums that its check gives. */
 import { basename } from 'node:path';
 import type { ProbeOf } from '../../../contract/check.ts';
-import type { Evidence } from '../../../contract/readiness.ts';
 import type { BackupContext } from '../core/context.ts';
 import { hashWithProgress } from '../core/hash-with-progress.ts';
 import {
@@ -16,18 +15,19 @@ import type { FetchedBackup } from './taken-copy.ts';
 import { levelFailed, levelProven, type LevelResult } from '../core/ladder.ts';
 import { faultDamaged, faultUnproven } from '../core/fault.ts';
 import { judgeSumsBeside } from '../names/sums-beside.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 type Sums = Pick<ProbeOf<'backup'>, 'sums' | 'sha256'>;
 
-/** Null when no checksum was given or lies beside it. The file's own SHA-256 goes into the evidence either way. */
+/** Null when no checksum was given or lies beside it. The file's own SHA-256 goes into the facts either way. */
 export async function judgeFileSums(
   spec: Sums,
   fetched: FetchedBackup,
-  evidence: Evidence,
+  facts: BackupFacts,
   context: BackupContext,
 ): Promise<LevelResult | null> {
   const sha256 = fetched.sha256 ?? (await hashWithProgress(fetched.path, context));
-  evidence['sha256'] = sha256;
+  facts.sha256 = sha256;
   if (spec.sha256 !== undefined && normalizeDigest(spec.sha256) !== sha256)
     return levelFailed(
       'sha256',

@@ -1,229 +1,216 @@
-/** One backup that is a file or a folder is proven level by level, from where it lies upwards. */
+/** Reads a backup that is one file or folder: fetch, verify checksums, decrypt, unpack, inspect, restore. */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { describeError, EngineError } from '../../../contract/errors.ts';
-import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
-import type { BackupContext } from '../core/context.ts';
-import { ageSeconds } from '../core/age.ts';
 import { createPrivateTemporaryFolder, createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import { unpackCompanions } from '../copies/companion-files.ts';
-import { judgeFileSums } from './file-sums.ts';
-import type { FetchedBackup, TakenCopy } from './taken-copy.ts';
-import { judgeFolderSums } from './folder-sums.ts';
-import { applyMaxAge, judgeRestored, recordRestoreRate, type ProofInProgress } from '../core/judge-restored.ts';
-import { type BackupTime, dateBackup } from '../names/made-at.ts';
-import { levelFailed, levelProven, ProofLadder, levelUnprovable, type LevelResult } from '../core/ladder.ts';
 import { detectOtherContent } from '../copies/detect-other-content.ts';
+import { ageSeconds } from '../core/age.ts';
+import { faultEmpty, faultUnproven, prefixFault } from '../core/fault.ts';
+import { levelFailed, levelProven, type LevelResult, levelUnprovable } from '../core/ladder.ts';
+import { InconclusiveError } from '../core/outcome.ts';
+import type { ReadTask } from '../core/reading.ts';
+import { RestoreFailed } from '../core/restored.ts';
+import { withFreeSpace } from '../core/with-free-space.ts';
+import type { BackupInspection, BackupReader } from '../formats/format.ts';
 import { decryptSealedBackup, proofBySeal } from '../layers/open-seal.ts';
 import { intactByCompression, readOrDescribeFault, withUnpackedFile } from '../layers/read-compressed.ts';
-import type { BackupReader, BackupInspection } from '../formats/format.ts';
-import { judgeStreamed, shouldStream, withStreamedFiles } from '../streamed/read-streamed.ts';
-import { withFreeSpace } from '../core/with-free-space.ts';
-import { faultEmpty, faultUnproven, prefixFault } from '../core/fault.ts';
+import { type BackupTime, dateBackup } from '../names/made-at.ts';
+import { shouldStream, useStreamed, withStreamedFiles } from '../streamed/read-streamed.ts';
+import { judgeFileSums } from './file-sums.ts';
+import { judgeFolderSums } from './folder-sums.ts';
 import { recordDatabaseRoom } from './record-database-room.ts';
-import { InconclusiveError } from '../core/outcome.ts';
-import { type RestoredBackup, RestoreFailed } from '../core/restored.ts';
-import type { BackupSpec } from '../core/spec.ts';
+import type { FetchedBackup, TakenCopy } from './taken-copy.ts';
 
 export interface FoundBackup extends TakenCopy {
   name: string;
   size: number;
   mtimeMs: number;
-  /** By its name or its file; reading it may tell better. */
+  /** By its name or its file. A time that the backup itself states replaces this. */
   madeAt: BackupTime;
-  /** When the other copies were made. */
+  /** When the other backups of its series were made. */
   others: number[];
 }
 
-export interface FileProofResult {
-  finding: ProbeResult;
-  /** As exactly as it became known on the way. */
+export interface Dating {
   madeAt: BackupTime;
-  /** Whether its own words say that `next` is newer; it was not restored then. */
+  /** The backup states a time before that of the next in its series. It is not restored in that case. */
   isOlderThanNext: boolean;
 }
 
-/** Age is judged last: how far an old backup was proven is worth knowing. @param next the newest of the other copies */
-export async function proveBackupFile(
-  spec: BackupSpec,
+interface FileTask extends ReadTask {
+  reader: BackupReader;
+  found: FoundBackup;
+  next: BackupTime | null;
+  dating: Dating;
+}
+
+interface LocalTask extends FileTask {
+  path: string;
+  /** What a checksum or authenticated encryption has verified of all its bytes. */
+  outside: LevelResult | null;
+}
+
+/** @param next when the next older backup of the series was made */
+export async function readFile(
+  given: ReadTask,
   found: FoundBackup,
   reader: BackupReader,
-  context: BackupContext,
-  next: Dating['next'] = null,
-): Promise<FileProofResult> {
-  const { name, evidence } = found;
-  const dating: Dating = { found, next, madeAt: found.madeAt, isOlderThanNext: false };
-  const ladder = new ProofLadder(spec.level, context);
+  next: BackupTime | null = null,
+): Promise<Dating> {
+  const { spec, context, reading } = given;
+  const task = { ...given, reader, found, next, dating: { madeAt: found.madeAt, isOlderThanNext: false } };
+  reading.label = found.name;
+  reading.note(found.facts);
+  noteTime(task, found.madeAt);
   if (found.size === 0) {
-    ladder.set('seen', levelFailed('size', faultEmpty('the backup is empty: 0 bytes')));
-    return { finding: ladder.finding(name, evidence), ...dating };
+    reading.fail('seen', 'size', faultEmpty('the backup is empty: 0 bytes'));
+    return task.dating;
   }
-  ladder.set('seen', levelProven('size and time', `${found.size} bytes`));
-  const digest = spec.sha256 !== undefined || spec.sums !== undefined;
-  if (ladder.wants('listed') || digest || found.toFetch === 0)
-    await fetchAndProve({ spec, context, ladder, evidence, reader, dating }, found);
-  const { madeAt } = dating;
-  Object.assign(evidence, {
+  reading.set('seen', levelProven('size and time', `${found.size} bytes`));
+  if (found.toFetch === 0) await readFetched(task, await found.fetch('', context));
+  else if (reading.wants('listed') || (spec.sha256 ?? spec.sums) !== undefined)
+    await removeAfter(createTemporaryFolder(context.scratchDir), async (folder) =>
+      readFetched(task, await withFreeSpace(context, found.toFetch, (guarded) => found.fetch(folder, guarded))),
+    );
+  return task.dating;
+}
+
+function noteTime({ context, reading, found, dating }: FileTask, madeAt: BackupTime): void {
+  dating.madeAt = madeAt;
+  reading.timing = { ...madeAt, copies: [madeAt.at, ...found.others] };
+  reading.note({
     age_s: ageSeconds(madeAt.at, context.clock.now()),
     made_at: new Date(madeAt.at).toISOString(),
     dated_by: madeAt.by,
   });
-  const finding = applyMaxAge(ladder.finding(name, evidence), {
-    spec,
-    outageMs: context.outageMs,
-    name,
-    mtimeMs: madeAt.at,
-    copies: [madeAt.at, ...found.others],
-    now: context.clock.now(),
-    madeAt,
-  });
-  return { finding, ...dating };
 }
 
-type FileProof = ProofInProgress & { reader: BackupReader; dating: Dating };
-
-interface Dating extends Omit<FileProofResult, 'finding'> {
-  found: FoundBackup;
-  next: { madeAt: BackupTime } | null;
-}
-
-/** What was fetched is removed afterwards. */
-async function fetchAndProve(parts: FileProof, found: FoundBackup): Promise<void> {
-  const { context } = parts;
-  if (found.toFetch === 0) return proveFetched(parts, await found.fetch('', context));
-  return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
-    const fetched = await withFreeSpace(context, found.toFetch, (guarded) => found.fetch(folder, guarded));
-    await proveFetched(parts, fetched);
-  });
-}
-
-async function proveFetched(parts: FileProof, fetched: FetchedBackup): Promise<void> {
-  const { spec, context, ladder, evidence } = parts;
-  const outside = fetched.folder
+async function readFetched(task: FileTask, fetched: FetchedBackup): Promise<void> {
+  const { spec, context, reading } = task;
+  reading.note(fetched.facts);
+  const sums = fetched.folder
     ? await judgeFolderSums(spec, fetched.path, context)
-    : await judgeFileSums(spec, fetched, evidence, context);
-  const proof = outside ?? fetched.proof;
-  const failed = [outside, fetched.proof].find((result) => result?.ok === false);
-  if (failed != null) return ladder.fail('intact', failed.by, failed);
+    : await judgeFileSums(spec, fetched, reading.facts, context);
+  const failed = [sums, fetched.proof].find((result) => result?.ok === false);
+  if (failed != null) return reading.fail('intact', failed.by, failed);
   if (fetched.folder && spec.cipher !== undefined)
     throw new InconclusiveError(
       'refused',
       'The check gives a `cipher`, but this backup is a folder. Only a single file can be encrypted: pack the folder first.',
     );
-  await decryptAndProve({
-    ...parts,
-    path: fetched.path,
-    outside: proof?.ok === true || proof?.warning !== undefined ? proof : null,
-  });
+  if (!reading.wants('listed')) return;
+  reading.begin('listed');
+  const proof = sums ?? fetched.proof;
+  const outside = proof?.ok === true || proof?.warning !== undefined ? proof : null;
+  await decrypt({ ...task, path: fetched.path, outside });
 }
 
-interface LocalFileProof extends FileProof {
-  path: string;
-  outside: LevelResult | null;
-}
-
-/** From the file on disk upwards; a sealed backup is opened first, into a private folder that is removed afterwards. */
-async function decryptAndProve(parts: LocalFileProof): Promise<void> {
-  const { spec, context, ladder } = parts;
-  if (!ladder.wants('listed')) return;
-  context.observer?.began?.('listed');
+/** The plain text goes into a private folder that is removed afterwards. */
+async function decrypt(task: LocalTask): Promise<void> {
+  const { spec, context, reading, found } = task;
   const { cipher } = spec;
-  const isOwnPassword = cipher?.answer === undefined && parts.reader.tryPassword !== undefined;
-  if (cipher === undefined || isOwnPassword) return unpackAndProve(parts);
-  const folder = createPrivateTemporaryFolder(context.scratchDir, Number(parts.evidence['size']));
-  return removeAfter(folder, async () => {
-    const opened = await decryptSealedBackup(cipher, parts.path, join(folder, 'backup'), context);
-    if (opened.ok === false) return ladder.fail('listed', opened.by, opened);
-    await unpackAndProve({
-      ...parts,
-      path: join(folder, 'backup'),
-      outside: parts.outside ?? proofBySeal(cipher),
-    });
+  const hasOwnPassword = cipher?.answer === undefined && task.reader.tryPassword !== undefined;
+  if (cipher === undefined || hasOwnPassword) return unpack(task);
+  return removeAfter(createPrivateTemporaryFolder(context.scratchDir, found.size), async (folder) => {
+    const path = join(folder, 'backup');
+    const opened = await decryptSealedBackup(cipher, task.path, path, context);
+    if (opened.ok === false) return reading.fail('listed', opened.by, opened);
+    await unpack({ ...task, path, outside: task.outside ?? proofBySeal(cipher) });
   });
 }
 
-/** Readers that seek in the backup get it unpacked; the others unpack as they read. */
-async function unpackAndProve(parts: LocalFileProof): Promise<void> {
-  if (parts.reader.needsPlainFile !== true) return inspectAndProve(parts);
+/** Readers that seek get an unpacked file. The others decompress as they read. */
+async function unpack(task: LocalTask): Promise<void> {
+  const { reader, path, context, reading } = task;
+  if (reader.needsPlainFile !== true) return inspect(task);
   const fault = await readOrDescribeFault(
     () =>
       withUnpackedFile(
-        parts.path,
-        parts.context,
+        path,
+        context,
         async (plain) => {
-          await unpackCompanions(parts.path, plain, parts.reader.beside ?? [], parts.context);
+          await unpackCompanions(path, plain, reader.beside ?? [], context);
           const proof = plain.checksummed ? intactByCompression(plain, '') : null;
-          await inspectAndProve({ ...parts, path: plain.path, outside: parts.outside ?? proof });
+          await inspect({ ...task, path: plain.path, outside: task.outside ?? proof });
           return null;
         },
-        { keepsArchive: parts.reader.isArchiveLayer === true },
+        { keepsArchive: reader.isArchiveLayer === true },
       ),
-    parts.context.signal,
+    context.signal,
     'backup',
   );
-  if (fault !== null) parts.ladder.set('listed', levelFailed('reading to the end', fault));
+  if (fault !== null) reading.fail('listed', 'reading to the end', fault);
 }
 
-/** A preview saves one reading. Only a restore that succeeds confirms it; after any other end the backup is read after all. */
-async function inspectAndProve(parts: LocalFileProof): Promise<void> {
-  const { reader, path, context, ladder } = parts;
-  if (shouldStream(parts) && (await proveStreamed(parts))) return;
-  const mayPreview = ladder.wants('restored') && context.observer?.inspected === undefined;
-  const preview = mayPreview ? await reader.preview?.(path, context) : null;
-  if (preview == null) return proveInspected(parts, await inspectOrName(parts));
-  const [attempt] = await Promise.allSettled([proveInspected(parts, preview)]);
-  if (!ladder.holds('restored')) {
+/** A preview saves one pass. Only a successful restore confirms it; otherwise the backup is inspected after all. */
+async function inspect(task: LocalTask): Promise<void> {
+  const { reader, path, context, reading } = task;
+  if (shouldStream(task) && (await stream(task))) return;
+  const preview = reading.wants('restored') ? await reader.preview?.(path, context) : null;
+  if (preview == null) return readInspected(task, await inspectInFull(task));
+  const [attempt] = await Promise.allSettled([readInspected(task, preview)]);
+  if (!reading.holds('restored')) {
     context.signal.throwIfAborted();
-    const { listed } = await inspectOrName(parts);
+    const { listed } = await inspectInFull(task);
     if (listed.ok === false) {
-      ladder.withdraw('listed');
-      return ladder.fail('listed', listed.by, listed);
+      reading.withdraw('listed');
+      return reading.fail('listed', listed.by, listed);
     }
   }
   if (attempt.status === 'rejected') throw attempt.reason;
 }
 
-/** What can be said without restoring, then the restore. */
-async function proveInspected(parts: LocalFileProof, inspection: BackupInspection): Promise<void> {
-  const goesOn = noteInspection(parts, inspection);
-  if (!parts.ladder.isBroken) await parts.context.observer?.inspected?.(parts.path);
-  if (!goesOn) return;
-  const bytes = inspection.restoredSize ?? Number(parts.evidence['size']);
-  const needed = Math.max(Number(parts.evidence['size']), bytes);
-  if (!shouldStream(parts) && shouldStream(parts, needed) && (await proveStreamed(parts))) return;
-  await withFreeSpace(parts.context, needed, (guarded) =>
-    restoreAndJudge({ ...parts, context: guarded }, bytes, inspection),
-  );
+async function readInspected(task: LocalTask, inspection: BackupInspection): Promise<void> {
+  const { path, context, reading, found } = task;
+  if (!noteInspection(task, inspection)) return;
+  if (!reading.wants('restored')) return task.use({ path, restored: null });
+  const bytes = inspection.restoredSize ?? found.size;
+  const needed = Math.max(found.size, bytes);
+  if (!shouldStream(task) && shouldStream(task, needed) && (await stream(task))) return;
+  try {
+    await withFreeSpace(context, needed, (guarded) => restore({ ...task, context: guarded }, bytes, inspection));
+  } catch (thrown) {
+    // A dump can still go to its target when this laptop has no server or no space for a test restore.
+    if (reading.levels.restored === undefined && !context.signal.aborted) await task.use({ path, restored: null });
+    throw thrown;
+  }
 }
 
 /** @returns false if the backup has to be restored after all */
-async function proveStreamed(parts: LocalFileProof): Promise<boolean> {
-  const pass = parts.reader.stream?.(parts.path);
+async function stream(task: LocalTask): Promise<boolean> {
+  const pass = task.reader.stream?.(task.path);
   if (pass === undefined) return false;
-  return withStreamedFiles(pass, parts.context, async (files, inspection) => {
-    if (noteInspection(parts, await nameOtherContent(parts, inspection)))
-      await judgeStreamed(parts, files, 'reading as a stream');
+  return withStreamedFiles(pass, task, async (files, inspection) => {
+    if (noteInspection(task, await nameOtherContent(task, inspection)))
+      await useStreamed(task, files, 'reading as a stream');
   });
 }
 
-/** @returns whether the proof goes on to the content */
-function noteInspection(parts: LocalFileProof, inspection: BackupInspection): boolean {
-  const { context, ladder } = parts;
-  if (inspection.evidence !== undefined) Object.assign(parts.evidence, inspection.evidence);
-  const { dumpedFrom } = inspection;
-  if (dumpedFrom !== undefined) parts.evidence['dumped_from'] = `${dumpedFrom.name} ${dumpedFrom.series ?? ''}`.trim();
-  noteTime(parts.dating, inspection);
-  parts.evidence['age_s'] = ageSeconds(parts.dating.madeAt.at, context.clock.now());
-  return setInspection(ladder, inspection, parts.outside) && ladder.wants('restored') && !parts.dating.isOlderThanNext;
+/** A checksum from outside covers every byte, so it has priority over the format's own. @returns whether to continue */
+function noteInspection(task: LocalTask, inspection: BackupInspection): boolean {
+  const { reading, found, next, dating, outside } = task;
+  const { listed, intact, dumpedFrom, madeAt: stated } = inspection;
+  reading.note(inspection.facts);
+  if (dumpedFrom !== undefined) reading.note({ dumped_from: `${dumpedFrom.name} ${dumpedFrom.series ?? ''}`.trim() });
+  if (stated !== undefined) noteTime(task, dateBackup({ name: found.name, fileMs: found.mtimeMs, stated }));
+  dating.isOlderThanNext = next !== null && dating.madeAt.atLatest < next.at;
+  if (!reading.set('listed', listed)) return false;
+  if (intact?.ok === false) return reading.set('intact', intact);
+  if (reading.wants('intact') || outside !== null)
+    reading.set(
+      'intact',
+      outside ?? intact ?? levelFailed('the format', faultUnproven('its content could not be checked')),
+    );
+  return !reading.isBroken && !dating.isOlderThanNext;
 }
 
-async function inspectOrName(parts: LocalFileProof): Promise<BackupInspection> {
-  return nameOtherContent(parts, await parts.reader.inspect(parts.path, parts.context));
+async function inspectInFull(task: LocalTask): Promise<BackupInspection> {
+  return nameOtherContent(task, await task.reader.inspect(task.path, task.context));
 }
 
-/** A file that is no backup of the expected kind is named for what it is, if that can be told. */
+/** If the file is not a backup of the expected format, say what it is instead. */
 async function nameOtherContent(
-  { spec, reader, path, context }: LocalFileProof,
+  { spec, reader, path, context }: LocalTask,
   inspection: BackupInspection,
 ): Promise<BackupInspection> {
   if (inspection.listed.ok === true || reader.isArchiveLayer === true || !statSync(path).isFile()) return inspection;
@@ -231,65 +218,29 @@ async function nameOtherContent(
   return other === null ? inspection : { ...inspection, listed: levelFailed('the first bytes', other) };
 }
 
-function noteTime(dating: Dating, { madeAt: stated }: BackupInspection): void {
-  const { found, next } = dating;
-  if (stated !== undefined) dating.madeAt = dateBackup({ name: found.name, fileMs: found.mtimeMs, stated });
-  dating.isOlderThanNext = next !== null && dating.madeAt.atLatest < next.madeAt.at;
-}
-
-/** The restored copy is stopped in any case. A fault of this laptop ends as unknown, with the levels proven so far. */
-async function restoreAndJudge(parts: LocalFileProof, bytes: number, { dumpedFrom }: BackupInspection): Promise<void> {
-  const { spec, reader, path, context, ladder } = parts;
-  context.observer?.began?.('restored');
+async function restore(task: LocalTask, bytes: number, { dumpedFrom }: BackupInspection): Promise<void> {
+  const { spec, reader, path, context, reading } = task;
+  reading.begin('restored');
   const start = context.clock.uptime();
-  let restored: RestoredBackup;
-  try {
-    restored = await reader.restore(path, context, { database: spec.database, dumpedFrom });
-  } catch (thrown) {
-    if (thrown instanceof RestoreFailed)
-      return ladder.fail('restored', 'restore', prefixFault('it cannot be restored', thrown));
-    if (thrown instanceof EngineError && thrown.code === 'not-found')
-      throw new InconclusiveError(thrown.code, describeError(thrown), soFar(parts));
-    if (!(thrown instanceof InconclusiveError)) throw thrown;
-    throw new InconclusiveError(thrown.reason, thrown.message, { ...soFar(parts), ...thrown.evidence });
-  }
+  const restored = await reader
+    .restore(path, context, { database: spec.database, dumpedFrom })
+    .catch((thrown: unknown) => {
+      if (thrown instanceof RestoreFailed) return thrown;
+      throw thrown;
+    });
+  if (restored instanceof RestoreFailed)
+    return reading.fail('restored', 'restore', prefixFault('it cannot be restored', restored));
   try {
     const { unproven, detail, warning, note } = restored;
-    if (note !== undefined) addNote(parts.evidence, note);
+    if (note !== undefined) reading.note({ note: [reading.facts.note ?? [], note].flat().join(' ') });
     if (unproven === undefined) {
-      delete parts.evidence['judged']; // it names the limits of a reading without a restore
-      recordRestoreRate(parts, start, bytes);
-      await recordDatabaseRoom(parts, restored, bytes);
-      ladder.set('restored', { ...levelProven('restore', detail), warning });
-    } else ladder.set('restored', levelUnprovable('restore', detail));
-    await judgeRestored(parts, restored.query, restored.files);
-    if (restored.exported !== undefined) await context.observer?.restored?.(restored.exported, restored.query);
-    if (unproven?.isPartial === true) ladder.withdraw('asserted');
-    if (unproven !== undefined && !ladder.isBroken)
-      throw new InconclusiveError(unproven.reason, unproven.message, { ...soFar(parts), ...unproven.evidence });
+      delete reading.facts.judged;
+      reading.noteRestoreRate(start, bytes);
+      await recordDatabaseRoom(task, restored, bytes);
+      reading.set('restored', { ...levelProven('restore', detail), warning });
+    } else reading.set('restored', levelUnprovable('restore', detail));
+    await task.use({ path, restored });
   } finally {
     await restored.stop();
   }
-}
-
-function addNote(evidence: Evidence, note: string): void {
-  evidence['note'] = typeof evidence['note'] === 'string' ? `${evidence['note']} ${note}` : note;
-}
-
-/** A checksum from outside covers every byte, so it stands before what the format can say of itself. */
-function setInspection(ladder: ProofLadder, inspection: BackupInspection, outside: LevelResult | null): boolean {
-  if (!ladder.set('listed', inspection.listed)) return false;
-  if (inspection.intact?.ok === false) return ladder.set('intact', inspection.intact);
-  if (ladder.wants('intact') || outside !== null) {
-    const inside = inspection.intact;
-    ladder.set(
-      'intact',
-      outside ?? inside ?? levelFailed('the format', faultUnproven('its content could not be checked')),
-    );
-  }
-  return true;
-}
-
-function soFar({ ladder, evidence }: Pick<LocalFileProof, 'ladder' | 'evidence'>): Evidence {
-  return { ...evidence, level: ladder.level, wanted: ladder.wanted, rungs: ladder.rungs };
 }

@@ -1,7 +1,6 @@
 /** A backup in an object store: its newest copy is fetched when it is to be read, and compared with the store's checksums. */
 import { mkdirSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
-import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { hasUnfinishedName } from '../../base/files/unfinished.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -10,8 +9,7 @@ import { companionNames } from '../copies/companion-files.ts';
 import { findCopies, type FoundCopy } from '../copies/find-copies.ts';
 import { backupFailed } from '../core/fault.ts';
 import type { FileFormat, Marks } from '../formats/format.ts';
-import { nothingProven } from '../core/ladder.ts';
-import { proveNewestBackup } from './read-newest.ts';
+import { readNewest } from './read-newest.ts';
 import { joinPieces, type TakenCopy } from './taken-copy.ts';
 import { type S3Address, readS3Address, writeS3Address } from '../sources/s3/s3-address.ts';
 import { archiveStateNow, describeArchived, findArchived } from '../sources/s3/s3-archive.ts';
@@ -22,34 +20,34 @@ import { listObjectsBelow, mirrorObjects } from '../sources/s3/s3-mirror.ts';
 import { placeInStore } from '../sources/s3/s3-place.ts';
 import type { S3Store } from '../sources/s3/s3-store.ts';
 import { withS3 } from '../sources/s3/with-s3.ts';
-import type { BackupSpec } from '../core/spec.ts';
+import { nothingProven } from '../core/spec.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import type { Verdict } from '../core/outcome.ts';
+import type { ReadTask } from '../core/reading.ts';
 
 interface Taking {
   store: S3Store;
   /** Of a copy that cannot be taken. */
-  unproven: Evidence;
+  unproven: BackupFacts;
   context: BackupContext;
 }
 
-export async function proveS3Backup(
-  spec: BackupSpec,
-  format: FileFormat,
-  context: BackupContext,
-): Promise<ProbeResult> {
+/** @returns why there is nothing to read, if so */
+export async function readInS3(task: ReadTask, format: FileFormat): Promise<Verdict | null> {
+  const { spec, context, reading } = task;
   const address = readS3Address(spec.at);
   const unproven = nothingProven(spec);
-  return withS3(spec, address, context, unproven, async (store) => {
+  return withS3(spec, address, context, reading.facts, async (store) => {
     const place = placeInStore(store, context);
     const found = await findCopies(writeS3Address(address), place, spec.engine);
     const gone = await deletedSince(store, address, found.copies[0], format.marks);
     if (gone !== null) return backupFailed('deleted', gone, unproven);
     const taking = { store, unproven, context };
-    const take = (copy: FoundCopy): Promise<TakenCopy | ProbeResult> =>
+    const take = (copy: FoundCopy): Promise<TakenCopy | Verdict> =>
       (copy.folder ?? copy.split) === undefined
         ? takeObject(copy, format.beside ?? [], taking)
         : takeObjects(copy, taking);
-    const finding = await proveNewestBackup(spec, { place, found, take }, format, context);
-    return { ...finding, evidence: { ...finding.evidence, endpoint: store.endpoint, credentials: store.source } };
+    return readNewest(task, { place, found, take }, format);
   });
 }
 
@@ -76,7 +74,7 @@ async function takeObject(
   { at }: FoundCopy,
   beside: readonly string[],
   { store, unproven, context }: Taking,
-): Promise<TakenCopy | ProbeResult> {
+): Promise<TakenCopy | Verdict> {
   const head = await store.head(readS3Address(at).key);
   if (head === null) return backupFailed('missing', `There is no backup at ${at}.`, unproven);
   const archived = archiveStateNow(head, context.clock.now());
@@ -87,19 +85,18 @@ async function takeObject(
       { ...unproven, level: 'seen', archive: archived.tier, storage_class: head.storageClass },
     );
   const { size, etag, versionId, storageClass } = head;
-  const evidence: Evidence = { path: at, size, etag, version_id: versionId, storage_class: storageClass };
   return {
-    evidence,
+    facts: { path: at, size, etag, version_id: versionId, storage_class: storageClass },
     toFetch: size,
     fetch: async (folder, guarded) => {
       const path = join(folder, 'fetched', requireStorableName(basename(head.key))); // under its own name, since sums list names
       mkdirSync(dirname(path), { mode: 0o700 });
       const { bytes, resumedAt, milliseconds } = await fetchObject(store, head, path, guarded);
-      noteFetch(evidence, bytes - resumedAt, milliseconds);
-      if (resumedAt > 0) evidence['resumed_at'] = resumedAt;
+      const facts = factsOfFetch(bytes - resumedAt, milliseconds);
+      if (resumedAt > 0) facts.resumed_at = resumedAt;
       const { proof, sha256 } = await compareWithStore(path, head, store, guarded);
       for (const suffix of beside) await fetchCompanion(store, head.key, suffix, dirname(path), guarded);
-      return { path, folder: false, proof, sha256 };
+      return { path, folder: false, proof, sha256, facts };
     },
   };
 }
@@ -123,7 +120,7 @@ async function fetchCompanion(
 async function takeObjects(
   { at, split }: FoundCopy,
   { store, unproven, context }: Taking,
-): Promise<TakenCopy | ProbeResult> {
+): Promise<TakenCopy | Verdict> {
   const prefix = readS3Address(split === undefined ? at : posix.dirname(at)).key;
   const pieces = new Set(split?.pieces.map((piece) => readS3Address(piece.at).key));
   const objects = (await listObjectsBelow(store, prefix, context)).filter(({ key }) => !split || pieces.has(key));
@@ -135,24 +132,23 @@ async function takeObjects(
       { ...unproven, level: 'seen', archive: found.archived.tier },
     );
   const size = objects.reduce((sum, object) => sum + object.size, 0);
-  const evidence: Evidence = { path: at, size, objects: objects.length };
   return {
-    evidence,
+    facts: { path: at, size, objects: objects.length },
     toFetch: split === undefined ? size : 2 * size,
     fetch: async (folder, guarded) => {
       const path = join(folder, basename(at));
       mkdirSync(path, { mode: 0o700 });
       const start = context.clock.uptime();
       const proof = await mirrorObjects(store, prefix, objects, path, guarded, { open: false, choose: () => 'fetch' });
-      noteFetch(evidence, size, context.clock.uptime() - start);
-      if (split === undefined || proof.ok === false) return { path, folder: true, proof, sha256: null };
+      const facts = factsOfFetch(size, context.clock.uptime() - start);
+      if (split === undefined || proof.ok === false) return { path, folder: true, proof, sha256: null, facts };
       // The checksums of the pieces do not show that the last one is there.
-      return joinPieces(split, folder, guarded.signal, path);
+      return { ...(await joinPieces(split, folder, guarded.signal, path)), facts };
     },
   };
 }
 
-function noteFetch(evidence: Evidence, bytes: number, milliseconds: number): void {
+function factsOfFetch(bytes: number, milliseconds: number): BackupFacts {
   const took = Math.max(1, Math.round(milliseconds));
-  Object.assign(evidence, { fetch_ms: took, fetch_rate: Math.round((bytes / took) * 1000) });
+  return { fetch_ms: took, fetch_rate: Math.round((bytes / took) * 1000) };
 }

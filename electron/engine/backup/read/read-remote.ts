@@ -1,54 +1,51 @@
-/** A backup on a remote is fetched into a scratch folder, and proven there as any other. */
+/** A backup on a remote is fetched into a temporary folder, and read there like any other. */
 import { join, posix } from 'node:path';
-import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
-import type { BackupContext } from '../core/context.ts';
 import { findCopies, type FoundCopy } from '../copies/find-copies.ts';
 import { backupFailed } from '../core/fault.ts';
 import type { Format } from '../formats/format.ts';
-import { nothingProven } from '../core/ladder.ts';
-import { proveNewestBackup } from './read-newest.ts';
+import { readNewest } from './read-newest.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { joinPieces, type TakenCopy } from './taken-copy.ts';
 import { RemotePlace } from '../sources/remote/remote-place.ts';
-import type { BackupSpec } from '../core/spec.ts';
+import { nothingProven } from '../core/spec.ts';
+import type { Verdict } from '../core/outcome.ts';
+import type { ReadTask } from '../core/reading.ts';
 
-export async function proveRemoteBackup(
-  spec: BackupSpec,
-  format: Format,
-  context: BackupContext,
-): Promise<ProbeResult> {
+/** @returns why there is nothing to read, if so */
+export async function readRemote(task: ReadTask, format: Format): Promise<Verdict | null> {
+  const { spec, context, reading } = task;
   const place = new RemotePlace(spec.credentials, context);
   const found = await findCopies(spec.at, place, spec.engine);
   const take = (copy: FoundCopy): TakenCopy => takeRemoteCopy(copy, spec.credentials);
-  if (!('repository' in format)) return proveNewestBackup(spec, { place, found, take }, format, context);
+  if (!('repository' in format)) return readNewest(task, { place, found, take }, format);
   const repository = found.copies.find(({ folder }) => folder !== undefined);
   if (repository === undefined)
     return backupFailed('missing', `There is no backup at ${spec.at}.`, nothingProven(spec));
-  if (format.repository.readsRemotes === true) return format.repository.prove(spec, context);
+  if (format.repository.readsRemotes === true) return format.repository.read(task);
   const taken = take(repository);
   return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
-    const { path } = await withFreeSpace(context, taken.toFetch, (guarded) => taken.fetch(folder, guarded));
-    const finding = await format.repository.prove({ ...spec, at: path }, context);
-    const { fetch_ms: fetchMs = null } = taken.evidence;
-    return { ...finding, evidence: { ...finding.evidence, path: repository.at, fetch_ms: fetchMs } };
+    const { path, facts } = await withFreeSpace(context, taken.toFetch, (guarded) => taken.fetch(folder, guarded));
+    reading.note({ ...facts, path: repository.at });
+    const refusal = await format.repository.read({ ...task, spec: { ...spec, at: path } });
+    return refusal && { ...refusal, evidence: { ...refusal.evidence, path: repository.at } };
   });
 }
 
 function takeRemoteCopy(copy: FoundCopy, credentials: string | undefined): TakenCopy {
   const { at, size, split } = copy;
-  const evidence: Evidence = { path: at, size };
   return {
-    evidence,
+    facts: { path: at, size },
     toFetch: split === undefined ? size : 2 * size,
     async fetch(folder, context) {
       context.progress('fetching the backup');
       const [start, from] = [context.clock.uptime(), join(folder, 'fetched')];
       await fetchCopy(copy, from, new RemotePlace(credentials, context));
-      evidence['fetch_ms'] = Math.round(context.clock.uptime() - start);
-      if (split !== undefined) return joinPieces(split, folder, context.signal, from);
-      return { path: join(from, posix.basename(at)), folder: copy.folder !== undefined, proof: null, sha256: null };
+      const facts = { fetch_ms: Math.round(context.clock.uptime() - start) };
+      if (split !== undefined) return { ...(await joinPieces(split, folder, context.signal, from)), facts };
+      const path = join(from, posix.basename(at));
+      return { path, folder: copy.folder !== undefined, proof: null, sha256: null, facts };
     },
   };
 }

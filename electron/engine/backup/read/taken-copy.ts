@@ -1,10 +1,10 @@
 /** A copy that was chosen for a proof, and how its bytes come to this laptop. */
 import { basename, join } from 'node:path';
-import type { Evidence } from '../../../contract/readiness.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { FoundCopy } from '../copies/find-copies.ts';
 import { type SplitFile, writeJoined } from '../copies/split-file.ts';
 import { levelFailed, type LevelResult } from '../core/ladder.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 export interface FetchedBackup {
   path: string; // on this laptop
@@ -12,10 +12,12 @@ export interface FetchedBackup {
   /** What the place that it came from proves of its bytes, such as a checksum of the object store. */
   proof: LevelResult | null;
   sha256: string | null;
+  /** Of the transfer. */
+  facts?: BackupFacts;
 }
 
 export interface TakenCopy {
-  evidence: Evidence;
+  facts: BackupFacts;
   /** Called at most once, when more than its presence is asked for. @param folder for what has to be fetched; is removed afterwards */
   fetch(folder: string, context: BackupContext): Promise<FetchedBackup>;
   /** Bytes that are written before anything is read. */
@@ -24,7 +26,7 @@ export interface TakenCopy {
 
 export function takeLocalCopy({ at, size, folder, split }: FoundCopy): TakenCopy {
   return {
-    evidence: { path: at, size },
+    facts: { path: at, size },
     toFetch: split?.size ?? 0,
     fetch: async (into, { signal }) =>
       split === undefined

@@ -1,7 +1,6 @@
 /** From a recognised backup to the check that proves one of its copies. */
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { DatedCopy, RecognisedBackup } from '../../../contract/prove.ts';
-import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { BackupContext } from '../core/context.ts';
 import { findCopies } from '../copies/find-copies.ts';
 import { identifyCopy, resultOfUnopened } from '../copies/identify-copy.ts';
@@ -9,6 +8,7 @@ import { backupFailed } from '../core/fault.ts';
 import { repositoryOf } from '../formats/formats.ts';
 import { BACKUP_SECRET, specFor, type BackupSpec } from '../core/spec.ts';
 import { withPlace } from '../copies/with-place.ts';
+import type { Verdict } from '../core/outcome.ts';
 
 export interface SpecRequest {
   backup: RecognisedBackup;
@@ -29,7 +29,7 @@ export async function buildSpec(
   request: SpecRequest,
   copy: DatedCopy,
   context: BackupContext,
-): Promise<BackupSpec | ProbeResult> {
+): Promise<BackupSpec | Verdict> {
   const { backup, key, fullSize, check } = request;
   const probeOf = (engine: BackupEngine, at: string, answer: RecognisedBackup['cipher']): BackupSpec => ({
     ...specFor({ ...backup.source, at }, engine),

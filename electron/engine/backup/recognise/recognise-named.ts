@@ -3,15 +3,14 @@ import { posix } from 'node:path';
 import type { ProbeOf } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
-import type { ProbeResult } from '../../../contract/readiness.ts';
 import { toSentence } from '../../../contract/wording.ts';
-import { findingOf } from '../core/guard-probe.ts';
+import { findingOf } from '../core/finding-of.ts';
 import type { BackupContext } from '../core/context.ts';
 import { listSome } from '../contents/list-some.ts';
 import { seriesPattern } from '../names/series.ts';
 import { backupFailed } from '../core/fault.ts';
 import { recogniseBackup } from './recognise.ts';
-import { InconclusiveError, unknown } from '../core/outcome.ts';
+import { InconclusiveError, unknown, type Verdict } from '../core/outcome.ts';
 
 export type NamedBackup = ProbeOf<'backup'>;
 
@@ -41,8 +40,8 @@ export function sourcesOf({ or_at: other, ...backup }: NamedBackup): NamedBackup
 export const NO_SOURCE = unknown('refused', 'The address of the backup is empty. Give its value.');
 
 /** Whether another place may do better: this one gave no copy to judge. */
-export function gaveNoCopy({ outcome, evidence }: ProbeResult): boolean {
-  if (outcome === 'fail') return evidence['fault'] === 'missing';
+export function gaveNoCopy({ outcome, evidence }: Verdict): boolean {
+  if (outcome === 'fail') return evidence.fault === 'missing';
   const { reason } = evidence;
   return outcome === 'unknown' && typeof reason === 'string' && NOT_REACHED.test(reason);
 }
@@ -51,10 +50,7 @@ const NOT_REACHED =
   /^(?:unreachable|not-found|tls|clock|credentials(?:-missing)?|login|denied|no-permission|server-error|tool-missing|archived)$/u;
 
 /** @param context with the secret that opens it as `passwordSecret` @returns a result where it has no copy that can be opened */
-export async function recogniseNamed(
-  named: NamedBackup,
-  context: BackupContext,
-): Promise<RecognisedBackup | ProbeResult> {
+export async function recogniseNamed(named: NamedBackup, context: BackupContext): Promise<RecognisedBackup | Verdict> {
   const { endpoint, region, credentials, database, stanza, engine } = named;
   const at = named.at.includes('://') ? named.at : context.resolve(named.at);
   const source: BackupSource = { at, endpoint, region, credentials, database, stanza };
@@ -82,7 +78,7 @@ function whyClosed({ needs, summary }: RecognisedBackup, { cipher }: NamedBackup
 }
 
 /** The newest copy of another database would restore without a fault. */
-function whyAmbiguous(backup: RecognisedBackup, { stanza }: NamedBackup): ProbeResult | null {
+function whyAmbiguous(backup: RecognisedBackup, { stanza }: NamedBackup): Verdict | null {
   const { source, copies, pattern, others, other_stanzas: stanzas = [] } = backup;
   if (stanza === undefined && stanzas.length > 0)
     return unknown(

@@ -1,7 +1,6 @@
 /** Which of the backups inside a backup a restore has to open. */
 import { EngineError } from '../../../contract/errors.ts';
-import type { ProbeResult } from '../../../contract/readiness.ts';
-import { findingOf } from '../core/guard-probe.ts';
+import { findingOf } from '../core/finding-of.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
 import { FILES } from '../contents/content.ts';
@@ -17,11 +16,11 @@ import { matchesPath, tableAskedOf } from '../names/selection.ts';
 import type { Level, RestoreOrder } from './staged.ts';
 import { findLayouts } from '../applications/find-layouts.ts';
 import { hasServersOwnName } from '../contents/servers-own.ts';
-import { unknown } from '../core/outcome.ts';
+import { unknown, type Verdict } from '../core/outcome.ts';
 
 /** With `finding` if it cannot be opened. */
 export type InnerBackup = Pick<FoundPart, 'name' | 'isOwn'> &
-  ({ spec: BackupSpec; level: Level } | { finding: ProbeResult });
+  ({ spec: BackupSpec; level: Level } | { finding: Verdict });
 
 /** @param way to the backup that holds them */
 export async function identifyParts(
@@ -45,7 +44,7 @@ export async function identifyParts(
 async function identifyPart(
   found: FoundPart,
   context: BackupContext,
-): Promise<{ spec: BackupSpec; level: Level } | { finding: ProbeResult } | null> {
+): Promise<{ spec: BackupSpec; level: Level } | { finding: Verdict } | null> {
   if (found.layout?.isLocked === true)
     return { finding: unknown('unsupported', 'Its application has encrypted it in its own way.') };
   const secret = context.passwordSecret ?? BACKUP_SECRET;

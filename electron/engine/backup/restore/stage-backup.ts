@@ -1,29 +1,32 @@
-/** The first half of a restore. It takes the way of a proof, and puts what is asked for aside. The target is not touched. */
+/** The first half of a restore. It reads the backup as a restore test does, and puts what is asked for aside. The target is not touched. */
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import type { ProbeResult } from '../../../contract/readiness.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
-import { guardProbe } from '../core/guard-probe.ts';
-import type { BackupObserver, BackupContext } from '../core/context.ts';
+import type { BackupContext } from '../core/context.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
 import { FILES } from '../contents/content.ts';
 import { moveTree } from '../contents/copy-tree.ts';
 import { forPeople } from '../contents/count-tables.ts';
-import { backupFailed } from '../core/fault.ts';
+import { prefixFault } from '../core/fault.ts';
 import { FORMATS } from '../formats/formats.ts';
-import { proveByFormat } from '../open/open-backup.ts';
 import { chooseParts, identifyParts, type InnerBackup, isWholePart } from './choose-parts.ts';
 import { matchesPath, tableAskedOf } from '../names/selection.ts';
-import { type ScratchCopy, stageDatabase } from './stage-database.ts';
-import { ownedDumpObserver } from './stage-owned-dump.ts';
+import { stageDatabase } from './stage-database.ts';
+import { stageOwnedDump } from './stage-owned-dump.ts';
 import { type Level, partOf, plainName, type RestoreOrder, type Staged, type StagedContent } from './staged.ts';
-import { writeDataFolder, writePlainCopy } from './write-plain.ts';
+import { writePlainCopy } from './write-plain.ts';
 import { RestoreFailed } from '../core/restored.ts';
 import type { BackupSpec } from '../core/spec.ts';
+import type { Verdict } from '../core/outcome.ts';
+import type { OpenCopy } from '../core/reading.ts';
+import { judgeNode } from '../judge/judge-node.ts';
+import { findGapsInFiles } from '../parts/gaps-in-files.ts';
+import { type ReadRequest, readCopy } from '../read/read-copy.ts';
+import type { NodeContent } from '../tree/node.ts';
 
 /** What was found on the way, of the copy itself (`part` is empty) or of a part. */
-export interface LevelFinding extends ProbeResult {
+export interface LevelFinding extends Verdict {
   part: string;
 }
 
@@ -37,16 +40,28 @@ export interface Staging {
 interface Work extends Staging {
   order: RestoreOrder;
   context: BackupContext;
-  /** A proof turns every error into a finding. One that a person has to answer is kept here, and thrown afterwards. */
+  /** Reading turns every error into a finding. One that a person has to answer is kept here, and thrown afterwards. */
   refusal: EngineError | null;
 }
 
+/** A restore asks no queries, and opens only the parts that it needs. */
+const NOT_EXAMINED = {
+  name: '',
+  counts: { error: 'not counted' },
+  answers: [],
+  leftOut: [],
+  cut: null,
+  key: null,
+  parts: [],
+  ms: 0,
+};
+
 /** One level that is being read. */
-interface Reading {
+interface LevelInWork {
   work: Work;
   way: readonly Level[];
   folder: string;
-  keep(content: StagedContent): void;
+  keep(content: StagedContent, folder?: string): void;
 }
 
 /** What is staged lies in `context.scratchDir`, which the caller removes. @throws EngineError when the order does not fit the backup */
@@ -65,123 +80,97 @@ export async function stageBackup(
 }
 
 async function stageLevel(work: Work, spec: BackupSpec, way: readonly Level[], level: Level): Promise<void> {
+  const { order, context } = work;
   const before = work.staged.length;
-  const folder = createTemporaryFolder(work.context.scratchDir);
-  const reading: Reading = { work, way, folder, keep: (content) => work.staged.push({ ...content, folder, way }) };
-  const { observer, isRestored } = observerFor(reading, level);
-  // The database is chosen here, so the scratch server keeps the names that the backup gives.
-  const asked: BackupSpec = { ...spec, database: undefined, level: isRestored ? 'restored' : 'listed' };
-  const inspected = async (path: string): Promise<void> => {
-    level.isFolder = isFolder(path);
-    await observer.inspected?.(path);
-  };
-  const found = await read(work, asked, way, { ...observer, inspected });
+  const folder = createTemporaryFolder(context.scratchDir);
+  const keep: LevelInWork['keep'] = (content, at = folder) => void work.staged.push({ ...content, folder: at, way });
+  const inWork = { work, way, folder, keep };
+  const format = FORMATS[level.engine];
+  const isCopied = format.content !== FILES && order.target.kind === 'folder' && order.only === null;
+  const dataFolderTo = isCopied ? join(folder, 'data') : undefined;
+  // The database is chosen here, so the temporary server keeps the names that the backup gives.
+  const wanted = isCopied && format.isRestoredFirst !== true ? 'listed' : 'restored';
+  const asked: BackupSpec = { ...spec, database: undefined, level: wanted };
+  const found = await read(work, { spec: asked, context: { ...context, dataFolderTo } }, way, async (copy) => {
+    const { path, restored } = copy;
+    if (path !== null) level.isFolder = isFolder(path);
+    if (restored?.files !== undefined) await keepRefusal(work, stageFiles(inWork, restored.files));
+    else if (isCopied) await stagePlain(inWork, level, copy);
+    else if (format.content !== FILES) await keepRefusal(work, stageDump(inWork, level, copy));
+  });
+  if (dataFolderTo !== undefined && isFolder(dataFolderTo) && format.isRestoredFirst === true)
+    keep({ kind: 'plain', file: null }, dataFolderTo);
   level.evidence = found.evidence;
-  if (found.outcome === 'fail' || work.context.signal.aborted) work.staged.length = before;
+  if (found.outcome === 'fail' || context.signal.aborted) work.staged.length = before;
 }
 
 async function read(
   work: Work,
-  spec: BackupSpec,
+  { spec, context }: Pick<ReadRequest, 'spec' | 'context'>,
   way: readonly Level[],
-  observer: BackupObserver,
-): Promise<ProbeResult> {
-  const { context } = work;
-  const found = await guardProbe(spec, context, () =>
-    proveByFormat(spec, { ...context, observer }, way.length > 1).catch((thrown: unknown) => {
-      if (thrown instanceof RestoreFailed)
-        return backupFailed(thrown.fault, `It cannot be restored: ${thrown.detail}.`, {});
-      throw thrown;
-    }),
-  );
-  work.findings.push({ ...found, part: forPeople(partOf(way)) });
-  return found;
+  stage: (copy: OpenCopy) => Promise<void> = async () => {},
+): Promise<Verdict> {
+  let content: NodeContent | null = null;
+  const node = await readCopy({
+    spec,
+    context,
+    isPart: way.length > 1,
+    async use(copy, reading) {
+      const { restored } = copy;
+      const gaps = restored?.files === undefined ? [] : await findGapsInFiles(restored.files, context);
+      if (restored !== null) content = { ...NOT_EXAMINED, gaps, unproven: restored.unproven };
+      await stage(copy).catch((thrown: unknown) => {
+        if (!(thrown instanceof RestoreFailed)) throw thrown;
+        reading.fail('restored', 'restore', prefixFault('it cannot be restored', thrown));
+      });
+    },
+  });
+  const { outcome, summary, evidence } = judgeNode(node.state === 'opened' ? { ...node, content } : node, {
+    isCheck: true,
+  });
+  work.findings.push({ outcome, summary, evidence, part: forPeople(partOf(way)) });
+  return { outcome, summary, evidence };
 }
 
-function observerFor(reading: Reading, level: Level): { observer: BackupObserver; isRestored: boolean } {
-  const { work, way, folder, keep } = reading;
-  const { order, context } = work;
+/** A database goes into a folder as the file that stock programs load. A server's data folder is copied during its recovery. */
+async function stagePlain({ work, folder, keep }: LevelInWork, level: Level, copy: OpenCopy): Promise<void> {
   const format = FORMATS[level.engine];
-  if (format.content === FILES) {
-    const openParts: BackupObserver['openParts'] = async (files) => {
-      await keepRefusal(work, stageFiles(reading, files));
-      return { outcome: 'pass' };
-    };
-    return { observer: { openParts }, isRestored: true };
-  }
-  const table = order.only === null || isWholePart(order, partOf(way)) ? null : tableAskedOf(order.only, partOf(way));
-  if (
-    order.step !== undefined &&
-    order.target.kind === 'server' &&
-    table === null &&
-    format.writeWithOwners !== undefined
-  )
-    return { observer: ownedDumpObserver(format.writeWithOwners, ownedStaging(reading)), isRestored: true };
-  if (order.target.kind !== 'folder' || order.only !== null)
-    return { observer: databaseObserver(reading, level, table), isRestored: true };
   const file = plainName(level.name);
-  if (format.isRestoredFirst !== true) {
-    const inspected = async (path: string): Promise<void> => {
-      const own = await format.writeOut?.(path, { folder, name: file }, context);
-      if (own === undefined) await writePlainCopy(path, join(folder, file), context);
-      keep({ kind: 'plain', file: own === undefined ? file : own });
-    };
-    return { observer: { inspected }, isRestored: false };
+  const exported = copy.restored?.exported;
+  if (format.isRestoredFirst !== true && copy.path !== null) {
+    const own = await format.writeOut?.(copy.path, { folder, name: file }, work.context);
+    if (own === undefined) await writePlainCopy(copy.path, join(folder, file), work.context);
+    keep({ kind: 'plain', file: own === undefined ? file : own });
+  } else if (exported !== undefined && format.content.dialect?.client === undefined) {
+    await exported.write(join(folder, file), exported.database, null);
+    keep({ kind: 'plain', file });
   }
-  const observer: BackupObserver = {
-    chooseDatabase: ([first]) => first?.name,
-    async recovered(dataDir) {
-      await writeDataFolder(dataDir, folder, context.signal);
-      keep({ kind: 'plain', file: null });
-    },
-    async restored(exported) {
-      // A server has given its data folder by now. A database without one is a file.
-      if (format.content.dialect?.client !== undefined) return;
-      await exported.write(join(folder, file), exported.database, null);
-      keep({ kind: 'plain', file });
-    },
-  };
-  return { observer, isRestored: true };
 }
 
-function ownedStaging({ work, way, folder }: Reading): Parameters<typeof ownedDumpObserver>[1] {
-  return {
-    ...{ order: work.order, context: work.context, folder },
-    keep(database) {
-      const staged = { kind: 'database' as const, ...database, folder, way };
-      work.staged.push(staged);
-      return staged;
-    },
-    refuse: (error) => void (work.refusal ??= error),
-  };
-}
-
-function databaseObserver({ work, folder, keep }: Reading, level: Level, table: string | null): BackupObserver {
-  const { content, loadOriginal } = FORMATS[level.engine];
+async function stageDump({ work, way, folder, keep }: LevelInWork, level: Level, copy: OpenCopy): Promise<void> {
+  const { order, context } = work;
+  const { path, restored } = copy;
+  const { content, loadOriginal, writeWithOwners } = FORMATS[level.engine];
+  const table = order.only === null || isWholePart(order, partOf(way)) ? null : tableAskedOf(order.only, partOf(way));
+  const keepsOwners = order.step !== undefined && order.target.kind === 'server' && table === null;
+  if (keepsOwners && writeWithOwners !== undefined && path !== null)
+    return keep({
+      kind: 'database',
+      ...(await stageOwnedDump(writeWithOwners, { path, restored }, { order, context, folder })),
+    });
   const { dialect } = content;
-  let databases: ScratchCopy['databases'] = [];
-  let writeOriginal: ScratchCopy['writeOriginal'] = null;
-  return {
-    async inspected(path) {
-      if (loadOriginal !== undefined) writeOriginal = (file) => writePlainCopy(path, file, work.context);
-    },
-    chooseDatabase(all) {
-      databases = all;
-      return all[0]?.name;
-    },
-    async restored(exported, query) {
-      if (dialect === undefined) return;
-      work.context.progress('taking the data out of the scratch copy');
-      const all = databases.length > 0 ? databases : [{ name: exported.database, query }];
-      const copy = { dialect, exported, writeOriginal, databases: all };
-      const staged = await keepRefusal(work, stageDatabase(copy, table, work.order, folder));
-      if (staged !== null) keep({ kind: 'database', ...staged });
-    },
-  };
+  if (dialect === undefined || restored?.exported === undefined) return;
+  const { exported, query, databases = [] } = restored;
+  context.progress('taking the data out of the scratch copy');
+  const writeOriginal =
+    loadOriginal === undefined || path === null ? null : (file: string) => writePlainCopy(path, file, context);
+  const all = databases.length > 0 ? databases : [{ name: exported.database, query }];
+  const staged = await stageDatabase({ dialect, exported, writeOriginal, databases: all }, table, order, folder);
+  if (staged !== null) keep({ kind: 'database', ...staged });
 }
 
 /** Files that fit are taken at the outermost level that has any. Only where none does are the parts searched. */
-async function stageFiles({ work, way, folder, keep }: Reading, files: RestoredFiles): Promise<void> {
+async function stageFiles({ work, way, folder, keep }: LevelInWork, files: RestoredFiles): Promise<void> {
   const { order, context } = work;
   const above = way.length > 1 ? `${partOf(way)}/` : '';
   const isWanted = (path: string): boolean => order.only === null || matchesPath(order.only, `${above}${path}`);
@@ -197,7 +186,7 @@ async function stageFiles({ work, way, folder, keep }: Reading, files: RestoredF
   if (order.target.kind === 'folder') {
     // A dump among the files can be damaged although the archive around it is sound.
     for (const part of parts.filter(({ name, isOwn }) => isOwn && isWanted(name)))
-      if ('spec' in part) await read(work, { ...part.spec, level: 'listed' }, [...way, part.level], {});
+      if ('spec' in part) await read(work, { spec: { ...part.spec, level: 'listed' }, context }, [...way, part.level]);
       else noteClosed(part);
     const isAny = order.step !== undefined && files.list.some(({ name }) => isWanted(name));
     const owners = isAny ? await files.owners?.() : undefined;

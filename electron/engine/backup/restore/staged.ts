@@ -2,13 +2,13 @@
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import type { CountedTable, DatedCopy, RecognisedBackup } from '../../../contract/prove.ts';
-import type { Evidence } from '../../../contract/readiness.ts';
 import type { FileOwners } from '../core/restored-files.ts';
 import type { OwnedDump } from '../formats/format.ts';
 import { repositoryOf } from '../formats/formats.ts';
 import type { WantedPaths } from '../judge/judge-demands.ts';
 import type { NewestRow } from './newest-row.ts';
 import type { RestoreTarget } from './restore-target.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 export interface RestoreOrder {
   target: RestoreTarget;
@@ -30,7 +30,7 @@ export interface Level {
   layers: readonly string[];
   cipher: KnownAnswer | undefined;
   /** Filled when the level has been read. */
-  evidence: Evidence;
+  evidence: BackupFacts;
 }
 
 export function levelOfCopy({ layers, cipher }: RecognisedBackup, { name }: DatedCopy, engine: BackupEngine): Level {

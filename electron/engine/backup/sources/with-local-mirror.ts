@@ -2,7 +2,6 @@
 import { chmodSync, chownSync, mkdirSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, posix, sep } from 'node:path';
-import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { copyFiles } from '../contents/copy-files.ts';
 import { serverAccount } from '../contents/postgres/account.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -12,40 +11,46 @@ import { listObjectsBelow, mirrorObjects } from './s3/s3-mirror.ts';
 import type { S3Store } from './s3/s3-store.ts';
 import { withS3 } from './s3/with-s3.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
-import { PROOF_LEVELS, nothingProven } from '../core/ladder.ts';
+import { PROOF_LEVELS } from '../core/ladder.ts';
 import { SEGMENTS_SEARCHED } from '../contents/postgres-files/wal-archive.ts';
 import { segmentOf } from '../contents/postgres-files/wal-names.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { backupFailed } from '../core/fault.ts';
-import type { BackupSpec } from '../core/spec.ts';
+import { type BackupSpec, nothingProven } from '../core/spec.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import { mapTexts } from '../core/map-texts.ts';
+import type { Verdict } from '../core/outcome.ts';
+import type { Reading } from '../core/reading.ts';
 
-type WorkHere<T> = (spec: BackupSpec, context: BackupContext) => Promise<T | ProbeResult>;
+type WorkHere<T> = (spec: BackupSpec, context: BackupContext) => Promise<T | Verdict>;
 
-const isResult = (answer: object): answer is ProbeResult => 'outcome' in answer;
+interface Mirroring<T> {
+  /** The keys that are enough up to the level `listed`. Of the others, only the names are needed then. */
+  index: RegExp;
+  /** Gets the facts of the transfer. Its texts name the address, not the temporary folder. */
+  reading?: Reading;
+  work: WorkHere<T>;
+}
 
-/** @param index the keys that are enough up to `listed`; of the rest only the names are needed then */
-export async function withLocalMirror<T extends object>(
+export async function withLocalMirror<T>(
   spec: BackupSpec,
   context: BackupContext,
-  index: RegExp,
-  work: WorkHere<T>,
-): Promise<T | ProbeResult> {
+  mirroring: Mirroring<T>,
+): Promise<T | Verdict> {
   const address = readS3Address(spec.at);
-  const evidence = nothingProven(spec);
-  return withS3<T>(spec, address, context, evidence, (store) =>
-    judgeMirrored(store, address.key, spec, context, { index, work }),
+  return withS3<T>(spec, address, context, nothingProven(spec), (store) =>
+    mirror(store, address.key, spec, context, mirroring),
   );
 }
 
-/** The finding names the address, not the folder that goes with the check. PostgreSQL's account has to be able to read it. */
-async function judgeMirrored<T extends object>(
+async function mirror<T>(
   store: S3Store,
   prefix: string,
   spec: BackupSpec,
   context: BackupContext,
-  { index, work }: { index: RegExp; work: WorkHere<T> },
-): Promise<T | ProbeResult> {
-  const place: Evidence = { path: spec.at, endpoint: store.endpoint, credentials: store.source };
+  { index, reading, work }: Mirroring<T>,
+): Promise<T | Verdict> {
+  const place: BackupFacts = { path: spec.at, endpoint: store.endpoint, credentials: store.source };
   const objects = await listObjectsBelow(store, prefix, context);
   if (objects.length === 0)
     return backupFailed('missing', `There is no backup at ${spec.at}.`, { ...place, ...nothingProven(spec) });
@@ -74,7 +79,7 @@ async function judgeMirrored<T extends object>(
     const proof = await withFreeSpace(context, size, (guarded) =>
       mirrorObjects(store, prefix, objects, to, guarded, { open, choose }),
     );
-    const fetched: Evidence = {
+    const fetched: BackupFacts = {
       fetched_bytes: size,
       fetch_ms: Math.max(1, Math.round(context.clock.uptime() - start)),
       store_checksums: proof.detail,
@@ -87,13 +92,11 @@ async function judgeMirrored<T extends object>(
         wanted: spec.level,
         rungs: [{ level: 'intact', ok: false, by: proof.by, detail: proof.detail.slice(0, 300) }],
       });
-    const finding = await work({ ...spec, at: to }, context);
-    if (!isResult(finding)) return finding;
-    return {
-      ...finding,
-      summary: finding.summary.replaceAll(to, spec.at),
-      evidence: { ...finding.evidence, ...place, ...fetched },
-    };
+    reading?.note({ ...place, ...fetched });
+    const result = await work({ ...spec, at: to }, context);
+    const withAddress = (text: string): string => text.replaceAll(to, spec.at);
+    if (reading !== undefined) reading.levels = mapTexts(reading.levels, withAddress);
+    return mapTexts(result, withAddress);
   });
 }
 
@@ -102,7 +105,7 @@ export function withReadableRepository<T>(
   spec: BackupSpec,
   context: BackupContext,
   work: WorkHere<T>,
-): Promise<T | ProbeResult> {
+): Promise<T | Verdict> {
   const path = context.resolve(spec.at);
   const account = path.startsWith(join(context.scratchDir, sep)) ? serverAccount() : null;
   if (account === null) return work(spec, context);

@@ -1,6 +1,6 @@
 /** Commands of stock programs. `restore` prints them with real names, and a saved runbook holds them with its parameters. */
 import type { BackupSource } from '../../../contract/prove.ts';
-import type { Evidence } from '../../../contract/readiness.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 /** As a step of a runbook has it. */
 export interface StockProgram {
@@ -33,7 +33,7 @@ export interface StockPlaces {
   source: Pick<BackupSource, 'endpoint' | 'region' | 'stanza'>;
   /** The file with the passphrase or the key; null where none was needed. */
   keyFile: string | null;
-  evidence: Evidence;
+  evidence: BackupFacts;
 }
 
 /** Gives the content to programs that read their standard input. */

@@ -1,35 +1,35 @@
 /**
- * A proof of files that are read and not restored. It is the fast way for a sound backup: where a pass fails, the caller goes
- * the way of a restore, which tells whose fault it is.
+ * Reads the files of a backup without writing them. This is the fast path for a sound backup. If the pass fails, the caller
+ * restores the backup instead, which shows whether the backup or this laptop is at fault.
  */
 import { countOf } from '../../../contract/wording.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../base/tool/temporary-folder.ts';
-import type { BackupContext } from '../core/context.ts';
-import type { RestoredFiles } from '../core/restored-files.ts';
 import { queryFolder } from '../contents/folder-query.ts';
 import type { FilePass } from '../core/file-pass.ts';
-import { StreamedFiles } from './streamed-files.ts';
-import { judgeRestored, type ProofInProgress } from '../core/judge-restored.ts';
 import { levelProven } from '../core/ladder.ts';
+import type { ReadTask } from '../core/reading.ts';
+import type { RestoredFiles } from '../core/restored-files.ts';
 import { hasRoom, withFreeSpace } from '../core/with-free-space.ts';
+import { StreamedFiles } from './streamed-files.ts';
 
-/** @param bytes what a restore would write, where that is known. Without room for it, only a check with `full_size` insists on it */
-export function shouldStream({ spec, context, ladder }: ProofInProgress, bytes?: number): boolean {
-  if (!ladder.wants('restored') || spec.full_size !== undefined || context.keepsFiles === true) return false;
+/** @param bytes what a restore would write, if known. Without space for it, only a check with `full_size` insists on a restore */
+export function shouldStream({ spec, context, reading }: ReadTask, bytes?: number): boolean {
+  if (!reading.wants('restored') || spec.full_size !== undefined || context.keepsFiles === true) return false;
   return context.streamsFiles === true || (bytes !== undefined && !hasRoom(context, bytes));
 }
 
-/** @param judge runs while the files take queries @returns false if the pass failed, and nothing was judged */
+/** @returns false if the pass failed, and `work` was not called */
 export async function withStreamedFiles<Result>(
   pass: FilePass<Result>,
-  context: BackupContext,
-  judge: (files: RestoredFiles, result: Result) => Promise<void>,
+  task: ReadTask,
+  work: (files: RestoredFiles, result: Result) => Promise<void>,
 ): Promise<boolean> {
+  const { context } = task;
   const folder = createTemporaryFolder(context.scratchDir);
   try {
     const read = await withFreeSpace(context, 0, async () => {
       try {
-        const passed = await StreamedFiles.read(pass, folder, context);
+        const passed = await StreamedFiles.read(pass, folder, task);
         passed.files.requirePlain();
         return passed;
       } catch {
@@ -37,19 +37,17 @@ export async function withStreamedFiles<Result>(
         return null;
       }
     });
-    if (read !== null) await judge(read.files, read.result);
+    if (read !== null) await work(read.files, read.result);
     return read !== null;
   } finally {
     await removeRestoredFolder(folder);
   }
 }
 
-/** No time is recorded: reading says nothing of how long a restore takes. @param by what has read the files */
-export async function judgeStreamed(proof: ProofInProgress, files: RestoredFiles, by: string): Promise<void> {
-  proof.evidence['streamed'] = true;
-  proof.ladder.set(
-    'restored',
-    levelProven(by, `${countOf(files.list.length, 'file', 'files')} read in full and counted, without a restore`),
-  );
-  await judgeRestored(proof, (question) => queryFolder(files, question), files);
+/** No restore time is recorded, because reading does not show how long a restore takes. @param by what read the files */
+export async function useStreamed(task: ReadTask, files: RestoredFiles, by: string): Promise<void> {
+  const count = countOf(files.list.length, 'file', 'files');
+  task.reading.note({ streamed: true });
+  task.reading.set('restored', levelProven(by, `${count} read in full and counted, without a restore`));
+  await task.use({ path: null, restored: { query: (question) => queryFolder(files, question), files } });
 }

@@ -15,6 +15,8 @@ import type { ContentSink, FilePass, PassedEntry } from '../core/file-pass.ts';
 import { FileWriter } from './file-writer.ts';
 import { KeptHeads } from './kept-heads.ts';
 import { InconclusiveError } from '../core/outcome.ts';
+import type { ReadTask } from '../core/reading.ts';
+import { foreseePart } from '../names/part-names.ts';
 
 /** The first pass writes at most so many files of each sort on suspicion. A further pass fetches any other. */
 const MOST_FORESEEN = 500;
@@ -29,6 +31,7 @@ export class StreamedFiles implements RestoredFiles {
   readonly #pass: FilePass<unknown>;
   readonly #folder: string;
   readonly #context: BackupContext;
+  readonly #wanted: ReadTask['wantedFiles'];
   readonly #tree = new EntryTree();
   readonly #kept = new KeptHeads();
   readonly #writer: FileWriter;
@@ -39,10 +42,11 @@ export class StreamedFiles implements RestoredFiles {
   #fileless = new Map<string, string[]>();
   #fetching: Promise<unknown> = Promise.resolve();
 
-  private constructor(pass: FilePass<unknown>, folder: string, context: BackupContext) {
+  private constructor(pass: FilePass<unknown>, folder: string, { context, wantedFiles }: ReadTask) {
     this.#pass = pass;
     this.#folder = folder;
     this.#context = context;
+    this.#wanted = wantedFiles;
     this.#writer = new FileWriter(folder);
   }
 
@@ -50,13 +54,13 @@ export class StreamedFiles implements RestoredFiles {
   static async read<Result>(
     pass: FilePass<Result>,
     folder: string,
-    context: BackupContext,
+    task: ReadTask,
   ): Promise<{ files: StreamedFiles; result: Result }> {
-    const files = new StreamedFiles(pass, folder, context);
+    const files = new StreamedFiles(pass, folder, task);
     files.#left.bytes = (freeBytes(folder) - RESERVE) / 2;
     let place = 0;
     try {
-      const result = await pass((entry) => files.#visit(entry, place++), context, false);
+      const result = await pass((entry) => files.#visit(entry, place++), task.context, false);
       files.#writer.finish();
       files.#settle();
       return { files, result };
@@ -104,7 +108,7 @@ export class StreamedFiles implements RestoredFiles {
     if (name === null) return null;
     this.#writer.remove(name);
     if (entry.type !== 'file') return null;
-    const foreseen = this.#context.observer?.foresee?.(name) ?? null;
+    const foreseen = this.#wanted?.has(name) === true ? 'content' : foreseePart(name);
     const head = this.#kept.offer(place, entry.size, foreseen !== null);
     const write = this.#writesAtOnce(name, entry, foreseen === 'content') ? this.#writer.begin([name], entry) : null;
     if (head === null) return write;

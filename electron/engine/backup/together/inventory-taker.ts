@@ -5,21 +5,24 @@ import type { RestoredFiles } from '../core/restored-files.ts';
 import { findLayouts, type FoundLayout } from '../applications/find-layouts.ts';
 import { findCutInDump, recogniseDatabase } from '../applications/recognise-database.ts';
 import type { Content } from '../contents/content.ts';
-import type { RestoredQuery } from '../contents/count-tables.ts';
-import { levelFailed, type LevelResult } from '../core/ladder.ts';
-import type { OpenedPart } from '../judge/judge-parts.ts';
 import { Inventory } from './inventory.ts';
 import { readDatabase } from './read-database.ts';
 import { readSettingsKeys } from './settings-key.ts';
-import type { RestoredDatabase } from '../core/restored.ts';
+import type { RestoredContent } from '../core/restored.ts';
+import type { FoundFault } from '../core/fault.ts';
+import type { FoundPart } from '../parts/find-parts.ts';
 
 /** Of one server, the largest. */
 const MOST_DATABASES = 10;
 
+interface TakenPart {
+  found: FoundPart;
+  shown: ProofNode;
+  isDatabase: boolean;
+}
+
 export class InventoryTaker {
   readonly inventory = new Inventory();
-  /** Of a server with several. */
-  databases: readonly RestoredDatabase[] = [];
   readonly #copy: string;
   readonly #isAlone: boolean;
 
@@ -29,15 +32,15 @@ export class InventoryTaker {
     this.#isAlone = isAlone;
   }
 
-  /** @returns a failed proof level if its application shows that the dump is not whole */
+  /** @returns a fault if its application's layout shows that the dump is truncated */
   async takeDatabase(
     { dialect }: Content,
-    query: RestoredQuery,
+    { query, databases = [] }: RestoredContent,
     tables: readonly CountedTable[],
-  ): Promise<LevelResult | null> {
+  ): Promise<FoundFault | null> {
     if (dialect === undefined) return null;
     const cut = findCutInDump(tables, this.#copy);
-    if (cut !== null) return levelFailed('the layout of its application', cut);
+    if (cut !== null) return cut;
     if (this.#isAlone) {
       const known = recogniseDatabase(
         tables.map(({ name }) => name),
@@ -46,7 +49,7 @@ export class InventoryTaker {
       this.inventory.databases.push({ at: '', application: known?.application ?? null });
       return null;
     }
-    const queries = this.databases.length > 1 ? this.databases.map((one) => one.query) : [query];
+    const queries = databases.length > 1 ? databases.map((one) => one.query) : [query];
     for (const one of queries.slice(0, MOST_DATABASES)) await readDatabase(this.inventory, dialect, one, this.#copy);
     return null;
   }
@@ -58,10 +61,10 @@ export class InventoryTaker {
     return layouts;
   }
 
-  async takeParts(files: RestoredFiles, parts: readonly OpenedPart[], nodes: readonly ProofNode[]): Promise<void> {
+  async takeParts(files: RestoredFiles, parts: readonly TakenPart[]): Promise<void> {
     const { inventory } = this;
-    for (const { found, name, isDatabase } of parts) {
-      const outcome = nodes.find((node) => node.name === name)?.outcome;
+    for (const { found, shown, isDatabase } of parts) {
+      const { outcome } = shown;
       if (!found.isOwn || (outcome !== 'fail' && outcome !== 'unknown')) continue;
       inventory.unproven.push({ at: found.name, outcome, isDatabase });
       inventory.hasUnlistedFiles ||= !isDatabase;

@@ -1,6 +1,5 @@
 /** What the parts of a system say of each other: nodes for the tree of a proof, and what they mean for its outcome. */
 import { type ProofNode, type ProofOutcome, WORST_FIRST } from '../../../contract/proof-tree.ts';
-import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { Application } from '../applications/application.ts';
 import { APPLICATIONS } from '../applications/applications.ts';
@@ -10,6 +9,7 @@ import { backupFailed } from '../core/fault.ts';
 import type { Inventory } from './inventory.ts';
 import { findMissingFiles, type JudgedRows } from './missing-files.ts';
 import { trySettingsKeys } from './settings-key.ts';
+import type { Verdict } from '../core/outcome.ts';
 
 export interface Judged {
   node: ProofNode;
@@ -63,7 +63,7 @@ function located(finding: Finding, { root }: FoundLayout, all: readonly FoundLay
 }
 
 /** A backup that fails already keeps its own reason. */
-export function withProblems(result: ProbeResult, problems: readonly Finding[]): ProbeResult {
+export function withProblems(result: Verdict, problems: readonly Finding[]): Verdict {
   if (problems.length === 0 || result.outcome === 'fail') return result;
   const text = [...new Set([...problems.map((one) => one.text), ...problems.flatMap((one) => one.advice ?? [])])].join(
     ' ',

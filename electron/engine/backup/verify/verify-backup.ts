@@ -1,78 +1,85 @@
-/** A copy is proven, and then held against the one before. `prove`, a runbook's checks and the night begin here. */
+/** A restore test: open the backup, judge it, and compare it with the previous one. `prove`, checks and the nightly run call this. */
 import type { Comparison } from '../../../contract/comparison.ts';
 import { isProven } from '../../../contract/nightly.ts';
-import type { BackupContext } from '../core/context.ts';
+import { attempt } from '../../base/platform/attempt.ts';
 import { compareCopies } from '../comparison/compare-copies.ts';
 import type { CountedCopy } from '../comparison/counts.ts';
-import {
-  describeChanges,
-  holdAgainstBefore,
-  identifyBackup,
-  markChangedParts,
-  nameOfCopy,
-} from '../comparison/hold-against-before.ts';
+import { holdAgainstBefore, identifyBackup, nameOfCopy } from '../comparison/hold-against-before.ts';
 import { KeptCounts } from '../comparison/kept-counts.ts';
 import { Tally } from '../comparison/tally.ts';
-import { type BackupResult, type Counting, proveBackup } from '../open/open-backup.ts';
-import { attempt } from '../../base/platform/attempt.ts';
+import type { BackupContext } from '../core/context.ts';
 import { isRestoredLevel } from '../core/ladder.ts';
 import type { BackupSpec } from '../core/spec.ts';
+import { judgeComparison } from '../judge/judge-comparison.ts';
+import { WantedPaths } from '../judge/judge-demands.ts';
+import { judge } from '../judge/judge.ts';
+import type { NodeVerdict } from '../judge/node-verdict.ts';
+import { openBackup, type OpenRequest, type RestoredQuestions } from '../open/open-backup.ts';
+import type { Inventory } from '../together/inventory.ts';
+import { judgeLayouts, judgeTogether } from '../together/judge-together.ts';
+import type { BackupNode } from '../tree/node.ts';
 
-export interface Comparing {
-  /** Finds all copies of the backup: its pattern or its repository. Default: `at` of the check. */
+export interface VerifyRequest extends RestoredQuestions, Pick<OpenRequest, 'name' | 'isCheck'> {
+  /** Finds all backups of the series: its pattern or its repository. Default: the address of the backup. */
   pattern?: string | undefined;
-  /** Default: the last copy before it that was proven here. With any other, its counts are not kept. */
+  /** Default: the last earlier backup that was verified here. With any other value, the counts are not stored. */
   against?: CountedCopy | 'nothing' | undefined;
   onCounted?: ((copy: CountedCopy) => void) | undefined;
+  /** For a caller that judges the backup together with others later. */
+  onInventory?: ((inventory: Inventory) => void) | undefined;
 }
 
-export async function proveAndCompare(
+export type BackupResult = NodeVerdict & { comparison?: Comparison };
+
+export async function verifyBackup(
   spec: BackupSpec,
   context: BackupContext,
-  counting: Counting | null,
-  { pattern, against, onCounted }: Comparing = {},
-): Promise<BackupResult & { comparison?: Comparison }> {
+  request: VerifyRequest = {},
+): Promise<BackupResult> {
+  const { pattern, against, isCheck, onCounted } = request;
   const kept = new KeptCounts(context.dataDir);
-  // Where the data folder cannot be written, the copy is proven all the same.
+  // If the data folder is read-only, the backup is tested without a comparison.
   const key = against !== 'nothing' && isRestoredLevel(spec.level) ? attempt(() => kept.key()) : null;
   const tally = key === null ? undefined : new Tally(key);
-  const result = await proveBackup(spec, context, counting, { depth: 1, opened: { count: 0 }, tally });
-  const { outcome, evidence } = result;
-  // An increment holds only what has changed, so it is no measure and has none.
-  const counts = evidence['is_increment'] === true ? undefined : tally?.counts;
-  if (counts === undefined || (counts.database ?? counts.files) === undefined || !isProven(outcome)) return result;
-  if (
-    counting === null &&
-    spec.assert === undefined &&
-    counts.database?.tables.every(({ rows }) => rows === 0) === true
-  )
+  const { tree, verdict } = await openAndJudge(spec, context, request, tally);
+  const { outcome, evidence } = verdict;
+  // An increment has only what changed, so it cannot be compared.
+  const counts = evidence.is_increment === true ? undefined : tally?.counts;
+  if (counts === undefined || (counts.database ?? counts.files) === undefined || !isProven(outcome)) return verdict;
+  if (isCheck === true && spec.assert === undefined && counts.database?.tables.every(({ rows }) => rows === 0) === true)
     return {
-      ...result,
+      ...verdict,
       outcome: 'warn',
-      summary: `${result.summary} But it is empty. Check what the backup job reads.`,
+      summary: `${verdict.summary} But it is empty. Check what the backup job reads.`,
     };
-  const { made_at: madeAt, age_s: age = 0, size = 0 } = evidence;
-  const madeMs =
-    typeof madeAt === 'string' ? Date.parse(madeAt) : (counting?.madeMs ?? context.clock.now() - Number(age) * 1000);
-  const copy = { name: nameOfCopy(evidence), madeMs, size: Number(size), counts };
+  const madeMs = (tree.state === 'opened' ? tree.timing?.at : undefined) ?? context.clock.now();
+  const copy = { name: nameOfCopy(evidence), madeMs: Math.trunc(madeMs), size: evidence.size ?? 0, counts };
   onCounted?.(copy);
   const at = pattern ?? (spec.at.includes('://') ? spec.at : context.resolve(spec.at));
   const comparison =
     typeof against === 'object'
       ? { ...compareCopies(against, copy), id: null, is_accepted: false }
-      : holdAgainstBefore(kept, identifyBackup(at, spec.stanza, evidence), copy, madeAt);
-  return comparison === null ? result : withComparison(result, comparison);
+      : holdAgainstBefore(kept, identifyBackup(at, spec.stanza, evidence), copy, evidence.made_at);
+  return comparison === null ? verdict : { ...judgeComparison(verdict, comparison), comparison };
 }
 
-function withComparison(result: BackupResult, comparison: Comparison): BackupResult & { comparison: Comparison } {
-  const warning = describeChanges(comparison);
-  if (warning === null) return { ...result, comparison };
-  return {
-    ...result,
-    comparison,
-    outcome: 'warn',
-    summary: `${result.summary} ${warning}`,
-    evidence: { ...result.evidence, changes: comparison.changes.length },
-    parts: markChangedParts(result.parts, comparison.changes),
-  };
+async function openAndJudge(
+  spec: BackupSpec,
+  context: BackupContext,
+  request: VerifyRequest,
+  tally: Tally | undefined,
+): Promise<{ tree: BackupNode; verdict: NodeVerdict }> {
+  const { isCheck, onInventory } = request;
+  const wantedPaths = new WantedPaths([...(spec.holds ?? []), spec.only]);
+  const isOneOfSeveral = onInventory !== undefined;
+  const { tree, inventory } = await openBackup(spec, context, { ...request, isOneOfSeveral, tally, wantedPaths });
+  onInventory?.(inventory);
+  const together = context.signal.aborted
+    ? []
+    : isOneOfSeveral
+      ? judgeLayouts(inventory)
+      : await judgeTogether(inventory, [], context);
+  const moment = { now: context.clock.now(), outageMs: context.outageMs };
+  const missingPaths = wantedPaths.describeMissing();
+  return { tree, verdict: judge(tree, { ...spec, ...moment, isCheck, missingPaths, together }) };
 }

@@ -11,7 +11,6 @@ import { kitRoot } from '../../base/files/kit-place.ts';
 import { parseKitManifest, readKitManifestNote } from '../../runbooks/kit/kit-manifest.ts';
 import { splitNote } from '../../base/signed-note/note.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import type { RestoredQuestions } from '../../backup/open/examine-restored.ts';
 import { withProofContext } from '../../proof/prove/proof-context.ts';
 import { readTar } from '../../backup/formats/tar/read-tar.ts';
 import type { BackupContext } from '../../backup/core/context.ts';
@@ -29,6 +28,7 @@ import {
 import { readLocalContent, type LocalContent, type Members } from './match-files.ts';
 import { ENGINES, FORMATS } from '../../backup/formats/formats.ts';
 import { FILES } from '../../backup/contents/content.ts';
+import type { RestoredQuestions } from '../../backup/open/open-backup.ts';
 
 export interface CoverEvidence {
   backups: KnownBackup[];

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { mysqlName } from '../../../contract/quoting.ts';
 import type { Param } from '../../../contract/front-matter.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
-import { folderOptions, restoreByMongorestore } from '../../backup/contents/mongodb/restore-mongodump.ts';
+import { folderOptions, restoreByMongorestore } from '../../backup/formats/mongodump/restore-mongodump.ts';
 import { type BackupInput, type CommandStep, countStep, type RestoreFacts, type RestorePlan } from './restore-plan.ts';
 import { mariaDb, restoreMysqlSql } from '../../backup/contents/mariadb/mariadb-client.ts';
 import { POSTGRES_ROLES } from '../../backup/contents/postgres/postgres-client.ts';

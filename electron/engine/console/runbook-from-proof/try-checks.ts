@@ -2,7 +2,6 @@
 import { EngineError } from '../../../contract/errors.ts';
 import type { KnownSecret, ProposedCheck } from '../../../contract/proposed-check.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
-import { BackupEvidence } from '../../../contract/readiness.ts';
 import { durationSeconds } from '../../../contract/scalars.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import type { ProofRequest } from '../../proof/prove/proofs.ts';
@@ -14,6 +13,7 @@ import { APP_SECRET, detectCipher, plantedRowAssertion, storedSecretQuery } from
 import { formatHours, toAssertions } from './propose-checks.ts';
 import { QueryFailed } from '../../backup/core/restored.ts';
 import type { BackupSpec } from '../../backup/core/spec.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
 
 export interface BackupToKeep extends Pick<ProofRequest, 'passphrase'> {
   proof: BackupProof;
@@ -51,7 +51,7 @@ export async function tryChecks(
     engine === 'postgres-plain' && first.evidence['databases'] === undefined ? undefined : source.database;
   const backup = await proofs.recognise({ ...source, database, at: pattern }, { passphrase, signal });
   const secrets = createSecretStore();
-  const { size, full_size: full } = BackupEvidence.parse(first.evidence);
+  const { size, full_size: full } = factsOf(first.evidence);
   const common = {
     backup,
     fullSize: full === size ? undefined : full,

@@ -1,28 +1,23 @@
 /** From a recognised backup and one of its copies to the proof of that copy. */
-import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { BackupProof, CopyChoice, DatedCopy, ProofProgress } from '../../../contract/prove.ts';
 import type { BackupContext } from '../../backup/core/context.ts';
-import { findingOf } from '../../backup/core/guard-probe.ts';
-import type { RestoredQuestions } from '../../backup/open/examine-restored.ts';
+import { findingOf } from '../../backup/core/finding-of.ts';
 import type { BackupAccess } from './proof-context.ts';
 import { buildSpec, type SpecRequest } from '../../backup/recognise/build-spec.ts';
 import { trackProgress } from '../../backup/core/track-progress.ts';
-import { type Comparing, proveAndCompare } from '../../backup/verify/verify-backup.ts';
-import type { BackupResult, Counting } from '../../backup/open/open-backup.ts';
+import { type VerifyRequest, verifyBackup, type BackupResult } from '../../backup/verify/verify-backup.ts';
 import { backupTitle } from '../../backup/copies/detect-content.ts';
 import { FORMATS } from '../../backup/formats/formats.ts';
 import { withStoredCredentials } from '../../backup/sources/s3/stored-credentials.ts';
 import { isProven } from '../../../contract/nightly.ts';
 import { excuseEmptyDump } from '../../backup/contents/servers-own.ts';
+import { withoutContent } from '../../backup/judge/node-verdict.ts';
 
-export interface ProofRequest
-  extends BackupAccess, SpecRequest, RestoredQuestions, Omit<Comparing, 'pattern'>, Pick<Counting, 'onInventory'> {
+export interface ProofRequest extends BackupAccess, SpecRequest, Omit<VerifyRequest, 'name' | 'isCheck' | 'pattern'> {
   /** One of `backup.copies`, or its name; default the newest. */
   copy?: DatedCopy | string | undefined;
   choice?: CopyChoice | undefined;
   by: string;
-  /** Those of `assert` that are newer than the copy. Where it lacks their subject, that is a warning. */
-  laterChecks?: readonly QueryAssertion[] | undefined;
   /** Another backup of the same place, of the same kind of server, has rows. */
   isBesideData?: boolean | undefined;
   runbook?: string | null | undefined;
@@ -40,15 +35,20 @@ export async function restoreCopy(
   given: BackupContext,
 ): Promise<RestoreResult> {
   const progress = trackProgress(given.clock, request.onProgress);
-  const context = { ...given, hidesData: true, streamsFiles: request.isTimed !== true, progress: progress.report };
+  const context = {
+    ...given,
+    hidesData: true,
+    streamsFiles: request.isTimed !== true,
+    progress: progress.report,
+    tracker: progress,
+  };
   progress.report('looking at the backup');
   const spec = await buildSpec(request, copy, given).catch((thrown: unknown) => findingOf(thrown, given.signal));
-  const counting = { ...request, name: copy.name, madeMs: Date.parse(copy.made_at), progress };
   const { amount, parts, hasRows, ...found } =
     'outcome' in spec
-      ? { ...spec, amount: '', hasRows: false, parts: [], tables: [], checks: [], database: undefined }
+      ? withoutContent(spec)
       : await withStoredCredentials(spec, context, (withKeys) =>
-          proveAndCompare(spec, withKeys, counting, comparingOf(request)),
+          verifyBackup(spec, withKeys, { ...request, ...comparingOf(request), name: copy.name }),
         );
   // Tables without units are shown in those of the newest copy, which may be of another kind.
   if (!('outcome' in spec) && spec.engine !== request.backup.engine)
@@ -69,7 +69,7 @@ export async function restoreCopy(
 }
 
 /** A copy that chance, a search or an auditor chose is far from any that was proven, and is no measure for the next. */
-function comparingOf({ backup, choice, against, onCounted }: ProofRequest): Comparing {
+function comparingOf({ backup, choice, against }: ProofRequest): VerifyRequest {
   const isDrawn = choice !== undefined && choice.by !== 'newest' && choice.by !== 'person';
-  return { pattern: backup.pattern, against: isDrawn ? 'nothing' : against, onCounted };
+  return { pattern: backup.pattern, against: isDrawn ? 'nothing' : against };
 }

@@ -27,7 +27,7 @@ import { type Level, levelOfCopy, partOf, type RestoreOrder, type Staged } from 
 import { type ServerLogin, TargetServer } from '../../backup/restore/target-server.ts';
 import { withStoredCredentials } from '../../backup/sources/s3/stored-credentials.ts';
 import { trackProgress } from '../../backup/core/track-progress.ts';
-import { findingOf } from '../../backup/core/guard-probe.ts';
+import { findingOf } from '../../backup/core/finding-of.ts';
 import type { BackupContext } from '../../backup/core/context.ts';
 import { buildSpec } from '../../backup/recognise/build-spec.ts';
 import type { ProofRequest } from './restore-copy.ts';

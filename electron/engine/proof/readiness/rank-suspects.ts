@@ -1,7 +1,8 @@
 /** Which of a failed check's suspects comes first: by what its own finding says, and by the checks that stand for a suspect. */
-import { BackupEvidence, type CheckResult } from '../../../contract/readiness.ts';
+import type { CheckResult } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { symptomRelevance } from '../../../contract/suspect.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
 
 type Symptom = Runbook['symptoms'][number];
 
@@ -15,8 +16,7 @@ export function rankSuspects(
   results: readonly CheckResult[],
 ): CheckResult {
   if (check.outcome !== 'fail' || check.suspects.length < 2) return check;
-  const evidence = BackupEvidence.safeParse(check.evidence);
-  const fault = evidence.success ? evidence.data.fault : undefined;
+  const { fault } = factsOf(check.evidence);
   const weights = new Map(
     check.suspects.map((id) => {
       const symptom = runbook.symptoms.find((one) => one.id === id);

@@ -3,8 +3,10 @@ import { type CheckBlock, type CheckKind, Probe, type ProbeOf } from '../../../c
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import { PROBES } from './probe-table.ts';
 import { withStoredCredentials } from '../../backup/sources/s3/stored-credentials.ts';
-import { guardProbe } from '../../backup/core/guard-probe.ts';
+import { findingOf } from '../../backup/core/finding-of.ts';
 import type { ProbeContext } from './probe.ts';
+import { mapTexts } from '../../backup/core/map-texts.ts';
+import { withBlame } from '../../backup/core/outcome.ts';
 
 /** What a check examines, without what makes it a check: id, title, severity, expiry, remedy and the like. */
 export function probeOf(block: CheckBlock): Probe {
@@ -25,9 +27,20 @@ export function probeOf(block: CheckBlock): Probe {
 
 /** The finding is masked with the context's redactor, and with what the keyring or the credential file gave for it. */
 export async function runProbe(probe: Probe, given: ProbeContext): Promise<ProbeResult> {
-  return withStoredCredentials(probe, given, (context) =>
-    guardProbe(probe, context, () => dispatch(probe.kind, probe, context)),
-  );
+  return withStoredCredentials(probe, given, async (context) => {
+    const finding = await examine(probe, context);
+    return mapTexts(finding, (text) => context.redactor.text(text));
+  });
+}
+
+async function examine(probe: Probe, context: ProbeContext): Promise<ProbeResult> {
+  try {
+    context.signal.throwIfAborted();
+    return await dispatch(probe.kind, probe, context);
+  } catch (thrown) {
+    const finding = findingOf(thrown, context.signal);
+    return probe.kind === 'backup' ? withBlame(finding) : finding;
+  }
 }
 
 /** The table is keyed by kind, so the runner of a probe's kind takes that probe. */

@@ -2,7 +2,6 @@
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import { type BackupProof, groupTables, findNewestEntry } from '../../../contract/prove.ts';
-import { BackupEvidence } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { optionalSeconds } from '../../../contract/scalars.ts';
 import {
@@ -21,6 +20,7 @@ import { isRestoredLevel } from '../../backup/core/ladder.ts';
 import { section, signPaper } from './paper.ts';
 import { describeNodeOutcome, flattenTree, nameForPeople } from '../../../contract/proof-tree.ts';
 import { formatCompared } from '../../../contract/comparison.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
 
 /** Of checks and tables together; more do not fit on the sheet. */
 const MOST_ROWS = 10;
@@ -80,7 +80,7 @@ function result(label: string, value: string, mark: StatusMark): Element {
 
 /** In seconds. `full` includes the download, and is projected where a sample was restored. */
 function timesOf({ evidence, level }: BackupProof): { measured: number; full: number; fullSize: number | null } | null {
-  const { restore_ms, fetch_ms = 0, projected_ms, full_size, size } = BackupEvidence.parse(evidence);
+  const { restore_ms, fetch_ms = 0, projected_ms, full_size, size } = factsOf(evidence);
   if (!isRestoredLevel(level) || restore_ms === undefined) return null;
   const measured = (restore_ms + fetch_ms) / 1000;
   return full_size === undefined || projected_ms === undefined || full_size <= (size ?? 0)

@@ -1,8 +1,9 @@
 /** What a restore on this laptop took, and what it says of the full size against the target. Pure. */
-import { BackupEvidence, type CheckResult } from '../../../../electron/contract/readiness.ts';
+import type { CheckResult } from '../../../../electron/contract/readiness.ts';
 import { durationSeconds } from '../../../../electron/contract/scalars.ts';
 import { formatBytes, formatDuration } from '../../../../electron/contract/wording.ts';
 import { BACKUP } from './texts.ts';
+import { factsOf } from '../../../../electron/contract/backup-facts.ts';
 
 export interface RestoreRate {
   /** `Restored 2.1 GB in 3 min 12 s, 11 MB a second.` */
@@ -17,9 +18,7 @@ export interface RestoreRate {
 
 /** @param rto as the runbook writes it @returns null while nothing was restored */
 export function restoreRate(check: Pick<CheckResult, 'evidence'>, rto: string | null): RestoreRate | null {
-  const read = BackupEvidence.safeParse(check.evidence);
-  if (!read.success) return null;
-  const { restored_bytes, restore_ms, restore_rate, fetch_ms, full_size, projected_ms } = read.data;
+  const { restored_bytes, restore_ms, restore_rate, fetch_ms, full_size, projected_ms } = factsOf(check.evidence);
   if (
     restored_bytes === undefined ||
     restore_ms === undefined ||

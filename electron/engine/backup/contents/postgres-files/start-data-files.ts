@@ -6,7 +6,6 @@ import { namesInFolder, tryReadText } from '../../../base/files/file-access.ts';
 import { postgresLaptopFault } from '../../core/laptop-faults.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { lastErrorLine } from '../../core/run-program.ts';
-import { chooseRestoredDatabase } from '../postgres/choose-restored-database.ts';
 import { connectScratchPostgres, type ScratchPostgres } from '../postgres/scratch-postgres.ts';
 import { type PostgresCluster, startPostgresServer } from '../postgres/server.ts';
 import { readServerLog } from '../scratch-server.ts';
@@ -17,6 +16,8 @@ import { segmentOf } from './wal-names.ts';
 import { exportPostgres } from '../postgres/export-postgres.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
+import { listRestoredDatabases } from '../postgres/list-restored-databases.ts';
+import { copyDataFolder } from './copy-data-folder.ts';
 
 /** Replaying a day of write-ahead log takes hours on a laptop. */
 const RECOVERY_MS = 6 * 3_600_000;
@@ -89,7 +90,8 @@ async function recoverAndCheck(
   await (await startPostgresServer(context, cluster, { withinMs: RECOVERY_MS, settings, alone })).close(RESTART_MS);
   const log = readServerLog(cluster.folder.log);
   const hasChecksums = await checkPageChecksums(context, cluster, control('Data page checksum version') !== '0');
-  await context.observer?.recovered?.(cluster.folder.dataDir);
+  if (context.dataFolderTo !== undefined)
+    await copyDataFolder(cluster.folder.dataDir, context.dataFolderTo, context.signal);
   await takeOver(context, cluster, settings);
   const server = await startPostgresServer(context, cluster, {
     withinMs: RESTART_MS,
@@ -100,14 +102,16 @@ async function recoverAndCheck(
     connectScratchPostgres(context, { ...cluster, server, database: name });
   try {
     const { checked, warning } = await checkRelations(context, connect('postgres'));
-    const restored = connect(await chooseRestoredDatabase(connect('postgres'), database, context.observer));
+    const listed = await listRestoredDatabases(connect('postgres'), database);
+    const restored = connect(listed.database);
     const stoppedAt = archive === undefined ? null : findEarlyEnd(log, archive);
     const committed = [...log.matchAll(/last completed transaction was at log time (\S+) ([\d:.]+)\+00/gu)].at(-1);
     return {
       query: restored.query,
+      databases: listed.databases,
       stop: restored.stop,
       exported: exportPostgres(restored, context, { database: restored.database, isNamed: true }),
-      detail: `into a scratch PostgreSQL ${cluster.programs.major}, recovery ended, database ${restored.database}; ${hasChecksums ? 'page checksums are correct' : 'the server kept no page checksums'}; ${checked}`,
+      detail: `into a scratch PostgreSQL ${cluster.programs.major}, recovery ended; ${hasChecksums ? 'page checksums are correct' : 'the server kept no page checksums'}; ${checked}`,
       ...(warning === null ? {} : { warning }),
       lastCommitMs: committed === undefined ? null : Date.parse(`${committed[1] ?? ''}T${committed[2] ?? ''}Z`),
       earlyEnd:

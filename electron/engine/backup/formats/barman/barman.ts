@@ -1,7 +1,6 @@
 /** `barman`: the backups of one server by Barman or barman-cloud, recovered to the end of their archive. Barman is not needed. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { ProbeResult } from '../../../../contract/readiness.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import { isFile } from '../../../base/files/file-access.ts';
 import { ageSeconds } from '../../core/age.ts';
@@ -13,7 +12,6 @@ import {
   type ScratchPlace,
   withPrograms,
 } from '../../contents/postgres-files/cluster-programs.ts';
-import { judgeDataLoss, proveRecovery } from '../../contents/postgres-files/prove-recovery.ts';
 import {
   startDataFiles,
   type StartedDataFiles,
@@ -25,8 +23,7 @@ import { makeFolderFor } from '../../contents/postgres/account.ts';
 import { backupFailed, FaultError, faultDamaged, type FoundFault } from '../../core/fault.ts';
 import type { RepositoryFormat, RepositoryListing } from '../format.ts';
 import { readCompressed, readOrDescribeFault } from '../../layers/read-compressed.ts';
-import type { ProofInProgress } from '../../core/judge-restored.ts';
-import { levelProven, nothingProven, ProofLadder } from '../../core/ladder.ts';
+import { levelProven } from '../../core/ladder.ts';
 import { withFreeSpace } from '../../core/with-free-space.ts';
 import { isS3Address } from '../../sources/s3/s3-address.ts';
 import { withLocalMirror } from '../../sources/with-local-mirror.ts';
@@ -41,9 +38,11 @@ import {
   listBackups,
   listWal,
 } from './barman-catalog.ts';
-import { InconclusiveError } from '../../core/outcome.ts';
+import { InconclusiveError, type Verdict } from '../../core/outcome.ts';
 import { RestoreFailed } from '../../core/restored.ts';
-import type { BackupSpec } from '../../core/spec.ts';
+import { type BackupSpec, nothingProven } from '../../core/spec.ts';
+import { noteRecoverableTime, replayArchive } from '../../contents/postgres-files/replay-archive.ts';
+import type { ReadTask } from '../../core/reading.ts';
 
 const INDEX = /(?:backup\.info|xlog\.db)$/u;
 
@@ -67,16 +66,21 @@ export const barman: RepositoryFormat = {
         .filter((file) => existsSync(file)),
     indexOf: (paths) => paths.filter((path) => INDEX.test(path)),
     copies: (spec, context) =>
-      isS3Address(spec.at) ? withLocalMirror(spec, context, INDEX, listServer) : listServer(spec, context),
-    prove: (spec, context) =>
-      isS3Address(spec.at) ? withLocalMirror(spec, context, INDEX, proveServer) : proveServer(spec, context),
+      isS3Address(spec.at)
+        ? withLocalMirror(spec, context, { index: INDEX, work: listServer })
+        : listServer(spec, context),
+    read(task) {
+      const { spec, context, reading } = task;
+      const work = (local: BackupSpec): Promise<Verdict | null> => readServer({ ...task, spec: local });
+      return isS3Address(spec.at) ? withLocalMirror(spec, context, { index: INDEX, reading, work }) : work(spec);
+    },
   },
 };
 
 /** The states of a backup that is still being taken. */
 const UNDER_WAY = new Set(['EMPTY', 'STARTED', 'SYNCING']);
 
-interface BarmanProof extends ProofInProgress {
+interface BarmanTask extends ReadTask {
   backup: BarmanBackup;
   wal: BarmanWal;
   isNewest: boolean;
@@ -90,7 +94,8 @@ async function listServer(spec: BackupSpec, context: BackupContext): Promise<Rep
   };
 }
 
-async function proveServer(spec: BackupSpec, context: BackupContext): Promise<ProbeResult> {
+async function readServer(given: ReadTask): Promise<Verdict | null> {
+  const { spec, context, reading } = given;
   const path = context.resolve(spec.at);
   const all = listBackups(path);
   const backups = all.filter(({ status }) => !UNDER_WAY.has(status));
@@ -104,8 +109,9 @@ async function proveServer(spec: BackupSpec, context: BackupContext): Promise<Pr
     );
   const wal = listWal(path);
   const unfinished = all.filter(({ id, status }) => id > backup.id && UNDER_WAY.has(status)).map(({ id }) => id);
-  const evidence = {
-    path,
+  reading.label = `The backup ${backup.id}`;
+  reading.facts.path ??= path;
+  reading.note({
     label: backup.id,
     size: backup.size,
     backups: backups.length,
@@ -113,46 +119,41 @@ async function proveServer(spec: BackupSpec, context: BackupContext): Promise<Pr
     wal_max: wal.newest,
     ...(backup.major === null ? {} : { postgres: String(backup.major), dumped_from: `PostgreSQL ${backup.major}` }),
     ...(unfinished.length === 0 ? {} : { unfinished }),
-  };
-  const ladder = new ProofLadder(spec.level, context);
-  ladder.set('seen', levelProven('backup.info', pluralize(backups.length, 'backup', 'backups')));
-  const proof = { spec, context, ladder, evidence, backup, wal, isNewest: backup === backups[0] };
-  const finding = await judgeDataLoss(proof, {
-    name: `The backup ${backup.id}`,
+  });
+  reading.set('seen', levelProven('backup.info', pluralize(backups.length, 'backup', 'backups')));
+  const task = { ...given, backup, wal, isNewest: backup === backups[0] };
+  await noteRecoverableTime(task, {
     endedMs: backup.endedMs,
     copies: backups.map(({ endedMs }) => endedMs),
-    replayedMs: ladder.wants('listed') ? await proveLevels(proof) : null,
-    findLastCommit: () => searchNewestSegments(proof),
+    replayedMs: reading.wants('listed') ? await readLevels(task) : null,
+    findLastCommit: () => searchNewestSegments(task),
   });
-  if (unfinished.length === 0) return finding;
-  return {
-    ...finding,
-    summary: `${finding.summary} Newer, but not finished and not checked: ${unfinished.join(', ')}.`,
-  };
+  if (unfinished.length > 0) reading.remarks.push(`Newer, but not finished and not checked: ${unfinished.join(', ')}.`);
+  return null;
 }
 
-/** @returns as `proveRecovery`; null when the archive was not replayed to its end */
-async function proveLevels(proof: BarmanProof): Promise<number | null> {
-  const { spec, context, ladder, backup, wal, isNewest } = proof;
-  const fault = findCatalogFault(proof);
+/** @returns as `replayArchive`; null when the archive was not replayed to its end */
+async function readLevels(task: BarmanTask): Promise<number | null> {
+  const { spec, context, reading, backup, wal, isNewest } = task;
+  const fault = findCatalogFault(task);
   if (fault !== null) {
-    ladder.fail('listed', 'backup.info', fault);
+    reading.fail('listed', 'backup.info', fault);
     return null;
   }
-  ladder.set('listed', levelProven('backup.info', `backup ${backup.id}, WAL up to ${wal.newest ?? 'none'}`));
-  const found = ladder.wants('intact') ? await proveIntact(proof) : null;
-  if (found === null || !ladder.wants('restored')) return null;
+  reading.set('listed', levelProven('backup.info', `backup ${backup.id}, WAL up to ${wal.newest ?? 'none'}`));
+  const found = reading.wants('intact') ? await verifyFiles(task) : null;
+  if (found === null || !reading.wants('restored')) return null;
   const { size, major } = found;
   const replayedMs = await withFreeSpace(context, size, (guarded) =>
-    proveRecovery(
-      { ...proof, context: guarded },
-      { by: 'restore', size, isNewest, start: () => recover({ ...proof, context: guarded }, major) },
+    replayArchive(
+      { ...task, context: guarded },
+      { by: 'restore', size, isNewest, start: () => recover({ ...task, context: guarded }, major) },
     ),
   );
   return spec.restore?.target === undefined ? replayedMs : null;
 }
 
-function findCatalogFault({ spec, backup, wal, isNewest }: BarmanProof): FoundFault | null {
+function findCatalogFault({ spec, backup, wal, isNewest }: BarmanTask): FoundFault | null {
   if (backup.status === 'FAILED') return faultDamaged('Barman says that it failed. Look into the log of Barman');
   if (segmentOf(backup.wal.first) === null || segmentOf(backup.wal.last) === null)
     return faultDamaged('its file backup.info is missing or damaged');
@@ -164,23 +165,23 @@ function findCatalogFault({ spec, backup, wal, isNewest }: BarmanProof): FoundFa
   );
 }
 
-async function proveIntact({ context, ladder, backup, wal }: BarmanProof): Promise<InspectedDataFiles | null> {
-  context.observer?.began?.('intact');
+async function verifyFiles({ context, reading, backup, wal }: BarmanTask): Promise<InspectedDataFiles | null> {
+  reading.begin('intact');
   const manifest = join(backup.folder, 'data', 'backup_manifest');
   try {
     const found = await inspectDataFiles(findPieces(backup), isFile(manifest) ? manifest : null, context);
     // A restore reads them anyway.
-    if (!ladder.wants('restored')) await readWal(wal, neededWal(wal, backup), context);
-    ladder.set('intact', found.intact);
+    if (!reading.wants('restored')) await readWal(wal, neededWal(wal, backup), context);
+    reading.set('intact', found.intact);
     return found;
   } catch (thrown) {
     if (!(thrown instanceof FaultError)) throw thrown;
-    ladder.fail('intact', 'reading to the end', { fault: thrown.fault, detail: thrown.detail });
+    reading.fail('intact', 'reading to the end', { fault: thrown.fault, detail: thrown.detail });
     return null;
   }
 }
 
-async function recover({ spec, context, backup, wal }: BarmanProof, major: number): Promise<StartedDataFiles> {
+async function recover({ spec, context, backup, wal }: BarmanTask, major: number): Promise<StartedDataFiles> {
   const place = makeScratchPlace(context);
   try {
     const cluster = withPrograms(place, major, context);
@@ -194,7 +195,7 @@ async function recover({ spec, context, backup, wal }: BarmanProof, major: numbe
   }
 }
 
-async function searchNewestSegments({ context, backup, wal }: BarmanProof): Promise<number | null> {
+async function searchNewestSegments({ context, backup, wal }: BarmanTask): Promise<number | null> {
   if (backup.major === null) return null;
   const segments = wal.segments.filter((segment) => segment >= backup.wal.last);
   const place = makeScratchPlace(context);

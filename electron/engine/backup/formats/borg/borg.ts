@@ -2,7 +2,6 @@
 import { writeFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { z } from 'zod';
-import type { ProbeResult } from '../../../../contract/readiness.ts';
 import { isFile, isFolder, namesInFolder } from '../../../base/files/file-access.ts';
 import {
   createPrivateTemporaryFolder,
@@ -14,17 +13,17 @@ import { FILES } from '../../contents/content.ts';
 import { isDated, seriesPattern } from '../../names/series.ts';
 import { backupFailed, FaultError } from '../../core/fault.ts';
 import type { RepositoryCopy, RepositoryFormat } from '../format.ts';
-import { nothingProven } from '../../core/ladder.ts';
 import {
   localRepositoryPath,
   listSnapshots,
   type OpenedSnapshot,
-  proveSnapshots,
   type SnapshotWork,
+  readSnapshots,
 } from '../read-snapshots.ts';
 import { type BorgRunner, borgRunner, withoutPlaceholders } from './run-borg.ts';
 import { lastTransaction, makeShadowRepository } from './shadow-repository.ts';
-import type { BackupSpec } from '../../core/spec.ts';
+import { type BackupSpec, nothingProven } from '../../core/spec.ts';
+import type { Verdict } from '../../core/outcome.ts';
 
 const MARK = /\/(?:integrity|hints)\.\d+$/u;
 /** The list of archives is written last, before the segments that commit it. */
@@ -57,11 +56,11 @@ export const borg: RepositoryFormat = {
       return [...paths.filter((path) => segmentOf(path) < 0), ...segments.slice(-LAST_SEGMENTS)];
     },
     copies: (spec, context) => withBorg(spec, context, listSnapshots),
-    prove: (spec, context) => withBorg(spec, context, proveSnapshots),
+    read: (task) => withBorg(task.spec, task.context, (spec, reader) => readSnapshots({ ...task, spec }, reader)),
   },
 };
 
-async function withBorg<T>(spec: BackupSpec, context: BackupContext, work: SnapshotWork<T>): Promise<T | ProbeResult> {
+async function withBorg<T>(spec: BackupSpec, context: BackupContext, work: SnapshotWork<T>): Promise<T | Verdict> {
   const at = localRepositoryPath(spec, 'Borg repository', context);
   if (!isFile(join(at, 'config')))
     return backupFailed(
@@ -87,7 +86,6 @@ async function withBorg<T>(spec: BackupSpec, context: BackupContext, work: Snaps
           open: ({ name }) => openArchive(run, `::${withoutPlaceholders(name)}`, home),
           check: async () => void (await run(['check'])),
         },
-        context,
       );
     }),
   );

@@ -1,7 +1,6 @@
 /** `duplicity`: a full backup with its increments in a folder of this laptop, restored by Duplicity itself. */
 import { mkdirSync, readdirSync, renameSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ProbeResult } from '../../../../contract/readiness.ts';
 import { isFile, tryReadText } from '../../../base/files/file-access.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
@@ -12,17 +11,16 @@ import { FILES } from '../../contents/content.ts';
 import { backupFailed, FaultError } from '../../core/fault.ts';
 import type { RepositoryFormat } from '../format.ts';
 import { detectEncryption } from '../../layers/detect-encryption.ts';
-import { nothingProven } from '../../core/ladder.ts';
 import {
   localRepositoryPath,
   listSnapshots,
   type OpenedSnapshot,
-  proveSnapshots,
   type SnapshotWork,
+  readSnapshots,
 } from '../read-snapshots.ts';
-import { BACKUP_SECRET, type BackupSpec } from '../../core/spec.ts';
+import { BACKUP_SECRET, type BackupSpec, nothingProven } from '../../core/spec.ts';
 import { chainOf, findBackupSets, timeOfSet, volumeMissing } from './backup-sets.ts';
-import { InconclusiveError } from '../../core/outcome.ts';
+import { InconclusiveError, type Verdict } from '../../core/outcome.ts';
 
 type Chain = ReturnType<typeof chainOf>;
 
@@ -59,15 +57,11 @@ export const duplicity: RepositoryFormat = {
     marksIn: () => [],
     indexOf: (paths) => paths.filter((path) => path.includes('.manifest')),
     copies: (spec, context) => withDuplicity(spec, context, listSnapshots),
-    prove: (spec, context) => withDuplicity(spec, context, proveSnapshots),
+    read: (task) => withDuplicity(task.spec, task.context, (spec, reader) => readSnapshots({ ...task, spec }, reader)),
   },
 };
 
-async function withDuplicity<T>(
-  spec: BackupSpec,
-  context: BackupContext,
-  work: SnapshotWork<T>,
-): Promise<T | ProbeResult> {
+async function withDuplicity<T>(spec: BackupSpec, context: BackupContext, work: SnapshotWork<T>): Promise<T | Verdict> {
   const at = localRepositoryPath(spec, 'Duplicity chain', context);
   const sets = findBackupSets(at);
   if (sets.length === 0)
@@ -81,7 +75,6 @@ async function withDuplicity<T>(
       list: async () => sets.map((set) => ({ name: set.name, size: set.size, madeMs: timeOfSet(set), series: [] })),
       open: async ({ name }) => openChain(at, chainOf(name, sets), context),
     },
-    context,
   );
 }
 

@@ -24,7 +24,7 @@ import { runAsAccount } from '../../contents/postgres/account.ts';
 import { FaultError } from '../../core/fault.ts';
 import { type FileFormat, notListed } from '../format.ts';
 import { levelProven, levelUnprovable } from '../../core/ladder.ts';
-import { chooseDatabase } from '../mysqldump/restore-text.ts';
+import { listDatabases } from '../mysqldump/restore-text.ts';
 import { readFacts, writeFiles } from './backup-files.ts';
 import { XBSTREAM_MARK } from './read-xbstream.ts';
 import { copyFolder, feed } from '../../stock/stock-command.ts';
@@ -94,10 +94,11 @@ export const mariabackup: FileFormat = {
       const server = await startScratchMariaDb(host, context.scratchDir, { fill });
       scratch = server;
       const checked = await checkTables(server, context);
-      const inside = await chooseDatabase(server, database, context);
+      const { database: inside, databases } = await listDatabases(server, database);
       return {
         ...lost,
         query: (sql) => server.query(sql, inside),
+        databases,
         stop: () => server.stop(),
         exported: exportMariaDb(server, context, { database: inside, isNamed: true }),
         detail: `prepared, and started in a scratch ${serverSeries(server.server)}; CHECK TABLE read ${countOf(checked, 'table', 'tables')}`,

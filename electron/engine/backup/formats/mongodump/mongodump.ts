@@ -4,15 +4,9 @@
  */
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import type { Evidence } from '../../../../contract/readiness.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import { listFiles } from '../../../base/files/file-access.ts';
-import {
-  mongoSeries,
-  restoreMongodump,
-  folderOptions,
-  restoreByMongorestore,
-} from '../../contents/mongodb/restore-mongodump.ts';
+import { mongoSeries, restoreMongodump, folderOptions, restoreByMongorestore } from './restore-mongodump.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { BsonFault, DocumentStream, readDocument } from './bson.ts';
 import { levelProven, levelUnprovable } from '../../core/ladder.ts';
@@ -27,6 +21,7 @@ import {
 import { type BackupInspection, notListed, type FileFormat, originBy } from '../format.ts';
 import { faultDamaged, faultEmpty, type FoundFault, prefixFault } from '../../core/fault.ts';
 import { MONGO_COLLECTIONS } from '../../contents/content.ts';
+import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 
 const PART = /\.(?:bson|metadata\.json)(?:\.gz)?$/u;
 /** Metadata are a few kilobytes; a file of gigabytes is none. */
@@ -118,7 +113,7 @@ async function inspectFolder(path: string, context: BackupContext): Promise<Back
 function listedOf(reading: MongoReading, intact: () => NonNullable<BackupInspection['intact']>): BackupInspection {
   const collections = [...reading.collections.values()];
   const documents = collections.reduce((sum, one) => sum + one.documents, 0);
-  const evidence: Evidence = {
+  const facts: BackupFacts = {
     collections: collections.length,
     documents,
     mongodb: reading.version,
@@ -126,11 +121,10 @@ function listedOf(reading: MongoReading, intact: () => NonNullable<BackupInspect
   };
   const counted = pluralize(collections.length, 'collection', 'collections');
   if (collections.length === 0)
-    return { ...notListed(faultEmpty('the dump is empty: it contains no collection')), evidence };
-  if (documents === 0)
-    return { ...notListed(faultEmpty(`the dump is empty: ${counted} without a document`)), evidence };
+    return { ...notListed(faultEmpty('the dump is empty: it contains no collection')), facts };
+  if (documents === 0) return { ...notListed(faultEmpty(`the dump is empty: ${counted} without a document`)), facts };
   const listed = levelProven('every document read', `${counted} with ${pluralize(documents, 'document', 'documents')}`);
-  return { listed, intact: intact(), evidence, dumpedFrom: { name: 'MongoDB', series: mongoSeries(reading.version) } };
+  return { listed, intact: intact(), facts, dumpedFrom: { name: 'MongoDB', series: mongoSeries(reading.version) } };
 }
 
 async function readCollection(

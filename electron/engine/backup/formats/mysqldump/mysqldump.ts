@@ -59,7 +59,7 @@ function listedBy({
   adminer,
   isOfXorm,
   filteredTables,
-}: MysqlReading): Pick<BackupInspection, 'listed' | 'evidence'> {
+}: MysqlReading): Pick<BackupInspection, 'listed' | 'facts'> {
   const by = 'reading to the end';
   const content = `${tables} tables, ${inserts === 0 ? 'no row' : `${inserts} statements with rows`}`;
   if (isOfXorm) return listedXormText(content);

@@ -25,7 +25,7 @@ import { exportMariaDb } from '../../contents/mariadb/export-mariadb.ts';
 import { findMySqlFor } from '../../contents/mariadb/find-mariadb.ts';
 import { mySqlAdvice } from '../../servers/install-advice.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
-import { type RestoredBackup, RestoreFailed } from '../../core/restored.ts';
+import { type RestoredBackup, RestoreFailed, type RestoredDatabase } from '../../core/restored.ts';
 
 /** Takes what names no database itself. */
 const OWN_DATABASE = 'blackstart_scratch';
@@ -56,7 +56,7 @@ export async function restoreMysqlText(
     const file = join(folder, 'dump.sql');
     const text = await write(file, adaptDump(scratch.server));
     const printed = await feed(file, text, scratch, context);
-    const inside = await chooseDatabase(scratch, database, context);
+    const { database: inside, databases } = await listDatabases(scratch, database);
     const mysql = text.servers.find((one) => one.kind === 'MySQL' && isStandIn(scratch.server, one));
     const warnings = [
       ...(mysql === undefined ? [] : findRefusedByMysql(printed)),
@@ -65,6 +65,7 @@ export async function restoreMysqlText(
     const server = serverSeries(scratch.server);
     return {
       query: (sql) => scratch.query(sql, inside),
+      databases,
       stop,
       exported: exportMariaDb(scratch, context, { database: inside, isNamed: (await scratch.databases()).length > 1 }),
       detail: `into a scratch ${server}`,
@@ -159,38 +160,28 @@ async function lineOf(path: string, wanted: number): Promise<string> {
   return '';
 }
 
-/** @param wanted the check's `database`; without it the one that the dump made or filled, if there is only one */
-export async function chooseDatabase(
+/** @returns `databases` with the largest first, and `database`: the wanted one, or else the first */
+export async function listDatabases(
   scratch: ScratchMariaDb,
   wanted: string | undefined,
-  { observer }: BackupContext,
-): Promise<string> {
+): Promise<{ database: string; databases: RestoredDatabase[] }> {
   const countTables = `SELECT count(*) FROM information_schema.tables WHERE table_schema = '${OWN_DATABASE}'`;
   const own = Number(await scratch.query(countTables, 'mysql')) > 0;
   const names = (await scratch.databases()).filter((name) => name !== OWN_DATABASE);
   if (wanted !== undefined && names.length > 0 && !names.includes(wanted))
     throw new RestoreFailed(`the dump has no database ${wanted}, only ${names.join(', ')}`);
-  if (own && names.length === 0) return OWN_DATABASE;
-  const databases = (await largestFirst(scratch, own ? [OWN_DATABASE, ...names] : names)).map((name) => ({
-    name,
-    isMaintenance: false,
-    query: (sql: string) => scratch.query(sql, name),
-  }));
-  // the rows that name no database are those that a check without `database` has always meant
-  const chosen = observer?.chooseDatabase?.(databases.toSorted((a, b) => isOwn(b) - isOwn(a))) ?? wanted;
-  if (chosen !== undefined && databases.length > 0) return chosen;
-  if (own) return OWN_DATABASE;
-  if (names.length > 1)
-    throw new InconclusiveError(
-      'refused',
-      `The dump contains several databases (${names.join(', ')}). Name one of them in the check, with \`database\`.`,
-    );
-  const [only] = names;
-  if (only === undefined) throw new RestoreFailed('it created no table and no database', 'empty');
-  return only;
+  if (own && names.length === 0) return { database: OWN_DATABASE, databases: [] };
+  // A check without `database` means the rows that name no database.
+  const databases = [...(own ? [OWN_DATABASE] : []), ...(await largestFirst(scratch, names))].map(
+    (name): RestoredDatabase => ({
+      name,
+      role: name === OWN_DATABASE ? 'default' : 'application',
+      query: (sql) => scratch.query(sql, name),
+    }),
+  );
+  if (databases[0] === undefined) throw new RestoreFailed('it created no table and no database', 'empty');
+  return { database: wanted ?? databases[0].name, databases };
 }
-
-const isOwn = ({ name }: { name: string }): number => Number(name === OWN_DATABASE);
 
 async function largestFirst(scratch: ScratchMariaDb, names: readonly string[]): Promise<string[]> {
   const sql =

@@ -12,10 +12,12 @@ import type { RepositoryFormat } from '../format.ts';
 import { detectEncryption } from '../../layers/detect-encryption.ts';
 import type { Place } from '../../sources/place.ts';
 import { isS3Address } from '../../sources/s3/s3-address.ts';
-import { listPgBackRest, probePgBackRest } from './pgbackrest.ts';
+import { listPgBackRest, readPgBackRest } from './pgbackrest.ts';
 import { withLocalMirror, withReadableRepository } from '../../sources/with-local-mirror.ts';
 import { RECOVERED_FOLDER } from '../../contents/postgres-files/start-data-files.ts';
 import { pgBackRestCommands } from './pgbackrest-commands.ts';
+import type { Verdict } from '../../core/outcome.ts';
+import type { BackupSpec } from '../../core/spec.ts';
 
 const INDEX = /(?:\.info(?:\.copy)?|backup\.manifest(?:\.copy)?|backup\.history\/.*)$/u;
 
@@ -37,12 +39,15 @@ export const pgbackrest: RepositoryFormat = {
     indexOf: (paths) => paths.filter((path) => INDEX.test(path)),
     copies: (spec, context) =>
       isS3Address(spec.at)
-        ? withLocalMirror(spec, context, INDEX, listPgBackRest)
+        ? withLocalMirror(spec, context, { index: INDEX, work: listPgBackRest })
         : withReadableRepository(spec, context, listPgBackRest),
-    prove: (spec, context) =>
-      isS3Address(spec.at)
-        ? withLocalMirror(spec, context, INDEX, probePgBackRest)
-        : withReadableRepository(spec, context, probePgBackRest),
+    read(task) {
+      const { spec, context, reading } = task;
+      const work = (local: BackupSpec): Promise<Verdict | null> => readPgBackRest({ ...task, spec: local });
+      return isS3Address(spec.at)
+        ? withLocalMirror(spec, context, { index: INDEX, reading, work })
+        : withReadableRepository(spec, context, work);
+    },
   },
 };
 

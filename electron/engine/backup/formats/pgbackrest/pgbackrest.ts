@@ -1,6 +1,5 @@
 /** `pgbackrest`: a repository on this laptop, verified and restored with pgBackRest itself into a scratch server. */
 import { basename, dirname, join, relative } from 'node:path';
-import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { isFolder, listFiles } from '../../../base/files/file-access.ts';
 import { ageSeconds } from '../../core/age.ts';
 import { postgresLaptopFault } from '../../core/laptop-faults.ts';
@@ -14,36 +13,39 @@ import {
   withPrograms,
   writePrivateFile,
 } from '../../contents/postgres-files/cluster-programs.ts';
-import { judgeDataLoss, proveRecovery } from '../../contents/postgres-files/prove-recovery.ts';
 import { startDataFiles, type StartedDataFiles } from '../../contents/postgres-files/start-data-files.ts';
 import { findLastCommit } from '../../contents/postgres-files/wal-archive.ts';
 import { findWalGap, segmentOf } from '../../contents/postgres-files/wal-names.ts';
 import { type BackupContext, requireSecret } from '../../core/context.ts';
 import type { RepositoryListing } from '../format.ts';
 import { lastErrorLine, runProgram, requireProgram } from '../../core/run-program.ts';
-import { levelFailed, levelProven, ProofLadder, type LevelResult, nothingProven } from '../../core/ladder.ts';
-import type { ProofInProgress } from '../../core/judge-restored.ts';
+import { levelFailed, levelProven, type LevelResult } from '../../core/ladder.ts';
 import { parsePgBackRestInfo, type RepositoryInfo } from './pgbackrest-info.ts';
 import { requirePgBackRestVersion, type CallPgBackRest } from './pgbackrest-version.ts';
 import { notListable } from '../read-snapshots.ts';
 import { withFreeSpace } from '../../core/with-free-space.ts';
 import { backupFailed, faultDamaged, type FoundFault } from '../../core/fault.ts';
-import { InconclusiveError } from '../../core/outcome.ts';
+import { InconclusiveError, type Verdict } from '../../core/outcome.ts';
 import { RestoreFailed } from '../../core/restored.ts';
-import type { BackupSpec } from '../../core/spec.ts';
+import { type BackupSpec, nothingProven } from '../../core/spec.ts';
+import type { BackupFacts } from '../../../../contract/backup-facts.ts';
+import { replayArchive, noteRecoverableTime } from '../../contents/postgres-files/replay-archive.ts';
+import type { ReadTask } from '../../core/reading.ts';
 
 /** One repository under examination: how pgBackRest is called on it, and where it may work. */
-interface Repository extends ProofInProgress, ScratchPlace {
+interface Repository extends ScratchPlace {
+  spec: BackupSpec;
+  context: BackupContext;
   path: string;
   /** The program, with the options that every command gets. */
   program: readonly string[];
   call: CallPgBackRest;
 }
 
-export const probePgBackRest = (spec: BackupSpec, context: BackupContext): Promise<ProbeResult> =>
-  withRepository(spec, context, proveRepository);
+export const readPgBackRest = (task: ReadTask): Promise<Verdict | null> =>
+  withRepository(task.spec, task.context, (repository) => readRepository(repository, task));
 
-export const listPgBackRest = (spec: BackupSpec, context: BackupContext): Promise<RepositoryListing | ProbeResult> =>
+export const listPgBackRest = (spec: BackupSpec, context: BackupContext): Promise<RepositoryListing | Verdict> =>
   withRepository(spec, context, async (repository) => {
     const info = await askInfo(repository);
     if (!('fault' in info)) return { copies: info.copies.toReversed(), version: info.version };
@@ -56,36 +58,39 @@ async function withRepository<T>(
   spec: BackupSpec,
   context: BackupContext,
   work: (repository: Repository) => Promise<T>,
-): Promise<T | ProbeResult> {
+): Promise<T | Verdict> {
   const path = context.resolve(spec.at);
   if (!isFolder(path))
     return backupFailed('missing', `There is no pgBackRest repository at ${path}.`, nothingProven(spec, path));
   const { account, folder } = makeScratchPlace(context);
   try {
-    const ladder = new ProofLadder(spec.level, context);
-    return await work(withProgram({ spec, context, ladder, evidence: { path }, path, account, folder }));
+    return await work(withProgram({ spec, context, path, account, folder }));
   } finally {
     folder.remove();
   }
 }
 
-async function proveRepository(repository: Repository): Promise<ProbeResult> {
-  const { spec, context, path, ladder, evidence } = repository;
+async function readRepository(repository: Repository, task: ReadTask): Promise<null> {
+  const { spec, context, path } = repository;
+  const { reading } = task;
+  reading.label = `The repository ${basename(path)}`;
+  reading.facts.path ??= path;
   const info = await askInfo(repository);
   if ('fault' in info) {
-    ladder.set('seen', levelFailed('pgbackrest info', info));
+    reading.set('seen', levelFailed('pgbackrest info', info));
     await requirePgBackRestVersion(path, repository.call);
-    return ladder.finding(`The repository ${basename(path)}`, evidence);
+    return null;
   }
-  Object.assign(evidence, evidenceOf(info, context.clock.now()), { dumped_from: `PostgreSQL ${info.major}` });
-  ladder.set('seen', levelProven('pgbackrest info', `${info.backups} backups, newest ${info.label}`));
+  reading.label = `The ${info.type} backup ${info.label}`;
+  reading.note(factsOfBackup(info, context.clock.now()));
+  reading.set('seen', levelProven('pgbackrest info', `${info.backups} backups, newest ${info.label}`));
   const detail = `${info.type} backup ${info.label} of PostgreSQL ${info.version}, WAL up to ${info.walMax ?? 'none'}`;
-  ladder.set('listed', levelProven('pgbackrest info', detail));
+  reading.set('listed', levelProven('pgbackrest info', detail));
   let replayedMs: number | null = null;
-  if (ladder.wants('intact') && ladder.set('intact', await verify(repository, info)) && ladder.wants('restored')) {
+  if (reading.wants('intact') && reading.set('intact', await verify(repository, info)) && reading.wants('restored')) {
     replayedMs = await withFreeSpace(context, info.size, (guarded) => {
       const inner = withProgram({ ...repository, context: guarded });
-      return proveRecovery(inner, {
+      return replayArchive(task, {
         by: 'pgbackrest restore',
         size: info.size,
         isNewest: info.isNewest,
@@ -93,14 +98,14 @@ async function proveRepository(repository: Repository): Promise<ProbeResult> {
       });
     });
   }
-  if (ladder.isBroken && !ladder.holds('restored')) await requirePgBackRestVersion(path, repository.call);
-  return judgeDataLoss(repository, {
-    name: `The ${info.type} backup ${info.label}`,
+  if (reading.isBroken && !reading.holds('restored')) await requirePgBackRestVersion(path, repository.call);
+  await noteRecoverableTime(task, {
     endedMs: info.stopMs,
     copies: info.copies.map(({ madeMs }) => madeMs),
     replayedMs: spec.restore?.target === undefined ? replayedMs : null,
     findLastCommit: () => searchNewestSegments(repository, info),
   });
+  return null;
 }
 
 /** The paths of its files, by segment. */
@@ -158,7 +163,7 @@ async function askInfo({ call, spec, account }: Repository): Promise<RepositoryI
 /** The command reports its findings as text and ends with 0 either way. It does not mind a gap in the archive. */
 async function verify(repository: Repository, info: RepositoryInfo): Promise<LevelResult> {
   const { call, context, spec } = repository;
-  context.observer?.began?.('intact');
+  context.tracker?.begin('intact');
   const isToTheEnd = info.isNewest && spec.restore?.target === undefined;
   const segments = listSegments(repository, info);
   // With a configuration of the check, the repository may not be this folder.
@@ -265,12 +270,13 @@ function cipherLines(spec: BackupSpec, context: BackupContext): string {
   return `repo1-cipher-type=${spec.cipher.answer.cipher}\nrepo1-cipher-pass=${Buffer.from(secret.bytes()).toString('utf8')}\n`;
 }
 
-function evidenceOf(info: RepositoryInfo, now: number): Evidence {
+function factsOfBackup(info: RepositoryInfo, now: number): BackupFacts {
   return {
     stanza: info.stanza,
     label: info.label,
     type: info.type,
     postgres: info.version,
+    dumped_from: `PostgreSQL ${info.major}`,
     sha256: null,
     size: info.size,
     backups: info.backups,

@@ -52,7 +52,7 @@ export class MissingExtensions {
       const message = `${missing}, so ${tables} could not be restored. All other tables were restored.${image === undefined ? ' Install what is missing and check again.' : ''}${postgresImageAdvice(major)}`;
       return {
         warnings: [],
-        unproven: { reason: 'extension-missing', message, isPartial: true, evidence: { extension } },
+        unproven: { reason: 'extension-missing', message, isPartial: true, facts: { extension } },
       };
     }
     const leftOut =

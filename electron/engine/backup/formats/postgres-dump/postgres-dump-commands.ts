@@ -49,7 +49,7 @@ export const ARCHIVE_COMMANDS = commandsOf({
 
 export const SQL_COMMANDS = commandsOf({
   keepsOwners: true,
-  program: (input, database, evidence) => restoreSql(input, database, evidence['drops_first'] === true),
+  program: (input, database, evidence) => restoreSql(input, database, evidence.drops_first === true),
 });
 
 export const serverSqlCommands = ({ input }: StockPlaces): StockCommand[] => [

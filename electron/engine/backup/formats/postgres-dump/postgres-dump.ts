@@ -4,7 +4,6 @@ import { stat } from 'node:fs/promises';
 import { pluralize } from '../../../../contract/wording.ts';
 import { listFiles, readAt, withFile } from '../../../base/files/file-access.ts';
 import { postgresLaptopFault, serverEnded } from '../../core/laptop-faults.ts';
-import { chooseRestoredDatabase } from '../../contents/postgres/choose-restored-database.ts';
 import type { PostgresImage } from '../../servers/added-images.ts';
 import { findImagesForDump } from '../../contents/postgres/find-postgres.ts';
 import { chooseImage } from './choose-image.ts';
@@ -44,6 +43,7 @@ import { writeOwnedDump } from './write-owned-dump.ts';
 import { ARCHIVE_COMMANDS, serverSqlCommands, SQL_COMMANDS } from './postgres-dump-commands.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
+import { listRestoredDatabases } from '../../contents/postgres/list-restored-databases.ts';
 
 /** Of one database, or of a whole server with its roles. */
 export type DumpScope = 'database' | 'cluster';
@@ -178,7 +178,7 @@ async function inspectOpened(opened: Opened, of: DumpScope): Promise<BackupInspe
     ...(opened.notes.isOfXorm
       ? listedXormText(`${opened.notes.statements} statements`)
       : { listed: listedBy(opened.notes) }),
-    ...(opened.notes.dropsFirst ? { evidence: { drops_first: true } } : {}),
+    ...(opened.notes.dropsFirst ? { facts: { drops_first: true } } : {}),
     intact: intactByCompression(opened.wrapped, 'plain SQL carries no checksum'),
     ...(madeAt === null ? {} : { madeAt: { at: madeAt, by: 'the time in the dump itself', local: true } }),
   };
@@ -308,7 +308,7 @@ export async function restoreAnyDump(
     const opened = await openAny(path, context);
     if ('fault' in opened) throw new RestoreFailed(opened.detail, opened.fault);
     const restored = await restoreDump(
-      reportTables('archive' in opened ? opened.archive.items : opened.items, context.observer),
+      reportTables('archive' in opened ? opened.archive.items : opened.items, context.tracker),
       scratch,
       context.signal,
       jobsFor(path),
@@ -316,13 +316,14 @@ export async function restoreAnyDump(
     );
     const fault = 'notes' in opened ? faultOf(opened.notes, of) : null;
     if (fault !== null) throw new RestoreFailed(fault.detail, fault.fault);
-    const inside = await chooseRestored(scratch, restored, of, database, context);
+    const { database: inside, databases } = await listRestored(scratch, restored, of, database);
     const leftOut =
       restored.leftOut.length === 0
         ? ''
         : `, without ${restored.leftOut.slice(0, 3).join(', ')}${restored.leftOut.length > 3 ? ' and others' : ''}`;
     return {
       query: (sql) => askRestored(scratch, sql, inside),
+      databases,
       stop: scratch.stop,
       exported: exportPostgres(scratch, context, {
         database: inside,
@@ -394,18 +395,17 @@ async function judgeUsable(
   };
 }
 
-/** The database that the check means: the one that it names, or the only one with content. */
-async function chooseRestored(
+/** The dump of one database has no list of databases. */
+async function listRestored(
   scratch: ScratchPostgres,
   { filled }: RestoredDump,
   of: DumpScope,
   wanted: string | undefined,
-  { observer }: BackupContext,
-): Promise<string> {
+): ReturnType<typeof listRestoredDatabases> {
   const [only = scratch.database] = filled;
   const isOwnOnly = filled.length === 1 && only === scratch.database;
-  if (isOwnOnly || (of === 'database' && filled.length <= 1)) return only;
-  return chooseRestoredDatabase(scratch, wanted, observer, (sql, database) => askRestored(scratch, sql, database));
+  if (isOwnOnly || (of === 'database' && filled.length <= 1)) return { database: only, databases: [] };
+  return listRestoredDatabases(scratch, wanted, (sql, database) => askRestored(scratch, sql, database));
 }
 
 /** As the role that owns everything restored, and that can reach nothing else. */

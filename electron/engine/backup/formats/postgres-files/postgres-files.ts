@@ -44,7 +44,7 @@ export const postgresFiles: FileFormat = {
         listed: levelProven('reading the data files', found.detail),
         intact: found.intact,
         restoredSize: found.size,
-        evidence: { data_files: true },
+        facts: { data_files: true },
         dumpedFrom: { name: 'PostgreSQL', series: String(found.major) },
         ...(madeMs === null ? {} : { madeAt: { at: madeMs, by: 'its file pg_control' } }),
       };

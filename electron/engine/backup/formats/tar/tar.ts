@@ -84,7 +84,7 @@ async function inspect(path: string, context: BackupContext, visit?: EntryVisito
     intact: intactByCompression(reading, 'tar has checksums for its headers only'),
     restoredSize: size,
     // data that nobody changes may be older than its backup, so that this is no more than a hint
-    evidence: {
+    facts: {
       files: reading.files.size,
       ...(describeIncrement(reading) === undefined ? {} : { is_increment: true }),
       ...(reading.newestMs === null ? {} : { newest_file: new Date(reading.newestMs).toISOString() }),

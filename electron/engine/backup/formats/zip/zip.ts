@@ -79,7 +79,7 @@ function inspectListing(type: Archive['type'], { files, bytes }: ArchiveListing)
     listed: levelProven('reading to the end', `${countOf(files, 'file', 'files')} with ${formatBytes(bytes)}`),
     intact: levelProven(`${type} checksums`, 'the checksum of every file is correct'),
     restoredSize: bytes,
-    evidence: { files },
+    facts: { files },
   };
 }
 

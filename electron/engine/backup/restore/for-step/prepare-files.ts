@@ -90,7 +90,7 @@ function findFolderOfPlace({ folder, way }: Staged, path: string): string {
   }
   if (path.includes('/') && isFolderIn(folder, path)) return path;
   const named = chain.filter((one) => `/${path}`.endsWith(`/${one}`));
-  const [saved, ...more] = [way.at(-1)?.evidence['paths']].flat();
+  const [saved, ...more] = [way.at(-1)?.evidence.paths].flat();
   const ofSnapshot = (one: string): boolean =>
     more.length === 0 && typeof saved === 'string' && saved.endsWith(`/${one}`);
   return (

@@ -1,7 +1,6 @@
 /** Reads one copy to its end through all layers, judges it, and prepares the files that the stock commands read. */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { DatedCopy, RecognisedBackup } from '../../../../contract/prove.ts';
-import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import type { StageOrder } from '../../../../contract/stage-order.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../core/context.ts';
@@ -23,7 +22,7 @@ import { levelOfCopy, partOf, type RestoreOrder, type Staged } from '../staged.t
 import { prepareDatabase } from './prepare-database.ts';
 import { prepareFiles } from './prepare-files.ts';
 import type { PreparedInput } from './prepared-input.ts';
-import { unknown } from '../../core/outcome.ts';
+import { unknown, type Verdict } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
 
 interface Choice {
@@ -42,7 +41,7 @@ function targetOf({ into, known_as: at }: StageOrder): RestoreTarget {
 }
 
 /** @throws EngineError when the backup does not have what the step asks for, or has it several times */
-export async function stageCopy(choice: Choice, context: BackupContext): Promise<PreparedInput | ProbeResult> {
+export async function stageCopy(choice: Choice, context: BackupContext): Promise<PreparedInput | Verdict> {
   const { order, backup, copy } = choice;
   const spec = await buildSpec({ backup }, copy, context);
   if ('outcome' in spec) return spec;
@@ -75,7 +74,7 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
   }
 }
 
-function findMismatch({ engine }: BackupSpec, target: RestoreTarget): ProbeResult | null {
+function findMismatch({ engine }: BackupSpec, target: RestoreTarget): Verdict | null {
   const { content } = FORMATS[engine];
   if (content === FILES || target.kind === 'folder' || content.dialect === target.dialect) return null;
   const place = target.dialect.client?.title ?? 'SQLite';
@@ -83,7 +82,7 @@ function findMismatch({ engine }: BackupSpec, target: RestoreTarget): ProbeResul
 }
 
 /** Unlike the command, the step replaces what is there. So it takes nothing out of a copy that is damaged in what it needs. */
-function chooseStaged({ staged, findings }: Staging, order: RestoreOrder): Staged | ProbeResult {
+function chooseStaged({ staged, findings }: Staging, order: RestoreOrder): Staged | Verdict {
   const [first, ...more] = staged;
   const worst = (first === undefined ? ['fail', 'unknown'] : ['fail']).flatMap((outcome) =>
     findings.filter((one) => one.outcome === outcome),
@@ -114,11 +113,6 @@ interface Reading {
   at: string;
 }
 
-const textIn = (evidence: Evidence, name: string): string | null => {
-  const value = evidence[name];
-  return typeof value === 'string' || typeof value === 'number' ? String(value) : null;
-};
-
 function describeInput(
   input: PreparedInput,
   { order, backup, copy }: Choice,
@@ -127,7 +121,7 @@ function describeInput(
 ): PreparedInput {
   const { staged, findings, at } = reading;
   const evidence = staged.way[0]?.evidence ?? {};
-  const madeAt = (evidence['dated_by'] === BY_FILE_TIME ? null : textIn(evidence, 'made_at')) ?? copy.made_at;
+  const madeAt = (evidence.dated_by === BY_FILE_TIME ? null : evidence.made_at) ?? copy.made_at;
   const newest = newestOf(staged, order, now);
   const way = describeWay({
     ...{ at, source: backup.source, hasPassphrase: order.backup.cipher !== undefined, isTargetPresent: false },
@@ -142,17 +136,15 @@ function describeInput(
       copy: copy.name,
       source: at,
       made_at: madeAt,
-      bytes: textIn(evidence, 'size') ?? String(copy.size),
-      sha256: textIn(evidence, 'sha256') ?? '',
+      bytes: String(evidence.size ?? copy.size),
+      sha256: evidence.sha256 ?? '',
       newest_at: newest.at ?? madeAt,
       newest_of: newest.at === null ? 'copy' : 'row',
     },
     notes: [
       ...(copy === backup.copies[0] ? (backup.warnings ?? []) : []),
       ...findings.filter(({ outcome }) => outcome !== 'pass').map(describeFinding),
-      ...(staged.kind === 'database' && !staged.isOriginal
-        ? [textIn(staged.way.at(-1)?.evidence ?? {}, 'note') ?? []].flat()
-        : []),
+      ...(staged.kind === 'database' && !staged.isOriginal ? [staged.way.at(-1)?.evidence.note ?? []].flat() : []),
       ...input.notes,
       ...newest.notes,
       ['Stock programs open this copy in this way:', ...way].join('\n  '),

@@ -2,17 +2,16 @@
 import { isAbsolute } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { DatedCopy, RecognisedBackup } from '../../../../contract/prove.ts';
-import type { ProbeResult } from '../../../../contract/readiness.ts';
 import type { StageOrder } from '../../../../contract/stage-order.ts';
 import { formatUtcDateTime } from '../../../../contract/wording.ts';
 import { parseCapturedValue } from '../../../base/assertion/capture.ts';
-import { findingOf } from '../../core/guard-probe.ts';
+import { findingOf } from '../../core/finding-of.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { backupFailed } from '../../core/fault.ts';
 import { gaveNoCopy, type NamedBackup, NO_SOURCE, recogniseNamed, sourcesOf } from '../../recognise/recognise-named.ts';
 import type { PreparedInput } from './prepared-input.ts';
 import { stageCopy } from './stage-copy.ts';
-import { unknown } from '../../core/outcome.ts';
+import { unknown, type Verdict } from '../../core/outcome.ts';
 
 /**
  * The files lie in `context.scratchDir`, which the caller removes.
@@ -23,12 +22,12 @@ export async function stageForStep(
   asked: StageOrder,
   isFirstDown: boolean,
   given: BackupContext,
-): Promise<PreparedInput | ProbeResult> {
+): Promise<PreparedInput | Verdict> {
   const context = { ...given, hidesData: true, passwordSecret: asked.backup.cipher?.secret };
   const order = isFirstDown ? asked : await withNameForPath(asked, context);
   const before = order.before === '' ? { text: null } : parseCapturedValue(order.before, 'datetime');
   if ('problem' in before) return unknown('refused', `The field before is invalid: ${before.problem}`);
-  const stageAt = (source: NamedBackup): Promise<PreparedInput | ProbeResult> =>
+  const stageAt = (source: NamedBackup): Promise<PreparedInput | Verdict> =>
     stageSource({ ...order, backup: source }, before.text, context).catch((thrown: unknown) =>
       explain(thrown, context),
     );
@@ -66,7 +65,7 @@ function isMeant({ name }: DatedCopy, { copy = '' }: StageOrder): boolean {
 }
 
 /** The hints of a refusal name options of the command. */
-function explain(thrown: unknown, { signal }: BackupContext): ProbeResult {
+function explain(thrown: unknown, { signal }: BackupContext): Verdict {
   if (!(thrown instanceof EngineError) || !['usage', 'not-found'].includes(thrown.code))
     return findingOf(thrown, signal);
   return unknown('refused', `${thrown.message} Say what is meant with only or database, in the system file.`);
@@ -76,7 +75,7 @@ async function stageSource(
   order: StageOrder,
   before: string | null,
   context: BackupContext,
-): Promise<PreparedInput | ProbeResult> {
+): Promise<PreparedInput | Verdict> {
   const backup = await recogniseNamed(order.backup, context);
   if ('outcome' in backup) return backup;
   const isEarly = (time: string | undefined): boolean => before === null || Date.parse(time ?? '') < Date.parse(before);

@@ -1,23 +1,23 @@
 /** A store that is open while something is judged in it, and closed whatever comes of that. */
 import type { ProbeOf } from '../../../../contract/check.ts';
-import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import type { BackupContext } from '../../core/context.ts';
 import type { S3Address } from './s3-address.ts';
 import { NoSuchBucket } from './s3-faults.ts';
 import { type S3Store, openS3 } from './s3-store.ts';
 import { backupFailed } from '../../core/fault.ts';
-import { InconclusiveError } from '../../core/outcome.ts';
+import { InconclusiveError, type Verdict } from '../../core/outcome.ts';
+import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 
 type OpensStore = Pick<ProbeOf<'backup' | 's3-object'>, 'endpoint' | 'region' | 'credentials'>;
 
 /** @param evidence is told which store and whose keys; a fault of the store keeps what is known by then */
-export async function withS3<T = ProbeResult>(
+export async function withS3<T>(
   { endpoint, region, credentials }: OpensStore,
   { bucket }: S3Address,
   context: BackupContext,
-  evidence: Evidence,
-  work: (store: S3Store) => Promise<T | ProbeResult>,
-): Promise<T | ProbeResult> {
+  evidence: BackupFacts,
+  work: (store: S3Store) => Promise<T | Verdict>,
+): Promise<T | Verdict> {
   const store = await openS3({ bucket, endpoint, region, credentials }, context);
   Object.assign(evidence, { endpoint: store.endpoint, credentials: store.source });
   try {

@@ -1,22 +1,22 @@
 /** `backup`: one backup is proven level by level as far as the check asks, with the dumps and archives inside it. */
-import { Evidence, type ProbeResult } from '../../../../contract/readiness.ts';
-import { proveAndCompare } from '../../../backup/verify/verify-backup.ts';
-import type { Counting } from '../../../backup/open/open-backup.ts';
-import { proveNamedBackup } from '../../../backup/recognise/prove-named.ts';
+import { Evidence } from '../../../../contract/readiness.ts';
+import { type VerifyRequest, verifyBackup } from '../../../backup/verify/verify-backup.ts';
+import { proveNamedBackup } from '../../../backup/verify/verify-named.ts';
 import { isRecognisedByContent } from '../../../backup/recognise/recognise-named.ts';
 import { howToAccept, needsAccepting } from '../../../../contract/comparison.ts';
 import type { BackupSpec } from '../../../backup/core/spec.ts';
 import type { ProbeContext, ProbeRunner } from '../probe.ts';
+import type { Verdict } from '../../../backup/core/outcome.ts';
 
 export const probeBackup: ProbeRunner<'backup'> = (probe, context) => {
   const { engine } = probe;
   return engine === undefined || isRecognisedByContent(probe)
     ? proveNamedBackup(probe, context, proveKnown)
-    : proveKnown({ ...probe, engine }, context, null);
+    : proveKnown({ ...probe, engine }, context, { isCheck: true });
 };
 
-async function proveKnown(probe: BackupSpec, context: ProbeContext, counting: Counting | null): Promise<ProbeResult> {
-  const { outcome, evidence, parts, comparison, ...result } = await proveAndCompare(probe, context, counting);
+async function proveKnown(probe: BackupSpec, context: ProbeContext, request: VerifyRequest): Promise<Verdict> {
+  const { outcome, evidence, parts, comparison, ...result } = await verifyBackup(probe, context, request);
   const isDoubted = comparison !== undefined && needsAccepting(comparison);
   const summary = isDoubted ? `${result.summary} ${howToAccept(comparison)}` : result.summary;
   return { outcome, summary, evidence: parts.length === 0 ? evidence : { ...evidence, ...Evidence.parse({ parts }) } };

@@ -1,12 +1,11 @@
 /** A `check` step: a readiness probe in the middle of a run. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
 import { Probe } from '../../../../contract/check.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
 import type { AssertionResult } from '../../../../contract/assertion.ts';
-import { BackupEvidence, type ProbeResult } from '../../../../contract/readiness.ts';
+import type { ProbeResult } from '../../../../contract/readiness.ts';
 import type { ObservedFault } from '../../../../contract/suspect.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
 import { parseCapturedValue } from '../../../base/assertion/capture.ts';
@@ -26,6 +25,7 @@ import { recordIntent } from './program-step.ts';
 import { describeFailures, createFinalEvents, createJudgedResult } from './step-result.ts';
 import { HostKeyNeeded } from './ssh-problems.ts';
 import { HostKey } from '../../../../contract/host-key.ts';
+import { factsOf } from '../../../../contract/backup-facts.ts';
 
 export async function executeCheckStep(context: RunContext, execution: StepExecution): Promise<void> {
   const { step, signal } = execution;
@@ -63,27 +63,23 @@ export async function executeCheckStep(context: RunContext, execution: StepExecu
 }
 
 export function faultOf({ outcome, evidence, summary }: ProbeResult): { fault?: ObservedFault } {
-  const read = BackupEvidence.safeParse(evidence);
-  return outcome !== 'fail' || !read.success || read.data.fault === undefined
-    ? {}
-    : { fault: { kind: read.data.fault, words: summary.slice(0, 500) } };
+  const { fault } = factsOf(evidence);
+  return outcome !== 'fail' || fault === undefined ? {} : { fault: { kind: fault, words: summary.slice(0, 500) } };
 }
 
 /** What the queries of a backup's proof captured, read as the types that they say. */
 function capturesOf(probe: Probe, { evidence }: ProbeResult): Record<string, string> {
   if (probe.kind !== 'backup') return {};
-  const texts = Texts.safeParse(evidence['captures']);
-  if (!texts.success) return {};
+  const { captures } = factsOf(evidence);
+  if (captures === undefined) return {};
   const wanted = (probe.assert ?? []).flatMap(({ capture }) => capture ?? []);
   return Object.fromEntries(
     wanted.flatMap(({ name, type }) => {
-      const read = parseCapturedValue(texts.data[name] ?? '', type);
+      const read = parseCapturedValue(captures[name] ?? '', type);
       return 'problem' in read ? [] : [[name, read.text.slice(0, 4000)]];
     }),
   );
 }
-
-const Texts = z.record(z.string(), z.string());
 
 /** The whole evidence is the step's output: a sentence is enough for the screen, not for an auditor. */
 function evidenceOf(context: RunContext, { evidence }: ProbeResult): { sha256: string; size: number } | null {

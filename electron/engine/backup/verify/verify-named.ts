@@ -1,19 +1,19 @@
 /** The check of a backup that is recognised by its content, as `prove` does it. */
 import { isProven } from '../../../contract/nightly.ts';
-import type { ProbeResult } from '../../../contract/readiness.ts';
-import { findingOf } from '../core/guard-probe.ts';
+import { findingOf } from '../core/finding-of.ts';
 import type { BackupContext } from '../core/context.ts';
-import type { Counting } from '../open/open-backup.ts';
 import { withStoredCredentials } from '../sources/s3/stored-credentials.ts';
-import { buildSpec } from './build-spec.ts';
-import { gaveNoCopy, type NamedBackup, NO_SOURCE, recogniseNamed, sourcesOf } from './recognise-named.ts';
+import { buildSpec } from '../recognise/build-spec.ts';
+import { gaveNoCopy, type NamedBackup, NO_SOURCE, recogniseNamed, sourcesOf } from '../recognise/recognise-named.ts';
 import type { BackupSpec } from '../core/spec.ts';
+import type { Verdict } from '../core/outcome.ts';
+import type { VerifyRequest } from './verify-backup.ts';
 
-type Prove = (spec: BackupSpec, context: BackupContext, counting: Counting | null) => Promise<ProbeResult>;
+type Prove = (spec: BackupSpec, context: BackupContext, request: VerifyRequest) => Promise<Verdict>;
 
-export async function proveNamedBackup(named: NamedBackup, given: BackupContext, prove: Prove): Promise<ProbeResult> {
+export async function proveNamedBackup(named: NamedBackup, given: BackupContext, prove: Prove): Promise<Verdict> {
   const context = { ...given, passwordSecret: named.cipher?.secret, hidesData: named.assert === undefined };
-  const proveAt = (source: NamedBackup): Promise<ProbeResult> =>
+  const proveAt = (source: NamedBackup): Promise<Verdict> =>
     proveSource(source, context, prove).catch((thrown: unknown) => findingOf(thrown, context.signal));
   const [source, other] = sourcesOf(named);
   const first = source === undefined ? NO_SOURCE : await proveAt(source);
@@ -24,7 +24,7 @@ export async function proveNamedBackup(named: NamedBackup, given: BackupContext,
   return { ...second, summary, outcome: isProven(second.outcome) ? 'warn' : second.outcome };
 }
 
-async function proveSource(named: NamedBackup, context: BackupContext, prove: Prove): Promise<ProbeResult> {
+async function proveSource(named: NamedBackup, context: BackupContext, prove: Prove): Promise<Verdict> {
   const backup = await recogniseNamed(named, context);
   if ('outcome' in backup) return backup;
   const [copy] = backup.copies;
@@ -34,6 +34,6 @@ async function proveSource(named: NamedBackup, context: BackupContext, prove: Pr
   // The schedule is judged on all copies, unless one file was named.
   const at = copy.at === backup.source.at ? copy.at : backup.pattern;
   const spec: BackupSpec = { ...named, at, engine: found.engine, cipher: found.cipher };
-  const counting = spec.rows === undefined ? null : { name: copy.name, madeMs: Date.parse(copy.made_at) };
-  return withStoredCredentials(spec, context, (withKeys) => prove(spec, withKeys, counting));
+  const request = { name: copy.name, isCheck: spec.rows === undefined };
+  return withStoredCredentials(spec, context, (withKeys) => prove(spec, withKeys, request));
 }

@@ -1,0 +1,168 @@
+/**
+ * The facts that a restore test or a `backup` check records as its `evidence`. Times are in milliseconds and sizes in bytes,
+ * unless the name says otherwise. A field is absent if the test did not get that far.
+ */
+import { z } from 'zod';
+import { BackupFault, type Evidence } from './readiness.ts';
+import { ProofLevel } from './vocabulary.ts';
+
+const Text = z.string();
+const Count = z.number();
+
+/** `ok` is null if the level could not be verified here. `ms` counts from the previous level. */
+export const LevelRecord = z.object({
+  level: Text,
+  ok: z.boolean().nullable(),
+  by: Text,
+  detail: Text,
+  ms: Count.exactOptional(),
+});
+export type LevelRecord = z.infer<typeof LevelRecord>;
+
+const VERDICT = {
+  /** The highest level that was verified. */
+  level: ProofLevel.nullable(),
+  wanted: ProofLevel,
+  rungs: z.array(LevelRecord),
+  /** Why the backup failed. */
+  fault: BackupFault,
+  /** Why the outcome is `unknown`. */
+  reason: Text,
+  reason_of_part: Text,
+  databases_not_restored: Count,
+  /** The number of unaccepted changes since the previous backup. */
+  changes: Count,
+  /** Sentences on the limits of the test. They are not a warning. */
+  note: Text,
+  /** What was checked, if the backup was read but not restored. */
+  judged: Text,
+};
+
+const LOCATION = {
+  path: Text,
+  /** As stored, with compression and encryption. */
+  size: Count,
+  sha256: Text.nullable(),
+  /** Newer backups that are still being written. */
+  unfinished: z.array(Text),
+  endpoint: Text.nullable(),
+  credentials: Text,
+  etag: Text.nullable(),
+  version_id: Text.nullable(),
+  storage_class: Text.nullable(),
+  archive: Text,
+  /** Objects in a bucket, or Kubernetes objects in a Velero backup. */
+  objects: Count,
+  store_checksums: Text,
+};
+
+const TIME = {
+  made_at: Text,
+  /** The source of `made_at`. */
+  dated_by: Text,
+  age_s: Count,
+  /** With a WAL archive, the age of the latest recoverable moment. */
+  newest_s: Count,
+  schedule: Text,
+  schedule_s: Count,
+  keeps: Text,
+  copies: Count,
+};
+
+const RESTORE = {
+  fetch_ms: Count,
+  /** Bytes per second. */
+  fetch_rate: Count,
+  fetched_bytes: Count,
+  resumed_at: Count,
+  /** The files were read and counted, but not written. The restore is not timed in that case. */
+  streamed: z.boolean(),
+  restored_bytes: Count,
+  /** The disk space of the restored files, in blocks of 4 KiB. */
+  files_bytes: Count,
+  /** The disk space of a restored PostgreSQL or SQLite database. */
+  database_bytes: Count,
+  restore_ms: Count,
+  /** Bytes per second. */
+  restore_rate: Count,
+  /** The size of the production backup: `full_size` of the check, or else `size`. */
+  full_size: Count,
+  /** The time to fetch and restore `full_size` at the measured rates. */
+  projected_ms: Count,
+};
+
+const CONTENT = {
+  /** The server and its version: "PostgreSQL 16". */
+  dumped_from: Text,
+  databases: z.array(Text),
+  /** The top paths that can each have their own target. */
+  roots: z.array(Text),
+  /** The number of queries that passed. */
+  asserted: Count,
+  captures: z.record(Text, Text),
+  checks_left_out: z.array(Text),
+  key: z.object({ secret: Text, strength: Text, samples: Count, opened: Count }),
+};
+
+/** What this laptop lacks. */
+const MISSING = {
+  key_missing: Text,
+  missing_secret: Text,
+  secret: Text,
+  needs: Text,
+  /** Free disk space. */
+  free: Count,
+  extension: Text,
+  locale: Text,
+  written_by: Text,
+  tool: Text,
+  code: Text,
+};
+
+const OF_FORMATS = {
+  files: Count,
+  is_increment: z.boolean(),
+  newest_file: Text,
+  left_out: Count,
+  snapshot: Text,
+  snapshots: Count,
+  host: Text,
+  paths: z.array(Text),
+  tags: z.array(Text),
+  stanza: Text,
+  label: Text,
+  type: Text,
+  backups: Count,
+  wal_max: Text.nullable(),
+  postgres: z.union([Text, Count]),
+  data_files: z.boolean(),
+  drops_first: z.boolean(),
+  mongodb: Text.nullable(),
+  collections: Count,
+  documents: Count,
+  backup: Text,
+  phase: Text.nullable(),
+  warnings: Count,
+  errors: Count,
+  expires: Text.nullable(),
+  namespaces: Count,
+  volumes: Count,
+};
+
+const OF_CHECKS = {
+  /** The id of the restore test whose result this check reuses. */
+  proof: Text,
+};
+
+const FIELDS = { ...VERDICT, ...LOCATION, ...TIME, ...RESTORE, ...CONTENT, ...MISSING, ...OF_FORMATS, ...OF_CHECKS };
+
+export type BackupFacts = { [Name in keyof typeof FIELDS]?: z.infer<(typeof FIELDS)[Name]> };
+
+const SCHEMAS = new Map<string, z.ZodType>(Object.entries(FIELDS));
+
+/** Reads recorded evidence. A field that has another type, for example because it was masked, is left out. */
+export function factsOf(evidence: Evidence): BackupFacts {
+  return Object.fromEntries(
+    Object.entries(evidence).filter(([name, value]) => SCHEMAS.get(name)?.safeParse(value).success === true),
+  );
+}

@@ -1,0 +1,21 @@
+/** Copies a recovered data folder out of the temporary server. */
+import { mkdirSync, realpathSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { namesInFolder } from '../../../base/files/file-access.ts';
+import { copyTree } from '../copy-tree.ts';
+
+/** Tablespaces are moved into the folder, and our recovery settings are left out. `to` exists only once the copy is complete. */
+export async function copyDataFolder(dataDir: string, to: string, signal: AbortSignal): Promise<void> {
+  const folder = `${to}.partial`;
+  mkdirSync(folder, { mode: 0o700 });
+  await copyTree(dataDir, folder, signal);
+  rmSync(join(folder, 'postgresql.auto.conf'), { force: true });
+  for (const oid of namesInFolder(join(dataDir, 'pg_tblspc'))) {
+    const [link, own] = [join(folder, 'pg_tblspc', oid), join(folder, 'tablespaces', oid)];
+    mkdirSync(own, { recursive: true, mode: 0o700 });
+    await copyTree(realpathSync(join(dataDir, 'pg_tblspc', oid)), own, signal);
+    rmSync(link, { recursive: true });
+    symlinkSync(join('..', 'tablespaces', oid), link);
+  }
+  renameSync(folder, to);
+}

@@ -1,0 +1,66 @@
+/** What the backups with a WAL archive share: the recovery, and the search for the last commit. */
+import { ageSeconds, judgeAge } from '../../core/age.ts';
+import { faultDamaged, prefixFault } from '../../core/fault.ts';
+import { levelProven } from '../../core/ladder.ts';
+import { exactTiming, type ReadTask } from '../../core/reading.ts';
+import { RestoreFailed } from '../../core/restored.ts';
+import type { StartedDataFiles } from './start-data-files.ts';
+
+interface Recovery {
+  by: string;
+  size: number;
+  /** Backup programs expire the WAL between older backups, so only the latest has to reach the end of the archive. */
+  isNewest: boolean;
+  start(): Promise<StartedDataFiles>;
+}
+
+/** @returns the time of the last replayed commit; -Infinity if there was none */
+export async function replayArchive(task: ReadTask, recovery: Recovery): Promise<number> {
+  const { context, reading } = task;
+  const began = context.clock.uptime();
+  reading.begin('restored');
+  let restored: StartedDataFiles;
+  try {
+    restored = await recovery.start();
+  } catch (thrown) {
+    if (!(thrown instanceof RestoreFailed)) throw thrown;
+    reading.fail('restored', recovery.by, prefixFault('it cannot be restored', thrown));
+    return -Infinity;
+  }
+  try {
+    const { detail, warning, earlyEnd, lastCommitMs } = restored;
+    if (earlyEnd !== null && recovery.isNewest)
+      reading.fail('restored', recovery.by, faultDamaged(`${earlyEnd}. Take a new backup now`));
+    else {
+      reading.noteRestoreRate(began, recovery.size);
+      const warnings = [warning ?? [], earlyEnd ?? []].flat();
+      reading.set('restored', { ...levelProven(recovery.by, detail), warning: warnings.join('. ') || undefined });
+      await task.use({ path: null, restored });
+    }
+    return lastCommitMs ?? -Infinity;
+  } finally {
+    await restored.stop();
+  }
+}
+
+interface ArchivedBackup {
+  endedMs: number;
+  /** When each backup ended, including this one. */
+  copies: readonly number[];
+  /** Null if the archive was not replayed to its end. */
+  replayedMs: number | null;
+  /** Searches the latest WAL segments. @returns null if they have no commit */
+  findLastCommit(): Promise<number | null>;
+}
+
+/** The RPO is judged by the last commit in the archive. File times are never used, because copying resets them. */
+export async function noteRecoverableTime({ spec, context, reading }: ReadTask, backup: ArchivedBackup): Promise<void> {
+  const { endedMs, copies, replayedMs } = backup;
+  const now = context.clock.now();
+  const limits = spec.rpo === undefined ? [] : [spec.rpo, spec.max_age ?? []].flat();
+  const isTooOld = limits.some((limit) => !judgeAge('', endedMs, now, limit).ok);
+  const commitMs = replayedMs ?? (isTooOld && !reading.isBroken ? await backup.findLastCommit() : null);
+  const at = Math.max(endedMs, commitMs ?? -Infinity);
+  reading.timing = { ...exactTiming(endedMs, copies), recoverable: { at, isFinal: commitMs !== null } };
+  reading.note({ newest_s: ageSeconds(at, now) });
+}

@@ -1,0 +1,23 @@
+/** An error during a test or a check is never a pass, and never the fault of what was examined. */
+import { describeError, EngineError } from '../../../contract/errors.ts';
+import { errorCode, errorMessage } from '../../base/platform/attempt.ts';
+import { InconclusiveError, unknown, type Verdict } from './outcome.ts';
+
+export function findingOf(thrown: unknown, signal: AbortSignal): Verdict {
+  if (signal.aborted) return unknown('cancelled', 'The check was cancelled.');
+  if (thrown instanceof InconclusiveError) return unknown(thrown.reason, thrown.message, thrown.evidence);
+  if (thrown instanceof EngineError)
+    return unknown(thrown.code === 'disk' ? 'no-space' : thrown.code, describeError(thrown));
+  const code = errorCode(thrown);
+  if (code === 'ENOSPC' || code === 'EDQUOT')
+    return unknown(
+      'no-space',
+      'The disk of this laptop is full, so the check stopped. Free some space and check again.',
+    );
+  if (code === 'EACCES' || code === 'EPERM')
+    return unknown(
+      'no-permission',
+      `The check may not read a file that it needs (${thrown instanceof Error ? thrown.message : code}). Give your account the permission, or check as root.`,
+    );
+  return unknown('fault', `Blackstart itself failed in this check: ${errorMessage(thrown)}.`);
+}

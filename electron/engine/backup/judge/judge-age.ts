@@ -1,0 +1,67 @@
+/** Whether a verified backup is recent enough: `rpo`, `max_age`, `schedule` and `keeps`. */
+import { isProven } from '../../../contract/nightly.ts';
+import { formatDuration, formatUtcDateTime } from '../../../contract/wording.ts';
+import { ageSeconds, formatPeriod, judgeAge } from '../core/age.ts';
+import { backupFailed } from '../core/fault.ts';
+import { unknown, type Verdict, warn } from '../core/outcome.ts';
+import type { BackupTiming } from '../core/reading.ts';
+import { judgeCopySchedule } from '../core/schedule.ts';
+import type { BackupSpec } from '../core/spec.ts';
+
+export interface AgeDemands extends Pick<BackupSpec, 'rpo' | 'max_age' | 'schedule' | 'keeps'> {
+  now: number;
+  /** Nothing is written after an incident began, so the RPO counts back from then. */
+  outageMs?: number | undefined;
+}
+
+/** The evidence keeps the levels that were verified. */
+export function withAge(verdict: Verdict, label: string, timing: BackupTiming | null, demands: AgeDemands): Verdict {
+  if (timing === null || !isProven(verdict.outcome)) return verdict;
+  const { rpo, max_age: maxAge, schedule, now } = demands;
+  const source =
+    timing.by === undefined
+      ? ''
+      : ` It was made at ${formatUtcDateTime(new Date(timing.at).toISOString())}, according to ${timing.by}.`;
+  const tooOld = findTooOld(verdict, label, timing, demands);
+  if (tooOld !== null)
+    return tooOld.evidence.reason === 'time-zone' ? tooOld : { ...tooOld, summary: `${tooOld.summary}${source}` };
+  const copies = judgeCopySchedule(demands, timing.copies, now);
+  const evidence = { ...verdict.evidence, ...copies.evidence };
+  const isShown = timing.isOtherThanFile === true && (rpo ?? maxAge ?? schedule) !== undefined;
+  const summary = [`${verdict.summary}${isShown ? source : ''}`, ...copies.warnings].join(' ');
+  return copies.warnings.length === 0 ? { ...verdict, summary, evidence } : warn(summary, evidence);
+}
+
+/** With an RPO and a WAL archive, the age is that of the last commit, never that of the base backup. */
+function findTooOld({ evidence }: Verdict, label: string, timing: BackupTiming, demands: AgeDemands): Verdict | null {
+  const { rpo, max_age: maxAge, now, outageMs = now } = demands;
+  const wal = rpo === undefined ? undefined : timing.recoverable;
+  const [at, atLatest] = wal === undefined ? [timing.at, timing.atLatest] : [wal.at, wal.at];
+  const subject = wal === undefined || wal.at === timing.at ? label : `${label}, with its WAL archive,`;
+  const limits = [
+    { limit: rpo, until: Math.min(now, Math.max(outageMs, atLatest)) },
+    { limit: maxAge, until: now },
+  ];
+  for (const { limit, until } of limits) {
+    if (limit === undefined) continue;
+    const age = judgeAge(subject, at, until, limit);
+    if (age.ok) continue;
+    if (age.reason === 'from-the-future') return unknown('clock', age.summary, evidence);
+    if (wal?.isFinal === false)
+      return unknown(
+        'last-commit',
+        `${label} is older than \`rpo\` allows, and the newest segments of its WAL archive show no commit. Ask for the proof level "restored", which replays all of them.`,
+        evidence,
+      );
+    if (judgeAge(subject, atLatest, until, limit).ok)
+      return unknown('time-zone', describeMissingZone(label, timing, until, limit), evidence);
+    const moment = until < now ? ' The age is that at the start of the outage.' : '';
+    return backupFailed('too-old', `${age.summary}${moment}`, evidence);
+  }
+  return null;
+}
+
+function describeMissingZone(label: string, timing: BackupTiming, now: number, limit: string): string {
+  const [least, most] = [timing.atLatest, timing.at].map((time) => formatDuration(ageSeconds(time, now)));
+  return `${label} may be too old: it is between ${least} and ${most} old, because ${timing.by ?? 'it'} gives a time without a time zone. At most ${formatPeriod(limit)} is allowed. Copy backups so that the files keep their time (cp -p, rsync -t), then check again.`;
+}

@@ -1,0 +1,84 @@
+/** What the counts and the answers of a restored backup mean: the level `asserted`, and the sentences on what was restored. */
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import { pluralize } from '../../../contract/wording.ts';
+import { forPeople } from '../contents/count-tables.ts';
+import { ONLY_SERVERS_OWN } from '../contents/servers-own.ts';
+import { faultEmpty } from '../core/fault.ts';
+import { levelFailed, levelProven, type LevelResult } from '../core/ladder.ts';
+import { type Verdict, warn } from '../core/outcome.ts';
+import type { ContentCounts, NodeContent } from '../tree/node.ts';
+import type { Wording } from './judge-levels.ts';
+
+const ANSWERS_SHOWN = 3;
+const DATABASES_SHOWN = 5;
+
+export interface JudgedCounts extends ContentCounts {
+  /** It has only the roles and databases that every server has. Such a dump belongs beside those of the databases. */
+  isOnlyRoles: boolean;
+}
+
+/** A runbook's check is decided by its own queries, so an empty backup does not fail it. @returns null if nothing was asked */
+export function judgeAsserted(content: NodeContent, counts: JudgedCounts, { isCheck }: Wording): LevelResult | null {
+  const { answers, cut } = content;
+  if (counts.isEmpty && !counts.isOnlyRoles && isCheck !== true)
+    return levelFailed(
+      'counting',
+      faultEmpty(`it restores, but it is empty: ${counts.amount}. Check what the backup job reads, and its options`),
+    );
+  const failed = answers.find(({ ok }) => !ok);
+  if (failed !== undefined) {
+    const { title, found, failure } = failed;
+    const detail = `it restores, but fails the check "${title}": found ${found}`;
+    if (isCheck === true && failure !== undefined) return levelFailed(title, failure);
+    return levelFailed(title, { fault: failure?.fault ?? 'wrong-content', detail });
+  }
+  if (cut !== null) return levelFailed('the layout of its application', cut);
+  const asked = answers.filter(({ is_sample: isSample }) => isSample !== true);
+  if (asked.length === 0) return null;
+  const shown = asked.slice(0, ANSWERS_SHOWN).map(({ title, found }) => `${title}: ${found}`);
+  const more = asked.length > ANSWERS_SHOWN ? [`and ${asked.length - ANSWERS_SHOWN} more`] : [];
+  const detail = isCheck === true ? [...shown, ...more].join('; ') : 'every check passes';
+  return levelProven(pluralize(asked.length, 'query', 'queries'), detail);
+}
+
+/** Only the answers before the first failure count. */
+export function factsOfAnswers({ answers }: NodeContent): BackupFacts {
+  if (answers.length === 0) return {};
+  const failedAt = answers.findIndex(({ ok }) => !ok);
+  const passed = failedAt < 0 ? answers : answers.slice(0, failedAt);
+  const captures = passed.flatMap(({ capture }) =>
+    capture === undefined ? [] : [[capture.name, capture.value] as const],
+  );
+  return { asserted: passed.length, ...(captures.length === 0 ? {} : { captures: Object.fromEntries(captures) }) };
+}
+
+/** For a restore test: says what was restored, and which queries were left out. */
+export function withCounts(verdict: Verdict, counts: JudgedCounts, leftOut: string[]): Verdict {
+  const { amount, isOnlyRoles, databases, roots } = counts;
+  const { outcome } = verdict;
+  if (outcome === 'unknown') return verdict;
+  const summary = [
+    verdict.summary,
+    ...(outcome === 'fail' ? [] : [`${amount} came back.`]),
+    ...(isOnlyRoles ? [ONLY_SERVERS_OWN] : []),
+    ...describeDatabases(counts),
+  ].join(' ');
+  const evidence = {
+    ...verdict.evidence,
+    ...(databases.length <= 1 ? {} : { databases: databases.map(({ name }) => name) }),
+    ...(roots.length === 0 ? {} : { roots }),
+  };
+  if (outcome === 'fail' || leftOut.length === 0)
+    return { outcome: isOnlyRoles && outcome === 'pass' ? 'warn' : outcome, summary, evidence };
+  return warn(
+    `${summary} This copy is older than the runbook and lacks what these checks ask for: "${leftOut.join('", "')}". Check that this data was added later.`,
+    { ...evidence, checks_left_out: leftOut },
+  );
+}
+
+function describeDatabases({ databases, isEmpty }: ContentCounts): string[] {
+  if (databases.length <= 1 || isEmpty) return [];
+  const shown = databases.slice(0, DATABASES_SHOWN).map(({ name, amount }) => `${forPeople(name)} has ${amount}`);
+  const more = databases.length > DATABASES_SHOWN ? `; and ${databases.length - DATABASES_SHOWN} more` : '';
+  return [`Of its ${databases.length} databases, ${shown.join('; ')}${more}.`];
+}

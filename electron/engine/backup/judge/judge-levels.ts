@@ -1,0 +1,73 @@
+/** Turns the levels of one backup into its outcome and summary. */
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import type { ProofLevel } from '../../../contract/vocabulary.ts';
+import { toSentence } from '../../../contract/wording.ts';
+import { backupFailed, describeFault } from '../core/fault.ts';
+import { firstFailed, isAtLeast, type Levels, PROOF_LEVELS } from '../core/ladder.ts';
+import { pass, type Verdict, warn } from '../core/outcome.ts';
+import type { OpenedNode } from '../tree/node.ts';
+
+export interface Wording {
+  /** Its name is shown beside the summary, so a failure does not repeat it. */
+  isPart?: boolean | undefined;
+  /** A runbook's check shows only its summary, so that must name the levels that could not be verified. */
+  isCheck?: boolean | undefined;
+}
+
+type Climb = Pick<OpenedNode, 'label' | 'wanted' | 'levels' | 'facts'>;
+
+/** Each completes "The backup is …". */
+const describeLevels = (done: string): Readonly<Record<ProofLevel, string>> => ({
+  seen: 'there',
+  listed: 'readable as an archive',
+  intact: 'intact',
+  restored: done,
+  asserted: `${done}, and its content is as expected`,
+  'key-proven': `${done}, its content is as expected, and the key opens it`,
+});
+
+/** The highest verified level with no failed one below it. */
+function highestLevel(levels: Levels): ProofLevel | null {
+  const failed = PROOF_LEVELS.findIndex((level) => levels[level]?.ok === false);
+  return PROOF_LEVELS.slice(0, failed < 0 ? undefined : failed).findLast((one) => levels[one]?.ok === true) ?? null;
+}
+
+export function factsWithLevels({ wanted, levels, facts }: Climb): BackupFacts {
+  const rungs = PROOF_LEVELS.flatMap((level) => {
+    const result = levels[level];
+    if (result === undefined) return [];
+    return [{ level, ok: result.ok, by: result.by, detail: result.detail.slice(0, 300), ms: result.ms }];
+  });
+  return { ...facts, level: highestLevel(levels), wanted, rungs };
+}
+
+/** It passes, perhaps with a warning, if the wanted level holds and none failed. */
+export function judgeLevels(climb: Climb, wording: Wording): Verdict {
+  const { label, wanted, levels, facts } = climb;
+  const evidence = factsWithLevels(climb);
+  const failed = firstFailed(levels);
+  if (failed !== undefined)
+    return backupFailed(failed.fault, describeFault(wording.isPart === true ? null : label, failed.detail), evidence);
+  const level = highestLevel(levels);
+  const texts = describeLevels(facts.streamed === true ? 'read in full without a restore' : 'restored as a test');
+  if (level === null || !isAtLeast(level, wanted))
+    return backupFailed(
+      level === null ? 'missing' : 'unproven',
+      `${label} is ${level === null ? 'not there' : texts[level]}, but not ${wanted}: ${toSentence(levels[wanted]?.detail ?? 'the proof was not reached')}`,
+      evidence,
+    );
+  const warnings = PROOF_LEVELS.flatMap((one) => levels[one]?.warning ?? []).map(toSentence);
+  const sentences = [
+    `${label} is ${texts[level]}${describeUnverified(levels, wording)}.`,
+    ...warnings,
+    facts.note ?? [],
+  ];
+  return (warnings.length === 0 ? pass : warn)(sentences.flat().join(' '), evidence);
+}
+
+function describeUnverified(levels: Levels, { isCheck }: Wording): string {
+  const missing = PROOF_LEVELS.filter((one) => levels[one]?.ok === null);
+  // Few backups have a checksum, and a restore test lists its levels anyway.
+  const isUsual = isCheck !== true && missing.every((one) => one === 'intact' || levels[one]?.warning !== undefined);
+  return missing.length === 0 || isUsual ? '' : ` (${missing.join(' and ')} could not be proven)`;
+}

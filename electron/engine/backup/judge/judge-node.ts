@@ -1,0 +1,115 @@
+/** The verdict on one node of the tree, including what its parts mean for it. */
+import { isProven } from '../../../contract/nightly.ts';
+import { toSentence } from '../../../contract/wording.ts';
+import { holdsOnlyServersOwn } from '../contents/servers-own.ts';
+import { backupFailed } from '../core/fault.ts';
+import { firstFailed, levelFailed, type LevelResult, levelUnprovable } from '../core/ladder.ts';
+import { unknown, type Verdict, withBlame } from '../core/outcome.ts';
+import { FORMATS } from '../formats/formats.ts';
+import type { BackupNode, NodeContent, OpenedNode } from '../tree/node.ts';
+import { type AgeDemands, withAge } from './judge-age.ts';
+import { factsOfAnswers, judgeAsserted, type JudgedCounts, withCounts } from './judge-content.ts';
+import { factsWithLevels, judgeLevels, type Wording } from './judge-levels.ts';
+import { type JudgedParts, judgeParts } from './judge-parts.ts';
+import { type NodeVerdict, withoutContent } from './node-verdict.ts';
+
+const NOT_COUNTED = { tables: [], amount: '', isEmpty: false, databases: [], roots: [], isOnlyRoles: false };
+
+/** @param age only the outermost backup has an age of its own */
+export function judgeNode(node: BackupNode, wording: Wording = { isPart: true }, age?: AgeDemands): NodeVerdict {
+  if (node.state !== 'opened')
+    return withoutContent(
+      node.state === 'broken'
+        ? backupFailed(node.fault, node.message, node.facts)
+        : unknown(node.reason, node.message, node.facts),
+    );
+  const { engine, content, interruption } = node;
+  if (interruption !== null)
+    return withoutContent({ ...interruption, evidence: { ...factsWithLevels(node), ...interruption.evidence } });
+  if (content === null) return withoutContent(withSeries(judgeLevels(node, wording), node, age));
+  const format = FORMATS[engine];
+  const counts: JudgedCounts =
+    'error' in content.counts
+      ? NOT_COUNTED
+      : {
+          ...content.counts,
+          isOnlyRoles: format.mayHoldDatabases === true && holdsOnlyServersOwn(content.counts.tables, content.name),
+        };
+  const parts = judgeParts(content.parts, judgeNode);
+  const verdict = withSeries(judgeRestored({ ...node, content }, counts, parts, wording), node, age);
+  const hasOwnRows = !counts.isOnlyRoles && counts.tables.some(({ rows }) => rows > 0);
+  return {
+    ...(wording.isCheck === true ? verdict : withCounts(verdict, counts, content.leftOut)),
+    amount: counts.amount,
+    tables: [...counts.tables, ...parts.tables],
+    hasRows: format.content.isFiles === true ? parts.hasRows : hasOwnRows,
+    checks: content.answers.map(({ failure: _failure, capture: _capture, ...result }) => result),
+    parts: parts.listed.map(({ shown }) => shown),
+    database: counts.databases[0]?.name,
+  };
+}
+
+/** Restored files are not yet restored data if some of them are backups themselves. */
+function judgeRestored(
+  node: OpenedNode & { content: NodeContent },
+  counts: JudgedCounts,
+  { verdict: ofParts }: JudgedParts,
+  wording: Wording,
+): Verdict {
+  const { content } = node;
+  const { unproven, key } = content;
+  const climb = { ...node, levels: { ...node.levels }, facts: { ...node.facts } };
+  const inconclusive = (reason: string, message: string, facts = {}): Verdict =>
+    withBlame(unknown(reason, message, { ...factsWithLevels(climb), ...facts }));
+  const setRestored = (result: LevelResult): void => {
+    climb.levels.restored = { ...result, ms: node.levels.restored?.ms ?? 0 };
+  };
+  if ('error' in content.counts && wording.isCheck !== true) {
+    delete climb.levels.restored;
+    return inconclusive('not-counted', `The backup restores, but its rows cannot be counted: ${content.counts.error}.`);
+  }
+  if (ofParts !== null && ofParts.notRestored > 0) climb.facts.databases_not_restored = ofParts.notRestored;
+  if (ofParts?.outcome === 'fail') {
+    setRestored(levelFailed('its parts', { fault: ofParts.fault, detail: ofParts.text }));
+    return judgeLevels(climb, wording);
+  }
+  if (ofParts?.outcome === 'unknown') {
+    setRestored(levelUnprovable('its parts', ofParts.text));
+    const message = `The files came back, but not the data in them. ${ofParts.text}`;
+    return inconclusive('part-not-opened', message, { reason_of_part: ofParts.reason });
+  }
+  const { restored } = node.levels;
+  if (restored !== undefined) setRestored(withWarnings(restored, [...content.gaps, ofParts?.text]));
+  // If this laptop could restore only some of the content, a failed query says nothing about the backup.
+  if (unproven?.isPartial !== true) {
+    const asserted = judgeAsserted(content, counts, wording);
+    if (asserted !== null) climb.levels.asserted = { ...asserted, ms: content.ms };
+    if (wording.isCheck === true) Object.assign(climb.facts, factsOfAnswers(content));
+    if (key !== null && asserted?.ok !== false) {
+      Object.assign(climb.facts, key.facts);
+      const secret = key.facts.key_missing;
+      if (secret !== undefined && node.wanted === 'key-proven')
+        return inconclusive(
+          'secret-missing',
+          `The secret ${secret} is not available, so the key was not tried on the backup.`,
+          { missing_secret: secret },
+        );
+      climb.levels['key-proven'] = { ...key.result, ms: key.ms };
+    }
+  }
+  if (unproven === undefined || firstFailed(climb.levels) !== undefined) return judgeLevels(climb, wording);
+  return inconclusive(unproven.reason, unproven.message, unproven.facts);
+}
+
+function withWarnings(level: LevelResult, more: readonly (string | undefined)[]): LevelResult {
+  const warnings = [level.warning, ...more].filter((one) => one !== undefined);
+  return warnings.length === 0 ? level : { ...level, warning: warnings.map(toSentence).join(' ') };
+}
+
+/** The age is judged last, because it is useful to know how far an old backup was verified. */
+function withSeries(verdict: Verdict, node: OpenedNode, age: AgeDemands | undefined): Verdict {
+  const aged = age === undefined ? verdict : withAge(verdict, node.label, node.timing, age);
+  const warnings = isProven(aged.outcome) ? node.seriesWarnings : [];
+  const summary = [aged.summary, ...node.remarks, ...warnings].join(' ');
+  return { ...aged, summary, outcome: warnings.length > 0 ? 'warn' : aged.outcome };
+}

@@ -1,0 +1,29 @@
+/** Which database of a restored server takes the queries. */
+import { InconclusiveError } from '../core/outcome.ts';
+import type { RestoredDatabase } from '../core/restored.ts';
+
+export interface DatabaseChoice {
+  /** As the user named it. */
+  wanted: string | undefined;
+  /** Queries that name no database are meant for the application's. */
+  hasQueries: boolean;
+  /** A runbook's check must not guess, or it would test another database once that grows larger. */
+  mustBeClear: boolean;
+}
+
+/** @param all the largest first @returns undefined if the backup is a single database */
+export function chooseDatabase(all: readonly RestoredDatabase[], choice: DatabaseChoice): string | undefined {
+  const { wanted, hasQueries, mustBeClear } = choice;
+  if (all.length === 0) return undefined;
+  if (wanted !== undefined) return wanted;
+  const ofApplications = all.filter(({ role }) => role !== 'maintenance');
+  if (mustBeClear && ofApplications.length > 1 && all[0]?.role !== 'default')
+    throw new InconclusiveError(
+      'refused',
+      `The backup contains several databases (${ofApplications
+        .map(({ name }) => name)
+        .toSorted()
+        .join(', ')}). Name one of them in the check, with \`database\`.`,
+    );
+  return ((hasQueries || mustBeClear ? ofApplications[0] : undefined) ?? all[0])?.name;
+}

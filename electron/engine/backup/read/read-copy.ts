@@ -1,0 +1,75 @@
+/** Reads one backup, wherever it is stored and whatever its format. Restore tests and restores both start here. */
+import { basename } from 'node:path';
+import { toSlashes } from '../../base/platform/paths.ts';
+import { findCopies } from '../copies/find-copies.ts';
+import { THIS_LAPTOP } from '../copies/this-laptop.ts';
+import { findingOf } from '../core/finding-of.ts';
+import { mapTexts } from '../core/map-texts.ts';
+import { unknown, type Verdict, withBlame } from '../core/outcome.ts';
+import { Reading, type ReadTask, type OpenCopy } from '../core/reading.ts';
+import type { BackupSpec } from '../core/spec.ts';
+import { FORMATS } from '../formats/formats.ts';
+import { isRemoteAddress } from '../sources/remote/remote-address.ts';
+import { isS3Address } from '../sources/s3/s3-address.ts';
+import { type BackupNode, closedNode } from '../tree/node.ts';
+import { readFile } from './read-file.ts';
+import { readInS3 } from './read-in-s3.ts';
+import { readNewest } from './read-newest.ts';
+import { readRemote } from './read-remote.ts';
+import { takeLocalCopy } from './taken-copy.ts';
+
+export interface ReadRequest extends Omit<ReadTask, 'reading' | 'use'> {
+  use(copy: OpenCopy, reading: Reading): Promise<void>;
+  /** It was found among the files of another backup. */
+  isPart: boolean;
+}
+
+/** Never throws: what goes wrong is recorded in the node. The node has no `content`; that is for the caller's `use` to collect. */
+export async function readCopy({ isPart, ...request }: ReadRequest): Promise<BackupNode> {
+  const { spec, context } = request;
+  const masked = <T>(value: T): T => mapTexts(value, (text) => context.redactor.text(text));
+  const reading = new Reading(spec, context);
+  let interruption: Verdict | null = null;
+  try {
+    context.signal.throwIfAborted();
+    const task: ReadTask = { ...request, reading, use: (copy) => request.use(copy, reading) };
+    const refusal = findRefusal(spec) ?? (await readByLocation(task, isPart));
+    if (refusal !== null)
+      return masked(closedNode({ ...refusal, evidence: { ...reading.facts, ...refusal.evidence } }));
+  } catch (thrown) {
+    interruption = withBlame(findingOf(thrown, context.signal));
+    reading.withdraw('restored');
+  }
+  const { label, levels, facts, timing, remarks, seriesWarnings } = reading;
+  const read = masked({ label, facts, remarks, seriesWarnings, interruption, levels });
+  return { state: 'opened', engine: spec.engine, wanted: spec.level, timing, content: null, ...read };
+}
+
+/** @returns why there is nothing to read, if so */
+async function readByLocation(task: ReadTask, isPart: boolean): Promise<Verdict | null> {
+  const { spec, context } = task;
+  const format = FORMATS[spec.engine];
+  if (isRemoteAddress(spec.at)) return readRemote(task, format);
+  if ('repository' in format) return format.repository.read(task);
+  if (isS3Address(spec.at)) return readInS3(task, format);
+  const found = await findCopies(toSlashes(context.resolve(spec.at)), THIS_LAPTOP, spec.engine);
+  // A part has no other copies, and nothing is still writing it.
+  const [part] = isPart ? found.copies : [];
+  if (part === undefined) return readNewest(task, { place: THIS_LAPTOP, found, take: takeLocalCopy }, format);
+  await readFile(task, { ...part, ...takeLocalCopy(part), name: basename(part.at), others: [] }, format);
+  return null;
+}
+
+/** A level for which the check asks nothing would pass without verifying anything. */
+function findRefusal({ at, level, assert, key }: BackupSpec): Verdict | null {
+  if (level === 'asserted' && assert === undefined)
+    return unknown('refused', 'The check asks for the proof level "asserted", but gives no queries. Add `assert`.');
+  if (level === 'key-proven' && key === undefined)
+    return unknown('refused', 'The check asks for the proof level "key-proven", but names no key. Add `key`.');
+  const scheme = /^([a-z][a-z0-9+.-]+):\/\//iu.exec(at)?.[1];
+  if (scheme === undefined || isS3Address(at) || isRemoteAddress(at)) return null;
+  return unknown(
+    'unsupported',
+    `Blackstart cannot read backups at ${scheme}:// addresses. Copy the backup to this laptop first.`,
+  );
+}
