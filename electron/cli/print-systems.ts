@@ -32,6 +32,10 @@ export function printSystems({ terminal, command }: Pick<Session, 'terminal' | '
     terminal.line(`  It would take:  ${figure(takes_s, rto_s, 'target')}`);
     terminal.line(`  You would lose: ${figure(lost_s, rpo_s, 'allowed')}`);
   }
+  for (const { system } of systems.filter(({ is_left_down }) => is_left_down))
+    terminal.line(
+      `\nIf ${systemName(system)} works again:\n  ${command(['incident', 'mark-up', system, '--by', 'NAME'])}`,
+    );
   for (const { id, title } of open)
     terminal.line(`\n“${title}” is not finished. To continue:\n  ${command(['resume', id])}`);
   if (open.length === 0 && incidents.length > 0)

@@ -21,6 +21,7 @@ import type { Session } from './session.ts';
 import type { Terminal } from './terminal.ts';
 import { isFinalRunStatus } from '../contract/run/final-status.ts';
 import { askToClose } from './run-in-terminal/closing.ts';
+import { listOpenWarnings } from '../engine/recovery/run/rules/open-warnings.ts';
 
 interface RunInTerminalOptions {
   answers?: string;
@@ -166,6 +167,7 @@ function watch(
   const isAsked = isInteractiveSession(session);
   const progress = new LineProgress({ terminal, questions });
   let rolesSaid = 0;
+  let warned: readonly string[] = [];
   return folder.runs.subscribe((news) => {
     if (news.kind === 'output') progress.showOutput(news.step, news.bytes);
     if (news.kind === 'fault') questions.say(news.message);
@@ -178,6 +180,10 @@ function watch(
       questions.say(terminal.paint('amber', `Warning: ${describeCreatedRole(role)}`));
       rolesSaid += 1;
     }
+    const warnings = listOpenWarnings(run);
+    for (const warning of warnings.filter((one) => !warned.includes(one)))
+      questions.say(terminal.paint('amber', `Warning: ${warning}`));
+    warned = warnings;
     if (isAsked && hasLines(run)) progress.showChange(changed);
     else
       for (const line of changeLines(terminal, changed, { outageAt: run.created.outage_at, seen, isAsked }))

@@ -27,6 +27,8 @@ export const SystemRow = z.object({
   /** In a few words, and why in a sentence or two. */
   answer: z.string(),
   because: z.string(),
+  /** It is down, and its incident is closed. It stays down until it is recovered or marked as up. */
+  is_left_down: z.literal(true).optional(),
   /** As it was last measured, in a rehearsal or for real. */
   takes_s: z.number().nullable(),
   rto_s: z.number().nullable(),

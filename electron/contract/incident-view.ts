@@ -72,6 +72,8 @@ export const IncidentView = z.object({
   opened: z.object({ by: z.string(), at: z.string() }),
   closed: z.object({ by: z.string(), at: z.string(), reason: z.string().nullable() }).nullable(),
   members: z.array(IncidentMember), // in their order
+  /** Systems that were down when the incident was closed and have not been marked as up. Left out if there are none. */
+  left_down: z.array(z.string()).optional(),
   /** From the outage to the last system back. `target_s`: the longest of the systems' targets; `met`: whether each was met, null while that is open. */
   total: z.object({
     target_s: Seconds,

@@ -4,6 +4,7 @@ import { defineEvent } from './run/define-event.ts';
 import { Id, Sha256, Timestamp } from './scalars.ts';
 import { IncidentMode, IncidentView } from './incident-view.ts';
 import { OutageTimeChange } from './outage-correction.ts';
+import { WorksAnswer } from './closing.ts';
 
 const of = { incident: z.string(), by: z.string() };
 
@@ -40,7 +41,11 @@ export const IncidentEvent = z.discriminatedUnion('type', [
     reason: z.string().nullable(),
     open: z.array(z.string()),
     lost: z.array(Id),
+    /** The operator's answer for each system. */
+    works: z.record(z.string(), WorksAnswer).optional(),
   }),
+  /** A system that was still down when the incident was closed works again. */
+  defineEvent('incident.marked-up', { ...of, system: z.string() }),
 ]);
 export type IncidentEvent = z.infer<typeof IncidentEvent>;
 

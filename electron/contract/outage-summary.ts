@@ -47,6 +47,7 @@ const Attempt = z.object({
   interruptions: z.int(),
   changed_values: z.array(ChangedValue),
   commands: z.array(UnplannedCommand),
+  open_warnings: z.array(z.string()).optional(),
 });
 export type Attempt = z.infer<typeof Attempt>;
 
@@ -201,6 +202,7 @@ function toAttempt(run: RunView, since: string): Attempt {
       }),
     interruptions: run.interruptions,
     changed_values: run.changed_values,
+    ...(run.open_warnings === undefined ? {} : { open_warnings: run.open_warnings }),
     commands: run.commands.map(({ output: _, ...command }) => command),
   };
 }

@@ -152,7 +152,7 @@ function describeAttempt(attempt: Attempt, since: string, isAgain: boolean): str
     ...later.map((name) => `${name} took over.`),
     ...describeTroubles(troubles.slice(0, FEW)),
     troubles.length > FEW && `${pluralize(troubles.length - FEW, 'more step', 'more steps')} did not go as planned.`,
-    changes.length > 0 && `${pluralize(changes.length, 'value was', 'values were')} corrected on the way.`,
+    changes.length > 0 && `${pluralize(changes.length, 'value was', 'values were')} changed during the run.`,
     commands.length > terminals &&
       `${pluralize(commands.length - terminals, 'command was', 'commands were')} run that the runbook does not have.`,
     terminals > 0 && `${pluralize(terminals, 'terminal was', 'terminals were')} opened for work by hand.`,
@@ -219,6 +219,7 @@ function whatIsOpen({ systems, attempts, closing, roles_to_mend = [] }: OutageSu
       .map(
         ({ system, state }) => `${state === 'restored' ? 'Check that' : 'See to it that'} ${systemName(system)} works.`,
       ),
+    ...lastOfEach.flatMap(({ open_warnings = [] }) => open_warnings),
     ...lastOfEach.flatMap(({ troubles }) =>
       troubles
         .filter(({ end }) => end === 'left' || end === 'failed')

@@ -4,7 +4,7 @@ import type { CopySlot } from './copies.ts';
 import { formatBytes } from './wording.ts';
 
 export const PlaceFinding = z.object({
-  about: z.enum(['login', 'version', 'content', 'room']),
+  about: z.enum(['login', 'version', 'content', 'room', 'address']),
   outcome: z.enum(['pass', 'warn', 'fail', 'unknown']),
   words: z.string(),
 });

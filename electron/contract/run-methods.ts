@@ -138,6 +138,7 @@ export const RUN_METHODS = {
     params: z.strictObject({ id: z.string(), runbook: z.string(), by: z.string(), reason: z.string() }),
     result: IncidentView,
   },
+  'incident.mark-up': { params: z.strictObject({ system: z.string(), by: z.string() }), result: IncidentView },
   'incident.close': {
     params: z.strictObject({
       id: z.string(),

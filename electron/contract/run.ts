@@ -302,6 +302,7 @@ export const RunView = RunDocument.extend({
   survivors: z.array(z.object({ step: StepPath, pid: z.int(), what: z.string() })),
   current: StepPath.nullable(), // the step that the operator should look at
   lookout: z.array(z.string()), // overrides, clock jumps, unattended approvals …
+  open_warnings: z.array(z.string()).optional(), // parameters that do not match the server; also the last of `lookout`
   disk_problem: z.string().optional(), // why nothing can be recorded now; also the first of `lookout`
   begun_at: z.string().optional(),
   restored_at: z.string().nullable(),

@@ -247,7 +247,12 @@ export const PinnedPlace = z.object({
 });
 export type PinnedPlace = z.infer<typeof PinnedPlace>;
 
-const OpenedValue = z.union([z.object({ place: Id, field: z.string() }), z.object({ backup: Id })]);
+const OpenedValue = z.union([
+  z.object({ place: Id, field: z.string() }),
+  z.object({ backup: Id }),
+  /** The address of the health check, with the parameters whose host it follows. */
+  z.object({ follows: z.array(Name) }),
+]);
 export type OpenedValue = z.infer<typeof OpenedValue>;
 
 /** What a runbook has from its system file, beyond its front matter, steps and checks. */

@@ -36,3 +36,17 @@ it('promises no loss on the start page while the system is down', async () => {
   expect(await lostSince('2026-03-02T12:00:00Z')).toEqual({ recoverable: 'down', lost_s: null });
   expect(await lostSince('2026-03-03T03:00:00Z')).toEqual({ recoverable: 'down', lost_s: 3600 });
 });
+
+it('shows a system as down after its incident is closed, until it is marked as up', async () => {
+  const cli = await prepareDatedCopies();
+  const by = ['--by', KIM.name];
+  const isDown = async () => /^Shop is down/u.test((await cli.run('status')).stdout);
+  const close = async (works: string) => {
+    await cli.run('incident', 'open', 'Lost', '--outage-at', '1 h ago', '--runbook', 'restore-files', ...by);
+    await cli.run('incident', 'close', '--works', works, ...by);
+    return isDown();
+  };
+  expect([await close('no'), await close('yes'), await close('no')]).toEqual([true, false, true]);
+  expect((await cli.run('incident', 'mark-up', 'shop', ...by)).status).toBe(0);
+  expect(await isDown()).toBe(false);
+});

@@ -1,5 +1,5 @@
 import { EngineError } from '../../contract/errors.ts';
-import { pluralize, formatDuration, formatUtcDateTime, formatUtcTime } from '../../contract/wording.ts';
+import { pluralize, formatDuration, formatUtcDateTime, formatUtcTime, systemName } from '../../contract/wording.ts';
 import type { IncidentMember, IncidentMode, IncidentView } from '../../contract/incident-view.ts';
 import type { Colour, Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
@@ -22,6 +22,7 @@ export function incidentCommand(): CliCommand {
     .addCommand(showCommand())
     .addCommand(listCommand())
     .addCommand(closeCommand())
+    .addCommand(markUpCommand())
     .addCommand(reportCommand());
 }
 
@@ -148,6 +149,18 @@ function closeCommand(): CliCommand {
         return EXIT.good;
       },
     );
+}
+
+function markUpCommand(): CliCommand {
+  return new CliCommand('mark-up')
+    .description('mark a system as up that was still down when its incident was closed')
+    .argument('<system>', 'id of the system')
+    .requiredOption('--by <name>', 'your name, for the record')
+    .example('blackstart incident mark-up wiki --by "Priya Raman"')
+    .handle(({ terminal, writer }, system: string, { by }: { by: string }) => {
+      terminal.document({ incident: writer().incidents.markUp(system, by) });
+      terminal.line(`${systemName(system)} is marked as up.`);
+    });
 }
 
 function reportCommand(): CliCommand {

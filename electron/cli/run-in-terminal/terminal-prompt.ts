@@ -62,8 +62,10 @@ export function showInShort(
 export async function askYesOrNo(
   { questions, signal }: Pick<TerminalPrompt, 'questions'> & { signal?: AbortSignal },
   question: string,
+  byDefault: 'yes' | 'no' = 'no',
 ): Promise<boolean> {
-  return /^y/iu.test((await questions.line(`${question} y or n (Enter for no): `, signal)).trim());
+  const answer = await questions.line(`${question} y or n (Enter for ${byDefault}): `, signal);
+  return /^y/iu.test(answer.trim() || byDefault);
 }
 
 /** A command with a reason for the record; the person who chose it by mistake goes back. */

@@ -65,8 +65,9 @@ async function finishChange(
   value: string,
 ): Promise<PromptResult> {
   const repeat: string[] = [];
+  const byDefault = changed.is_copy ? 'yes' : 'no';
   for (const done of stepsDoneWith(view, changed))
-    if (await askYesOrNo(at, `Step ${done.number}, ${done.title}, has used the old value. Do it again?`))
+    if (await askYesOrNo(at, `Step ${done.number}, ${done.title}, has used the old value. Do it again?`, byDefault))
       repeat.push(done.id);
   const { name } = changed;
   const isStopped = step.state === 'failed' || step.state === 'unknown';

@@ -73,6 +73,7 @@ export function createRunState(
     rpos: new Map(),
     restoredCopies: new Map(),
     chosenCopies: new Map(),
+    replacedCopies: [],
     createdRoles: [],
     changedValues: [],
     ownValues: new Map(),

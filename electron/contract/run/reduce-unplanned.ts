@@ -11,6 +11,7 @@ export function applyUnplannedEvent(run: RunState, event: UnplannedEvent): void 
   const at = event.wall;
   switch (event.type) {
     case 'value.changed':
+      noteReplacedCopy(run, event.data.name);
       run.changedValues.push({ ...event.data, at });
       run.ownValues.set(event.data.name, event.data.now);
       return;
@@ -34,6 +35,15 @@ export function applyUnplannedEvent(run: RunState, event: UnplannedEvent): void 
     case 'status.told':
       run.statusUpdates.push({ ...event.data, at });
   }
+}
+
+function noteReplacedCopy({ chosenCopies, replacedCopies, order }: RunState, slot: string): void {
+  const copy = chosenCopies.get(slot);
+  if (copy === undefined) return;
+  const done = order.flatMap(({ plan, state, finishedAt }) =>
+    state === 'succeeded' && finishedAt !== null ? [[plan.path, finishedAt.wall] as const] : [],
+  );
+  replacedCopies.push({ copy, done: new Map(done) });
 }
 
 function changeCommand(run: RunState, number: number, change: Partial<RunState['commands'][number]>): void {

@@ -153,6 +153,8 @@ export interface RunState {
   restoredCopies: Map<string, RunEventOf<'backup.restored'>['data']>;
   /** By the value that chooses it. */
   chosenCopies: Map<string, ChosenCopy>;
+  /** Restore points that were replaced by another choice, oldest first. `done`: when each step had succeeded by then. */
+  replacedCopies: { copy: ChosenCopy; done: ReadonlyMap<string, number> }[];
   /** Of a live run. They stay when their step is tried again, which then finds them there. */
   createdRoles: CreatedRole[];
   changedValues: ChangedValue[];

@@ -33,7 +33,7 @@ export interface HomeFacts {
   hasProvenBackup: boolean;
   hasTimer?: boolean;
   dead: readonly string[];
-  /** Those that are open, newest first. */
+  /** The open ones first, each group newest first. */
   incidents?: readonly IncidentView[];
   /** The most urgent first. */
   findings: readonly ActionItem[];
@@ -53,7 +53,7 @@ export function createHomeView(facts: HomeFacts): HomeView {
   const exampleRows = examples.hidden ? [] : systemRows({ ...facts, runbooks: examples.runbooks });
   const isFresh = facts.runs.length === 0 && facts.people.length === 0 && !facts.hasProvenBackup;
   const open = liveFirst(facts.runs.filter(({ state }) => state !== 'succeeded' && state !== 'aborted'));
-  const incidents = liveFirst(facts.incidents ?? []);
+  const incidents = liveFirst((facts.incidents ?? []).filter(({ state }) => state === 'open'));
   const urgent = mostUrgentWork(incidents[0], open[0]);
   return {
     ...(urgent !== null && 'incident' in urgent

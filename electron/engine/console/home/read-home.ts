@@ -24,7 +24,7 @@ export function readHome(folder: DataFolderReader, now: number): HomeView {
     hasProvenBackup: hasProvenBackup(folder.journal),
     hasTimer: readTimer(folder) !== null,
     dead: folder.outage().dead,
-    incidents: folder.incidents.list().filter(({ state }) => state === 'open'),
+    incidents: folder.incidents.list(),
     findings: folder.improvementPlan().findings,
     marks: readProofMarks(folder.journal),
   });

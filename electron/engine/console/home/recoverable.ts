@@ -6,8 +6,12 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { optionalSeconds } from '../../../contract/scalars.ts';
 import { formatAgo, iso } from '../../../contract/wording.ts';
 import { newestProvenCopy, type SystemBackup } from './backup-history.ts';
+import { findLeftDown } from '../../recovery/incident/left-down.ts';
 
-type Answers = Pick<SystemRow, 'recoverable' | 'answer' | 'because' | 'takes_s' | 'rto_s' | 'lost_s' | 'rpo_s'>;
+type Answers = Pick<
+  SystemRow,
+  'recoverable' | 'answer' | 'because' | 'takes_s' | 'rto_s' | 'lost_s' | 'rpo_s' | 'is_left_down'
+>;
 type Known = Pick<SystemRow, 'system' | 'state' | 'why' | 'last_drill'>;
 
 interface Facts {
@@ -20,10 +24,13 @@ interface Facts {
 export function answerForSystem(row: Known, { runbooks, backups, incidents, now }: Facts): Answers {
   const target = (which: 'rto' | 'rpo'): number | null =>
     optionalSeconds(runbooks.find(({ front }) => front.targets?.[which] !== undefined)?.front.targets?.[which]);
-  const outage = incidents.find(
-    ({ mode, members }) =>
-      mode === 'live' && members.some(({ system, state }) => system === row.system && state !== 'recovered'),
-  );
+  const outage =
+    incidents.find(
+      ({ mode, closed, members }) =>
+        mode === 'live' &&
+        closed === null &&
+        members.some(({ system, state }) => system === row.system && state !== 'recovered'),
+    ) ?? findLeftDown(incidents, row.system);
   const copies = backups.filter(({ isNeeded }) => isNeeded).map(newestProvenCopy);
   const oldest = copies.length === 0 || copies.includes(null) ? null : Math.min(...copies.map((made) => made ?? 0));
   const since = outage === undefined ? now : Date.parse(outage.outage_at);
@@ -53,9 +60,14 @@ const IN_DOUBT = {
 
 function whileDown(
   { system }: Known,
-  { members, outage_at }: IncidentView,
+  { members, outage_at, closed }: IncidentView,
   now: number,
-): Pick<Answers, 'recoverable' | 'answer' | 'because'> {
+): Pick<Answers, 'recoverable' | 'answer' | 'because' | 'is_left_down'> {
+  const down = { recoverable: 'down', answer: `Down since ${timeInOutage(outage_at, iso(now))} UTC` } as const;
+  if (closed !== null) {
+    const because = `It was still down when ${closed.by} closed the incident. Recover it, or mark it as up.`;
+    return { ...down, because, is_left_down: true };
+  }
   const { run, state } = members.find((one) => one.system === system && one.state !== 'recovered') ?? {};
   const step = run?.current;
   const doing =
@@ -70,7 +82,7 @@ function whileDown(
         ? 'The last attempt was stopped.'
         : 'Its recovery has not started.'
       : `Step ${step.number} of ${run?.steps ?? 0} ${doing}.`;
-  return { recoverable: 'down', answer: `Down since ${timeInOutage(outage_at, iso(now))} UTC`, because };
+  return { ...down, because };
 }
 
 function judge(

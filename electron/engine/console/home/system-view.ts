@@ -19,6 +19,7 @@ import { valuesFor } from '../data-folder/run-readiness-checks.ts';
 import { findPlannedRehearsal } from '../drill/due-drills.ts';
 import { listSystemBackups, toHistory } from './backup-history.ts';
 import { PLACE_CHECK_PREFIX } from '../../runbooks/format/system/derived-checks.ts';
+import { WORKS_ADDRESS } from '../../runbooks/format/system/works-address.ts';
 
 export function viewSystem(folder: DataFolder, row: SystemRow | undefined): SystemView {
   const entries = entriesOfSystem(folder, row?.system ?? '');
@@ -94,7 +95,7 @@ function listPlaces(folder: DataFolder, runbooks: readonly Runbook[]): SystemPla
       tested: outcome === undefined || at === null ? null : { outcome, at, summary },
     };
   });
-  const loose = fields(valuesOfPlaces(runbook));
+  const loose = fields(valuesOfPlaces(runbook).filter((name) => name !== WORKS_ADDRESS));
   return places.length > 0 || loose.length === 0
     ? places
     : [{ name: 'server', title: loose.map(({ value }) => value).join(', '), fields: loose, tested: null }];

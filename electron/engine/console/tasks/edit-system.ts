@@ -13,6 +13,7 @@ import { withOpenValues } from '../../runbooks/format/system/open-values.ts';
 import { entriesOfSystem, OwnFiles } from '../data-folder/edit-own-files.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { findPlannedRehearsal } from '../drill/due-drills.ts';
+import { defaultsOf, followHost, withAddress, WORKS_ADDRESS } from '../../runbooks/format/system/works-address.ts';
 
 const invalid = (message: string, hint = 'Correct it.'): EngineError => new EngineError('usage', message, { hint });
 
@@ -74,17 +75,16 @@ export function setUsualValue(files: OwnFiles, name: string, value: string): voi
   const problem = paramValueProblem(param, value);
   if (problem !== null) throw invalid(`The value ${name} is invalid: ${problem}.`);
   if (value === String(param.default)) return;
+  for (const [follower, moved] of Object.entries(followHost({ system }, defaultsOf(front), { [name]: value })))
+    setUsualValue(files, follower, moved);
   const opened = system?.opened?.[name];
+  if (name === WORKS_ADDRESS && opened) return setHealthCheckAddress(files, String(param.default), value);
   const isNumber =
     /^[1-9]\d{0,8}$/u.test(value) &&
     (param.type === 'int' || (opened !== undefined && 'field' in opened && opened.field === 'port'));
   const written = isNumber ? Number(value) : escapeTemplate(value);
   if (system !== undefined && opened !== undefined && 'place' in opened) {
-    const place = files.runbook.system?.definition.places?.[opened.place];
-    const login =
-      opened.field === 'ssh' && typeof place === 'object' && 'ssh' in place
-        ? place.ssh.slice(0, place.ssh.lastIndexOf('@') + 1)
-        : '';
+    const login = opened.field === 'ssh' ? loginOf(files, opened.place) : '';
     files.edit(system.file, (text) =>
       withField(text, ['places', opened.place, opened.field], login === '' ? written : `${login}${written}`),
     );
@@ -100,6 +100,22 @@ export function setUsualValue(files: OwnFiles, name: string, value: string): voi
     files.edit(files.runbookFile, (text) =>
       withFrontMatter(text, (head) => withField(head, ['params', name, 'default'], written)),
     );
+}
+
+function loginOf({ runbook }: OwnFiles, name: string): string {
+  const place = runbook.system?.definition.places?.[name];
+  return typeof place === 'object' && 'ssh' in place ? place.ssh.slice(0, place.ssh.lastIndexOf('@') + 1) : '';
+}
+
+function setHealthCheckAddress(files: OwnFiles, was: string, now: string): void {
+  const { system } = files.runbook;
+  if (system?.definition.works === undefined) return;
+  const moved = withAddress(system.definition.works, was, escapeTemplate(now));
+  files.edit(system.file, (text) =>
+    'http' in moved
+      ? withField(text, ['works', 'http'], moved.http)
+      : moved.run.reduce((edited, word, index) => withField(edited, ['works', 'run', String(index)], word), text),
+  );
 }
 
 /** Into the first group of contacts that the runbook names. A runbook that names none gets one. */

@@ -26,6 +26,7 @@ export function incidentHandlers(folder: DataFolder, changed: () => void) {
     },
     'incident.remove': ({ id, ...what }) => said(incidents.remove(id, what)),
     'incident.close': async (closing) => said(await closeOutage(folder, closing)),
+    'incident.mark-up': ({ system, by }) => said(incidents.markUp(system, by)),
     'incident.runs': ({ id }) => ({ runs: incidents.runs(id) }),
     'incident.report': ({ id }) => ({ html: incidentReportText(folder, id, 'html') }),
     'incident.write': ({ id, format, path }) => {

@@ -323,7 +323,7 @@ export class ConsoleEngine implements PageEngine {
       marks: readProofMarks(journal),
       now: this.#options.clock.now(),
       dead: readOutageStatus(journal).dead,
-      incidents: incidents.list().filter(({ state }) => state === 'open'),
+      incidents: incidents.list(),
       readiness: new Map(
         runbooks.map((runbook) => [runbook.front.id, folders.ofRunbook(runbook.front.id).readiness.view(runbook)]),
       ),

@@ -10,7 +10,7 @@ const BY_TOPIC = {
   page: ['signed'],
   finding: ['raised', 'changed'],
   replication: ['started', 'done', 'failed'],
-  incident: ['opened', 'added', 'removed', 'closed', 'outage-corrected'],
+  incident: ['opened', 'added', 'removed', 'closed', 'marked-up', 'outage-corrected'],
   outage: ['marked'],
   person: ['enrolled', 'revoked', 'endorsed'],
   check: ['started', 'result'],

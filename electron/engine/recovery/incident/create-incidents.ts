@@ -12,6 +12,7 @@ import {
   addToIncident,
   closeIncident,
   listIncidents,
+  markSystemUp,
   openIncident,
   removeFromIncident,
   findIncident,
@@ -39,6 +40,7 @@ export interface Incidents extends IncidentReader {
   ): IncidentView;
   remove(name: string, what: { runbook: string; by: string; reason: string }): IncidentView;
   close(name: string, what: ClosingRequest): IncidentView;
+  markUp(system: string, by: string): IncidentView;
 }
 
 export interface IncidentDeps {
@@ -110,6 +112,7 @@ export function createIncidents(sources: IncidentDeps): Incidents {
       removeFromIncident(journal, id, what, runs());
       return reading.show(id);
     },
+    markUp: (system, by) => reading.show(markSystemUp(journal, reading.list(), system, by)),
     close(name, what) {
       const { id } = findIncident(journal, name);
       sources.recorded(closeIncident(journal, id, what, runs()));

@@ -15,6 +15,7 @@ import { parseIncidentTime } from './incident-times.ts';
 import { readIncidents, type IncidentRecord } from './read-incidents.ts';
 import { viewIncident } from './view-incident.ts';
 import { type ClosingAnswers, NOTHING_SAID } from '../../../contract/closing.ts';
+import { findLeftDown } from './left-down.ts';
 
 export interface NewIncident {
   title: string;
@@ -209,11 +210,22 @@ export function closeIncident(
       type: 'incident.closed',
       run: null,
       actor: 'engine',
-      data: { incident: id, by: who, reason: why === '' ? null : why, open, lost },
+      data: { incident: id, by: who, reason: why === '' ? null : why, open, lost, works: answers.works },
     },
     ...(mode === 'live' ? runsOf(id, runs) : []).map((run) => ({ ...concluded, run: run.id })),
   ];
   return journal.appendAll([...own, ...alongside]).slice(0, own.length);
+}
+
+/** @returns the id of the incident that left the system down @throws EngineError `not-found` if there is none */
+export function markSystemUp(journal: Journal, incidents: readonly IncidentView[], system: string, by: string): string {
+  const incident = findLeftDown(incidents, system);
+  if (incident === undefined)
+    throw new EngineError('not-found', `No closed incident has left the system ${system} down.`, {
+      hint: 'To see which systems are down, run: blackstart status',
+    });
+  append(journal, { type: 'incident.marked-up', data: { incident: incident.id, by: named(by), system } });
+  return incident.id;
 }
 
 function named(by: string): string {

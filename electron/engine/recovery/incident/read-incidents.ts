@@ -3,6 +3,7 @@ import { IncidentEvent } from '../../../contract/incident.ts';
 import type { IncidentMode } from '../../../contract/incident-view.ts';
 import type { JournalEvent, JournalReader } from '../../record/journal/journal.ts';
 import type { OutageCorrection } from '../../../contract/outage-correction.ts';
+import type { ClosingAnswers } from '../../../contract/closing.ts';
 
 type Added = Extract<IncidentEvent, { type: 'incident.added' }>['data'];
 /** `formerly`: the runbooks that were tried before for this system. */
@@ -19,6 +20,9 @@ export interface IncidentRecord {
   /** The run whose start opened it. */
   run?: string | undefined;
   closed: { by: string; at: string; reason: string | null } | null;
+  /** Earlier versions recorded these answers only in the runs. */
+  works?: ClosingAnswers['works'] | undefined;
+  markedUp: string[];
   members: MemberRecord[]; // in their order
 }
 
@@ -44,6 +48,7 @@ function apply(incidents: Map<string, IncidentRecord>, stored: JournalEvent): vo
       opened: { by, at: stored.wall },
       run,
       closed: null,
+      markedUp: [],
       members: [],
     });
     return;
@@ -74,7 +79,11 @@ function apply(incidents: Map<string, IncidentRecord>, stored: JournalEvent): vo
         .filter(({ runbook }) => runbook.id !== data.runbook)
         .map((member) => ({ ...member, after: member.after.filter((id) => id !== data.runbook) }));
       return;
+    case 'incident.marked-up':
+      incident.markedUp.push(data.system);
+      return;
     case 'incident.closed':
+      incident.works = data.works;
       incident.closed = { by: data.by, at: stored.wall, reason: data.reason };
   }
 }

@@ -6,6 +6,7 @@ import { findCriticalPath, scheduleNodes, type NodeTimes, type PathNode } from '
 import type { IncidentRecord, MemberRecord } from './read-incidents.ts';
 import { isFinalRunStatus, isFinalStepStatus } from '../../../contract/run/final-status.ts';
 import { iso } from '../../../contract/wording.ts';
+import { listLeftDown } from './left-down.ts';
 
 interface MemberProgress {
   member: MemberRecord;
@@ -36,6 +37,7 @@ export function viewIncident(record: IncidentRecord, runs: readonly RunView[], n
   const placed = scheduleNodes(stretches, now);
   const outage = Date.parse(record.outage_at);
   const members = carried.map((one) => viewMember(one, carried, placed.get(one.member.runbook.id), outage));
+  const down = listLeftDown(record, members, runs);
   return {
     id: record.id,
     title: record.title,
@@ -47,6 +49,7 @@ export function viewIncident(record: IncidentRecord, runs: readonly RunView[], n
     opened: record.opened,
     closed: record.closed,
     members,
+    ...(down.length === 0 ? {} : { left_down: down }),
     total: totalOf(members, [...placed.values()], outage, record.closed !== null),
     critical: findCriticalPath(stretches, placed, outage),
   };

@@ -22,6 +22,7 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { fillTemplate, variablesIn } from './template.ts';
 import { withRenamedValues } from './system/shared-values.ts';
 import { shownParams } from '../../../contract/shown-params.ts';
+import { defaultsOf, followHost } from './system/works-address.ts';
 
 export interface ParamContext {
   /** Values of `runbook_dir`, `data_dir`, `blackstart`; `run_dir` when it exists already. */
@@ -58,7 +59,8 @@ export function resolveParams(
   context: ParamContext,
 ): ResolvedParams {
   const params = runbook.front.params ?? {};
-  const given = withRenamedValues(runbook, named);
+  const renamed = withRenamedValues(runbook, named);
+  const given = { ...followHost(runbook, defaultsOf(runbook.front), renamed), ...renamed };
   for (const name of Object.keys(given)) if (!Object.hasOwn(params, name)) throw unknownParam(name, runbook);
   const base = context.base ?? dirname(runbook.path);
   // A tabletop runs nothing, so it needs only the values that choose its way.

@@ -9,7 +9,7 @@ import { SYSTEMS } from './texts.ts';
 export function RecoverButton({ row, titles }: { row: SystemRow; titles: readonly { id: string; title: string }[] }) {
   const { start } = useNavigation();
   const recover = (runbook: string | null): void => start({ runbook, mode: 'live' });
-  if (row.recoverable === 'down') return null;
+  if (row.recoverable === 'down' && row.is_left_down !== true) return null;
   if (row.runbooks.length < 2)
     return (
       <Button label={SYSTEMS.recoverNamed(row.system)} onPress={() => recover(row.runbooks[0] ?? null)}>

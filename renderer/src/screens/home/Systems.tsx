@@ -9,6 +9,7 @@ import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatMinutes, systemName } from '../../wording.ts';
 import { RecoverButton } from './RecoverButton.tsx';
 import { ANSWER_LOOKS, SYSTEMS } from './texts.ts';
+import { MarkUpButton } from './MarkUpButton.tsx';
 
 interface FigureProps {
   value: number | null;
@@ -46,6 +47,7 @@ export function Systems({ label, systems }: { label: string; systems: readonly S
             <td>
               <StatusWord state={{ ...ANSWER_LOOKS[row.recoverable], word: escapeInvisible(row.answer) }} />
               <div className="why">{escapeInvisible(row.because)}</div>
+              <MarkUpButton row={row} />
             </td>
             <Figure value={row.takes_s} target={row.rto_s} note={SYSTEMS.target} />
             <Figure value={row.lost_s} target={row.rpo_s} note={SYSTEMS.allowed} />

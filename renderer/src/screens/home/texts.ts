@@ -92,6 +92,13 @@ export const SYSTEMS = {
   recoverNamed: (system: string) => `Recover ${named(system)}…`,
 };
 
+export const MARK_UP = {
+  open: 'Mark as up…',
+  title: (system: string) => `Mark ${named(system)} as up`,
+  consequence: 'Confirm that the system works again. The audit log records your name and the time.',
+  submit: 'Mark as up',
+};
+
 export const ANSWER_LOOKS: Readonly<Record<Recoverable, Omit<StatusLabel, 'word'>>> = {
   down: { shape: 'failed', tone: 'red' },
   no: { shape: 'failed', tone: 'red' },

@@ -20,6 +20,7 @@ import { SystemCards } from './SystemCards.tsx';
 import { SYSTEM } from './texts.ts';
 import './system.css';
 import { ValuesDialog } from '../readiness/ReadinessDialogs.tsx';
+import { MarkUpButton } from '../home/MarkUpButton.tsx';
 
 export function SystemScreen({ route: { runbook }, home }: ScreenProps<'system'>) {
   const books = useQuery('runbook.list', {});
@@ -81,6 +82,7 @@ function System({ system, first, runbooks, row }: SystemProps) {
       </p>
       <PageHead title={row === undefined ? name : SYSTEM.headline(name, row)} detail={SYSTEM.detail(row)}>
         {failed !== null && <Button to={{ screen: 'proof', id: failed }}>{SYSTEM.seeFailure}</Button>}
+        {row !== undefined && <MarkUpButton row={row} />}
         {row !== undefined && <RecoverButton row={row} titles={runbooks} />}
         {report !== null && <CheckAllButton readiness={readiness} report={report} />}
       </PageHead>

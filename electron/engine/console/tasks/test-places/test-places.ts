@@ -15,6 +15,7 @@ import { runReadinessChecks, valuesFor } from '../../data-folder/run-readiness-c
 import { knock, listServers } from './knock.ts';
 import { lookAtTarget } from './look-at-target.ts';
 import { withPlaceAccess } from './place-access.ts';
+import { defaultsOf, describeHostMismatch, followHost } from '../../../runbooks/format/system/works-address.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -28,7 +29,10 @@ export async function testPlaces(folder: DataFolder, id: string, params: Values,
     run === undefined
       ? []
       : folder.runs.view(run).values.filter(({ name, value }) => tested.includes(name) && value !== '');
-  const given = { ...Object.fromEntries(ofRun.map(({ name, value }) => [name, value])), ...paramsOfScope(params, '') };
+  const current = Object.fromEntries(ofRun.map(({ name, value }) => [name, value]));
+  const given = { ...current, ...paramsOfScope(params, '') };
+  const before = { ...defaultsOf(opened.front), ...current };
+  const mismatch = describeHostMismatch(opened, { ...before, ...given, ...followHost(opened, before, params) });
   const { runbook, params: changed } = forReadiness(read, given);
   const values = valuesFor(folder, runbook, changed).known;
   const fill = (text: string): string => fillForDisplay(text, { values, captures: new Set() });
@@ -53,7 +57,11 @@ export async function testPlaces(folder: DataFolder, id: string, params: Values,
       }),
     ),
   );
-  return [...knocked, ...tests.filter(({ findings }) => findings.length > 0)];
+  const health: PlaceTest[] =
+    mismatch === null
+      ? []
+      : [{ title: 'the health check', findings: [{ about: 'address', outcome: 'warn', words: mismatch }] }];
+  return [...knocked, ...tests.filter(({ findings }) => findings.length > 0), ...health];
 }
 
 const isOnNewCluster = ({ definition, parent }: ResolvedPlace): boolean =>

@@ -25,6 +25,8 @@ import { withoutEmptyOptions } from '../../../runbooks/format/template.ts';
 import { viewRunValues } from '../rules/run-values.ts';
 import { listCommandTargets } from '../unplanned/command-targets.ts';
 import { sampleValues } from '../rules/sample-values.ts';
+import { listOpenWarnings } from '../rules/open-warnings.ts';
+import { listEffectiveCopies } from '../rules/stale-copies.ts';
 
 export interface RunViewSource {
   runState: RunState;
@@ -54,12 +56,20 @@ export function createRunView(run: RunViewSource, isOwned: boolean): RunView {
     ...sources,
     forecast: forecastLongestWay(run.runState, sources.now, sources.ruledOut),
   });
+  const warnings = listOpenWarnings(run.runState);
   return {
     ...view,
+    copies: listEffectiveCopies(run.runState),
+    ...(warnings.length === 0 ? {} : { open_warnings: warnings }),
     values: viewRunValues(run.runState),
     targets: viewTargets(run),
     ...(run.diskProblem === null ? {} : { disk_problem: run.diskProblem }),
-    lookout: [...(run.diskProblem === null ? [] : [run.diskProblem]), ...run.clockChanges(), ...view.lookout],
+    lookout: [
+      ...(run.diskProblem === null ? [] : [run.diskProblem]),
+      ...run.clockChanges(),
+      ...view.lookout,
+      ...warnings,
+    ],
   };
 }
 

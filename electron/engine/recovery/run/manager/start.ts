@@ -17,6 +17,7 @@ import { attempt } from '../../../base/platform/attempt.ts';
 import { runbookForMode } from '../../../runbooks/format/system/for-mode.ts';
 import { withRenamedValues, withValuesOfCalled } from '../../../runbooks/format/system/shared-values.ts';
 import { withOpenValues } from '../../../runbooks/format/system/open-values.ts';
+import { WORKS_ADDRESS } from '../../../runbooks/format/system/works-address.ts';
 
 export interface FoundRunbook {
   runbook: Runbook;
@@ -148,7 +149,7 @@ export function valuesOfPlaces({ system, steps, front }: Runbook): string[] {
     system?.definition.places,
     variables.filter(([name]) => /^(?:PG|MYSQL_)/u.test(name)),
   ]);
-  return Object.keys(front.params ?? {}).filter((name) => named.includes(name));
+  return Object.keys(front.params ?? {}).filter((name) => named.includes(name) || name === WORKS_ADDRESS);
 }
 
 export function valuesOfPlaceTests(runbook: Runbook): string[] {

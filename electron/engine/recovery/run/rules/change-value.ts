@@ -6,8 +6,10 @@ import { isSettled } from '../../../../contract/run/final-status.ts';
 import { hasLines } from '../../../../contract/run/line-pace.ts';
 import { approvalRequirement, approvers, type RunState, type StepState } from '../../../../contract/run/state.ts';
 import { valuesForCall } from './passed-values.ts';
-import { labelOf, presentValue, type RunValue, whyUnchangeable } from './run-values.ts';
+import { labelOf, listRunValues, presentValue, type RunValue, whyUnchangeable } from './run-values.ts';
 import { evaluateCondition, type TemplateVariables } from './template-variables.ts';
+import { runbookOf } from '../../../../contract/run/plan.ts';
+import { followHost, WORKS_ADDRESS } from '../../../runbooks/format/system/works-address.ts';
 
 export interface ValueChangeOrder {
   value: RunValue;
@@ -35,11 +37,11 @@ export function changeValue(
   const stranger = repeat.find((path) => !repeated.some(({ plan }) => plan.path === path));
   if (stranger !== undefined)
     return reject(`Step ${stranger} cannot be repeated: it has not succeeded with this value.`);
-  const passed = passOn(runState, value, now, namesIn);
-  const changed = new Map([
-    [value.scope, { [value.name]: now }],
-    ...passed.map(({ call, params }) => [call, params] as const),
-  ]);
+  const followed = followChange(runState, value, was, now);
+  const changes = [{ value, was, now }, ...followed];
+  const own = Object.fromEntries(changes.map((one) => [one.value.name, one.now]));
+  const passed = passOn(runState, value, own, namesIn);
+  const changed = new Map([[value.scope, own], ...passed.map(({ call, params }) => [call, params] as const)]);
   const decided = users.find((one) => isSettled(one) && wouldGoOtherWay(runState, one, changed.get(one.plan.scope)));
   if (decided !== undefined)
     return reject(
@@ -47,13 +49,14 @@ export function changeValue(
       'Abort this run and start another one with that value. It belongs to the same outage.',
     );
   const again = `Done again, because ${value.path} was changed`;
+  const redone = value.isCopy ? withRestart(runState, repeated) : repeated;
   return accept(
-    {
+    ...changes.map(({ value: one, ...change }): RunEventBody => ({
       type: 'value.changed',
-      data: { name: value.path, label: labelOf(value).slice(0, 200), was, now, step, by, reason },
-    },
+      data: { name: one.path, label: labelOf(one).slice(0, 200), ...change, step, by, reason },
+    })),
     ...passed.map((data): RunEventBody => ({ type: 'value.passed', data })),
-    ...repeated.map(({ plan }): RunEventBody => ({ type: 'step.repeated', data: { step: plan.path, reason: again } })),
+    ...redone.map(({ plan }): RunEventBody => ({ type: 'step.repeated', data: { step: plan.path, reason: again } })),
     ...users
       .filter((one) => repeated.includes(one) || (!isSettled(one) && one.state !== 'running'))
       .map((one): RunEventBody => ({
@@ -61,6 +64,27 @@ export function changeValue(
         data: { step: one.plan.path, approval_of: findCoveringApproval(runState, one)?.plan.path ?? null },
       })),
   );
+}
+
+/** The address of the health check moves with the host that it names. */
+function followChange(runState: RunState, { scope, name }: RunValue, was: string, now: string) {
+  const value = listRunValues(runState).find((one) => one.scope === scope && one.name === WORKS_ADDRESS);
+  if (value === undefined) return [];
+  const address = presentValue(runState, scope, WORKS_ADDRESS);
+  const moved = followHost(runbookOf(runState.plan, scope), { [WORKS_ADDRESS]: address, [name]: was }, { [name]: now });
+  return Object.values(moved).map((to) => ({ value, was: address, now: to }));
+}
+
+/** An application that was started on the old data would keep serving it, so it is stopped, started and checked again. */
+function withRestart({ order }: RunState, restores: readonly StepState[]): StepState[] {
+  const [first] = restores;
+  if (first === undefined) return [];
+  const done = order.filter(({ state, simulated }) => state === 'succeeded' && !simulated);
+  const later = done.filter(({ plan }) => plan.index > first.plan.index);
+  const starts = later.filter(({ plan }) => plan.block.at?.does === 'start');
+  const stops = starts.length === 0 ? [] : done.filter(({ plan }) => plan.block.at?.does === 'stop');
+  const checks = later.filter(({ plan: { block } }) => block.kind === 'wait' && block.restores_service === true);
+  return order.filter((step) => [restores, stops, starts, checks].some((steps) => steps.includes(step)));
 }
 
 /** Of two ways that exclude each other, a run must not take both, or none. */
@@ -71,11 +95,11 @@ function wouldGoOtherWay(runState: RunState, step: StepState, changed: Readonly<
 /** Calls that have begun, from the outermost in. */
 function passOn(
   runState: RunState,
-  { scope, name, reach }: RunValue,
-  now: string,
+  { scope, reach }: RunValue,
+  own: Record<string, string>,
   namesIn: (scope: string) => TemplateVariables,
 ): RunEventOf<'value.passed'>['data'][] {
-  const changed = new Map([[scope, { [name]: now }]]);
+  const changed = new Map([[scope, own]]);
   return runState.order.flatMap((call) => {
     const { path, scope: outer } = call.plan;
     const reached = reach.get(path);

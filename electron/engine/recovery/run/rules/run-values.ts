@@ -13,6 +13,7 @@ import { findCopyValues } from '../../copies/copy-values.ts';
 import { valuesFilledInto } from '../../../runbooks/format/template.ts';
 import { templatesForCall } from './passed-values.ts';
 import { findFrozenRunbook } from './template-variables.ts';
+import { hostsFollowed, WORKS_ADDRESS } from '../../../runbooks/format/system/works-address.ts';
 
 export interface RunValue {
   scope: string;
@@ -36,7 +37,8 @@ function namesUsedBy(runState: RunState, { plan: { block, scope } }: StepState):
 }
 
 function followCalls(runState: RunState, scope: string, name: string): RunValue['reach'] {
-  const reach = new Map([[scope, new Set([name])]]);
+  const followers = hostsFollowed(runbookOf(runState.plan, scope)).includes(name) ? [WORKS_ADDRESS] : [];
+  const reach = new Map([[scope, new Set([name, ...followers])]]);
   for (const call of runState.order) {
     const outer = reach.get(call.plan.scope);
     if (call.plan.block.kind !== 'call' || outer === undefined) continue;

@@ -6,10 +6,11 @@ import { hashFile } from '../../../base/files/hash-file.ts';
 import { listRunValues } from '../rules/run-values.ts';
 import type { RunContext } from './run-context.ts';
 import { measureLoss } from './step-result.ts';
+import { listEffectiveCopies } from '../rules/stale-copies.ts';
 
 export async function recordCopiesUsed(context: RunContext): Promise<void> {
   const { runState } = context;
-  for (const { slot, name, source, made_at, size, newest_at } of runState.chosenCopies.values()) {
+  for (const { slot, name, source, made_at, size, newest_at } of listEffectiveCopies(runState)) {
     const users = listRunValues(runState).find(({ path }) => path === slot)?.users ?? [];
     const steps = runState.order.filter(({ plan }) => users.includes(plan.path) && plan.block.kind === 'run');
     const last = steps.findLast(({ offPath }) => !offPath);

@@ -13,6 +13,7 @@ import { namesPlace, rehearseStep } from './rehearsed-steps.ts';
 import { Scene } from './scene.ts';
 import { spellOutCheck, spellOutStep } from './spell-out.ts';
 import { listPlaceFiles } from './place-files.ts';
+import { asksWorks } from './works.ts';
 
 export class SystemJoiner {
   readonly #system: System | null;
@@ -59,8 +60,9 @@ export class SystemJoiner {
         this.#trying(read.locate, () =>
           rehearseStep(step, read.written, { scene, checks: this.#checks, before, system: this.#system }),
         );
-      if (read !== undefined && this.#system !== null && (step.block.at !== undefined || namesPlace(read.written)))
-        step.written = read.written;
+      const hasAddress = (written: WrittenStep): boolean =>
+        step.block.at !== undefined || namesPlace(written) || asksWorks(written, this.#live.system);
+      if (read !== undefined && this.#system !== null && hasAddress(read.written)) step.written = read.written;
       before.push(step);
     }
     if (this.#system === null) return { checks: runbook.checks };

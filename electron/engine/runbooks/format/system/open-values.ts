@@ -11,6 +11,14 @@ import { valuesFilledInto } from '../template.ts';
 import { deriveChecks, PLACE_CHECK_PREFIX } from './derived-checks.ts';
 import { Scene } from './scene.ts';
 import { spellOutCheck, spellOutStep } from './spell-out.ts';
+import {
+  ADDRESS_PATTERN,
+  defaultsOf,
+  findAddress,
+  findFollowedHosts,
+  withAddress,
+  WORKS_ADDRESS,
+} from './works-address.ts';
 
 interface OpenField {
   /** Of the place, and the word for it in the name of the value. */
@@ -86,6 +94,17 @@ class Opener {
     return { ...place, ...Object.fromEntries(fields) };
   }
 
+  /** @param system with its places opened */
+  works(system: SystemFile, front: Runbook['front']): SystemFile {
+    const defaults = defaultsOf({ params: { ...front.params, ...this.params } });
+    const address = findAddress(system, defaults);
+    if (system.works === undefined || address === undefined || !this.#isWanted(WORKS_ADDRESS)) return system;
+    const prompt = 'The address of the health check';
+    this.params[WORKS_ADDRESS] = { type: 'string', default: address, pattern: ADDRESS_PATTERN, prompt };
+    this.opened[WORKS_ADDRESS] = { follows: findFollowedHosts(system, address, defaults) };
+    return { ...system, works: withAddress(system.works, address, `{{${WORKS_ADDRESS}}}`) };
+  }
+
   step(written: WrittenStep): WrittenStep {
     if (written.kind !== 'restore' || written.copy !== undefined) return written;
     const own = copyValueOf(written.backup);
@@ -105,7 +124,7 @@ export function withOpenValues(runbook: Runbook, only?: readonly string[]): Runb
   const places = Object.entries(system.definition.places ?? {}).map(
     ([name, place]) => [name, opener.place(name, place)] as const,
   );
-  const definition: SystemFile = { ...system.definition, places: Object.fromEntries(places) };
+  const definition = opener.works({ ...system.definition, places: Object.fromEntries(places) }, front);
   const scene = new Scene(definition, 'live');
   const steps = runbook.steps.map(({ written, ...step }): Step =>
     written === undefined ? step : { ...step, block: asBefore(spellOutStep(opener.step(written), scene), step.block) },
@@ -148,7 +167,7 @@ export function forReadiness(
   const { front, system } = withOpenValues(runbook, foreign);
   const isLeftOut = ([name, value]: [string, string]): boolean => {
     const opened = system?.opened?.[name];
-    return opened !== undefined && ('backup' in opened || front.params?.[name]?.default === value);
+    return opened !== undefined && (!('place' in opened) || front.params?.[name]?.default === value);
   };
   const params = Object.fromEntries(Object.entries(given).filter((entry) => !isLeftOut(entry)));
   return { runbook: withOpenValues(runbook, Object.keys(params)), params };

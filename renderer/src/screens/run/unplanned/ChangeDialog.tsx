@@ -29,16 +29,18 @@ export function ChangeDialog({ run, view, step, name, onClose }: ChangeDialogPro
   const [chosen, choose] = useState(name ?? listed[0]?.name ?? '');
   const [typed, setTyped] = useState<string | null>(null);
   const [reason, setReason] = useState('');
-  const [repeat, setRepeat] = useState<string[]>([]);
+  const [ticked, setTicked] = useState<string[] | null>(null);
   const value = listed.find((one) => one.name === chosen);
   if (value === undefined) return null;
   const now = (typed ?? value.value).trim();
   const failed = step?.state === 'failed' ? step : null;
   const done = stepsDoneWith(view, value);
+  // Another restore point has no effect until the restore is repeated.
+  const repeat = ticked ?? (value.is_copy ? done.map(({ id }) => id) : []);
   const chooseOther = (other: string): void => {
     choose(other);
     setTyped(null);
-    setRepeat([]);
+    setTicked(null);
   };
   return (
     <FormDialog
@@ -69,8 +71,9 @@ export function ChangeDialog({ run, view, step, name, onClose }: ChangeDialogPro
         <Notice tone="amber">{escapeInvisible(value.refusal)}</Notice>
       )}
       {done.map((one) => (
-        <CheckField key={one.id} label={CHANGE.repeat(one)} {...memberOf(repeat, one.id, setRepeat)} />
+        <CheckField key={one.id} label={CHANGE.repeat(one)} {...memberOf(repeat, one.id, setTicked)} />
       ))}
+      {value.is_copy && repeat.length < done.length && <Notice tone="amber">{CHANGE.staysOnServer}</Notice>}
       <TextField {...CHANGE.reason} value={reason} onChange={setReason} />
     </FormDialog>
   );

@@ -37,6 +37,7 @@ export const CHANGE = {
   repeat: ({ number, title }: StepView) =>
     `Step ${number}, ${escapeInvisible(title)}, has used the old value. Do it again.`,
   submit: (step: StepView | null) => (step === null ? 'Change the value' : `Change it and repeat step ${step.number}`),
+  staysOnServer: 'Unless the restore is repeated, the server keeps the backup that was restored first.',
   needValue: 'Enter another value.',
   needCopy: 'Choose another copy.',
 };

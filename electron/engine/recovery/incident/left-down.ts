@@ -1,0 +1,28 @@
+/** Systems that were still down when their incident was closed. Pure. */
+import type { IncidentMember, IncidentView } from '../../../contract/incident-view.ts';
+import type { RunView } from '../../../contract/run.ts';
+import type { IncidentRecord } from './read-incidents.ts';
+
+/** The operator's answer counts before the result of a run, unless the run recovered the system afterwards. */
+export function listLeftDown(
+  { mode, closed, works, markedUp }: IncidentRecord,
+  members: readonly IncidentMember[],
+  runs: readonly RunView[],
+): string[] {
+  if (mode !== 'live' || closed === null) return [];
+  const answers = works ?? runs.find(({ closing }) => closing !== undefined)?.closing?.works ?? {};
+  const down = members.filter(({ system, recovered_at: back }) => {
+    if (markedUp.includes(system) || (back !== null && Date.parse(back) > Date.parse(closed.at))) return false;
+    const answer = answers[system];
+    return answer === undefined ? back === null && closed.reason !== null : answer === 'no';
+  });
+  return [...new Set(down.map(({ system }) => system))];
+}
+
+/** @returns the latest live incident of the system, if that left it down */
+export function findLeftDown(incidents: readonly IncidentView[], system: string): IncidentView | undefined {
+  const latest = incidents
+    .filter(({ mode, members }) => mode === 'live' && members.some((member) => member.system === system))
+    .toSorted((a, b) => Date.parse(b.opened.at) - Date.parse(a.opened.at))[0];
+  return latest?.left_down?.includes(system) === true ? latest : undefined;
+}

@@ -1,0 +1,43 @@
+/** Finds restore points that are still on the server although the operator has chosen another one. Pure. */
+import type { ChosenCopy } from '../../../../contract/copies.ts';
+import type { RunState, StepState } from '../../../../contract/run/state.ts';
+import { formatUtcDateTime } from '../../../../contract/wording.ts';
+import { listRunValues } from './run-values.ts';
+
+export interface StaleCopy {
+  held: ChosenCopy;
+  chosen: ChosenCopy;
+  step: StepState;
+}
+
+export function listStaleCopies(runState: RunState): StaleCopy[] {
+  if (runState.replacedCopies.length === 0) return [];
+  return [...runState.chosenCopies.values()].flatMap((chosen) => {
+    const users = listRunValues(runState).find(({ path }) => path === chosen.slot)?.users ?? [];
+    const stale = runState.order
+      .filter(({ plan }) => users.includes(plan.path) && plan.block.kind === 'run')
+      .flatMap((step) => {
+        const held = findFormerCopy(runState, chosen.slot, step);
+        return held === undefined || held.name === chosen.name ? [] : [{ held, chosen, step }];
+      });
+    return stale.slice(-1);
+  });
+}
+
+/** @returns the restore point that the step used when it last succeeded, unless that was after the latest choice */
+function findFormerCopy({ replacedCopies }: RunState, slot: string, step: StepState): ChosenCopy | undefined {
+  const { path } = step.plan;
+  const replaced = replacedCopies.filter(({ copy, done }) => copy.slot === slot && done.has(path));
+  const succeededAt = step.state === 'succeeded' ? step.finishedAt?.wall : replaced.at(-1)?.done.get(path);
+  return replaced.find(({ done }) => done.get(path) === succeededAt)?.copy;
+}
+
+/** The restore points that count for the data loss. A step that is being repeated will restore the chosen one. */
+export function listEffectiveCopies(runState: RunState): ChosenCopy[] {
+  const kept = listStaleCopies(runState).filter(({ step }) => !['pending', 'waiting', 'running'].includes(step.state));
+  return [...runState.chosenCopies.values()].map((copy) => kept.find(({ chosen }) => chosen === copy)?.held ?? copy);
+}
+
+export function describeStaleCopy({ held, chosen, step }: StaleCopy): string {
+  return `The server still holds ${held.name} (${formatUtcDateTime(held.made_at)}). ${chosen.name} was selected later, but step ${step.plan.number} has not restored it.`;
+}
