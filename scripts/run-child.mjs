@@ -1,6 +1,8 @@
 // Runs a program in our place: its input, output and exit status are ours, and signals meant for us reach it.
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
+import { findNode } from './node.mjs';
+import { CLI } from './places.mjs';
 
 const FORWARDED = ['SIGTERM', 'SIGHUP', 'SIGINT'];
 
@@ -16,4 +18,18 @@ export function runChild(program, words, options = {}) {
     child.once('error', reject);
     child.once('exit', (status, signal) => resolve(status ?? 128 + constants.signals[signal]));
   });
+}
+
+/**
+ * Runs the command line. Where this process cannot be replaced, the child is told its pid, and stops when it is killed.
+ * @param {string[]} args @param {string} [cwd]
+ * @returns {Promise<number>} the exit status
+ */
+export function runCommandLine(args, cwd) {
+  const { NODE_OPTIONS: _, ...env } = process.env;
+  const [node, nodeArgs] = [findNode(), ['--no-warnings', CLI, ...args]];
+  if (process.platform === 'win32') return runChild(node, nodeArgs, { cwd, env });
+  if (cwd !== undefined) process.chdir(cwd);
+  process.execve?.(node, [node, ...nodeArgs], env);
+  return runChild(node, nodeArgs, { env: { ...env, BLACKSTART_LAUNCHER_PID: String(process.pid) } });
 }

@@ -6,8 +6,8 @@ import { askDisplays, displaysOf } from './displays.mjs';
 import { ensureElectron } from './electron-runtime.mjs';
 import { ensureInstalled } from './install.mjs';
 import { findNode, READ_TYPESCRIPT } from './node.mjs';
-import { CLI, ROOT, say } from './places.mjs';
-import { runChild } from './run-child.mjs';
+import { ROOT, say } from './places.mjs';
+import { runChild, runCommandLine } from './run-child.mjs';
 
 function hasDisplay() {
   return process.platform !== 'linux' || Boolean(process.env.DISPLAY || process.env.WAYLAND_DISPLAY);
@@ -78,9 +78,7 @@ async function openConsole(args) {
 async function drillInTerminal(args, missing) {
   await ensureBuilt(['engine']);
   say(`no ${missing} here, so the First drill runs in this terminal (with one, npm start opens the console)`);
-  return runChild(findNode(), ['--no-warnings', CLI, 'drill', 'first', ...args], {
-    cwd: process.env.INIT_CWD ?? process.cwd(),
-  });
+  return runCommandLine(['drill', 'first', ...args], process.env.INIT_CWD);
 }
 
 await ensureInstalled();

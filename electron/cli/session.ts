@@ -44,7 +44,7 @@ export interface Session {
   read(named: string, largest: number): Uint8Array;
   /** The same as text, whatever way it was saved in. EngineError `refused` when it is no text, with the line. */
   readText(named: string): string;
-  /** The data folder to read; takes no lock and writes nothing but the index. */
+  /** The data folder to read; takes no lock, and only updates the index and removes restored data that a kill left behind. */
   reader(): DataFolderReader;
   /** The data folder to write; holds the lock until the command ends. */
   writer(): DataFolder;

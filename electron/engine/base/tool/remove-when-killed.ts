@@ -13,13 +13,22 @@ for parent; do rm -rf -- "$parent"/bs-*-"$0"-?????? || exit; done`;
 
 interface Leftovers {
   scratchDir: string;
-  /** Programs with this marker are ended, on Linux. Those of a run's step must go on, so a step gives none. */
+  /** Programs with this marker are ended, on Linux. A step gives none: see `endingWhenKilled`. */
   marker?: string;
 }
 
-/** Without a shell, and after a power cut, the folders stay for the next start. */
-export async function removeWhenKilled<T>({ scratchDir, marker = '' }: Leftovers, work: () => Promise<T>): Promise<T> {
-  if (process.platform === 'win32') return work();
+export async function removeWhenKilled<T>(leftovers: Leftovers, work: () => Promise<T>): Promise<T> {
+  const cancel = scheduleRemovalOnKill(leftovers);
+  try {
+    return await work();
+  } finally {
+    cancel();
+  }
+}
+
+/** Without a shell, and after a power cut, the folders stay for the next start. @returns a function that cancels the removal */
+export function scheduleRemovalOnKill({ scratchDir, marker = '' }: Leftovers): () => void {
+  if (process.platform === 'win32') return () => {};
   // The scratch folder is last, because what is left in it tells the next start to look in the others.
   const parents = ['/dev/shm', '/tmp', tmpdir(), scratchDir];
   const shell = spawn('/bin/sh', ['-c', WAIT_AND_REMOVE, ownedFolderMark(), marker, ...parents], {
@@ -30,9 +39,5 @@ export async function removeWhenKilled<T>({ scratchDir, marker = '' }: Leftovers
   });
   shell.on('error', () => {});
   shell.stdin.on('error', () => {});
-  try {
-    return await work();
-  } finally {
-    shell.stdin.end('\n');
-  }
+  return () => void shell.stdin.end('\n');
 }

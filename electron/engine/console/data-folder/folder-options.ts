@@ -21,6 +21,8 @@ export interface DataFolderOptions {
   isShared?: boolean;
   onProgress?: (progress: CheckProgress) => void;
   onReadiness?: (report: ReadinessReport) => void;
+  /** The window's main process. If only the engine crashes, the programs of a run continue. */
+  shellPid?: number;
   inhibitSleep?: (run: string) => () => void;
   /** See `CredentialsOptions`. */
   askVaultPassphrase?: CredentialsOptions['askVaultPassphrase'];

@@ -1,5 +1,6 @@
 /** A data folder opened to write. Each domain has its own object, over one journal. */
 import { attempt } from '../../base/platform/attempt.ts';
+import { endingWhenKilled } from '../../base/tool/end-when-killed.ts';
 import { createRunTool } from '../../base/tool/run-tool.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import { viewEscrowKey, createRegisterReader, type EscrowRegisterHost } from '../../escrow/register/register.ts';
@@ -132,7 +133,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
   };
   const runs = new RunManager({
     clock,
-    runTool,
+    runTool: endingWhenKilled(runTool, options.shellPid),
     journal,
     dataDir,
     people,

@@ -23,6 +23,8 @@ import { inspectDeviceKey } from '../../record/journal/inspect-device-key.ts';
 import { openJournalReader } from '../../record/journal/read-journal.ts';
 import { type OutageStatus, readOutageStatus } from '../../record/outage/outage.ts';
 import { withoutKeys, readPeople } from '../../record/people/people.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { removeLeftoverData } from '../../proof/prove/proof-context.ts';
 import { findProof, readProofs } from '../../proof/prove/read-proofs.ts';
 import type { BackupProofs } from '../../proof/prove/proofs.ts';
 import { buildReadinessReport } from '../../proof/readiness/build-readiness-report.ts';
@@ -82,6 +84,8 @@ export interface DataFolderReader {
 /** Takes no lock. A folder without a journal yet reads as empty. */
 export function readDataFolder(options: DataFolderOptions): DataFolderReader {
   const { dataDir, clock } = options;
+  // Decrypted data must not stay on disk just because nobody runs a command that writes. A read-only folder is no error.
+  attempt(() => removeLeftoverData(dataDir));
   const reader = existsSync(join(dataDir, 'journal.sqlite')) ? openJournalReader(dataDir) : EMPTY_JOURNAL;
   const device = readDeviceVkey(dataDir);
   const credentials = createCredentials({

@@ -23,6 +23,7 @@ function open(channel: ShellChannel, { dataDir, node }: EngineProcessOptions): C
     clock: systemClock(),
     nodePath: installation.node,
     launcher: installation.launcher,
+    shellPid: process.ppid,
     env: process.env,
     runbookDirs: defaultRunbookDirs(installation.runbooks, dataDir),
     inhibitSleep: (run) => {
