@@ -91,7 +91,7 @@ Architecture: ${architecture}
 Maintainer: The Blackstart authors <maintainers@blackstart.invalid>
 Installed-Size: ${kibibytes}
 Depends: ${DEPENDS.join(', ')}
-Recommends: age, openssl, postgresql-client
+Recommends: age, bubblewrap, openssl, postgresql-client
 Section: admin
 Priority: optional
 Description: ${[SUMMARY, ...DESCRIPTION].join('\n ')}

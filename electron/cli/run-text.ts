@@ -1,5 +1,6 @@
 /** A run in the terminal: one line a step, then the clocks. */
 import { LATE_COPY } from '../contract/copies.ts';
+import { NOT_ISOLATED } from '../contract/isolation.ts';
 import type { RunDocument, RunStepDocument, RunView, StepStatus } from '../contract/run.ts';
 import { isLineStep, LINE_STATUS_LABELS, linesOfRun, type LineStatus, type RunLine } from '../contract/run/lines.ts';
 import { formatClock, formatDuration, formatUtcDateTime, formatUtcTime } from '../contract/wording.ts';
@@ -110,6 +111,10 @@ export function formatExerciseResult(terminal: Terminal, result: ExerciseResult)
   return terminal.paint(colour, describeResult(result));
 }
 
+export function printIsolation(terminal: Terminal, { server_isolated }: Pick<RunDocument, 'server_isolated'>): void {
+  if (server_isolated === false) terminal.line(terminal.paint('amber', NOT_ISOLATED.rehearsal));
+}
+
 export function printResult(terminal: Terminal, run: RunDocument): void {
   if (run.tabletop !== undefined) return terminal.line(formatExerciseResult(terminal, run.tabletop));
   const { rto, rpo, clocks } = run;
@@ -128,6 +133,7 @@ export function printResult(terminal: Terminal, run: RunDocument): void {
   terminal.line(
     `Time spent: programs ${span(clocks.tool_s)}, waiting for people ${span(clocks.human_s)}, for third parties ${span(clocks.blocked_s)}`,
   );
+  printIsolation(terminal, run);
   for (const { step, pids, command, stop } of run.left_running ?? []) {
     terminal.line(`Left running by step ${step}: ${command} (process ${pids.join(', ')})`);
     terminal.line(`  To stop it:\n  ${stop.map(quoteForShell).join(' ')}`);

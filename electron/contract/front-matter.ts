@@ -91,7 +91,7 @@ export const ScratchSpec = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('postgres'),
     database: z.string().optional(),
-    /** The server reaches no other machine, where the system allows that. */
+    /** By default the server has no network, where the system allows that. */
     offline: z.boolean().optional(),
   }),
   z.strictObject({ kind: z.literal('mariadb') }),

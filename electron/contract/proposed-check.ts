@@ -52,7 +52,7 @@ export const KeptRunbook = z.object({
   /** Why some steps are untried; null when all have worked. */
   untried: z.string().nullable(),
   /** Null when no rehearsal began. */
-  rehearsal: z.object({ run: z.string(), ok: z.boolean() }).nullable(),
+  rehearsal: z.object({ run: z.string(), ok: z.boolean(), server_isolated: z.boolean().optional() }).nullable(),
   /** The proof with the kept checks; the first one when they were not tried. */
   proof: BackupProof,
   /** The same of the system's further backups. */

@@ -29,6 +29,8 @@ const ProofView = z.object({
   proof: BackupProof,
   proposed: z.array(ProposedCheck),
   parts: z.array(SystemPart),
+  /** Whether its rehearsal would run a database server outside a sandbox. */
+  is_unisolated: z.boolean(),
   /** Those that its parts could be added to. */
   systems: z.array(OwnSystem),
   /** Where a runbook is saved unless the person chooses another folder. */

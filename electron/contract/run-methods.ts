@@ -32,6 +32,8 @@ export type ParamQuestion = z.infer<typeof ParamQuestion>;
 export const StartOutlook = z.object({
   copies: z.array(CopySlot),
   expected_s: z.number().nullable(),
+  /** The rehearsal would run a database server outside a sandbox, so a person has to agree. */
+  is_unisolated: z.boolean().optional(),
   /** The first check that keeps it from being ready. */
   doubt: z.string().nullable(),
   /** The open one that a live run would join. `is_own`: this system is in it already, so its time holds. */

@@ -1,6 +1,7 @@
 /** The questions between the proofs and their system. Enter takes what is proposed. */
 import { dirname } from 'node:path';
 import { describeError, EngineError } from '../../contract/errors.ts';
+import { NOT_ISOLATED } from '../../contract/isolation.ts';
 import type { BackupProof } from '../../contract/prove.ts';
 import {
   answerProblem,
@@ -22,6 +23,7 @@ import { isPartOf } from '../../engine/console/runbook-from-proof/choose-parts.t
 import type { KeepRequest } from '../../engine/console/runbook-from-proof/keep-proof.ts';
 import { offerParts, proposeSystemName } from '../../engine/console/runbook-from-proof/offer-parts.ts';
 import { listOwnSystems, placeSystem, systemIdOf } from '../../engine/console/runbook-from-proof/own-systems.ts';
+import { isRehearsalUnisolated } from '../../engine/console/runbook-from-proof/rehearse-saved.ts';
 import { QuestionCancelled } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
 import { askChecks } from './ask-checks.ts';
@@ -55,10 +57,16 @@ export async function askWhatToKeep(dialog: Dialog, proposed: KeepChoice): Promi
   const backups = proposed.backups.map((one) => checked.find(({ proof }) => proof === one.proof) ?? one);
   const named = await askName(dialog, { ...proposed, backups });
   const answers = await askAnswers(dialog, named, parts);
-  dialog.say(
-    '\nA rehearsal restores into temporary places on this laptop. It runs with full rights: say no if you do not trust a backup.',
-  );
-  return { ...named, answers, rehearse: await dialog.agrees('Rehearse now?') };
+  const choice = { ...named, answers };
+  if (isRehearsalUnisolated(dialog.session.writer(), chosenProofs(choice)))
+    return { ...choice, rehearse: await askWithoutIsolation(dialog) };
+  dialog.say('\nA rehearsal restores into temporary targets on this laptop.');
+  return { ...choice, rehearse: await dialog.agrees('Rehearse now?') };
+}
+
+export function askWithoutIsolation(dialog: Dialog): Promise<boolean> {
+  dialog.say(`\n${NOT_ISOLATED.beforeRehearsal}`);
+  return dialog.agrees('Rehearse without isolation?', false);
 }
 
 async function askParts(dialog: Dialog, { backups, answers }: KeepChoice): Promise<SystemPart[]> {

@@ -29,10 +29,7 @@ function appendMinimum(text: string, before: Pair[] = []): Pair[] {
 
 export function withKeepOptions(command: CliCommand): CliCommand {
   return command
-    .option(
-      '--save',
-      'save NAME.runbook.md and NAME.system.yaml with the proposed checks, and rehearse once, without questions',
-    )
+    .option('--save', 'save NAME.runbook.md and NAME.system.yaml with the proposed checks, and rehearse once')
     .option('--no-save', 'do not offer to make a system')
     .option('--name <name>', 'with --save: one system of this name for all the backups (default: one for each)')
     .option('--into <folder>', 'with --save: folder for the runbook (default: the current one)')
@@ -51,7 +48,7 @@ export function withKeepOptions(command: CliCommand): CliCommand {
       'with --save: check that the key in the file, or in .env#VARIABLE, decrypts the values of this column',
       parsePair,
     )
-    .option('--no-rehearse', 'with --save: do not try the new runbook; use this if you do not trust the backup');
+    .option('--no-rehearse', 'with --save: do not rehearse the new runbook');
 }
 
 /** Before the restore, which may take long. */

@@ -6,13 +6,20 @@ import type { BackupProof } from '../../contract/prove.ts';
 import { keepProofs, type KeepRequest } from '../../engine/console/runbook-from-proof/keep-proof.ts';
 import { isServersOwn, offerParts } from '../../engine/console/runbook-from-proof/offer-parts.ts';
 import { proposeChecks, proposeRowCount } from '../../engine/console/runbook-from-proof/propose-checks.ts';
+import { isRehearsalUnisolated } from '../../engine/console/runbook-from-proof/rehearse-saved.ts';
 import type { BackupToKeep } from '../../engine/console/runbook-from-proof/try-checks.ts';
 import { requireTable } from '../../engine/console/tasks/prove.ts';
 import { isInteractiveSession } from '../run-in-terminal.ts';
 import { QuestionCancelled } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
 import { backupWith } from './ask-checks.ts';
-import { askWhatToKeep, chosenProofs, type KeepChoice, proposeChoice } from './ask-what-to-keep.ts';
+import {
+  askWhatToKeep,
+  askWithoutIsolation,
+  chosenProofs,
+  type KeepChoice,
+  proposeChoice,
+} from './ask-what-to-keep.ts';
 import { Dialog } from './dialog.ts';
 import type { KeepOptions } from './keep-options.ts';
 import { offerSigning, printKept, printNextSteps } from './print-kept.ts';
@@ -44,7 +51,8 @@ export async function keepInTerminal(
   for (const group of groupBySystem(proven, options)) {
     const from = group.map(({ proof }) => proof);
     try {
-      const { name = from[0]?.backup.name ?? '', into = '.', rehearse } = options;
+      const { name = from[0]?.backup.name ?? '', into = '.' } = options;
+      const rehearse = options.rehearse !== false && (await mayRehearse(session, from, signal));
       const backups = withOptions(session, group, options);
       const runbook = await save(session, { name, into: session.path(into), rehearse, backups, signal });
       printNextSteps(session, runbook, false);
@@ -57,6 +65,19 @@ export async function keepInTerminal(
     }
   }
   return kept;
+}
+
+/** `--save` asks only this question, and only at a terminal. */
+async function mayRehearse(session: Session, proofs: readonly BackupProof[], signal: AbortSignal): Promise<boolean> {
+  if (!isInteractiveSession(session) || !isRehearsalUnisolated(session.writer(), proofs)) return true;
+  const dialog = new Dialog(session, signal);
+  try {
+    await dialog.discardTypedLines();
+    return await askWithoutIsolation(dialog);
+  } catch (thrown) {
+    if (thrown instanceof QuestionCancelled) return false;
+    throw thrown;
+  }
 }
 
 /** Roles and maintenance databases pass only beside data, so their check would fail every night. */

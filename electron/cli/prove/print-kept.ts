@@ -6,6 +6,7 @@ import { describeTried, type KeptRunbook } from '../../contract/proposed-check.t
 import { isProven } from '../../contract/nightly.ts';
 import { formatElapsed, formatUtcDateTime } from '../../contract/wording.ts';
 import { QuestionCancelled } from '../run-in-terminal/questions.ts';
+import { printIsolation } from '../run-text.ts';
 import type { Session } from '../session.ts';
 import type { Dialog } from './dialog.ts';
 
@@ -33,6 +34,7 @@ export function printKept({ terminal }: Session, kept: KeptRunbook): void {
         : `  ${terminal.paint('amber', '? Untried:')} ${title}`,
     );
   terminal.line(untried ?? describeTried(kept));
+  printIsolation(terminal, kept.rehearsal ?? {});
 }
 
 /** Shows both files. The signature is for the bytes that were shown. @returns whether they are signed */

@@ -1,5 +1,6 @@
 /** What a run needs before it begins, asked of the person at the terminal: values, who runs it, and reasons to go on all the same. */
 import { describeError, EngineError, toEnvelope } from '../../contract/errors.ts';
+import { NOT_ISOLATED } from '../../contract/isolation.ts';
 import { TIME_EXAMPLES } from '../../contract/typed-time.ts';
 import { formatDuration, formatUtcDateTime } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
@@ -38,6 +39,7 @@ export async function askBeforeStart(
   const start: Start = { questions, folder, prepare: (asked) => folder.runs.prepare(asked, listings) };
   return orNothing(async () => {
     const known = { ...request, params: await askParams(session, start, request) };
+    if (known.mode === 'rehearsal' && !isScripted) await askWithoutIsolation(start, known);
     if (known.mode !== 'live') return known;
     const operator = known.operator ?? (await askOperatorName(questions, folder));
     const passphrase = known.passphrase ?? (await passphraseOf(questions, folder, operator));
@@ -46,6 +48,13 @@ export async function askBeforeStart(
     const withCopies = { ...timed, params: await askCopies(start, timed) };
     return askReasons(start, { ...withCopies, params: await askPlaces(start, withCopies) });
   });
+}
+
+async function askWithoutIsolation({ questions, prepare }: Start, request: StartRequest): Promise<void> {
+  if ((await prepare(request)).is_unisolated !== true) return;
+  questions.say(NOT_ISOLATED.beforeRehearsal);
+  if (!/^y(?:es)?$/iu.test((await questions.line('Rehearse without isolation? [y/N] ')).trim()))
+    throw new QuestionCancelled('declined');
 }
 
 async function askSince(

@@ -147,7 +147,12 @@ export const RunEventBody = z.discriminatedUnion('type', [
   defineEvent('place.pinned', { name: Id, asked: z.string(), values: z.record(z.string(), z.string()) }),
   /** Also outside of a run. It holds for this laptop, until another key of that host is accepted. */
   defineEvent('host.accepted', { ...HostKey.shape, by: z.string(), unattended: z.boolean() }),
-  defineEvent('scratch.started', { name: Name, kind: z.string(), values: z.record(z.string(), z.string()) }),
+  defineEvent('scratch.started', {
+    name: Name,
+    kind: z.string(),
+    values: z.record(z.string(), z.string()),
+    isolated: z.boolean().optional(),
+  }),
   defineEvent('scratch.gone', { name: Name, checked: z.boolean(), detail: z.string() }),
 
   /** How a step stood on the laptop from which the run was taken over; `head` is the root of that laptop's record. */

@@ -253,6 +253,7 @@ function applyRun(
         gone: false,
         checked: false,
       });
+      if (event.data.isolated !== undefined) run.serverIsolated = event.data.isolated && run.serverIsolated !== false;
       return;
     case 'scratch.gone':
       return scratchGone(run, event.data);

@@ -4,7 +4,7 @@ import type { RunSummary } from './summary.ts';
 
 /** Exactly the JSON document `RUN`. */
 export function toRunDocument(view: RunView): RunDocument {
-  const { incident, taken_over, left_running, left_behind, tabletop } = view;
+  const { incident, taken_over, left_running, left_behind, server_isolated, tabletop } = view;
   return {
     id: view.id,
     runbook: view.runbook,
@@ -22,6 +22,7 @@ export function toRunDocument(view: RunView): RunDocument {
     ...(taken_over === undefined ? {} : { taken_over }),
     ...(left_running === undefined ? {} : { left_running }),
     ...(left_behind === undefined ? {} : { left_behind }),
+    ...(server_isolated === undefined ? {} : { server_isolated }),
     ...(tabletop === undefined ? {} : { tabletop }),
     steps: view.steps.map(toStepDocument),
   };

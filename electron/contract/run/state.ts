@@ -172,6 +172,8 @@ export interface RunState {
     string,
     { kind: string; values: Readonly<Record<string, string>>; gone: boolean; checked: boolean; left?: string }
   >; // `left`: what was still there, in words
+  /** Whether every temporary database server ran in a sandbox. Absent without one, and for runs of older versions. */
+  serverIsolated?: boolean;
   present: { id: string; name: string; role: string }[];
   notes: { at: string; by: string; text: string; step: string | null }[];
   attachments: { name: string; sha256: string; size: number; at: string; by: string; step: string | null }[];

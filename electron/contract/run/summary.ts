@@ -48,6 +48,7 @@ export const RunHead = z.object({
     .array(z.object({ step: z.string(), pids: z.array(z.int()), command: z.string(), stop: z.array(z.string()) }))
     .optional(),
   left_behind: z.array(z.string()).optional(), // of a rehearsal that is over: scratch resources that may still be there
+  server_isolated: z.boolean().optional(), // of a rehearsal with a temporary database server: whether it ran in a sandbox
   rto: z.object({ target_s: Seconds, achieved_s: Seconds, met: z.boolean().nullable() }),
   rpo: z.object({
     target_s: Seconds,

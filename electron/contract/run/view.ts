@@ -140,6 +140,7 @@ function head(
     ...(run.created.incident === undefined ? {} : { incident: run.created.incident }),
     ...takenOver(run),
     ...leftBehind(run),
+    ...(run.serverIsolated === undefined ? {} : { server_isolated: run.serverIsolated }),
     ...leftRunning(run),
     ...(run.exercise === null ? {} : { tabletop: summariseTabletop(run, run.exercise) }),
   };

@@ -17,11 +17,11 @@ export interface RuntimeCommand {
 }
 
 export interface ServerRuntime {
-  /** What to start, so that `argv` runs there. */
+  /** What to start, so that `argv` runs there. `isolation` precedes it on this laptop; a container is isolated already. */
   command(
     account: SystemAccount | null,
     argv: readonly string[],
-    options: { env: Record<string, string>; dieWithParent?: boolean },
+    options: { env: Record<string, string>; dieWithParent?: boolean; isolation?: readonly string[] },
   ): RuntimeCommand;
   /** Whether a server has to run as the container's root. */
   isMappedToRoot: boolean;
@@ -29,7 +29,10 @@ export interface ServerRuntime {
 }
 
 export const ON_LAPTOP: ServerRuntime = {
-  command: (account, argv, options) => ({ argv: runAsAccount(account, argv, options), env: options.env }),
+  command: (account, argv, options) => ({
+    argv: [...(options.isolation ?? []), ...runAsAccount(account, argv, options)],
+    env: options.env,
+  }),
   isMappedToRoot: false,
   stop: async () => {},
 };

@@ -1,5 +1,6 @@
 /** Programs that a program of a step starts itself. That step masks and stores what they print, and ends what is left of them. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { Readable } from 'node:stream';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 const OUTPUT_BYTES = 16 * 1024 * 1024;
@@ -20,6 +21,24 @@ export interface ProgramAnswer {
 export function startAttached([program = '', ...args]: readonly string[], env: Environment): AttachedProgram {
   const child = spawn(program, args, { env, stdio: ['ignore', 'inherit', 'inherit'] });
   return { ended: endOf(child), kill: () => void child.kill('SIGKILL') };
+}
+
+/** The same with an input. The program may end before it has read everything. @returns its exit status @throws what `input` throws */
+export async function feedAttached(
+  [program = '', ...args]: readonly string[],
+  env: Environment,
+  input: AsyncIterable<Buffer>,
+): Promise<number> {
+  const child = spawn(program, args, { env, stdio: ['pipe', 'inherit', 'inherit'] });
+  const source = Readable.from(input, { objectMode: false });
+  source.pipe(child.stdin.on('error', () => {}));
+  return new Promise((resolve, reject) => {
+    void endOf(child).then(resolve);
+    source.once('error', (error) => {
+      child.kill('SIGKILL');
+      reject(error);
+    });
+  });
 }
 
 export function askProgram([program = '', ...args]: readonly string[], env: Environment): Promise<ProgramAnswer> {

@@ -1,11 +1,15 @@
 /** The first rehearsal of a runbook that was just saved. Nobody is asked anything, and no run stays open. */
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { KeptRunbook } from '../../../contract/proposed-check.ts';
+import type { BackupProof } from '../../../contract/prove.ts';
 import { isFinalRunStatus } from '../../../contract/run/final-status.ts';
 import { stageOrderOf } from '../../../contract/step.ts';
+import { isOnServer } from '../../../contract/system-answers.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { runWithAnswers } from '../../recovery/run/manager/run-with-answers.ts';
+import { canIsolateRehearsal } from '../../recovery/run/manager/scratch-resources.ts';
+import { offerParts } from './offer-parts.ts';
 
 export interface Rehearsed extends Pick<KeptRunbook, 'rehearsal' | 'untried'> {
   /** Milliseconds by the id of each step that worked. */
@@ -21,6 +25,14 @@ interface RehearsalRequest {
 }
 
 export const notRehearsed = (untried: string): Rehearsed => ({ rehearsal: null, untried, worked: new Map() });
+
+/** Whether a rehearsal of these backups would run a database server outside a sandbox. */
+export function isRehearsalUnisolated({ options }: DataFolder, proofs: readonly BackupProof[]): boolean {
+  const needsServer = (proof: BackupProof): boolean =>
+    /^(?:postgres-(?:plain|custom|dumpall)|mysqldump)$/u.test(proof.backup.engine ?? '') ||
+    offerParts(proof).some(isOnServer);
+  return proofs.some(needsServer) && !canIsolateRehearsal(options.env, options.dataDir);
+}
 
 export async function rehearseSaved(folder: DataFolder, request: RehearsalRequest): Promise<Rehearsed> {
   try {
@@ -45,7 +57,7 @@ async function rehearse(
   const options = { people, folder: dataDir, env: typed };
   const live = await runs.start({ id: path, mode: 'rehearsal', params: {}, operator: by }, 'auto', answers);
   const { state, why } = await runWithAnswers(live, answers, { ...options, signal });
-  const { steps } = runs.view(live.id);
+  const { steps, server_isolated } = runs.view(live.id);
   if (!isFinalRunStatus(state)) await runWithAnswers(await runs.resume(live.id, { pace: 'auto', abort }), {}, options);
   const failed = steps.find((step) => step.state === 'failed');
   const missing = steps.flatMap((step) => step.missing);
@@ -54,7 +66,11 @@ async function rehearse(
       ? `Install ${missing.join(' and ')}, then rehearse the runbook.`
       : toSentence(failed?.reason ?? why);
   return {
-    rehearsal: { run: live.id, ok: state === 'succeeded' },
+    rehearsal: {
+      run: live.id,
+      ok: state === 'succeeded',
+      ...(server_isolated === undefined ? {} : { server_isolated }),
+    },
     untried:
       state === 'succeeded'
         ? null

@@ -7,6 +7,7 @@ import type { ProofView } from '../../../contract/prove-methods.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { checkKeepRequest, keepProofs } from '../runbook-from-proof/keep-proof.ts';
+import { isRehearsalUnisolated } from '../runbook-from-proof/rehearse-saved.ts';
 import { offerParts } from '../runbook-from-proof/offer-parts.ts';
 import { listOwnSystems } from '../runbook-from-proof/own-systems.ts';
 import { proposeChecks } from '../runbook-from-proof/propose-checks.ts';
@@ -106,6 +107,7 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
         runbook,
         proposed: isProven(proof.outcome) ? proposeChecks(proof) : [],
         parts: offerParts(proof),
+        is_unisolated: isRehearsalUnisolated(folder, [proof]),
         systems: runbook === null ? listOwnSystems(folder) : [],
         folder: join(homedir(), 'runbooks'),
         kept: runbook === null ? null : (kept.get(id) ?? null),

@@ -1,5 +1,6 @@
 /** From a run's view and its events to the report: a pure function, so that a report can be made again from the record. */
 import { toReportActionItem, type ActionItem, type RecordedHotWash } from '../../../contract/after-action.ts';
+import { NOT_ISOLATED } from '../../../contract/isolation.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
 import type { Person } from '../../../contract/record.ts';
 import type { EscrowedKey, Report, ReportStep } from '../../../contract/report.ts';
@@ -200,7 +201,10 @@ function scope(
     data_classes: history.facts.data_classes ?? (runbook.front.targets?.classes ?? []).map(({ title }) => title),
     third_parties: history.facts.third_parties ?? null,
     environment: ENVIRONMENT[view.mode],
-    segregation: history.facts.segregation ?? segregation(view, facts),
+    segregation: [
+      history.facts.segregation ?? segregation(view, facts),
+      ...(view.server_isolated === false ? [NOT_ISOLATED.rehearsal] : []),
+    ].join(' '),
     params: view.params,
     exclusions: [...left, ...(history.facts.exclusions ?? [])],
     compliance: runbook.front.compliance ?? [],

@@ -1,5 +1,6 @@
 /** Makes a system of a proof, or adds the proof to one. */
 import type { ProposedCheck } from '../../../../electron/contract/proposed-check.ts';
+import { NOT_ISOLATED } from '../../../../electron/contract/isolation.ts';
 import type { ProofView } from '../../../../electron/contract/prove-methods.ts';
 import {
   mayNeedSudo,
@@ -12,6 +13,7 @@ import { CheckField, PassphraseField, SelectField, TextField, usePassphrase } fr
 import { firstMissing, FormDialog, emptyToNull, useForm } from '../../components/FormDialog.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { PathField } from '../../components/PathField.tsx';
+import { Notice } from '../../components/StatusLabels.tsx';
 import { type Answers, hasProblem, HostFields, type PartDraft, PartFields, ServiceFields } from './SystemFields.tsx';
 import { KEEP } from './texts.ts';
 import { useReopening } from './use-reopening.tsx';
@@ -33,10 +35,18 @@ interface KeepForm {
 /** By proof: a second try begins with the answers of the first. */
 const submitted = new Map<string, KeepForm>();
 
-function firstForm({ proof, folder }: ProofView): KeepForm {
+function firstForm({ proof, folder, is_unisolated }: ProofView): KeepForm {
   const secret = { hasSecret: false, place: '', keyFile: '' };
   const answers = { ...proposeAnswers([proof]), sudo: true };
-  return { system: '', name: proof.backup.name, into: folder, answers, changes: {}, rehearse: true, ...secret };
+  return {
+    system: '',
+    name: proof.backup.name,
+    into: folder,
+    answers,
+    changes: {},
+    rehearse: !is_unisolated,
+    ...secret,
+  };
 }
 
 function partsOf({ parts }: ProofView, { system, name, into, answers, changes }: KeepForm): PartDraft[] {
@@ -135,7 +145,8 @@ export function KeepDialog({ view, checks, onClose }: { view: ProofView; checks:
         />
       ))}
       {system === '' && <ServiceFields {...asking} />}
-      <CheckField label={KEEP.rehearse} {...field('rehearse')} />
+      {view.is_unisolated && <Notice tone="amber">{NOT_ISOLATED.beforeRehearsal}</Notice>}
+      <CheckField label={view.is_unisolated ? KEEP.rehearseWithoutIsolation : KEEP.rehearse} {...field('rehearse')} />
       <CheckField label={KEEP.secret} {...field('hasSecret')} />
       {hasSecret && (
         <>

@@ -1,5 +1,6 @@
 /** The system that was saved: which steps have worked, and both files, to read and to sign. */
 import { describeTried, type KeptRunbook } from '../../../../electron/contract/proposed-check.ts';
+import { NOT_ISOLATED } from '../../../../electron/contract/isolation.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { escapeInvisible } from '../../escape-invisible.ts';
@@ -29,6 +30,7 @@ export function KeptCard({ kept, isSigned }: { kept: KeptRunbook; isSigned: bool
       <div className="body stack s13">
         {!isSigned && <p>{KEPT.whySign}</p>}
         {untried === null && <p className="t2">{describeTried(kept)}</p>}
+        {kept.rehearsal?.server_isolated === false && <p className="tx c-amber">{NOT_ISOLATED.rehearsal}</p>}
         {files.map(({ path, text }) => (
           <details key={path} className="folded" open>
             <summary className="mono anywhere">{escapeInvisible(path)}</summary>

@@ -269,8 +269,8 @@ export const KEEP = {
   needName: 'Enter a name.',
   folder: 'Folder for its files',
   needFolder: 'Choose a folder.',
-  rehearse:
-    'Rehearse now, in temporary places. Only for a backup that you trust: commands in a dump run on this laptop with your rights',
+  rehearse: 'Rehearse now, in temporary targets on this laptop',
+  rehearseWithoutIsolation: 'Rehearse now, without isolation',
   secret: 'Also check that the backup holds a value that you know, such as a stored password',
   place: { label: 'Where is it stored?', hint: 'A column, such as settings.smtp_password, or a file of the archive.' },
   needPlace: 'Enter where the value is stored.',

@@ -4,6 +4,7 @@ import { StepHead } from './StepHead.tsx';
 import { Pairs } from '../../components/SideSection.tsx';
 import { type ReactNode, useEffect, useRef } from 'react';
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
+import { NOT_ISOLATED } from '../../../../electron/contract/isolation.ts';
 import { formatDuration } from '../../../../electron/contract/wording.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { StepCommands } from './StepCommands.tsx';
@@ -205,6 +206,9 @@ export function CurrentStep({ run, view, step, covered, children, onDialog, onSe
         )}
         {pace !== undefined && view.disk_problem !== undefined && <Notice tone="red">{view.disk_problem}</Notice>}
         <ServicesLeftRunning view={view} />
+        {view.server_isolated === false && view.finished_at !== null && (
+          <Notice tone="amber">{NOT_ISOLATED.rehearsal}</Notice>
+        )}
         {view.resumable !== true && view.edited !== undefined && (
           <Edited view={view} onChoose={() => run.chooseText()} />
         )}

@@ -1,8 +1,9 @@
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
+import { NOT_ISOLATED } from '../../../../electron/contract/isolation.ts';
 import type { PlaceFinding } from '../../../../electron/contract/place-tests.ts';
 import { isReadyToRun } from '../../../../electron/contract/vocabulary.ts';
-import { TextField } from '../../components/Fields.tsx';
-import { Flag, StatusWord } from '../../components/StatusLabels.tsx';
+import { CheckField, TextField } from '../../components/Fields.tsx';
+import { Flag, Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { READINESS_LABELS, SIGNATURE_LABELS } from '../../components/texts.ts';
 import type { StartDraft } from './start-draft.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
@@ -42,6 +43,16 @@ export function StartWarnings({
           {WARNINGS.tooFewPeople(escapeInvisible(role), wanted, enrolled)}
         </p>
       ))}
+      {prepared.is_unisolated === true && (
+        <>
+          <Notice tone="amber">{NOT_ISOLATED.beforeRehearsal}</Notice>
+          <CheckField
+            label={WARNINGS.withoutIsolation}
+            value={draft.withoutIsolation === true}
+            onChange={(withoutIsolation) => onChange({ withoutIsolation })}
+          />
+        </>
+      )}
       {/* The browser leaves a field that is half behind the buttons where it is. */}
       <div className="pair2" onFocus={({ target }) => target.scrollIntoView({ block: 'nearest' })}>
         {needs.includes('not-ready') && (

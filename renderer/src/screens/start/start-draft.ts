@@ -14,6 +14,8 @@ export interface StartDraft {
   notReady: string;
   /** Whether the values were confirmed as they stand. */
   confirmed: boolean;
+  /** Whether the person agreed to a rehearsal without isolation. */
+  withoutIsolation?: boolean;
   /** Whether it is a part of the open incident that has its runbook. */
   joins: boolean;
   /** Why it begins before what it depends on there is back, and who says so. */
@@ -39,7 +41,7 @@ export function needsConfirmation({ confirm = [] }: MethodResult<'run.prepare'>,
 
 export function missingToStart(
   prepared: MethodResult<'run.prepare'>,
-  given: Pick<StartDraft, 'unsigned' | 'notReady' | 'confirmed'>,
+  given: Pick<StartDraft, 'unsigned' | 'notReady' | 'confirmed' | 'withoutIsolation'>,
   operator: { person: string; present: boolean },
   mode: Mode,
 ): string | null {
@@ -54,5 +56,6 @@ export function missingToStart(
   if (needsConfirmation(prepared, mode) && !given.confirmed) return MISSING.values;
   if (needs.has('not-ready') && given.notReady.trim() === '') return MISSING.notReady;
   if (needs.has('unsigned') && given.unsigned.trim() === '') return MISSING.unsigned;
+  if (prepared.is_unisolated === true && given.withoutIsolation !== true) return MISSING.isolation;
   return null;
 }

@@ -225,6 +225,7 @@ export const JOIN = {
 
 /** Reasons not to start. */
 export const WARNINGS = {
+  withoutIsolation: 'Rehearse without isolation',
   runbook: 'This recovery:',
   noAnswer: 'A place does not answer',
   notEmpty: 'A place is not empty',
@@ -243,6 +244,7 @@ export const MISSING = {
   value: (prompt: string) => `Fill in: ${escapeInvisible(prompt)}`,
   validValue: (prompt: string, problem: string) => escapeInvisible(`${prompt}: ${problem}`),
   values: 'Confirm the values.',
+  isolation: 'Confirm the rehearsal without isolation.',
   unsigned: 'Enter why you start without a trusted signature.',
   notReady: 'Enter why you start although the runbook is not ready.',
   enrolment: 'Enrol yourself first.',

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { readAddedImage } from '../../servers/added-images.ts';
 import type { AddedServer } from '../../servers/added-servers.ts';
+import { inSandbox, type Sandbox, withoutNetwork } from '../isolation.ts';
 import { ON_LAPTOP, type RuntimeCommand, type ServerRuntime, startContainer } from '../server-runtime.ts';
 import { mariaDbLaptopFault } from '../../core/laptop-faults.ts';
 import type { ToolInput, ToolOutcome } from '../../../base/tool/tool.ts';
@@ -55,13 +56,18 @@ interface Parts {
   account: SystemAccount | null;
   folder: ScratchFolder;
   runtime: ServerRuntime;
+  sandbox: Sandbox | undefined;
 }
 
 /** @param dataParent where the data lies, on a disk with room. EngineError `not-found` without MariaDB, `bad` when the server does not come up. */
 export async function startScratchMariaDb(
   host: ScratchHost & { dataDir?: string },
   dataParent: string,
-  { fill, mysql = null }: { fill?: FillDataFolder; mysql?: AddedServer | null } = {},
+  {
+    fill,
+    mysql = null,
+    sandbox,
+  }: { fill?: FillDataFolder; mysql?: AddedServer | null; sandbox?: Sandbox | undefined } = {},
 ): Promise<ScratchMariaDb> {
   const limit = scratchServerLimit('MariaDB');
   if (limit !== null) throw limit;
@@ -76,7 +82,7 @@ export async function startScratchMariaDb(
         ? mariaDbFlavour(image === null ? requireMariaDb(host.env) : IN_IMAGE)
         : mySqlFlavour(mysql, account, folder);
     if (image !== null) runtime = await startContainer(host, image, { folder, account });
-    const parts = { host, flavour, account, folder, runtime };
+    const parts = { host, flavour, account, folder, runtime, sandbox };
     for (const path of [plugins(folder), files(folder)]) makeFolderFor(account, path);
     if (fill === undefined) await install(parts);
     // Nobody here knows the passwords of a copied server, and the plugins and functions that it lists are not loaded.
@@ -140,8 +146,12 @@ async function install(parts: Parts): Promise<void> {
 }
 
 function startServer(parts: Parts, more: readonly string[]): Promise<ScratchServer> {
-  const { host, flavour, account, folder } = parts;
+  const { host, flavour, account, folder, sandbox } = parts;
   const { log } = folder;
+  const isolation =
+    sandbox === undefined
+      ? withoutNetwork()
+      : inSandbox(sandbox, { program: flavour.programs.server, folder, hasNetwork: false });
   const argv = [
     flavour.programs.server,
     '--no-defaults',
@@ -172,7 +182,7 @@ function startServer(parts: Parts, more: readonly string[]): Promise<ScratchServ
   return startScratchServer({
     clock: host.clock,
     name: flavour.name,
-    ...parts.runtime.command(account, argv, { env: environment(host, folder), dieWithParent: true }),
+    ...parts.runtime.command(account, argv, { env: environment(host, folder), dieWithParent: true, isolation }),
     cwd: folder.base,
     log,
     isReady: () => /ready for connections/u.test(readServerLog(log)),

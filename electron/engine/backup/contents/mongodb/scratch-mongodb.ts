@@ -9,6 +9,7 @@ import { makeScratchFolder, removeLeftoverScratchFolders, type ScratchFolder } f
 import type { BackupContext } from '../../core/context.ts';
 import { runProgram } from '../../core/run-program.ts';
 import { readServerLog, startScratchServer, type ScratchServer } from '../scratch-server.ts';
+import { withoutNetwork } from '../isolation.ts';
 import { ON_LAPTOP, startContainer } from '../server-runtime.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
@@ -56,7 +57,11 @@ export async function startScratchMongoDb(
   try {
     if (image !== null) runtime = await startContainer(context, image, { folder, account }, readable);
     server = await startScratchServer({
-      ...runtime.command(account, [programs.server, ...serverOptions(folder, socket)], { env, dieWithParent: true }),
+      ...runtime.command(account, [programs.server, ...serverOptions(folder, socket)], {
+        env,
+        dieWithParent: true,
+        isolation: withoutNetwork(),
+      }),
       clock: context.clock,
       signal: context.signal,
       name: 'MongoDB',

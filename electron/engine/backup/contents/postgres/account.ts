@@ -56,7 +56,7 @@ export function runAsAccount(
   if (setpriv === null) return [...argv];
   const dying = options.dieWithParent === true ? ['--pdeathsig', 'QUIT'] : [];
   const dropping =
-    account === null ? [] : [`--reuid=${account.uid}`, `--regid=${account.gid}`, '--init-groups', '--inh-caps=-all'];
+    account === null ? [] : [`--reuid=${account.uid}`, `--regid=${account.gid}`, '--clear-groups', '--inh-caps=-all'];
   return dying.length + dropping.length === 0 ? [...argv] : [setpriv, ...dropping, ...dying, ...argv];
 }
 

@@ -2,6 +2,7 @@
  * A PostgreSQL server of our own for a restore: an empty cluster on a private socket, torn down without a trace.
  * The run engine uses it for `scratch: {pg: {kind: postgres}}`, backup checks for `restored` and above.
  */
+import { linkSync, mkdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { sqlName } from '../../../../contract/quoting.ts';
@@ -13,6 +14,7 @@ import { mirrorServer } from '../../servers/relocate.ts';
 import { postgresLaptopFault } from '../../core/laptop-faults.ts';
 import { type ScratchServer, readServerLog, type ScratchHost } from '../scratch-server.ts';
 import { lastErrorLine, runProgram } from '../../core/run-program.ts';
+import type { Sandbox } from '../isolation.ts';
 import { ON_LAPTOP, type RuntimeCommand, startContainer } from '../server-runtime.ts';
 import { type SystemAccount, serverAccount, makeFolderFor } from './account.ts';
 import { type PostgresPrograms, findPostgres, findPostgresForDump } from './find-postgres.ts';
@@ -63,6 +65,7 @@ export interface ScratchOptions {
   major?: number | undefined;
   /** Whether it may reach no other machine, where the system allows that. */
   alone?: boolean;
+  sandbox?: Sandbox | undefined;
   /** In place of a server of this laptop. */
   image?: PostgresImage | undefined;
 }
@@ -71,7 +74,7 @@ export interface ScratchOptions {
 export async function startScratchPostgres(host: ScratchHost, options: ScratchOptions = {}): Promise<ScratchPostgres> {
   const limit = scratchServerLimit('PostgreSQL');
   if (limit !== null) throw limit;
-  const { image } = options;
+  const { image, alone, sandbox } = options;
   const programs = image ?? findPostgresForDump(host.env, options.major);
   if (programs === null) throw notInstalled(options.major, 'or-newer');
   const account = serverAccount();
@@ -91,14 +94,24 @@ export async function startScratchPostgres(host: ScratchHost, options: ScratchOp
       maintenance_work_mem: '256MB',
       ...(image?.extensions.includes('timescaledb') === true ? TIMESCALE_SETTINGS : {}),
     };
-    const server = await startPostgresServer(host, cluster, { withinMs: START_MS, alone: options.alone, settings });
+    const server = await startPostgresServer(host, cluster, { withinMs: START_MS, alone, sandbox, settings });
     const database = options.database ?? 'scratch';
-    return await openDatabase(connectScratchPostgres(host, { ...cluster, server, user, database, own: true }));
+    const socketDir = sandbox === undefined ? folder.socketDir : linkSocketOutsideSandbox(folder);
+    const parts = { ...cluster, folder: { ...folder, socketDir }, server, user, database, own: true };
+    return await openDatabase(connectScratchPostgres(host, parts));
   } catch (thrown) {
     await runtime.stop();
     folder.remove();
     throw thrown;
   }
+}
+
+/** A dump could replace the socket by a link to a real server, so clients use a hard link that it cannot reach. */
+function linkSocketOutsideSandbox({ base, socketDir }: ScratchFolder): string {
+  const [outside, name] = [join(base, 'c'), `.s.PGSQL.${SOCKET_PORT}`];
+  mkdirSync(outside, { mode: 0o700 });
+  linkSync(join(socketDir, name), join(outside, name));
+  return outside;
 }
 
 /** The newest PostgreSQL here, or EngineError `not-found` in words that name the wanted version. */

@@ -1,12 +1,12 @@
 /** A PostgreSQL server process of our own on a private socket, never on TCP. */
 import { join } from 'node:path';
 import { tryReadText } from '../../../base/files/file-access.ts';
+import { inSandbox, type Sandbox, withoutNetwork } from '../isolation.ts';
 import { type ScratchServer, startScratchServer, type ScratchHost } from '../scratch-server.ts';
 import { ON_LAPTOP, type ServerRuntime } from '../server-runtime.ts';
 import type { SystemAccount } from './account.ts';
 import type { PostgresPrograms } from './find-postgres.ts';
 import type { ScratchFolder } from './scratch-folder.ts';
-import { networkIsolationPrefix } from './without-network.ts';
 
 /** Only a part of the socket's name. */
 export const SOCKET_PORT = 5432;
@@ -25,6 +25,7 @@ interface PostgresServerOptions {
   withinMs: number;
   /** Whether it may reach no other machine, where the system allows that. */
   alone?: boolean | undefined;
+  sandbox?: Sandbox | undefined;
 }
 
 /** Resolves when the server takes connections. EngineError `bad` with the server's last words when it does not come up. */
@@ -37,6 +38,7 @@ export function startPostgresServer(
   const command = runtime.command(account, serverArgv(cluster, start), {
     env: { PATH: env['PATH'] ?? '', TZ: 'UTC', ...clientEnv(folder) },
     dieWithParent: true,
+    isolation: isolationOf(cluster, start),
   });
   return startScratchServer({
     clock,
@@ -45,12 +47,20 @@ export function startPostgresServer(
     name: 'PostgreSQL',
     cwd: folder.base,
     log: folder.log,
-    // A container has no network anyway.
-    argv: [...(start.alone === true && runtime === ON_LAPTOP ? networkIsolationPrefix() : []), ...command.argv],
+    argv: command.argv,
     isReady: () => isReady(folder.dataDir),
-    stopWith: 'SIGQUIT', // immediate shutdown
+    // SIGQUIT is PostgreSQL's immediate shutdown. A sandbox ends with all its processes.
+    stopWith: start.sandbox === undefined ? 'SIGQUIT' : 'SIGKILL',
     ...(signal === undefined ? {} : { signal }),
   });
+}
+
+function isolationOf(
+  { programs, folder }: PostgresCluster,
+  { alone, sandbox }: PostgresServerOptions,
+): readonly string[] {
+  if (sandbox === undefined) return alone === true ? withoutNetwork() : [];
+  return inSandbox(sandbox, { program: join(programs.folder, 'postgres'), folder, hasNetwork: alone !== true });
 }
 
 function serverArgv({ programs, folder }: PostgresCluster, start: PostgresServerOptions): string[] {

@@ -67,7 +67,7 @@ function toItem(piece: SqlPiece): DumpItem | null {
 }
 
 /** `\connect name`, `\connect "name"`, or `\connect -reuse-previous=on "dbname='name'"`; null for every other command. */
-function connectedTo(command: string): string | null {
+export function connectedTo(command: string): string | null {
   const words = /^\\c(?:onnect)?\s+(?:-reuse-previous=\w+\s+)?(.+)$/su.exec(command)?.[1];
   if (words === undefined) return null;
   const name = /^"((?:[^"]|"")*)"/u.exec(words)?.[1]?.replaceAll('""', '"') ?? words.split(/\s/u)[0] ?? '';

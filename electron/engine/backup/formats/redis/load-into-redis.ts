@@ -7,6 +7,7 @@ import { text } from 'node:stream/consumers';
 import { EngineError } from '../../../../contract/errors.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import type { BackupContext } from '../../core/context.ts';
+import { withoutNetwork } from '../../contents/isolation.ts';
 import type { KeyCounts } from '../../contents/keys.ts';
 import { runAsAccount, serverAccount } from '../../contents/postgres/account.ts';
 import { makeScratchFolder, removeLeftoverScratchFolders } from '../../contents/postgres/scratch-folder.ts';
@@ -45,7 +46,7 @@ export async function loadIntoRedis(
       clock: context.clock,
       signal: context.signal,
       name: 'Redis',
-      argv: runAsAccount(account, argv, { dieWithParent: true }),
+      argv: [...withoutNetwork(), ...runAsAccount(account, argv, { dieWithParent: true })],
       env: { LC_ALL: 'C' },
       cwd: folder.base,
       log: folder.log,

@@ -9,6 +9,7 @@ import type { RunToRestore } from '../../copies/copy-uses.ts';
 import type { CopyListings, CopyOffer } from '../../copies/offer-copies.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import { createRunSnapshot, freezeRunbook, paramsOfScope, type StartContext, type StartRequest } from './start.ts';
+import { allSpecs, canIsolateRehearsal } from './scratch-resources.ts';
 
 export interface StartJudgement {
   state: ReadinessState;
@@ -56,4 +57,16 @@ function freezeWhatIsThere(sources: StartContext, runbook: Runbook, given: Start
       calls: {},
     }
   );
+}
+
+/** Whether a rehearsal would start a database server that this laptop cannot put into a sandbox. */
+export function startsUnisolatedServer(
+  { processEnv, dataDir }: RunManagerDeps,
+  sources: StartContext,
+  runbook: Runbook,
+  { mode, params }: StartRequest,
+): boolean {
+  if (mode !== 'rehearsal' || canIsolateRehearsal(processEnv, dataDir)) return false;
+  const snapshot = attempt(() => createRunSnapshot(sources, runbook, { mode, runDir: '', given: params }, {}));
+  return snapshot !== null && Object.values(allSpecs(snapshot)).some(({ kind }) => kind !== 'directory');
 }

@@ -36,6 +36,7 @@ import {
   findFrozenRunbook,
   templateVariables,
 } from '../rules/template-variables.ts';
+import { guardClients } from './guard-clients.ts';
 import type { ScratchResources } from './scratch-resources.ts';
 import { runInjectScheduler } from '../../tabletop/inject-scheduler.ts';
 import { handleSurvivors } from './resume.ts';
@@ -124,7 +125,7 @@ export class LiveRun implements StepExecutorContext {
     });
     this.#clockChanges = new ClockChanges(deps.journal, runState);
     this.clock = deps.clock;
-    this.runTool = deps.runTool;
+    this.runTool = (request) => deps.runTool(guardClients(this, deps.scratch.servers(), request));
     this.journal = deps.journal;
     this.dataDir = deps.dataDir;
     this.nodePath = deps.nodePath;

@@ -65,7 +65,7 @@ import { toSlot } from '../../copies/chosen-copies.ts';
 import type { CopyListings } from '../../copies/offer-copies.ts';
 import { findOutageToJoin, findWhatHappened } from '../../incident/join-outage.ts';
 import { createRun, keepReadiness } from './create-run.ts';
-import { judgeStart } from './judge-start.ts';
+import { judgeStart, startsUnisolatedServer } from './judge-start.ts';
 import { closeOwnOutage, type Entering, enterOutage } from './outage-of-run.ts';
 import { terminalName } from '../../../../contract/run/unplanned.ts';
 
@@ -119,6 +119,7 @@ export class RunManager {
     return {
       ...prepareStart(this.#sources(), request, state),
       copies: offers.map(toSlot),
+      ...(startsUnisolatedServer(this.#deps, this.#sources(), runbook, request) ? { is_unisolated: true } : {}),
       expected_s: expected === null ? null : expected / 1000,
       doubt:
         doubt === undefined

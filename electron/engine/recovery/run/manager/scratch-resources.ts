@@ -2,16 +2,23 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { ScratchSpec } from '../../../../contract/front-matter.ts';
+import type { RunSnapshot } from '../../../../contract/run/snapshot.ts';
+import { findSandbox } from '../../../backup/contents/isolation.ts';
+import { restrictToOrdinaryRole } from '../../../backup/contents/postgres/restricted-role.ts';
 import { startScratchPostgres } from '../../../backup/contents/postgres/scratch-postgres.ts';
 import { startScratchMariaDb } from '../../../backup/contents/mariadb/scratch-mariadb.ts';
 import type { ScratchHost } from '../../../backup/contents/scratch-server.ts';
+import { toolEnvironment } from '../../../base/tool/environment.ts';
+import { scheduleRemovalOnKill } from '../../../base/tool/remove-when-killed.ts';
 import {
   createTemporaryFolder,
   removeLeftoverFolders,
   removeRestoredFolder,
 } from '../../../base/tool/temporary-folder.ts';
+import { withToolbox } from '../../../proof/readiness/readiness.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import { discardOutput } from '../steps/run-helper.ts';
+import type { TemporaryServer } from './guard-clients.ts';
 import { messageOf } from '../../../../contract/errors.ts';
 
 interface Resource {
@@ -19,6 +26,7 @@ interface Resource {
   stop(): Promise<void>;
   /** What is still there, in words; null when nothing is. */
   left(): string | null;
+  server?: TemporaryServer & { isolated: boolean };
 }
 
 export interface ScratchResources {
@@ -26,20 +34,26 @@ export interface ScratchResources {
   start(host: RunContext): Promise<string[]>;
   /** `left`: the run will be resumed, so what can wait on disk stays there. */
   stop(host: RunContext, why: 'end' | 'left'): Promise<void>;
+  /** The database servers that are running. */
+  servers(): TemporaryServer[];
 }
 
 export function createScratchResources(): ScratchResources {
   const resources = new Map<string, { spec: ScratchSpec; resource: Resource }>();
+  let cancelRemoval: (() => void) | undefined;
   return {
+    servers: () => [...resources.values()].flatMap(({ resource }) => resource.server ?? []),
     async start(host) {
       const renewed: string[] = [];
-      for (const [name, spec] of Object.entries(allSpecs(host))) {
+      for (const [name, spec] of Object.entries(allSpecs(host.runState.plan.snapshot))) {
+        if (!waitsOnDisk(spec)) cancelRemoval ??= scheduleRemovalOnKill({ scratchDir: join(host.dataDir, 'scratch') });
         const resource = await startOne(host, name, spec);
         resources.set(name, { spec, resource });
         const before = host.runState.scratch.get(name);
         if (before !== undefined && (!waitsOnDisk(spec) || before.gone)) renewed.push(name);
+        const isolation = resource.server === undefined ? {} : { isolated: resource.server.isolated };
         await host.record(() => [
-          { type: 'scratch.started', data: { name, kind: spec.kind, values: resource.values } },
+          { type: 'scratch.started', data: { name, kind: spec.kind, values: resource.values, ...isolation } },
         ]);
       }
       return renewed;
@@ -50,13 +64,18 @@ export function createScratchResources(): ScratchResources {
         await stopOne(host, name, resource);
         resources.delete(name);
       }
+      cancelRemoval?.();
+      cancelRemoval = undefined;
     },
   };
 }
 
+export function canIsolateRehearsal(processEnv: RunContext['processEnv'], dataDir: string): boolean {
+  return findSandbox(withToolbox(toolEnvironment(processEnv, []), dataDir)) !== null;
+}
+
 /** Those of the runbook and of the runbooks that it calls. */
-function allSpecs({ runState }: RunContext): Record<string, ScratchSpec> {
-  const { root, calls } = runState.plan.snapshot;
+export function allSpecs({ root, calls }: Pick<RunSnapshot, 'root' | 'calls'>): Record<string, ScratchSpec> {
   return Object.fromEntries(
     [...Object.values(calls), root].flatMap(({ runbook }) => Object.entries(runbook.front.scratch ?? {})),
   );
@@ -113,17 +132,47 @@ async function startOne(context: RunContext, name: string, spec: ScratchSpec): P
     redactor: context.redactor(),
     marker: `${context.id}/scratch`,
   };
-  const left = (folder: string) => () => (existsSync(folder) ? `the server's folder ${folder} is still there` : null);
-  if (spec.kind === 'mariadb') {
-    mkdirSync(parent, { recursive: true, mode: 0o700 });
-    const { options, stop } = await startScratchMariaDb(host, parent);
-    return { values: { options }, stop, left: left(dirname(options)) };
+  // The folder tells the next start to look for a server's leftovers, wherever they are.
+  const marker = createTemporaryFolder(parent);
+  try {
+    const server = await (spec.kind === 'mariadb' ? startMariaDb(host, parent) : startPostgres(host, spec));
+    return { ...server, stop: () => server.stop().finally(() => removeRestoredFolder(marker)) };
+  } catch (thrown) {
+    await removeRestoredFolder(marker);
+    throw thrown;
   }
-  const { database, offline = false } = spec;
-  const server = await startScratchPostgres(host, { alone: offline, ...(database === undefined ? {} : { database }) });
-  return {
-    values: { host: server.host, port: String(server.port), user: server.user, database: server.database },
-    stop: () => server.stop(),
-    left: left(server.host),
-  };
+}
+
+const serverLeft = (folder: string) => () =>
+  existsSync(folder) ? `the server's folder ${folder} is still there` : null;
+
+/** Its accounts are restricted with or without a sandbox. */
+async function startMariaDb(host: ScratchHost, parent: string): Promise<Resource> {
+  const sandbox = findSandbox(host.env) ?? undefined;
+  const { options, stop } = await startScratchMariaDb(host, parent, { sandbox });
+  const server = { address: options, isSuperuser: false, isolated: sandbox !== undefined };
+  return { values: { options }, stop, left: serverLeft(dirname(options)), server };
+}
+
+/** A dump gets a superuser only inside a sandbox. */
+async function startPostgres(host: ScratchHost, spec: Extract<ScratchSpec, { kind: 'postgres' }>): Promise<Resource> {
+  const { database, offline = true } = spec;
+  const sandbox = findSandbox(host.env);
+  const server = await startScratchPostgres(host, {
+    alone: offline,
+    ...(database === undefined ? {} : { database }),
+    ...(sandbox === null ? { user: 'blackstart_scratch' } : { sandbox }),
+  });
+  try {
+    const user = sandbox === null ? await restrictToOrdinaryRole(server) : server.user;
+    return {
+      values: { host: server.host, port: String(server.port), user, database: server.database },
+      stop: () => server.stop(),
+      left: serverLeft(server.host),
+      server: { address: server.host, isSuperuser: sandbox !== null, isolated: sandbox !== null },
+    };
+  } catch (thrown) {
+    await server.stop();
+    throw thrown;
+  }
 }

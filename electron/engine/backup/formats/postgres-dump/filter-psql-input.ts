@@ -1,0 +1,75 @@
+/** Rewrites an untrusted SQL dump so that psql only sends it to the server: no programs, no files, no other connections. */
+import { randomBytes } from 'node:crypto';
+import { DumpDamaged } from './dump-item.ts';
+import { isOwnerChange } from './named-objects.ts';
+import { connectedTo } from './read-sql.ts';
+import { type SqlPiece, SqlSplitter } from './split-sql.ts';
+import { isInsert, readStatement } from './statement.ts';
+import { isLeftOut } from './statement-rules.ts';
+
+export interface PsqlFilterOptions {
+  /** Whether this psql has `\restrict`, which also covers input that psql parses differently from this filter. */
+  canRestrict: boolean;
+  /** Without a superuser, ownership, privileges and server-wide objects are skipped, as in a restore test. */
+  isSuperuser: boolean;
+}
+
+/** A backslash would begin a second command, and backticks start a shell. */
+const HARMLESS = /^\\(?:encoding|echo|qecho|warn|set|unset|timing|pset|x|a|t)(?: [^\\`\p{Cc}]*)?$/u;
+const NEEDS_SUPERUSER =
+  /^(?:(?:create|drop) database (?:if exists )?(?:postgres|template1)|(?:alter|comment on) (?:database|publication)|create (?:publication|tablespace)|set default_tablespace)(?: |$)/u;
+const BYTE_ORDER_MARK = Buffer.from([0xef, 0xbb, 0xbf]);
+const END_OF_STATEMENT = Buffer.from('\n;\n');
+
+/** @throws DumpDamaged at a psql command that is not allowed */
+export async function* filterPsqlInput(
+  input: AsyncIterable<Buffer>,
+  { canRestrict, isSuperuser }: PsqlFilterOptions,
+): AsyncGenerator<Buffer> {
+  const key = randomBytes(16).toString('hex');
+  const [restrict, unrestrict] = canRestrict ? [`\\restrict ${key}\n`, `\\unrestrict ${key}\n`] : ['', ''];
+  let endOfRows = '\\.\n';
+  const rewrite = (piece: SqlPiece): Buffer[] => {
+    switch (piece.type) {
+      case 'comment':
+        return [];
+      case 'statement':
+        return isSuperuser || isInsert(piece.sql) || !needsSuperuser(piece) ? [piece.sql, END_OF_STATEMENT] : [];
+      case 'copy':
+        return [piece.sql, END_OF_STATEMENT];
+      case 'rows':
+        if (piece.bytes.length > 1) endOfRows = piece.bytes.at(-2) === 0x0d ? '\\.\r\n' : '\\.\n';
+        return [piece.bytes];
+      case 'rows-end':
+        return [Buffer.from(endOfRows)];
+      case 'command':
+        return /^\\(?:un)?restrict\b/u.test(piece.text)
+          ? []
+          : [Buffer.from(`${unrestrict}${allowedCommand(piece)}\n${restrict}`)];
+    }
+  };
+  yield Buffer.from(restrict);
+  const splitter = new SqlSplitter();
+  let isFirst = true;
+  for await (const chunk of input) {
+    const hasMark = isFirst && chunk.subarray(0, 3).equals(BYTE_ORDER_MARK);
+    isFirst = false;
+    yield Buffer.concat(splitter.push(hasMark ? chunk.subarray(3) : chunk).flatMap(rewrite));
+  }
+  yield Buffer.concat(splitter.end().flatMap(rewrite));
+}
+
+function needsSuperuser({ sql, line }: Extract<SqlPiece, { type: 'statement' }>): boolean {
+  const statement = readStatement(sql, line);
+  return isLeftOut(statement) || isOwnerChange(statement.words) || NEEDS_SUPERUSER.test(statement.head);
+}
+
+/** Of `\connect`, only the database is kept, so it cannot name another host or user. */
+function allowedCommand({ text, line }: Extract<SqlPiece, { type: 'command' }>): string {
+  if (HARMLESS.test(text)) return text;
+  const database = connectedTo(text);
+  if (database !== null && !/\p{Cc}/u.test(database))
+    return `\\connect -reuse-previous=on "dbname='${database.replace(/['\\]/gu, '\\$&').replaceAll('"', '""')}'"`;
+  const name = /^\\(?:\w{1,20}|[!-~])?/u.exec(text)?.[0] ?? '';
+  throw new DumpDamaged(`line ${line} contains the psql command ${name}, which a rehearsal does not run`);
+}

@@ -1,0 +1,53 @@
+/** SIGKILL to the process that the user started. */
+import { spawn } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { livingProcesses } from '../../electron/engine/base/tool/process-table.ts';
+import { BLACKSTART, ROOT, RunAnswer } from '../integration/command-line.ts';
+import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
+
+const LIKE_NODE_20 = [process.execPath, '--import', 'data:text/javascript,delete process.execve'];
+const PATIENCE = { timeout: 30_000 };
+/** The first attempt waits for a child that has left its process group. */
+const FIRST = `kind: run
+cwd: .
+run: [sh, -c, 'test -e pids && exit; setsid sleep 120 & echo $$ $! > new; mv new pids; wait']`;
+
+it.each([
+  ['the launcher of the package', [BLACKSTART], 'unknown'],
+  ['the npm command under a Node without execve', [...LIKE_NODE_20, join(ROOT, 'electron/setup/bin.mjs')], 'failed'],
+])('stops a live run when %s is killed, and resumes it', async (_, [program = '', ...launcherArgs], state) => {
+  const cli = commandFolder({ PASS: 'a long passphrase of Kim' });
+  onTestFinished(cli.remove);
+  const steps = wikiStep('first', FIRST) + wikiStep('second', 'kind: run\ncwd: .\nrun: [touch, second]');
+  const runbook = cli.write('wiki.runbook.md', wikiRunbook(steps));
+  await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASS');
+  const reasons = ['--acknowledge-unsigned', 'a test', '--proceed-not-ready', 'a test'];
+  const args = ['run', runbook, '--mode', 'live', '--operator', 'Kim', ...reasons, '--data-dir', cli.data];
+  const started = spawn(program, [...launcherArgs, ...args], { stdio: 'ignore' });
+  await expect.poll(() => existsSync(join(cli.folder, 'pids')), PATIENCE).toBe(true);
+  const pids = readFileSync(join(cli.folder, 'pids'), 'utf8').trim().split(' ').map(Number);
+  const engine = livingProcesses().filter(({ parent }) => parent === started.pid);
+  const watched = [...pids, ...(state === 'failed' ? engine.map(({ pid }) => pid) : [])];
+
+  started.kill('SIGKILL');
+  await expect.poll(() => livingProcesses().filter(({ pid }) => watched.includes(pid)), PATIENCE).toEqual([]);
+  const { run } = RunAnswer.parse((await cli.run('status', 'last', '--json')).json());
+  expect(run).toMatchObject({ steps: [{ state }, { state: 'pending' }] });
+  expect(existsSync(join(cli.folder, 'second'))).toBe(false);
+
+  expect(await cli.run('resume', 'last', '--retry', '--operator', 'Kim')).toMatchObject({ status: 0 });
+  expect(existsSync(join(cli.folder, 'second'))).toBe(true);
+});
+
+it.each([['status'], ['prove', '--list']])('removes the data of a killed process in %s', async (...command) => {
+  const cli = commandFolder();
+  onTestFinished(cli.remove);
+  // No process has this start time.
+  const left = join(cli.data, 'scratch', `bs-pg-${process.pid}-1-abcdef`);
+  mkdirSync(left, { recursive: true });
+  writeFileSync(join(left, 'rows'), 'decrypted');
+  await cli.run(...command);
+  expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
+});
